@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 import { parseFlags } from '../config/load.js';
 import { flag, integer, text, usageError, type OptionSpec, type OptionValues } from '../config/option-spec.js';
 import { EXIT } from '../errors.js';
-import { readHistory } from '../history/journal.js';
+import { readHistory, withoutFormat } from '../history/journal.js';
 import { exitCodeOf, worstExitCode } from '../judge/judge-run.js';
 import { clusters } from '../registry.js';
 import { partsOf } from '../search/resolve.js';
@@ -44,7 +44,8 @@ type ReplayOptions = OptionValues<typeof OPTIONS>;
 /** The same plan, and then a look at whether it was the same run. */
 async function replayVirtual(folder: RunFolder, plan: StoredPlan, options: ReplayOptions, context: CliContext): Promise<number> {
   const again = await performRun({ plan: { ...plan, origin: plan.origin ?? folder.dir }, parts: partsOf(plan) }, options.results ?? 'results', ['replay', folder.dir], context);
-  const difference = firstDifference(readFileSync(folder.path(FILES.history), 'utf8'), readFileSync(again.folder.path(FILES.history), 'utf8'));
+  const events = (run: RunFolder): string => withoutFormat(readFileSync(run.path(FILES.history), 'utf8'));
+  const difference = firstDifference(events(folder), events(again.folder));
   tell(again.folder, again.results, options, context);
   if (difference === undefined) {
     context.err(`the same history, to the byte: ${again.results.events} events\n`);

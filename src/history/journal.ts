@@ -3,6 +3,7 @@ import { FaultlineError, messageOf } from '../errors.js';
 import { isNumber } from './exact-number.js';
 import { jsonOf } from './json.js';
 import type { Op } from './op.js';
+import { HISTORY_FORMAT } from './parse-op.js';
 
 export { readHistory, type ReadResult } from './read-history.js';
 
@@ -98,7 +99,9 @@ export class JournalWriter implements Disposable {
     const key = op.key === undefined ? '' : `,"key":${isNumber(op.key) ? String(op.key) : this.#quote(op.key)}`;
     const node = op.node === undefined ? '' : `,"node":${this.#quote(op.node)}`;
     const error = op.error === undefined ? '' : `,"error":${JSON.stringify(op.error)}`;
-    return `{"index":${op.index},"time":${op.time},"process":${process},"type":"${op.type}","f":${this.#quote(op.f)},"value":${this.#json(op)}${key}${node}${error}}\n`;
+    const format = op.index === 0 ? `,"format":${HISTORY_FORMAT}` : '';
+    const head = `"index":${op.index},"time":${op.time},"process":${process},"type":"${op.type}"`;
+    return `{${head},"f":${this.#quote(op.f)},"value":${this.#json(op)}${key}${node}${error}${format}}\n`;
   }
 
   #json(op: Op): string {
@@ -124,6 +127,11 @@ export class JournalWriter implements Disposable {
   #writeError(error: unknown): FaultlineError {
     return new FaultlineError('journal-write', `the history cannot be written to ${this.#path}: ${messageOf(error)}`, { cause: error, hint: 'Is the disk full, or the folder read-only?' });
   }
+}
+
+/** The text of a journal without its format number, to compare it with one that another version wrote. */
+export function withoutFormat(journal: string): string {
+  return journal.replace(/^([^\n]*),"format":\d+\}\n/, '$1}\n');
 }
 
 function isExisting(error: unknown): boolean {

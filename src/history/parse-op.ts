@@ -3,8 +3,15 @@ import { FaultlineError } from '../errors.js';
 import type { Op, OpError, OpType } from './op.js';
 import { ORDER_HINT, type EventOrder } from './event-order.js';
 import { isNumber } from './exact-number.js';
+import { isRecord } from './is-record.js';
 import { locateJsonError } from './json-error.js';
 import { parseJson } from './json.js';
+
+/**
+ * The format number of `history.ndjson`. It is a field of the first event, because version 0.1 ignores unknown fields
+ * but rejects a header line. A history without it has format 1.
+ */
+export const HISTORY_FORMAT = 1;
 
 /** A line of a history as it may come from outside; what is missing is filled in by the reader. */
 export interface OpLine {
@@ -57,7 +64,15 @@ export function parseOpLine(line: string, place: LinePlace): OpLine {
     const error = locateJsonError(line);
     throw lineError('history-json', place, (error?.offset ?? 0) + 1, `not JSON: expected ${error?.expected ?? 'a value'}`);
   }
+  if (place.line === 1) assertKnownFormat(raw, line, place);
   return quickly(raw) ?? slowly(raw, line, place);
+}
+
+/** A stored history starts with an event of the runner. In other files, `format` may mean anything. */
+function assertKnownFormat(raw: unknown, line: string, place: LinePlace): void {
+  if (!isRecord(raw) || raw.process !== 'runner' || !isNatural(raw.format) || raw.format <= HISTORY_FORMAT) return;
+  const message = `the history has format ${raw.format}, and this version of faultline reads format ${HISTORY_FORMAT}`;
+  throw lineError('history-line', place, columnOf('format', line), message, 'Update faultline.');
 }
 
 /** Makes sure that a line stands where it belongs. Throws FaultlineError `history-order` (usage). */

@@ -6,10 +6,13 @@ import { rowOf, runRowSchema, type RunRow } from './run-row.js';
 /** Name of the index in a results folder: a row a line of each run that has come to its end. It only saves time: what is missing in it is read from the run's own files. */
 export const INDEX_FILE = 'index.ndjson';
 
+/** The format number in each row. A row without it has format 1. */
+const INDEX_FORMAT = 1;
+
 /** Adds a run that has come to its end. An index that cannot be written is none: the run's folder holds everything. */
 export function addToIndex(root: string, row: RunRow): void {
   try {
-    appendFileSync(join(root, INDEX_FILE), `${JSON.stringify(row)}\n`);
+    appendFileSync(join(root, INDEX_FILE), `${JSON.stringify({ format: INDEX_FORMAT, ...row })}\n`);
   } catch {
     // A full disk or a read-only folder: readers take the long way.
   }
@@ -56,7 +59,8 @@ export function parseRows(text: string): readonly RunRow[] {
 
 function parseRow(line: string): RunRow | undefined {
   try {
-    return runRowSchema.safeParse(JSON.parse(line)).data;
+    const row = JSON.parse(line) as { readonly format?: unknown };
+    return (row.format ?? 1) === INDEX_FORMAT ? runRowSchema.safeParse(row).data : undefined;
   } catch {
     return undefined;
   }
