@@ -1,0 +1,104 @@
+import { execa } from 'execa';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { browserApp } from '../src/server/app.js';
+import { RunFolder } from '../src/store/run-folder.js';
+import { readIndex, storedRuns } from '../src/store/run-index.js';
+import type { StoredResults } from '../src/store/schema.js';
+import { realClock } from '../src/time/clock.js';
+
+const BIN = join(import.meta.dirname, '../bin/faultline.js');
+const faultline = (...argv: string[]) => execa(process.execPath, [BIN, ...argv], { reject: false });
+
+function temporaryFolder(): string {
+  const folder = mkdtempSync(join(tmpdir(), 'faultline-stored-'));
+  afterAll(() => rmSync(folder, { recursive: true }));
+  return folder;
+}
+
+// Never record the archive again: add another one for each new format.
+describe('runs that version 0.1.0 stored', () => {
+  const RUNS = [
+    ['paxos-append/20261218T171157.137Z-12', 1],
+    ['paxos-register/20261218T171236.704Z-13', 1],
+    ['paxos-register/20261218T175835.299Z-21', 2],
+    ['paxos-register/20261218T175908.191Z-33', 0],
+    ['synod-consensus/20261218T175913.322Z-34', 0],
+  ] as const;
+  const root = temporaryFolder();
+  beforeAll(async () => {
+    await execa('tar', ['xzf', join(import.meta.dirname, 'regressions/runs-0.1.0.tgz'), '-C', root]);
+  });
+
+  it.each(RUNS)('%s opens with every field', (dir) => {
+    const folder = RunFolder.open(join(root, dir));
+    for (const file of ['run', 'plan', 'results'] as const) {
+      expect(folder[file]()).toMatchObject(JSON.parse(readFileSync(folder.path(`${file}.json`), 'utf8')) as object);
+    }
+  });
+
+  it.each(RUNS)('%s gets the same verdict, operations and faults', async (dir, code) => {
+    const { exitCode, stdout } = await faultline('check', join(root, dir), '--json');
+    expect(exitCode).toBe(code);
+    const { verdict, events, operations, faults } = RunFolder.open(join(root, dir)).results();
+    const results = JSON.parse(stdout) as StoredResults;
+    expect(results).toMatchObject({ verdict, events, operations });
+    expect(results.faults).toHaveLength(faults.length);
+  });
+
+  it('are listed alike with and without the index', () => {
+    expect([...readIndex(root).keys()]).toEqual(RUNS.map(([dir]) => dir));
+    expect(storedRuns(root, new Map())).toEqual(storedRuns(root));
+  });
+
+  it('are served at the released routes', async () => {
+    const app = browserApp({ root, local: true, clock: realClock(), signal: new AbortController().signal });
+    const ofRuns = RUNS.flatMap(([dir]) => [`/runs/${dir}`, `/files/${dir}/plan.json`, `/zip/${dir}.zip`]);
+    for (const route of ['/', '/trends', `/compare?run=${RUNS[0][0]}&run=${RUNS[1][0]}`, ...ofRuns]) {
+      const response = await app.request(route, { headers: { host: 'localhost' } });
+      expect(response.status, route).toBe(200);
+      await response.arrayBuffer();
+    }
+  });
+});
+
+describe('format numbers', () => {
+  const root = temporaryFolder();
+  const run = join(root, 'latest');
+  const history = join(run, 'history.ndjson');
+  let journal = '';
+  beforeAll(async () => {
+    await faultline('test', '--cluster', 'sim', '--seed', '1', '--time', '1s', '--results', root);
+    journal = readFileSync(history, 'utf8');
+  });
+  const elsewhere = temporaryFolder();
+
+  it('are in the first event only', () => {
+    expect(JSON.parse(journal.slice(0, journal.indexOf('\n')))).toMatchObject({ index: 0, format: 1 });
+    expect(journal.match(/"format":/g)).toHaveLength(1);
+  });
+
+  it('make no difference to a replay', async () => {
+    writeFileSync(history, journal.replace(',"format":1', ''));
+    expect((await faultline('replay', run, '--results', elsewhere)).stderr).toContain('the same history, to the byte');
+  });
+
+  it('keep a newer history from being misread', async () => {
+    writeFileSync(history, journal.replace('"format":1', '"format":2'));
+    for (const argv of [[run], [history, '--model', 'cas-register']]) {
+      const { exitCode, stderr } = await faultline('check', ...argv);
+      expect(exitCode).toBe(254);
+      expect(stderr).toContain('the history has format 2');
+    }
+  });
+
+  it('keep a newer index row from being misread', () => {
+    const index = join(root, 'index.ndjson');
+    expect(readIndex(root).size).toBe(1);
+    writeFileSync(index, readFileSync(index, 'utf8').replace('"format":1', '"format":2'));
+    expect(readIndex(root).size).toBe(0);
+    expect(storedRuns(root).rows).toHaveLength(1);
+  });
+});
