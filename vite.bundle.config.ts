@@ -3,8 +3,9 @@ import { join } from 'node:path';
 import { defineConfig } from 'vite';
 
 /**
- * Puts what was compiled into few files: the command starts in half the time of some three hundred modules, and so does every node of the bundled service. One graph for
- * all entries: the command and a plug-in that imports the package share one copy of everything. Entries stand where their relative URLs look for them.
+ * Puts what was compiled into few files: the command starts in half the time of some three hundred modules, and so does
+ * every node of the bundled service. One graph for all entries: the command and a plug-in that imports the package
+ * share one copy of everything. Entries stand where their relative URLs look for them.
  */
 const ENTRIES = {
   faultline: 'dist/src/cli/process.js',
@@ -18,12 +19,20 @@ const ENTRIES = {
   'search-worker': 'dist/checkers/linearizable/search-worker.js',
 };
 
-/** What the bundled systems run on their nodes: `main` in a folder of theirs, whose name no other system may take. Clusters find it by that name. */
+/**
+ * What the bundled systems run on their nodes: `main` in a folder of theirs, whose name no other system may take.
+ * Clusters find it by that name.
+ */
 function systemPrograms(): Readonly<Record<string, string>> {
-  const programs = readdirSync('dist/systems', { recursive: true, encoding: 'utf8' }).filter((path) => /^[^/]+\/[^/]+\/main\.js$/.test(path));
-  const entries = programs.map((path) => [path.split('/').slice(1).join('/').replace(/\.js$/, ''), `dist/systems/${path}`] as const);
+  const programs = readdirSync('dist/systems', { recursive: true, encoding: 'utf8' }).filter((path) =>
+    /^[^/]+\/[^/]+\/main\.js$/.test(path),
+  );
+  const entries = programs.map(
+    (path) => [path.split('/').slice(1).join('/').replace(/\.js$/, ''), `dist/systems/${path}`] as const,
+  );
   const twice = entries.find(([name], i) => entries.findIndex(([other]) => other === name) < i);
-  if (twice !== undefined) throw new Error(`${twice[1]}: another system has a program "${twice[0]}" too; rename the folder`);
+  if (twice !== undefined)
+    throw new Error(`${twice[1]}: another system has a program "${twice[0]}" too; rename the folder`);
   return Object.fromEntries(entries);
 }
 
@@ -41,7 +50,8 @@ export default defineConfig({
     rollupOptions: {
       input: Object.fromEntries(Object.entries(ENTRIES).filter(([, file]) => existsSync(file))),
       external: EXTERNAL,
-      // None of our modules does anything when it is loaded, but for the entries: what an entry does not use is not loaded with it.
+      // None of our modules does anything when it is loaded, but for the entries: what an entry does not use is not
+      // loaded with it.
       treeshake: { moduleSideEffects: (id) => !id.startsWith(join(import.meta.dirname, 'dist')) },
       // What checks plug-ins loads zod; who only wants the checkers does not.
       output: {
@@ -49,7 +59,11 @@ export default defineConfig({
         chunkFileNames: '[name]-[hash].js',
         codeSplitting: {
           groups: [
-            { name: 'base', priority: 1, test: /\/dist\/src\/(errors|history\/(canonical|data|exact-number|json)|time\/(clock|within))\.js$/ },
+            {
+              name: 'base',
+              priority: 1,
+              test: /\/dist\/src\/(errors|history\/(canonical|data|exact-number|json)|time\/(clock|within))\.js$/,
+            },
             { name: 'plugin', test: /\/src\/plugin\/(define|define-system|define-client|command-client)\.js$/ },
           ],
         },

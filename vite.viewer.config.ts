@@ -7,6 +7,11 @@ export default defineConfig({
     target: 'es2022',
     outDir: 'dist/bundle',
     emptyOutDir: false,
-    lib: { entry: 'src/report/viewer/main.ts', formats: ['iife'], name: 'faultlineReport', fileName: () => 'report-viewer.js' },
+    lib: {
+      entry: 'src/report/viewer/main.ts',
+      formats: ['iife'],
+      name: 'faultlineReport',
+      fileName: () => 'report-viewer.js',
+    },
   },
 });

@@ -2,13 +2,28 @@ import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
 /**
- * Files that take minutes, as they wait for real nodes or a browser. They begin first, so that none is left alone at the end: two at a time, of which only one asks much of the processors.
+ * Files that take minutes, as they wait for real nodes or a browser. They begin first, so that none is left alone at
+ * the end: two at a time, of which only one asks much of the processors.
  */
-const LONG = ['tests/ssh', 'tests/doctor-system', 'tests/adapter', 'tests/docker', 'tests/browser/', 'tests/docs', 'tests/simulation', 'tests/end-to-end', 'tests/redis', 'tests/etcd', 'tests/suite', 'nemeses/'];
+const LONG = [
+  'tests/ssh',
+  'tests/doctor-system',
+  'tests/adapter',
+  'tests/docker',
+  'tests/browser/',
+  'tests/docs',
+  'tests/simulation',
+  'tests/end-to-end',
+  'tests/redis',
+  'tests/etcd',
+  'tests/suite',
+  'nemeses/',
+];
 
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const rank = ({ moduleId }: TestSpecification): number => (LONG.findIndex((name) => moduleId.includes(`/${name}`)) + LONG.length + 1) % (LONG.length + 1);
+    const rank = ({ moduleId }: TestSpecification): number =>
+      (LONG.findIndex((name) => moduleId.includes(`/${name}`)) + LONG.length + 1) % (LONG.length + 1);
     return (await super.sort(files)).sort((a, b) => rank(a) - rank(b));
   }
 }

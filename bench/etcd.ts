@@ -23,17 +23,35 @@ interface Contender {
   readonly write: (client: number, n: number) => object;
 }
 
-const PAXOS: Contender = { name: 'paxos', within: (work) => withPaxos([], work), path: '/op', write: (client, n) => ({ f: 'write', key: keyOf(client), value: valueOf(n) }) };
-const ETCD: Contender = { name: 'etcd', within: withEtcd, path: '/v3/kv/put', write: (client, n) => ({ key: base64(keyOf(client)), value: base64(valueOf(n)) }) };
+const PAXOS: Contender = {
+  name: 'paxos',
+  within: (work) => withPaxos([], work),
+  path: '/op',
+  write: (client, n) => ({ f: 'write', key: keyOf(client), value: valueOf(n) }),
+};
+const ETCD: Contender = {
+  name: 'etcd',
+  within: withEtcd,
+  path: '/v3/kv/put',
+  write: (client, n) => ({ key: base64(keyOf(client)), value: base64(valueOf(n)) }),
+};
 
-/** Durable writes of the bundled service beside those of etcd from Debian's package, both with three nodes on this machine, the same clients, and JSON over HTTP. */
-export async function benchEtcd(print: (line: string) => void = (line) => void process.stdout.write(`${line}\n`)): Promise<void> {
+/**
+ * Durable writes of the bundled service beside those of etcd from Debian's package, both with three nodes on this
+ * machine, the same clients, and JSON over HTTP.
+ */
+export async function benchEtcd(
+  print: (line: string) => void = (line) => void process.stdout.write(`${line}\n`),
+): Promise<void> {
   const version = spawnSync('etcd', ['--version'], { encoding: 'utf8' });
   if (version.error !== undefined) {
     print('etcd is not installed: apt-get install etcd-server');
     return;
   }
-  print(`Durable writes, 3 nodes on loopback, clients at the leader, JSON over HTTP; ${version.stdout.split('\n')[0] ?? 'etcd'}; best of ${ROUNDS} rounds of ${MEASURE_MS / 1000} s in turns`);
+  print(
+    'Durable writes, 3 nodes on loopback, clients at the leader, JSON over HTTP; ' +
+      `${version.stdout.split('\n')[0] ?? 'etcd'}; best of ${ROUNDS} rounds of ${MEASURE_MS / 1000} s in turns`,
+  );
   print('service   clients   writes/s   p50 ms   p99 ms   leader CPU   follower CPU');
   const best = new Map<string, Load & { readonly leader: number }>();
   for (let round = 0; round < ROUNDS; round++) {
@@ -50,9 +68,22 @@ export async function benchEtcd(print: (line: string) => void = (line) => void p
   for (const clients of CLIENTS) {
     for (const { name } of [PAXOS, ETCD]) {
       const load = best.get(`${name} ${clients}`);
-      if (load !== undefined) print([name.padEnd(8), String(clients).padStart(8), load.perSecond.toFixed(0).padStart(10), quantileText(load, 0.5).padStart(8), quantileText(load, 0.99).padStart(8), `${load.cpu[load.leader]} %`.padStart(12), `${Math.max(...load.cpu.filter((_, i) => i !== load.leader))} %`.padStart(14)].join(' '));
+      if (load !== undefined)
+        print(
+          [
+            name.padEnd(8),
+            String(clients).padStart(8),
+            load.perSecond.toFixed(0).padStart(10),
+            quantileText(load, 0.5).padStart(8),
+            quantileText(load, 0.99).padStart(8),
+            `${load.cpu[load.leader]} %`.padStart(12),
+            `${Math.max(...load.cpu.filter((_, i) => i !== load.leader))} %`.padStart(14),
+          ].join(' '),
+        );
     }
-    print(`paxos writes ${((best.get(`paxos ${clients}`)?.perSecond ?? 0) / (best.get(`etcd ${clients}`)?.perSecond ?? 1)).toFixed(2)} times as fast as etcd with ${clients} clients`);
+    print(
+      `paxos writes ${((best.get(`paxos ${clients}`)?.perSecond ?? 0) / (best.get(`etcd ${clients}`)?.perSecond ?? 1)).toFixed(2)} times as fast as etcd with ${clients} clients`,
+    );
   }
 }
 
@@ -68,7 +99,28 @@ async function withEtcd<T>(work: (cluster: BenchCluster) => Promise<T>): Promise
   const url = (i: number): string => `http://127.0.0.1:${ports[i]}`;
   const cluster = Array.from({ length: NODES }, (_, i) => `n${i}=${url(NODES + i)}`).join(',');
   const processes = Array.from({ length: NODES }, (_, i) =>
-    spawn('etcd', ['--name', `n${i}`, '--data-dir', join(data, `n${i}`), '--listen-client-urls', url(i), '--advertise-client-urls', url(i), '--listen-peer-urls', url(NODES + i), '--initial-advertise-peer-urls', url(NODES + i), '--initial-cluster', cluster, '--log-level', 'error'], { stdio: 'ignore' }),
+    spawn(
+      'etcd',
+      [
+        '--name',
+        `n${i}`,
+        '--data-dir',
+        join(data, `n${i}`),
+        '--listen-client-urls',
+        url(i),
+        '--advertise-client-urls',
+        url(i),
+        '--listen-peer-urls',
+        url(NODES + i),
+        '--initial-advertise-peer-urls',
+        url(NODES + i),
+        '--initial-cluster',
+        cluster,
+        '--log-level',
+        'error',
+      ],
+      { stdio: 'ignore' },
+    ),
   );
   try {
     const clientPorts = ports.slice(0, NODES);
@@ -83,7 +135,10 @@ async function withEtcd<T>(work: (cluster: BenchCluster) => Promise<T>): Promise
 async function leaderOf(clientPorts: readonly number[]): Promise<number> {
   for (let attempt = 0; attempt < 200; attempt++) {
     for (const [i, port] of clientPorts.entries()) {
-      const status = JSON.parse(await call(port, 'POST', '/v3/maintenance/status', '{}').catch(() => '{}')) as { leader?: string; header?: { member_id?: string } };
+      const status = JSON.parse(await call(port, 'POST', '/v3/maintenance/status', '{}').catch(() => '{}')) as {
+        leader?: string;
+        header?: { member_id?: string };
+      };
       if (status.leader !== undefined && status.leader === status.header?.member_id) return i;
     }
     await new Promise((resolve) => setTimeout(resolve, 50));

@@ -17,16 +17,26 @@ const ROWS: readonly Row[] = [
   { model: 'core', numbers: {}, golden: [131_163, 2_190_663] },
 ];
 
-/** How long explorations take, the 8 million states of single-decree Paxos with four ballots among them, and whether they count what they should. */
+/**
+ * How long explorations take, the 8 million states of single-decree Paxos with four ballots among them, and whether
+ * they count what they should.
+ */
 export function benchExplore(): void {
   for (const { model, numbers, switches = [], golden } of ROWS) {
     const run = explorations[model]?.begin({ numbers, switches: new Set(switches) });
     if (run === undefined) throw new Error(`no model ${model}`);
-    const result = exploreToEnd(run.run({}, { now: () => performance.now(), memoryBytes: () => process.memoryUsage.rss() }));
-    process.stdout.write(`${model} ${JSON.stringify(run.scope)}: ${rowText(result)}${golden === undefined || (golden[0] === result.distinct && golden[1] === result.generated) ? '' : `; EXPECTED ${golden.join(' and ')}`}\n`);
+    const result = exploreToEnd(
+      run.run({}, { now: () => performance.now(), memoryBytes: () => process.memoryUsage.rss() }),
+    );
+    process.stdout.write(
+      `${model} ${JSON.stringify(run.scope)}: ${rowText(result)}${golden === undefined || (golden[0] === result.distinct && golden[1] === result.generated) ? '' : `; EXPECTED ${golden.join(' and ')}`}\n`,
+    );
   }
 }
 
 function rowText({ distinct, generated, depth, elapsedMs }: ExploreResult): string {
-  return `${distinct} distinct, ${generated} generated, depth ${depth}, ${(elapsedMs / 1000).toFixed(1)} s, ${Math.round((1000 * generated) / elapsedMs)} generated a second`;
+  return (
+    `${distinct} distinct, ${generated} generated, depth ${depth}, ${(elapsedMs / 1000).toFixed(1)} s, ` +
+    `${Math.round((1000 * generated) / elapsedMs)} generated a second`
+  );
 }

@@ -20,8 +20,14 @@ const SMALL_VALUES = 5;
 
 /** `uniqcas c50 n1,000,000 bad, 2 % indeterminate`. */
 export function nameOf({ kind, clients, operations, valid, keys = 1, indeterminate = 0 }: HistorySpec): string {
-  const rest = [...(keys > 1 ? [`${keys} keys`] : []), ...(indeterminate > 0 ? [`${indeterminate * 100} % indeterminate`] : [])];
-  return `${kind} c${clients} n${operations.toLocaleString('en-US')}${valid ? '' : ' bad'}${rest.map((text) => `, ${text}`).join('')}`;
+  const rest = [
+    ...(keys > 1 ? [`${keys} keys`] : []),
+    ...(indeterminate > 0 ? [`${indeterminate * 100} % indeterminate`] : []),
+  ];
+  return (
+    `${kind} c${clients} n${operations.toLocaleString('en-US')}${valid ? '' : ' bad'}` +
+    `${rest.map((text) => `, ${text}`).join('')}`
+  );
 }
 
 interface Client {
@@ -35,8 +41,9 @@ interface Client {
 }
 
 /**
- * The events of a register in a closed loop: again and again a client is drawn and does its next step: it invokes, its operation takes effect,
- * it completes. So intervals overlap as much as there are clients, and the history is linearizable by construction, but for the one stale read of a bad one.
+ * The events of a register in a closed loop: again and again a client is drawn and does its next step: it invokes, its
+ * operation takes effect, it completes. So intervals overlap as much as there are clients, and the history is
+ * linearizable by construction, but for the one stale read of a bad one.
  */
 export function* generate(spec: HistorySpec): Generator<Op> {
   const random = Random.fromSeed(spec.seed ?? 1);
@@ -44,20 +51,34 @@ export function* generate(spec: HistorySpec): Generator<Op> {
   let index = 0;
   for (let key = 0; key < (spec.keys ?? 1); key++) {
     const of = spec.keys === undefined ? undefined : key;
-    for (const event of generateKey({ ...spec, operations: Math.round(spec.operations * share) }, random.fork(`key ${key}`))) {
+    for (const event of generateKey(
+      { ...spec, operations: Math.round(spec.operations * share) },
+      random.fork(`key ${key}`),
+    )) {
       yield { ...event, index, time: index++ * 1000, ...(of === undefined ? {} : { key: of }) };
     }
   }
 }
 
 function* generateKey(spec: HistorySpec, random: Random): Generator<Omit<Op, 'index' | 'time'>> {
-  const clients = Array.from({ length: spec.clients }, (_, process): Client => ({ stage: -1, process, f: '', value: null, result: null, outcome: 'ok' }));
+  const clients = Array.from({ length: spec.clients }, (_, process): Client => ({
+    stage: -1,
+    process,
+    f: '',
+    value: null,
+    result: null,
+    outcome: 'ok',
+  }));
   let state: unknown = spec.kind === 'small' ? 0 : null;
   let [invoked, serial, nextProcess] = [0, 0, spec.clients];
   const past: unknown[] = [];
   let staleAt = spec.valid ? Infinity : Math.floor(spec.operations * 0.9);
   let busy = 0;
-  if (spec.kind === 'small') yield* [{ process: nextProcess, type: 'invoke', f: 'write', value: 0 }, { process: nextProcess++, type: 'ok', f: 'write', value: 0 }] as const;
+  if (spec.kind === 'small')
+    yield* [
+      { process: nextProcess, type: 'invoke', f: 'write', value: 0 },
+      { process: nextProcess++, type: 'ok', f: 'write', value: 0 },
+    ] as const;
   while (invoked < spec.operations || busy > 0) {
     const client = clients[random.int(clients.length)] as Client;
     if (client.stage < 0) {
@@ -66,7 +87,12 @@ function* generateKey(spec: HistorySpec, random: Random): Generator<Omit<Op, 'in
         // Of five values every one is always somewhere near: everybody stops, one writes, and reads another value.
         if (busy > 0) continue;
         const { process } = client;
-        yield* [{ process, type: 'invoke', f: 'write', value: 1 }, { process, type: 'ok', f: 'write', value: 1 }, { process, type: 'invoke', f: 'read', value: null }, { process, type: 'ok', f: 'read', value: 2 }] as const;
+        yield* [
+          { process, type: 'invoke', f: 'write', value: 1 },
+          { process, type: 'ok', f: 'write', value: 1 },
+          { process, type: 'invoke', f: 'read', value: null },
+          { process, type: 'ok', f: 'read', value: 2 },
+        ] as const;
         state = 2;
         staleAt = Infinity;
       }
@@ -77,7 +103,8 @@ function* generateKey(spec: HistorySpec, random: Random): Generator<Omit<Op, 'in
       const draw = random.float();
       if (spec.kind === 'uniq' ? draw < 0.5 : draw < 1 / 3) Object.assign(client, { f: 'read', value: null });
       else if (spec.kind === 'uniq' || draw < 2 / 3) Object.assign(client, { f: 'write', value: fresh() });
-      else Object.assign(client, { f: 'cas', value: [spec.kind === 'small' ? random.int(SMALL_VALUES) : state, fresh()] });
+      else
+        Object.assign(client, { f: 'cas', value: [spec.kind === 'small' ? random.int(SMALL_VALUES) : state, fresh()] });
       yield { process: client.process, type: 'invoke', f: client.f, value: client.value };
     } else if (client.stage === 0) {
       client.stage = 1;

@@ -1,7 +1,19 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { any, clients, limit, mix, nemeses, reserve, sequentialKeys, sleep, timeLimit, type OpFunction, type Source } from '../src/generator/index.js';
+import {
+  any,
+  clients,
+  limit,
+  mix,
+  nemeses,
+  reserve,
+  sequentialKeys,
+  sleep,
+  timeLimit,
+  type OpFunction,
+  type Source,
+} from '../src/generator/index.js';
 import { JournalWriter, readHistory } from '../src/history/journal.js';
 import type { Op } from '../src/history/op.js';
 import type { Call, Client, Outcome } from '../src/runner/client.js';
@@ -25,7 +37,9 @@ export interface InterpreterFigure {
  * How many operations a second the interpreter records against a client that answers at once: what a run cannot exceed,
  * whatever the system. Prints and gives the best of three rounds for each setting.
  */
-export async function benchInterpreter(print: (line: string) => void = (line) => process.stdout.write(`${line}\n`)): Promise<readonly InterpreterFigure[]> {
+export async function benchInterpreter(
+  print: (line: string) => void = (line) => process.stdout.write(`${line}\n`),
+): Promise<readonly InterpreterFigure[]> {
   print(`interpreter: ${OPERATIONS} operations of ${THREADS} clients that answer at once, two events each`);
   const figures: InterpreterFigure[] = [];
   for (const [name, generator, journal] of settings()) {
@@ -34,20 +48,41 @@ export async function benchInterpreter(print: (line: string) => void = (line) =>
       const measured = await measure(generator, journal);
       if (measured.seconds < best.seconds) best = measured;
     }
-    const figure = { name, operationsPerSecond: Math.round(OPERATIONS / best.seconds), cpuMicrosecondsPerOperation: (best.cpuSeconds * 1e6) / OPERATIONS };
-    print(`  ${name.padEnd(44)} ${figure.operationsPerSecond.toLocaleString('en').padStart(9)} op/s   ${figure.cpuMicrosecondsPerOperation.toFixed(2)} us CPU/op`);
+    const figure = {
+      name,
+      operationsPerSecond: Math.round(OPERATIONS / best.seconds),
+      cpuMicrosecondsPerOperation: (best.cpuSeconds * 1e6) / OPERATIONS,
+    };
+    print(
+      `  ${name.padEnd(44)} ${figure.operationsPerSecond.toLocaleString('en').padStart(9)} op/s   ` +
+        `${figure.cpuMicrosecondsPerOperation.toFixed(2)} us CPU/op`,
+    );
     figures.push(figure);
   }
   return figures;
 }
 
 function settings(): readonly (readonly [name: string, generator: Source, journal: boolean])[] {
-  const load = any(nemeses(sleep(1e9)), timeLimit(1e9, clients(sequentialKeys(endless(), () => limit(500, registerOps())))));
+  const load = any(
+    nemeses(sleep(1e9)),
+    timeLimit(1e9, clients(sequentialKeys(endless(), () => limit(500, registerOps())))),
+  );
   return [
-    ['one operation over and over, no journal', limit(OPERATIONS, clients(() => ({ f: 'read' }))), false],
+    [
+      'one operation over and over, no journal',
+      limit(
+        OPERATIONS,
+        clients(() => ({ f: 'read' })),
+      ),
+      false,
+    ],
     ['register workload, no journal', limit(OPERATIONS, load), false],
     ['register workload, journal on disk', limit(OPERATIONS, load), true],
-    ['register workload, reserved threads, journal', limit(OPERATIONS, clients(reserve([[3, write]], registerOps()))), true],
+    [
+      'register workload, reserved threads, journal',
+      limit(OPERATIONS, clients(reserve([[3, write]], registerOps()))),
+      true,
+    ],
   ];
 }
 
@@ -58,7 +93,10 @@ function registerOps(): Source {
 
 const read: OpFunction = () => ({ f: 'read' });
 const write: OpFunction = (context) => ({ f: 'write', value: Math.floor(context.draw(0) * 1e6) });
-const cas: OpFunction = (context) => ({ f: 'cas', value: [Math.floor(context.draw(0) * 1e6), Math.floor(context.draw(1) * 1e6)] });
+const cas: OpFunction = (context) => ({
+  f: 'cas',
+  value: [Math.floor(context.draw(0) * 1e6), Math.floor(context.draw(1) * 1e6)],
+});
 
 function* endless(): Iterable<string> {
   for (let i = 0; ; i++) yield `k${i}`;
@@ -106,7 +144,8 @@ async function measure(generator: Source, journal: boolean): Promise<Measurement
     const seconds = (clock.now() - from) / 1e9;
     const cpu = process.cpuUsage(cpuFrom);
     if (events !== 2 * OPERATIONS) throw new Error(`${events} events instead of ${2 * OPERATIONS}`);
-    if (journal && (await readHistory(path)).ops.length !== events) throw new Error('the journal does not hold all events');
+    if (journal && (await readHistory(path)).ops.length !== events)
+      throw new Error('the journal does not hold all events');
     return { seconds, cpuSeconds: (cpu.user + cpu.system) / 1e6 };
   } finally {
     rmSync(folder, { recursive: true, force: true });

@@ -38,8 +38,18 @@ export async function withPaxos<T>(flags: readonly string[], work: (cluster: Ben
   }
 }
 
-/** Each client asks again as soon as it has its answer, for so long; clients are spread over the ports. `bodyOf` makes the n-th request of a client, for POST to `path`. */
-export async function loadOf({ processes }: BenchCluster, ports: readonly number[], clients: number, ms: number, bodyOf: (client: number, n: number) => object, path = '/op'): Promise<Load> {
+/**
+ * Each client asks again as soon as it has its answer, for so long; clients are spread over the ports. `bodyOf` makes
+ * the n-th request of a client, for POST to `path`.
+ */
+export async function loadOf(
+  { processes }: BenchCluster,
+  ports: readonly number[],
+  clients: number,
+  ms: number,
+  bodyOf: (client: number, n: number) => object,
+  path = '/op',
+): Promise<Load> {
   const agent = new Agent({ keepAlive: true, maxSockets: clients });
   const latencies: number[] = [];
   const cpuNow = (): number[] => processes.map(({ pid }) => cpuMs(pid ?? 0));
@@ -55,7 +65,11 @@ export async function loadOf({ processes }: BenchCluster, ports: readonly number
   await Promise.all(Array.from({ length: clients }, (_, id) => client(id)));
   agent.destroy();
   const wallMs = performance.now() - startedMs;
-  return { latencies: latencies.sort((a, b) => a - b), perSecond: latencies.length / (wallMs / 1000), cpu: cpuNow().map((now, i) => Math.round((100 * (now - (before[i] ?? 0))) / wallMs)) };
+  return {
+    latencies: latencies.sort((a, b) => a - b),
+    perSecond: latencies.length / (wallMs / 1000),
+    cpu: cpuNow().map((now, i) => Math.round((100 * (now - (before[i] ?? 0))) / wallMs)),
+  };
 }
 
 /** A quantile in milliseconds, as text. */
@@ -74,7 +88,23 @@ async function start(data: string, flags: readonly string[]): Promise<Omit<Bench
   const address = (port: number | undefined): string => `127.0.0.1:${port}`;
   const processes = clientPorts.map((client, i) => {
     const peers = clientPorts.flatMap((_, j) => (j === i ? [] : [`${j + 1}=${address(ports[NODES + j])}`])).join(',');
-    const argv = [SERVER, '--id', String(i + 1), '--client', address(client), '--peer', address(ports[NODES + i]), '--peers', peers, '--data', join(data, `n${i + 1}`), '--log-level', 'error', '--exit-with-stdin', ...flags];
+    const argv = [
+      SERVER,
+      '--id',
+      String(i + 1),
+      '--client',
+      address(client),
+      '--peer',
+      address(ports[NODES + i]),
+      '--peers',
+      peers,
+      '--data',
+      join(data, `n${i + 1}`),
+      '--log-level',
+      'error',
+      '--exit-with-stdin',
+      ...flags,
+    ];
     execFileSync(process.execPath, [SERVER, 'init', '--id', String(i + 1), '--data', join(data, `n${i + 1}`)]);
     return spawn(process.execPath, argv, { stdio: ['pipe', 'ignore', 'inherit'] });
   });
@@ -96,11 +126,14 @@ async function leaderOf(clientPorts: readonly number[]): Promise<number> {
 export function call(port: number, method: string, path: string, body?: string, agent?: Agent): Promise<string> {
   return new Promise((resolve, reject) => {
     const headers = body === undefined ? {} : { 'content-length': Buffer.byteLength(body) };
-    const sent = request({ host: '127.0.0.1', port, method, path, headers, ...(agent === undefined ? {} : { agent }) }, (response) => {
-      let text = '';
-      response.on('data', (chunk: Buffer) => (text += chunk.toString()));
-      response.on('end', () => (response.statusCode === 200 ? resolve(text) : reject(new Error(text))));
-    });
+    const sent = request(
+      { host: '127.0.0.1', port, method, path, headers, ...(agent === undefined ? {} : { agent }) },
+      (response) => {
+        let text = '';
+        response.on('data', (chunk: Buffer) => (text += chunk.toString()));
+        response.on('end', () => (response.statusCode === 200 ? resolve(text) : reject(new Error(text))));
+      },
+    );
     sent.on('error', reject);
     sent.end(body);
   });
@@ -111,4 +144,3 @@ function cpuMs(pid: number): number {
   const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]?.split(' ') ?? [];
   return 10 * (Number(fields[11]) + Number(fields[12]));
 }
-

@@ -13,7 +13,10 @@ const MODES = ['log', 'read-index', 'lease', 'quorum', 'stale'] as const;
 
 type Print = (line: string) => void;
 
-/** The bundled service with three real nodes on loopback: writes with and without fsync, reads in each mode, and where the time goes. */
+/**
+ * The bundled service with three real nodes on loopback: writes with and without fsync, reads in each mode, and where
+ * the time goes.
+ */
 export async function benchPaxos(print: Print = (line) => void process.stdout.write(`${line}\n`)): Promise<void> {
   await benchWrites(print);
   print('');
@@ -24,29 +27,55 @@ export async function benchPaxos(print: Print = (line) => void process.stdout.wr
 }
 
 async function benchWrites(print: Print): Promise<void> {
-  print(`Paxos writes: 3 nodes on loopback, 10 bytes each, clients at the leader over HTTP, ${MEASURE_MS / 1000} s a row`);
+  print(
+    `Paxos writes: 3 nodes on loopback, 10 bytes each, clients at the leader over HTTP, ${MEASURE_MS / 1000} s a row`,
+  );
   print('disk        clients   writes/s   p50 ms   p99 ms   writes/fsync   leader CPU   follower CPU');
   const rates = new Map<string, number>();
-  for (const [name, flags] of [['fsync', []], ['no fsync', ['--no-sync']], ['one slot', ['--max-pipeline', '1']]] as const) {
+  for (const [name, flags] of [
+    ['fsync', []],
+    ['no fsync', ['--no-sync']],
+    ['one slot', ['--max-pipeline', '1']],
+  ] as const) {
     await withPaxos(flags, async (cluster) => {
       for (const clients of CLIENTS) rates.set(`${name} ${clients}`, await writeRow(name, clients, cluster, print));
     });
   }
   for (const clients of CLIENTS) {
-    print(`durable writes reach ${((100 * (rates.get(`fsync ${clients}`) ?? 0)) / (rates.get(`no fsync ${clients}`) ?? 1)).toFixed(0)} % of those without fsync at ${clients} clients`);
+    print(
+      `durable writes reach ${((100 * (rates.get(`fsync ${clients}`) ?? 0)) / (rates.get(`no fsync ${clients}`) ?? 1)).toFixed(0)} % of those without fsync at ${clients} clients`,
+    );
   }
-  print('one slot: with fsync, and no slot is proposed before the one before it is chosen: neither pipelining nor group commit');
-  for (const clients of CLIENTS) print(`pipelining and group commit give ${((rates.get(`fsync ${clients}`) ?? 0) / (rates.get(`one slot ${clients}`) ?? 1)).toFixed(1)} times the writes of one slot at a time at ${clients} clients`);
+  print(
+    'one slot: with fsync, and no slot is proposed before the one before it is chosen: ' +
+      'neither pipelining nor group commit',
+  );
+  for (const clients of CLIENTS)
+    print(
+      `pipelining and group commit give ${((rates.get(`fsync ${clients}`) ?? 0) / (rates.get(`one slot ${clients}`) ?? 1)).toFixed(1)} times the writes of one slot at a time at ${clients} clients`,
+    );
 }
 
 async function writeRow(name: string, clients: number, cluster: BenchCluster, print: Print): Promise<number> {
   const port = cluster.clientPorts[cluster.leader] ?? 0;
-  const write = (id: number, n: number): object => ({ f: 'write', key: `k${id}`, value: `v${String(n).padStart(9, '0')}` });
+  const write = (id: number, n: number): object => ({
+    f: 'write',
+    key: `k${id}`,
+    value: `v${String(n).padStart(9, '0')}`,
+  });
   await loadOf(cluster, [port], clients, WARM_UP_MS, write);
   const fsyncsBefore = await fsyncsOf(port);
   const load = await loadOf(cluster, [port], clients, MEASURE_MS, write);
   const used = (await fsyncsOf(port)) - fsyncsBefore;
-  const cells = [name.padEnd(10), String(clients).padStart(8), load.perSecond.toFixed(0).padStart(10), quantileText(load, 0.5).padStart(8), quantileText(load, 0.99).padStart(8), (used === 0 ? '-' : (load.latencies.length / used).toFixed(1)).padStart(14), ...cpuCells(load.cpu, cluster.leader)];
+  const cells = [
+    name.padEnd(10),
+    String(clients).padStart(8),
+    load.perSecond.toFixed(0).padStart(10),
+    quantileText(load, 0.5).padStart(8),
+    quantileText(load, 0.99).padStart(8),
+    (used === 0 ? '-' : (load.latencies.length / used).toFixed(1)).padStart(14),
+    ...cpuCells(load.cpu, cluster.leader),
+  ];
   print(cells.join(' '));
   return load.perSecond;
 }
@@ -59,7 +88,11 @@ async function benchReads(print: Print): Promise<void> {
     const { clientPorts, leader } = cluster;
     const at = clientPorts[leader] ?? 0;
     await loadOf(cluster, [at], READERS, WARM_UP_MS, (id) => ({ f: 'write', key: `k${id}`, value: id }));
-    const places = [['leader', [at]], ['followers', clientPorts.filter((port) => port !== at)], ['all nodes', clientPorts]] as const;
+    const places = [
+      ['leader', [at]],
+      ['followers', clientPorts.filter((port) => port !== at)],
+      ['all nodes', clientPorts],
+    ] as const;
     for (const [place, ports] of places) {
       let logged = 0;
       for (const via of MODES) {
@@ -67,7 +100,17 @@ async function benchReads(print: Print): Promise<void> {
         await loadOf(cluster, ports, READERS, WARM_UP_MS, read);
         const load = await loadOf(cluster, ports, READERS, MEASURE_MS, read);
         if (via === 'log') logged = load.perSecond;
-        print([via.padEnd(12), place.padEnd(10), load.perSecond.toFixed(0).padStart(9), quantileText(load, 0.5).padStart(8), quantileText(load, 0.99).padStart(8), ...cpuCells(load.cpu, leader), `${(load.perSecond / logged).toFixed(1)} x`.padStart(20)].join(' '));
+        print(
+          [
+            via.padEnd(12),
+            place.padEnd(10),
+            load.perSecond.toFixed(0).padStart(9),
+            quantileText(load, 0.5).padStart(8),
+            quantileText(load, 0.99).padStart(8),
+            ...cpuCells(load.cpu, leader),
+            `${(load.perSecond / logged).toFixed(1)} x`.padStart(20),
+          ].join(' '),
+        );
       }
     }
   });
@@ -75,30 +118,55 @@ async function benchReads(print: Print): Promise<void> {
 
 /** Snapshots of a large state while writes go on: what they cost, and for how long a node stands still for them. */
 export async function benchSnapshots(print: Print): Promise<void> {
-  print(`Paxos snapshots: ${KEYS} keys, ${SNAPSHOT_CLIENTS} clients writing at the leader, ${SNAPSHOT_MS / 1000} s a row`);
-  print('a snapshot every   taken at the leader   writes/s   p50 ms   p99 ms   max ms   longest stop of a node ms   of its filling ms');
+  print(
+    `Paxos snapshots: ${KEYS} keys, ${SNAPSHOT_CLIENTS} clients writing at the leader, ${SNAPSHOT_MS / 1000} s a row`,
+  );
+  print(
+    'a snapshot every   taken at the leader   writes/s   p50 ms   p99 ms   max ms   longest stop of a node ' +
+      'ms   of its filling ms',
+  );
   for (const every of [0, 5000]) {
     await withPaxos(['--snapshot-every', String(every)], async (cluster) => {
       const port = cluster.clientPorts[cluster.leader] ?? 0;
       const each = KEYS / FILLERS;
       await Promise.all(Array.from({ length: FILLERS }, (_, id) => fill(port, id * each, each)));
       const filling = await Promise.all(cluster.clientPorts.map(stateOf));
-      const load = await loadOf(cluster, [port], SNAPSHOT_CLIENTS, SNAPSHOT_MS, (id, n) => ({ f: 'write', key: `key${(id * 7919 + n * 104729) % KEYS}`, value: 'v'.repeat(20) }));
+      const load = await loadOf(cluster, [port], SNAPSHOT_CLIENTS, SNAPSHOT_MS, (id, n) => ({
+        f: 'write',
+        key: `key${(id * 7919 + n * 104729) % KEYS}`,
+        value: 'v'.repeat(20),
+      }));
       const states = await Promise.all(cluster.clientPorts.map(stateOf));
-      const taken = (states[cluster.leader]?.counters.snapshotsTaken ?? 0) - (filling[cluster.leader]?.counters.snapshotsTaken ?? 0);
+      const taken =
+        (states[cluster.leader]?.counters.snapshotsTaken ?? 0) -
+        (filling[cluster.leader]?.counters.snapshotsTaken ?? 0);
       const stop = (of: typeof states): string => String(Math.max(...of.map(({ longestStopMs }) => longestStopMs)));
-      print([(every === 0 ? 'none' : String(every)).padEnd(16), String(taken).padStart(21), load.perSecond.toFixed(0).padStart(10), quantileText(load, 0.5).padStart(8), quantileText(load, 0.99).padStart(8), (load.latencies.at(-1) ?? NaN).toFixed(0).padStart(8), stop(states).padStart(27), stop(filling).padStart(19)].join(' '));
+      print(
+        [
+          (every === 0 ? 'none' : String(every)).padEnd(16),
+          String(taken).padStart(21),
+          load.perSecond.toFixed(0).padStart(10),
+          quantileText(load, 0.5).padStart(8),
+          quantileText(load, 0.99).padStart(8),
+          (load.latencies.at(-1) ?? NaN).toFixed(0).padStart(8),
+          stop(states).padStart(27),
+          stop(filling).padStart(19),
+        ].join(' '),
+      );
     });
   }
 }
 
 async function fill(port: number, from: number, count: number): Promise<void> {
   const agent = new Agent({ keepAlive: true, maxSockets: 1 });
-  for (let key = from; key < from + count; key++) await call(port, 'POST', '/op', JSON.stringify({ f: 'write', key: `key${key}`, value: 'v'.repeat(20) }), agent);
+  for (let key = from; key < from + count; key++)
+    await call(port, 'POST', '/op', JSON.stringify({ f: 'write', key: `key${key}`, value: 'v'.repeat(20) }), agent);
   agent.destroy();
 }
 
-async function stateOf(port: number): Promise<{ readonly longestStopMs: number; readonly counters: { readonly snapshotsTaken: number } }> {
+async function stateOf(
+  port: number,
+): Promise<{ readonly longestStopMs: number; readonly counters: { readonly snapshotsTaken: number } }> {
   return JSON.parse(await call(port, 'GET', '/status')) as Awaited<ReturnType<typeof stateOf>>;
 }
 

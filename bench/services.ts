@@ -1,8 +1,17 @@
 import type { Service } from '../checkers/testing/long-run.js';
 import type { Random } from '../src/index.js';
 
-/** Objects that answer at once, for histories of any length; a state is changed in place. Elements are the number of their invocation: unique. */
-const either = (random: Random, insert: string, remove: string, serial: number): { readonly f: string; readonly value: unknown } => (random.int(2) === 0 ? { f: insert, value: serial } : { f: remove, value: null });
+/**
+ * Objects that answer at once, for histories of any length; a state is changed in place. Elements are the number of
+ * their invocation: unique.
+ */
+const either = (
+  random: Random,
+  insert: string,
+  remove: string,
+  serial: number,
+): { readonly f: string; readonly value: unknown } =>
+  random.int(2) === 0 ? { f: insert, value: serial } : { f: remove, value: null };
 
 class Fifo {
   readonly items: number[] = [];
@@ -16,7 +25,10 @@ export const fifoQueue: Service<Fifo> = {
   ask: (serial, _state, random) => either(random, 'enqueue', 'dequeue', serial),
   answer: (state, f, value) => {
     if (f === 'enqueue') state.items.push(value as number);
-    return { result: f === 'enqueue' ? value : (state.items[state.head] === undefined ? null : state.items[state.head++]), state };
+    return {
+      result: f === 'enqueue' ? value : state.items[state.head] === undefined ? null : state.items[state.head++],
+      state,
+    };
   },
 };
 
@@ -43,12 +55,16 @@ export const stack: Service<number[]> = {
   },
 };
 
-/** A priority queue whose elements come with growing priorities, half of them out of turn by a little: all are different, and it stays short enough for a sorted list. */
+/**
+ * A priority queue whose elements come with growing priorities, half of them out of turn by a little: all are
+ * different, and it stays short enough for a sorted list.
+ */
 export const priorityQueue: Service<number[]> = {
   get init() {
     return [];
   },
-  ask: (serial, _state, random) => either(random, 'insert', 'extract-min', (serial - random.int(2) * random.int(50)) * 64 + (serial % 64)),
+  ask: (serial, _state, random) =>
+    either(random, 'insert', 'extract-min', (serial - random.int(2) * random.int(50)) * 64 + (serial % 64)),
   answer: (state, f, value) => {
     if (f === 'extract-min') return { result: state.shift() ?? null, state };
     let at = state.length;
@@ -58,7 +74,9 @@ export const priorityQueue: Service<number[]> = {
   },
 };
 
-/** A set of few elements, of which each is added, removed and asked for over and over; nothing is answered to changes. */
+/**
+ * A set of few elements, of which each is added, removed and asked for over and over; nothing is answered to changes.
+ */
 export const memberSet: Service<Set<number>> = {
   get init() {
     return new Set<number>();
@@ -84,7 +102,14 @@ export const counter: Service<number> = {
 export const mutex: Service<boolean> = {
   init: false,
   ask: (_serial, held) => (held ? { f: 'release', value: null } : { f: 'acquire', value: null }),
-  answer: (held, f) => (f === 'acquire' ? (held ? undefined : { result: null, state: true }) : held ? { result: null, state: false } : undefined),
+  answer: (held, f) =>
+    f === 'acquire'
+      ? held
+        ? undefined
+        : { result: null, state: true }
+      : held
+        ? { result: null, state: false }
+        : undefined,
 };
 
 export const uniqueIds: Service<number> = {
@@ -98,7 +123,19 @@ export const multiRegister: Service<{ x: number | null; y: number | null }> = {
   get init() {
     return { x: null, y: null };
   },
-  ask: (serial, _state, random) => ({ f: 'txn', value: random.int(2) === 0 ? [['r', 'x', null], ['r', 'y', null]] : [['w', 'x', serial], ['w', 'y', serial]] }),
+  ask: (serial, _state, random) => ({
+    f: 'txn',
+    value:
+      random.int(2) === 0
+        ? [
+            ['r', 'x', null],
+            ['r', 'y', null],
+          ]
+        : [
+            ['w', 'x', serial],
+            ['w', 'y', serial],
+          ],
+  }),
   answer: (state, _f, value) => {
     const steps = value as readonly (readonly ['r' | 'w', 'x' | 'y', number | null])[];
     return {

@@ -36,9 +36,15 @@ const AREAS: Areas = [
 type Print = (line: string) => void;
 type Faults = 'none' | 'all nemeses';
 
-/** How fast simulated runs of the bundled service are, judging included: on one core, on all of them, and what takes the time. */
+/**
+ * How fast simulated runs of the bundled service are, judging included: on one core, on all of them, and what takes the
+ * time.
+ */
 export async function benchSimulation(print: Print = (line) => void process.stdout.write(`${line}\n`)): Promise<void> {
-  print(`simulated Paxos: ${NODES} nodes, ${CLIENTS} clients, ${RATE} operations a second in all, ${SECONDS} simulated seconds, judged; processor time of a run`);
+  print(
+    `simulated Paxos: ${NODES} nodes, ${CLIENTS} clients, ${RATE} operations a second in all, ` +
+      `${SECONDS} simulated seconds, judged; processor time of a run`,
+  );
   print('faults        operations   best ms   median ms   times real time, best   median');
   for (const faults of ['none', 'all nemeses'] as const) print(await speedRow(faults));
   print('');
@@ -46,7 +52,8 @@ export async function benchSimulation(print: Print = (line) => void process.stdo
   print('');
   print('where the time goes without faults');
   const shares = await timeByArea(AREAS, () => inTurn(plansOf('none', RUNS)));
-  for (const [area, share] of shares) if (share >= 0.005) print(`  ${area.padEnd(44)} ${(100 * share).toFixed(1).padStart(5)} %`);
+  for (const [area, share] of shares)
+    if (share >= 0.005) print(`  ${area.padEnd(44)} ${(100 * share).toFixed(1).padStart(5)} %`);
 }
 
 /** In a quiet world, and with the usual options: how long a run takes is not to depend on what its seed draws. */
@@ -79,26 +86,40 @@ async function speedRow(faults: Faults): Promise<string> {
     const before = process.cpuUsage();
     const { ops } = await runOnce(plan, never);
     const { user, system } = process.cpuUsage(before);
-    measured.push({ ms: (user + system) / 1000, operations: ops.filter(({ type, process: by }) => type === 'invoke' && typeof by === 'number').length });
+    measured.push({
+      ms: (user + system) / 1000,
+      operations: ops.filter(({ type, process: by }) => type === 'invoke' && typeof by === 'number').length,
+    });
   }
   const times = measured.map(({ ms }) => ms).sort((a, b) => a - b);
   const [best, median] = [times[0] ?? NaN, times[times.length >> 1] ?? NaN];
   const operations = measured.reduce((sum, run) => sum + run.operations, 0) / measured.length;
   const timesReal = (ms: number): string => ((SECONDS * 1000) / ms).toFixed(0);
-  return [faults.padEnd(12), operations.toFixed(0).padStart(11), best.toFixed(0).padStart(9), median.toFixed(0).padStart(11), timesReal(best).padStart(23), timesReal(median).padStart(8)].join(' ');
+  return [
+    faults.padEnd(12),
+    operations.toFixed(0).padStart(11),
+    best.toFixed(0).padStart(9),
+    median.toFixed(0).padStart(11),
+    timesReal(best).padStart(23),
+    timesReal(median).padStart(8),
+  ].join(' ');
 }
 
 async function wholeRuns(): Promise<string> {
   const cores = availableParallelism();
   await using pool = new Pool(cores);
-  const all = (plans: readonly StoredPlan[]): Promise<unknown> => Promise.all(plans.map((plan) => pool.run(plan, never)));
+  const all = (plans: readonly StoredPlan[]): Promise<unknown> =>
+    Promise.all(plans.map((plan) => pool.run(plan, never)));
   await all(plansOf('none', WARM_UP * cores));
   const [begun, before] = [performance.now(), process.cpuUsage()];
   await all(plansOf('none', POOL_RUNS));
   const seconds = (performance.now() - begun) / 1000;
   const { user, system } = process.cpuUsage(before);
   const share = (user + system) / 1e6 / (seconds * cores);
-  return `${(POOL_RUNS / seconds).toFixed(1)} whole runs a second on ${cores} cores, of which they got ${(100 * share).toFixed(0)} %: ${(POOL_RUNS / seconds / share).toFixed(1)} on cores that have nothing else to do`;
+  return (
+    `${(POOL_RUNS / seconds).toFixed(1)} whole runs a second on ${cores} cores, of which they got ` +
+    `${(100 * share).toFixed(0)} %: ${(POOL_RUNS / seconds / share).toFixed(1)} on cores that have nothing else to do`
+  );
 }
 
 async function inTurn(plans: readonly StoredPlan[]): Promise<void> {

@@ -7,10 +7,14 @@ export type Areas = readonly (readonly [fragment: string, name: string])[];
 const INTERVAL_US = 250;
 
 /**
- * The shares of the processor's time that code of each area takes while something runs, largest first. What belongs to nobody (Node, a library) counts for the area that called it; the garbage
- * collector is an area of its own. By samples, so that nothing is measured that would cost more by being measured.
+ * The shares of the processor's time that code of each area takes while something runs, largest first. What belongs to
+ * nobody (Node, a library) counts for the area that called it; the garbage collector is an area of its own. By samples,
+ * so that nothing is measured that would cost more by being measured.
  */
-export async function timeByArea(areas: Areas, run: () => Promise<void>): Promise<readonly (readonly [area: string, share: number])[]> {
+export async function timeByArea(
+  areas: Areas,
+  run: () => Promise<void>,
+): Promise<readonly (readonly [area: string, share: number])[]> {
   const session = new Session();
   session.connect();
   await session.post('Profiler.enable');
@@ -22,7 +26,10 @@ export async function timeByArea(areas: Areas, run: () => Promise<void>): Promis
   return sharesOf(profile, areas);
 }
 
-function sharesOf({ nodes, samples = [], timeDeltas = [] }: Profiler.Profile, areas: Areas): readonly (readonly [string, number])[] {
+function sharesOf(
+  { nodes, samples = [], timeDeltas = [] }: Profiler.Profile,
+  areas: Areas,
+): readonly (readonly [string, number])[] {
   const byNode = areaByNode(nodes, areas);
   const times = new Map<string, number>();
   samples.forEach((node, i) => {
@@ -39,8 +46,16 @@ const IDLE = 'idle';
 function areaByNode(nodes: readonly Profiler.ProfileNode[], areas: Areas): ReadonlyMap<number, string> {
   const parents = new Map(nodes.flatMap(({ id, children = [] }) => children.map((child) => [child, id] as const)));
   const found = new Map<number, string>();
-  for (const { id, callFrame: { url, functionName } } of nodes) {
-    const own = functionName === '(idle)' ? IDLE : functionName === '(garbage collector)' ? 'garbage collector' : areas.find(([fragment]) => url.includes(fragment))?.[1];
+  for (const {
+    id,
+    callFrame: { url, functionName },
+  } of nodes) {
+    const own =
+      functionName === '(idle)'
+        ? IDLE
+        : functionName === '(garbage collector)'
+          ? 'garbage collector'
+          : areas.find(([fragment]) => url.includes(fragment))?.[1];
     found.set(id, own ?? found.get(parents.get(id) ?? -1) ?? 'event loop of Node');
   }
   return found;

@@ -12,14 +12,23 @@ const MOST_TO_SEARCH = 5_000;
 const SEARCHED_MS = 300;
 
 /**
- * Judges a history against a model, on all cores where that pays; and if it is a register that is not linearizable, tells which weaker promises it keeps all the same.
- * Throws FaultlineError (usage) as checkTable does.
+ * Judges a history against a model, on all cores where that pays; and if it is a register that is not linearizable,
+ * tells which weaker promises it keeps all the same. Throws FaultlineError (usage) as checkTable does.
  */
-export async function checkHistory(table: OpTable, model: string | AnyModel, options: CheckOptions): Promise<CheckResult> {
+export async function checkHistory(
+  table: OpTable,
+  model: string | AnyModel,
+  options: CheckOptions,
+): Promise<CheckResult> {
   const chosen = modelOf(model);
   const result = (await checkInParallel(table, chosen, options)) ?? checkTable(table, chosen, options);
   const searched = result.details?.searched !== 0;
-  if (result.valid !== false || chosen.register === undefined || table.size > (searched ? MOST_TO_SEARCH : MOST_FOR_PROMISES)) return result;
+  if (
+    result.valid !== false ||
+    chosen.register === undefined ||
+    table.size > (searched ? MOST_TO_SEARCH : MOST_FOR_PROMISES)
+  )
+    return result;
   const promises = weakerPromises(operationsIn(table), {
     initial: chosen.init(options.initial),
     linearizable: false,
@@ -27,7 +36,11 @@ export async function checkHistory(table: OpTable, model: string | AnyModel, opt
     memoryLimitBytes: options.memoryLimitBytes,
   });
   const isKnown = promises.undecided.length < LEVELS.length;
-  return { ...result, summary: isKnown ? `${result.summary}; what it keeps: ${promises.summary}` : result.summary, details: { ...result.details, promises } };
+  return {
+    ...result,
+    summary: isKnown ? `${result.summary}; what it keeps: ${promises.summary}` : result.summary,
+    details: { ...result.details, promises },
+  };
 }
 
 /** The operations of a table as objects. */

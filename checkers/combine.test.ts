@@ -5,11 +5,23 @@ import { checkerOf, checkers, standardCheckers } from './index.js';
 import { CONTEXT, history } from './testing/script.js';
 
 function fake(judges: Checker['judges'], valid: Verdict): Checker {
-  return { name: `${judges}-${valid}`, description: '', judges, check: async (): Promise<CheckResult> => ({ valid, summary: `${judges} ${valid}`, anomalies: [] }) };
+  return {
+    name: `${judges}-${valid}`,
+    description: '',
+    judges,
+    check: async (): Promise<CheckResult> => ({ valid, summary: `${judges} ${valid}`, anomalies: [] }),
+  };
 }
 
 function throwing(error: unknown): Checker {
-  return { name: 'broken', description: '', judges: 'safety', check: async () => { throw error; } };
+  return {
+    name: 'broken',
+    description: '',
+    judges: 'safety',
+    check: async () => {
+      throw error;
+    },
+  };
 }
 
 const of = (...parts: readonly Checker[]): ReturnType<typeof judge> => judge(parts, history(), CONTEXT);
@@ -27,17 +39,25 @@ describe('judge', () => {
   });
 
   it('says safe but stuck', async () => {
-    expect((await of(fake('safety', true), fake('liveness', false))).summary).toBe('invalid: safe but stuck: liveness false');
+    expect((await of(fake('safety', true), fake('liveness', false))).summary).toBe(
+      'invalid: safe but stuck: liveness false',
+    );
   });
 
   it('isolates a crash: no verdict of its own, none of true for the run, no harm to a false', async () => {
     const crash = throwing(new Error('oops'));
-    expect(await of(crash, fake('safety', true))).toMatchObject({ valid: 'unknown', crashed: ['broken'], outcomes: [{ status: 'crash', error: 'oops' }, { status: 'judged' }] });
+    expect(await of(crash, fake('safety', true))).toMatchObject({
+      valid: 'unknown',
+      crashed: ['broken'],
+      outcomes: [{ status: 'crash', error: 'oops' }, { status: 'judged' }],
+    });
     expect(await of(crash, fake('safety', false))).toMatchObject({ valid: false, kind: 'safety', crashed: ['broken'] });
   });
 
   it('passes on a mistake of the caller', async () => {
-    await expect(of(throwing(new FaultlineError('x', 'wrong model', { kind: 'usage' })))).rejects.toThrow('wrong model');
+    await expect(of(throwing(new FaultlineError('x', 'wrong model', { kind: 'usage' })))).rejects.toThrow(
+      'wrong model',
+    );
   });
 
   it('takes a verdict that is none for a crash', async () => {
@@ -47,8 +67,11 @@ describe('judge', () => {
 
 describe('the registry of checkers', () => {
   it('makes checkers by name and refuses what it does not know', () => {
-    expect(checkerOf({ checker: 'linearizable', options: { model: 'register', init: null } }).name).toBe('linearizable');
-    for (const [name, make] of Object.entries(checkers)) if (name !== 'linearizable') expect(make().name.split('/')[0]).toBe(name);
+    expect(checkerOf({ checker: 'linearizable', options: { model: 'register', init: null } }).name).toBe(
+      'linearizable',
+    );
+    for (const [name, make] of Object.entries(checkers))
+      if (name !== 'linearizable') expect(make().name.split('/')[0]).toBe(name);
     expect(() => checkerOf({ checker: 'linear' })).toThrow(/no checker "linear"/);
     expect(() => checkerOf({ checker: 'append', options: { speed: 1 } })).toThrow(/checker append/);
     expect(() => checkerOf({ checker: 'linearizable' })).toThrow(/checker linearizable: model/);

@@ -1,10 +1,31 @@
-import { EXIT, FaultlineError, mergeVerdicts, messageOf, type CheckContext, type Checker, type CheckResult, type History, type Verdict } from '../src/index.js';
+import {
+  EXIT,
+  FaultlineError,
+  mergeVerdicts,
+  messageOf,
+  type CheckContext,
+  type Checker,
+  type CheckResult,
+  type History,
+  type Verdict,
+} from '../src/index.js';
 import { unlessMistyped } from './linearizable/mistyped.js';
 
 /** What came of one checker: a verdict, or a crash of the tool, which is no verdict. */
 export type CheckerOutcome =
-  | { readonly name: string; readonly judges: Checker['judges']; readonly status: 'judged'; readonly result: CheckResult }
-  | { readonly name: string; readonly judges: Checker['judges']; readonly status: 'crash'; readonly error: string; readonly stack?: string };
+  | {
+      readonly name: string;
+      readonly judges: Checker['judges'];
+      readonly status: 'judged';
+      readonly result: CheckResult;
+    }
+  | {
+      readonly name: string;
+      readonly judges: Checker['judges'];
+      readonly status: 'crash';
+      readonly error: string;
+      readonly stack?: string;
+    };
 
 /** The verdict over all checkers. */
 export interface Judgement {
@@ -23,17 +44,22 @@ const BY_WEIGHT: readonly Checker['judges'][] = ['safety', 'liveness', 'coverage
 
 /**
  * Runs checkers over a history, one after the other, each isolated from the others' crashes.
- * Throws FaultlineError (usage) only: a history or options that a checker cannot be asked about are the caller's mistake.
+ * Throws FaultlineError (usage) only: a history or options that a checker cannot be asked about are the caller's
+ * mistake.
  */
 export async function judge(checkers: readonly Checker[], history: History, context: CheckContext): Promise<Judgement> {
   const outcomes: CheckerOutcome[] = [];
   const models = checkers.flatMap(({ model }) => model ?? []);
   for (const checker of checkers) outcomes.push(await outcomeOf(checker, history, { ...context, models }));
-  const judged = outcomes.flatMap((outcome) => (outcome.status === 'judged' ? [{ ...outcome, valid: verdictOf(outcome) }] : []));
+  const judged = outcomes.flatMap((outcome) =>
+    outcome.status === 'judged' ? [{ ...outcome, valid: verdictOf(outcome) }] : [],
+  );
   const crashed = outcomes.flatMap((outcome) => (outcome.status === 'crash' ? outcome.name : []));
   const merged = mergeVerdicts(judged.map(({ valid }) => valid));
   const valid = merged === true && crashed.length > 0 ? 'unknown' : merged;
-  const decisive = BY_WEIGHT.flatMap((judges) => judged.filter((outcome) => outcome.judges === judges && outcome.valid === valid))[0];
+  const decisive = BY_WEIGHT.flatMap((judges) =>
+    judged.filter((outcome) => outcome.judges === judges && outcome.valid === valid),
+  )[0];
   const kind = valid === true ? undefined : decisive?.judges;
   return { valid, kind, crashed, summary: summaryOf(valid, kind, crashed, decisive?.result.summary), outcomes };
 }
@@ -43,7 +69,9 @@ async function outcomeOf(checker: Checker, history: History, context: CheckConte
   try {
     const result = await unlessMistyped(() => checker.check(history, context));
     if (result.valid !== true && result.valid !== false && result.valid !== 'unknown') {
-      throw new FaultlineError('bad-checker', `the checker ${name} gave the verdict ${String(result.valid)}`, { hint: 'A verdict is true, false or "unknown".' });
+      throw new FaultlineError('bad-checker', `the checker ${name} gave the verdict ${String(result.valid)}`, {
+        hint: 'A verdict is true, false or "unknown".',
+      });
     }
     return { name, judges, status: 'judged', result };
   } catch (error) {
@@ -58,9 +86,15 @@ function verdictOf({ judges, result }: Extract<CheckerOutcome, { status: 'judged
   return judges === 'coverage' && result.valid === false ? 'unknown' : result.valid;
 }
 
-function summaryOf(valid: Verdict, kind: Judgement['kind'], crashed: readonly string[], decisive: string | undefined): string {
+function summaryOf(
+  valid: Verdict,
+  kind: Judgement['kind'],
+  crashed: readonly string[],
+  decisive: string | undefined,
+): string {
   const crash = crashed.length === 0 ? '' : ` (checker crashed: ${crashed.join(', ')})`;
   if (valid === true) return 'valid';
-  if (valid === false) return `${kind === 'liveness' ? 'invalid: safe but stuck' : 'invalid: safety violated'}: ${decisive ?? ''}${crash}`;
+  if (valid === false)
+    return `${kind === 'liveness' ? 'invalid: safe but stuck' : 'invalid: safety violated'}: ${decisive ?? ''}${crash}`;
   return decisive === undefined ? `no verdict${crash}` : `unknown: ${decisive}${crash}`;
 }

@@ -27,12 +27,17 @@ export * from './streaming/index.js';
 /** Makes a checker of its options. Throws FaultlineError (usage) for options it does not know. */
 export type CheckerFactory = (options?: unknown) => Checker;
 
-const MODEL = z.custom<string | AnyModel>((model) => typeof model === 'string' || (typeof model === 'object' && model !== null && 'step' in model), 'the name of a model is needed, or what defineModel gives');
+const MODEL = z.custom<string | AnyModel>(
+  (model) => typeof model === 'string' || (typeof model === 'object' && model !== null && 'step' in model),
+  'the name of a model is needed, or what defineModel gives',
+);
 
 // Made once: to make a schema, and to use it for the first time, takes longer than to judge a short history.
 const NO_OPTIONS = z.strictObject({});
 const LINEARIZABLE_OPTIONS = z.strictObject({ model: MODEL, init: z.unknown() }).partial({ init: true });
-const CONSISTENCY_OPTIONS = z.strictObject({ level: z.enum(LEVELS).default('sequential'), init: z.unknown() }).partial({ init: true });
+const CONSISTENCY_OPTIONS = z
+  .strictObject({ level: z.enum(LEVELS).default('sequential'), init: z.unknown() })
+  .partial({ init: true });
 
 /** The checkers by name: what a workload refers to. */
 export const checkers: Readonly<Record<string, CheckerFactory>> = {
@@ -52,12 +57,18 @@ export const checkers: Readonly<Record<string, CheckerFactory>> = {
 /** The checkers of every run, besides the workload's. */
 export const standardCheckers: readonly Checker[] = [stats, liveness, coverage];
 
-/** The checker that a workload refers to, or brings along. Throws FaultlineError `unknown-checker` or `bad-checker-options` (usage). */
+/**
+ * The checker that a workload refers to, or brings along. Throws FaultlineError `unknown-checker` or
+ * `bad-checker-options` (usage).
+ */
 export function checkerOf(ref: CheckerRef): Checker {
   if (!('checker' in ref)) return ref;
   const factory = checkers[ref.checker];
   if (factory !== undefined) return factory(ref.options);
-  throw new FaultlineError('unknown-checker', `there is no checker "${ref.checker}"`, { kind: 'usage', hint: `Known are: ${Object.keys(checkers).join(', ')}.` });
+  throw new FaultlineError('unknown-checker', `there is no checker "${ref.checker}"`, {
+    kind: 'usage',
+    hint: `Known are: ${Object.keys(checkers).join(', ')}.`,
+  });
 }
 
 function without(checker: Checker): CheckerFactory {
@@ -71,8 +82,12 @@ function parsed<T extends z.ZodType>(name: string, schema: T, options: unknown):
   const result = schema.safeParse(options ?? {});
   if (result.success) return result.data;
   const issue = result.error.issues[0];
-  throw new FaultlineError('bad-checker-options', `checker ${name}: ${[...(issue?.path ?? []), issue?.message ?? 'bad options'].join(': ')}`, {
-    kind: 'usage',
-    hint: 'See the reference of checkers for its options.',
-  });
+  throw new FaultlineError(
+    'bad-checker-options',
+    `checker ${name}: ${[...(issue?.path ?? []), issue?.message ?? 'bad options'].join(': ')}`,
+    {
+      kind: 'usage',
+      hint: 'See the reference of checkers for its options.',
+    },
+  );
 }

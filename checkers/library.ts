@@ -1,6 +1,6 @@
 /**
- * The checkers as a library: `import { checkLinearizable, registerModel } from 'faultline/checkers'`. It starts no process, reads no file, and loads no
- * npm package. docs/library.md teaches it by examples.
+ * The checkers as a library: `import { checkLinearizable, registerModel } from 'faultline/checkers'`. It starts no
+ * process, reads no file, and loads no npm package. docs/library.md teaches it by examples.
  */
 import { assertModel, FaultlineError, tableOf, type Anomaly, type Verdict } from '../src/index.js';
 import { judgeLevel, PROMISES, type Level } from './consistency/index.js';
@@ -10,7 +10,17 @@ import type { Explained } from './linearizable/explanation.js';
 import { modelOf, whoKnows, type AnyModel } from './linearizable/models/index.js';
 import { checkInParallel } from './linearizable/parallel.js';
 
-export { defineModel, FaultlineError, type Anomaly, type Key, type ModelByAnswers, type ModelBySteps, type Operation, type OpType, type Verdict } from '../src/index.js';
+export {
+  defineModel,
+  FaultlineError,
+  type Anomaly,
+  type Key,
+  type ModelByAnswers,
+  type ModelBySteps,
+  type Operation,
+  type OpType,
+  type Verdict,
+} from '../src/index.js';
 export { PROMISES, type Level } from './consistency/index.js';
 export type { Explained, ExplainedOperation, ExplainedStep } from './linearizable/explanation.js';
 export type { Model, ModelOp } from './linearizable/model.js';
@@ -56,9 +66,10 @@ export interface LinearizabilityResult extends Result {
 const LIMITS = { timeLimitMs: 60_000, memoryLimitBytes: 2 ** 31 };
 
 /**
- * Judges whether a history is linearizable as a model: whether every operation can have taken effect at one instant between its invocation and its completion,
- * each key on its own. `model`: an exported model, its name, or one's own. Throws FaultlineError (usage) for a history that is none, an operation that the model
- * does not know, or an unknown model.
+ * Judges whether a history is linearizable as a model: whether every operation can have taken effect at one instant
+ * between its invocation and its completion, each key on its own. `model`: an exported model, its name, or one's own.
+ * Throws FaultlineError (usage) for a history that is none, an operation that the model does not know, or an unknown
+ * model.
  *
  * @example
  * checkLinearizable([
@@ -66,37 +77,64 @@ const LIMITS = { timeLimitMs: 60_000, memoryLimitBytes: 2 ** 31 };
  *   { f: 'read', result: 0, start: 2, end: 3 },
  * ], registerModel, { initial: 0 }).valid; // false
  */
-export function checkLinearizable(history: GivenHistory, model: string | AnyModel, options: LibraryOptions = {}): LinearizabilityResult {
+export function checkLinearizable(
+  history: GivenHistory,
+  model: string | AnyModel,
+  options: LibraryOptions = {},
+): LinearizabilityResult {
   const { given, chosen, limits } = accepted(history, model, options);
   return linearizabilityResult(checkTable(tableOf(given.operations), chosen, limits), given);
 }
 
 /** The same on all cores: worth it for long histories of many keys, and models of ours. */
-export async function checkLinearizableParallel(history: GivenHistory, model: string | AnyModel, options: LibraryOptions = {}): Promise<LinearizabilityResult> {
+export async function checkLinearizableParallel(
+  history: GivenHistory,
+  model: string | AnyModel,
+  options: LibraryOptions = {},
+): Promise<LinearizabilityResult> {
   const { given, chosen, limits } = accepted(history, model, options);
   const table = tableOf(given.operations);
-  return linearizabilityResult((await checkInParallel(table, chosen, limits)) ?? checkTable(table, chosen, limits), given);
+  return linearizabilityResult(
+    (await checkInParallel(table, chosen, limits)) ?? checkTable(table, chosen, limits),
+    given,
+  );
 }
 
 /**
- * Judges a promise weaker than linearizability, for registers with read, write and cas: see PROMISES. Sessions are processes.
- * Throws FaultlineError (usage) as checkLinearizable does, for an unknown level, and for a history without processes.
+ * Judges a promise weaker than linearizability, for registers with read, write and cas: see PROMISES. Sessions are
+ * processes. Throws FaultlineError (usage) as checkLinearizable does, for an unknown level, and for a history without
+ * processes.
  */
 export function checkPromise(level: Level, history: GivenHistory, options: LibraryOptions = {}): Result {
-  if (!Object.hasOwn(PROMISES, level)) throw new FaultlineError('unknown-level', `there is no promise "${String(level)}"`, { kind: 'usage', hint: `Known are: ${Object.keys(PROMISES).join(', ')}.` });
+  if (!Object.hasOwn(PROMISES, level))
+    throw new FaultlineError('unknown-level', `there is no promise "${String(level)}"`, {
+      kind: 'usage',
+      hint: `Known are: ${Object.keys(PROMISES).join(', ')}.`,
+    });
   const given = acceptHistory(history, (f) => Object.hasOwn(casRegisterModel.operations, f));
-  if (!given.hasProcesses) throw new FaultlineError('history-input', 'operation 0: it has no process, and a weaker promise is made to sessions', { kind: 'usage', hint: 'Give every operation the process that it belongs to.' });
+  if (!given.hasProcesses)
+    throw new FaultlineError(
+      'history-input',
+      'operation 0: it has no process, and a weaker promise is made to sessions',
+      { kind: 'usage', hint: 'Give every operation the process that it belongs to.' },
+    );
   const { valid, summary, anomalies } = judgeLevel(level, given.operations, { ...LIMITS, ...limitsOf(options) });
   return { valid, summary, anomalies: located(anomalies, given) };
 }
 
-function accepted(history: GivenHistory, model: string | AnyModel, options: LibraryOptions): { readonly given: Accepted; readonly chosen: AnyModel; readonly limits: CheckOptions } {
+function accepted(
+  history: GivenHistory,
+  model: string | AnyModel,
+  options: LibraryOptions,
+): { readonly given: Accepted; readonly chosen: AnyModel; readonly limits: CheckOptions } {
   const chosen = typeof model === 'string' ? modelOf(model) : assertModel(Object(model) as AnyModel);
   const limits = { ...LIMITS, ...limitsOf(options) };
   const given = acceptHistory(history, (f) => Object.hasOwn(chosen.operations, f));
   const strange = given.operations.find(({ invoke }) => !Object.hasOwn(chosen.operations, invoke.f));
   if (strange === undefined) return { given, chosen, limits };
-  const known = Object.entries(chosen.operations).map(([f, shape]) => `${f} (${shape})`).join('; ');
+  const known = Object.entries(chosen.operations)
+    .map(([f, shape]) => `${f} (${shape})`)
+    .join('; ');
   const where = `${given.noun} ${given.at([strange.invoke.index])[0]}`;
   const message = `${where}: the model ${chosen.name} has no operation ${JSON.stringify(strange.invoke.f)}`;
   const hint = `It knows ${known}. ${whoKnows(given.operations.map(({ invoke }) => invoke.f))}`;
@@ -106,14 +144,32 @@ function accepted(history: GivenHistory, model: string | AnyModel, options: Libr
 function limitsOf(options: LibraryOptions): Partial<CheckOptions> {
   const { initial, timeLimitMs, memoryLimitBytes, explain } = options;
   for (const [name, limit] of Object.entries({ timeLimitMs, memoryLimitBytes })) {
-    if (limit !== undefined && !(limit > 0)) throw new FaultlineError('bad-option', `${name}: expected a number above 0, found ${String(limit)}`, { kind: 'usage', hint: 'Leave it out for the default.' });
+    if (limit !== undefined && !(limit > 0))
+      throw new FaultlineError('bad-option', `${name}: expected a number above 0, found ${String(limit)}`, {
+        kind: 'usage',
+        hint: 'Leave it out for the default.',
+      });
   }
-  return { ...(initial === undefined ? {} : { initial }), ...(timeLimitMs === undefined ? {} : { timeLimitMs }), ...(memoryLimitBytes === undefined ? {} : { memoryLimitBytes }), ...(explain === undefined ? {} : { explain }) };
+  return {
+    ...(initial === undefined ? {} : { initial }),
+    ...(timeLimitMs === undefined ? {} : { timeLimitMs }),
+    ...(memoryLimitBytes === undefined ? {} : { memoryLimitBytes }),
+    ...(explain === undefined ? {} : { explain }),
+  };
 }
 
-function linearizabilityResult({ valid, summary, anomalies, details }: ReturnType<typeof checkTable>, given: Accepted): LinearizabilityResult {
+function linearizabilityResult(
+  { valid, summary, anomalies, details }: ReturnType<typeof checkTable>,
+  given: Accepted,
+): LinearizabilityResult {
   const findings = (details?.findings ?? []) as readonly KeyFinding[];
-  return { valid, summary, anomalies: located(anomalies, given), explained: findings.flatMap(({ explained }) => explained ?? []), findings };
+  return {
+    valid,
+    summary,
+    anomalies: located(anomalies, given),
+    explained: findings.flatMap(({ explained }) => explained ?? []),
+    findings,
+  };
 }
 
 function located(anomalies: readonly Anomaly[], given: Accepted): readonly LocatedAnomaly[] {

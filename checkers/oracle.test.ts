@@ -2,7 +2,14 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Op } from '../src/index.js';
 import { checkOperations, modelOf, type KeyFinding } from './linearizable/index.js';
-import { counterMachine, historyOf, listMachine, operationsOf, registerMachine, type Machine } from './testing/arbitrary.js';
+import {
+  counterMachine,
+  historyOf,
+  listMachine,
+  operationsOf,
+  registerMachine,
+  type Machine,
+} from './testing/arbitrary.js';
 import { bruteForce } from './testing/brute-force.js';
 import { echoing, withAnyAnswers } from './testing/answers.js';
 import {
@@ -30,7 +37,11 @@ const SEED = Number(process.env.ORACLE_SEED ?? 1);
 /** Histories judged together, as keys of one: that keys do not disturb each other is a part of what is tested. */
 const KEYS = 25;
 const LIMITS = { timeLimitMs: 60_000, memoryLimitBytes: 2 ** 29 };
-const SIZES = [{ maxOps: 7, processes: 4 }, { maxOps: 9, processes: 3 }, { maxOps: 6, processes: 6, spread: 8 }] as const;
+const SIZES = [
+  { maxOps: 7, processes: 4 },
+  { maxOps: 9, processes: 3 },
+  { maxOps: 6, processes: 6, spread: 8 },
+] as const;
 
 const CASES: readonly (readonly [string, string, unknown])[] = [
   ['register', 'unique values', withoutCas(registerMachine('unique'))],
@@ -114,7 +125,11 @@ describe.each(CASES)('against brute force over every order: %s, %s', (name, _, o
 /** Histories as keys of one, an event of each in turn. */
 function together(histories: readonly (readonly Op[])[]): readonly Op[] {
   const length = Math.max(...histories.map((ops) => ops.length));
-  const all = Array.from({ length }, (_, i) => histories.flatMap((ops, key) => (ops[i] === undefined ? [] : [{ ...ops[i], key, process: (ops[i].process as number) + 1000 * key }]))).flat();
+  const all = Array.from({ length }, (_, i) =>
+    histories.flatMap((ops, key) =>
+      ops[i] === undefined ? [] : [{ ...ops[i], key, process: (ops[i].process as number) + 1000 * key }],
+    ),
+  ).flat();
   return all.map((op, index): Op => ({ ...op, index, time: index * 1000 }));
 }
 

@@ -25,12 +25,23 @@ describe('partition', () => {
 
   it.each(['stall', 'reset'] as const)('by %s bites and is gone, both seen on the links', async (drop) => {
     const value = await partition.start({ kind: 'one-node', order: ORDER, drop });
-    expect(value).toEqual({ kind: 'one-node', targets: ['n2'], grudge: { n1: ['n2'], n2: ['n1', 'n3'], n3: ['n2'] }, drop, by: 'relay', interval: [expect.any(Number), expect.any(Number)] });
+    expect(value).toEqual({
+      kind: 'one-node',
+      targets: ['n2'],
+      grudge: { n1: ['n2'], n2: ['n1', 'n3'], n3: ['n2'] },
+      drop,
+      by: 'relay',
+      interval: [expect.any(Number), expect.any(Number)],
+    });
     await test.bitten();
     const cut = (await test.run.cluster.net.stats()).filter((link) => link.cut);
     expect(cut.map(({ from, to }) => `${from}${to}`).sort()).toEqual(['n1n2', 'n2n1', 'n2n3', 'n3n2']);
     const end = await partition.stop();
-    expect(end).toMatchObject({ kind: 'one-node', effect: { observed: true }, healed: { observed: true, evidence: '4 of 4 links carry what we send again' } });
+    expect(end).toMatchObject({
+      kind: 'one-node',
+      effect: { observed: true },
+      healed: { observed: true, evidence: '4 of 4 links carry what we send again' },
+    });
     const evidence = /^\d+ chunks of the nodes held, \d+ refused or broken off on 4 of 4 cut links; no probe passed$/;
     expect(end.effect.evidence).toMatch(evidence);
     expect(test.run.cluster.net.faulty()).toBe(false);
@@ -39,7 +50,15 @@ describe('partition', () => {
   it.each(['stall', 'reset'] as const)('one-way by %s cuts one direction and leaves the other', async (drop) => {
     test.primaries = async () => ['n3', 'n1'];
     const value = await partition.start({ kind: 'leader-deaf', order: ORDER, drop });
-    expect(value).toEqual({ kind: 'leader-deaf', targets: ['n3'], leader: 'n3', grudge: { n3: ['n1', 'n2'] }, drop, by: 'relay', interval: [expect.any(Number), expect.any(Number)] });
+    expect(value).toEqual({
+      kind: 'leader-deaf',
+      targets: ['n3'],
+      leader: 'n3',
+      grudge: { n3: ['n1', 'n2'] },
+      drop,
+      by: 'relay',
+      interval: [expect.any(Number), expect.any(Number)],
+    });
     const before = await test.delivered();
     await test.bitten();
     await test.carried(['n1n2', 'n2n1', 'n3n1', 'n3n2']);
@@ -58,7 +77,11 @@ describe('partition', () => {
     ['a stranger leads', async () => ['10.0.0.7:7001'], '10.0.0.7:7001 leads, which is no node of the run'],
   ])('at the leader falls back to the node of the plan if %s, and says so', async (_when, primaries, note) => {
     test.primaries = primaries;
-    expect(await partition.start({ kind: 'leader', order: ORDER, drop: 'stall' })).toMatchObject({ targets: ['n2'], leader: null, note });
+    expect(await partition.start({ kind: 'leader', order: ORDER, drop: 'stall' })).toMatchObject({
+      targets: ['n2'],
+      leader: null,
+      note,
+    });
   });
 
   it('that no node tries to cross has no effect, although it holds', async () => {
@@ -83,7 +106,10 @@ describe('partition', () => {
     const begun = partition.start({ kind: 'one-node', order: ORDER, drop: 'stall' });
     await begun;
     await test.run.cluster.net.clear('nemesis/partition');
-    expect((await partition.stop()).effect).toMatchObject({ observed: false, evidence: expect.stringMatching(/bytes passed links that were cut|probes passed/) as unknown });
+    expect((await partition.stop()).effect).toMatchObject({
+      observed: false,
+      evidence: expect.stringMatching(/bytes passed links that were cut|probes passed/) as unknown,
+    });
   });
 
   it('that flaps cuts and joins again and again', async () => {
@@ -95,14 +121,29 @@ describe('partition', () => {
     }
     await test.bitten();
     const end = await partition.stop();
-    expect(end).toMatchObject({ effect: { observed: true, evidence: expect.stringMatching(/^changed \d+ times; \d+ chunks of the nodes ran into a cut/) as unknown }, healed: { observed: true } });
+    expect(end).toMatchObject({
+      effect: {
+        observed: true,
+        evidence: expect.stringMatching(/^changed \d+ times; \d+ chunks of the nodes ran into a cut/) as unknown,
+      },
+      healed: { observed: true },
+    });
     expect(test.run.cluster.net.faulty()).toBe(false);
   });
 
   it('that moves cuts others off with every step, and never has all joined between two', async () => {
-    const moves = [{ order: ['n1', 'n2', 'n3'], shape: 'alone' }, { order: ['n2', 'n1', 'n3'], shape: 'deaf' }, { order: ['n3', 'n1', 'n2'], shape: 'mute' }];
+    const moves = [
+      { order: ['n1', 'n2', 'n3'], shape: 'alone' },
+      { order: ['n2', 'n1', 'n3'], shape: 'deaf' },
+      { order: ['n3', 'n1', 'n2'], shape: 'mute' },
+    ];
     await partition.start({ kind: 'moving', order: ORDER, drop: 'stall', stepMs: 60, moves });
-    const cuts = async (): Promise<string> => (await test.run.cluster.net.stats()).filter((link) => link.cut).map(({ from, to }) => `${from}${to}`).sort().join();
+    const cuts = async (): Promise<string> =>
+      (await test.run.cluster.net.stats())
+        .filter((link) => link.cut)
+        .map(({ from, to }) => `${from}${to}`)
+        .sort()
+        .join();
     const seen = new Set<string>();
     await test.eventually('all steps', async () => seen.add(await cuts()).size === 3);
     expect([...seen].sort()).toEqual(['n1n2,n1n3,n2n1,n3n1', 'n1n2,n3n2', 'n3n1,n3n2']);
@@ -113,8 +154,15 @@ describe('partition', () => {
   it('that follows the leader cuts off whoever leads then, and stays where it is while nobody does', async () => {
     let leaders = ['n1'];
     test.primaries = async () => leaders;
-    await partition.start({ kind: 'leader-after-leader', order: ORDER, drop: 'stall', stepMs: 20, moves: [{ order: ORDER, shape: 'alone' }] });
-    const isAlone = async (node: string): Promise<boolean> => (await test.run.cluster.net.stats()).every((link) => link.cut === (link.from === node || link.to === node));
+    await partition.start({
+      kind: 'leader-after-leader',
+      order: ORDER,
+      drop: 'stall',
+      stepMs: 20,
+      moves: [{ order: ORDER, shape: 'alone' }],
+    });
+    const isAlone = async (node: string): Promise<boolean> =>
+      (await test.run.cluster.net.stats()).every((link) => link.cut === (link.from === node || link.to === node));
     expect(await isAlone('n1')).toBe(true);
     leaders = ['n3'];
     await test.eventually('n3 alone', () => isAlone('n3'));
@@ -125,9 +173,25 @@ describe('partition', () => {
   });
 
   it('that swizzles stops links one by one, and lets them go on in another order', async () => {
-    const stops = [['n1', 'n2'], ['n2', 'n3'], ['n3', 'n1']];
-    await partition.start({ kind: 'swizzle', order: ORDER, drop: 'stall', stepMs: 60, stops, goesOn: [...stops].reverse() });
-    const cuts = async (): Promise<string> => (await test.run.cluster.net.stats()).filter((link) => link.cut).map(({ from, to }) => `${from}${to}`).sort().join();
+    const stops = [
+      ['n1', 'n2'],
+      ['n2', 'n3'],
+      ['n3', 'n1'],
+    ];
+    await partition.start({
+      kind: 'swizzle',
+      order: ORDER,
+      drop: 'stall',
+      stepMs: 60,
+      stops,
+      goesOn: [...stops].reverse(),
+    });
+    const cuts = async (): Promise<string> =>
+      (await test.run.cluster.net.stats())
+        .filter((link) => link.cut)
+        .map(({ from, to }) => `${from}${to}`)
+        .sort()
+        .join();
     const seen: string[] = [];
     await test.eventually('a round', async () => {
       const now = await cuts();
@@ -135,7 +199,10 @@ describe('partition', () => {
       return seen.length >= 7;
     });
     expect(seen.slice(0, 7)).toEqual(['n1n2', 'n1n2,n2n3', 'n1n2,n2n3,n3n1', 'n1n2,n2n3', 'n1n2', '', 'n1n2']);
-    expect(await partition.stop()).toMatchObject({ effect: { observed: true }, healed: { observed: true, evidence: '3 of 3 links carry what we send again' } });
+    expect(await partition.stop()).toMatchObject({
+      effect: { observed: true },
+      healed: { observed: true, evidence: '3 of 3 links carry what we send again' },
+    });
   });
 
   it('whose victim dies meanwhile does not wait for it', async () => {
@@ -161,7 +228,9 @@ describe('partition', () => {
   it('is healed once, and then no more', async () => {
     await partition.start({ kind: 'majorities-ring', order: ORDER, drop: 'stall' });
     await test.bitten();
-    expect(await partition.heal()).toMatchObject([{ kind: 'majorities-ring', effect: { observed: true }, healed: { observed: true } }]);
+    expect(await partition.heal()).toMatchObject([
+      { kind: 'majorities-ring', effect: { observed: true }, healed: { observed: true } },
+    ]);
     expect(await partition.heal()).toEqual([]);
     expect(await partition.stop()).toMatchObject({ kind: 'none', effect: { observed: false } });
   });
@@ -188,7 +257,9 @@ describe('partition', () => {
   it('does what every kind says that does not change', async () => {
     for (const [kind] of Object.entries(PARTITION_KINDS).filter(([, { course }]) => course === undefined)) {
       const value = await partition.start({ kind, order: ORDER, drop: 'stall' });
-      const grudge = Object.entries(value.grudge ?? {}).flatMap(([to, senders]) => senders.map((from) => `${from}${to}`));
+      const grudge = Object.entries(value.grudge ?? {}).flatMap(([to, senders]) =>
+        senders.map((from) => `${from}${to}`),
+      );
       const cut = (await test.run.cluster.net.stats()).filter((link) => link.cut);
       expect([kind, cut.map(({ from, to }) => `${from}${to}`).sort()]).toEqual([kind, grudge.sort()]);
       expect(grudge.length).toBeGreaterThan(0);
@@ -204,7 +275,12 @@ describe('slow', () => {
     const value = await slow.start({ kind, order: ORDER, ...slowness });
     expect(value).toMatchObject({ kind, ...slowness });
     expect(value.targets?.[0]).toBe(SLOW_KINDS[kind]?.atLeader === true ? 'n1' : 'n2');
-    await test.eventually('slowness', async () => (await test.run.cluster.net.stats()).filter((link) => link.delayedChunks > 0).length === (value.links as unknown[]).length);
+    await test.eventually(
+      'slowness',
+      async () =>
+        (await test.run.cluster.net.stats()).filter((link) => link.delayedChunks > 0).length ===
+        (value.links as unknown[]).length,
+    );
     expect(await slow.stop()).toMatchObject({ kind, effect: { observed: true }, healed: { observed: true } });
     expect(test.run.cluster.net.faulty()).toBe(false);
   });

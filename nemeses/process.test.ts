@@ -29,9 +29,14 @@ describe('kill', () => {
     const value = await kill.start({ kind, order: ORDER });
     expect(value).toMatchObject({ kind, killed: targets });
     expect([...(value.targets ?? [])].sort()).toEqual(targets);
-    expect(await test.states()).toEqual(['n1', 'n2', 'n3'].map((name) => (targets.includes(name) ? 'stopped' : 'running')));
+    expect(await test.states()).toEqual(
+      ['n1', 'n2', 'n3'].map((name) => (targets.includes(name) ? 'stopped' : 'running')),
+    );
     const names = targets.join(', ');
-    expect(await kill.stop()).toMatchObject({ effect: { observed: true, evidence: `${names}: gone` }, healed: { observed: true, evidence: `${names}: running and answering again` } });
+    expect(await kill.stop()).toMatchObject({
+      effect: { observed: true, evidence: `${names}: gone` },
+      healed: { observed: true, evidence: `${names}: running and answering again` },
+    });
     expect(await test.states()).toEqual(['running', 'running', 'running']);
     expect(test.run.cluster.unexpectedExits()).toEqual([]);
   });
@@ -39,14 +44,20 @@ describe('kill', () => {
   it('takes the next node where its first choice is down, and leaves that down', async () => {
     await test.node('n2').signal('SIGKILL');
     expect(await kill.start({ kind: 'one', order: ORDER })).toMatchObject({ targets: ['n3'], killed: ['n3'] });
-    expect(await kill.stop()).toMatchObject({ effect: { observed: true, evidence: 'n3: gone' }, healed: { observed: true } });
+    expect(await kill.stop()).toMatchObject({
+      effect: { observed: true, evidence: 'n3: gone' },
+      healed: { observed: true },
+    });
     expect(await test.node('n2').state()).toBe('stopped');
   });
 
   it('of nodes that are all down has no effect, and leaves them down', async () => {
     for (const node of test.run.cluster.nodes) await node.signal('SIGKILL');
     expect(await kill.start({ kind: 'one', order: ORDER })).toMatchObject({ targets: ['n2'], killed: [] });
-    expect(await kill.stop()).toMatchObject({ effect: { observed: false, evidence: 'n2: already stopped' }, healed: { observed: true } });
+    expect(await kill.stop()).toMatchObject({
+      effect: { observed: false, evidence: 'n2: already stopped' },
+      healed: { observed: true },
+    });
     expect(await test.states()).toEqual(['stopped', 'stopped', 'stopped']);
   });
 
@@ -54,12 +65,18 @@ describe('kill', () => {
     await test.node('n2').signal('SIGKILL');
     await kill.start({ kind: 'all', order: ORDER });
     const evidence = expect.stringMatching(/^(?=.*n1, n3: gone)(?=.*n2: already stopped)/) as unknown;
-    expect(await kill.stop()).toMatchObject({ effect: { observed: true, evidence }, healed: { observed: true, evidence: 'n1, n3: running and answering again' } });
+    expect(await kill.stop()).toMatchObject({
+      effect: { observed: true, evidence },
+      healed: { observed: true, evidence: 'n1, n3: running and answering again' },
+    });
     expect(await test.states()).toEqual(['running', 'stopped', 'running']);
   });
 
   it('of a cut-off node heals without the others', async () => {
-    await test.run.cluster.net.apply('other', [{ from: 'n1', to: 'n2', drop: 'stall' }, { from: 'n2', to: 'n1', drop: 'stall' }]);
+    await test.run.cluster.net.apply('other', [
+      { from: 'n1', to: 'n2', drop: 'stall' },
+      { from: 'n2', to: 'n1', drop: 'stall' },
+    ]);
     await kill.start({ kind: 'one', order: ORDER });
     expect(await kill.stop()).toMatchObject({ effect: { observed: true }, healed: { observed: true } });
   });
@@ -70,7 +87,10 @@ describe('kill', () => {
     const restart = node.restart.bind(node);
     node.restart = () => node.start({ argv: ['sh', '-c', 'echo disk is gone; exit 4'], logFile: 'node.log' });
     const end = await kill.stop();
-    expect(end.healed).toEqual({ observed: false, evidence: 'n2: started, but does not answer: it died at once: disk is gone' });
+    expect(end.healed).toEqual({
+      observed: false,
+      evidence: 'n2: started, but does not answer: it died at once: disk is gone',
+    });
     node.restart = restart;
     expect(await kill.heal()).toEqual([]);
   });
@@ -83,7 +103,9 @@ describe('kill', () => {
       await restart();
       await node.signal('SIGSTOP');
     };
-    expect(await kill.running.invoke({ f: 'stop', value: null }, AbortSignal.timeout(300))).toMatchObject({ healed: { observed: true, evidence: 'n2: started, and paused since by another fault' } });
+    expect(await kill.running.invoke({ f: 'stop', value: null }, AbortSignal.timeout(300))).toMatchObject({
+      healed: { observed: true, evidence: 'n2: started, and paused since by another fault' },
+    });
   });
 
   it('whose node cannot be started stays in force until it can', async () => {
@@ -91,7 +113,10 @@ describe('kill', () => {
     const node = test.node('n2');
     const restart = node.restart.bind(node);
     node.restart = () => Promise.reject(new Error('no more processes'));
-    expect((await kill.stop()).healed).toEqual({ observed: false, evidence: 'n2: could not be started: no more processes' });
+    expect((await kill.stop()).healed).toEqual({
+      observed: false,
+      evidence: 'n2: could not be started: no more processes',
+    });
     node.restart = restart;
     expect(await kill.heal()).toMatchObject([{ effect: { observed: true }, healed: { observed: true } }]);
     expect(await test.states()).toEqual(['running', 'running', 'running']);
@@ -118,16 +143,24 @@ describe('pause', () => {
   ])('%s: stops its targets and lets them go on', async (kind, targets) => {
     test.primaries = async () => ['n3'];
     expect(await pause.start({ kind, order: ORDER })).toMatchObject({ kind, paused: targets });
-    expect(await test.states()).toEqual(['n1', 'n2', 'n3'].map((name) => (targets.includes(name) ? 'paused' : 'running')));
+    expect(await test.states()).toEqual(
+      ['n1', 'n2', 'n3'].map((name) => (targets.includes(name) ? 'paused' : 'running')),
+    );
     const names = targets.join(', ');
-    expect(await pause.stop()).toMatchObject({ effect: { observed: true, evidence: `${names}: seen stopped` }, healed: { observed: true, evidence: `${names}: running again` } });
+    expect(await pause.stop()).toMatchObject({
+      effect: { observed: true, evidence: `${names}: seen stopped` },
+      healed: { observed: true, evidence: `${names}: running again` },
+    });
     expect(await test.states()).toEqual(['running', 'running', 'running']);
   });
 
   it('of nodes that are all down has no effect', async () => {
     await kill.start({ kind: 'all', order: ORDER });
     await pause.start({ kind: 'one', order: ORDER });
-    expect(await pause.stop()).toMatchObject({ effect: { observed: false, evidence: 'n2: already stopped' }, healed: { observed: true } });
+    expect(await pause.stop()).toMatchObject({
+      effect: { observed: false, evidence: 'n2: already stopped' },
+      healed: { observed: true },
+    });
     await kill.stop();
   });
 
@@ -145,9 +178,15 @@ describe('kill and pause', () => {
   it('on the same node: a paused node is killed, and there is nobody to let go', async () => {
     await pause.start({ kind: 'one', order: ORDER });
     await kill.start({ kind: 'one', order: ORDER });
-    expect(await pause.stop()).toMatchObject({ effect: { observed: true }, healed: { observed: true, evidence: 'n2: killed meanwhile' } });
+    expect(await pause.stop()).toMatchObject({
+      effect: { observed: true },
+      healed: { observed: true, evidence: 'n2: killed meanwhile' },
+    });
     expect(await test.node('n2').state()).toBe('stopped');
-    expect(await kill.stop()).toMatchObject({ effect: { observed: true, evidence: 'n2: gone (was paused)' }, healed: { observed: true } });
+    expect(await kill.stop()).toMatchObject({
+      effect: { observed: true, evidence: 'n2: gone (was paused)' },
+      healed: { observed: true },
+    });
     expect(await test.states()).toEqual(['running', 'running', 'running']);
   });
 
@@ -155,7 +194,9 @@ describe('kill and pause', () => {
     await pause.start({ kind: 'one', order: ORDER });
     await kill.start({ kind: 'one', order: ORDER });
     await kill.stop();
-    expect(await pause.stop()).toMatchObject({ healed: { observed: true, evidence: 'n2: killed and started again meanwhile' } });
+    expect(await pause.stop()).toMatchObject({
+      healed: { observed: true, evidence: 'n2: killed and started again meanwhile' },
+    });
   });
 
   it('where the one has all nodes, the other waits for the first to come back', async () => {

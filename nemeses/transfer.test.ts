@@ -16,11 +16,13 @@ beforeEach(async () => {
   leader = 'n2';
   asked = [];
   test.primaries = async () => (leader === undefined ? [] : [leader]);
-  Object.assign(test.run.system, { transfer: async (from: string, to: { readonly name: string } | undefined) => {
-    asked.push([from, to?.name]);
-    leader = to?.name ?? 'n1';
-    return 'done';
-  } });
+  Object.assign(test.run.system, {
+    transfer: async (from: string, to: { readonly name: string } | undefined) => {
+      asked.push([from, to?.name]);
+      leader = to?.name ?? 'n1';
+      return 'done';
+    },
+  });
   transfer = new AtWork(transferNemesis, test.run);
 });
 
@@ -30,35 +32,55 @@ afterEach(async () => {
 
 describe('transfer', () => {
   it('asks the leader to hand over to whom it likes, and sees that another leads', async () => {
-    expect(await transfer.start({ kind: 'any', order: ORDER })).toEqual({ kind: 'any', targets: ['n2'], leader: 'n2', answer: 'done' });
+    expect(await transfer.start({ kind: 'any', order: ORDER })).toEqual({
+      kind: 'any',
+      targets: ['n2'],
+      leader: 'n2',
+      answer: 'done',
+    });
     expect(asked).toEqual([['n2', undefined]]);
-    expect(await transfer.stop()).toMatchObject({ effect: { observed: true, evidence: 'done; n1 leads, and n2 led before' }, healed: { observed: true } });
+    expect(await transfer.stop()).toMatchObject({
+      effect: { observed: true, evidence: 'done; n1 leads, and n2 led before' },
+      healed: { observed: true },
+    });
   });
 
   it('names the first other node of the plan, if it is to', async () => {
-    expect(await transfer.start({ kind: 'to-one', order: ORDER })).toMatchObject({ targets: ['n2', 'n3'], leader: 'n2' });
+    expect(await transfer.start({ kind: 'to-one', order: ORDER })).toMatchObject({
+      targets: ['n2', 'n3'],
+      leader: 'n2',
+    });
     expect(asked).toEqual([['n2', 'n3']]);
   });
 
   it('waits for the next leader between two', async () => {
     const primaries = [[], [], ['n3']];
     test.primaries = async () => primaries.shift() ?? [leader ?? 'n3'];
-    expect(await transfer.start({ kind: 'any', order: ORDER })).toMatchObject({ targets: ['n3'], leader: 'n3', answer: 'done' });
+    expect(await transfer.start({ kind: 'any', order: ORDER })).toMatchObject({
+      targets: ['n3'],
+      leader: 'n3',
+      answer: 'done',
+    });
     expect(await transfer.stop()).toMatchObject({ effect: { observed: true } });
   });
 
   it('finds the leader though a node is silent for as long as one may ask', async () => {
-    test.primaries = (signal) => new Promise((resolve) => signal.addEventListener('abort', () => setTimeout(() => resolve(['n3']))));
+    test.primaries = (signal) =>
+      new Promise((resolve) => signal.addEventListener('abort', () => setTimeout(() => resolve(['n3']))));
     expect(await transfer.start({ kind: 'any', order: ORDER })).toMatchObject({ targets: ['n3'], leader: 'n3' });
   });
 
   it('has no effect where the same node leads afterwards, or nobody led', async () => {
     Object.assign(test.run.system, { transfer: () => Promise.reject(new Error('not now')) });
     expect(await transfer.start({ kind: 'any', order: ORDER })).toMatchObject({ answer: 'not now' });
-    expect(await transfer.stop()).toMatchObject({ effect: { observed: false, evidence: 'not now; n2 leads, and n2 led before' } });
+    expect(await transfer.stop()).toMatchObject({
+      effect: { observed: false, evidence: 'not now; n2 leads, and n2 led before' },
+    });
     leader = undefined;
     expect(await transfer.start({ kind: 'any', order: ORDER })).toMatchObject({ leader: null });
     leader = 'n3';
-    expect(await transfer.stop()).toMatchObject({ effect: { observed: false, evidence: 'nobody led for 3 s; n3 leads, and nobody led before' } });
+    expect(await transfer.stop()).toMatchObject({
+      effect: { observed: false, evidence: 'nobody led for 3 s; n3 leads, and nobody led before' },
+    });
   });
 });

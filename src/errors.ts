@@ -3,7 +3,8 @@ export const EXIT = { valid: 0, invalid: 1, unknown: 2, usage: 254, crash: 255, 
 
 /**
  * An error that a person can do something about: shown as one message with its remedy, without a stack trace.
- * `usage` is a mistake in options, configuration or input files (exit 254); `crash` is anything else that ended the run (255).
+ * `usage` is a mistake in options, configuration or input files (exit 254); `crash` is anything else that ended the run
+ * (255).
  */
 export class FaultlineError extends Error {
   readonly code: string;
@@ -11,7 +12,11 @@ export class FaultlineError extends Error {
   readonly hint: string | undefined;
   readonly exitCode: number;
 
-  constructor(code: string, message: string, options: { readonly hint?: string; readonly cause?: unknown; readonly kind?: 'usage' | 'crash' } = {}) {
+  constructor(
+    code: string,
+    message: string,
+    options: { readonly hint?: string; readonly cause?: unknown; readonly kind?: 'usage' | 'crash' } = {},
+  ) {
     super(message, options.cause === undefined ? undefined : { cause: options.cause });
     this.name = 'FaultlineError';
     this.code = code;

@@ -45,7 +45,14 @@ export { assertModel, defineModel, type ModelByAnswers, type ModelBySteps } from
 export { notData, withoutBigints } from './history/data.js';
 export { defineChecker, defineNemesis, defineWorkload } from './plugin/define.js';
 export { defineSystem, type CommandLine, type SystemDraft } from './plugin/define-system.js';
-export { defineClient, type CallOf, type CallValues, type ClientOperation, type ClientParts, type WrittenValue } from './plugin/define-client.js';
+export {
+  defineClient,
+  type CallOf,
+  type CallValues,
+  type ClientOperation,
+  type ClientParts,
+  type WrittenValue,
+} from './plugin/define-client.js';
 export { defineCommandClient, type CommandClientParts } from './plugin/command-client.js';
 export { failed, neverConnected } from './plugin/client-errors.js';
 export * from './suite/define.js';

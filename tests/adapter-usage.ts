@@ -1,8 +1,24 @@
 /** What an adapter in TypeScript looks like: compiled against the published types, so that what they promise holds. */
-import { defineClient, defineModel, defineSystem, defineWorkload, failed, gen, neverConnected, type Call, type Endpoint } from 'faultline';
+import {
+  defineClient,
+  defineModel,
+  defineSystem,
+  defineWorkload,
+  failed,
+  gen,
+  neverConnected,
+  type Call,
+  type Endpoint,
+} from 'faultline';
 import { z } from 'zod';
 
-async function ask({ host, port }: Endpoint, method: string, key: string, body: unknown, signal: AbortSignal): Promise<unknown> {
+async function ask(
+  { host, port }: Endpoint,
+  method: string,
+  key: string,
+  body: unknown,
+  signal: AbortSignal,
+): Promise<unknown> {
   const response = await fetch(`http://${host}:${port}/${key}`, { method, signal, body: JSON.stringify(body) });
   if (response.status === 409) throw failed('cas-mismatch');
   return response.json();
@@ -12,15 +28,24 @@ export const kv = defineSystem({
   name: 'kv',
   workloads: ['register'],
   options: { fsync: true, mode: 'fast', shards: 3 },
-  start: (node, { systemOptions: { fsync, shards } }) => ['kv', node.dataDir, fsync ? '--fsync' : '--no-fsync', shards.toFixed()],
+  start: (node, { systemOptions: { fsync, shards } }) => [
+    'kv',
+    node.dataDir,
+    fsync ? '--fsync' : '--no-fsync',
+    shards.toFixed(),
+  ],
   client: {
-    connect: ({ node }, { systemOptions }) => ({ server: node.endpoint('client'), mode: systemOptions.mode.toUpperCase() }),
+    connect: ({ node }, { systemOptions }) => ({
+      server: node.endpoint('client'),
+      mode: systemOptions.mode.toUpperCase(),
+    }),
     operations: {
       read: ({ server }, { key }, signal) => ask(server, 'GET', key, undefined, signal),
       write: ({ server }, { key, value }, signal) => ask(server, 'PUT', key, { value }, signal),
       cas: ({ server }, { key, value: [from, to] }, signal) => ask(server, 'POST', key, { from, to }, signal),
       add: ({ server }, { key, value }, signal) => ask(server, 'POST', key, value + 1, signal),
-      enqueue: ({ server }, { value }: Call<{ readonly job: string }>, signal) => ask(server, 'POST', value.job, null, signal),
+      enqueue: ({ server }, { value }: Call<{ readonly job: string }>, signal) =>
+        ask(server, 'POST', value.job, null, signal),
     },
     readOnly: ['read'],
     isDefinite: neverConnected,
@@ -35,11 +60,20 @@ export const withSchema = defineSystem({
     const reads: 'quorum' | 'local' = systemOptions.reads;
     await node.start({ argv: ['db', reads], logFile: 'db.log' });
   },
-  client: defineClient({ connect: ({ node }) => node.name, operations: { book: (name, { value }) => `${name} ${String(value)}` } }),
+  client: defineClient({
+    connect: ({ node }) => node.name,
+    operations: { book: (name, { value }) => `${name} ${String(value)}` },
+  }),
 });
 
 // @ts-expect-error: it has no such option
-defineSystem({ name: 'typo', workloads: [], options: { speed: 1 }, start: (_node, { systemOptions }) => [String(systemOptions.sped)], client: defineClient({ connect: () => 1, operations: { read: () => 1 } }) });
+defineSystem({
+  name: 'typo',
+  workloads: [],
+  options: { speed: 1 },
+  start: (_node, { systemOptions }) => [String(systemOptions.sped)],
+  client: defineClient({ connect: () => 1, operations: { read: () => 1 } }),
+});
 // @ts-expect-error: it has no such operation
 defineClient({ connect: () => 1, operations: { read: () => 1 }, readOnly: ['reed'] });
 
@@ -47,7 +81,10 @@ const theatre = defineModel({
   name: 'theatre',
   operations: { book: 'a seat -> whether it was free' },
   init: (): readonly string[] => [],
-  apply: (booked, { argument }) => ({ state: [...booked, String(argument)], result: !booked.includes(String(argument)) }),
+  apply: (booked, { argument }) => ({
+    state: [...booked, String(argument)],
+    result: !booked.includes(String(argument)),
+  }),
 });
 
 export const seats = defineWorkload({

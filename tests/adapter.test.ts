@@ -12,19 +12,43 @@ const folder = mkdtempSync(join(tmpdir(), 'faultline-adapter-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 function faultline(...argv: readonly string[]) {
-  return execa(process.execPath, [join(ROOT, 'bin/faultline.js'), ...argv], { cwd: folder, reject: false, timeout: 100_000, killSignal: 'SIGKILL', env: { FAULTLINE_DEBUG: '', GITHUB_ACTIONS: '', GITLAB_CI: '' } });
+  return execa(process.execPath, [join(ROOT, 'bin/faultline.js'), ...argv], {
+    cwd: folder,
+    reject: false,
+    timeout: 100_000,
+    killSignal: 'SIGKILL',
+    env: { FAULTLINE_DEBUG: '', GITHUB_ACTIONS: '', GITLAB_CI: '' },
+  });
 }
 
 const hasPython = spawnSync('python3', ['--version']).status === 0;
 
-describe('an adapter of one\'s own', () => {
-  it.skipIf(!hasPython)(`may have a client in Python${hasPython ? '' : ' (skipped: there is no python3)'}`, async () => {
-    const { exitCode, stderr } = await faultline('test', '--plugin', join(ROOT, 'examples/adapter/python/kv.mjs'), '--system', 'kv-python', '--nemesis', 'pause', '--time', '4s', '--seed', '1');
-    expect(exitCode, stderr).toBe(0);
-  }, 110_000);
+describe("an adapter of one's own", () => {
+  it.skipIf(!hasPython)(
+    `may have a client in Python${hasPython ? '' : ' (skipped: there is no python3)'}`,
+    async () => {
+      const { exitCode, stderr } = await faultline(
+        'test',
+        '--plugin',
+        join(ROOT, 'examples/adapter/python/kv.mjs'),
+        '--system',
+        'kv-python',
+        '--nemesis',
+        'pause',
+        '--time',
+        '4s',
+        '--seed',
+        '1',
+      );
+      expect(exitCode, stderr).toBe(0);
+    },
+    110_000,
+  );
 
   it('may bring its own workload with its own model, which finds what is wrong', async () => {
-    writeFileSync(join(folder, 'theatre.mjs'), `import { defineModel, defineSystem, defineWorkload, gen } from 'faultline';
+    writeFileSync(
+      join(folder, 'theatre.mjs'),
+      `import { defineModel, defineSystem, defineWorkload, gen } from 'faultline';
       const theatre = defineModel({ name: 'theatre', operations: { book: 'a seat -> whether it was free' }, init: () => [],
         apply: (booked, { argument: seat }) => ({ state: [...new Set([...booked, seat])].sort(), result: !booked.includes(seat) }) });
       export const seats = defineWorkload({ name: 'seats', description: 'Books seats.', operations: theatre.operations,
@@ -34,8 +58,21 @@ describe('an adapter of one\'s own', () => {
       const booked = new Set();
       export const system = defineSystem({ name: 'theatre', workloads: ['seats'], nodes: 1, options: { greedy: false },
         start: (node) => [process.execPath, '-e', \`require('net').createServer().listen(\${node.listen('client').port}, '\${node.listen('client').host}')\`],
-        client: { connect: (_, run) => run.systemOptions.greedy, operations: { book: (greedy, { value }) => { const free = !booked.has(value); booked.add(value); return greedy || free; } } } });`);
-    const argv = ['test', '--plugin', './theatre.mjs', '--system', 'theatre', '--nemesis', 'none', '--time', '1s', '--seed', '1'];
+        client: { connect: (_, run) => run.systemOptions.greedy, operations: { book: (greedy, { value }) => { const free = !booked.has(value); booked.add(value); return greedy || free; } } } });`,
+    );
+    const argv = [
+      'test',
+      '--plugin',
+      './theatre.mjs',
+      '--system',
+      'theatre',
+      '--nemesis',
+      'none',
+      '--time',
+      '1s',
+      '--seed',
+      '1',
+    ];
     const [honest, greedy] = [await faultline(...argv), await faultline(...argv, '-o', 'greedy=true')];
     expect(honest.exitCode, honest.stderr).toBe(0);
     expect(greedy.exitCode, greedy.stderr).toBe(1);
@@ -43,30 +80,73 @@ describe('an adapter of one\'s own', () => {
   }, 110_000);
 
   it('ends the run in order, as a crash, when its client emits an error and nobody listens', async () => {
-    writeFileSync(join(folder, 'emits.mjs'), `import { defineSystem } from 'faultline';
+    writeFileSync(
+      join(folder, 'emits.mjs'),
+      `import { defineSystem } from 'faultline';
       import { EventEmitter } from 'node:events';
       export default defineSystem({ name: 'emits', workloads: ['set'], nodes: 1,
         start: (node) => [process.execPath, '-e', \`require('net').createServer().listen(\${node.listen('client').port}, '\${node.listen('client').host}')\`, node.dataDir],
-        client: { connect: () => new EventEmitter(), operations: { read: () => [], add: (client) => { setTimeout(() => client.emit('error', new Error('the line went dead')), 300); } } } });`);
-    const { exitCode, stderr } = await faultline('test', '--plugin', './emits.mjs', '--system', 'emits', '--nemesis', 'none', '--time', '60s', '--results', 'emitted');
-    expect([exitCode, stderr]).toEqual([255, expect.stringMatching(/nobody handled this error: the line went dead \(emits\.mjs:\d+\)\n +A client that emits errors needs somebody who listens/)]);
-    expect(readFileSync(join(folder, 'emitted/latest/report.html'), 'utf8')).toMatch(/<li>It was ended by an error: nobody handled this error: the line went dead \(emits\.mjs:\d+\)\. A client that emits errors needs somebody who listens/);
+        client: { connect: () => new EventEmitter(), operations: { read: () => [], add: (client) => { setTimeout(() => client.emit('error', new Error('the line went dead')), 300); } } } });`,
+    );
+    const { exitCode, stderr } = await faultline(
+      'test',
+      '--plugin',
+      './emits.mjs',
+      '--system',
+      'emits',
+      '--nemesis',
+      'none',
+      '--time',
+      '60s',
+      '--results',
+      'emitted',
+    );
+    expect([exitCode, stderr]).toEqual([
+      255,
+      expect.stringMatching(
+        /nobody handled this error: the line went dead \(emits\.mjs:\d+\)\n +A client that emits errors needs somebody who listens/,
+      ),
+    ]);
+    expect(readFileSync(join(folder, 'emitted/latest/report.html'), 'utf8')).toMatch(
+      /<li>It was ended by an error: nobody handled this error: the line went dead \(emits\.mjs:\d+\)\. A client that emits errors needs somebody who listens/,
+    );
     expect(spawnSync('pgrep', ['-f', realpathSync(join(folder, 'emitted'))]).stdout.toString()).toBe('');
   }, 110_000);
 
   it('is written by init, once', async () => {
     expect((await faultline('init', 'adapter', 'mydb')).exitCode).toBe(0);
     const again = await faultline('init', 'adapter', 'mydb');
-    expect([again.exitCode, again.stderr]).toEqual([254, expect.stringContaining('mydb is there already, and is left as it is')]);
-    const run = await faultline('test', '--plugin', 'mydb/adapter.mjs', '--system', 'mydb', '--time', '6s', '--seed', '1439332794');
+    expect([again.exitCode, again.stderr]).toEqual([
+      254,
+      expect.stringContaining('mydb is there already, and is left as it is'),
+    ]);
+    const run = await faultline(
+      'test',
+      '--plugin',
+      'mydb/adapter.mjs',
+      '--system',
+      'mydb',
+      '--time',
+      '6s',
+      '--seed',
+      '1439332794',
+    );
     expect(run.exitCode, run.stderr).toBe(0);
     expect(run.stderr).toContain('mydb keeps nothing when its program ends');
   }, 110_000);
 
   it('is refused where the client cannot do what a workload wants', async () => {
-    writeFileSync(join(folder, 'half.mjs'), `import { defineSystem } from 'faultline';
-      export default defineSystem({ name: 'half', workloads: ['register'], start: () => ['true'], client: { connect: () => 1, operations: { write: () => 1 } } });`);
+    writeFileSync(
+      join(folder, 'half.mjs'),
+      `import { defineSystem } from 'faultline';
+      export default defineSystem({ name: 'half', workloads: ['register'], start: () => ['true'], client: { connect: () => 1, operations: { write: () => 1 } } });`,
+    );
     const { exitCode, stderr } = await faultline('test', '--plugin', './half.mjs', '--system', 'half');
-    expect([exitCode, stderr]).toEqual([254, expect.stringContaining('the client of half does not know read (null -> the value, null if never written); it knows write')]);
+    expect([exitCode, stderr]).toEqual([
+      254,
+      expect.stringContaining(
+        'the client of half does not know read (null -> the value, null if never written); it knows write',
+      ),
+    ]);
   });
 });

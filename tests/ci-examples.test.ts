@@ -22,20 +22,30 @@ const ACTIONS = {
   'actions/upload-artifact@v4': ['name', 'path', 'retention-days', 'if-no-files-found'],
 } as const;
 
-const using = z.strictObject({ uses: z.enum(Object.keys(ACTIONS) as [keyof typeof ACTIONS]), if: z.string().optional(), with: z.record(z.string(), z.union([z.string(), z.number()])).optional() });
+const using = z.strictObject({
+  uses: z.enum(Object.keys(ACTIONS) as [keyof typeof ACTIONS]),
+  if: z.string().optional(),
+  with: z.record(z.string(), z.union([z.string(), z.number()])).optional(),
+});
 const running = z.strictObject({ run: z.string(), if: z.string().optional() });
 
 /** The part of a workflow's syntax that the example uses. */
 const workflowSchema = z.strictObject({
   name: z.string(),
-  on: z.strictObject({ schedule: z.array(z.strictObject({ cron: z.string().regex(/^(\S+ ){4}\S+$/) })), workflow_dispatch: z.null() }),
+  on: z.strictObject({
+    schedule: z.array(z.strictObject({ cron: z.string().regex(/^(\S+ ){4}\S+$/) })),
+    workflow_dispatch: z.null(),
+  }),
   permissions: z.strictObject({ contents: z.literal('read') }),
-  jobs: z.record(z.string().regex(/^[a-z_][\w-]*$/i), z.strictObject({
-    'runs-on': z.string(),
-    'timeout-minutes': z.int(),
-    strategy: z.strictObject({ 'fail-fast': z.literal(false), matrix: z.strictObject({ shard: z.array(z.int()) }) }),
-    steps: z.array(z.union([using, running])),
-  })),
+  jobs: z.record(
+    z.string().regex(/^[a-z_][\w-]*$/i),
+    z.strictObject({
+      'runs-on': z.string(),
+      'timeout-minutes': z.int(),
+      strategy: z.strictObject({ 'fail-fast': z.literal(false), matrix: z.strictObject({ shard: z.array(z.int()) }) }),
+      steps: z.array(z.union([using, running])),
+    }),
+  ),
 });
 
 /** The same of GitLab's. */
@@ -46,7 +56,12 @@ const jobSchema = z.strictObject({
   parallel: z.int().min(2).max(200),
   script: z.array(z.string()),
   cache: z.strictObject({ key: z.string(), paths: z.array(z.string()), when: z.literal('always') }),
-  artifacts: z.strictObject({ when: z.literal('always'), expire_in: z.string(), paths: z.array(z.string()), reports: z.strictObject({ junit: z.string() }) }),
+  artifacts: z.strictObject({
+    when: z.literal('always'),
+    expire_in: z.string(),
+    paths: z.array(z.string()),
+    reports: z.strictObject({ junit: z.string() }),
+  }),
 });
 
 function read(name: string): string {
@@ -56,9 +71,18 @@ function read(name: string): string {
 /** What the command line makes of a line of a job, but that it carries nothing out; the suite is the example. */
 async function dryRun(line: string): Promise<{ readonly code: number; readonly out: string; readonly err: string }> {
   let [out, err] = ['', ''];
-  const argv = line.replace(/^npx faultline /, '').replace('faultline.suite.yaml', join(EXAMPLES, 'faultline.suite.yaml')).split(' ');
+  const argv = line
+    .replace(/^npx faultline /, '')
+    .replace('faultline.suite.yaml', join(EXAMPLES, 'faultline.suite.yaml'))
+    .split(' ');
   const code = await main([...argv, '--dry-run', '--results', results], {
-    out: (text) => void (out += text), err: (text) => void (err += text), environment: {}, signal: new AbortController().signal, terminal: false, columns: 100, stdin: Readable.from([]),
+    out: (text) => void (out += text),
+    err: (text) => void (err += text),
+    environment: {},
+    signal: new AbortController().signal,
+    terminal: false,
+    columns: 100,
+    stdin: Readable.from([]),
   });
   return { code, out, err };
 }
@@ -69,13 +93,20 @@ describe('the nightly job for GitHub', () => {
   const steps = job?.steps ?? [];
 
   it('gives actions only inputs that they take', () => {
-    for (const step of steps) if ('uses' in step) expect(ACTIONS[step.uses], step.uses).toEqual(expect.arrayContaining(Object.keys(step.with ?? {})));
+    for (const step of steps)
+      if ('uses' in step)
+        expect(ACTIONS[step.uses], step.uses).toEqual(expect.arrayContaining(Object.keys(step.with ?? {})));
   });
 
   it('keeps reports and the index also after a failure, and each shard its own', () => {
     const kept = steps.flatMap((step) => ('uses' in step && /save|upload/.test(step.uses) ? [step] : []));
-    expect(kept.map((step) => [step.if, step.with?.['key'] ?? step.with?.['name']])).toEqual([['always()', expect.stringContaining('${{ matrix.shard }}')], ['always()', 'faultline-${{ matrix.shard }}']]);
-    const restore = steps.flatMap((step) => ('uses' in step && step.uses === 'actions/cache/restore@v4' ? [step.with] : []))[0];
+    expect(kept.map((step) => [step.if, step.with?.['key'] ?? step.with?.['name']])).toEqual([
+      ['always()', expect.stringContaining('${{ matrix.shard }}')],
+      ['always()', 'faultline-${{ matrix.shard }}'],
+    ]);
+    const restore = steps.flatMap((step) =>
+      'uses' in step && step.uses === 'actions/cache/restore@v4' ? [step.with] : [],
+    )[0];
     expect(String(kept[0]?.with?.['key']).startsWith(String(restore?.['restore-keys']))).toBe(true);
     expect(restore?.['path']).toBe(kept[0]?.with?.['path']);
   });
@@ -86,7 +117,11 @@ describe('the nightly job for GitHub', () => {
     const shards = job?.strategy.matrix.shard ?? [];
     const entries: string[] = [];
     for (const shard of shards) {
-      const { code, out, err } = await dryRun((lines[0] ?? '').replace('${{ matrix.shard }}', String(shard)).replace('${{ strategy.job-total }}', String(shards.length)));
+      const { code, out, err } = await dryRun(
+        (lines[0] ?? '')
+          .replace('${{ matrix.shard }}', String(shard))
+          .replace('${{ strategy.job-total }}', String(shards.length)),
+      );
       expect(code, err).toBe(0);
       entries.push(...out.split('\n').filter((line) => line.includes('faultline test --seed')));
     }
@@ -100,14 +135,21 @@ describe('the nightly job for GitLab', () => {
   it('has command lines that faultline takes, and keeps the file that they write', async () => {
     const [job] = Object.values(jobs);
     const line = job?.script.find((text) => text.startsWith('npx faultline')) ?? '';
-    const { code, err } = await dryRun(line.replace('$CI_NODE_INDEX', '1').replace('$CI_NODE_TOTAL', String(job?.parallel)));
+    const { code, err } = await dryRun(
+      line.replace('$CI_NODE_INDEX', '1').replace('$CI_NODE_TOTAL', String(job?.parallel)),
+    );
     expect(code, err).toBe(0);
     expect(line).toContain(`--junit ${job?.artifacts.reports.junit}`);
   });
 });
 
 describe('docs/schema', () => {
-  it.each(Object.keys(SCHEMAS) as (keyof typeof SCHEMAS)[])('%s.schema.json is as the code has it (faultline schema NAME > docs/schema/NAME.schema.json)', (name) => {
-    expect(readFileSync(new URL(`../docs/schema/${name}.schema.json`, import.meta.url), 'utf8')).toBe(schemaText(name));
-  });
+  it.each(Object.keys(SCHEMAS) as (keyof typeof SCHEMAS)[])(
+    '%s.schema.json is as the code has it (faultline schema NAME > docs/schema/NAME.schema.json)',
+    (name) => {
+      expect(readFileSync(new URL(`../docs/schema/${name}.schema.json`, import.meta.url), 'utf8')).toBe(
+        schemaText(name),
+      );
+    },
+  );
 });

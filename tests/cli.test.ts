@@ -15,7 +15,10 @@ interface Ran {
   readonly err: string;
 }
 
-async function run(argv: readonly string[], options: { readonly stdin?: string; readonly environment?: Record<string, string> } = {}): Promise<Ran> {
+async function run(
+  argv: readonly string[],
+  options: { readonly stdin?: string; readonly environment?: Record<string, string> } = {},
+): Promise<Ran> {
   let out = '';
   let err = '';
   const code = await main(argv, {
@@ -61,25 +64,45 @@ describe('faultline check of a bare history', () => {
   });
 
   it('accepts it with another initial value that nobody contradicts', async () => {
-    const { code } = await run(['check', '-', '--model', 'register', '--init', 'null'], { stdin: STALE.replace('"value":0', '"value":1') });
+    const { code } = await run(['check', '-', '--model', 'register', '--init', 'null'], {
+      stdin: STALE.replace('"value":0', '"value":1'),
+    });
     expect(code).toBe(0);
   });
 
   it('calls a history without operations unknown: it proves nothing', async () => {
-    const { code, out } = await run(['check', '-', '--model', 'register'], { stdin: '{"process":"nemesis/kill","type":"info","f":"start","value":null}\n' });
+    const { code, out } = await run(['check', '-', '--model', 'register'], {
+      stdin: '{"process":"nemesis/kill","type":"info","f":"start","value":null}\n',
+    });
     expect([code, out]).toEqual([2, expect.stringContaining('contains no client operation')]);
   });
 
   it('judges what precedes a torn last line, and says so', async () => {
-    const { code, err } = await run(['check', file('torn.ndjson', `${STALE}{"process":0,"type":"inv`), '--model', 'register', '--init', '0']);
+    const { code, err } = await run([
+      'check',
+      file('torn.ndjson', `${STALE}{"process":0,"type":"inv`),
+      '--model',
+      'register',
+      '--init',
+      '0',
+    ]);
     expect(code).toBe(1);
     expect(err).toMatch(/line 5 was cut off/);
   });
 
   it('is unknown within no time', async () => {
-    const ops = Array.from({ length: 400 }, (_, i) => ['invoke', 'info'].map((type) => JSON.stringify({ process: i, type, f: 'write', value: i % 3 })).join('\n'));
-    const reads = Array.from({ length: 60 }, (_, i) => ['invoke', 'ok'].map((type) => JSON.stringify({ process: 1000, type, f: 'read', value: type === 'ok' ? (i * 7) % 3 : null })).join('\n'));
-    const { code, out } = await run(['check', '-', '--model', 'register', '--init', '0', '--memory-limit', '1', '--time-limit', '1ms'], { stdin: [...ops, ...reads].join('\n') });
+    const ops = Array.from({ length: 400 }, (_, i) =>
+      ['invoke', 'info'].map((type) => JSON.stringify({ process: i, type, f: 'write', value: i % 3 })).join('\n'),
+    );
+    const reads = Array.from({ length: 60 }, (_, i) =>
+      ['invoke', 'ok']
+        .map((type) => JSON.stringify({ process: 1000, type, f: 'read', value: type === 'ok' ? (i * 7) % 3 : null }))
+        .join('\n'),
+    );
+    const { code, out } = await run(
+      ['check', '-', '--model', 'register', '--init', '0', '--memory-limit', '1', '--time-limit', '1ms'],
+      { stdin: [...ops, ...reads].join('\n') },
+    );
     expect([0, 2]).toContain(code);
     if (code === 2) expect(out).toMatch(/^UNKNOWN/);
   });
@@ -250,9 +273,15 @@ describe('mistakes end with one clear message, no stack trace, and exit code 254
     [['check', '-', '--model', 'regster'], /unknown model "regster". Did you mean register\?/],
     [['check', '-', '--model', 'register', '--init', '{'], /--init: \{ is not JSON/],
     [['check', '-', '--model', 'register', '--format', 'xml'], /unknown format "xml"/],
-    [['check', '-', '--model', 'stack', '--promise', 'cache'], /--promise cache: weaker promises are judged of registers, and stack is none/],
+    [
+      ['check', '-', '--model', 'stack', '--promise', 'cache'],
+      /--promise cache: weaker promises are judged of registers, and stack is none/,
+    ],
     [['check', '-', '--model', 'register', '--explain', '/no/where/x.html'], /no folder \/no\/where/],
-    [['check', file('tuples.edn', '[0 :invoke :read [8 nil]]\n[0 :ok :read [8 3]]'), '--model', 'cas-register'], /event 0 reads \[8,null\], which is a \[key value\] tuple\n.*--keyed/],
+    [
+      ['check', file('tuples.edn', '[0 :invoke :read [8 nil]]\n[0 :ok :read [8 3]]'), '--model', 'cas-register'],
+      /event 0 reads \[8,null\], which is a \[key value\] tuple\n.*--keyed/,
+    ],
     [['check', folder], /not the folder of a stored run/],
   ])('%j', async (argv, message) => {
     const { code, err, out } = await run(argv);
@@ -265,8 +294,16 @@ describe('mistakes end with one clear message, no stack trace, and exit code 254
   it.each([
     ['not JSON', '{"process":0,"type":"invoke","f":"write","value":1}\n{oops}\n', /broken\.ndjson.*2/],
     ['no type', '{"process":0,"f":"write","value":1}\n', /type/],
-    ['a completion without an invocation', '{"process":0,"type":"ok","f":"write","value":1}\n', /without an invocation/],
-    ['two open invocations', '{"process":0,"type":"invoke","f":"read","value":null}\n{"process":0,"type":"invoke","f":"read","value":null}\n', /still open/],
+    [
+      'a completion without an invocation',
+      '{"process":0,"type":"ok","f":"write","value":1}\n',
+      /without an invocation/,
+    ],
+    [
+      'two open invocations',
+      '{"process":0,"type":"invoke","f":"read","value":null}\n{"process":0,"type":"invoke","f":"read","value":null}\n',
+      /still open/,
+    ],
   ])('a history with %s', async (_, text, message) => {
     const { code, err } = await run(['check', file('broken.ndjson', text), '--model', 'register']);
     expect(err).toMatch(message);
@@ -284,11 +321,24 @@ describe('faultline', () => {
   it('lists at least the nine bugs of the core', async () => {
     const { out } = await run(['bugs', '--json']);
     const names = (JSON.parse(out) as { name: string }[]).map(({ name }) => name);
-    expect(names).toEqual(expect.arrayContaining(['own-value-after-prepare', 'accept-below-promise', 'ack-before-chosen', 'forget-accepted', 'local-read', 'leader-read-unchecked', 'no-dedupe', 'preempted-means-failed', 'no-backoff']));
+    expect(names).toEqual(
+      expect.arrayContaining([
+        'own-value-after-prepare',
+        'accept-below-promise',
+        'ack-before-chosen',
+        'forget-accepted',
+        'local-read',
+        'leader-read-unchecked',
+        'no-dedupe',
+        'preempted-means-failed',
+        'no-backoff',
+      ]),
+    );
   });
 
   it('prints the same plan for the same seed, and another for another', async () => {
-    const plan = async (seed: string): Promise<string> => (await run(['plan', '--seed', seed, '--time', '10s'])).out.replace(/--seed \d+/, '');
+    const plan = async (seed: string): Promise<string> =>
+      (await run(['plan', '--seed', seed, '--time', '10s'])).out.replace(/--seed \d+/, '');
     expect(await plan('7')).toBe(await plan('7'));
     expect(await plan('7')).not.toBe(await plan('8'));
     expect(await plan('7')).toMatch(/nemesis\/partition\s+start/);
@@ -299,7 +349,9 @@ describe('faultline', () => {
   });
 
   it('notices a variable that is no option', async () => {
-    expect((await run(['plan', '--seed', '1', '--time', '2s'], { environment: { FAULTLINE_NODSE: '3' } })).err).toMatch(/FAULTLINE_NODSE/);
+    expect((await run(['plan', '--seed', '1', '--time', '2s'], { environment: { FAULTLINE_NODSE: '3' } })).err).toMatch(
+      /FAULTLINE_NODSE/,
+    );
   });
 
   it('has a reference page that is not stale (node bin/faultline.js reference > docs/reference.md)', () => {
@@ -310,7 +362,9 @@ describe('faultline', () => {
 describe('faultline doctor', () => {
   it('says which faults need a system that helps, and who does', async () => {
     const { out } = await run(['doctor', '--cluster', 'local']);
-    expect(out).toMatch(/if +nemesis transfer +the system itself can hand leadership over to another node, as paxos and etcd can/);
+    expect(out).toMatch(
+      /if +nemesis transfer +the system itself can hand leadership over to another node, as paxos and etcd can/,
+    );
     expect(out).toMatch(/yes +nemesis kill/);
   });
 });

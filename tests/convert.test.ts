@@ -40,13 +40,49 @@ function file(name: string, text: string): string {
   return path;
 }
 
-/** A stale read, in every format: process 0 writes 1, process 1 reads 0; a write of 2 is left open, and one of 3 fails. */
+/**
+ * A stale read, in every format: process 0 writes 1, process 1 reads 0; a write of 2 is left open, and one of 3 fails.
+ */
 const STALE: Readonly<Record<HistoryFormat, string>> = {
-  ndjson: lines('{"process":0,"type":"invoke","f":"write","value":1}', '{"process":0,"type":"ok","f":"write","value":1}', '{"process":2,"type":"invoke","f":"write","value":2}', '{"process":1,"type":"invoke","f":"read","value":null}', '{"process":1,"type":"ok","f":"read","value":0}', '{"process":0,"type":"invoke","f":"write","value":3}', '{"process":0,"type":"fail","f":"write","value":3,"error":{"code":"refused"}}'),
-  json: '[{"process":0,"type":"invoke","f":"write","value":1},\n{"process":0,"type":"ok","f":"write","value":1},\n{"process":2,"type":"invoke","f":"write","value":2},\n{"process":1,"type":"invoke","f":"read","value":null},\n{"process":1,"type":"ok","f":"read","value":0},\n{"process":0,"type":"invoke","f":"write","value":3},\n{"process":0,"type":"fail","f":"write","value":3,"error":"refused"}]\n',
-  edn: '[{:process 0, :type :invoke, :f :write, :value 1}\n {:process 0, :type :ok, :f :write, :value 1}\n {:process 2, :type :invoke, :f :write, :value 2}\n {:process 1, :type :invoke, :f :read, :value nil}\n {:process 1, :type :ok, :f :read, :value 0}\n {:process 0, :type :invoke, :f :write, :value 3}\n {:process 0, :type :fail, :f :write, :value 3, :error :refused}]\n',
-  'jepsen-log': lines('starting', 'INFO  jepsen.util - 0\t:invoke\t:write\t1', 'INFO  jepsen.util - 0\t:ok\t:write\t1', 'INFO  jepsen.util - 2\t:invoke\t:write\t2', 'INFO  jepsen.util - 1\t:invoke\t:read\tnil', 'INFO  jepsen.util - 1\t:ok\t:read\t0', 'INFO  jepsen.util - 0\t:invoke\t:write\t3', 'INFO  jepsen.util - 0\t:fail\t:write\t:refused', 'done'),
-  'jepsen-txt': lines('0  :invoke :write  1', '0  :ok :write  1', '2  :invoke :write  2', '1  :invoke :read  nil', '1  :ok :read  0', '0\t:invoke\t:write\t3', '0\t:fail\t:write\t3\t:refused'),
+  ndjson: lines(
+    '{"process":0,"type":"invoke","f":"write","value":1}',
+    '{"process":0,"type":"ok","f":"write","value":1}',
+    '{"process":2,"type":"invoke","f":"write","value":2}',
+    '{"process":1,"type":"invoke","f":"read","value":null}',
+    '{"process":1,"type":"ok","f":"read","value":0}',
+    '{"process":0,"type":"invoke","f":"write","value":3}',
+    '{"process":0,"type":"fail","f":"write","value":3,"error":{"code":"refused"}}',
+  ),
+  json:
+    '[{"process":0,"type":"invoke","f":"write","value":1},\n{"process":0,"type":"ok","f":"write","value":1},\n' +
+    '{"process":2,"type":"invoke","f":"write","value":2},\n{"process":1,"type":"invoke","f":"read","value":null},\n' +
+    '{"process":1,"type":"ok","f":"read","value":0},\n{"process":0,"type":"invoke","f":"write","value":3},\n' +
+    '{"process":0,"type":"fail","f":"write","value":3,"error":"refused"}]\n',
+  edn:
+    '[{:process 0, :type :invoke, :f :write, :value 1}\n {:process 0, :type :ok, :f :write, :value 1}\n' +
+    ' {:process 2, :type :invoke, :f :write, :value 2}\n {:process 1, :type :invoke, :f :read, :value nil}\n' +
+    ' {:process 1, :type :ok, :f :read, :value 0}\n {:process 0, :type :invoke, :f :write, :value 3}\n' +
+    ' {:process 0, :type :fail, :f :write, :value 3, :error :refused}]\n',
+  'jepsen-log': lines(
+    'starting',
+    'INFO  jepsen.util - 0\t:invoke\t:write\t1',
+    'INFO  jepsen.util - 0\t:ok\t:write\t1',
+    'INFO  jepsen.util - 2\t:invoke\t:write\t2',
+    'INFO  jepsen.util - 1\t:invoke\t:read\tnil',
+    'INFO  jepsen.util - 1\t:ok\t:read\t0',
+    'INFO  jepsen.util - 0\t:invoke\t:write\t3',
+    'INFO  jepsen.util - 0\t:fail\t:write\t:refused',
+    'done',
+  ),
+  'jepsen-txt': lines(
+    '0  :invoke :write  1',
+    '0  :ok :write  1',
+    '2  :invoke :write  2',
+    '1  :invoke :read  nil',
+    '1  :ok :read  0',
+    '0\t:invoke\t:write\t3',
+    '0\t:fail\t:write\t3\t:refused',
+  ),
 };
 
 function lines(...all: readonly string[]): string {
@@ -82,9 +118,12 @@ describe('faultline convert', () => {
   });
 
   it('keeps keys: as a field of ndjson, as a tuple of edn', async () => {
-    const tuples = '{:process 0, :type :invoke, :f :read, :value ["x" nil]}{:process 0, :type :ok, :f :read, :value ["x" [1 2]]}';
+    const tuples =
+      '{:process 0, :type :invoke, :f :read, :value ["x" nil]}{:process 0, :type :ok, :f :read, :value ["x" [1 2]]}';
     const keyed = (await run(['convert', '-', '--keyed', '--to', 'ndjson'], tuples)).out;
-    expect(keyed.split('\n')[1]).toBe('{"index":1,"time":1,"process":0,"type":"ok","f":"read","value":[1,2],"key":"x"}');
+    expect(keyed.split('\n')[1]).toBe(
+      '{"index":1,"time":1,"process":0,"type":"ok","f":"read","value":[1,2],"key":"x"}',
+    );
     const back = (await run(['convert', '-', '--to', 'edn'], keyed)).out;
     expect(back.split('\n')[1]).toBe('{:type :ok, :f :read, :value ["x" [1 2]], :process 0, :time 1, :index 1}');
     expect(await opsOf(back, { keyed: true })).toEqual(await opsOf(keyed));
@@ -103,14 +142,30 @@ describe('faultline convert', () => {
   });
 
   it.each<readonly [string, string, RegExp]>([
-    ['broken.ndjson', '{"process":0,"type":"invoke","f":"read","value":null}\n{oops}\n', /broken\.ndjson:2:2: not JSON/],
-    ['broken.edn', '[{:process 0, :type :invoke, :f :read}\n {:process 0, :type :okay, :f :read}]', /broken\.edn:2:2: "okay" is not a type of event/],
+    [
+      'broken.ndjson',
+      '{"process":0,"type":"invoke","f":"read","value":null}\n{oops}\n',
+      /broken\.ndjson:2:2: not JSON/,
+    ],
+    [
+      'broken.edn',
+      '[{:process 0, :type :invoke, :f :read}\n {:process 0, :type :okay, :f :read}]',
+      /broken\.edn:2:2: "okay" is not a type of event/,
+    ],
     ['cut.edn', '[{:process 0, :type :invoke, :f :read}\n', /cut\.edn:2:1: the list of events is not closed/],
-    ['broken.json', '[{"process":0,"type":"invoke","f":"read"},\n {"process":0 "type":"ok"}]', /broken\.json:2:15: not JSON/],
+    [
+      'broken.json',
+      '[{"process":0,"type":"invoke","f":"read"},\n {"process":0 "type":"ok"}]',
+      /broken\.json:2:15: not JSON/,
+    ],
     ['broken.txt', '0 :invoke :read nil\noops\n', /broken\.txt:2:1: expected "process :type :name value"/],
     ['broken.log', 'INFO  jepsen.util - 0 :invoke :write [1 2\n', /broken\.log:1:38: not closed by "\]"/],
     ['page.html', '<html>', /page\.html: not a history of a known format, it begins with "<html>"/],
-    ['unpaired.edn', '{:process 0, :type :ok, :f :read, :value 3}', /unpaired\.edn:1:1: process 0 completes read \(ok\) that it did not invoke/],
+    [
+      'unpaired.edn',
+      '{:process 0, :type :ok, :f :read, :value 3}',
+      /unpaired\.edn:1:1: process 0 completes read \(ok\) that it did not invoke/,
+    ],
   ])('says where %s is malformed, exits 254 and leaves nothing behind', async (name, text, message) => {
     const source = file(name, text);
     const before = readdirSync(folder);
@@ -153,7 +208,9 @@ describe('faultline convert', () => {
     const reading = await run(['convert', '-', '--format', 'xml'], STALE.edn);
     expect(reading).toMatchObject({ code: 254 });
     for (const format of FORMATS) expect(reading.err).toContain(format);
-    expect((await run(['convert', '-', '--to', 'json'], STALE.edn)).err).toMatch(/unknown format to write "json".*\n.*ndjson, edn/);
+    expect((await run(['convert', '-', '--to', 'json'], STALE.edn)).err).toMatch(
+      /unknown format to write "json".*\n.*ndjson, edn/,
+    );
   });
 });
 
@@ -194,7 +251,9 @@ function placed(
   );
   const edn = events.map(
     ([process, type, f, value, index, time]) =>
-      `{:process ${process}, :type :${type}, :f :${f}, :value ${value ?? 'nil'}${index === undefined ? '' : `, :index ${index}`}${time === undefined ? '' : `, :time ${JSON.stringify(time)}`}}`,
+      `{:process ${process}, :type :${type}, :f :${f}, ` +
+      `:value ${value ?? 'nil'}${index === undefined ? '' : `, :index ${index}`}` +
+      `${time === undefined ? '' : `, :time ${JSON.stringify(time)}`}}`,
   );
   return [
     ['placed.ndjson', lines(...json)],
@@ -332,7 +391,8 @@ describe('clients that have names', () => {
 
   it('have keys, and get the argument of what failed back', async () => {
     const history =
-      '["w" :invoke :write [7 1]]["w" :ok :write [7 1]]["v" :invoke :write [7 2]]["v" :info :write :timeout]["w" :invoke :read [7 nil]]["w" :ok :read [7 2]]';
+      '["w" :invoke :write [7 1]]["w" :ok :write [7 1]]["v" :invoke :write [7 2]]["v" :info :write :timeout]["w" ' +
+      ':invoke :read [7 nil]]["w" :ok :read [7 2]]';
     expect((await run(['check', '-', '--model', 'register', '--keyed'], history)).code).toBe(0);
     expect((await run(['convert', '-', '--keyed'], history)).out.split('\n')[3]).toBe(
       '{"index":3,"time":3,"process":"v","type":"info","f":"write","value":2,"key":7}',
@@ -402,9 +462,11 @@ describe('numbers', () => {
 
   it('that no double holds tell keys apart, and may be an initial value', async () => {
     const keyed = (key: string): string =>
-      `{"process":0,"type":"invoke","f":"write","value":1,"key":${key}}\n{"process":0,"type":"ok","f":"write","value":1,"key":${key}}\n`;
+      `{"process":0,"type":"invoke","f":"write","value":1,"key":${key}}\n` +
+      `{"process":0,"type":"ok","f":"write","value":1,"key":${key}}\n`;
     const read =
-      '{"process":0,"type":"invoke","f":"read","value":null,"key":9007199254740993}\n{"process":0,"type":"ok","f":"read","value":1,"key":9007199254740993}\n';
+      '{"process":0,"type":"invoke","f":"read","value":null,"key":9007199254740993}\n' +
+      '{"process":0,"type":"ok","f":"read","value":1,"key":9007199254740993}\n';
     for (const [key, code] of [
       ['9007199254740993', 0],
       ['9007199254740992', 1],
@@ -423,18 +485,34 @@ describe('numbers', () => {
 
 describe('faultline check', () => {
   it.each(FORMATS)('gives the verdict on %s, from a file and from standard input', async (format) => {
-    const direct = await run(['check', file(`judged.${format}`, STALE[format]), '--model', 'register', '--init', '0', '--json']);
+    const direct = await run([
+      'check',
+      file(`judged.${format}`, STALE[format]),
+      '--model',
+      'register',
+      '--init',
+      '0',
+      '--json',
+    ]);
     const piped = await run(['check', '-', '--model', 'register', '--init', '0', '--json'], STALE[format]);
     for (const { code, out } of [direct, piped]) {
       expect(code).toBe(1);
-      expect(JSON.parse(out)).toMatchObject({ valid: false, operations: 4, anomalies: [{ kind: 'stale-read', ops: [0, 1, 3, 4] }] });
+      expect(JSON.parse(out)).toMatchObject({
+        valid: false,
+        operations: 4,
+        anomalies: [{ kind: 'stale-read', ops: [0, 1, 3, 4] }],
+      });
     }
   });
 
   it('takes keyed tuples as registers of their own', async () => {
-    const tuples = '{:process 0, :type :invoke, :f :write, :value [1 5]}{:process 0, :type :ok, :f :write, :value [1 5]}{:process 0, :type :invoke, :f :read, :value [2 nil]}{:process 0, :type :ok, :f :read, :value [2 nil]}';
+    const tuples =
+      '{:process 0, :type :invoke, :f :write, :value [1 5]}{:process 0, :type :ok, :f :write, :value [1 ' +
+      '5]}{:process 0, :type :invoke, :f :read, :value [2 nil]}{:process 0, :type :ok, :f :read, :value [2 nil]}';
     expect((await run(['check', '-', '--model', 'register', '--keyed'], tuples)).code).toBe(0);
-    expect((await run(['check', '-', '--model', 'register', '--keyed'], tuples.replace(/\[2 nil\]\}$/, '[2 7]}'))).code).toBe(1);
+    expect(
+      (await run(['check', '-', '--model', 'register', '--keyed'], tuples.replace(/\[2 nil\]\}$/, '[2 7]}'))).code,
+    ).toBe(1);
   });
 });
 
@@ -443,55 +521,91 @@ interface Row {
   readonly expected: string | null;
 }
 
-const CORPORA = [['porcupine/jepsen/', 12, 'cas-register'], ['knossos/cas-register/', 60, 'cas-register'], ['porcupine/kv/', 9, 'kv']] as const;
+const CORPORA = [
+  ['porcupine/jepsen/', 12, 'cas-register'],
+  ['knossos/cas-register/', 60, 'cas-register'],
+  ['porcupine/kv/', 9, 'kv'],
+] as const;
 
 describe.each(CORPORA)('recorded histories of %s', (prefix, most, model) => {
   const present = existsSync(DATA + prefix);
 
-  it.skipIf(!present)(`have their verdicts, as they are and converted${present ? '' : ` (skipped: ../shared/data/${prefix} is missing)`}`, async () => {
-    const rows = (JSON.parse(readFileSync(`${DATA}manifest.json`, 'utf8')) as readonly Row[]).filter((row) => row.file.startsWith(prefix) && existsSync(DATA + row.file));
-    const chosen = rows.filter((_, i) => i % Math.ceil(rows.length / most) === 0 || rows.length <= most);
-    expect(chosen.length).toBeGreaterThan(1);
-    const flags = ['--model', model];
-    for (const row of chosen) {
-      // Where nothing succeeded, nothing is proved.
-      const expected = row.expected !== 'valid' ? 1 : /:ok\b/.test(readFileSync(DATA + row.file, 'utf8')) ? 0 : 2;
-      expect([row.file, (await run(['check', DATA + row.file, ...flags])).code]).toEqual([row.file, expected]);
-      for (const to of ['ndjson', 'edn']) {
-        const { out } = await run(['convert', DATA + row.file, '--to', to]);
-        const keyed = to === 'edn' && model === 'kv' ? ['--keyed'] : [];
-        expect([row.file, to, (await run(['check', '-', ...flags, ...keyed], out)).code]).toEqual([row.file, to, expected]);
+  it.skipIf(!present)(
+    `have their verdicts, as they are and converted${present ? '' : ` (skipped: ../shared/data/${prefix} is missing)`}`,
+    async () => {
+      const rows = (JSON.parse(readFileSync(`${DATA}manifest.json`, 'utf8')) as readonly Row[]).filter(
+        (row) => row.file.startsWith(prefix) && existsSync(DATA + row.file),
+      );
+      const chosen = rows.filter((_, i) => i % Math.ceil(rows.length / most) === 0 || rows.length <= most);
+      expect(chosen.length).toBeGreaterThan(1);
+      const flags = ['--model', model];
+      for (const row of chosen) {
+        // Where nothing succeeded, nothing is proved.
+        const expected = row.expected !== 'valid' ? 1 : /:ok\b/.test(readFileSync(DATA + row.file, 'utf8')) ? 0 : 2;
+        expect([row.file, (await run(['check', DATA + row.file, ...flags])).code]).toEqual([row.file, expected]);
+        for (const to of ['ndjson', 'edn']) {
+          const { out } = await run(['convert', DATA + row.file, '--to', to]);
+          const keyed = to === 'edn' && model === 'kv' ? ['--keyed'] : [];
+          expect([row.file, to, (await run(['check', '-', ...flags, ...keyed], out)).code]).toEqual([
+            row.file,
+            to,
+            expected,
+          ]);
+        }
       }
-    }
-  }, 120_000);
+    },
+    120_000,
+  );
 });
 
 describe('docs/formats.md', () => {
   it('has a section for every format, with an example that reads as that format', async () => {
-    const found = [...DOCUMENT.matchAll(/^## `([a-z-]+)`.*\n\n((?: {4}.*\n)+)/gm)].map(([, format = '', example = '']) => ({ format, text: example.replace(/^ {4}/gm, '') }));
+    const found = [...DOCUMENT.matchAll(/^## `([a-z-]+)`.*\n\n((?: {4}.*\n)+)/gm)].map(
+      ([, format = '', example = '']) => ({ format, text: example.replace(/^ {4}/gm, '') }),
+    );
     expect(found.map(({ format }) => format)).toEqual([...FORMATS]);
     for (const { format, text } of found) {
       const opened = await openHistory(Readable.from([Buffer.from(text)]), { name: format });
       const ops: Op[] = [];
       for await (const batch of opened.batches) ops.push(...batch);
-      expect([format, opened.format, ops.map(({ type, f, value }) => [type, f, value])]).toEqual([format, format, [['invoke', 'write', 3], ['ok', 'write', 3], ['invoke', 'cas', [3, 4]], ['fail', 'cas', [3, 4]]]]);
+      expect([format, opened.format, ops.map(({ type, f, value }) => [type, f, value])]).toEqual([
+        format,
+        format,
+        [
+          ['invoke', 'write', 3],
+          ['ok', 'write', 3],
+          ['invoke', 'cas', [3, 4]],
+          ['fail', 'cas', [3, 4]],
+        ],
+      ]);
     }
   });
 });
 
 describe('a signal', () => {
   const COMMAND = fileURLToPath(new URL('../bin/faultline.js', import.meta.url));
-  const LINES = '{"process":0,"type":"invoke","f":"read","value":null}\n{"process":0,"type":"ok","f":"read","value":null}\n'.repeat(5000);
+  const LINES =
+    '{"process":0,"type":"invoke","f":"read","value":null}\n{"process":0,"type":"ok","f":"read","value":null}\n'.repeat(
+      5000,
+    );
 
-  /** Starts the command on a history that does not end, and sends the signal once it has taken more of it than a pipe holds. */
-  async function interrupted(args: readonly string[]): Promise<{ readonly code: number | null; readonly signal: NodeJS.Signals | null }> {
+  /**
+   * Starts the command on a history that does not end, and sends the signal once it has taken more of it than a pipe
+   * holds.
+   */
+  async function interrupted(
+    args: readonly string[],
+  ): Promise<{ readonly code: number | null; readonly signal: NodeJS.Signals | null }> {
     const child = spawn(process.execPath, [COMMAND, ...args], { stdio: ['pipe', 'ignore', 'ignore'] });
-    const ended = new Promise<{ readonly code: number | null; readonly signal: NodeJS.Signals | null }>((resolve) => void child.once('exit', (code, signal) => resolve({ code, signal })));
+    const ended = new Promise<{ readonly code: number | null; readonly signal: NodeJS.Signals | null }>(
+      (resolve) => void child.once('exit', (code, signal) => resolve({ code, signal })),
+    );
     child.stdin.on('error', () => undefined);
     let taken = 0;
     const feed = (): void => {
       taken++;
-      if (!child.stdin.destroyed && child.exitCode === null && child.signalCode === null) child.stdin.write(LINES, () => setImmediate(feed));
+      if (!child.stdin.destroyed && child.exitCode === null && child.signalCode === null)
+        child.stdin.write(LINES, () => setImmediate(feed));
     };
     feed();
     await vi.waitUntil(() => taken > 20, { timeout: 20_000, interval: 10 });

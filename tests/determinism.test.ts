@@ -18,12 +18,26 @@ const never = new AbortController().signal;
 
 /** Seeds that together have every nemesis, every workload and every order of messages; that they do is tested. */
 const SEEDS = [20, 12, 26, 22, 11, 15];
-const PLANS = SEEDS.map((seed, number): StoredPlan => planOf(parseFlags(TEST_OPTIONS, { cluster: 'sim', workload: 'all', time: '2s', nemesis: number === 0 ? Object.keys(nemeses).join() : 'all' }), seed - number, number).plan);
+const PLANS = SEEDS.map(
+  (seed, number): StoredPlan =>
+    planOf(
+      parseFlags(TEST_OPTIONS, {
+        cluster: 'sim',
+        workload: 'all',
+        time: '2s',
+        nemesis: number === 0 ? Object.keys(nemeses).join() : 'all',
+      }),
+      seed - number,
+      number,
+    ).plan,
+);
 
 /**
- * What came of the first of these plans when this was written: hashes of their histories, by seed. They hold on any machine and with any version of Node.js; where one does not, the
- * simulation depends on something that it must not depend on. An intended change of the simulation, or of anything that takes part in a run (what a seed decides, the system, its client,
- * a workload, a nemesis, the runner) changes them as well: look whether the new histories are as they should be, then copy the hashes that the failing test shows.
+ * What came of the first of these plans when this was written: hashes of their histories, by seed. They hold on any
+ * machine and with any version of Node.js; where one does not, the simulation depends on something that it must not
+ * depend on. An intended change of the simulation, or of anything that takes part in a run (what a seed decides, the
+ * system, its client, a workload, a nemesis, the runner) changes them as well: look whether the new histories are as
+ * they should be, then copy the hashes that the failing test shows.
  */
 const GOLDEN: Readonly<Record<number, string>> = {
   12: '74bb41a82fe367c5f8b646c09ef9f423',
@@ -32,16 +46,38 @@ const GOLDEN: Readonly<Record<number, string>> = {
 };
 
 /** For what a plain action of the clock may have overlooked: every nemesis and both systems, some seeds. */
-const PATIENCE = Array.from({ length: 48 }, (_, seed): StoredPlan => planOf(parseFlags(TEST_OPTIONS, { cluster: 'sim', system: seed % 6 === 5 ? 'synod' : 'paxos', workload: 'all', time: '2s', nemesis: 'all' }), seed, 0).plan);
+const PATIENCE = Array.from(
+  { length: 48 },
+  (_, seed): StoredPlan =>
+    planOf(
+      parseFlags(TEST_OPTIONS, {
+        cluster: 'sim',
+        system: seed % 6 === 5 ? 'synod' : 'paxos',
+        workload: 'all',
+        time: '2s',
+        nemesis: 'all',
+      }),
+      seed,
+      0,
+    ).plan,
+);
 
-/** A hash of the history and all that happened inside, with a clock that lets promises go on after every action (`patient`), or with the usual one. */
+/**
+ * A hash of the history and all that happened inside, with a clock that lets promises go on after every action
+ * (`patient`), or with the usual one.
+ */
 async function insideOf(plan: StoredPlan, patient: boolean): Promise<string> {
   const parts = partsOf(plan);
   const virtual = parts.provider.virtual;
   if (virtual === undefined) throw new Error('no virtual time');
   const seen: unknown[] = [];
   const see = (each: unknown): void => void seen.push(each);
-  await runTest(plan, { ...parts, provider: { ...parts.provider, virtual: { ...virtual, clock: () => new SimClock({ patient }) } } }, { runId: 'run', runDir: '/run', event: see, trace: see, phase: () => undefined, log: () => undefined }, never);
+  await runTest(
+    plan,
+    { ...parts, provider: { ...parts.provider, virtual: { ...virtual, clock: () => new SimClock({ patient }) } } },
+    { runId: 'run', runDir: '/run', event: see, trace: see, phase: () => undefined, log: () => undefined },
+    never,
+  );
   return hash(seen);
 }
 
@@ -76,7 +112,9 @@ const ELSEWHERE = `
   tell(hashes);`;
 
 function inThread(plans: readonly StoredPlan[]): Promise<readonly Hashes[]> {
-  const text = `const { parentPort, workerData: plans } = require('node:worker_threads'); const tell = (it) => parentPort.postMessage(it); (async () => { ${ELSEWHERE} })();`;
+  const text =
+    `const { parentPort, workerData: plans } = require('node:worker_threads'); ` +
+    `const tell = (it) => parentPort.postMessage(it); (async () => { ${ELSEWHERE} })();`;
   return new Promise((resolve, reject) => {
     const worker = new Worker(text, { eval: true, workerData: plans });
     worker.once('message', resolve);
@@ -85,7 +123,9 @@ function inThread(plans: readonly StoredPlan[]): Promise<readonly Hashes[]> {
 }
 
 async function inProcess<T>(plans: readonly StoredPlan[], program: string): Promise<T> {
-  const text = `const plans = ${JSON.stringify(plans)}; const tell = (it) => { process.stdout.write(JSON.stringify(it)); process.exit(0); }; ${program}`;
+  const text =
+    `const plans = ${JSON.stringify(plans)}; const tell = (it) => { process.stdout.write(JSON.stringify(it)); ` +
+    `process.exit(0); }; ${program}`;
   const { stdout } = await execa(process.execPath, ['--input-type=module', '-e', text], { timeout: 100_000 });
   return JSON.parse(stdout) as T;
 }
@@ -97,7 +137,10 @@ const BUSY = `
   const now = () => { work(Math.random() * 2); setImmediate(now); };
   setImmediate(now);`;
 
-/** Tells what a run asks of Node.js that comes back asynchronously: promises, timers, files, sockets ... With `event` as what is done at every event of the history. */
+/**
+ * Tells what a run asks of Node.js that comes back asynchronously: promises, timers, files, sockets ... With `event` as
+ * what is done at every event of the history.
+ */
 function askedOfNode(event: string): string {
   return `
   const { createHook } = await import('node:async_hooks');
@@ -120,7 +163,9 @@ describe('a seed in virtual time', { timeout: 120_000 }, () => {
     expect(existsSync(new URL('search/run-once.js', BUILT)), 'npm run build').toBe(true);
     expect(new Set(PLANS.flatMap((plan) => plan.nemeses))).toEqual(new Set(Object.keys(nemeses)));
     expect(new Set(PLANS.map(({ workload }) => workload))).toEqual(new Set(systems['paxos']?.workloads));
-    expect(new Set(PLANS.map(({ world }) => (world as { readonly network: { readonly order: string } }).network.order))).toEqual(new Set(Object.keys(ORDERS)));
+    expect(
+      new Set(PLANS.map(({ world }) => (world as { readonly network: { readonly order: string } }).network.order)),
+    ).toEqual(new Set(Object.keys(ORDERS)));
     expect(PLANS.flatMap(({ paces = {} }) => Object.values(paces)).some(({ aimed = 0 }) => aimed > 0)).toBe(true);
     expect(new Set(PLANS.map(({ core }) => core))).toEqual(new Set([true, false]));
   });
@@ -149,8 +194,10 @@ describe('a seed in virtual time', { timeout: 120_000 }, () => {
   });
 
   it('does not depend on whether promises may go on after every action, or only where they may by what is known', async () => {
-    for (const name of new Set(PATIENCE.map(({ system }) => system))) expect(systems[name]?.simulate?.stirs, `${name} says where`).toBe(true);
-    for (const plan of PATIENCE) expect(await insideOf(plan, true), `seed ${plan.seed}`).toBe(await insideOf(plan, false));
+    for (const name of new Set(PATIENCE.map(({ system }) => system)))
+      expect(systems[name]?.simulate?.stirs, `${name} says where`).toBe(true);
+    for (const plan of PATIENCE)
+      expect(await insideOf(plan, true), `seed ${plan.seed}`).toBe(await insideOf(plan, false));
   });
 
   it('waits for nothing real: no timer, file, socket or thread', async () => {
@@ -163,7 +210,9 @@ describe('a seed in virtual time', { timeout: 120_000 }, () => {
   });
 
   it('is the history that it has always been', async () => {
-    const histories = await Promise.all(PLANS.slice(0, 3).map(async (plan) => [plan.seed, (await hashesOf(plan)).history] as const));
+    const histories = await Promise.all(
+      PLANS.slice(0, 3).map(async (plan) => [plan.seed, (await hashesOf(plan)).history] as const),
+    );
     expect(Object.fromEntries(histories)).toEqual(GOLDEN);
   });
 });

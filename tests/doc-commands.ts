@@ -19,7 +19,10 @@ export interface DocPage {
 
 const NAMED = /^(?:#|\/\/) ([\w./-]+\.(?:ya?ml|json|m?[jt]s))$/;
 
-/** The commands in ```sh blocks of a page, in their order, and the files that it shows. A line that ends in a backslash goes on. */
+/**
+ * The commands in ```sh blocks of a page, in their order, and the files that it shows. A line that ends in a backslash
+ * goes on.
+ */
 export function readPage(markdown: string): DocPage {
   const commands: DocCommand[] = [];
   const files: DocFile[] = [];
@@ -41,7 +44,11 @@ function commandsIn(body: string, first: number): readonly DocCommand[] {
     begun = whole.endsWith('\\') ? whole.slice(0, -1) : '';
     const [, command = '', comment = ''] = /^(.*?)(?:\s+#\s(.*))?$/.exec(whole) ?? [];
     if (begun !== '' || command.trim() === '' || command.startsWith('#')) continue;
-    found.push({ line: first + index, command: command.trim(), exitCode: Number(/\bexit (\d+)/.exec(comment)?.[1] ?? 0) });
+    found.push({
+      line: first + index,
+      command: command.trim(),
+      exitCode: Number(/\bexit (\d+)/.exec(comment)?.[1] ?? 0),
+    });
   }
   return found;
 }

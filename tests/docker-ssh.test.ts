@@ -21,7 +21,8 @@ async function obstacleOf(): Promise<string | undefined> {
 }
 
 const obstacle = await obstacleOf();
-if (obstacle !== undefined) process.stderr.write(`tests/docker-ssh.test.ts: what needs an engine behind ssh is skipped: ${obstacle}\n`);
+if (obstacle !== undefined)
+  process.stderr.write(`tests/docker-ssh.test.ts: what needs an engine behind ssh is skipped: ${obstacle}\n`);
 
 async function freePort(): Promise<number> {
   const server = createServer();
@@ -31,53 +32,118 @@ async function freePort(): Promise<number> {
   return port;
 }
 
-describe.skipIf(obstacle !== undefined)(`an engine behind ssh${obstacle === undefined ? '' : ` (skipped: ${obstacle})`}`, { timeout: 120_000 }, () => {
-  let sshd: ChildProcess;
-  let path = '';
+describe.skipIf(obstacle !== undefined)(
+  `an engine behind ssh${obstacle === undefined ? '' : ` (skipped: ${obstacle})`}`,
+  { timeout: 120_000 },
+  () => {
+    let sshd: ChildProcess;
+    let path = '';
 
-  beforeAll(async () => {
-    const port = await freePort();
-    for (const name of ['host', 'client']) execaSync('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', join(folder, name)]);
-    writeFileSync(join(folder, 'known'), `[127.0.0.1]:${port} ${readFileSync(join(folder, 'host.pub'), 'utf8')}`);
-    writeFileSync(join(folder, 'sshd_config'), [`Port ${port}`, 'ListenAddress 127.0.0.1', `HostKey ${join(folder, 'host')}`, `AuthorizedKeysFile ${join(folder, 'client.pub')}`, 'StrictModes no', 'PidFile none', 'PermitRootLogin yes', ''].join('\n'));
-    // An alias that only the configuration of ssh knows: no name service resolves it.
-    writeFileSync(join(folder, 'ssh_config'), ['Host engine-of-tests', '  HostName 127.0.0.1', `  Port ${port}`, `  IdentityFile ${join(folder, 'client')}`, `  UserKnownHostsFile ${join(folder, 'known')}`, ''].join('\n'));
-    writeFileSync(join(folder, 'ssh'), `#!/bin/sh\nexec /usr/bin/ssh -F ${join(folder, 'ssh_config')} "$@"\n`, { mode: 0o755 });
-    path = `${folder}:${process.env['PATH'] ?? ''}`;
-    execaSync('mkdir', ['-p', '/run/sshd']);
-    sshd = spawn(SSHD, ['-D', '-e', '-f', join(folder, 'sshd_config')], { stdio: 'ignore' });
-    for (let i = 0; ; i++) {
-      const { exitCode } = await execa('ssh', ['-o', 'BatchMode=yes', 'engine-of-tests', 'true'], { env: { PATH: path }, reject: false, stdin: 'ignore' });
-      if (exitCode === 0) return;
-      if (i > 50) throw new Error('sshd takes no connections');
-      await new Promise((resolve) => setTimeout(resolve, 100));
-    }
-  });
+    beforeAll(async () => {
+      const port = await freePort();
+      for (const name of ['host', 'client'])
+        execaSync('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', join(folder, name)]);
+      writeFileSync(join(folder, 'known'), `[127.0.0.1]:${port} ${readFileSync(join(folder, 'host.pub'), 'utf8')}`);
+      writeFileSync(
+        join(folder, 'sshd_config'),
+        [
+          `Port ${port}`,
+          'ListenAddress 127.0.0.1',
+          `HostKey ${join(folder, 'host')}`,
+          `AuthorizedKeysFile ${join(folder, 'client.pub')}`,
+          'StrictModes no',
+          'PidFile none',
+          'PermitRootLogin yes',
+          '',
+        ].join('\n'),
+      );
+      // An alias that only the configuration of ssh knows: no name service resolves it.
+      writeFileSync(
+        join(folder, 'ssh_config'),
+        [
+          'Host engine-of-tests',
+          '  HostName 127.0.0.1',
+          `  Port ${port}`,
+          `  IdentityFile ${join(folder, 'client')}`,
+          `  UserKnownHostsFile ${join(folder, 'known')}`,
+          '',
+        ].join('\n'),
+      );
+      writeFileSync(join(folder, 'ssh'), `#!/bin/sh\nexec /usr/bin/ssh -F ${join(folder, 'ssh_config')} "$@"\n`, {
+        mode: 0o755,
+      });
+      path = `${folder}:${process.env['PATH'] ?? ''}`;
+      execaSync('mkdir', ['-p', '/run/sshd']);
+      sshd = spawn(SSHD, ['-D', '-e', '-f', join(folder, 'sshd_config')], { stdio: 'ignore' });
+      for (let i = 0; ; i++) {
+        const { exitCode } = await execa('ssh', ['-o', 'BatchMode=yes', 'engine-of-tests', 'true'], {
+          env: { PATH: path },
+          reject: false,
+          stdin: 'ignore',
+        });
+        if (exitCode === 0) return;
+        if (i > 50) throw new Error('sshd takes no connections');
+        await new Promise((resolve) => setTimeout(resolve, 100));
+      }
+    });
 
-  afterAll(() => {
-    sshd.kill();
-    rmSync(folder, { recursive: true, force: true });
-  });
+    afterAll(() => {
+      sshd.kill();
+      rmSync(folder, { recursive: true, force: true });
+    });
 
-  const faultline = (...argv: readonly string[]) =>
-    execa(process.execPath, [BIN, ...argv], { reject: false, timeout: 100_000, killSignal: 'SIGKILL', stdin: 'ignore', env: { PATH: path, DOCKER_HOST: 'ssh://root@engine-of-tests' } });
+    const faultline = (...argv: readonly string[]) =>
+      execa(process.execPath, [BIN, ...argv], {
+        reject: false,
+        timeout: 100_000,
+        killSignal: 'SIGKILL',
+        stdin: 'ignore',
+        env: { PATH: path, DOCKER_HOST: 'ssh://root@engine-of-tests' },
+      });
 
-  it('runs nodes whose ports are reached at the host that the alias stands for, and leaves nothing', async () => {
-    const { stderr } = await faultline('test', '--cluster', 'docker', '--nodes', '3', '--nemesis', 'partition,kill', '--time', '6s', '--seed', '5', '--results', join(folder, 'results'), '--name', 'ssh');
-    const read = <T>(name: string): T => JSON.parse(readFileSync(join(folder, 'results', 'ssh', 'latest', name), 'utf8')) as T;
-    // On a busy machine six seconds may be too few for operations under faults, which is not what is tested here.
-    const { checkers, faults } = read<{ readonly checkers: readonly { readonly name: string; readonly valid: unknown }[]; readonly faults: readonly { readonly nemesis: string; readonly effect?: { readonly observed: boolean } }[] }>('results.json');
-    expect(Object.fromEntries(checkers.map(({ name, valid }) => [name, valid])), stderr).toMatchObject({ linearizable: true, liveness: true });
-    expect(faults.some(({ nemesis, effect }) => nemesis === 'partition' && effect?.observed === true), stderr).toBe(true);
-    const { id } = read<{ readonly id: string }>('run.json');
-    const { stdout } = await faultline('clean', '--dry-run');
-    expect(stdout).not.toContain(id);
-  });
+    it('runs nodes whose ports are reached at the host that the alias stands for, and leaves nothing', async () => {
+      const { stderr } = await faultline(
+        'test',
+        '--cluster',
+        'docker',
+        '--nodes',
+        '3',
+        '--nemesis',
+        'partition,kill',
+        '--time',
+        '6s',
+        '--seed',
+        '5',
+        '--results',
+        join(folder, 'results'),
+        '--name',
+        'ssh',
+      );
+      const read = <T>(name: string): T =>
+        JSON.parse(readFileSync(join(folder, 'results', 'ssh', 'latest', name), 'utf8')) as T;
+      // On a busy machine six seconds may be too few for operations under faults, which is not what is tested here.
+      const { checkers, faults } = read<{
+        readonly checkers: readonly { readonly name: string; readonly valid: unknown }[];
+        readonly faults: readonly { readonly nemesis: string; readonly effect?: { readonly observed: boolean } }[];
+      }>('results.json');
+      expect(Object.fromEntries(checkers.map(({ name, valid }) => [name, valid])), stderr).toMatchObject({
+        linearizable: true,
+        liveness: true,
+      });
+      expect(
+        faults.some(({ nemesis, effect }) => nemesis === 'partition' && effect?.observed === true),
+        stderr,
+      ).toBe(true);
+      const { id } = read<{ readonly id: string }>('run.json');
+      const { stdout } = await faultline('clean', '--dry-run');
+      expect(stdout).not.toContain(id);
+    });
 
-  it('is examined by doctor, and a host key that nobody knows is an error', async () => {
-    expect((await faultline('doctor', '--cluster', 'docker')).stdout).toContain('ssh://root@engine-of-tests');
-    writeFileSync(join(folder, 'known'), '');
-    const { exitCode, stdout } = await faultline('doctor', '--cluster', 'docker');
-    expect([exitCode, stdout]).toEqual([255, expect.stringMatching(/Host key verification failed/)]);
-  });
-});
+    it('is examined by doctor, and a host key that nobody knows is an error', async () => {
+      expect((await faultline('doctor', '--cluster', 'docker')).stdout).toContain('ssh://root@engine-of-tests');
+      writeFileSync(join(folder, 'known'), '');
+      const { exitCode, stdout } = await faultline('doctor', '--cluster', 'docker');
+      expect([exitCode, stdout]).toEqual([255, expect.stringMatching(/Host key verification failed/)]);
+    });
+  },
+);

@@ -17,20 +17,34 @@ const results = mkdtempSync(join(tmpdir(), 'faultline-docker-'));
 afterAll(() => rmSync(results, { recursive: true, force: true }));
 
 const obstacle = await engineObstacle();
-if (obstacle !== undefined) process.stderr.write(`tests/docker.test.ts: what needs a Docker engine is skipped: ${obstacle}\n`);
+if (obstacle !== undefined)
+  process.stderr.write(`tests/docker.test.ts: what needs a Docker engine is skipped: ${obstacle}\n`);
 
 interface Results {
   readonly verdict: string;
   readonly kind?: string;
   readonly runId: string;
-  readonly faults: readonly { readonly nemesis: string; readonly kind: string; readonly by?: string; readonly appliedMs?: readonly [number, number]; readonly effect?: { readonly observed: boolean; readonly evidence: string }; readonly healed?: { readonly observed: boolean } }[];
+  readonly faults: readonly {
+    readonly nemesis: string;
+    readonly kind: string;
+    readonly by?: string;
+    readonly appliedMs?: readonly [number, number];
+    readonly effect?: { readonly observed: boolean; readonly evidence: string };
+    readonly healed?: { readonly observed: boolean };
+  }[];
   readonly nodes: readonly { readonly unexpectedExits: readonly string[] }[];
   readonly troubles: readonly string[];
   readonly checkers: readonly { readonly name: string; readonly summary: string }[];
 }
 
 function faultline(argv: readonly string[], env: Readonly<Record<string, string>> = {}) {
-  return execa(process.execPath, [BIN, ...argv], { reject: false, stripFinalNewline: false, timeout: 150_000, killSignal: 'SIGKILL', env: { FAULTLINE_DEBUG: '', ...env } });
+  return execa(process.execPath, [BIN, ...argv], {
+    reject: false,
+    stripFinalNewline: false,
+    timeout: 150_000,
+    killSignal: 'SIGKILL',
+    env: { FAULTLINE_DEBUG: '', ...env },
+  });
 }
 
 function onDocker(suite: string, ...more: readonly string[]): readonly string[] {
@@ -45,10 +59,15 @@ function resultsOf(suite: string): Results {
   return read<Results>(suite, 'results.json');
 }
 
-function history(suite: string): readonly { readonly process: unknown; readonly type: string; readonly f: string; readonly value: unknown }[] {
+function history(
+  suite: string,
+): readonly { readonly process: unknown; readonly type: string; readonly f: string; readonly value: unknown }[] {
   const path = join(results, suite, 'latest', 'history.ndjson');
   if (!existsSync(path)) return [];
-  return readFileSync(path, 'utf8').split('\n').slice(0, -1).map((line) => JSON.parse(line) as { process: unknown; type: string; f: string; value: unknown });
+  return readFileSync(path, 'utf8')
+    .split('\n')
+    .slice(0, -1)
+    .map((line) => JSON.parse(line) as { process: unknown; type: string; f: string; value: unknown });
 }
 
 /** What the engine holds of a run, by its label. */
@@ -56,8 +75,16 @@ async function leftOf(suite: string): Promise<readonly string[]> {
   const { id } = read<{ id: string }>(suite, 'run.json');
   const docker = new Docker();
   const filters = { label: [`faultline.run=${id}`] };
-  const [containers, networks, volumes] = await Promise.all([docker.listContainers({ all: true, filters }), docker.listNetworks({ filters }), docker.listVolumes({ filters: JSON.stringify(filters) as unknown as Record<string, string[]> })]);
-  return [...containers.flatMap(({ Names }) => Names), ...networks.map(({ Name }) => Name), ...volumes.Volumes.map(({ Name }) => Name)];
+  const [containers, networks, volumes] = await Promise.all([
+    docker.listContainers({ all: true, filters }),
+    docker.listNetworks({ filters }),
+    docker.listVolumes({ filters: JSON.stringify(filters) as unknown as Record<string, string[]> }),
+  ]);
+  return [
+    ...containers.flatMap(({ Names }) => Names),
+    ...networks.map(({ Name }) => Name),
+    ...volumes.Volumes.map(({ Name }) => Name),
+  ];
 }
 
 async function until(what: string, condition: () => Promise<boolean> | boolean): Promise<void> {
@@ -71,32 +98,57 @@ describe.skipIf(obstacle !== undefined)('runs on a Docker engine', { timeout: 17
   }, 300_000);
 
   // In two halves: with all at once some begin too few faults to be sure of one that is seen.
-  it.each([['links', 'partition,slow,packet,clock,disk,members,transfer'], ['programs', 'kill,pause,terminate,memory,power']])('is valid under every fault that the engine can make, each of them seen, and leaves nothing: %s', async (name, half) => {
-    const { exitCode, stderr } = await faultline(onDocker(name, '--time', '45s', '--nemesis', half));
-    expect([exitCode, stderr]).toEqual([0, expect.stringContaining('VALID')]);
-    const { faults, nodes, troubles } = resultsOf(name);
-    expect(troubles).toEqual([]);
-    expect(nodes.flatMap(({ unexpectedExits }) => unexpectedExits)).toEqual([]);
-    const seen = new Set(faults.flatMap(({ nemesis, effect }) => (effect?.observed === true ? [nemesis] : [])));
-    expect([...seen].sort()).toEqual(half.split(',').sort());
-    expect(readFileSync(join(results, name, 'latest', 'nodes', 'n1', 'log', 'paxos.log'), 'utf8')).toContain('"serving"');
-    expect(await leftOf(name)).toEqual([]);
-    if (name !== 'links') return;
+  it.each([
+    ['links', 'partition,slow,packet,clock,disk,members,transfer'],
+    ['programs', 'kill,pause,terminate,memory,power'],
+  ])(
+    'is valid under every fault that the engine can make, each of them seen, and leaves nothing: %s',
+    async (name, half) => {
+      const { exitCode, stderr } = await faultline(onDocker(name, '--time', '45s', '--nemesis', half));
+      expect([exitCode, stderr]).toEqual([0, expect.stringContaining('VALID')]);
+      const { faults, nodes, troubles } = resultsOf(name);
+      expect(troubles).toEqual([]);
+      expect(nodes.flatMap(({ unexpectedExits }) => unexpectedExits)).toEqual([]);
+      const seen = new Set(faults.flatMap(({ nemesis, effect }) => (effect?.observed === true ? [nemesis] : [])));
+      expect([...seen].sort()).toEqual(half.split(',').sort());
+      expect(readFileSync(join(results, name, 'latest', 'nodes', 'n1', 'log', 'paxos.log'), 'utf8')).toContain(
+        '"serving"',
+      );
+      expect(await leftOf(name)).toEqual([]);
+      if (name !== 'links') return;
 
-    // A partition is applied to all nodes at once, and it is said by what and when.
-    const starts = history(name).filter(({ process, type, f, value }) => process === 'nemesis/partition' && type === 'info' && f === 'start' && value !== null);
-    expect(starts.length).toBeGreaterThan(0);
-    for (const { value } of starts) {
-      const { by, interval } = value as { readonly by: string; readonly interval: readonly [number, number] };
-      expect([by, interval[1] > interval[0]]).toEqual(['nftables', true]);
-    }
-    for (const { by, appliedMs: [from, to] = [0, 0] } of faults.filter(({ nemesis }) => nemesis === 'partition')) expect([by, to > from]).toEqual(['nftables', true]);
-    expect(readFileSync(join(results, name, 'latest', 'report.html'), 'utf8')).toMatch(/nftables, in \d/);
-  });
+      // A partition is applied to all nodes at once, and it is said by what and when.
+      const starts = history(name).filter(
+        ({ process, type, f, value }) =>
+          process === 'nemesis/partition' && type === 'info' && f === 'start' && value !== null,
+      );
+      expect(starts.length).toBeGreaterThan(0);
+      for (const { value } of starts) {
+        const { by, interval } = value as { readonly by: string; readonly interval: readonly [number, number] };
+        expect([by, interval[1] > interval[0]]).toEqual(['nftables', true]);
+      }
+      for (const { by, appliedMs: [from, to] = [0, 0] } of faults.filter(({ nemesis }) => nemesis === 'partition'))
+        expect([by, to > from]).toEqual(['nftables', true]);
+      expect(readFileSync(join(results, name, 'latest', 'report.html'), 'utf8')).toMatch(/nftables, in \d/);
+    },
+  );
 
   it('finds a stale read, and two runs at once do not disturb each other', async () => {
     const [bug, correct] = await Promise.all([
-      faultline(onDocker('bug', '--nodes', '3', '--time', '15s', '--bug', 'local-read', '--nemesis', 'partition', '--fail-fast')),
+      faultline(
+        onDocker(
+          'bug',
+          '--nodes',
+          '3',
+          '--time',
+          '15s',
+          '--bug',
+          'local-read',
+          '--nemesis',
+          'partition',
+          '--fail-fast',
+        ),
+      ),
       faultline(onDocker('correct', '--nodes', '3', '--time', '10s', '--nemesis', 'kill,partition')),
     ]);
     expect([bug.exitCode, resultsOf('bug').verdict]).toEqual([1, 'invalid']);
@@ -116,13 +168,22 @@ describe.skipIf(obstacle !== undefined)('runs on a Docker engine', { timeout: 17
   it('that was killed loses its rules by itself, and clean removes the rest and nothing of a live run', async () => {
     const other = faultline(onDocker('bystander', '--nodes', '1', '--time', '60s', '--nemesis', 'none'));
     const run = faultline(onDocker('killed', '--nodes', '3', '--time', '60s', '--nemesis', 'partition'));
-    await until('a partition', () => existsSync(join(results, 'killed')) && history('killed').some(({ process, type, f }) => process === 'nemesis/partition' && type === 'info' && f === 'start'));
+    await until(
+      'a partition',
+      () =>
+        existsSync(join(results, 'killed')) &&
+        history('killed').some(
+          ({ process, type, f }) => process === 'nemesis/partition' && type === 'info' && f === 'start',
+        ),
+    );
     await until('operations', () => existsSync(join(results, 'bystander')) && history('bystander').length > 20);
     expect((await rulesOf('killed')).filter((text) => text.includes('faultline_'))).toHaveLength(3);
     run.kill('SIGKILL');
     await run;
     expect((await leftOf('killed')).length).toBeGreaterThan(6);
-    await until('the end of the rules', async () => (await rulesOf('killed')).every((text) => !text.includes('faultline')));
+    await until('the end of the rules', async () =>
+      (await rulesOf('killed')).every((text) => !text.includes('faultline')),
+    );
     const { stdout, exitCode } = await faultline(['clean']);
     expect([exitCode, stdout]).toEqual([0, expect.stringMatching(/removed container faultline-.*-n1 \(/)]);
     expect(await leftOf('killed')).toEqual([]);
@@ -139,7 +200,9 @@ describe.skipIf(obstacle !== undefined)('runs on a Docker engine', { timeout: 17
     const empty = `faultline-test/empty:${process.pid}`;
     const docker = new Docker();
     if (image === undefined) await importEmpty(docker, empty);
-    const { exitCode, stderr } = await faultline(onDocker('image', '--nodes', '1', '--time', '2s', '--image', image ?? empty));
+    const { exitCode, stderr } = await faultline(
+      onDocker('image', '--nodes', '1', '--time', '2s', '--image', image ?? empty),
+    );
     if (image === undefined) await docker.getImage(empty).remove();
     expect([exitCode, stderr]).toEqual([code, expect.stringContaining(words)]);
     expect(stderr).not.toMatch(/\n\s+at /);
@@ -151,7 +214,9 @@ describe.skipIf(obstacle !== undefined)('runs on a Docker engine', { timeout: 17
     await new Promise<void>((resolve) => server.listen({ host: '127.0.0.1', port: 0 }, resolve));
     const address = server.address();
     const port = typeof address === 'object' && address !== null ? address.port : 0;
-    const { exitCode, stderr } = await faultline(onDocker('port', '--nodes', '1', '--time', '2s', '--base-port', String(Math.min(port, 65_000))));
+    const { exitCode, stderr } = await faultline(
+      onDocker('port', '--nodes', '1', '--time', '2s', '--base-port', String(Math.min(port, 65_000))),
+    );
     server.close();
     expect(exitCode).toBe(254);
     expect(stderr).toMatch(new RegExp(`port ${port} of the engine's host is taken`));
@@ -165,7 +230,10 @@ async function importEmpty(docker: Docker, name: string): Promise<void> {
   archive.entry({ name: 'nothing' }, 'here');
   archive.finalize();
   const [repo, tag] = name.split(':') as [string, string];
-  const answer = await (docker.importImage(archive as unknown as NodeJS.ReadableStream, { repo, tag } as never) as unknown as Promise<NodeJS.ReadableStream>);
+  const answer = await (docker.importImage(
+    archive as unknown as NodeJS.ReadableStream,
+    { repo, tag } as never,
+  ) as unknown as Promise<NodeJS.ReadableStream>);
   await new Promise((resolve, reject) => answer.resume().on('end', resolve).on('error', reject));
 }
 
@@ -175,23 +243,34 @@ async function rulesOf(suite: string): Promise<readonly string[]> {
   const docker = new Docker();
   const holders = await docker.listContainers({ filters: { label: [`faultline.run=${id}`, 'faultline.role=holder'] } });
   if (holders.length === 0) throw new Error('its holders are gone');
-  return Promise.all(holders.map(async ({ Id }) => (await execIn(docker.getContainer(Id), { argv: ['nft', 'list', 'ruleset'], timeoutMs: 10_000 })).stdout));
+  return Promise.all(
+    holders.map(
+      async ({ Id }) =>
+        (await execIn(docker.getContainer(Id), { argv: ['nft', 'list', 'ruleset'], timeoutMs: 10_000 })).stdout,
+    ),
+  );
 }
 
 describe('an engine that is not there', () => {
   it('is one clear message and exit code 255', async () => {
-    const { exitCode, stderr } = await faultline(onDocker('down', '--time', '2s'), { DOCKER_HOST: 'unix:///nowhere/docker.sock' });
+    const { exitCode, stderr } = await faultline(onDocker('down', '--time', '2s'), {
+      DOCKER_HOST: 'unix:///nowhere/docker.sock',
+    });
     expect([exitCode, stderr]).toEqual([255, expect.stringContaining('/nowhere/docker.sock')]);
     expect(stderr).not.toMatch(/\n\s+at /);
   });
 
   it('that is misspelt is a usage error that names the variable', async () => {
-    const { exitCode, stderr } = await faultline(onDocker('misspelt', '--time', '2s'), { DOCKER_HOST: 'tpc://localhost' });
+    const { exitCode, stderr } = await faultline(onDocker('misspelt', '--time', '2s'), {
+      DOCKER_HOST: 'tpc://localhost',
+    });
     expect([exitCode, stderr]).toEqual([254, expect.stringContaining('DOCKER_HOST')]);
   });
 
   it('is what doctor says, with exit code 255', async () => {
-    const { exitCode, stdout } = await faultline(['doctor', '--cluster', 'docker'], { DOCKER_HOST: 'unix:///nowhere/docker.sock' });
+    const { exitCode, stdout } = await faultline(['doctor', '--cluster', 'docker'], {
+      DOCKER_HOST: 'unix:///nowhere/docker.sock',
+    });
     expect([exitCode, stdout]).toEqual([255, expect.stringMatching(/no +engine/)]);
   });
 });

@@ -6,10 +6,16 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
 import { readPage } from './doc-commands.js';
 
-/** Runs become short and simulated by the variables that faultline reads: they count for more than what a suite file says, and for less than an option in a command. */
+/**
+ * Runs become short and simulated by the variables that faultline reads: they count for more than what a suite file
+ * says, and for less than an option in a command.
+ */
 const SHORT = { FAULTLINE_CLUSTER: 'sim', FAULTLINE_TIME: '10s', FAULTLINE_SEED: '7' };
 
-/** Pages whose commands are typed as they stand, one after the other, each page in a folder of its own; with the environment that makes them quick. */
+/**
+ * Pages whose commands are typed as they stand, one after the other, each page in a folder of its own; with the
+ * environment that makes them quick.
+ */
 const PAGES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   // Of each suite every third run, and no search.
   'docs/ci.md': { ...SHORT, FAULTLINE_RUNS: '1', FAULTLINE_SHARD: '1/3' },
@@ -40,30 +46,57 @@ function programs(): string {
 describe.each(Object.entries(PAGES))('%s', (page, environment) => {
   const { commands, files } = readPage(readFileSync(join(ROOT, page), 'utf8'));
   const home = join(folder, page.replaceAll('/', '-'));
-  const env = { FAULTLINE_DEBUG: '', GITHUB_ACTIONS: '', GITLAB_CI: '', PATH: `${programs()}${delimiter}${process.env['PATH'] ?? ''}`, ...environment };
+  const env = {
+    FAULTLINE_DEBUG: '',
+    GITHUB_ACTIONS: '',
+    GITLAB_CI: '',
+    PATH: `${programs()}${delimiter}${process.env['PATH'] ?? ''}`,
+    ...environment,
+  };
   mkdirSync(home, { recursive: true });
   for (const { name, text } of files) {
     mkdirSync(dirname(join(home, name)), { recursive: true });
     writeFileSync(join(home, name), text);
   }
 
-  it.each(commands.map((shown) => [`line ${shown.line}: ${shown.command}`, shown] as const))('%s', async (_, { command, exitCode }) => {
-    const ran = await execa(command, { cwd: home, shell: '/bin/sh', reject: false, timeout: 90_000, killSignal: 'SIGKILL', env, all: true });
-    // So short a run may show too little, which is exit 2: the command did what the page says.
-    expect(exitCode === 0 && command.includes('faultline test') ? [0, 2] : [exitCode], ran.all).toContain(ran.exitCode);
-  }, 100_000);
+  it.each(commands.map((shown) => [`line ${shown.line}: ${shown.command}`, shown] as const))(
+    '%s',
+    async (_, { command, exitCode }) => {
+      const ran = await execa(command, {
+        cwd: home,
+        shell: '/bin/sh',
+        reject: false,
+        timeout: 90_000,
+        killSignal: 'SIGKILL',
+        env,
+        all: true,
+      });
+      // So short a run may show too little, which is exit 2: the command did what the page says.
+      expect(exitCode === 0 && command.includes('faultline test') ? [0, 2] : [exitCode], ran.all).toContain(
+        ran.exitCode,
+      );
+    },
+    100_000,
+  );
 
   it('links only to pages that are there', () => {
-    const links = [...readFileSync(join(ROOT, page), 'utf8').matchAll(/\]\((?!https?:|#)([^)#]+)/g)].map((match) => match[1] ?? '');
+    const links = [...readFileSync(join(ROOT, page), 'utf8').matchAll(/\]\((?!https?:|#)([^)#]+)/g)].map(
+      (match) => match[1] ?? '',
+    );
     expect(links.filter((link) => !existsSync(join(ROOT, dirname(page), link)))).toEqual([]);
   });
 });
 
 describe('readPage', () => {
   it('finds commands with their lines and exit codes, and named files', () => {
-    const page = 'Text\n\n```sh\n# first\nfaultline a --b \\\n  c\nfaultline d     # finds it: exit 1\n```\n\n```yaml\n# x.yaml\nname: x\n```\n\n```yaml\nname: y\n```\n';
+    const page =
+      'Text\n\n```sh\n# first\nfaultline a --b \\\n  c\nfaultline d     # finds it: exit 1\n```\n\n```yaml\n' +
+      '# x.yaml\nname: x\n```\n\n```yaml\nname: y\n```\n';
     expect(readPage(page)).toEqual({
-      commands: [{ line: 6, command: 'faultline a --b   c', exitCode: 0 }, { line: 7, command: 'faultline d', exitCode: 1 }],
+      commands: [
+        { line: 6, command: 'faultline a --b   c', exitCode: 0 },
+        { line: 7, command: 'faultline d', exitCode: 1 },
+      ],
       files: [{ name: 'x.yaml', text: '# x.yaml\nname: x\n' }],
     });
   });

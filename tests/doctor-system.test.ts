@@ -120,19 +120,41 @@ writeFileSync(join(folder, 'replicas.mjs'), REPLICAS);
 writeFileSync(join(folder, 'server.mjs'), SERVER);
 writeFileSync(join(folder, 'totals.mjs'), ADAPTER);
 
-async function doctor(...argv: readonly string[]): Promise<{ readonly exitCode: number | undefined; readonly findings: readonly Finding[] }> {
-  const { exitCode, stdout, stderr } = await execa(process.execPath, [BIN, 'doctor', '--json', ...argv], { cwd: folder, reject: false, timeout: 110_000, killSignal: 'SIGKILL', env: { FAULTLINE_DEBUG: '', TMPDIR: folder } });
+async function doctor(
+  ...argv: readonly string[]
+): Promise<{ readonly exitCode: number | undefined; readonly findings: readonly Finding[] }> {
+  const { exitCode, stdout, stderr } = await execa(process.execPath, [BIN, 'doctor', '--json', ...argv], {
+    cwd: folder,
+    reject: false,
+    timeout: 110_000,
+    killSignal: 'SIGKILL',
+    env: { FAULTLINE_DEBUG: '', TMPDIR: folder },
+  });
   expect(stdout, stderr).not.toBe('');
   return { exitCode, findings: stdout.split('\n').map((line) => JSON.parse(line) as Finding) };
 }
 
-const failed = (findings: readonly Finding[]): readonly string[] => findings.flatMap(({ check, status }) => (status === 'failed' ? check : []));
+const failed = (findings: readonly Finding[]): readonly string[] =>
+  findings.flatMap(({ check, status }) => (status === 'failed' ? check : []));
 
 describe('faultline doctor --system', () => {
   it('finds nothing wrong with a good adapter, and checks everything', async () => {
     const { exitCode, findings } = await doctor('--plugin', './totals.mjs', '--system', 'totals');
     expect(findings.filter(({ status }) => status !== 'ok')).toEqual([]);
-    expect(findings.map(({ check }) => check)).toEqual(['starts', 'operations', 'answers', 'closing', 'time-outs', 'deadlines', 'retries', 'restart', 'stopping', 'unreachable', 'kill', 'removal']);
+    expect(findings.map(({ check }) => check)).toEqual([
+      'starts',
+      'operations',
+      'answers',
+      'closing',
+      'time-outs',
+      'deadlines',
+      'retries',
+      'restart',
+      'stopping',
+      'unreachable',
+      'kill',
+      'removal',
+    ]);
     expect(exitCode).toBe(0);
   }, 120_000);
 
@@ -149,16 +171,32 @@ describe('faultline doctor --system', () => {
     ['forgets', 'restart'],
     ['queues', 'unreachable'],
     ['doubts', 'unreachable'],
-  ])('finds an adapter that %s, by the check %s', async (mistake, check) => {
-    const { exitCode, findings } = await doctor('--plugin', './totals.mjs', '--system', 'totals', '-o', `mistake=${mistake}`);
-    expect(failed(findings)).toContain(check);
-    expect(findings.find((finding) => finding.check === check)?.remedy).toBeDefined();
-    expect(exitCode).toBe(1);
-  }, 120_000);
+  ])(
+    'finds an adapter that %s, by the check %s',
+    async (mistake, check) => {
+      const { exitCode, findings } = await doctor(
+        '--plugin',
+        './totals.mjs',
+        '--system',
+        'totals',
+        '-o',
+        `mistake=${mistake}`,
+      );
+      expect(failed(findings)).toContain(check);
+      expect(findings.find((finding) => finding.check === check)?.remedy).toBeDefined();
+      expect(exitCode).toBe(1);
+    },
+    120_000,
+  );
 
   it.concurrent('finds changes that are refused again and again, and quotes the error', async () => {
     const { findings } = await doctor('--plugin', './totals.mjs', '--system', 'totals', '-o', 'mistake=fills');
-    expect(findings.find(({ check }) => check === 'answers')).toMatchObject({ status: 'failed', detail: expect.stringMatching(/^on healthy nodes add at n1 never succeeded, in \d+ attempts: the disk is full$/) as string });
+    expect(findings.find(({ check }) => check === 'answers')).toMatchObject({
+      status: 'failed',
+      detail: expect.stringMatching(
+        /^on healthy nodes add at n1 never succeeded, in \d+ attempts: the disk is full$/,
+      ) as string,
+    });
   }, 120_000);
 
   it.concurrent('tells a program that ended by itself from a client at fault, and quotes its last words', async () => {
@@ -169,33 +207,59 @@ describe('faultline doctor --system', () => {
 
   it.concurrent('names the promise that replicas keep which lag behind, and judges the rest by it', async () => {
     const { findings } = await doctor('--plugin', './replicas.mjs', '--system', 'replicas');
-    expect(findings.find(({ check }) => check === 'answers')).toMatchObject({ status: 'failed', remedy: expect.stringContaining("say so: promise: () => 'monotonic-reads'") as string });
+    expect(findings.find(({ check }) => check === 'answers')).toMatchObject({
+      status: 'failed',
+      remedy: expect.stringContaining("say so: promise: () => 'monotonic-reads'") as string,
+    });
     expect(findings.find(({ check }) => check === 'restart')).toMatchObject({ status: 'ok' });
   }, 120_000);
 
   it.concurrent('knows a backup that refuses writes, and names the part of the documentation that helps', async () => {
     const { findings } = await doctor('--plugin', './replicas.mjs', '--system', 'replicas', '-o', 'refuses=true');
     const answers = findings.find(({ check }) => check === 'answers');
-    expect(answers).toMatchObject({ status: 'failed', detail: expect.stringMatching(/write at n2 never succeeded, in \d+ attempts: not-primary$/) as string, remedy: expect.stringMatching(/^write succeeded at n1 and never at n2/) as string });
+    expect(answers).toMatchObject({
+      status: 'failed',
+      detail: expect.stringMatching(/write at n2 never succeeded, in \d+ attempts: not-primary$/) as string,
+      remedy: expect.stringMatching(/^write succeeded at n1 and never at n2/) as string,
+    });
     const [, page = '', part = ''] = /(docs\/\S+) .*"(.*)"/.exec(answers?.remedy ?? '') ?? [];
     expect(readFileSync(new URL(`../${page}`, import.meta.url), 'utf8')).toContain(`### ${part}\n`);
   }, 120_000);
 
   it.concurrent('knows nodes that have nothing to do with each other', async () => {
     const { findings } = await doctor('--plugin', './replicas.mjs', '--system', 'replicas', '-o', 'apart=true');
-    expect(findings.find(({ check }) => check === 'answers')).toMatchObject({ status: 'failed', remedy: expect.stringContaining('take nodes: 1') as string });
-    expect(findings.filter(({ status }) => status === 'not-checked').map(({ check }) => check)).toEqual(['retries', 'restart', 'kill']);
+    expect(findings.find(({ check }) => check === 'answers')).toMatchObject({
+      status: 'failed',
+      remedy: expect.stringContaining('take nodes: 1') as string,
+    });
+    expect(findings.filter(({ status }) => status === 'not-checked').map(({ check }) => check)).toEqual([
+      'retries',
+      'restart',
+      'kill',
+    ]);
   }, 120_000);
 
   it.concurrent('names ready when setup came too early', async () => {
     const { findings } = await doctor('--plugin', './totals.mjs', '--system', 'totals', '-o', 'mistake=hurries');
-    expect(findings[0]).toMatchObject({ check: 'starts', status: 'failed', detail: expect.stringContaining('setup failed: the database system is starting up') as string, remedy: expect.stringContaining('define ready') as string });
+    expect(findings[0]).toMatchObject({
+      check: 'starts',
+      status: 'failed',
+      detail: expect.stringContaining('setup failed: the database system is starting up') as string,
+      remedy: expect.stringContaining('define ready') as string,
+    });
   }, 120_000);
 
   it('says that nothing else was checked when a node does not start', async () => {
-    writeFileSync(join(folder, 'broken.mjs'), readFileSync(join(folder, 'totals.mjs'), 'utf8').replace('server.mjs', 'nowhere.mjs'));
+    writeFileSync(
+      join(folder, 'broken.mjs'),
+      readFileSync(join(folder, 'totals.mjs'), 'utf8').replace('server.mjs', 'nowhere.mjs'),
+    );
     const { findings } = await doctor('--plugin', './broken.mjs', '--system', 'totals');
-    expect(findings[0]).toMatchObject({ check: 'starts', status: 'failed', detail: expect.stringContaining('Cannot find module') as string });
+    expect(findings[0]).toMatchObject({
+      check: 'starts',
+      status: 'failed',
+      detail: expect.stringContaining('Cannot find module') as string,
+    });
     expect(findings.slice(1).every(({ status }) => status === 'not-checked')).toBe(true);
   }, 120_000);
 });

@@ -18,11 +18,22 @@ interface Results {
   readonly runId: string;
   readonly durationMs: number;
   readonly endedEarly?: { readonly event: number };
-  readonly checkers: readonly { readonly name: string; readonly valid: unknown; readonly summary: string; readonly anomalies: readonly { readonly ops: readonly number[] }[] }[];
+  readonly checkers: readonly {
+    readonly name: string;
+    readonly valid: unknown;
+    readonly summary: string;
+    readonly anomalies: readonly { readonly ops: readonly number[] }[];
+  }[];
 }
 
 function faultline(argv: readonly string[]) {
-  return execa(process.execPath, [BIN, ...argv], { reject: false, stripFinalNewline: false, timeout: 100_000, killSignal: 'SIGKILL', env: { FAULTLINE_DEBUG: '' } });
+  return execa(process.execPath, [BIN, ...argv], {
+    reject: false,
+    stripFinalNewline: false,
+    timeout: 100_000,
+    killSignal: 'SIGKILL',
+    env: { FAULTLINE_DEBUG: '' },
+  });
 }
 
 function testArguments(suite: string, ...more: readonly string[]): readonly string[] {
@@ -59,47 +70,95 @@ function processesOf(suite: string): readonly string[] {
 }
 
 describe('faultline test on real processes', () => {
-  it('finds the correct service valid, stores the run, leaves nothing running, and checks it again with the same verdict', { timeout: 120_000 }, async () => {
-    const { exitCode, stdout, stderr } = await faultline(testArguments('valid', '--time', '8s', '--nemesis', 'partition,kill,pause', '--json'));
-    expect(stderr).toMatch(/VALID/);
-    expect(exitCode, stderr).toBe(0);
-    expect((JSON.parse(stdout) as { results: Results }).results.verdict).toBe('valid');
-    for (const name of ['run.json', 'plan.json', 'history.ndjson', 'results.json', 'report.html', 'latency.svg', 'throughput.svg']) {
-      expect(existsSync(join(latest('valid'), name)), name).toBe(true);
-    }
-    expect(readdirSync(join(latest('valid'), 'nodes'))).toEqual(['n1', 'n2', 'n3']);
-    expect(processesOf('valid')).toEqual([]);
-    const checked = await faultline(['check', latest('valid'), '--json']);
-    expect(checked.exitCode).toBe(0);
-    const again = JSON.parse(checked.stdout) as Results;
-    const verdicts = ({ checkers }: Results): unknown => checkers.map(({ name, valid, summary }) => [name, valid, summary]);
-    expect(verdicts(again)).toEqual(verdicts(readResults('valid')));
-  });
+  it(
+    'finds the correct service valid, stores the run, leaves nothing running, and checks it again with the same verdict',
+    { timeout: 120_000 },
+    async () => {
+      const { exitCode, stdout, stderr } = await faultline(
+        testArguments('valid', '--time', '8s', '--nemesis', 'partition,kill,pause', '--json'),
+      );
+      expect(stderr).toMatch(/VALID/);
+      expect(exitCode, stderr).toBe(0);
+      expect((JSON.parse(stdout) as { results: Results }).results.verdict).toBe('valid');
+      for (const name of [
+        'run.json',
+        'plan.json',
+        'history.ndjson',
+        'results.json',
+        'report.html',
+        'latency.svg',
+        'throughput.svg',
+      ]) {
+        expect(existsSync(join(latest('valid'), name)), name).toBe(true);
+      }
+      expect(readdirSync(join(latest('valid'), 'nodes'))).toEqual(['n1', 'n2', 'n3']);
+      expect(processesOf('valid')).toEqual([]);
+      const checked = await faultline(['check', latest('valid'), '--json']);
+      expect(checked.exitCode).toBe(0);
+      const again = JSON.parse(checked.stdout) as Results;
+      const verdicts = ({ checkers }: Results): unknown =>
+        checkers.map(({ name, valid, summary }) => [name, valid, summary]);
+      expect(verdicts(again)).toEqual(verdicts(readResults('valid')));
+    },
+  );
 
   it('finds a switched-on bug, exits 1 and names the operations by index', { timeout: 120_000 }, async () => {
-    const { exitCode, stderr } = await faultline(testArguments('bug', '--bug', 'local-read', '--runs', '5', '--fail-fast', '--time', '8s', '--nemesis', 'partition,pause'));
+    const { exitCode, stderr } = await faultline(
+      testArguments(
+        'bug',
+        '--bug',
+        'local-read',
+        '--runs',
+        '5',
+        '--fail-fast',
+        '--time',
+        '8s',
+        '--nemesis',
+        'partition,pause',
+      ),
+    );
     expect(exitCode, stderr).toBe(1);
     expect(stderr).toMatch(/INVALID/);
     expect(stderr).toMatch(/#\d+/);
     expect(readResults('bug').kind).toBe('safety');
   });
 
-  it('ends a run at the first violation that it proves, heals, leaves nothing running, and the final check agrees', { timeout: 120_000 }, async () => {
-    const { exitCode, stderr } = await faultline(testArguments('fail-fast', '--bug', 'local-read', '--fail-fast', '--time', '60s', '--nemesis', 'partition,pause'));
-    expect(exitCode, stderr).toBe(1);
-    expect(processesOf('fail-fast')).toEqual([]);
-    const { endedEarly, verdict, kind, durationMs, checkers } = readResults('fail-fast');
-    expect({ verdict, kind }).toEqual({ verdict: 'invalid', kind: 'safety' });
-    expect(durationMs).toBeLessThan(60_000);
-    expect(stderr).toContain(`at event #${endedEarly?.event}`);
-    expect(checkers.find(({ name }) => name === 'linearizable')?.anomalies[0]?.ops).toContain(endedEarly?.event);
-    const events = readFileSync(join(latest('fail-fast'), 'history.ndjson'), 'utf8').trimEnd().split('\n').map((line) => JSON.parse(line) as { process: unknown; f: string; value: unknown });
-    expect(events[(endedEarly?.event ?? 0) + 1]).toMatchObject({ process: 'runner', f: 'fail-fast' });
-    expect(events.filter(({ process, f }) => process === 'runner' && f === 'phase').map(({ value }) => value)).toEqual(['load', 'heal', 'done']);
-    const again = await faultline(['check', latest('fail-fast'), '--json']);
-    expect(again.exitCode).toBe(1);
-    expect((JSON.parse(again.stdout) as Results).endedEarly).toEqual(endedEarly);
-  });
+  it(
+    'ends a run at the first violation that it proves, heals, leaves nothing running, and the final check agrees',
+    { timeout: 120_000 },
+    async () => {
+      const { exitCode, stderr } = await faultline(
+        testArguments(
+          'fail-fast',
+          '--bug',
+          'local-read',
+          '--fail-fast',
+          '--time',
+          '60s',
+          '--nemesis',
+          'partition,pause',
+        ),
+      );
+      expect(exitCode, stderr).toBe(1);
+      expect(processesOf('fail-fast')).toEqual([]);
+      const { endedEarly, verdict, kind, durationMs, checkers } = readResults('fail-fast');
+      expect({ verdict, kind }).toEqual({ verdict: 'invalid', kind: 'safety' });
+      expect(durationMs).toBeLessThan(60_000);
+      expect(stderr).toContain(`at event #${endedEarly?.event}`);
+      expect(checkers.find(({ name }) => name === 'linearizable')?.anomalies[0]?.ops).toContain(endedEarly?.event);
+      const events = readFileSync(join(latest('fail-fast'), 'history.ndjson'), 'utf8')
+        .trimEnd()
+        .split('\n')
+        .map((line) => JSON.parse(line) as { process: unknown; f: string; value: unknown });
+      expect(events[(endedEarly?.event ?? 0) + 1]).toMatchObject({ process: 'runner', f: 'fail-fast' });
+      expect(
+        events.filter(({ process, f }) => process === 'runner' && f === 'phase').map(({ value }) => value),
+      ).toEqual(['load', 'heal', 'done']);
+      const again = await faultline(['check', latest('fail-fast'), '--json']);
+      expect(again.exitCode).toBe(1);
+      expect((JSON.parse(again.stdout) as Results).endedEarly).toEqual(endedEarly);
+    },
+  );
 
   it('ends in order at SIGINT: 130, no process left, a history that can be read', { timeout: 120_000 }, async () => {
     const running = faultline(testArguments('interrupted', '--time', '60s'));
@@ -139,7 +198,9 @@ describe('faultline test on real processes', () => {
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     const address = server.address();
     const port = typeof address === 'object' && address !== null ? address.port : 0;
-    const { exitCode, stderr } = await faultline(testArguments('port', '--time', '2s', '--base-port', String(Math.min(port, 65_000))));
+    const { exitCode, stderr } = await faultline(
+      testArguments('port', '--time', '2s', '--base-port', String(Math.min(port, 65_000))),
+    );
     server.close();
     expect(stderr).toMatch(new RegExp(`${Math.min(port, 65_000)}`));
     expect([254, 255]).toContain(exitCode);

@@ -23,12 +23,44 @@ function isInstalled(name: string): boolean {
 
 const present = isInstalled('etcd');
 
-describe.skipIf(!present)(`etcd itself${present ? '' : ' (skipped: there is no etcd on PATH; on Debian: apt-get install etcd-server)'}`, () => {
-  it('runs on local nodes, whose links a partition cuts, and is not accused', async () => {
-    const argv = ['test', '--system', 'etcd', '--workload', 'register', '--nemesis', 'partition', '--nodes', '3', '--time', '8s', '--seed', '3', '--results', results, '--name', 'real'];
-    const ran = await execa(process.execPath, [BIN, ...argv], { reject: false, timeout: 100_000, killSignal: 'SIGKILL', all: true });
-    expect(ran.exitCode, ran.all).toBe(0);
-    const { checkers } = JSON.parse(readFileSync(join(results, 'real/latest/results.json'), 'utf8')) as { readonly checkers: readonly { readonly name: string; readonly valid: unknown; readonly details?: { readonly effective?: number } }[] };
-    expect(checkers.find(({ name }) => name === 'coverage')?.details?.effective).toBeGreaterThan(0);
-  }, 120_000);
-});
+describe.skipIf(!present)(
+  `etcd itself${present ? '' : ' (skipped: there is no etcd on PATH; on Debian: apt-get install etcd-server)'}`,
+  () => {
+    it('runs on local nodes, whose links a partition cuts, and is not accused', async () => {
+      const argv = [
+        'test',
+        '--system',
+        'etcd',
+        '--workload',
+        'register',
+        '--nemesis',
+        'partition',
+        '--nodes',
+        '3',
+        '--time',
+        '8s',
+        '--seed',
+        '3',
+        '--results',
+        results,
+        '--name',
+        'real',
+      ];
+      const ran = await execa(process.execPath, [BIN, ...argv], {
+        reject: false,
+        timeout: 100_000,
+        killSignal: 'SIGKILL',
+        all: true,
+      });
+      expect(ran.exitCode, ran.all).toBe(0);
+      const { checkers } = JSON.parse(readFileSync(join(results, 'real/latest/results.json'), 'utf8')) as {
+        readonly checkers: readonly {
+          readonly name: string;
+          readonly valid: unknown;
+          readonly details?: { readonly effective?: number };
+        }[];
+      };
+      expect(checkers.find(({ name }) => name === 'coverage')?.details?.effective).toBeGreaterThan(0);
+    }, 120_000);
+  },
+);

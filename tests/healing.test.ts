@@ -17,19 +17,36 @@ it('heals again what could not be healed while a node was down that nobody had t
     create: ({ cluster: { nodes } }) => ({
       generator: () => gen.op({ f: 'start' }),
       invoke: async () => {
-        if (nodes[0] !== undefined) vi.spyOn(nodes[0], 'expectEnd').mockImplementation((expected) => void leave.push(expected));
+        if (nodes[0] !== undefined)
+          vi.spyOn(nodes[0], 'expectEnd').mockImplementation((expected) => void leave.push(expected));
         await nodes[0]?.signal('SIGKILL');
         return { kind: 'crash' };
       },
       heal: async (): Promise<readonly FaultEnd[]> => {
         const states = await Promise.all(nodes.map((node) => node.state()));
-        return [{ kind: 'crash', effect: { observed: true, evidence: '' }, healed: { observed: states.every((state) => state === 'running'), evidence: states.join() } }];
+        return [
+          {
+            kind: 'crash',
+            effect: { observed: true, evidence: '' },
+            healed: { observed: states.every((state) => state === 'running'), evidence: states.join() },
+          },
+        ];
       },
     }),
   };
-  const { troubles } = await runTest({ ...plan, nemeses: ['needy'] }, { ...partsOf(plan), nemeses: [needy] }, { runId: 'run', runDir: '/run', event: (op) => seen.push(op), phase: () => undefined, log: () => undefined }, new AbortController().signal);
+  const { troubles } = await runTest(
+    { ...plan, nemeses: ['needy'] },
+    { ...partsOf(plan), nemeses: [needy] },
+    { runId: 'run', runDir: '/run', event: (op) => seen.push(op), phase: () => undefined, log: () => undefined },
+    new AbortController().signal,
+  );
   expect(troubles).toEqual([]);
   expect(leave.at(-1)).toBe(false);
-  const ends = seen.flatMap(({ process, type, f, value }) => (process === 'nemesis/needy' && type === 'info' && f === 'stop' ? [(value as FaultEnd).healed] : []));
-  expect(ends).toEqual([{ observed: false, evidence: 'stopped,running,running' }, { observed: true, evidence: 'running,running,running' }]);
+  const ends = seen.flatMap(({ process, type, f, value }) =>
+    process === 'nemesis/needy' && type === 'info' && f === 'stop' ? [(value as FaultEnd).healed] : [],
+  );
+  expect(ends).toEqual([
+    { observed: false, evidence: 'stopped,running,running' },
+    { observed: true, evidence: 'running,running,running' },
+  ]);
 });

@@ -9,8 +9,13 @@ const FOLDERS = ['src', 'clusters', 'systems', 'nemeses', 'workloads', 'checkers
 
 function sources(): readonly string[] {
   return FOLDERS.flatMap((folder) =>
-    readdirSync(join(ROOT, folder), { recursive: true, encoding: 'utf8' }).map((name) => `${folder}/${name.replaceAll('\\', '/')}`),
-  ).filter((name) => name.endsWith('.ts') && !name.endsWith('.test.ts') && !name.endsWith('.d.ts') && !name.includes('/testing/'));
+    readdirSync(join(ROOT, folder), { recursive: true, encoding: 'utf8' }).map(
+      (name) => `${folder}/${name.replaceAll('\\', '/')}`,
+    ),
+  ).filter(
+    (name) =>
+      name.endsWith('.ts') && !name.endsWith('.test.ts') && !name.endsWith('.d.ts') && !name.includes('/testing/'),
+  );
 }
 
 describe('import rules', () => {
@@ -40,7 +45,10 @@ describe('import rules', () => {
   it.each([
     ['systems/paxos/core/replica.ts', "import { x } from './types.js';"],
     ['systems/paxos/server/host.ts', "import { step } from '../core/index.js'; import { z } from 'zod';"],
-    ['systems/paxos/explore/index.ts', "import { step } from '../core/index.js'; import { explore } from '../../../src/index.js';"],
+    [
+      'systems/paxos/explore/index.ts',
+      "import { step } from '../core/index.js'; import { explore } from '../../../src/index.js';",
+    ],
     ['nemeses/kill/index.ts', "import { FaultlineError } from '../../src/index.js';"],
     ['clusters/local/cluster.ts', "import { LocalNode } from '../shared/process/node.js';"],
     ['src/cli/main.ts', "import { registry } from '../registry.js';"],
@@ -49,6 +57,11 @@ describe('import rules', () => {
   });
 
   it('see every form of import', () => {
-    expect(importsOf(`import 'a'; import x from "b"; export * from 'c'; const d = import('d'); import type { T } from 'e';\nimport {\n y,\n} from 'f';`)).toEqual(['a', 'b', 'c', 'd', 'e', 'f']);
+    expect(
+      importsOf(
+        `import 'a'; import x from "b"; export * from 'c'; const d = import('d'); import type { T } from 'e';\n` +
+          `import {\n y,\n} from 'f';`,
+      ),
+    ).toEqual(['a', 'b', 'c', 'd', 'e', 'f']);
   });
 });

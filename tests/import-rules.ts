@@ -1,8 +1,9 @@
 import { posix } from 'node:path';
 
 /**
- * Who may import whom (docs/architecture.md). A row gives a layer by the prefix of its files, and the prefixes that it may import;
- * its own prefix always. The first row that fits a file counts. npm packages and Node's modules are free, except where `pure` says none.
+ * Who may import whom (docs/architecture.md). A row gives a layer by the prefix of its files, and the prefixes that it
+ * may import; its own prefix always. The first row that fits a file counts. npm packages and Node's modules are free,
+ * except where `pure` says none.
  */
 export interface ImportRule {
   readonly from: string;
@@ -30,7 +31,10 @@ export const IMPORT_RULES: readonly ImportRule[] = [
   { from: 'src/report/', to: ['src/history/', 'src/store/', 'src/errors.ts', 'src/time/'] },
   { from: 'src/server/', to: ['src/history/', 'src/store/', 'src/report/', 'src/errors.ts', 'src/time/'] },
   { from: 'src/config/', to: ['src/errors.ts', 'src/store/', 'src/random/', 'src/time/'] },
-  { from: 'src/suite/', to: ['src/config/', 'src/judge/', 'src/plugin/import-module.ts', 'src/report/', 'src/errors.ts'] },
+  {
+    from: 'src/suite/',
+    to: ['src/config/', 'src/judge/', 'src/plugin/import-module.ts', 'src/report/', 'src/errors.ts'],
+  },
   { from: 'src/plugin/', to: ['src/'] },
   { from: 'src/index.ts', to: ['src/'] },
   { from: 'src/registry.ts', to: ['src/index.ts', 'clusters/', 'systems/', 'nemeses/', 'workloads/', 'checkers/'] },
@@ -53,22 +57,32 @@ export function importsOf(source: string): readonly string[] {
 }
 
 /** Every import of a file that the rules forbid, as a sentence. Tests may import what they test and test libraries. */
-export function violations(file: string, source: string, rules: readonly ImportRule[] = IMPORT_RULES): readonly string[] {
+export function violations(
+  file: string,
+  source: string,
+  rules: readonly ImportRule[] = IMPORT_RULES,
+): readonly string[] {
   const rule = rules.find((row) => file.startsWith(row.from));
   if (rule === undefined) return [`${file}: no import rule covers this file`];
   return importsOf(source).flatMap((name) => {
     if (!name.startsWith('.')) {
-      return rule.pure === undefined || rule.pure.includes(name) ? [] : [`${file}: imports ${name}, but ${rule.from} is pure`];
+      return rule.pure === undefined || rule.pure.includes(name)
+        ? []
+        : [`${file}: imports ${name}, but ${rule.from} is pure`];
     }
     const target = posix.join(posix.dirname(file), name).replace(/\.js$/, '.ts');
-    if (target.startsWith('src/cli/') && !file.startsWith('src/cli/')) return [`${file}: imports ${target}; nothing may import the command line`];
-    return isAllowed(file, target, rule) ? [] : [`${file}: imports ${target}; ${rule.from} may import ${rule.to.join(', ') || 'nothing'}`];
+    if (target.startsWith('src/cli/') && !file.startsWith('src/cli/'))
+      return [`${file}: imports ${target}; nothing may import the command line`];
+    return isAllowed(file, target, rule)
+      ? []
+      : [`${file}: imports ${target}; ${rule.from} may import ${rule.to.join(', ') || 'nothing'}`];
   });
 }
 
 function isAllowed(file: string, target: string, rule: ImportRule): boolean {
   const plugin = /^(clusters|systems|nemeses|workloads|checkers)\/([^/]+)\//.exec(file);
-  // A plug-in's own folder is its subfolder; what lies beside the subfolders is shared by the built-ins of that kind. Clusters have `shared` for that, and know nothing of each other.
+  // A plug-in's own folder is its subfolder; what lies beside the subfolders is shared by the built-ins of that kind.
+  // Clusters have `shared` for that, and know nothing of each other.
   const own = plugin === null ? rule.from : plugin[1] === 'clusters' ? `clusters/${plugin[2]}/` : `${plugin[1]}/`;
   return target.startsWith(own) || rule.to.some((prefix) => target.startsWith(prefix));
 }

@@ -81,12 +81,16 @@ describe('a fault at the leader', () => {
   it.each([
     ['nobody', 'the leader was never found: no node leads now'],
     ['strangers', 'the leader was never found: db-2 leads, which is no node of the run'],
-  ])('is none, and the run no pass, where the leader is not found: %s', async (known, why) => {
-    const { exitCode, stderr, results, report } = await run('led', 'pause/leader', known);
-    expect([exitCode, stderr.replaceAll(/\s+/g, ' ')]).toEqual([2, expect.stringContaining(why)]);
-    expect(new Set(results.faults.map(({ kind }) => kind))).toEqual(new Set(['node']));
-    for (const text of [stderr, report]) expect(text).not.toMatch(/pause(<\/strong>)? leader/);
-  }, 140_000);
+  ])(
+    'is none, and the run no pass, where the leader is not found: %s',
+    async (known, why) => {
+      const { exitCode, stderr, results, report } = await run('led', 'pause/leader', known);
+      expect([exitCode, stderr.replaceAll(/\s+/g, ' ')]).toEqual([2, expect.stringContaining(why)]);
+      expect(new Set(results.faults.map(({ kind }) => kind))).toEqual(new Set(['node']));
+      for (const text of [stderr, report]) expect(text).not.toMatch(/pause(<\/strong>)? leader/);
+    },
+    140_000,
+  );
 
   it('is aimed by primaries, which also tells of changes of leader if status does not', async () => {
     const { exitCode, stderr, results } = await run('elected', 'pause');

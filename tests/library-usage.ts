@@ -1,5 +1,18 @@
-/** What a user of faultline/checkers may write, and may not: tests/library.test.ts compiles it against the built types. */
-import { checkLinearizable, checkPromise, defineModel, registerModel, type Explained, type HistoryEvent, type HistoryOperation, type Level, type Model, type Verdict } from 'faultline/checkers';
+/**
+ * What a user of faultline/checkers may write, and may not: tests/library.test.ts compiles it against the built types.
+ */
+import {
+  checkLinearizable,
+  checkPromise,
+  defineModel,
+  registerModel,
+  type Explained,
+  type HistoryEvent,
+  type HistoryOperation,
+  type Level,
+  type Model,
+  type Verdict,
+} from 'faultline/checkers';
 
 const events: readonly HistoryEvent[] = [{ process: 0, type: 'invoke', f: 'read' }];
 const operations: HistoryOperation[] = [{ f: 'read', result: 1, start: 0, end: undefined }];

@@ -11,14 +11,47 @@ const results = mkdtempSync(join(tmpdir(), 'faultline-nats-'));
 afterAll(() => rmSync(results, { recursive: true, force: true }));
 
 /** Why a real cluster cannot be tested here; undefined: it can. */
-const obstacle = process.platform !== 'linux' ? 'who dials can only be told on Linux' : spawnSync('nats-server', ['--version']).status === 0 ? undefined : 'there is no nats-server on the PATH; on Debian: apt-get install nats-server';
+const obstacle =
+  process.platform !== 'linux'
+    ? 'who dials can only be told on Linux'
+    : spawnSync('nats-server', ['--version']).status === 0
+      ? undefined
+      : 'there is no nats-server on the PATH; on Debian: apt-get install nats-server';
 
-describe.skipIf(obstacle !== undefined)(`NATS JetStream${obstacle === undefined ? '' : ` (skipped: ${obstacle})`}`, () => {
-  it('replicates a stream over links that a partition cuts, and is not accused', async () => {
-    const argv = ['test', '--system', 'nats', '--workload', 'set', '--nemesis', 'partition', '--nodes', '3', '--time', '8s', '--seed', '3', '--results', results, '--name', 'real'];
-    const ran = await execa(process.execPath, [BIN, ...argv], { reject: false, timeout: 100_000, killSignal: 'SIGKILL', all: true });
-    expect(ran.exitCode, ran.all).toBe(0);
-    const { checkers } = JSON.parse(readFileSync(join(results, 'real/latest/results.json'), 'utf8')) as { readonly checkers: readonly { readonly name: string; readonly details?: { readonly effective?: number } }[] };
-    expect(checkers.find(({ name }) => name === 'coverage')?.details?.effective).toBeGreaterThan(0);
-  }, 120_000);
-});
+describe.skipIf(obstacle !== undefined)(
+  `NATS JetStream${obstacle === undefined ? '' : ` (skipped: ${obstacle})`}`,
+  () => {
+    it('replicates a stream over links that a partition cuts, and is not accused', async () => {
+      const argv = [
+        'test',
+        '--system',
+        'nats',
+        '--workload',
+        'set',
+        '--nemesis',
+        'partition',
+        '--nodes',
+        '3',
+        '--time',
+        '8s',
+        '--seed',
+        '3',
+        '--results',
+        results,
+        '--name',
+        'real',
+      ];
+      const ran = await execa(process.execPath, [BIN, ...argv], {
+        reject: false,
+        timeout: 100_000,
+        killSignal: 'SIGKILL',
+        all: true,
+      });
+      expect(ran.exitCode, ran.all).toBe(0);
+      const { checkers } = JSON.parse(readFileSync(join(results, 'real/latest/results.json'), 'utf8')) as {
+        readonly checkers: readonly { readonly name: string; readonly details?: { readonly effective?: number } }[];
+      };
+      expect(checkers.find(({ name }) => name === 'coverage')?.details?.effective).toBeGreaterThan(0);
+    }, 120_000);
+  },
+);

@@ -12,20 +12,47 @@ afterAll(() => rmSync(results, { recursive: true, force: true }));
 
 /** Why the example cannot be run here; undefined: it can. */
 function obstacleOf(): string | undefined {
-  if (!existsSync('/usr/lib/postgresql') && spawnSync('postgres', ['--version']).status !== 0) return 'there is no PostgreSQL; on Debian: apt-get install postgresql';
-  if (process.getuid?.() === 0 && spawnSync('unshare', ['--user', '--map-user=1000', 'true']).status !== 0) return 'root may not make a user namespace, and PostgreSQL refuses to run as root';
+  if (!existsSync('/usr/lib/postgresql') && spawnSync('postgres', ['--version']).status !== 0)
+    return 'there is no PostgreSQL; on Debian: apt-get install postgresql';
+  if (process.getuid?.() === 0 && spawnSync('unshare', ['--user', '--map-user=1000', 'true']).status !== 0)
+    return 'root may not make a user namespace, and PostgreSQL refuses to run as root';
   return undefined;
 }
 
 const obstacle = obstacleOf();
 
-describe.skipIf(obstacle !== undefined)(`PostgreSQL by the example of an adapter${obstacle === undefined ? '' : ` (skipped: ${obstacle})`}`, { timeout: 100_000 }, () => {
-  const run = (...argv: readonly string[]) =>
-    execa(process.execPath, ['bin/faultline.js', 'test', '--plugin', 'examples/postgres/adapter.mjs', '--system', 'postgres', '--workload', 'counter', '--results', results, '--seed', '1', ...argv], { cwd: ROOT, reject: false, timeout: 90_000, killSignal: 'SIGKILL', all: true });
+describe.skipIf(obstacle !== undefined)(
+  `PostgreSQL by the example of an adapter${obstacle === undefined ? '' : ` (skipped: ${obstacle})`}`,
+  { timeout: 100_000 },
+  () => {
+    const run = (...argv: readonly string[]) =>
+      execa(
+        process.execPath,
+        [
+          'bin/faultline.js',
+          'test',
+          '--plugin',
+          'examples/postgres/adapter.mjs',
+          '--system',
+          'postgres',
+          '--workload',
+          'counter',
+          '--results',
+          results,
+          '--seed',
+          '1',
+          ...argv,
+        ],
+        { cwd: ROOT, reject: false, timeout: 90_000, killSignal: 'SIGKILL', all: true },
+      );
 
-  it('counts right though it is killed and paused, and loses what careless transactions add', async () => {
-    const [right, careless] = [await run('--nemesis', 'kill,pause', '--time', '6s'), await run('--nemesis', 'none', '--time', '2s', '--concurrency', '8', '-o', 'careless=true')];
-    expect(right.exitCode, right.all).toBe(0);
-    expect([careless.exitCode, careless.all]).toEqual([1, expect.stringContaining('lost-add')]);
-  });
-});
+    it('counts right though it is killed and paused, and loses what careless transactions add', async () => {
+      const [right, careless] = [
+        await run('--nemesis', 'kill,pause', '--time', '6s'),
+        await run('--nemesis', 'none', '--time', '2s', '--concurrency', '8', '-o', 'careless=true'),
+      ];
+      expect(right.exitCode, right.all).toBe(0);
+      expect([careless.exitCode, careless.all]).toEqual([1, expect.stringContaining('lost-add')]);
+    });
+  },
+);

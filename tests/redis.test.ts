@@ -12,52 +12,99 @@ const results = mkdtempSync(join(tmpdir(), 'faultline-redis-'));
 afterAll(() => rmSync(results, { recursive: true, force: true }));
 
 /** Why real servers cannot be tested here; undefined: they can. */
-const obstacle = process.platform !== 'linux' ? 'who dials can only be told on Linux' : spawnSync('redis-server', ['--version']).status === 0 ? undefined : 'there is no redis-server on the PATH';
+const obstacle =
+  process.platform !== 'linux'
+    ? 'who dials can only be told on Linux'
+    : spawnSync('redis-server', ['--version']).status === 0
+      ? undefined
+      : 'there is no redis-server on the PATH';
 
 const noEngine = await engineObstacle();
 
 interface Results {
   readonly verdict: string;
   readonly nodes: readonly { readonly unexpectedExits: readonly string[] }[];
-  readonly checkers: readonly { readonly name: string; readonly valid: unknown; readonly anomalies: readonly { readonly message: string }[] }[];
+  readonly checkers: readonly {
+    readonly name: string;
+    readonly valid: unknown;
+    readonly anomalies: readonly { readonly message: string }[];
+  }[];
 }
 
 const CUT = ['--plugin', 'examples/redis/cut-master.mjs', '--nemesis', 'cut-master', '--time', '10s'];
 
-async function test(suite: string, ...more: readonly string[]): Promise<{ readonly exitCode: number | undefined; readonly results: Results }> {
-  const argv = ['bin/faultline.js', 'test', '--system', 'redis', '--nodes', '3', '--workload', 'set', '--seed', '1', '--results', results, '--name', suite, ...more];
-  const { exitCode } = await execa(process.execPath, argv, { cwd: ROOT, reject: false, timeout: 150_000, killSignal: 'SIGKILL' });
-  return { exitCode, results: JSON.parse(readFileSync(join(results, suite, 'latest/results.json'), 'utf8')) as Results };
+async function test(
+  suite: string,
+  ...more: readonly string[]
+): Promise<{ readonly exitCode: number | undefined; readonly results: Results }> {
+  const argv = [
+    'bin/faultline.js',
+    'test',
+    '--system',
+    'redis',
+    '--nodes',
+    '3',
+    '--workload',
+    'set',
+    '--seed',
+    '1',
+    '--results',
+    results,
+    '--name',
+    suite,
+    ...more,
+  ];
+  const { exitCode } = await execa(process.execPath, argv, {
+    cwd: ROOT,
+    reject: false,
+    timeout: 150_000,
+    killSignal: 'SIGKILL',
+  });
+  return {
+    exitCode,
+    results: JSON.parse(readFileSync(join(results, suite, 'latest/results.json'), 'utf8')) as Results,
+  };
 }
 
 /** What a run must find whose master was cut off from the others. */
 function expectLoss({ exitCode, results: { verdict, checkers } }: Awaited<ReturnType<typeof test>>): void {
   const lost = checkers.find(({ name }) => name === 'lost');
   expect([exitCode, verdict, lost?.valid]).toEqual([1, 'invalid', false]);
-  expect(lost?.anomalies[0]?.message).toMatch(/^\d+ acknowledged elements are gone: no node has them in the end\. All were acknowledged by n1 between .* cut off from n2 and n3/);
+  expect(lost?.anomalies[0]?.message).toMatch(
+    /^\d+ acknowledged elements are gone: no node has them in the end\. All were acknowledged by n1 between .* cut off from n2 and n3/,
+  );
   expect(checkers.find(({ name }) => name === 'coverage')?.valid).toBe(true);
 }
 
-describe.skipIf(obstacle !== undefined)(`Redis with Sentinel${obstacle === undefined ? '' : ` (skipped: ${obstacle})`}`, { timeout: 160_000 }, () => {
-  it('loses what its master acknowledged while it was cut off and another one took over, and the report says so', async () => {
-    expectLoss(await test('cut', ...CUT));
-  });
+describe.skipIf(obstacle !== undefined)(
+  `Redis with Sentinel${obstacle === undefined ? '' : ` (skipped: ${obstacle})`}`,
+  { timeout: 160_000 },
+  () => {
+    it('loses what its master acknowledged while it was cut off and another one took over, and the report says so', async () => {
+      expectLoss(await test('cut', ...CUT));
+    });
 
-  it('keeps everything when nothing goes wrong', async () => {
-    // A busy machine must not look like a master that is down.
-    const { exitCode, results } = await test('calm', '--nemesis', 'none', '--time', '3s', '-o', 'downAfterMs=10000');
-    expect([exitCode, results.verdict]).toEqual([0, 'valid']);
-  });
-});
+    it('keeps everything when nothing goes wrong', async () => {
+      // A busy machine must not look like a master that is down.
+      const { exitCode, results } = await test('calm', '--nemesis', 'none', '--time', '3s', '-o', 'downAfterMs=10000');
+      expect([exitCode, results.verdict]).toEqual([0, 'valid']);
+    });
+  },
+);
 
-describe.skipIf(noEngine !== undefined)(`Redis in containers${noEngine === undefined ? '' : ` (skipped: ${noEngine})`}`, () => {
-  beforeAll(async () => {
-    await execa(process.execPath, ['bin/faultline.js', 'image', 'build', '--offline', '--system', 'redis'], { cwd: ROOT });
-  }, 600_000);
+describe.skipIf(noEngine !== undefined)(
+  `Redis in containers${noEngine === undefined ? '' : ` (skipped: ${noEngine})`}`,
+  () => {
+    beforeAll(async () => {
+      await execa(process.execPath, ['bin/faultline.js', 'image', 'build', '--offline', '--system', 'redis'], {
+        cwd: ROOT,
+      });
+    }, 600_000);
 
-  it('loses the same, and nothing ends that should not', async () => {
-    const run = await test('containers', '--cluster', 'docker', ...CUT);
-    expectLoss(run);
-    expect(run.results.nodes.flatMap(({ unexpectedExits }) => unexpectedExits)).toEqual([]);
-  }, 160_000);
-});
+    it('loses the same, and nothing ends that should not', async () => {
+      const run = await test('containers', '--cluster', 'docker', ...CUT);
+      expectLoss(run);
+      expect(run.results.nodes.flatMap(({ unexpectedExits }) => unexpectedExits)).toEqual([]);
+    }, 160_000);
+  },
+);

@@ -8,14 +8,18 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { hostsObstacle, TestHosts } from '../clusters/ssh/testing/hosts.js';
 import { realClock, waitUntil } from '../src/index.js';
 
-/** The command as a user runs it, against hosts with an sshd each. Every test has hosts of its own: most of their time is waiting, and they wait at once. */
+/**
+ * The command as a user runs it, against hosts with an sshd each. Every test has hosts of its own: most of their time
+ * is waiting, and they wait at once.
+ */
 const BIN = fileURLToPath(new URL('../bin/faultline.js', import.meta.url));
 const results = mkdtempSync(join(tmpdir(), 'faultline-ssh-results-'));
 const obstacle = hostsObstacle();
 const clock = realClock();
 afterAll(() => rmSync(results, { recursive: true, force: true }));
 
-if (obstacle !== undefined) process.stderr.write(`tests/ssh.test.ts: what needs hosts behind ssh is skipped: ${obstacle}\n`);
+if (obstacle !== undefined)
+  process.stderr.write(`tests/ssh.test.ts: what needs hosts behind ssh is skipped: ${obstacle}\n`);
 
 function faultline(hosts: TestHosts, argv: readonly string[], options: Options = {}) {
   const [file, ...args] = hosts.around(process.execPath, BIN, ...argv);
@@ -24,14 +28,30 @@ function faultline(hosts: TestHosts, argv: readonly string[], options: Options =
 
 /** A run of three nodes; its name is that of its folder. */
 function test(hosts: TestHosts, name: string, ...argv: readonly string[]) {
-  return faultline(hosts, ['test', '--cluster', 'ssh', ...hosts.options(), '--results', results, '--name', name, ...argv]);
+  return faultline(hosts, [
+    'test',
+    '--cluster',
+    'ssh',
+    ...hosts.options(),
+    '--results',
+    results,
+    '--name',
+    name,
+    ...argv,
+  ]);
 }
 
 async function folderOf(name: string): Promise<string> {
-  return waitUntil(`the run ${name}`, () => {
-    const runs = existsSync(join(results, name)) ? readdirSync(join(results, name)).filter((entry) => existsSync(join(results, name, entry, 'run.json'))) : [];
-    return runs[0] === undefined ? undefined : join(results, name, runs[0]);
-  }, { clock, timeoutMs: 60_000 });
+  return waitUntil(
+    `the run ${name}`,
+    () => {
+      const runs = existsSync(join(results, name))
+        ? readdirSync(join(results, name)).filter((entry) => existsSync(join(results, name, entry, 'run.json')))
+        : [];
+      return runs[0] === undefined ? undefined : join(results, name, runs[0]);
+    },
+    { clock, timeoutMs: 60_000 },
+  );
 }
 
 async function idOf(name: string): Promise<string> {
@@ -41,95 +61,214 @@ async function idOf(name: string): Promise<string> {
 /** Returns when a partition is in force. */
 async function partition(name: string): Promise<void> {
   const history = join(await folderOf(name), 'history.ndjson');
-  await waitUntil('a partition', () => existsSync(history) && /"nemesis\/partition","type":"info","f":"start"/.test(readFileSync(history, 'utf8')), { clock, timeoutMs: 90_000 });
+  await waitUntil(
+    'a partition',
+    () => existsSync(history) && /"nemesis\/partition","type":"info","f":"start"/.test(readFileSync(history, 'utf8')),
+    { clock, timeoutMs: 90_000 },
+  );
 }
 
-describe.skipIf(obstacle !== undefined)(`hosts behind ssh${obstacle === undefined ? '' : ` (skipped, ${obstacle})`}`, { timeout: 240_000, concurrent: true }, () => {
-  it('run etcd for a user who has sudo and an ssh agent, though his connection breaks; logs are collected and nothing is left', async () => {
-    await using hosts = await TestHosts.start();
-    const argv = ['test', '--cluster', 'ssh', '--hosts', hosts.names('fl-admin').join(), '--ssh-known-hosts', join(hosts.folder, 'known_hosts'), '--results', results, '--name', 'etcd'];
-    const run = faultline(hosts, [...argv, '--system', 'etcd', '--nemesis', 'partition,kill,pause', '--time', '15s', '--seed', '3'], { env: await hosts.agent() });
-    await partition('etcd');
-    const host = hosts.hosts[0];
-    expect(host === undefined ? 0 : await hosts.breakConnections(host)).toBeGreaterThan(0);
-    const { exitCode, stderr } = await run;
-    expect([exitCode, stderr]).toEqual([0, expect.stringContaining('VALID')]);
-    const folder = await folderOf('etcd');
-    expect(readFileSync(join(folder, 'runner.log'), 'utf8')).toContain('connected again');
-    expect(readdirSync(join(folder, 'nodes')).map((node) => readFileSync(join(folder, 'nodes', node, 'log', 'etcd.log'), 'utf8').length > 0)).toEqual([true, true, true]);
-    expect(await hosts.leftovers(await idOf('etcd'))).toEqual([]);
-  });
+describe.skipIf(obstacle !== undefined)(
+  `hosts behind ssh${obstacle === undefined ? '' : ` (skipped, ${obstacle})`}`,
+  { timeout: 240_000, concurrent: true },
+  () => {
+    it('run etcd for a user who has sudo and an ssh agent, though his connection breaks; logs are collected and nothing is left', async () => {
+      await using hosts = await TestHosts.start();
+      const argv = [
+        'test',
+        '--cluster',
+        'ssh',
+        '--hosts',
+        hosts.names('fl-admin').join(),
+        '--ssh-known-hosts',
+        join(hosts.folder, 'known_hosts'),
+        '--results',
+        results,
+        '--name',
+        'etcd',
+      ];
+      const run = faultline(
+        hosts,
+        [...argv, '--system', 'etcd', '--nemesis', 'partition,kill,pause', '--time', '15s', '--seed', '3'],
+        { env: await hosts.agent() },
+      );
+      await partition('etcd');
+      const host = hosts.hosts[0];
+      expect(host === undefined ? 0 : await hosts.breakConnections(host)).toBeGreaterThan(0);
+      const { exitCode, stderr } = await run;
+      expect([exitCode, stderr]).toEqual([0, expect.stringContaining('VALID')]);
+      const folder = await folderOf('etcd');
+      expect(readFileSync(join(folder, 'runner.log'), 'utf8')).toContain('connected again');
+      expect(
+        readdirSync(join(folder, 'nodes')).map(
+          (node) => readFileSync(join(folder, 'nodes', node, 'log', 'etcd.log'), 'utf8').length > 0,
+        ),
+      ).toEqual([true, true, true]);
+      expect(await hosts.leftovers(await idOf('etcd'))).toEqual([]);
+    });
 
-  it('show that reads of etcd are stale which it answers from its own copy', async () => {
-    await using hosts = await TestHosts.start();
-    const { exitCode, stderr } = await test(hosts, 'stale', '--system', 'etcd', '--bug', 'serializable-reads', '--nemesis', 'partition/one-node', '--time', '10s', '--seed', '3');
-    expect([exitCode, stderr]).toEqual([1, expect.stringContaining('INVALID')]);
-    expect(readdirSync(join(await folderOf('stale'), 'nodes', 'n1', 'data', 'etcd'))).toEqual(['member']);
-  });
+    it('show that reads of etcd are stale which it answers from its own copy', async () => {
+      await using hosts = await TestHosts.start();
+      const { exitCode, stderr } = await test(
+        hosts,
+        'stale',
+        '--system',
+        'etcd',
+        '--bug',
+        'serializable-reads',
+        '--nemesis',
+        'partition/one-node',
+        '--time',
+        '10s',
+        '--seed',
+        '3',
+      );
+      expect([exitCode, stderr]).toEqual([1, expect.stringContaining('INVALID')]);
+      expect(readdirSync(join(await folderOf('stale'), 'nodes', 'n1', 'data', 'etcd'))).toEqual(['member']);
+    });
 
-  it.skipIf(spawnSync('etcd', ['--version']).status !== 0)('have their clocks moved for etcd too, which asks the kernel for the time', async () => {
-    await using hosts = await TestHosts.start();
-    const { exitCode, stderr } = await test(hosts, 'clocks', '--system', 'etcd', '--nemesis', 'clock/bump', '--time', '12s', '--seed', '9');
-    expect([exitCode, stderr]).toEqual([0, expect.stringContaining('VALID')]);
-    const history = readFileSync(join(await folderOf('clocks'), 'history.ndjson'), 'utf8');
-    expect(history).toMatch(/"nemesis\/clock".*"effect":{"observed":true,"evidence":"n\d: seen: -?\d{4,} ms"}/);
-  });
+    it.skipIf(spawnSync('etcd', ['--version']).status !== 0)(
+      'have their clocks moved for etcd too, which asks the kernel for the time',
+      async () => {
+        await using hosts = await TestHosts.start();
+        const { exitCode, stderr } = await test(
+          hosts,
+          'clocks',
+          '--system',
+          'etcd',
+          '--nemesis',
+          'clock/bump',
+          '--time',
+          '12s',
+          '--seed',
+          '9',
+        );
+        expect([exitCode, stderr]).toEqual([0, expect.stringContaining('VALID')]);
+        const history = readFileSync(join(await folderOf('clocks'), 'history.ndjson'), 'utf8');
+        expect(history).toMatch(/"nemesis\/clock".*"effect":{"observed":true,"evidence":"n\d: seen: -?\d{4,} ms"}/);
+      },
+    );
 
-  it('undo everything by themselves when the controller is killed, and clean finds nothing', async () => {
-    await using hosts = await TestHosts.start();
-    const run = test(hosts, 'killed', '--nemesis', 'partition', '--time', '100s', '--rate', '20', '--seed', '3');
-    await partition('killed');
-    const id = await idOf('killed');
-    expect((await hosts.leftovers(id)).length).toBeGreaterThan(0);
-    run.kill('SIGKILL');
-    await run;
-    await waitUntil('hosts as they were', async () => (await hosts.leftovers(id)).length === 0, { clock, timeoutMs: 90_000, intervalMs: 1000 });
-    expect((await faultline(hosts, ['clean', '--cluster', 'ssh', ...hosts.options(), '--run', id])).stdout).toBe('Nothing was left behind.');
-  });
+    it('undo everything by themselves when the controller is killed, and clean finds nothing', async () => {
+      await using hosts = await TestHosts.start();
+      const run = test(hosts, 'killed', '--nemesis', 'partition', '--time', '100s', '--rate', '20', '--seed', '3');
+      await partition('killed');
+      const id = await idOf('killed');
+      expect((await hosts.leftovers(id)).length).toBeGreaterThan(0);
+      run.kill('SIGKILL');
+      await run;
+      await waitUntil('hosts as they were', async () => (await hosts.leftovers(id)).length === 0, {
+        clock,
+        timeoutMs: 90_000,
+        intervalMs: 1000,
+      });
+      expect((await faultline(hosts, ['clean', '--cluster', 'ssh', ...hosts.options(), '--run', id])).stdout).toBe(
+        'Nothing was left behind.',
+      );
+    });
 
-  it('need no root for kills, nor to be reached but through another; and say what they cannot do', async () => {
-    await using hosts = await TestHosts.start();
-    const nodes = hosts.names('fl-plain');
-    const access = ['--cluster', 'ssh', '--hosts', nodes.join(), '--ssh-jump', nodes[0] ?? '', ...hosts.options().slice(2)];
-    const { exitCode, stderr } = await faultline(hosts, ['test', ...access, '--results', results, '--name', 'plain', '--workload', 'counter', '--nemesis', 'kill/one', '--time', '10s', '--rate', '30', '--seed', '1']);
-    expect([exitCode, stderr]).toEqual([0, expect.stringContaining('VALID')]);
-    expect(await hosts.leftovers(await idOf('plain'))).toEqual([]);
-    expect((await faultline(hosts, ['doctor', ...access])).stdout).toMatch(/no +cut directed links .*not root, and sudo does not serve/);
-  });
+    it('need no root for kills, nor to be reached but through another; and say what they cannot do', async () => {
+      await using hosts = await TestHosts.start();
+      const nodes = hosts.names('fl-plain');
+      const access = [
+        '--cluster',
+        'ssh',
+        '--hosts',
+        nodes.join(),
+        '--ssh-jump',
+        nodes[0] ?? '',
+        ...hosts.options().slice(2),
+      ];
+      const { exitCode, stderr } = await faultline(hosts, [
+        'test',
+        ...access,
+        '--results',
+        results,
+        '--name',
+        'plain',
+        '--workload',
+        'counter',
+        '--nemesis',
+        'kill/one',
+        '--time',
+        '10s',
+        '--rate',
+        '30',
+        '--seed',
+        '1',
+      ]);
+      expect([exitCode, stderr]).toEqual([0, expect.stringContaining('VALID')]);
+      expect(await hosts.leftovers(await idOf('plain'))).toEqual([]);
+      expect((await faultline(hosts, ['doctor', ...access])).stdout).toMatch(
+        /no +cut directed links .*not root, and sudo does not serve/,
+      );
+    });
 
-  it('end the run as void when the keeper of one is killed, and nothing is left', async () => {
-    await using hosts = await TestHosts.start();
-    // The agent for links runs as root, though its user does not: it has to heal also when nobody can signal it.
-    const run = test(hosts, 'void', '--hosts', hosts.names('fl-admin').join(), '--nemesis', 'partition', '--time', '100s', '--rate', '20', '--seed', '3');
-    await partition('void');
-    const id = await idOf('void');
-    process.kill(Number(readFileSync(`/var/tmp/faultline-${id}-n2/keeper`, 'utf8').split(':')[0]), 'SIGKILL');
-    const { exitCode, stderr } = await run;
-    expect([exitCode, stderr]).toEqual([255, expect.stringContaining('its keeper has ended')]);
-    expect(await hosts.leftovers(id)).toEqual([]);
-  });
+    it('end the run as void when the keeper of one is killed, and nothing is left', async () => {
+      await using hosts = await TestHosts.start();
+      // The agent for links runs as root, though its user does not: it has to heal also when nobody can signal it.
+      const run = test(
+        hosts,
+        'void',
+        '--hosts',
+        hosts.names('fl-admin').join(),
+        '--nemesis',
+        'partition',
+        '--time',
+        '100s',
+        '--rate',
+        '20',
+        '--seed',
+        '3',
+      );
+      await partition('void');
+      const id = await idOf('void');
+      process.kill(Number(readFileSync(`/var/tmp/faultline-${id}-n2/keeper`, 'utf8').split(':')[0]), 'SIGKILL');
+      const { exitCode, stderr } = await run;
+      expect([exitCode, stderr]).toEqual([255, expect.stringContaining('its keeper has ended')]);
+      expect(await hosts.leftovers(id)).toEqual([]);
+    });
 
-  it('are not trusted unless their keys are known, and nobody is asked', async () => {
-    await using hosts = await TestHosts.start(2);
-    const right = readFileSync(join(hosts.folder, 'known_hosts'), 'utf8').trim().split('\n').map((line) => line.split(' '));
-    const swapped = right.map(([name], i) => [name, ...(right[1 - i] ?? []).slice(1)].join(' '));
-    const revoked = right.map(([, ...key]) => ['@revoked', '*', ...key].join(' '));
-    const ask = async (name: string, lines: readonly string[]): Promise<string> => {
-      const known = join(results, name);
-      writeFileSync(known, lines.map((line) => `${line}\n`).join(''));
-      return String((await faultline(hosts, ['doctor', '--cluster', 'ssh', ...hosts.options().slice(0, -1), known])).stdout);
-    };
-    const [unknown, changed, withdrawn] = await Promise.all([ask('unknown', []), ask('changed', swapped), ask('revoked', [...right.map((words) => words.join(' ')), ...revoked])]);
-    expect(unknown).toMatch(/root@10\.79\.0\.\d: its key \(SHA256:\S+\) is not known.*ssh-keyscan/);
-    expect(changed).toMatch(/shows another key \(SHA256:\S+\) than the one in .*changed:\d.*ssh-keygen -R/);
-    expect(withdrawn).toMatch(/its key \(SHA256:\S+\) is revoked in .*revoked:\d/);
-  });
+    it('are not trusted unless their keys are known, and nobody is asked', async () => {
+      await using hosts = await TestHosts.start(2);
+      const right = readFileSync(join(hosts.folder, 'known_hosts'), 'utf8')
+        .trim()
+        .split('\n')
+        .map((line) => line.split(' '));
+      const swapped = right.map(([name], i) => [name, ...(right[1 - i] ?? []).slice(1)].join(' '));
+      const revoked = right.map(([, ...key]) => ['@revoked', '*', ...key].join(' '));
+      const ask = async (name: string, lines: readonly string[]): Promise<string> => {
+        const known = join(results, name);
+        writeFileSync(known, lines.map((line) => `${line}\n`).join(''));
+        return String(
+          (await faultline(hosts, ['doctor', '--cluster', 'ssh', ...hosts.options().slice(0, -1), known])).stdout,
+        );
+      };
+      const [unknown, changed, withdrawn] = await Promise.all([
+        ask('unknown', []),
+        ask('changed', swapped),
+        ask('revoked', [...right.map((words) => words.join(' ')), ...revoked]),
+      ]);
+      expect(unknown).toMatch(/root@10\.79\.0\.\d: its key \(SHA256:\S+\) is not known.*ssh-keyscan/);
+      expect(changed).toMatch(/shows another key \(SHA256:\S+\) than the one in .*changed:\d.*ssh-keygen -R/);
+      expect(withdrawn).toMatch(/its key \(SHA256:\S+\) is revoked in .*revoked:\d/);
+    });
 
-  it('say what is not installed, and how it gets there', async () => {
-    await using hosts = await TestHosts.start(2, { without: ['/usr/bin/etcd', '/usr/sbin/nft'] });
-    const run = (nemesis: string) => test(hosts, 'lacking', '--system', 'etcd', '--nodes', '2', '--nemesis', nemesis, '--time', '3s');
-    const [cut, killed] = await Promise.all([run('partition'), run('kill')]);
-    expect([cut.exitCode, cut.stderr]).toEqual([254, expect.stringMatching(/root@10\.79\.0\.1: .*nft.*\n +Install nftables \(apt-get install nftables\)/)]);
-    expect([killed.exitCode, killed.stderr]).toEqual([255, expect.stringMatching(/n\d \(root@10\.79\.0\.\d\): cannot start etcd.*\n +Install it there \(on Debian: apt-get install etcd-server\)/)]);
-  });
-});
+    it('say what is not installed, and how it gets there', async () => {
+      await using hosts = await TestHosts.start(2, { without: ['/usr/bin/etcd', '/usr/sbin/nft'] });
+      const run = (nemesis: string) =>
+        test(hosts, 'lacking', '--system', 'etcd', '--nodes', '2', '--nemesis', nemesis, '--time', '3s');
+      const [cut, killed] = await Promise.all([run('partition'), run('kill')]);
+      expect([cut.exitCode, cut.stderr]).toEqual([
+        254,
+        expect.stringMatching(/root@10\.79\.0\.1: .*nft.*\n +Install nftables \(apt-get install nftables\)/),
+      ]);
+      expect([killed.exitCode, killed.stderr]).toEqual([
+        255,
+        expect.stringMatching(
+          /n\d \(root@10\.79\.0\.\d\): cannot start etcd.*\n +Install it there \(on Debian: apt-get install etcd-server\)/,
+        ),
+      ]);
+    });
+  },
+);

@@ -11,7 +11,13 @@ const folder = mkdtempSync(join(tmpdir(), 'faultline-suites-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 function faultline(argv: readonly string[], env: Readonly<Record<string, string>> = {}) {
-  return execa(process.execPath, [BIN, ...argv], { cwd: folder, reject: false, timeout: 100_000, killSignal: 'SIGKILL', env: { FAULTLINE_DEBUG: '', GITHUB_ACTIONS: '', GITLAB_CI: '', GITHUB_SHA: '', CI_COMMIT_SHA: '', ...env } });
+  return execa(process.execPath, [BIN, ...argv], {
+    cwd: folder,
+    reject: false,
+    timeout: 100_000,
+    killSignal: 'SIGKILL',
+    env: { FAULTLINE_DEBUG: '', GITHUB_ACTIONS: '', GITLAB_CI: '', GITHUB_SHA: '', CI_COMMIT_SHA: '', ...env },
+  });
 }
 
 function write(name: string, text: string): string {
@@ -26,7 +32,12 @@ function read(name: string): string {
 interface Closing {
   readonly suite: string;
   readonly exitCode: number;
-  readonly runs: readonly { readonly name: string; readonly outcome: string; readonly verdict: string; readonly dir: string }[];
+  readonly runs: readonly {
+    readonly name: string;
+    readonly outcome: string;
+    readonly verdict: string;
+    readonly dir: string;
+  }[];
   readonly leftOut: readonly string[];
   readonly flaky: readonly { readonly entry: string; readonly verdicts: readonly string[] }[];
 }
@@ -39,17 +50,43 @@ describe('faultline test --suite', () => {
   let documents: readonly { readonly entry?: string; readonly dir?: string }[];
 
   beforeAll(async () => {
-    write('s.yaml', `name: nightly\n${QUICK}entries:\n  - { name: fine, seeds: [1, 2] }\n  - { name: known, bug: local-read, seeds: [5], expect: invalid }\n`);
+    write(
+      's.yaml',
+      `name: nightly\n${QUICK}entries:\n  - { name: fine, seeds: [1, 2] }\n  - { name: known, bug: ` +
+        'local-read, seeds: [5], expect: invalid }\n',
+    );
     write('summary.md', 'before\n');
-    await faultline(['test', '--suite', 's.yaml', '--results', 'r', '--revision', 'abc', '--bug', 'local-read', '--shard', '1/3']);
-    ran = await faultline(['test', '--suite', 's.yaml', '--results', 'r', '--json', '--junit', 'out/junit.xml'], { GITHUB_ACTIONS: 'true', GITHUB_SHA: 'abc', GITHUB_STEP_SUMMARY: join(folder, 'summary.md') });
-    documents = ran.stdout.split('\n').map((line) => JSON.parse(line) as Closing & { readonly entry?: string; readonly dir?: string });
+    await faultline([
+      'test',
+      '--suite',
+      's.yaml',
+      '--results',
+      'r',
+      '--revision',
+      'abc',
+      '--bug',
+      'local-read',
+      '--shard',
+      '1/3',
+    ]);
+    ran = await faultline(['test', '--suite', 's.yaml', '--results', 'r', '--json', '--junit', 'out/junit.xml'], {
+      GITHUB_ACTIONS: 'true',
+      GITHUB_SHA: 'abc',
+      GITHUB_STEP_SUMMARY: join(folder, 'summary.md'),
+    });
+    documents = ran.stdout
+      .split('\n')
+      .map((line) => JSON.parse(line) as Closing & { readonly entry?: string; readonly dir?: string });
     closing = documents.at(-1) as unknown as Closing;
   }, 100_000);
 
   it('carries out every run and finds the bug that has to be found', () => {
     expect(closing, ran.stderr).toMatchObject({ suite: 'nightly', exitCode: 0, leftOut: [] });
-    expect(closing.runs.map(({ name, verdict, outcome }) => [name, verdict, outcome])).toEqual([['fine #1', 'valid', 'passed'], ['fine #2', 'valid', 'passed'], ['known', 'invalid', 'passed']]);
+    expect(closing.runs.map(({ name, verdict, outcome }) => [name, verdict, outcome])).toEqual([
+      ['fine #1', 'valid', 'passed'],
+      ['fine #2', 'valid', 'passed'],
+      ['known', 'invalid', 'passed'],
+    ]);
     expect(ran.exitCode).toBe(0);
   });
 
@@ -58,8 +95,16 @@ describe('faultline test --suite', () => {
   });
 
   it('stores with each run what it belongs to', () => {
-    const runs = documents.slice(0, 3).map(({ dir }) => JSON.parse(readFileSync(join(dir ?? '', 'run.json'), 'utf8')) as Readonly<Record<string, string>>);
-    expect(runs.map(({ entry, revision }) => [entry, revision])).toEqual([['fine', 'abc'], ['fine', 'abc'], ['known', 'abc']]);
+    const runs = documents
+      .slice(0, 3)
+      .map(
+        ({ dir }) => JSON.parse(readFileSync(join(dir ?? '', 'run.json'), 'utf8')) as Readonly<Record<string, string>>,
+      );
+    expect(runs.map(({ entry, revision }) => [entry, revision])).toEqual([
+      ['fine', 'abc'],
+      ['fine', 'abc'],
+      ['known', 'abc'],
+    ]);
     expect(new Set(runs.map(({ batch }) => batch)).size).toBe(1);
   });
 
@@ -75,26 +120,72 @@ describe('faultline test --suite', () => {
   });
 
   it('fails when a bug is not found that has to be found, and begins nothing once the budget is spent', async () => {
-    write('missed.yaml', 'name: missed\ndefaults: { cluster: sim, time: 1m }\nentries:\n  - { name: known, seeds: [1], expect: invalid }\n  - { name: late }\n');
-    const { exitCode, stderr } = await faultline(['test', '--suite', 'missed.yaml', '--results', 'r', '--budget', '1s']);
+    write(
+      'missed.yaml',
+      'name: missed\ndefaults: { cluster: sim, time: 1m }\nentries:\n  - { name: known, seeds: [1], expect: ' +
+        'invalid }\n  - { name: late }\n',
+    );
+    const { exitCode, stderr } = await faultline([
+      'test',
+      '--suite',
+      'missed.yaml',
+      '--results',
+      'r',
+      '--budget',
+      '1s',
+    ]);
     expect(stderr).toMatch(/This run has to be invalid, and was valid/);
     expect(stderr).toMatch(/Left out, as the budget of 1 s was used up: late/);
     expect(exitCode).toBe(1);
   }, 100_000);
 
   it('makes one search of many runs in virtual time, and remembers one that finds nothing', async () => {
-    write('search.yaml', `name: searching\n${QUICK}entries:\n  - { name: search, runs: 6 }\n  - { name: find, runs: 100, bug: local-read, expect: invalid }\n`);
-    const { exitCode, stdout, stderr } = await faultline(['test', '--suite', 'search.yaml', '--results', 'r', '--seed', '1', '--json']);
+    write(
+      'search.yaml',
+      `name: searching\n${QUICK}entries:\n  - { name: search, runs: 6 }\n  - { name: find, runs: 100, bug: ` +
+        'local-read, expect: invalid }\n',
+    );
+    const { exitCode, stdout, stderr } = await faultline([
+      'test',
+      '--suite',
+      'search.yaml',
+      '--results',
+      'r',
+      '--seed',
+      '1',
+      '--json',
+    ]);
     const last = JSON.parse(stdout.split('\n').at(-1) ?? '') as Closing;
-    expect(last.runs.map(({ name, verdict, dir }) => [name, verdict, dir === undefined]), stderr).toEqual([['search', 'valid', true], ['find', 'invalid', false]]);
+    expect(
+      last.runs.map(({ name, verdict, dir }) => [name, verdict, dir === undefined]),
+      stderr,
+    ).toEqual([
+      ['search', 'valid', true],
+      ['find', 'invalid', false],
+    ]);
     expect(exitCode).toBe(0);
     expect(read('r/index.ndjson')).toMatch(/"suite":"searching".*"verdict":"valid".*"entry":"search"/);
   }, 100_000);
 
   it('tells all mistakes at once, those of names and values too, and runs nothing', async () => {
-    write('wrong.yaml', [
-      'name: wrong', 'entries:', '  - name: a', '    workload: regster', '    nemesis: [kill, meteor]', '  - name: b', '    time: soon', '  - name: b', '    workload: [register, append]', '  - name: c', '    option: { q3: 1 }', '    budget: 5m', '',
-    ].join('\n'));
+    write(
+      'wrong.yaml',
+      [
+        'name: wrong',
+        'entries:',
+        '  - name: a',
+        '    workload: regster',
+        '    nemesis: [kill, meteor]',
+        '  - name: b',
+        '    time: soon',
+        '  - name: b',
+        '    workload: [register, append]',
+        '  - name: c',
+        '    option: { q3: 1 }',
+        '    budget: 5m',
+        '',
+      ].join('\n'),
+    );
     const { exitCode, stderr, stdout } = await faultline(['test', '--suite', 'wrong.yaml', '--results', 'none']);
     expect([exitCode, stdout, existsSync(join(folder, 'none'))]).toEqual([254, '', false]);
     expect(stderr.split('\n').filter((line) => line.includes('wrong.yaml'))).toEqual([
@@ -104,25 +195,61 @@ describe('faultline test --suite', () => {
       '  wrong.yaml:7: entry "b": time: "soon" is not a duration',
       '  wrong.yaml:8: entry "b": name: there is another entry "b"',
       '  wrong.yaml:9: entry "b": workload: 2 workloads take turns, and there is one run',
-      expect.stringMatching(/^ {2}wrong\.yaml:11: entry "c": option: -o q3: paxos has no such option\. Did you mean q[12]\?$/),
+      expect.stringMatching(
+        /^ {2}wrong\.yaml:11: entry "c": option: -o q3: paxos has no such option\. Did you mean q[12]\?$/,
+      ),
       '  wrong.yaml:12: entry "c": budget: only for a search',
     ]);
   });
 
   it('lets options at the call count for all entries, and divides the runs among machines', async () => {
-    write('matrix.yaml', 'name: m\nentries:\n  - { name: a, matrix: { workload: [register, append], nodes: [3, 5] }, time: 60s }\n  - { name: b, seeds: [7, 8] }\n');
+    write(
+      'matrix.yaml',
+      'name: m\nentries:\n  - { name: a, matrix: { workload: [register, append], nodes: [3, 5] }, time: 60s }\n' +
+        '  - { name: b, seeds: [7, 8] }\n',
+    );
     const plans = async (...more: readonly string[]): Promise<readonly string[]> => {
-      const { stdout } = await faultline(['plan', '--suite', 'matrix.yaml', '--json', '--time', '2s', '--seed', '9', ...more]);
-      return stdout.split('\n').filter((line) => line !== '').map((line) => JSON.parse(line) as { workload: string; nodes: number; timeMs: number; seed: number }).map(({ workload, nodes, timeMs, seed }) => `${workload} ${nodes} ${timeMs} ${seed}`);
+      const { stdout } = await faultline([
+        'plan',
+        '--suite',
+        'matrix.yaml',
+        '--json',
+        '--time',
+        '2s',
+        '--seed',
+        '9',
+        ...more,
+      ]);
+      return stdout
+        .split('\n')
+        .filter((line) => line !== '')
+        .map((line) => JSON.parse(line) as { workload: string; nodes: number; timeMs: number; seed: number })
+        .map(({ workload, nodes, timeMs, seed }) => `${workload} ${nodes} ${timeMs} ${seed}`);
     };
-    const all = ['register 3 2000 9', 'register 5 2000 9', 'append 3 2000 9', 'append 5 2000 9', 'register 5 2000 7', 'register 5 2000 8'];
+    const all = [
+      'register 3 2000 9',
+      'register 5 2000 9',
+      'append 3 2000 9',
+      'append 5 2000 9',
+      'register 5 2000 7',
+      'register 5 2000 8',
+    ];
     expect(await plans()).toEqual(all);
     expect(await plans('--shard', '2/4')).toEqual([all[1], all[5]]);
-    expect(await plans('--workload', 'append')).toEqual(['append 3 2000 9', 'append 5 2000 9', 'append 5 2000 7', 'append 5 2000 8']);
+    expect(await plans('--workload', 'append')).toEqual([
+      'append 3 2000 9',
+      'append 5 2000 9',
+      'append 5 2000 7',
+      'append 5 2000 8',
+    ]);
   });
 
   it('may be written in TypeScript', async () => {
-    write('s.ts', "import { defineSuite } from 'faultline';\nenum Size { small = 3 }\nexport default defineSuite({ name: 'typed' as string, entries: [{ name: 'a', nodes: Size.small }] });");
+    write(
+      's.ts',
+      "import { defineSuite } from 'faultline';\nenum Size { small = 3 }\nexport default defineSuite({ name: " +
+        "'typed' as string, entries: [{ name: 'a', nodes: Size.small }] });",
+    );
     const { exitCode, stdout } = await faultline(['plan', '--suite', 's.ts', '--json']);
     expect(exitCode).toBe(0);
     expect(JSON.parse(stdout)).toMatchObject({ suite: 'typed', nodes: 3 });

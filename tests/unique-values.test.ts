@@ -6,7 +6,10 @@ import { interpret } from '../src/runner/interpreter.js';
 import { Recorder } from '../src/runner/recorder.js';
 import { appendWorkload, lockWorkload, registerWorkload, setWorkload } from '../workloads/index.js';
 
-/** How a run is loaded, and how long its clients take to connect: until then an operation that is decided on has not begun. */
+/**
+ * How a run is loaded, and how long its clients take to connect: until then an operation that is decided on has not
+ * begun.
+ */
 interface Load {
   readonly seed: number;
   readonly threads: number;
@@ -27,14 +30,20 @@ const LOADS = fc.record<Load>({
 const OPERATIONS = 300;
 
 /** What the interpreter makes of load and final phase, in virtual time, at a service that says yes to everything. */
-async function historyOf(workload: Workload, { seed, threads, together, openMs, lostEvery }: Load): Promise<readonly Op[]> {
+async function historyOf(
+  workload: Workload,
+  { seed, threads, together, openMs, lostEvery }: Load,
+): Promise<readonly Op[]> {
   const run = { concurrency: threads, cluster: { nodes: [{}] }, system: { client: {} } } as unknown as Run;
   const clock = new SimClock();
   const ops: Op[] = [];
   const recorder = new Recorder(clock, (op) => ops.push(op));
   let calls = 0;
   await interpret({
-    generator: gen.phases(gen.clients(gen.limit(OPERATIONS, gen.stagger(10, workload.generator(run), together))), gen.clients(workload.final(run, ['k0']))),
+    generator: gen.phases(
+      gen.clients(gen.limit(OPERATIONS, gen.stagger(10, workload.generator(run), together))),
+      gen.clients(workload.final(run, ['k0'])),
+    ),
     threads,
     openClient: async () => {
       await clock.sleep(openMs);
@@ -56,7 +65,9 @@ async function historyOf(workload: Workload, { seed, threads, together, openMs, 
 
 /** What the operations of a name bring into the system. */
 const brought = (ops: readonly Op[], f: string): readonly unknown[] =>
-  ops.filter((op) => op.type === 'invoke' && op.f === f).map(({ value }) => (f === 'cas' ? (value as readonly unknown[])[1] : value));
+  ops
+    .filter((op) => op.type === 'invoke' && op.f === f)
+    .map(({ value }) => (f === 'cas' ? (value as readonly unknown[])[1] : value));
 
 describe('what a workload promises to use once', () => {
   it.each<[Workload, readonly string[]]>([

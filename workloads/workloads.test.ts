@@ -10,7 +10,10 @@ const CONTEXT = { timeLimitMs: 20_000, memoryLimitBytes: 2 ** 29, nodes: [], nem
 /** What an imagined system does with a call; undefined: it refuses. */
 type Service = (call: gen.SimulatedCall) => unknown;
 
-/** The load and the final phase of a workload at a service that answers at once, while what it answers is lost now and then. */
+/**
+ * The load and the final phase of a workload at a service that answers at once, while what it answers is lost now and
+ * then.
+ */
 function history(workload: Workload, service: Service, seed: number): readonly Op[] {
   let final = false;
   const model = (call: gen.SimulatedCall): gen.SimulatedOutcome => {
@@ -18,9 +21,14 @@ function history(workload: Workload, service: Service, seed: number): readonly O
     const isLost = !final && call.draw(0) < 0.05;
     const value = isLost && call.draw(1) < 0.5 ? undefined : service(call);
     if (isLost) return { type: 'info', latencyMs: 20 };
-    return value === undefined ? { type: 'fail', error: { code: call.f === 'release' ? 'not-held' : 'held' }, latencyMs: 1 } : { type: 'ok', value, latencyMs: 1 + call.draw(2) * 5 };
+    return value === undefined
+      ? { type: 'fail', error: { code: call.f === 'release' ? 'not-held' : 'held' }, latencyMs: 1 }
+      : { type: 'ok', value, latencyMs: 1 + call.draw(2) * 5 };
   };
-  const source = gen.phases(gen.clients(gen.limit(900, gen.stagger(2, workload.generator(RUN)))), gen.clients(workload.final(RUN, ['k0', 'k1'])));
+  const source = gen.phases(
+    gen.clients(gen.limit(900, gen.stagger(2, workload.generator(RUN)))),
+    gen.clients(workload.final(RUN, ['k0', 'k1'])),
+  );
   const { ops, end } = gen.simulate(source, { threads: CONCURRENCY, seed, model, maxOperations: 3000 });
   expect(end).toBe('done');
   return ops;
@@ -32,7 +40,9 @@ async function verdict(workload: Workload, ops: readonly Op[]): Promise<Verdict 
 }
 
 /** Sets in memory; `spoil` changes what a read answers. */
-function sets(spoil: (elements: readonly unknown[], call: gen.SimulatedCall) => readonly unknown[] = (elements) => elements): Service {
+function sets(
+  spoil: (elements: readonly unknown[], call: gen.SimulatedCall) => readonly unknown[] = (elements) => elements,
+): Service {
   const stored = new Map<Key | undefined, readonly unknown[]>();
   return (call) => {
     const elements = stored.get(call.key) ?? [];
@@ -90,42 +100,64 @@ describe('the workload lock', () => {
 
   it('lets every client acquire and release a lock of its own at the end', () => {
     const ops = history(lockWorkload, locks(), 1).filter(({ value, type }) => type === 'ok' && Number(value) < 0);
-    expect(ops.map(({ f, key }) => `${f} ${key}`).sort()).toEqual(['acquire', 'release'].flatMap((f) => Array.from({ length: CONCURRENCY }, (_, thread) => `${f} final-0-${thread}`)));
+    expect(ops.map(({ f, key }) => `${f} ${key}`).sort()).toEqual(
+      ['acquire', 'release'].flatMap((f) =>
+        Array.from({ length: CONCURRENCY }, (_, thread) => `${f} final-0-${thread}`),
+      ),
+    );
   });
 
-  it.each(SEEDS)('comes to its end, and to a lock that every client has had, when many answers are lost and some calls take effect late, seed %i', async (seed) => {
-    const service = locks();
-    const late: gen.SimulatedCall[] = [];
-    const model = (call: gen.SimulatedCall): gen.SimulatedOutcome => {
-      if (call.draw(0) < 0.3) for (const each of late.splice(0)) service(each);
-      if (call.draw(1) < 0.4) {
-        if (call.draw(2) < 0.5) service(call);
-        else late.push(call);
-        return { type: 'info', latencyMs: 5 };
-      }
-      return service(call) === undefined ? { type: 'fail', error: { code: call.f === 'release' ? 'not-held' : 'held' }, latencyMs: 1 } : { type: 'ok', latencyMs: 1 };
-    };
-    const { ops, end } = gen.simulate(gen.clients(lockWorkload.final(RUN, [])), { threads: CONCURRENCY, seed, model, maxOperations: 3000 });
-    expect(end).toBe('done');
-    expect(await verdict(lockWorkload, ops)).toBe(true);
-    const last = new Map(ops.map((op) => [op.key, `${op.f} ${op.type}`]));
-    expect([...last.values()]).toEqual(Array.from({ length: CONCURRENCY }, () => 'release ok'));
-  });
+  it.each(SEEDS)(
+    'comes to its end, and to a lock that every client has had, when many answers are lost and some calls take effect late, seed %i',
+    async (seed) => {
+      const service = locks();
+      const late: gen.SimulatedCall[] = [];
+      const model = (call: gen.SimulatedCall): gen.SimulatedOutcome => {
+        if (call.draw(0) < 0.3) for (const each of late.splice(0)) service(each);
+        if (call.draw(1) < 0.4) {
+          if (call.draw(2) < 0.5) service(call);
+          else late.push(call);
+          return { type: 'info', latencyMs: 5 };
+        }
+        return service(call) === undefined
+          ? { type: 'fail', error: { code: call.f === 'release' ? 'not-held' : 'held' }, latencyMs: 1 }
+          : { type: 'ok', latencyMs: 1 };
+      };
+      const { ops, end } = gen.simulate(gen.clients(lockWorkload.final(RUN, [])), {
+        threads: CONCURRENCY,
+        seed,
+        model,
+        maxOperations: 3000,
+      });
+      expect(end).toBe('done');
+      expect(await verdict(lockWorkload, ops)).toBe(true);
+      const last = new Map(ops.map((op) => [op.key, `${op.f} ${op.type}`]));
+      expect([...last.values()]).toEqual(Array.from({ length: CONCURRENCY }, () => 'release ok'));
+    },
+  );
 
   describe.each([2, 8])('under the load of %i clients, a hundred operations a second for 8 s', (concurrency) => {
-    /** What comes of a service that grants a lock if `isFree`, by its own lights, says so; `age` is how long ago the lock was granted, ms. */
+    /**
+     * What comes of a service that grants a lock if `isFree`, by its own lights, says so; `age` is how long ago the
+     * lock was granted, ms.
+     */
     const load = (seed: number, isFree: (age: number) => boolean): readonly Op[] => {
       const held = new Map<Key | undefined, { readonly grant: unknown; readonly time: number }>();
       const model = ({ f, key, value, time }: gen.SimulatedCall): gen.SimulatedOutcome => {
         const holder = held.get(key);
-        const refused = f === 'acquire' ? holder !== undefined && !isFree((time - holder.time) / 1e6) : holder?.grant !== value;
+        const refused =
+          f === 'acquire' ? holder !== undefined && !isFree((time - holder.time) / 1e6) : holder?.grant !== value;
         if (refused) return { type: 'fail', error: { code: f === 'acquire' ? 'held' : 'not-held' }, latencyMs: 3 };
         if (f === 'acquire') held.set(key, { grant: value, time });
         else held.delete(key);
         return { type: 'ok', latencyMs: 3 };
       };
       const run = { ...RUN, concurrency };
-      return gen.simulate(gen.clients(gen.timeLimit(8000, gen.stagger(10, lockWorkload.generator(run)))), { threads: concurrency, seed, model }).ops;
+      return gen.simulate(gen.clients(gen.timeLimit(8000, gen.stagger(10, lockWorkload.generator(run)))), {
+        threads: concurrency,
+        seed,
+        model,
+      }).ops;
     };
 
     it.each(SEEDS)('uses the rate, and gives every lock to many clients in turn, seed %i', async (seed) => {
@@ -136,12 +168,25 @@ describe('the workload lock', () => {
       expect(ops.filter(({ f, type }) => f === 'acquire' && type === 'fail').length).toBeGreaterThan(50);
     });
 
-    it.each(SEEDS)('finds a service that looks whether a lock is free and takes it 2 ms later, seed %i', async (seed) => {
-      expect(await verdict(lockWorkload, load(seed, (age) => age < 2))).toBe(false);
-    });
+    it.each(SEEDS)(
+      'finds a service that looks whether a lock is free and takes it 2 ms later, seed %i',
+      async (seed) => {
+        expect(
+          await verdict(
+            lockWorkload,
+            load(seed, (age) => age < 2),
+          ),
+        ).toBe(false);
+      },
+    );
 
     it.each(SEEDS)('finds a lock that is lost after 1.5 s, seed %i', async (seed) => {
-      expect(await verdict(lockWorkload, load(seed, (age) => age > 1500))).toBe(false);
+      expect(
+        await verdict(
+          lockWorkload,
+          load(seed, (age) => age > 1500),
+        ),
+      ).toBe(false);
     });
   });
 });

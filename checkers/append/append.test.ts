@@ -7,7 +7,8 @@ import { bruteForce } from '../testing/brute-force.js';
 import { CONTEXT, script } from '../testing/script.js';
 import { append } from './index.js';
 
-const check = (ops: readonly Op[], initial?: unknown): ReturnType<typeof append.check> => append.check(History.from(ops), { ...CONTEXT, initial });
+const check = (ops: readonly Op[], initial?: unknown): ReturnType<typeof append.check> =>
+  append.check(History.from(ops), { ...CONTEXT, initial });
 
 describe('append', () => {
   it('gives the verdict of brute force', async () => {
@@ -23,20 +24,28 @@ describe('append', () => {
     expect(invalid).toBeGreaterThan(200);
   });
 
-  it.each([true, false])('gives the verdict of the search on longer histories (answers are lengths: %s)', async (lengths) => {
-    let undecided = 0;
-    await fc.assert(
-      fc.asyncProperty(historyOf(listMachine, { maxOps: 30, processes: 6, edited: true }), async (ops) => {
-        const told = lengths ? ops : ops.map((op) => (op.type === 'ok' && op.f === 'append' ? { ...op, value: null } : op));
-        const { valid } = checkOperations(operationsOf(told), 'append-list', { timeLimitMs: 2000, memoryLimitBytes: 2 ** 27 });
-        // Many indeterminate appends: more orders than a search can try.
-        if (valid === 'unknown') undecided++;
-        else expect((await check(told)).valid).toBe(valid);
-      }),
-      { numRuns: 600 },
-    );
-    expect(undecided).toBeLessThan(20);
-  });
+  it.each([true, false])(
+    'gives the verdict of the search on longer histories (answers are lengths: %s)',
+    async (lengths) => {
+      let undecided = 0;
+      await fc.assert(
+        fc.asyncProperty(historyOf(listMachine, { maxOps: 30, processes: 6, edited: true }), async (ops) => {
+          const told = lengths
+            ? ops
+            : ops.map((op) => (op.type === 'ok' && op.f === 'append' ? { ...op, value: null } : op));
+          const { valid } = checkOperations(operationsOf(told), 'append-list', {
+            timeLimitMs: 2000,
+            memoryLimitBytes: 2 ** 27,
+          });
+          // Many indeterminate appends: more orders than a search can try.
+          if (valid === 'unknown') undecided++;
+          else expect((await check(told)).valid).toBe(valid);
+        }),
+        { numRuns: 600 },
+      );
+      expect(undecided).toBeLessThan(20);
+    },
+  );
 
   it.each([
     ['duplicate', ['0 append 5', '0 ok null', '1 read null', '1 ok [5,5]']],
@@ -47,7 +56,10 @@ describe('append', () => {
     ['stale-read', ['0 append 5', '1 read null', '1 ok [5]', '1 read null', '1 ok []', '0 ok null']],
     ['future-read', ['1 read null', '1 ok [5]', '0 append 5', '0 ok null']],
     ['reordered', ['0 append 5', '0 ok null', '0 append 6', '0 ok null', '1 read null', '1 ok [6,5]']],
-    ['fork', ['0 append 5', '2 append 6', '1 read null', '3 read null', '1 ok [5]', '3 ok [6]', '0 ok null', '2 ok null']],
+    [
+      'fork',
+      ['0 append 5', '2 append 6', '1 read null', '3 read null', '1 ok [5]', '3 ok [6]', '0 ok null', '2 ok null'],
+    ],
     ['wrong-length', ['0 append 5', '0 ok 2', '1 read null', '1 ok [5]']],
   ])('names a %s', async (kind, lines) => {
     const result = await check(script(...lines));
@@ -56,7 +68,10 @@ describe('append', () => {
   });
 
   it('tells a read that lacks much once, and each element that is lost', async () => {
-    const found = async (...last: readonly string[]): Promise<readonly string[]> => (await check(script('0 append 5', '0 ok null', '0 append 6', '0 ok null', '1 read null', '1 ok []', ...last))).anomalies.map(({ kind }) => kind);
+    const found = async (...last: readonly string[]): Promise<readonly string[]> =>
+      (
+        await check(script('0 append 5', '0 ok null', '0 append 6', '0 ok null', '1 read null', '1 ok []', ...last))
+      ).anomalies.map(({ kind }) => kind);
     expect(await found('2 read null', '2 ok [5,6]')).toEqual(['stale-read']);
     expect(await found()).toEqual(['lost-append', 'lost-append']);
   });
@@ -64,7 +79,13 @@ describe('append', () => {
   it('says in words what was lost, and where to look', async () => {
     const result = await check(script('0 append 5', '0 ok 1', '0 append 6', '0 ok 2', '1 read null', '1 ok [5]'));
     expect(result.anomalies).toEqual([
-      { kind: 'lost-append', message: '6 is lost: append 6 → 2 (#2–#3, process 0) had been acknowledged before the read (#4–#5, process 1) began, which does not have it; nor does any read.', ops: [2, 3, 4, 5] },
+      {
+        kind: 'lost-append',
+        message:
+          '6 is lost: append 6 → 2 (#2–#3, process 0) had been acknowledged before the read (#4–#5, ' +
+          'process 1) began, which does not have it; nor does any read.',
+        ops: [2, 3, 4, 5],
+      },
     ]);
     expect(result.summary).toBe('1 × lost-append (1 key, 3 operations)');
   });
@@ -83,6 +104,8 @@ describe('append', () => {
   });
 
   it('calls a read that is no list a usage error', async () => {
-    await expect(check(script('1 read null', '1 ok 5'))).rejects.toThrow(/events 0 and 1: .*a read of a list gives an array/);
+    await expect(check(script('1 read null', '1 ok 5'))).rejects.toThrow(
+      /events 0 and 1: .*a read of a list gives an array/,
+    );
   });
 });

@@ -1,4 +1,15 @@
-import { mergeVerdicts, tableOf, type Anomaly, type CheckContext, type Checker, type CheckResult, type History, type Key, type Operation, type Verdict } from '../../src/index.js';
+import {
+  mergeVerdicts,
+  tableOf,
+  type Anomaly,
+  type CheckContext,
+  type Checker,
+  type CheckResult,
+  type History,
+  type Key,
+  type Operation,
+  type Verdict,
+} from '../../src/index.js';
 import { checkOperations } from '../linearizable/check.js';
 import { resultsOf } from '../linearizable/entries.js';
 import { modelOf } from '../linearizable/models/index.js';
@@ -20,12 +31,15 @@ interface KeyResult {
 }
 
 /**
- * Judges lists with unique elements and whole-list reads: exactly linearizability, in time near-linear in what was read. Where elements repeat, or
- * acknowledged lengths leave gaps that no read fills, it searches, under the context's limits.
+ * Judges lists with unique elements and whole-list reads: exactly linearizability, in time near-linear in what was
+ * read. Where elements repeat, or acknowledged lengths leave gaps that no read fills, it searches, under the context's
+ * limits.
  */
 export const append: Checker = {
   name: 'append',
-  description: 'Lists of unique elements: nothing acknowledged is lost, doubled, out of order or out of nowhere, and every list is linearizable.',
+  description:
+    'Lists of unique elements: nothing acknowledged is lost, doubled, out of order or out of nowhere, ' +
+    'and every list is linearizable.',
   judges: 'safety',
   check: async (history, context) => check(history, context),
 };
@@ -38,7 +52,12 @@ function check(history: History, context: CheckContext): CheckResult {
   const judgeLengths = resultsOf(table, model) === 'judge';
   const budget = budgetOf(context);
   const found = [...history.byKey()].map(([key, own]) => {
-    const limits = { initial: context.initial, timeLimitMs: remainingMs(budget), memoryLimitBytes: context.memoryLimitBytes, results: judgeLengths ? ('judge' as const) : ('ignore' as const) };
+    const limits = {
+      initial: context.initial,
+      timeLimitMs: remainingMs(budget),
+      memoryLimitBytes: context.memoryLimitBytes,
+      results: judgeLengths ? ('judge' as const) : ('ignore' as const),
+    };
     return { key, ...judgeKey(own, key, limits) };
   });
   const valid = mergeVerdicts(found.map((result) => result.valid));
@@ -50,9 +69,14 @@ function check(history: History, context: CheckContext): CheckResult {
   return {
     valid,
     summary:
-      valid === true ? `lists are linearizable (${size})`
-      : valid === false ? `${listOf(kindsOf(anomalies))} (${size})`
-      : `undecided: ${listOf(found.flatMap(({ limit }) => limit ?? []), 3)}`,
+      valid === true
+        ? `lists are linearizable (${size})`
+        : valid === false
+          ? `${listOf(kindsOf(anomalies))} (${size})`
+          : `undecided: ${listOf(
+              found.flatMap(({ limit }) => limit ?? []),
+              3,
+            )}`,
     anomalies,
     details: {
       keys: found.length,
@@ -63,14 +87,20 @@ function check(history: History, context: CheckContext): CheckResult {
   };
 }
 
-function judgeKey(operations: readonly Operation[], key: Key | undefined, options: Parameters<typeof checkOperations>[2]): KeyResult {
+function judgeKey(
+  operations: readonly Operation[],
+  key: Key | undefined,
+  options: Parameters<typeof checkOperations>[2],
+): KeyResult {
   const history = listHistory(operations, options.initial, options.results === 'judge');
   if ('repeated' in history) return bySearch(operations, options);
   const structural = structuralAnomalies(history);
   const { anomalies, undecided } = layerAnomalies(history);
   // A list that forked has no order of layers; what is lost at the end is still told.
-  const found = structural.length > 0 ? [...structural, ...anomalies.filter(({ kind }) => kind === 'lost-append')] : anomalies;
-  if (found.length > 0) return { valid: false, anomalies: found.map((anomaly) => (key === undefined ? anomaly : { ...anomaly, key })) };
+  const found =
+    structural.length > 0 ? [...structural, ...anomalies.filter(({ kind }) => kind === 'lost-append')] : anomalies;
+  if (found.length > 0)
+    return { valid: false, anomalies: found.map((anomaly) => (key === undefined ? anomaly : { ...anomaly, key })) };
   return undecided ? bySearch(operations, options) : { valid: true, anomalies: [] };
 }
 

@@ -32,7 +32,11 @@ export interface ListHistory {
 }
 
 /** Sorts out the operations of one list, or says why its elements are not unique. Shapes must have been checked. */
-export function listHistory(operations: readonly Operation[], initial: unknown, judgeLengths: boolean): ListHistory | { readonly repeated: string } {
+export function listHistory(
+  operations: readonly Operation[],
+  initial: unknown,
+  judgeLengths: boolean,
+): ListHistory | { readonly repeated: string } {
   const values = new Interner();
   const start = (Array.isArray(initial) ? (initial as readonly unknown[]) : []).map((value) => values.id(value));
   const reads: ListRead[] = [];
@@ -42,14 +46,23 @@ export function listHistory(operations: readonly Operation[], initial: unknown, 
     const { invoke, completion } = operation;
     const [inv, ret] = [invoke.index, completion?.type === 'ok' ? completion.index : Infinity];
     if (invoke.f === 'read') {
-      if (completion?.type === 'ok') reads.push({ operation, elements: ((completion.value ?? []) as readonly unknown[]).map((value) => values.id(value)), inv, ret });
+      if (completion?.type === 'ok')
+        reads.push({
+          operation,
+          elements: ((completion.value ?? []) as readonly unknown[]).map((value) => values.id(value)),
+          inv,
+          ret,
+        });
       continue;
     }
     const element = values.id(invoke.value);
     if (completion?.type === 'fail') failed.set(element, operation);
     else if (appends.has(element) || start.includes(element)) return { repeated: JSON.stringify(invoke.value) };
     else {
-      const length = judgeLengths && completion?.type === 'ok' && typeof completion.value === 'number' ? completion.value : undefined;
+      const length =
+        judgeLengths && completion?.type === 'ok' && typeof completion.value === 'number'
+          ? completion.value
+          : undefined;
       appends.set(element, { operation, element, inv, ret, length });
     }
   }

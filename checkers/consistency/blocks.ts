@@ -3,9 +3,9 @@ import { eventsOf, listOf, showOperation, showRefusal, showValue } from '../shar
 import { seenFromNowhere, type Register, type Step, type Steps, type Version } from './steps.js';
 
 /**
- * A write, the reads of its value, the cas that consumed it, the reads of that one's value, and so on. As a value that is written once never comes
- * back, every legal order of a register holds each block in one piece (Gibbons & Korach, "Testing Shared Memories", SIAM J. Comput. 26(4), 1997, call
- * them clusters; the cas is added here).
+ * A write, the reads of its value, the cas that consumed it, the reads of that one's value, and so on. As a value that
+ * is written once never comes back, every legal order of a register holds each block in one piece (Gibbons & Korach,
+ * "Testing Shared Memories", SIAM J. Comput. 26(4), 1997, call them clusters; the cas is added here).
  */
 export interface Block {
   readonly register: number;
@@ -32,7 +32,11 @@ export function valueFaults(history: Steps, register: Register): readonly Anomal
   const own = register.versions.map((id) => versions[id] as Version);
   const found = own.flatMap((version) => nowhereFault(version, steps, register) ?? []);
   if (register.repeated !== undefined) return found;
-  return [...found, ...own.flatMap((version) => consumedTwice(version, steps, register) ?? []), ...casCycle(history, register)];
+  return [
+    ...found,
+    ...own.flatMap((version) => consumedTwice(version, steps, register) ?? []),
+    ...casCycle(history, register),
+  ];
 }
 
 /** A value that was seen and cannot have been written: no promise allows that, whether values repeat or not. */
@@ -94,7 +98,12 @@ export function blocksOf({ steps, versions, registers }: Steps): Blocks {
 }
 
 /** An anomaly about operations of one key. */
-export function anomalyOf(kind: string, message: string, operations: Iterable<Step['operation']>, register?: Register): Anomaly {
+export function anomalyOf(
+  kind: string,
+  message: string,
+  operations: Iterable<Step['operation']>,
+  register?: Register,
+): Anomaly {
   const ops = eventsOf(operations);
   return register?.key === undefined ? { kind, message, ops } : { kind, message, ops, key: register.key };
 }
@@ -102,7 +111,12 @@ export function anomalyOf(kind: string, message: string, operations: Iterable<St
 function consumedTwice({ consumers, value }: Version, steps: readonly Step[], register: Register): Anomaly | undefined {
   const [a, b] = consumers.map((id) => (steps[id] as Step).operation);
   if (a === undefined || b === undefined) return undefined;
-  return anomalyOf('consumed-twice', `${showOperation(a)} and ${showOperation(b)} both replaced ${showValue(value)}, which was there once only.`, [a, b], register);
+  return anomalyOf(
+    'consumed-twice',
+    `${showOperation(a)} and ${showOperation(b)} both replaced ${showValue(value)}, which was there once only.`,
+    [a, b],
+    register,
+  );
 }
 
 /** Steps that no write leads to hang on a cycle of cas: goes back from one of them until it repeats. */
@@ -117,8 +131,18 @@ function casCycle({ steps, versions }: Steps, register: Register): readonly Anom
       at = versions[(steps[at] as Step).needs]?.writers[0];
     }
     if (at !== undefined && state.get(at) === 'open') {
-      const cycle = path.slice(path.indexOf(at)).reverse().map((id) => (steps[id] as Step).operation);
-      return [anomalyOf('cas-cycle', `${listOf(cycle.map(showOperation))} each need the value of another one of them.`, cycle, register)];
+      const cycle = path
+        .slice(path.indexOf(at))
+        .reverse()
+        .map((id) => (steps[id] as Step).operation);
+      return [
+        anomalyOf(
+          'cas-cycle',
+          `${listOf(cycle.map(showOperation))} each need the value of another one of them.`,
+          cycle,
+          register,
+        ),
+      ];
     }
     for (const id of path) state.set(id, 'done');
   }

@@ -5,13 +5,14 @@ import { Digraph } from '../shared/digraph.js';
 import { predecessors, type Register, type Step, type Steps } from './steps.js';
 
 /**
- * Cache consistency (Goodman, "Cache Consistency and Sequential Consistency", 1989; also called coherence) of one register with unique
- * values: is there a legal order of its operations that keeps the order of each session?
+ * Cache consistency (Goodman, "Cache Consistency and Sequential Consistency", 1989; also called coherence) of one
+ * register with unique values: is there a legal order of its operations that keeps the order of each session?
  *
- * Why it is exact. In a legal order every block is in one piece, and inside it the layers come in order. So a step must not follow one of a later layer of
- * its own block in its session, and a session that goes from one block to another orders the two wholly. If both demands are met and the order of
- * blocks has no cycle, any order of blocks that extends it, each laid out by layers and inside a layer by session, is legal and keeps the sessions.
- * It is enough to look at neighbours in a session: demands between others follow. One pass, in time linear in the number of steps.
+ * Why it is exact. In a legal order every block is in one piece, and inside it the layers come in order. So a step must
+ * not follow one of a later layer of its own block in its session, and a session that goes from one block to another
+ * orders the two wholly. If both demands are met and the order of blocks has no cycle, any order of blocks that extends
+ * it, each laid out by layers and inside a layer by session, is legal and keeps the sessions. It is enough to look at
+ * neighbours in a session: demands between others follow. One pass, in time linear in the number of steps.
  */
 export function cacheFault(history: Steps, register: Register, { blocks, of, layer }: Blocks): Anomaly | undefined {
   const { steps } = history;
@@ -40,7 +41,14 @@ export function cacheFault(history: Steps, register: Register, { blocks, of, lay
   if (cycle === undefined) return undefined;
   const pairs = cycle.flatMap((edge) => {
     const later = graph.label(edge);
-    return later < 0 ? [] : { earlier: before[later] as number, later, from: blocks[nodes[graph.from(edge)] as number] as Block, to: blocks[nodes[graph.to(edge)] as number] as Block };
+    return later < 0
+      ? []
+      : {
+          earlier: before[later] as number,
+          later,
+          from: blocks[nodes[graph.from(edge)] as number] as Block,
+          to: blocks[nodes[graph.to(edge)] as number] as Block,
+        };
   });
   return crossed(history, register, pairs);
 }
@@ -55,25 +63,48 @@ interface Pair {
 function backwards({ steps, versions }: Steps, register: Register, earlier: number, later: number): Anomaly {
   const [a, b] = [steps[earlier] as Step, steps[later] as Step];
   const seen = showValue(versions[b.needs]?.value);
-  const older = b.role === 'read' && a.needs !== b.makes ? `${seen} had been replaced by then` : 'that can only have come before it';
-  return anomalyOf('backwards-in-session', `After ${showOperation(a.operation)} the same session did ${showOperation(b.operation)}, but ${older}.`, [a.operation, b.operation], register);
+  const older =
+    b.role === 'read' && a.needs !== b.makes
+      ? `${seen} had been replaced by then`
+      : 'that can only have come before it';
+  return anomalyOf(
+    'backwards-in-session',
+    `After ${showOperation(a.operation)} the same session did ${showOperation(b.operation)}, but ${older}.`,
+    [a.operation, b.operation],
+    register,
+  );
 }
 
 function crossed({ steps, versions }: Steps, register: Register, pairs: readonly Pair[]): Anomaly {
   const name = ({ head }: Block): string => {
-    const value = head < 0 ? versions[register.versions[0] as number]?.value : versions[(steps[head] as Step).makes]?.value;
+    const value =
+      head < 0 ? versions[register.versions[0] as number]?.value : versions[(steps[head] as Step).makes]?.value;
     return head < 0 ? `the initial value ${showValue(value)}` : showValue(value);
   };
-  const operations = pairs.flatMap(({ earlier, later }) => [(steps[earlier] as Step).operation, (steps[later] as Step).operation]);
+  const operations = pairs.flatMap(({ earlier, later }) => [
+    (steps[earlier] as Step).operation,
+    (steps[later] as Step).operation,
+  ]);
   const told = pairs.map(({ earlier, later, from, to }) => {
     const [a, b] = [steps[earlier] as Step, steps[later] as Step];
-    return `after ${showOperation(a.operation)} the same session did ${showOperation(b.operation)}, so the time of ${name(from)} was before that of ${name(to)}`;
+    return (
+      `after ${showOperation(a.operation)} the same session did ${showOperation(b.operation)}, ` +
+      `so the time of ${name(from)} was before that of ${name(to)}`
+    );
   });
   const heads = pairs.flatMap(({ from, to }) => [from.head, to.head]).filter((head) => head >= 0);
   const start = pairs.some(({ to }) => to.head === -1) ? ['the initial value comes first'] : [];
-  const writes = [...new Set(heads)].map((head) => (steps[head] as Step).operation).filter((operation) => !operations.includes(operation));
-  const sources = writes.length === 0 ? '' : ` (Written by: ${writes.map((operation) => showSpan(operation)).join('; ')}.)`;
-  return anomalyOf('no-order-of-writes', `${capital([...told, ...start].join('; and '))}: that cannot all be.${sources}`, [...operations, ...writes], register);
+  const writes = [...new Set(heads)]
+    .map((head) => (steps[head] as Step).operation)
+    .filter((operation) => !operations.includes(operation));
+  const sources =
+    writes.length === 0 ? '' : ` (Written by: ${writes.map((operation) => showSpan(operation)).join('; ')}.)`;
+  return anomalyOf(
+    'no-order-of-writes',
+    `${capital([...told, ...start].join('; and '))}: that cannot all be.${sources}`,
+    [...operations, ...writes],
+    register,
+  );
 }
 
 function capital(text: string): string {

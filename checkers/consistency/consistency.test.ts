@@ -1,9 +1,20 @@
 import { describe, expect, it } from 'vitest';
 import { History, realClock, type Op, type Verdict } from '../../src/index.js';
 import { CONTEXT } from '../testing/script.js';
-import { consistency, GUARANTEES, judgeLevel, LEVELS, weakerPromises, type Level, type WeakerPromises } from './index.js';
+import {
+  consistency,
+  GUARANTEES,
+  judgeLevel,
+  LEVELS,
+  weakerPromises,
+  type Level,
+  type WeakerPromises,
+} from './index.js';
 
-/** Events of sessions, each `process: f key argument [result]`, one after the other: sessions order nothing between them. */
+/**
+ * Events of sessions, each `process: f key argument [result]`, one after the other: sessions order nothing between
+ * them.
+ */
 function sessions(...lines: readonly string[]): History {
   const ops = lines.flatMap((line, i): readonly Op[] => {
     const [process = '', f = '', key = '', json = 'null', outcome = 'ok'] = line.replace(':', '').split(' ');
@@ -15,7 +26,8 @@ function sessions(...lines: readonly string[]): History {
   return History.from(ops);
 }
 
-const judge = (...lines: readonly string[]): WeakerPromises => weakerPromises(sessions(...lines).clientOperations(), { timeLimitMs: 10_000 });
+const judge = (...lines: readonly string[]): WeakerPromises =>
+  weakerPromises(sessions(...lines).clientOperations(), { timeLimitMs: 10_000 });
 
 function verdicts(found: WeakerPromises): Readonly<Record<Level, Verdict>> {
   return Object.fromEntries(LEVELS.map((level) => [level, found.levels[level].valid])) as Record<Level, Verdict>;
@@ -24,14 +36,43 @@ function verdicts(found: WeakerPromises): Readonly<Record<Level, Verdict>> {
 describe('litmus tests', () => {
   it.each([
     ['store buffering', ['0: write x 1', '0: read y null', '1: write y 2', '1: read x null'], 'cache'],
-    ['store buffering, one session in time', ['0: write x 1', '0: read y null', '1: write y 2', '1: read x 1'], 'sequential'],
+    [
+      'store buffering, one session in time',
+      ['0: write x 1', '0: read y null', '1: write y 2', '1: read x 1'],
+      'sequential',
+    ],
     ['message passing', ['0: write x 1', '0: write y 2', '1: read y 2', '1: read x null'], 'cache'],
     ['message passing, in order', ['0: write x 1', '0: write y 2', '1: read y null', '1: read x 1'], 'sequential'],
-    ['independent reads of independent writes', ['0: write x 1', '1: write y 2', '2: read x 1', '2: read y null', '3: read y 2', '3: read x null'], 'cache'],
+    [
+      'independent reads of independent writes',
+      ['0: write x 1', '1: write y 2', '2: read x 1', '2: read y null', '3: read y 2', '3: read x null'],
+      'cache',
+    ],
     ['load buffering', ['0: read x 2', '0: write y 1', '1: read y 1', '1: write x 2'], 'cache'],
-    ['write to read causality', ['0: write x 1', '1: read x 1', '1: write y 2', '2: read y 2', '2: read x null'], 'cache'],
-    ['2+2W', ['0: write x 1', '0: write y 2', '1: write y 3', '1: write x 4', '2: read x 4', '2: read x 1', '3: read y 2', '3: read y 3'], 'cache'],
-    ['a session that lags', ['0: write x 1', '0: write x 2', '1: read x 1', '0: read x 2', '1: read x 1', '1: read x 2'], 'sequential'],
+    [
+      'write to read causality',
+      ['0: write x 1', '1: read x 1', '1: write y 2', '2: read y 2', '2: read x null'],
+      'cache',
+    ],
+    [
+      '2+2W',
+      [
+        '0: write x 1',
+        '0: write y 2',
+        '1: write y 3',
+        '1: write x 4',
+        '2: read x 4',
+        '2: read x 1',
+        '3: read y 2',
+        '3: read y 3',
+      ],
+      'cache',
+    ],
+    [
+      'a session that lags',
+      ['0: write x 1', '0: write x 2', '1: read x 1', '0: read x 2', '1: read x 1', '1: read x 2'],
+      'sequential',
+    ],
   ])('%s', (_, lines, strongest) => {
     expect(judge(...lines).strongest).toBe(strongest);
   });
@@ -60,11 +101,23 @@ describe('session guarantees', () => {
   it('monotonic writes: a cas that shows the order', () => {
     // Only a cas shows an order of writes; so the session that made it saw what it wrote later.
     const found = judge('0: cas x [3,2]', '0: write x 3');
-    expect(verdicts(found)).toMatchObject({ 'read-your-writes': true, 'monotonic-reads': true, 'monotonic-writes': false, 'writes-follow-reads': false });
+    expect(verdicts(found)).toMatchObject({
+      'read-your-writes': true,
+      'monotonic-reads': true,
+      'monotonic-writes': false,
+      'writes-follow-reads': false,
+    });
   });
 
   it('monotonic reads: of a backup that lags, while cas goes to the primary', () => {
-    const lagging = judge('0: write x 1', '0: cas x [1,2]', '0: read x null', '0: read x 1', '0: cas x [2,3]', '0: read x 1');
+    const lagging = judge(
+      '0: write x 1',
+      '0: cas x [1,2]',
+      '0: read x null',
+      '0: read x 1',
+      '0: cas x [2,3]',
+      '0: read x 1',
+    );
     expect(lagging.strongest).toEqual(['monotonic-reads', 'monotonic-writes', 'writes-follow-reads']);
     const back = judge('0: write x 1', '0: cas x [1,2]', '0: read x 2', '0: cas x [2,3]', '0: read x 1');
     expect(back.strongest).toEqual(['monotonic-writes', 'writes-follow-reads']);
@@ -82,7 +135,9 @@ describe('session guarantees', () => {
     expect(stale.levels['monotonic-reads'].anomalies[0]).toMatchObject({
       kind: 'not-monotonic-reads',
       key: 'x',
-      message: 'process 3 read 7 (#4–#5) and later read 5 (#6–#7), so 7 should be older than 5; but 5 is older than 7 (cas 5 → 7 (#2–#3, process 3) made 7 of 5).',
+      message:
+        'process 3 read 7 (#4–#5) and later read 5 (#6–#7), so 7 should be older than 5; ' +
+        'but 5 is older than 7 (cas 5 → 7 (#2–#3, process 3) made 7 of 5).',
       ops: [2, 3, 4, 5, 6, 7],
     });
   });
@@ -90,21 +145,31 @@ describe('session guarantees', () => {
   it('are all violated by a value from nowhere', () => {
     const found = judge('0: write x 1 fail', '1: read x 1');
     expect(found.strongest).toEqual([]);
-    expect(found.levels['read-your-writes'].anomalies[0]?.message).toMatch(/^read 1 \(#2–#3, process 1\) saw 1, but its only writer, write 1 \(#0–#1, process 0, failed\), had failed, which is to say that it took no effect\./);
+    expect(found.levels['read-your-writes'].anomalies[0]?.message).toMatch(
+      /^read 1 \(#2–#3, process 1\) saw 1, but its only writer, write 1 \(#0–#1, process 0, failed\), had failed, which is to say that it took no effect\./,
+    );
   });
 });
 
 describe('explanations', () => {
   it('tell what contradicts in store buffering', () => {
-    const [anomaly] = judge('0: write x 1', '0: read y null', '1: write y 2', '1: read x null').levels.sequential.anomalies;
+    const [anomaly] = judge('0: write x 1', '0: read y null', '1: write y 2', '1: read x null').levels.sequential
+      .anomalies;
     expect(anomaly?.kind).toBe('no-order-of-operations');
     expect(anomaly?.ops).toEqual([0, 1, 2, 3, 4, 5, 6, 7]);
-    expect(anomaly?.message).toContain('write 1 on x (#0–#1, process 0), then in the same session read null on y (#2–#3, process 0); the initial value null of y was over before write 2 on y');
+    expect(anomaly?.message).toContain(
+      'write 1 on x (#0–#1, process 0), then in the same session read null on y (#2–#3, process 0); ' +
+        'the initial value null of y was over before write 2 on y',
+    );
   });
 
   it('tell why a key has no order', () => {
-    const [anomaly] = judge('0: write x 1', '1: write x 2', '2: read x 1', '2: read x 2', '3: read x 2', '3: read x 1').levels.cache.anomalies;
-    expect(anomaly?.message).toContain('After read 1 (#4–#5, process 2) the same session did read 2 (#6–#7, process 2), so the time of 1 was before that of 2');
+    const [anomaly] = judge('0: write x 1', '1: write x 2', '2: read x 1', '2: read x 2', '3: read x 2', '3: read x 1')
+      .levels.cache.anomalies;
+    expect(anomaly?.message).toContain(
+      'After read 1 (#4–#5, process 2) the same session did read 2 (#6–#7, process 2), ' +
+        'so the time of 1 was before that of 2',
+    );
   });
 });
 
@@ -125,7 +190,9 @@ describe('what is unknown about operations', () => {
 
 describe('values that repeat', () => {
   it('are searched; session guarantees are known if the key is cache consistent', () => {
-    expect(judge('0: write x 1', '1: write x 1', '2: read x 1', '2: read x null').levels['monotonic-reads']).toMatchObject({
+    expect(
+      judge('0: write x 1', '1: write x 1', '2: read x 1', '2: read x null').levels['monotonic-reads'],
+    ).toMatchObject({
       valid: 'unknown',
       summary: 'undecided: key x: not applicable, as the value 1 is written more than once',
     });
@@ -133,7 +200,14 @@ describe('values that repeat', () => {
   });
 
   it('do not hide a violation on another key', () => {
-    const found = judge('0: write x 1', '1: write x 1', '2: read x 1', '2: read x null', '0: write y 1', '0: read y null');
+    const found = judge(
+      '0: write x 1',
+      '1: write x 1',
+      '2: read x 1',
+      '2: read x null',
+      '0: write y 1',
+      '0: read y null',
+    );
     expect(found.levels['read-your-writes'].valid).toBe(false);
     expect(found.undecided).toEqual(['monotonic-reads', 'monotonic-writes', 'writes-follow-reads']);
   });
@@ -151,7 +225,10 @@ describe('values that repeat', () => {
 
 describe('weakerPromises', () => {
   it('takes linearizability for an answer to everything', () => {
-    const found = weakerPromises(sessions('0: write x 1', '0: read x null').clientOperations(), { timeLimitMs: 1000, linearizable: true });
+    const found = weakerPromises(sessions('0: write x 1', '0: read x null').clientOperations(), {
+      timeLimitMs: 1000,
+      linearizable: true,
+    });
     expect(found.strongest).toBe('linearizable');
     expect(Object.values(verdicts(found))).toEqual(LEVELS.map(() => true));
   });
@@ -175,8 +252,12 @@ describe('the checker consistency', () => {
 
   it('uses the initial value of its options over that of the context', async () => {
     const history = sessions('0: read x 5');
-    expect(await consistency({ level: 'cache', init: 5 }).check(history, { ...CONTEXT, initial: 4 })).toMatchObject({ valid: true });
-    expect(await consistency({ level: 'cache' }).check(history, { ...CONTEXT, initial: 4 })).toMatchObject({ valid: false });
+    expect(await consistency({ level: 'cache', init: 5 }).check(history, { ...CONTEXT, initial: 4 })).toMatchObject({
+      valid: true,
+    });
+    expect(await consistency({ level: 'cache' }).check(history, { ...CONTEXT, initial: 4 })).toMatchObject({
+      valid: false,
+    });
   });
 
   it('refuses an unknown level', () => {

@@ -14,13 +14,17 @@ export const EDGE = {
   end: 3,
   /** The end of the block of an initial value, and a write. */
   initial: 4,
-  /** Blocks of one register may not overlap, and a step of the first precedes one of the second: so the end of the first precedes the write of the second. */
+  /**
+   * Blocks of one register may not overlap, and a step of the first precedes one of the second: so the end of the first
+   * precedes the write of the second.
+   */
   apart: 5,
 } as const;
 
 /**
- * What every sequentially consistent order must respect. Nodes below the number of steps are steps, the others stand for the ends of blocks: node
- * `steps + b` comes after all of block b. In registers whose values repeat only sessions demand anything.
+ * What every sequentially consistent order must respect. Nodes below the number of steps are steps, the others stand
+ * for the ends of blocks: node `steps + b` comes after all of block b. In registers whose values repeat only sessions
+ * demand anything.
  */
 export function demandGraph({ steps, versions, registers }: Steps, { blocks, of }: Blocks): Digraph {
   const graph = new Digraph(steps.length + blocks.length);
@@ -50,11 +54,21 @@ export function demandGraph({ steps, versions, registers }: Steps, { blocks, of 
   return graph;
 }
 
-/** What follows at once from blocks of one register not overlapping: a session that goes from one to another orders them. */
-function keepSessionsApart(graph: Digraph, steps: Steps['steps'], own: readonly number[], of: Int32Array, blocks: Blocks['blocks']): void {
+/**
+ * What follows at once from blocks of one register not overlapping: a session that goes from one to another orders
+ * them.
+ */
+function keepSessionsApart(
+  graph: Digraph,
+  steps: Steps['steps'],
+  own: readonly number[],
+  of: Int32Array,
+  blocks: Blocks['blocks'],
+): void {
   predecessors(steps, own).forEach((earlier, id) => {
     const head = blocks[of[id] as number]?.head ?? -1;
-    if (earlier >= 0 && of[earlier] !== of[id] && head >= 0) graph.edge(steps.length + (of[earlier] as number), head, EDGE.apart);
+    if (earlier >= 0 && of[earlier] !== of[id] && head >= 0)
+      graph.edge(steps.length + (of[earlier] as number), head, EDGE.apart);
   });
 }
 

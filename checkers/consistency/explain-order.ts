@@ -8,7 +8,10 @@ import type { Step, Steps } from './steps.js';
 /** Demands that followed from others and are proved in the message; the rest of them is only counted. */
 const PROVED = 6;
 
-/** A cycle of demands on the order of all operations, in words, with the proofs of the demands that followed from others. */
+/**
+ * A cycle of demands on the order of all operations, in words, with the proofs of the demands that followed from
+ * others.
+ */
 export function explainCycle(cycle: readonly number[], graph: Digraph, history: Steps, blocks: Blocks): Anomaly {
   const teller = new Teller(graph, history, blocks);
   const open = cycle.filter((edge) => graph.label(edge) === EDGE.apart);
@@ -19,7 +22,8 @@ export function explainCycle(cycle: readonly number[], graph: Digraph, history: 
   for (const edge of open) {
     const { from, to } = teller.blocksOf(edge);
     const path = graph.path(from.head, teller.endOf(to), (e) => e < edge) ?? [];
-    if (proofs.length < PROVED) proofs.push(`${teller.name(from)} was there before ${teller.name(to)}: ${teller.tell(path)}`);
+    if (proofs.length < PROVED)
+      proofs.push(`${teller.name(from)} was there before ${teller.name(to)}: ${teller.tell(path)}`);
     else more++;
     for (const used of path) {
       if (graph.label(used) !== EDGE.apart || seen.has(used)) continue;
@@ -29,14 +33,25 @@ export function explainCycle(cycle: readonly number[], graph: Digraph, history: 
   }
   if (more > 0) proofs.push(`and ${more} more of this kind`);
   const because = proofs.length === 0 ? '' : ` Why one value was over before another came: ${proofs.join('; ')}.`;
-  return anomalyOf('no-order-of-operations', `Each of these comes before the next, and the last before the first: ${story}.${because}`, teller.told);
+  return anomalyOf(
+    'no-order-of-operations',
+    `Each of these comes before the next, and the last before the first: ${story}.${because}`,
+    teller.told,
+  );
 }
 
 /** How far an exhaustive search came, if that is all there is to say. */
 export function explainExhausted({ steps }: Steps, placed: number, of: number, stuck: readonly number[]): Anomaly {
   const operations = stuck.map((id) => (steps[id] as Step).operation);
-  const next = operations.length === 0 ? 'nothing could follow' : `the sessions would go on with ${listOf(operations.map(showOperation))}, and no choice among them leads on`;
-  return anomalyOf('no-order-of-operations', `Every order was tried. At best ${placed} of ${of} operations could be put in order; then ${next}.`, operations);
+  const next =
+    operations.length === 0
+      ? 'nothing could follow'
+      : `the sessions would go on with ${listOf(operations.map(showOperation))}, and no choice among them leads on`;
+  return anomalyOf(
+    'no-order-of-operations',
+    `Every order was tried. At best ${placed} of ${of} operations could be put in order; then ${next}.`,
+    operations,
+  );
 }
 
 class Teller {
@@ -71,7 +86,10 @@ class Teller {
   /** The steps of a path, each with why the next one comes after it. A cycle is told from a step on. */
   tell(path: readonly number[]): string {
     const { steps } = this.#history;
-    const start = Math.max(0, path.findIndex((edge) => this.#graph.from(edge) < steps.length));
+    const start = Math.max(
+      0,
+      path.findIndex((edge) => this.#graph.from(edge) < steps.length),
+    );
     return [...path.slice(start), ...path.slice(0, start)].flatMap((edge) => this.#hop(edge) ?? []).join('; ');
   }
 

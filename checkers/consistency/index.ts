@@ -4,7 +4,13 @@ import { LEVELS, PROMISES, type Level } from './levels.js';
 import { judgeLevel } from './weaker-promises.js';
 
 export { GUARANTEES, LEVELS, PROMISES, type Guarantee, type Level, type LevelResult } from './levels.js';
-export { judgeLevel, weakerPromises, type PromiseOptions, type Strongest, type WeakerPromises } from './weaker-promises.js';
+export {
+  judgeLevel,
+  weakerPromises,
+  type PromiseOptions,
+  type Strongest,
+  type WeakerPromises,
+} from './weaker-promises.js';
 
 /** Options of the checker `consistency`. */
 export interface ConsistencyOptions {
@@ -14,13 +20,18 @@ export interface ConsistencyOptions {
 }
 
 /**
- * Judges a promise weaker than linearizability, for registers with read, write and cas. Throws FaultlineError `unknown-level` (usage).
+ * Judges a promise weaker than linearizability, for registers with read, write and cas. Throws FaultlineError
+ * `unknown-level` (usage).
  *
  * @example
  * checker: { checker: 'consistency', options: { level: 'sequential' } }
  */
 export function consistency({ level, init }: ConsistencyOptions): Checker {
-  if (!LEVELS.includes(level)) throw new FaultlineError('unknown-level', `there is no level of consistency "${String(level)}"`, { kind: 'usage', hint: `Known are: ${LEVELS.join(', ')}.` });
+  if (!LEVELS.includes(level))
+    throw new FaultlineError('unknown-level', `there is no level of consistency "${String(level)}"`, {
+      kind: 'usage',
+      hint: `Known are: ${LEVELS.join(', ')}.`,
+    });
   return {
     name: `consistency/${level}`,
     description: PROMISES[level],

@@ -20,7 +20,11 @@ const narrow = weakHistories({ minOps: 4, maxOps: 8, processes: 3, keys: 1, valu
 const budget = (): Budget => budgetOf({ ...LIMITS, memoryLimitBytes: 2 ** 28 });
 const small = weakHistories({ maxOps: 6, processes: 3, keys: 2, values: 'small', edited: true });
 
-function agree(histories: fc.Arbitrary<readonly Op[]>, level: Level, numRuns: number): { readonly valid: number; readonly invalid: number } {
+function agree(
+  histories: fc.Arbitrary<readonly Op[]>,
+  level: Level,
+  numRuns: number,
+): { readonly valid: number; readonly invalid: number } {
   const seen = { valid: 0, invalid: 0 };
   fc.assert(
     fc.property(histories, (ops) => {
@@ -52,7 +56,16 @@ describe.each(LEVELS)('%s', (level) => {
 
 describe('sequential, where single keys are sound', () => {
   const litmus = litmusHistories({ minOps: 9, maxOps: 12, processes: 5, keys: 2 });
-  const replicas = weakHistories({ minOps: 8, maxOps: 10, processes: 3, keys: 2, values: 'unique', edited: false, faults: false, weakness: { fallsBack: false, catchesUp: true } });
+  const replicas = weakHistories({
+    minOps: 8,
+    maxOps: 10,
+    processes: 3,
+    keys: 2,
+    values: 'unique',
+    edited: false,
+    faults: false,
+    weakness: { fallsBack: false, catchesUp: true },
+  });
   it.each([
     ['reads of any value', litmus, 20],
     ['replicas that lag', replicas, 20],
@@ -102,7 +115,9 @@ describe('session guarantees', () => {
         const operations = operationsOf(ops);
         const history = stepsOf(operations, null);
         for (const guarantee of GUARANTEES) {
-          expect(history.registers.every((register) => guaranteeFault(guarantee, history, register) === undefined)).toBe(oracle(guarantee, operations));
+          expect(
+            history.registers.every((register) => guaranteeFault(guarantee, history, register) === undefined),
+          ).toBe(oracle(guarantee, operations));
         }
       }),
       { numRuns: 2000 },
@@ -127,7 +142,8 @@ describe('the levels', () => {
     fc.assert(
       fc.property(fc.oneof(unique, small), (ops) => {
         const { levels } = weakerPromises(operationsOf(ops), LIMITS);
-        for (const level of LEVELS) expect(levels[level].valid).toBe(judgeLevel(level, operationsOf(ops), LIMITS).valid);
+        for (const level of LEVELS)
+          expect(levels[level].valid).toBe(judgeLevel(level, operationsOf(ops), LIMITS).valid);
       }),
       { numRuns: 2000 },
     );
@@ -135,9 +151,12 @@ describe('the levels', () => {
 
   it.each(['unique', 'small'] as const)('hold in every linearizable history of %s values', (values) => {
     fc.assert(
-      fc.property(historyOf(registerMachine(values), { maxOps: values === 'unique' ? 40 : 12, processes: 4, edited: false }), (ops) => {
-        for (const level of LEVELS) expect(judgeLevel(level, operationsOf(ops), LIMITS).valid).toBe(true);
-      }),
+      fc.property(
+        historyOf(registerMachine(values), { maxOps: values === 'unique' ? 40 : 12, processes: 4, edited: false }),
+        (ops) => {
+          for (const level of LEVELS) expect(judgeLevel(level, operationsOf(ops), LIMITS).valid).toBe(true);
+        },
+      ),
       { numRuns: 2000 },
     );
   });

@@ -7,8 +7,9 @@ const NONE = -1;
 const DIGEST_FACTOR = 0x9e3779b1;
 
 /**
- * An order of steps in the making. Steps are appended while the demands of a graph and the values allow it, and taken back, last first. Blocks of
- * one register are kept apart by a latch: while a block is begun and not ended no other may begin there.
+ * An order of steps in the making. Steps are appended while the demands of a graph and the values allow it, and taken
+ * back, last first. Blocks of one register are kept apart by a latch: while a block is begun and not ended no other may
+ * begin there.
  */
 export class Placement {
   readonly #graph: Digraph;
@@ -76,15 +77,18 @@ export class Placement {
   }
 
   /**
-   * Places what can do no harm: a read that finds its value, a cas inside the block that is open. In any legal order that goes on from here it can be moved to
-   * the front: nothing that it passes works on its register, or only reads it.
+   * Places what can do no harm: a read that finds its value, a cas inside the block that is open. In any legal order
+   * that goes on from here it can be moved to the front: nothing that it passes works on its register, or only reads
+   * it.
    */
   settle(): void {
     for (;;) {
       const node = this.#ready.pop();
       if (node !== undefined) this.#place(node);
       else {
-        const read = this.#loosely && this.#open.find((id) => this.#loose[id] === 1 && this.#steps[id]?.role === 'read' && this.#possible(id));
+        const read =
+          this.#loosely &&
+          this.#open.find((id) => this.#loose[id] === 1 && this.#steps[id]?.role === 'read' && this.#possible(id));
         if (read === undefined || read === false) return;
         this.#close(read);
         this.#place(read);
@@ -193,11 +197,13 @@ export class Placement {
 }
 
 /**
- * By step: its place in the order in which choices are tried. A block of a linearizable history lies where its first completion or its last invocation
- * is, whichever comes first (see the linearizability of registers); other steps where they complete, and what need not have happened last.
+ * By step: its place in the order in which choices are tried. A block of a linearizable history lies where its first
+ * completion or its last invocation is, whichever comes first (see the linearizability of registers); other steps where
+ * they complete, and what need not have happened last.
  */
 function ranks(steps: readonly Step[], { blocks, of }: Blocks, loose: Uint8Array): Float64Array {
-  const end = ({ certain, operation: { invoke, completion } }: Step): number => (certain ? (completion?.index ?? invoke.index) : Infinity);
+  const end = ({ certain, operation: { invoke, completion } }: Step): number =>
+    certain ? (completion?.index ?? invoke.index) : Infinity;
   const place = steps.map((step, id) => {
     const block = blocks[of[id] as number];
     if (loose[id] === 1 || block?.head !== id) return end(step);
@@ -209,11 +215,18 @@ function ranks(steps: readonly Step[], { blocks, of }: Blocks, loose: Uint8Array
     return Math.min(f, s);
   });
   const rank = new Float64Array(steps.length);
-  [...steps.keys()].sort((a, b) => ((place[a] as number) === (place[b] as number) ? a - b : (place[a] as number) - (place[b] as number))).forEach((id, i) => (rank[id] = i));
+  [...steps.keys()]
+    .sort((a, b) =>
+      (place[a] as number) === (place[b] as number) ? a - b : (place[a] as number) - (place[b] as number),
+    )
+    .forEach((id, i) => (rank[id] = i));
   return rank;
 }
 
-/** By step: where a situation counts it: one place for the certain steps of a session, which come in order, and one for every other step. */
+/**
+ * By step: where a situation counts it: one place for the certain steps of a session, which come in order, and one for
+ * every other step.
+ */
 function slots(steps: readonly Step[]): Int32Array {
   const bySession = new Map<number, number>();
   let size = 0;

@@ -17,7 +17,10 @@ export interface Saturation {
 /** Writes that begin blocks, in chains: every write of a lane certainly comes before the next one. */
 interface Lanes {
   readonly count: number;
-  /** By block: its lane and its place there, from 1; lane -1 for blocks without a write, and of lanes that are not followed. */
+  /**
+   * By block: its lane and its place there, from 1; lane -1 for blocks without a write, and of lanes that are not
+   * followed.
+   */
   readonly lane: Int32Array;
   readonly place: Int32Array;
   /** By lane and register: the blocks in order. */
@@ -25,15 +28,23 @@ interface Lanes {
 }
 
 /**
- * Adds to the graph what follows from blocks of one register not overlapping, until nothing more follows or there is a cycle: if the write of block A
- * comes before any step of block B (so before its end), then all of A comes before the write of B. A cycle proves that there is no legal order; without one
- * there may still be none, as deciding that is NP-complete even for unique values (Gibbons & Korach, "Testing Shared Memories", SIAM J. Comput. 26(4), 1997).
+ * Adds to the graph what follows from blocks of one register not overlapping, until nothing more follows or there is a
+ * cycle: if the write of block A comes before any step of block B (so before its end), then all of A comes before the
+ * write of B. A cycle proves that there is no legal order; without one there may still be none, as deciding that is
+ * NP-complete even for unique values (Gibbons & Korach, "Testing Shared Memories", SIAM J. Comput. 26(4), 1997).
  *
- * Of the writes that come before a node it is enough to know the last of each lane: the earlier ones of that lane and register are before it already,
- * wholly. So a pass costs O(edges × lanes). The room for it is nodes × lanes numbers. If there are more
- * than `mostLanes`, or than there is room for, only the longest lanes are followed: what is drawn then is still true.
+ * Of the writes that come before a node it is enough to know the last of each lane: the earlier ones of that lane and
+ * register are before it already, wholly. So a pass costs O(edges × lanes). The room for it is nodes × lanes numbers.
+ * If there are more than `mostLanes`, or than there is room for, only the longest lanes are followed: what is drawn
+ * then is still true.
  */
-export function saturate(graph: Digraph, { steps, registers }: Steps, { blocks }: Blocks, budget: Budget, mostLanes: number): Saturation {
+export function saturate(
+  graph: Digraph,
+  { steps, registers }: Steps,
+  { blocks }: Blocks,
+  budget: Budget,
+  mostLanes: number,
+): Saturation {
   const room = Math.floor(budget.memoryBytes / 2 / Int32Array.BYTES_PER_ELEMENT / (graph.nodes + blocks.length));
   const all = lanesOf(steps, blocks, registers.length);
   const lanes = longest(all, Math.min(mostLanes, room));
@@ -57,7 +68,13 @@ export function saturate(graph: Digraph, { steps, registers }: Steps, { blocks }
 }
 
 /** For every node and lane: the place of the last write of the lane that comes before the node or is the node. */
-function propagate(graph: Digraph, order: Int32Array, last: Int32Array, { count, lane, place }: Lanes, headOf: Int32Array): void {
+function propagate(
+  graph: Digraph,
+  order: Int32Array,
+  last: Int32Array,
+  { count, lane, place }: Lanes,
+  headOf: Int32Array,
+): void {
   const out = graph.outgoing();
   last.fill(0);
   for (const node of order) {
@@ -69,13 +86,21 @@ function propagate(graph: Digraph, order: Int32Array, last: Int32Array, { count,
     }
     for (let i = out.start[node] as number; i < (out.start[node + 1] as number); i++) {
       const next = graph.to(out.edge[i] as number) * count;
-      for (let l = 0; l < count; l++) if ((last[row + l] as number) > (last[next + l] as number)) last[next + l] = last[row + l] as number;
+      for (let l = 0; l < count; l++)
+        if ((last[row + l] as number) > (last[next + l] as number)) last[next + l] = last[row + l] as number;
     }
   }
 }
 
 /** `known` holds, by block and lane, the place of the last block that was put before it. */
-function keepApart(graph: Digraph, steps: number, blocks: readonly Block[], last: Int32Array, lanes: Lanes, known: Int32Array): void {
+function keepApart(
+  graph: Digraph,
+  steps: number,
+  blocks: readonly Block[],
+  last: Int32Array,
+  lanes: Lanes,
+  known: Int32Array,
+): void {
   const { count, place } = lanes;
   for (let b = 0; b < blocks.length; b++) {
     const { head, register } = blocks[b] as Block;
@@ -104,14 +129,19 @@ function lastUpTo(own: readonly number[], place: Int32Array, reach: number, self
   return found === self ? (own[low - 2] ?? -1) : found;
 }
 
-/** A lane for each session that writes. An indeterminate write which its session did not wait for has one of its own, unless the session began no block after it. */
+/**
+ * A lane for each session that writes. An indeterminate write which its session did not wait for has one of its own,
+ * unless the session began no block after it.
+ */
 function lanesOf(steps: readonly Step[], blocks: readonly Block[], registers: number): Lanes {
   const bySession = new Map<number, number>();
   const lane = new Int32Array(blocks.length).fill(-1);
   const place = new Int32Array(blocks.length);
   const lists: (number[] | undefined)[][] = [];
   const sizes: number[] = [];
-  const heads = [...blocks.keys()].filter((b) => (blocks[b] as Block).head >= 0).sort((a, b) => (blocks[a] as Block).head - (blocks[b] as Block).head);
+  const heads = [...blocks.keys()]
+    .filter((b) => (blocks[b] as Block).head >= 0)
+    .sort((a, b) => (blocks[a] as Block).head - (blocks[b] as Block).head);
   const stepOf = (b: number): Step => steps[(blocks[b] as Block).head] as Step;
   const final = new Map(heads.map((b) => [stepOf(b).session, b]));
   const open = (): number => {

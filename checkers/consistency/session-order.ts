@@ -4,12 +4,18 @@ import type { Register, Step, Steps, Version } from './steps.js';
 
 /** Why one version must be older than another: an edge of a version order. */
 export interface Reason {
-  /** The session's earlier step and its later one; for a cas that is the reason by itself, both are the cas; -1 twice: the initial value is the oldest. */
+  /**
+   * The session's earlier step and its later one; for a cas that is the reason by itself, both are the cas; -1 twice:
+   * the initial value is the oldest.
+   */
   readonly earlier: number;
   readonly later: number;
 }
 
-/** Demands on the order of versions of one register. Nodes below the number of versions are versions; the others only stand for several at once. */
+/**
+ * Demands on the order of versions of one register. Nodes below the number of versions are versions; the others only
+ * stand for several at once.
+ */
 export interface VersionDemands {
   readonly graph: Digraph;
   /** For a path of edges from one version to the next: its reason. */
@@ -20,10 +26,10 @@ export interface VersionDemands {
 type Session = readonly number[];
 
 /**
- * What a session guarantee demands of the order of a register's versions, besides that the initial one is the oldest and that a cas makes a younger
- * one of an older. The guarantee holds exactly if some order of all versions meets the demands, so exactly if they have no cycle.
- * Demands that are many to one (all own writes before a read, all reads before a write) go through nodes that stand for ranges, so that
- * there are O(n log n) of them.
+ * What a session guarantee demands of the order of a register's versions, besides that the initial one is the oldest
+ * and that a cas makes a younger one of an older. The guarantee holds exactly if some order of all versions meets the
+ * demands, so exactly if they have no cycle. Demands that are many to one (all own writes before a read, all reads
+ * before a write) go through nodes that stand for ranges, so that there are O(n log n) of them.
  */
 export function demandsOf(guarantee: Guarantee, history: Steps, register: Register): VersionDemands {
   const { steps, versions } = history;
@@ -36,7 +42,10 @@ export function demandsOf(guarantee: Guarantee, history: Steps, register: Regist
     for (const cas of (versions[id] as Version).consumers) graph.edge(i, node((steps[cas] as Step).makes), cas);
   });
   for (const session of sessionsOf(history, register)) DEMANDS[guarantee](demand, session);
-  return { graph, reasonOf: (path) => ({ earlier: graph.label(path[0] as number), later: graph.label(path.at(-1) as number) }) };
+  return {
+    graph,
+    reasonOf: (path) => ({ earlier: graph.label(path[0] as number), later: graph.label(path.at(-1) as number) }),
+  };
 }
 
 interface Demand {
@@ -64,11 +73,17 @@ const DEMANDS: Readonly<Record<Guarantee, (demand: Demand, session: Session) => 
   'writes-follow-reads': writesFollowReads,
 };
 
-/** Own write w, then a read of v other than w: w before v. Which of the earlier writes were already demanded for v is kept, so that each is demanded once. */
+/**
+ * Own write w, then a read of v other than w: w before v. Which of the earlier writes were already demanded for v is
+ * kept, so that each is demanded once.
+ */
 function readYourWrites({ graph, steps, node }: Demand, session: Session): void {
   const own = session.filter((id) => (steps[id] as Step).certain && (steps[id] as Step).makes >= 0);
   const place = new Map(own.map((id, i) => [(steps[id] as Step).makes, i]));
-  const ranges = new Ranges(graph, own.map((id) => ({ node: node((steps[id] as Step).makes), label: id })));
+  const ranges = new Ranges(
+    graph,
+    own.map((id) => ({ node: node((steps[id] as Step).makes), label: id })),
+  );
   const demanded = new Map<number, number>();
   let written = 0;
   for (const id of session) {
@@ -85,8 +100,10 @@ function readYourWrites({ graph, steps, node }: Demand, session: Session): void 
 }
 
 /**
- * Of reads and of what cas saw, but for a read after a cas: whether that may be older is what `read-your-writes` says, as the session has written there. Terry et al. and Viotti & Vukolić ("Consistency
- * in Non-Transactional Distributed Storage Systems", ACM Computing Surveys 49(1), 2016) speak of reads only, so that a replica that lags keeps the promise though its clients change things elsewhere.
+ * Of reads and of what cas saw, but for a read after a cas: whether that may be older is what `read-your-writes` says,
+ * as the session has written there. Terry et al. and Viotti & Vukolić ("Consistency in Non-Transactional Distributed
+ * Storage Systems", ACM Computing Surveys 49(1), 2016) speak of reads only, so that a replica that lags keeps the
+ * promise though its clients change things elsewhere.
  */
 function monotonicReads({ graph, steps, node }: Demand, session: Session): void {
   // Neighbours suffice: the demand is transitive.
@@ -127,7 +144,9 @@ function writesFollowReads({ graph, steps, node }: Demand, session: Session): vo
   }
 }
 
-/** Two edges with a node between, so that the first carries the earlier step as its label and the second the later one. */
+/**
+ * Two edges with a node between, so that the first carries the earlier step as its label and the second the later one.
+ */
 function through(graph: Digraph, from: number, earlier: number, to: number, later: number): void {
   const between = graph.node();
   graph.edge(from, between, earlier);
@@ -155,7 +174,10 @@ class Ranges {
     }
   }
 
-  /** Positions from `size` are leaves; position p has the children 2p and 2p+1. A leaf stands behind a node of its own, whose edge carries its label. */
+  /**
+   * Positions from `size` are leaves; position p has the children 2p and 2p+1. A leaf stands behind a node of its own,
+   * whose edge carries its label.
+   */
   #node(position: number): number {
     const known = this.#inner.get(position);
     if (known !== undefined) return known;

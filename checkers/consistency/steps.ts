@@ -6,7 +6,10 @@ export interface Step {
   readonly operation: Operation;
   readonly role: 'read' | 'write' | 'cas';
   readonly session: number;
-  /** Whether it succeeded. Otherwise it took effect at some time after its invocation, perhaps after what its session did next. */
+  /**
+   * Whether it succeeded. Otherwise it took effect at some time after its invocation, perhaps after what its session
+   * did next.
+   */
   readonly certain: boolean;
   /** Whether it must have happened: it succeeded, or its value was seen. */
   readonly required: boolean;
@@ -67,9 +70,10 @@ interface GrowingVersion extends Version {
 }
 
 /**
- * Lays out the operations that count. Failed ones had no effect, reads of unknown result constrain nothing. An indeterminate write or cas is kept if a
- * kept step saw its value: any other could be taken out of every order that explains the history. (Where values repeat nobody can say
- * which were seen: all are kept, as possibilities.) Throws FaultlineError `model-operation` (usage) for what is no operation of a register.
+ * Lays out the operations that count. Failed ones had no effect, reads of unknown result constrain nothing. An
+ * indeterminate write or cas is kept if a kept step saw its value: any other could be taken out of every order that
+ * explains the history. (Where values repeat nobody can say which were seen: all are kept, as possibilities.) Throws
+ * FaultlineError `model-operation` (usage) for what is no operation of a register.
  */
 export function stepsOf(operations: readonly Operation[], initial: unknown): Steps {
   const registers: Growing[] = [];
@@ -107,7 +111,16 @@ export function stepsOf(operations: readonly Operation[], initial: unknown): Ste
     if (role === 'read' && !certain) continue;
     if (made >= 0) versions[made]?.writers.push(drafts.length);
     const needed = needs === undefined ? -1 : versionOf(register, needs.value);
-    drafts.push({ operation, role, session: operation.invoke.process as number, certain, register, needs: needed, makes: made, required: certain });
+    drafts.push({
+      operation,
+      role,
+      session: operation.invoke.process as number,
+      certain,
+      register,
+      needs: needed,
+      makes: made,
+      required: certain,
+    });
   }
   const repeated = registers.map((register) => repetition(register, versions));
   requireNeeded(drafts, versions, repeated);
@@ -129,11 +142,16 @@ function callOf({ invoke, completion }: Operation): Call {
   if (invoke.f === 'read') return { role: 'read', needs: { value: completion?.value } };
   if (invoke.f === 'write') return { role: 'write', makes: { value: invoke.value } };
   const pair: unknown = invoke.value;
-  if (invoke.f === 'cas' && Array.isArray(pair) && pair.length === 2) return { role: 'cas', needs: { value: pair[0] as unknown }, makes: { value: pair[1] as unknown } };
-  throw new FaultlineError('model-operation', `event ${invoke.index}: not an operation of a register: ${invoke.f} ${canonical(invoke.value)}`, {
-    kind: 'usage',
-    hint: 'The checker consistency knows read (null), write (a value) and cas ([from, to]).',
-  });
+  if (invoke.f === 'cas' && Array.isArray(pair) && pair.length === 2)
+    return { role: 'cas', needs: { value: pair[0] as unknown }, makes: { value: pair[1] as unknown } };
+  throw new FaultlineError(
+    'model-operation',
+    `event ${invoke.index}: not an operation of a register: ${invoke.f} ${canonical(invoke.value)}`,
+    {
+      kind: 'usage',
+      hint: 'The checker consistency knows read (null), write (a value) and cas ([from, to]).',
+    },
+  );
 }
 
 function repetition({ versions: own }: Growing, versions: readonly Version[]): string | undefined {
@@ -145,7 +163,11 @@ function repetition({ versions: own }: Growing, versions: readonly Version[]): s
   return undefined;
 }
 
-function requireNeeded(drafts: readonly Draft[], versions: readonly Version[], repeated: readonly (string | undefined)[]): void {
+function requireNeeded(
+  drafts: readonly Draft[],
+  versions: readonly Version[],
+  repeated: readonly (string | undefined)[],
+): void {
   const open = drafts.filter(({ certain, register }) => certain && repeated[register] === undefined);
   for (let draft = open.pop(); draft !== undefined; draft = open.pop()) {
     const writer = drafts[versions[draft.needs]?.writers[0] ?? -1];
@@ -155,10 +177,20 @@ function requireNeeded(drafts: readonly Draft[], versions: readonly Version[], r
   }
 }
 
-function numbered(drafts: readonly Draft[], found: readonly Version[], registers: readonly Growing[], repeated: readonly (string | undefined)[]): Steps {
+function numbered(
+  drafts: readonly Draft[],
+  found: readonly Version[],
+  registers: readonly Growing[],
+  repeated: readonly (string | undefined)[],
+): Steps {
   const steps: Step[] = [];
   const kept = registers.map((): number[] => []);
-  const versions = found.map((version) => ({ ...version, writers: [] as number[], readers: [] as number[], consumers: [] as number[] }));
+  const versions = found.map((version) => ({
+    ...version,
+    writers: [] as number[],
+    readers: [] as number[],
+    consumers: [] as number[],
+  }));
   for (const step of drafts) {
     if (!step.required && repeated[step.register] === undefined) continue;
     const id = steps.push(step) - 1;
@@ -176,7 +208,10 @@ function numbered(drafts: readonly Draft[], found: readonly Version[], registers
   };
 }
 
-/** By step: the last certain step of its session before it, among the steps given (in order of invocation); -1: none. By number of step, -1 elsewhere. */
+/**
+ * By step: the last certain step of its session before it, among the steps given (in order of invocation); -1: none. By
+ * number of step, -1 elsewhere.
+ */
 export function predecessors(steps: readonly Step[], among: readonly number[]): Int32Array {
   const before = new Int32Array(steps.length).fill(-1);
   const last = new Map<number, number>();
@@ -189,7 +224,10 @@ export function predecessors(steps: readonly Step[], among: readonly number[]): 
 }
 
 /** The step that saw a version which no operation can have written, if there is one. */
-export function seenFromNowhere({ root, writers, readers, consumers }: Version, steps: readonly Step[]): number | undefined {
+export function seenFromNowhere(
+  { root, writers, readers, consumers }: Version,
+  steps: readonly Step[],
+): number | undefined {
   if (root || writers.length > 0) return undefined;
   return [...readers, ...consumers].find((id) => steps[id]?.required);
 }

@@ -26,7 +26,10 @@ export type Strongest = 'linearizable' | 'sequential' | 'cache' | 'all-session-g
 /** What was found for all levels. */
 export interface WeakerPromises {
   readonly strongest: Strongest;
-  /** Levels that could not be decided, strongest first: what is stronger than `strongest` and not listed here is violated. */
+  /**
+   * Levels that could not be decided, strongest first: what is stronger than `strongest` and not listed here is
+   * violated.
+   */
   readonly undecided: readonly Level[];
   /** One line. */
   readonly summary: string;
@@ -36,8 +39,9 @@ export interface WeakerPromises {
 const MEMORY_BYTES = 2 ** 29;
 
 /**
- * Which promises weaker than linearizability a history of registers (read, write, cas) keeps. Sequential implies cache consistency, and that implies the
- * session guarantees, which are independent of each other. Throws FaultlineError `model-operation` (usage) for operations that are none of a register.
+ * Which promises weaker than linearizability a history of registers (read, write, cas) keeps. Sequential implies cache
+ * consistency, and that implies the session guarantees, which are independent of each other. Throws FaultlineError
+ * `model-operation` (usage) for operations that are none of a register.
  */
 export function weakerPromises(operations: readonly Operation[], options: PromiseOptions): WeakerPromises {
   const levels = options.linearizable === true ? implied('linearizable', LEVELS) : judgeAll(operations, options);
@@ -73,9 +77,19 @@ function judgeAll(operations: readonly Operation[], options: PromiseOptions): Re
   if (whole.valid === true) return { sequential: whole, ...implied('sequential', ['cache', ...GUARANTEES]) };
   const keys = cacheOfKeys(history, budget);
   const cache = cacheLevel(keys);
-  const found: LevelResult = whole.valid === 'unknown' && cache.valid === false ? { ...whole, valid: false, summary: 'not sequentially consistent, as not cache consistent', anomalies: cache.anomalies } : whole;
+  const found: LevelResult =
+    whole.valid === 'unknown' && cache.valid === false
+      ? {
+          ...whole,
+          valid: false,
+          summary: 'not sequentially consistent, as not cache consistent',
+          anomalies: cache.anomalies,
+        }
+      : whole;
   if (cache.valid === true) return { sequential: found, cache, ...implied('cache', GUARANTEES) };
-  const guarantees = Object.fromEntries(GUARANTEES.map((guarantee) => [guarantee, guaranteeLevel(guarantee, history, keys)])) as Record<Guarantee, LevelResult>;
+  const guarantees = Object.fromEntries(
+    GUARANTEES.map((guarantee) => [guarantee, guaranteeLevel(guarantee, history, keys)]),
+  ) as Record<Guarantee, LevelResult>;
   return { sequential: found, cache, ...guarantees };
 }
 
@@ -84,7 +98,11 @@ function budgetFor({ timeLimitMs, memoryLimitBytes = MEMORY_BYTES, clock }: Prom
 }
 
 function implied<L extends Level>(by: string, levels: readonly L[]): Readonly<Record<L, LevelResult>> {
-  const result: LevelResult = { valid: true, summary: `holds, as the history is ${by === 'linearizable' ? by : `${by === 'sequential' ? 'sequentially' : 'cache'} consistent`}`, anomalies: [] };
+  const result: LevelResult = {
+    valid: true,
+    summary: `holds, as the history is ${by === 'linearizable' ? by : `${by === 'sequential' ? 'sequentially' : 'cache'} consistent`}`,
+    anomalies: [],
+  };
   return Object.fromEntries(levels.map((level) => [level, result])) as Record<L, LevelResult>;
 }
 
@@ -101,6 +119,7 @@ function inWords(strongest: Strongest, undecided: readonly Level[]): string {
   if (strongest === 'linearizable') return 'linearizable, which implies every weaker promise';
   if (strongest === 'sequential') return `sequentially consistent${open}`;
   if (strongest === 'cache') return `cache consistent: each key alone is sequentially consistent${open}`;
-  if (strongest === 'all-session-guarantees') return `all session guarantees hold, and nothing stronger is known to${open}`;
+  if (strongest === 'all-session-guarantees')
+    return `all session guarantees hold, and nothing stronger is known to${open}`;
   return strongest.length === 0 ? `no promise is known to hold${open}` : `only ${listOf(strongest)}${open}`;
 }

@@ -8,9 +8,17 @@ import type { Steps } from './steps.js';
 export type Witness =
   /** A legal order of the steps that keeps every session. */
   | { readonly kind: 'valid'; readonly order: readonly number[] }
-  /** There is none: everything was tried. `placed` is the most that could be put in order, `stuck` what came next in the sessions then. */
+  /**
+   * There is none: everything was tried. `placed` is the most that could be put in order, `stuck` what came next in the
+   * sessions then.
+   */
   | { readonly kind: 'invalid'; readonly placed: number; readonly stuck: readonly number[] }
-  | { readonly kind: 'unknown'; readonly limit: 'time' | 'memory' | 'dead-ends'; readonly placed: number; readonly of: number };
+  | {
+      readonly kind: 'unknown';
+      readonly limit: 'time' | 'memory' | 'dead-ends';
+      readonly placed: number;
+      readonly of: number;
+    };
 
 /** Choices between two looks at the clock. */
 const CLOCK_INTERVAL = 256;
@@ -24,11 +32,18 @@ interface Choice {
 }
 
 /**
- * Looks for a legal order depth first, by real time: of the writes that may come next, first the one whose block lies first in time, as most systems are
- * nearly linearizable. What cannot do harm is placed at once (see Placement.settle), so that only beginnings of blocks are choices. A
- * situation that led nowhere is remembered and not entered again. The graph has no cycle; its demands cut off most of what would lead nowhere.
+ * Looks for a legal order depth first, by real time: of the writes that may come next, first the one whose block lies
+ * first in time, as most systems are nearly linearizable. What cannot do harm is placed at once (see Placement.settle),
+ * so that only beginnings of blocks are choices. A situation that led nowhere is remembered and not entered again. The
+ * graph has no cycle; its demands cut off most of what would lead nowhere.
  */
-export function findWitness(graph: Digraph, history: Steps, blocks: Blocks, budget: Budget, mostDeadEnds = Infinity): Witness {
+export function findWitness(
+  graph: Digraph,
+  history: Steps,
+  blocks: Blocks,
+  budget: Budget,
+  mostDeadEnds = Infinity,
+): Witness {
   const placement = new Placement(graph, history, blocks);
   const deadEnds = new Set<string>();
   /** Most situations are told from all dead ends by their digest. */
@@ -47,7 +62,8 @@ export function findWitness(graph: Digraph, history: Steps, blocks: Blocks, budg
         best = placement.required;
         stuck = placement.next();
       }
-      if (!digests.has(placement.digest) || !deadEnds.has(placement.situation())) choices.push({ size: placement.size, tried: -1 });
+      if (!digests.has(placement.digest) || !deadEnds.has(placement.situation()))
+        choices.push({ size: placement.size, tried: -1 });
       else fresh = false;
     }
     const choice = choices.at(-1);
@@ -61,8 +77,10 @@ export function findWitness(graph: Digraph, history: Steps, blocks: Blocks, budg
       deadEnds.add(situation);
       digests.add(placement.digest);
       bytes += 2 * situation.length + 64;
-      if (deadEnds.size > mostDeadEnds) return { kind: 'unknown', limit: 'dead-ends', placed: best, of: placement.obligations };
-      if (bytes > budget.memoryBytes / 2) return { kind: 'unknown', limit: 'memory', placed: best, of: placement.obligations };
+      if (deadEnds.size > mostDeadEnds)
+        return { kind: 'unknown', limit: 'dead-ends', placed: best, of: placement.obligations };
+      if (bytes > budget.memoryBytes / 2)
+        return { kind: 'unknown', limit: 'memory', placed: best, of: placement.obligations };
     }
     if (++sinceClock >= CLOCK_INTERVAL) {
       sinceClock = 0;

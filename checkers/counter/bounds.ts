@@ -22,11 +22,16 @@ interface Addition {
 const TOLD = 5;
 
 /**
- * The sound and simple part: every total lies between what must have been added by then and what may have been. An addition counts for certain
- * if it was acknowledged before the operation began; it may count if it was invoked before the operation ended. And if nothing is ever subtracted, totals never go down.
- * Shapes must have been checked. Necessary, not sufficient: what passes is searched.
+ * The sound and simple part: every total lies between what must have been added by then and what may have been. An
+ * addition counts for certain if it was acknowledged before the operation began; it may count if it was invoked before
+ * the operation ended. And if nothing is ever subtracted, totals never go down. Shapes must have been checked.
+ * Necessary, not sufficient: what passes is searched.
  */
-export function boundAnomalies(operations: readonly Operation[], initial: number, judgeTotals: boolean): readonly Anomaly[] {
+export function boundAnomalies(
+  operations: readonly Operation[],
+  initial: number,
+  judgeTotals: boolean,
+): readonly Anomaly[] {
   const additions = operations.flatMap(additionOf);
   const sightings = operations.flatMap((operation) => sightingOf(operation, judgeTotals));
   const outside = sightings.flatMap((sighting) => outsideBounds(sighting, additions, initial));
@@ -37,7 +42,14 @@ export function boundAnomalies(operations: readonly Operation[], initial: number
 function additionOf(operation: Operation): readonly Addition[] {
   const { invoke, completion } = operation;
   if (invoke.f !== 'add' || completion?.type === 'fail') return [];
-  return [{ operation, amount: invoke.value as number, inv: invoke.index, ret: completion?.type === 'ok' ? completion.index : Infinity }];
+  return [
+    {
+      operation,
+      amount: invoke.value as number,
+      inv: invoke.index,
+      ret: completion?.type === 'ok' ? completion.index : Infinity,
+    },
+  ];
 }
 
 function sightingOf(operation: Operation, judgeTotals: boolean): readonly Sighting[] {
@@ -45,7 +57,9 @@ function sightingOf(operation: Operation, judgeTotals: boolean): readonly Sighti
   if (completion?.type !== 'ok') return [];
   const place = { operation, inv: invoke.index, ret: completion.index };
   if (invoke.f === 'read') return [{ ...place, total: (completion.value ?? 0) as number, own: 0 }];
-  return judgeTotals && typeof completion.value === 'number' ? [{ ...place, total: completion.value, own: invoke.value as number }] : [];
+  return judgeTotals && typeof completion.value === 'number'
+    ? [{ ...place, total: completion.value, own: invoke.value as number }]
+    : [];
 }
 
 function outsideBounds(sighting: Sighting, additions: readonly Addition[], initial: number): readonly Anomaly[] {
@@ -61,32 +75,52 @@ function outsideBounds(sighting: Sighting, additions: readonly Addition[], initi
     else high += addition.amount;
   }
   const told = (kind: string, why: string, others: readonly Addition[]): readonly Anomaly[] => [
-    { kind, message: `${showOperation(sighting.operation)}: ${why}`, ops: eventsOf([sighting.operation, ...others.map(({ operation }) => operation)]) },
+    {
+      kind,
+      message: `${showOperation(sighting.operation)}: ${why}`,
+      ops: eventsOf([sighting.operation, ...others.map(({ operation }) => operation)]),
+    },
   ];
-  const acknowledged = `${count(missing.length, 'addition')} had been acknowledged before it began, which make ${certain}`;
+  const acknowledged =
+    `${count(missing.length, 'addition')} had been acknowledged before it began, ` + `which make ${certain}`;
   if (sighting.total < certain + low) {
     const open = low === 0 ? '' : `, or ${certain + low} with every subtraction that may have happened`;
-    return told('lost-add', `too little. ${acknowledged}${open}: ${certain + low - sighting.total} is lost.`, missing.slice(-3));
+    return told(
+      'lost-add',
+      `too little. ${acknowledged}${open}: ${certain + low - sighting.total} is lost.`,
+      missing.slice(-3),
+    );
   }
   if (sighting.total > certain + high) {
-    const open = high === 0 ? ' and no other was open' : `, or ${certain + high} with every addition that may have happened`;
-    return told('over-count', `too much. ${acknowledged}${open}: ${sighting.total - certain - high} was never added, or was added twice.`, []);
+    const open =
+      high === 0 ? ' and no other was open' : `, or ${certain + high} with every addition that may have happened`;
+    return told(
+      'over-count',
+      `too much. ${acknowledged}${open}: ${sighting.total - certain - high} was never added, or was added twice.`,
+      [],
+    );
   }
   return [];
 }
 
-/** A total that is below one seen by an operation that had ended before. One pass in order of time: the greatest total of what has ended. */
+/**
+ * A total that is below one seen by an operation that had ended before. One pass in order of time: the greatest total
+ * of what has ended.
+ */
 function goingDown(sightings: readonly Sighting[]): readonly Anomaly[] {
   const byEnd = [...sightings].sort((a, b) => a.ret - b.ret);
   const anomalies: Anomaly[] = [];
   let [next, greatest]: [number, Sighting | undefined] = [0, undefined];
   for (const sighting of [...sightings].sort((a, b) => a.inv - b.inv)) {
-    for (; (byEnd[next]?.ret ?? Infinity) < sighting.inv; next++) if ((byEnd[next]?.total ?? 0) > (greatest?.total ?? -Infinity)) greatest = byEnd[next];
+    for (; (byEnd[next]?.ret ?? Infinity) < sighting.inv; next++)
+      if ((byEnd[next]?.total ?? 0) > (greatest?.total ?? -Infinity)) greatest = byEnd[next];
     // The total before an addition of its own amount must have reached what was seen.
     if (greatest === undefined || sighting.total - sighting.own >= greatest.total) continue;
     anomalies.push({
       kind: 'stale-read',
-      message: `${showOperation(sighting.operation)} goes back: ${showOperation(greatest.operation)} had ended before it began, and nothing is ever subtracted.`,
+      message:
+        `${showOperation(sighting.operation)} goes back: ${showOperation(greatest.operation)} had ended before it ` +
+        'began, and nothing is ever subtracted.',
       ops: eventsOf([greatest.operation, sighting.operation]),
     });
   }

@@ -78,7 +78,8 @@ describe('counter', () => {
   it('does the sums in its words', async () => {
     const result = await check(script('0 add 2', '0 ok null', '1 add 5', '2 read null', '2 ok 9', '1 ok null'));
     expect(result.anomalies[0]?.message).toBe(
-      'read 9 (#3–#4, process 2): too much. 1 addition had been acknowledged before it began, which make 2, or 7 with every addition that may have happened: 2 was never added, or was added twice.',
+      'read 9 (#3–#4, process 2): too much. 1 addition had been acknowledged before it began, which make 2, ' +
+        'or 7 with every addition that may have happened: 2 was never added, or was added twice.',
     );
   });
 
@@ -92,7 +93,10 @@ describe('counter', () => {
   it('says unknown where a search is cut short, but bounds hold', async () => {
     const adds = Array.from({ length: 40 }, (_, i) => [`${i} add ${i === 0 ? -1 : 2 ** i}`]).flat();
     const ends = Array.from({ length: 40 }, (_, i) => `${i} ok null`);
-    const result = await counter.check(History.from(script(...adds, '99 read null', '99 ok 0.5', ...ends)), { ...CONTEXT, memoryLimitBytes: 1_000_000 });
+    const result = await counter.check(History.from(script(...adds, '99 read null', '99 ok 0.5', ...ends)), {
+      ...CONTEXT,
+      memoryLimitBytes: 1_000_000,
+    });
     expect(result.valid).toBe('unknown');
     expect(result.summary).toMatch(/within bounds.*memory limit/);
   });
@@ -100,8 +104,16 @@ describe('counter', () => {
 
 describe.skipIf(!corporaPresent)(overCorpora("Jepsen's own cases for its counter"), () => {
   it('are judged the same, or more strictly', async () => {
-    interface Case { readonly checker: string; readonly expected: { readonly 'valid?': boolean }; readonly history: readonly Op[] }
-    const cases = recorded('jepsen-checker-tests/cases.ndjson').trim().split('\n').map((line) => JSON.parse(line) as Case).filter((row) => row.checker === 'counter');
+    interface Case {
+      readonly checker: string;
+      readonly expected: { readonly 'valid?': boolean };
+      readonly history: readonly Op[];
+    }
+    const cases = recorded('jepsen-checker-tests/cases.ndjson')
+      .trim()
+      .split('\n')
+      .map((line) => JSON.parse(line) as Case)
+      .filter((row) => row.checker === 'counter');
     expect(cases.length).toBeGreaterThan(2);
     for (const { expected, history } of cases) {
       const { valid } = await check(history.map((op, index) => ({ ...op, index, time: index })));

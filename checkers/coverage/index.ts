@@ -34,13 +34,14 @@ const linksNote = z.looseObject({
 });
 
 /**
- * Whether the run was a test at all: faults that were asked for must have bitten, and the service must have been at work meanwhile.
- * A run that shows nothing is unknown, not valid.
+ * Whether the run was a test at all: faults that were asked for must have bitten, and the service must have been at
+ * work meanwhile. A run that shows nothing is unknown, not valid.
  */
 export const coverage: Checker = {
   name: 'coverage',
   description: [
-    'Unknown if a requested nemesis never had an observed effect (of five or more, up to one in five is only noted), if',
+    'Unknown if a requested nemesis never had an observed effect (of five or more, ' +
+      'up to one in five is only noted), if',
     'nodes bypassed the links on which faults were requested, or if nothing was answered before healing, or under any',
     'fault that leaves a majority and lasts a second.',
   ].join(' '),
@@ -57,19 +58,26 @@ function check(history: History, context: CheckContext): CheckResult {
   const others = [...idle(faults, history, context), ...unserved(history, context), ...unended(faults)];
   const gaps = [...past.slice(0, 1), ...(borne ? [] : without), ...others];
   const notes = [...(borne ? without : []), ...aimless, ...ineffective(faults), ...unhealed(faults)];
-  const failures = failed.map(({ nemesis, index, message }): Anomaly => ({ kind: 'nemesis-failed', message: `nemesis ${nemesis} failed at #${index}: ${message}`, ops: [index] }));
+  const failures = failed.map(({ nemesis, index, message }): Anomaly => ({
+    kind: 'nemesis-failed',
+    message: `nemesis ${nemesis} failed at #${index}: ${message}`,
+    ops: [index],
+  }));
   const effective = faults.filter(({ effect }) => effect?.observed === true);
   const leaders = leaderChanges(history);
   return {
     valid: gaps.length > 0 ? 'unknown' : true,
     summary:
-      gaps.length > 0 ? gaps.map(({ message }) => message).join('; ')
-      : context.nemeses.length === 0 && faults.length === 0 ? 'no faults were asked for'
-      : [
-          `${count(effective.length, 'fault')} of ${faults.length} had an effect that was seen (${kindsIn(effective)})`,
-          count(leaders, 'leader change'),
-          ...[...(borne ? without : []), ...aimless].map(({ message }) => message),
-        ].join('; '),
+      gaps.length > 0
+        ? gaps.map(({ message }) => message).join('; ')
+        : context.nemeses.length === 0 && faults.length === 0
+          ? 'no faults were asked for'
+          : [
+              `${count(effective.length, 'fault')} of ${faults.length} had an effect that was seen ` +
+                `(${kindsIn(effective)})`,
+              count(leaders, 'leader change'),
+              ...[...(borne ? without : []), ...aimless].map(({ message }) => message),
+            ].join('; '),
     anomalies: [...gaps, ...past.slice(1), ...notes, ...failures],
     details: {
       faults: faults.length,
@@ -83,8 +91,9 @@ function check(history: History, context: CheckContext): CheckResult {
 }
 
 /**
- * One nemesis in so many may go without a visible effect, which is noted: with all of them at once some find no moment to bite (nobody leads when leadership is to be handed over), and the
- * others made the run a test. Whoever asks for fewer means each of them.
+ * One nemesis in so many may go without a visible effect, which is noted: with all of them at once some find no moment
+ * to bite (nobody leads when leadership is to be handed over), and the others made the run a test. Whoever asks for
+ * fewer means each of them.
  */
 const MANY = 5;
 
@@ -98,14 +107,17 @@ function unproven(faults: readonly RecordedFault[], { nemeses, kinds = {} }: Che
     if (wanted.length > 0) return [];
     const ops = own.map(({ startIndex }) => startIndex);
     if (effective.length > 0) return [neverHit(effective, `nemesis ${nemesis}: `)];
-    const why = own.length === 0 ? 'never began a fault' : `began ${count(own.length, 'fault')}, none with an effect that was seen`;
+    const why =
+      own.length === 0
+        ? 'never began a fault'
+        : `began ${count(own.length, 'fault')}, none with an effect that was seen`;
     return [{ kind: 'no-effect', message: `nemesis ${nemesis} ${why}`, ops }];
   });
 }
 
 /**
- * Connections between nodes that bypass the links although faults on links were requested. One is enough to make the run
- * unknown: a longer run does not help, the adapter must be corrected.
+ * Connections between nodes that bypass the links although faults on links were requested. One is enough to make the
+ * run unknown: a longer run does not help, the adapter must be corrected.
  */
 function pastLinks(history: History): readonly Anomaly[] {
   const op = history.ops.findLast(({ process, f }) => process === 'runner' && f === 'links');
@@ -120,7 +132,8 @@ function pastLinks(history: History): readonly Anomaly[] {
 
 const UNUSED = [
   'the nodes sent nothing over the links between them, so no fault on links could affect them.',
-  'Each node must dial the others at node.peer(...), on the local cluster over TCP; faultline doctor --system checks this',
+  'Each node must dial the others at node.peer(...), on the local cluster over TCP; ' +
+    'faultline doctor --system checks this',
 ].join(' ');
 
 /** Notes that no fault aimed at the leader hit it in the whole run. `reported`: anomalies that may say so already. */
@@ -137,12 +150,20 @@ function neverHit(faults: readonly RecordedFault[], whose = ''): Anomaly {
   return { kind: `leader-not-${what}`, message, ops: faults.map(({ startIndex }) => startIndex) };
 }
 
-/** A service may need so long to get over a fault; what a shorter one shows is how it goes on afterwards. Nanoseconds. */
+/**
+ * A service may need so long to get over a fault; what a shorter one shows is how it goes on afterwards. Nanoseconds.
+ */
 const GET_OVER_NS = NS_PER_S;
 
-/** Nothing succeeded during any of the faults that leave a majority alone and last: then the service was never tested under fault. */
+/**
+ * Nothing succeeded during any of the faults that leave a majority alone and last: then the service was never tested
+ * under fault.
+ */
 function idle(faults: readonly RecordedFault[], history: History, { nodes }: CheckContext): readonly Anomaly[] {
-  const bearable = faults.filter(({ effect, targets, from, to }) => effect?.observed === true && to - from >= GET_OVER_NS && targets.length > 0 && targets.length * 2 < nodes.length);
+  const bearable = faults.filter(
+    ({ effect, targets, from, to }) =>
+      effect?.observed === true && to - from >= GET_OVER_NS && targets.length > 0 && targets.length * 2 < nodes.length,
+  );
   const during = (time: number): boolean => bearable.some(({ from, to }) => from <= time && time <= to);
   const tried = history.clientOperations().filter(({ invoke }) => during(invoke.time));
   if (
@@ -150,35 +171,58 @@ function idle(faults: readonly RecordedFault[], history: History, { nodes }: Che
     tried.some((operation) => isAnswered(operation) && during(operation.completion?.time ?? Infinity))
   )
     return [];
-  const message = `none of ${count(tried.length, 'operation')} succeeded while faults were in force that left a majority alone for a second or more`;
+  const message =
+    `none of ${count(tried.length, 'operation')} succeeded while faults were in force that left a majority alone ` +
+    'for a second or more';
   return [{ kind: 'idle-under-faults', message, ops: bearable.map(({ startIndex }) => startIndex) }];
 }
 
-/** Nothing at all succeeded until everything was healed: whatever the service does under faults, it was not seen doing it. */
+/**
+ * Nothing at all succeeded until everything was healed: whatever the service does under faults, it was not seen doing
+ * it.
+ */
 function unserved(history: History, { nemeses }: CheckContext): readonly Anomaly[] {
   const heal = history.ops.find((op) => op.process === 'runner' && op.f === 'phase' && op.value === 'heal')?.index;
   if (heal === undefined || nemeses.length === 0) return [];
   const load = history.clientOperations().filter(({ invoke }) => invoke.index < heal);
   if (load.length === 0 || load.some(isAnswered)) return [];
-  return [{ kind: 'never-served', message: `none of ${count(load.length, 'operation')} succeeded before everything was healed`, ops: load.slice(0, 3).map(({ invoke }) => invoke.index) }];
+  return [
+    {
+      kind: 'never-served',
+      message: `none of ${count(load.length, 'operation')} succeeded before everything was healed`,
+      ops: load.slice(0, 3).map(({ invoke }) => invoke.index),
+    },
+  ];
 }
 
 function unended(faults: readonly RecordedFault[]): readonly Anomaly[] {
   return faults
     .filter(({ endIndex }) => endIndex === undefined)
-    .map(({ nemesis, kind, startIndex }) => ({ kind: 'never-ended', message: `${nemesis} ${kind} (#${startIndex}) was never ended`, ops: [startIndex] }));
+    .map(({ nemesis, kind, startIndex }) => ({
+      kind: 'never-ended',
+      message: `${nemesis} ${kind} (#${startIndex}) was never ended`,
+      ops: [startIndex],
+    }));
 }
 
 function ineffective(faults: readonly RecordedFault[]): readonly Anomaly[] {
   return faults
     .filter(({ effect }) => effect?.observed === false)
-    .map((fault) => ({ kind: 'no-effect', message: `${name(fault)} had no effect that was seen: ${fault.effect?.evidence ?? ''}`, ops: events(fault) }));
+    .map((fault) => ({
+      kind: 'no-effect',
+      message: `${name(fault)} had no effect that was seen: ${fault.effect?.evidence ?? ''}`,
+      ops: events(fault),
+    }));
 }
 
 function unhealed(faults: readonly RecordedFault[]): readonly Anomaly[] {
   return faults
     .filter(({ healed }) => healed?.observed === false)
-    .map((fault) => ({ kind: 'healing-not-seen', message: `${name(fault)} was ended, but was not seen to be gone: ${fault.healed?.evidence ?? ''}`, ops: events(fault) }));
+    .map((fault) => ({
+      kind: 'healing-not-seen',
+      message: `${name(fault)} was ended, but was not seen to be gone: ${fault.healed?.evidence ?? ''}`,
+      ops: events(fault),
+    }));
 }
 
 function name({ nemesis, kind, targets }: RecordedFault): string {
@@ -191,7 +235,10 @@ function events({ startIndex, endIndex }: RecordedFault): readonly number[] {
 
 /** `2 × kill/one and 1 × kill/leader` */
 function kindsIn(faults: readonly RecordedFault[]): string {
-  return listOf([...countByKind(faults)].map(([kind, { started }]) => `${started} × ${kind}`), 12);
+  return listOf(
+    [...countByKind(faults)].map(([kind, { started }]) => `${started} × ${kind}`),
+    12,
+  );
 }
 
 /** By `nemesis/kind`. */
@@ -200,7 +247,11 @@ function countByKind(faults: readonly RecordedFault[]): ReadonlyMap<string, Kind
   for (const { nemesis, kind, effect, healed } of faults) {
     const of = `${nemesis}/${kind}`;
     const before = counts.get(of) ?? { started: 0, effective: 0, healed: 0 };
-    counts.set(of, { started: before.started + 1, effective: before.effective + Number(effect?.observed === true), healed: before.healed + Number(healed?.observed === true) });
+    counts.set(of, {
+      started: before.started + 1,
+      effective: before.effective + Number(effect?.observed === true),
+      healed: before.healed + Number(healed?.observed === true),
+    });
   }
   return counts;
 }

@@ -18,10 +18,16 @@ export class Recorder {
   }
 
   /**
-   * Does an operation and gives what it gives. One that throws is recorded as `info`, for it may have taken effect all the same, or as `fail` if `isFailure` says so;
-   * the error is thrown on. A process does one thing at a time.
+   * Does an operation and gives what it gives. One that throws is recorded as `info`, for it may have taken effect all
+   * the same, or as `fail` if `isFailure` says so; the error is thrown on. A process does one thing at a time.
    */
-  async run<T>(process: number, f: string, value: unknown, action: () => T | Promise<T>, { key, isFailure }: Recorded = {}): Promise<T> {
+  async run<T>(
+    process: number,
+    f: string,
+    value: unknown,
+    action: () => T | Promise<T>,
+    { key, isFailure }: Recorded = {},
+  ): Promise<T> {
     const common = { process, f, ...(key === undefined ? {} : { key }) };
     this.#events.push({ ...common, type: 'invoke', value });
     try {

@@ -1,4 +1,13 @@
-import { mergeVerdicts, tableOf, type Anomaly, type CheckResult, type Key, type Operation, type OpTable, type Verdict } from '../../src/index.js';
+import {
+  mergeVerdicts,
+  tableOf,
+  type Anomaly,
+  type CheckResult,
+  type Key,
+  type Operation,
+  type OpTable,
+  type Verdict,
+} from '../../src/index.js';
 import { atMost, budgetOf, expired, remainingMs, type Budget } from '../shared/budget.js';
 import { typeSlips } from '../shared/type-slips.js';
 import { count, eventsOf, grouped, listOf } from '../shared/words.js';
@@ -35,7 +44,10 @@ export interface CheckOptions {
   readonly memoryLimitBytes: number;
   /** `search` leaves out the near-linear algorithms, for comparison. Default: auto. */
   readonly algorithm?: 'auto' | 'search';
-  /** False: only the verdict is wanted, without operations at fault or an explanation; an invalid history takes less time. */
+  /**
+   * False: only the verdict is wanted, without operations at fault or an explanation; an invalid history takes less
+   * time.
+   */
   readonly explain?: boolean;
   /** How the `ok` values of additions and appends are taken; default: found out from the operations. */
   readonly results?: Results;
@@ -61,7 +73,10 @@ export interface KeyFinding {
 /** Milliseconds spent at most on making a counterexample of one key small, and for how many keys that is done. */
 const SHRINK_MS = 4000;
 const SHRUNK_KEYS = 5;
-/** The same for finding where the order of a key ends that a near-linear algorithm found invalid, and operations that it may have. */
+/**
+ * The same for finding where the order of a key ends that a near-linear algorithm found invalid, and operations that it
+ * may have.
+ */
 const ENDING_MS = 1000;
 const MOST_FOR_ENDING = 50_000;
 
@@ -74,14 +89,18 @@ export interface Judged {
 }
 
 /** The same as checkTable, for operations as objects. */
-export function checkOperations(operations: readonly Operation[], model: string | AnyModel, options: CheckOptions): CheckResult {
+export function checkOperations(
+  operations: readonly Operation[],
+  model: string | AnyModel,
+  options: CheckOptions,
+): CheckResult {
   return checkTable(tableOf(operations), model, options);
 }
 
 /**
- * Judges a history against a model, each key on its own (Herlihy & Wing: linearizability is local). A key with unique written values
- * goes to the linear algorithm for registers or to the model's own, any other to the search, the small ones first.
- * Throws FaultlineError (usage) for an unknown model and for operations that the model does not know.
+ * Judges a history against a model, each key on its own (Herlihy & Wing: linearizability is local). A key with unique
+ * written values goes to the linear algorithm for registers or to the model's own, any other to the search, the small
+ * ones first. Throws FaultlineError (usage) for an unknown model and for operations that the model does not know.
  */
 export function checkTable(table: OpTable, model: string | AnyModel, options: CheckOptions): CheckResult {
   const parts = new Parts(table, modelOf(model), options);
@@ -89,9 +108,15 @@ export function checkTable(table: OpTable, model: string | AnyModel, options: Ch
 }
 
 /**
- * The same, with the objects that need a search (by number, the small ones first) given to somebody else, who may come back to `here` for any of them.
+ * The same, with the objects that need a search (by number, the small ones first) given to somebody else, who may come
+ * back to `here` for any of them.
  */
-export async function checkParts(table: OpTable, model: AnyModel, options: CheckOptions, search: (hard: readonly number[], here: (object: number) => Judged) => Promise<readonly Judged[]>): Promise<CheckResult> {
+export async function checkParts(
+  table: OpTable,
+  model: AnyModel,
+  options: CheckOptions,
+  search: (hard: readonly number[], here: (object: number) => Judged) => Promise<readonly Judged[]>,
+): Promise<CheckResult> {
   const parts = new Parts(table, model, options);
   return parts.result(await search(parts.hard, (object) => parts.search(object)));
 }
@@ -171,7 +196,10 @@ export class Judge {
       const { fault, history } = firstFault(object, result.fault, this.#unique);
       const explanation = explainUnique(fault, this.#unique, history, roles);
       const all = staleWords(staleReads(object, roles, this.#model.init(this.#context.initial)), object.key);
-      const anomaly = all === undefined ? explanation.anomaly : { ...explanation.anomaly, message: `${explanation.anomaly.message} ${all}` };
+      const anomaly =
+        all === undefined
+          ? explanation.anomaly
+          : { ...explanation.anomaly, message: `${explanation.anomaly.message} ${all}` };
       return this.#violated(object, base, anomaly, explanation.operations);
     }
     return this.#judged(object, this.#model.quick?.(object, this.#context.initial));
@@ -190,23 +218,49 @@ export class Judge {
   }
 
   #impossibleTogether(object: ObjectHistory, base: Omit<KeyFinding, 'valid'>, suspects: readonly number[]): Judged {
-    const smaller = this.#shrunk++ < SHRUNK_KEYS ? coreAmong(object, this.#context, suspects, atMost(this.#budget, SHRINK_MS)) : undefined;
-    return this.#explained(object, base, smaller ?? { operations: [...new Set(suspects)].sort((a, b) => a - b), minimal: false });
+    const smaller =
+      this.#shrunk++ < SHRUNK_KEYS
+        ? coreAmong(object, this.#context, suspects, atMost(this.#budget, SHRINK_MS))
+        : undefined;
+    return this.#explained(
+      object,
+      base,
+      smaller ?? { operations: [...new Set(suspects)].sort((a, b) => a - b), minimal: false },
+    );
   }
 
-  #violatedBy(object: ObjectHistory, base: Omit<KeyFinding, 'valid'>, { kind, message, operations }: Violation): Judged {
+  #violatedBy(
+    object: ObjectHistory,
+    base: Omit<KeyFinding, 'valid'>,
+    { kind, message, operations }: Violation,
+  ): Judged {
     const counterexample = [...new Set(operations)].sort((a, b) => a - b).map((i) => operationOf(object, i));
     return this.#violated(object, base, { kind, message, ops: eventsOf(counterexample) }, counterexample);
   }
 
-  #violated(object: ObjectHistory, base: Omit<KeyFinding, 'valid'>, anomaly: Omit<Anomaly, 'key'>, counterexample: readonly Operation[]): Judged {
-    const explained = explainedByOperations(object, this.#context, anomaly.message, counterexample, this.#budget, this.#ending(object, counterexample));
-    return { finding: { ...base, valid: false, counterexample, explained }, anomaly: { ...anomaly, ...keyed(object.key) } };
+  #violated(
+    object: ObjectHistory,
+    base: Omit<KeyFinding, 'valid'>,
+    anomaly: Omit<Anomaly, 'key'>,
+    counterexample: readonly Operation[],
+  ): Judged {
+    const explained = explainedByOperations(
+      object,
+      this.#context,
+      anomaly.message,
+      counterexample,
+      this.#budget,
+      this.#ending(object, counterexample),
+    );
+    return {
+      finding: { ...base, valid: false, counterexample, explained },
+      anomaly: { ...anomaly, ...keyed(object.key) },
+    };
   }
 
   /**
-   * Where no order of the whole object goes on, which a near-linear algorithm does not tell. Undefined if that would take long, or is elsewhere: there may be
-   * several violations.
+   * Where no order of the whole object goes on, which a near-linear algorithm does not tell. Undefined if that would
+   * take long, or is elsewhere: there may be several violations.
    */
   #ending(object: ObjectHistory, counterexample: readonly Operation[]): Ending | undefined {
     if (object.size > MOST_FOR_ENDING || this.#shrunk++ >= SHRUNK_KEYS) return undefined;
@@ -214,8 +268,12 @@ export class Judge {
     if (decision.valid !== false) return undefined;
     const { stuck } = decision;
     if (stuck === undefined) return undefined;
-    const last = Math.max(...counterexample.map(({ completion }) => (completion?.type === 'ok' ? completion.index : -1)));
-    return operationOf(object, stuck.op).completion?.index === last ? { stuck, completions: decision.completions } : undefined;
+    const last = Math.max(
+      ...counterexample.map(({ completion }) => (completion?.type === 'ok' ? completion.index : -1)),
+    );
+    return operationOf(object, stuck.op).completion?.index === last
+      ? { stuck, completions: decision.completions }
+      : undefined;
   }
 
   bySearch(object: ObjectHistory): Judged {
@@ -242,8 +300,14 @@ export class Judge {
       };
     const { stuck, completions } = decision;
     if (stuck === undefined) return { finding: { ...found, valid: false } };
-    const core = this.#shrunk++ < SHRUNK_KEYS ? coreBefore(seen, this.#context, stuck, atMost(budget, SHRINK_MS)) : undefined;
-    return this.#explained(seen, { ...found, prefix: { completions: stuck.steps, of: completions, states: stuck.states } }, core, { stuck, completions });
+    const core =
+      this.#shrunk++ < SHRUNK_KEYS ? coreBefore(seen, this.#context, stuck, atMost(budget, SHRINK_MS)) : undefined;
+    return this.#explained(
+      seen,
+      { ...found, prefix: { completions: stuck.steps, of: completions, states: stuck.states } },
+      core,
+      { stuck, completions },
+    );
   }
 
   #explained(
@@ -270,7 +334,11 @@ export class Judge {
 }
 
 /** What is wrong with a register first, of all that may be: leaves the checker as that was found. */
-function firstFault(object: ObjectHistory, fault: UniqueFault, unique: UniqueChecker): { readonly fault: UniqueFault; readonly history: ObjectHistory } {
+function firstFault(
+  object: ObjectHistory,
+  fault: UniqueFault,
+  unique: UniqueChecker,
+): { readonly fault: UniqueFault; readonly history: ObjectHistory } {
   const first = firstInvalidPrefix(object, (prefix) => unique.check(prefix).kind === 'invalid');
   const found = unique.check(first);
   if (found.kind !== 'invalid') return { fault, history: object };
@@ -298,7 +366,10 @@ function withSlips(judged: Judged, slips: ReturnType<typeof typeSlips>): Judged 
 }
 
 function limitInWords(key: Key | undefined, decision: Extract<Decision, { valid: 'unknown' }>, budget: Budget): string {
-  return `${inKey(key)}${limitOf(decision.limit, budget)} was hit with ${grouped(decision.ordered)} of ${count(decision.completions, 'completion')} in order, after ${count(decision.visited, 'configuration')}`;
+  return (
+    `${inKey(key)}${limitOf(decision.limit, budget)} was hit with ${grouped(decision.ordered)} of ` +
+    `${count(decision.completions, 'completion')} in order, after ${count(decision.visited, 'configuration')}`
+  );
 }
 
 function limitOf(limit: Limit, { timeMs, memoryBytes }: Budget): string {
@@ -315,10 +386,13 @@ function resultOf(judged: readonly Judged[], model: AnyModel, operations: number
   const scope = judged.length === 1 && judged[0]?.finding.key === undefined ? '' : `${count(judged.length, 'key')}, `;
   const size = `${scope}${count(operations, 'operation')}`;
   const summary =
-    valid === true ? `linearizable as ${model.name} (${size})`
-    : valid === 'unknown' ? `undecided: ${listOf(limits, 3)}`
-    : `not linearizable as ${model.name}: ${bad.length === 1 ? badKey(bad) : `${bad.length} of ${count(judged.length, 'key')}`} (${size})`;
-  const byAlgorithm = (algorithm: KeyFinding['algorithm']): number => judged.filter(({ finding }) => finding.algorithm === algorithm).length;
+    valid === true
+      ? `linearizable as ${model.name} (${size})`
+      : valid === 'unknown'
+        ? `undecided: ${listOf(limits, 3)}`
+        : `not linearizable as ${model.name}: ${bad.length === 1 ? badKey(bad) : `${bad.length} of ${count(judged.length, 'key')}`} (${size})`;
+  const byAlgorithm = (algorithm: KeyFinding['algorithm']): number =>
+    judged.filter(({ finding }) => finding.algorithm === algorithm).length;
   return {
     valid,
     summary,

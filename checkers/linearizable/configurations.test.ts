@@ -2,7 +2,13 @@ import { describe, expect, it } from 'vitest';
 import { Configurations, MASKS, STATE, STEP, USES } from './configurations.js';
 import { Uses } from './uses.js';
 
-function configuration(fields: { readonly step?: number; readonly state?: number; readonly uses?: number; readonly used?: number; readonly free?: number }): Int32Array {
+function configuration(fields: {
+  readonly step?: number;
+  readonly state?: number;
+  readonly uses?: number;
+  readonly used?: number;
+  readonly free?: number;
+}): Int32Array {
   const at = new Int32Array(MASKS + 2);
   at[STEP] = fields.step ?? 0;
   at[STATE] = fields.state ?? 0;
@@ -50,7 +56,8 @@ describe('a visited configuration', () => {
   it('is still found when the tables have grown', () => {
     const store = new Configurations(1, new Uses([]));
     for (let step = 0; step < 3000; step++) expect(store.add(configuration({ step, state: step % 7 }), 0)).toBe(step);
-    for (let step = 0; step < 3000; step++) expect(store.add(configuration({ step, state: step % 7, used: 0 }), 0)).toBe(-1);
+    for (let step = 0; step < 3000; step++)
+      expect(store.add(configuration({ step, state: step % 7, used: 0 }), 0)).toBe(-1);
     expect(store.field(2999, STEP)).toBe(2999);
   });
 });

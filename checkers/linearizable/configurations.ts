@@ -4,7 +4,10 @@ import type { Uses } from './uses.js';
 export const STEP = 0;
 export const STATE = 1;
 export const USES = 2;
-/** Configuration it came from (-1: none), and the operation that led here, by its number in the history: -1: none; below that, of the first one: -2 - the state it begins with. */
+/**
+ * Configuration it came from (-1: none), and the operation that led here, by its number in the history: -1: none; below
+ * that, of the first one: -2 - the state it begins with.
+ */
 export const PARENT = 3;
 export const MOVE = 4;
 /** 1: the last move was a blind operation that no observer has seen yet; see Search. */
@@ -17,12 +20,13 @@ const CAPACITY = 64;
 
 /**
  * A configuration: all operations completed before STEP are in order, STATE is the state they led to, and of the open
- * operations (by slot) those with a USED bit have taken effect already; those with a FREE bit have no obligation left: an observer that has seen its result, a
- * write that can stand unseen just before a later one, an operation that need not happen.
+ * operations (by slot) those with a USED bit have taken effect already; those with a FREE bit have no obligation left:
+ * an observer that has seen its result, a write that can stand unseen just before a later one, an operation that need
+ * not happen.
  *
- * The store of all configurations visited. One that is visited cuts every one that it dominates: same step and state, each open operation
- * as it is there or free here, no more uses of any class of indeterminate operations, and no unseen write that would bar other writes. Whatever the dominated one can go on to do,
- * the dominating one can.
+ * The store of all configurations visited. One that is visited cuts every one that it dominates: same step and state,
+ * each open operation as it is there or free here, no more uses of any class of indeterminate operations, and no unseen
+ * write that would bar other writes. Whatever the dominated one can go on to do, the dominating one can.
  */
 export class Configurations {
   readonly stride: number;
@@ -44,7 +48,10 @@ export class Configurations {
     this.#buckets = new Int32Array(4 * CAPACITY).fill(EMPTY);
   }
 
-  /** Memory in use, bytes: twice what is filled, as a table that grows stands beside its double for a moment, and what is not filled takes none. */
+  /**
+   * Memory in use, bytes: twice what is filled, as a table that grows stands beside its double for a moment, and what
+   * is not filled takes none.
+   */
   get bytes(): number {
     return 8 * (this.size * (this.stride + 1) + this.#buckets.length);
   }
@@ -76,7 +83,8 @@ export class Configurations {
     for (let w = 0; w < this.#words; w++) {
       const used = this.#data[at + MASKS + w] ?? 0;
       const free = this.#data[at + MASKS + this.#words + w] ?? 0;
-      const differing = (used ^ (from[offset + MASKS + w] as number)) | (free ^ (from[offset + MASKS + this.#words + w] as number));
+      const differing =
+        (used ^ (from[offset + MASKS + w] as number)) | (free ^ (from[offset + MASKS + this.#words + w] as number));
       if ((differing & ~(free & ~used)) !== 0) return false;
     }
     return this.#uses.atMost(this.#data[at + USES] ?? 0, from[offset + USES] as number);

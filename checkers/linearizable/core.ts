@@ -53,7 +53,13 @@ type Setting = (known: readonly number[]) => Part;
 export function coreBefore(history: ObjectHistory, context: Context, stuck: Stuck, effort: Budget): Core | undefined {
   const begin = context.kinds.isRegister ? (stuck.piece?.begin ?? 0) : 0;
   const invoked = history.events.subarray(begin, stuck.end).filter((event) => (event & 1) === 0);
-  return coreAmong(history, context, [...invoked].map((event) => event >> 1), effort, begin);
+  return coreAmong(
+    history,
+    context,
+    [...invoked].map((event) => event >> 1),
+    effort,
+    begin,
+  );
 }
 
 /**
@@ -150,7 +156,8 @@ export function orderOfSome(
   known: readonly number[],
   budget: Budget,
 ): Order | undefined {
-  const setting = onTimeSince === undefined ? anytime(history, context) : onTime(history, context, operations, onTimeSince);
+  const setting =
+    onTimeSince === undefined ? anytime(history, context) : onTime(history, context, operations, onTimeSince);
   return orderIn(setting(known), context, budget);
 }
 
@@ -166,10 +173,7 @@ function orderIn(part: Part, context: Context, budget: Budget): Order | undefine
  * before the last of them ended. Of a register no more of one kind than there are operations to explain: between two of
  * them it need not hold any value twice.
  */
-function bearingOn(
-  history: ObjectHistory,
-  { model, kinds }: Context,
-): (some: readonly number[]) => readonly number[] {
+function bearingOn(history: ObjectHistory, { model, kinds }: Context): (some: readonly number[]) => readonly number[] {
   const sources = model.sources?.(history);
   if (sources !== undefined) return (some) => withSources(some, sources);
   const kind = kinds.isRegister ? kinds.of(history) : undefined;
@@ -205,7 +209,10 @@ function onTime(history: ObjectHistory, context: Context, some: readonly number[
   for (let op = 0; op < history.size && (inv[op] as number) < end; op++) {
     if ((ret[op] as number) >= begin) chosen.push(op);
   }
-  const classified = classify(partOf(history, chosen, () => true), context.kinds);
+  const classified = classify(
+    partOf(history, chosen, () => true),
+    context.kinds,
+  );
   return (known) => {
     const isKnown = isIn(known);
     const released = Uint8Array.from(chosen, (op) => (isKnown(op) ? 0 : 1));

@@ -16,7 +16,10 @@ interface OracleRecord {
 
 describe.skipIf(!corporaPresent)(overCorpora('recorded histories with known verdicts'), () => {
   it.each(ALGORITHMS)('oracle: every record (%s)', (algorithm) => {
-    const records = recorded('oracle/register.ndjson').trim().split('\n').map((line) => JSON.parse(line) as OracleRecord);
+    const records = recorded('oracle/register.ndjson')
+      .trim()
+      .split('\n')
+      .map((line) => JSON.parse(line) as OracleRecord);
     const wrong = records.filter(({ history, init, valid }) => {
       const operations = History.from(history.map((op, index) => ({ ...op, index, time: index }))).clientOperations();
       return checkOperations(operations, 'cas-register', { ...LIMITS, initial: init, algorithm }).valid !== valid;
@@ -27,14 +30,21 @@ describe.skipIf(!corporaPresent)(overCorpora('recorded histories with known verd
 
   it.each(ALGORITHMS)('etcd: every log (%s)', (algorithm) => {
     const rows = manifest('porcupine/jepsen/');
-    const verdicts = rows.map(({ file }) => verdictOf(History.from(readJepsenLog(recorded(file), { source: file })), 'cas-register', algorithm));
+    const verdicts = rows.map(({ file }) =>
+      verdictOf(History.from(readJepsenLog(recorded(file), { source: file })), 'cas-register', algorithm),
+    );
     expect(rows.length).toBeGreaterThan(40);
     expect(verdicts).toEqual(rows.map(({ expected }) => expected === 'valid'));
   });
 
   it.each(ALGORITHMS)('knossos: every file (%s)', (algorithm) => {
-    const rows = manifest('knossos/cas-register/').filter(({ expected }) => expected === 'valid' || expected === 'invalid');
-    const verdicts = rows.map(({ file }) => [file, verdictOf(History.from(readJepsenEdn(recorded(file), { source: file })), 'cas-register', algorithm)]);
+    const rows = manifest('knossos/cas-register/').filter(
+      ({ expected }) => expected === 'valid' || expected === 'invalid',
+    );
+    const verdicts = rows.map(({ file }) => [
+      file,
+      verdictOf(History.from(readJepsenEdn(recorded(file), { source: file })), 'cas-register', algorithm),
+    ]);
     expect(rows.length).toBeGreaterThan(50);
     expect(verdicts).toEqual(rows.map(({ file, expected }) => [file, expected === 'valid']));
   });
@@ -45,17 +55,33 @@ describe.skipIf(!corporaPresent)(overCorpora('recorded histories with known verd
   });
 
   it('transactions on lists: every record is strictly serializable or not, also where Elle does not see it', () => {
-    const records = recorded('oracle/list-append.ndjson').trim().split('\n').map((line) => JSON.parse(line) as { readonly id: string; readonly strict: boolean; readonly history: readonly Op[] });
-    const wrong = records.filter(({ history, strict }) => verdictOf(History.from(history), 'list-append', 'auto') !== strict);
+    const records = recorded('oracle/list-append.ndjson')
+      .trim()
+      .split('\n')
+      .map(
+        (line) =>
+          JSON.parse(line) as { readonly id: string; readonly strict: boolean; readonly history: readonly Op[] },
+      );
+    const wrong = records.filter(
+      ({ history, strict }) => verdictOf(History.from(history), 'list-append', 'auto') !== strict,
+    );
     expect(records.length).toBe(1000);
     expect(wrong.map(({ id }) => id)).toEqual([]);
   });
 
   it('transactions on lists: simulated databases, up to 10,000 transactions, as Elle', () => {
-    const rows = manifest('history-sim/') as readonly (ManifestEntry & { readonly elle_run: { readonly 'strict-serializable': boolean } })[];
+    const rows = manifest('history-sim/') as readonly (ManifestEntry & {
+      readonly elle_run: { readonly 'strict-serializable': boolean };
+    })[];
     const verdicts = rows.map(({ file }) => {
-      const lines = recorded(file).trim().split('\n').map((line) => JSON.parse(line) as Op);
-      return [file, verdictOf(History.from(lines.map((op, index) => ({ ...op, index, time: index }))), 'list-append', 'auto')];
+      const lines = recorded(file)
+        .trim()
+        .split('\n')
+        .map((line) => JSON.parse(line) as Op);
+      return [
+        file,
+        verdictOf(History.from(lines.map((op, index) => ({ ...op, index, time: index }))), 'list-append', 'auto'),
+      ];
     });
     expect(rows.length).toBe(28);
     expect(verdicts).toEqual(rows.map(({ file, elle_run }) => [file, elle_run['strict-serializable']]));

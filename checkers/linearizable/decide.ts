@@ -45,7 +45,10 @@ export interface Context {
 
 const STATES_SHOWN = 8;
 const ORDER_SHOWN = 40;
-/** Configurations without progress after which a piece of the history is looked at by itself; grows with every vain attempt. */
+/**
+ * Configurations without progress after which a piece of the history is looked at by itself; grows with every vain
+ * attempt.
+ */
 const FIRST_PATIENCE = 2_000;
 const LATER_PATIENCE = 4;
 /** The same for one piece. */
@@ -57,8 +60,8 @@ const SHORTEST_PIECE = 32;
 const LONGEST_PIECE = 2048;
 
 /**
- * Decides one object by search, with foresight where the model knows how. When it makes no progress, pieces of the history are tried by
- * themselves, which refutes most invalid histories locally, however long they are.
+ * Decides one object by search, with foresight where the model knows how. When it makes no progress, pieces of the
+ * history are tried by themselves, which refutes most invalid histories locally, however long they are.
  */
 export function decide(history: ObjectHistory, context: Context, budget: Budget, explain = true): Decision {
   const classified = classify(history, context.kinds);
@@ -73,7 +76,9 @@ export function decide(history: ObjectHistory, context: Context, budget: Budget,
       return { ...found, valid: 'unknown', limit: outcome };
     if (outcome === 'invalid' && !explain) return { ...found, valid: false, stuck: undefined };
     const op = line.op[line.returns[search.deepest] as number] as number;
-    const piece = impossiblePiece(classified, context, (history.ret[op] as number) + 1, patience, budget) ?? (outcome === 'invalid' ? { begin: 0, end: history.positions } : undefined);
+    const piece =
+      impossiblePiece(classified, context, (history.ret[op] as number) + 1, patience, budget) ??
+      (outcome === 'invalid' ? { begin: 0, end: history.positions } : undefined);
     if (piece === undefined) continue;
     const stuck = explain ? stuckAt(classified, context, piece, budget, { search, line }) : undefined;
     return { ...found, ordered: stuck?.steps ?? search.deepest, valid: false, stuck };
@@ -85,9 +90,9 @@ function startOf({ model, initial, states }: Context): number {
 }
 
 /**
- * Looks for a piece of the history around a position that no state before it makes possible. In it, operations that were open at its
- * beginning may have taken effect before it, and those that complete after it have no obligation: if not even so an order exists, the
- * whole history has none, however long it is.
+ * Looks for a piece of the history around a position that no state before it makes possible. In it, operations that
+ * were open at its beginning may have taken effect before it, and those that complete after it have no obligation: if
+ * not even so an order exists, the whole history has none, however long it is.
  */
 function impossiblePiece(
   classified: Classified,
@@ -121,12 +126,19 @@ function stuckAt(classified: Classified, context: Context, piece: Piece, budget:
   const outcome = known ? 'valid' : before?.search.run(atMost(budget, PREFIX_MS), Infinity);
   // The prefix has a contradiction of its own, which another piece than this shows: go back to that.
   if (outcome === 'invalid') return stuckAt(classified, context, { begin: 0, end: end - 1 }, budget, vain);
-  const order = before === undefined ? [] : orderOf(before.search.way(), before.line, context.kinds, context.states, classified.kind);
+  const order =
+    before === undefined
+      ? []
+      : orderOf(before.search.way(), before.line, context.kinds, context.states, classified.kind);
   return {
     op,
     end,
     piece: piece.begin === 0 ? undefined : { begin: piece.begin, end },
-    steps: known ? vain.search.deepest : outcome === 'valid' ? (before?.line.returns.length ?? 0) : (before?.search.deepest ?? 0),
+    steps: known
+      ? vain.search.deepest
+      : outcome === 'valid'
+        ? (before?.line.returns.length ?? 0)
+        : (before?.search.deepest ?? 0),
     order: order.slice(-ORDER_SHOWN).map(({ op, state }) => ({ op, state: context.states.show(state) })),
     states: statesBefore(classified, context, { begin: piece.begin, end }, budget),
   };
@@ -137,18 +149,25 @@ function firstImpossibleEnd(classified: Classified, context: Context, { begin, e
   let [possible, impossible] = [begin, end];
   while (impossible - possible > 1 && !expired(budget)) {
     const middle = (possible + impossible) >>> 1;
-    if (tryPiece(classified, context, { begin, end: middle }, PIECE_PATIENCE, budget) === 'invalid') impossible = middle;
+    if (tryPiece(classified, context, { begin, end: middle }, PIECE_PATIENCE, budget) === 'invalid')
+      impossible = middle;
     else possible = middle;
   }
   return impossible;
 }
 
-/** The states that are possible before the last completion of an impossible piece: all that a search without foresight meets there. */
+/**
+ * The states that are possible before the last completion of an impossible piece: all that a search without foresight
+ * meets there.
+ */
 function statesBefore(classified: Classified, context: Context, piece: Piece, budget: Budget): readonly string[] {
   const made = searchOf(classified, context, piece, false);
   made?.search.run(budget, PIECE_PATIENCE);
   if (made === undefined || made.search.deepest !== made.line.returns.length - 1) return [];
-  return made.search.deepestStates().slice(0, STATES_SHOWN).map((state) => context.states.show(state));
+  return made.search
+    .deepestStates()
+    .slice(0, STATES_SHOWN)
+    .map((state) => context.states.show(state));
 }
 
 /** Searches a piece by itself. Undefined: its states cannot be listed, as it does not begin the history. */
@@ -163,8 +182,8 @@ function tryPiece(
 }
 
 /**
- * The search of a piece, and what it searches. Undefined: its states cannot be listed, as it does not begin the history.
- * `anywhere`: it may begin in any state.
+ * The search of a piece, and what it searches. Undefined: its states cannot be listed, as it does not begin the
+ * history. `anywhere`: it may begin in any state.
  */
 export function searchOf(
   classified: Classified,
@@ -177,7 +196,13 @@ export function searchOf(
   const line = layOut(classified, piece);
   if (!anywhere) return { line, search: new Search(line, kinds, states, [startOf(context)], foresight) };
   const present = new Set([...line.kind, ...line.classes.map(({ kind }) => kind)]);
-  const starts = model.representatives?.([...present].flatMap((kind) => kinds.ops[kind] ?? []), initial);
+  const starts = model.representatives?.(
+    [...present].flatMap((kind) => kinds.ops[kind] ?? []),
+    initial,
+  );
   if (starts === undefined) return undefined;
-  return { line, search: new Search(line, kinds, states, [...new Set(starts.map((start) => states.id(start)))], foresight) };
+  return {
+    line,
+    search: new Search(line, kinds, states, [...new Set(starts.map((start) => states.id(start)))], foresight),
+  };
 }

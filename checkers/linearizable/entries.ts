@@ -17,12 +17,17 @@ export interface Entry {
 export function entryOf(history: ObjectHistory, number: number): Entry {
   const operation = operationOf(history, number);
   const op = modelOp(history, number);
-  return { operation, op, inv: operation.invoke.index, ret: op.known ? (operation.completion?.index ?? Infinity) : Infinity };
+  return {
+    operation,
+    op,
+    inv: operation.invoke.index,
+    ret: op.known ? (operation.completion?.index ?? Infinity) : Infinity,
+  };
 }
 
 /**
- * Whether the answers of the model's `echoes` are results: not if each of them only repeats its argument, as Jepsen's clients do.
- * Decided over a whole history, so that a broken service cannot pass for one that echoes on a single key.
+ * Whether the answers of the model's `echoes` are results: not if each of them only repeats its argument, as Jepsen's
+ * clients do. Decided over a whole history, so that a broken service cannot pass for one that echoes on a single key.
  */
 export function resultsOf(table: OpTable, model: AnyModel): Results {
   const echoes = table.names.map((name) => model.echoes?.includes(name) === true);

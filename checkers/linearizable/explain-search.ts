@@ -12,8 +12,7 @@ import { operationOf, TOGETHER, type ObjectHistory } from './object-history.js';
 export function explainCore(history: ObjectHistory, core: Core | undefined, ending?: Ending): Explanation {
   const operations = core?.operations.map((op) => operationOf(history, op)) ?? [];
   const end = ending === undefined ? undefined : operationOf(history, ending.stuck.op).completion?.index;
-  const what =
-    core === undefined ? 'No order of the operations explains their results.' : inWords(operations, core);
+  const what = core === undefined ? 'No order of the operations explains their results.' : inWords(operations, core);
   const before = count(ending?.stuck.steps ?? 0, 'completion');
   const where =
     end === undefined ? '' : ` ${before} before #${end} can be put in order, but not with the one at #${end}.`;

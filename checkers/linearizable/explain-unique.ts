@@ -15,7 +15,13 @@ export interface Explanation {
 /** The faults of unique.ts with their operations and values in place of numbers. */
 type UniqueFault =
   | { readonly kind: 'never-written'; readonly seen: Entry; readonly value: unknown }
-  | { readonly kind: 'consumed-twice'; readonly first: Entry; readonly second: Entry; readonly value: unknown; readonly writer: Entry | undefined }
+  | {
+      readonly kind: 'consumed-twice';
+      readonly first: Entry;
+      readonly second: Entry;
+      readonly value: unknown;
+      readonly writer: Entry | undefined;
+    }
   | { readonly kind: 'cas-cycle'; readonly cas: readonly Entry[] }
   | { readonly kind: 'too-early'; readonly earlier: Entry; readonly later: Entry; readonly chain: readonly Entry[] }
   | { readonly kind: 'crossed'; readonly a: BlockEnds; readonly b: BlockEnds };
@@ -29,7 +35,12 @@ interface BlockEnds {
 }
 
 /** Explains a fault of a register with unique values that `checker` has just found in a history. */
-export function explainUnique(fault: FaultNumbers, checker: UniqueChecker, history: ObjectHistory, roles: Readonly<Record<string, RegisterRole>>): Explanation {
+export function explainUnique(
+  fault: FaultNumbers,
+  checker: UniqueChecker,
+  history: ObjectHistory,
+  roles: Readonly<Record<string, RegisterRole>>,
+): Explanation {
   const entries = new Map<number, Entry>();
   const numbers = new Map<Operation, number>();
   const entry = (op: number): Entry => {
@@ -48,10 +59,17 @@ export function explainUnique(fault: FaultNumbers, checker: UniqueChecker, histo
     const by = checker.proofOf(numbers.get(operation) ?? -1);
     if (by === undefined || operations.has(entry(by).operation)) continue;
     operations.add(entry(by).operation);
-    reasons.push(`${showCall(operation)}, whose outcome is unknown, must have happened, as ${showOperation(entry(by).operation)} saw its value`);
+    reasons.push(
+      `${showCall(operation)}, whose outcome is unknown, must have happened, ` +
+        `as ${showOperation(entry(by).operation)} saw its value`,
+    );
   }
   const message = reasons.length === 0 ? told.anomaly.message : `${told.anomaly.message} (${listOf(reasons, 4)}.)`;
-  return explanation(told.anomaly.kind, message, [...operations].sort((a, b) => a.invoke.index - b.invoke.index));
+  return explanation(
+    told.anomaly.kind,
+    message,
+    [...operations].sort((a, b) => a.invoke.index - b.invoke.index),
+  );
 }
 
 function resolved(fault: FaultNumbers, checker: UniqueChecker, entry: (op: number) => Entry): UniqueFault {
@@ -63,11 +81,27 @@ function resolved(fault: FaultNumbers, checker: UniqueChecker, entry: (op: numbe
     chain: block.chain.map(entry),
   });
   switch (fault.kind) {
-    case 'never-written': return { kind: fault.kind, seen: entry(fault.seen), value: checker.value(fault.value) };
-    case 'consumed-twice': return { kind: fault.kind, first: entry(fault.first), second: entry(fault.second), value: checker.value(fault.value), writer: fault.writer < 0 ? undefined : entry(fault.writer) };
-    case 'cas-cycle': return { kind: fault.kind, cas: fault.cas.map(entry) };
-    case 'too-early': return { kind: fault.kind, earlier: entry(fault.earlier), later: entry(fault.later), chain: fault.chain.map(entry) };
-    case 'crossed': return { kind: fault.kind, a: ends(fault.a), b: ends(fault.b) };
+    case 'never-written':
+      return { kind: fault.kind, seen: entry(fault.seen), value: checker.value(fault.value) };
+    case 'consumed-twice':
+      return {
+        kind: fault.kind,
+        first: entry(fault.first),
+        second: entry(fault.second),
+        value: checker.value(fault.value),
+        writer: fault.writer < 0 ? undefined : entry(fault.writer),
+      };
+    case 'cas-cycle':
+      return { kind: fault.kind, cas: fault.cas.map(entry) };
+    case 'too-early':
+      return {
+        kind: fault.kind,
+        earlier: entry(fault.earlier),
+        later: entry(fault.later),
+        chain: fault.chain.map(entry),
+      };
+    case 'crossed':
+      return { kind: fault.kind, a: ends(fault.a), b: ends(fault.b) };
   }
 }
 
@@ -75,22 +109,36 @@ function resolved(fault: FaultNumbers, checker: UniqueChecker, entry: (op: numbe
 function failedOperations({ table, key }: ObjectHistory): readonly Operation[] {
   const failed: Operation[] = [];
   for (let row = 0; row < table.size; row++) {
-    if (table.outcome[row] === OUTCOME.fail && table.keys[table.key[row] as number] === key) failed.push(table.operation(row));
+    if (table.outcome[row] === OUTCOME.fail && table.keys[table.key[row] as number] === key)
+      failed.push(table.operation(row));
   }
   return failed;
 }
 
-function tell(fault: UniqueFault, failed: () => readonly Operation[], roles: Readonly<Record<string, RegisterRole>>): Explanation {
+function tell(
+  fault: UniqueFault,
+  failed: () => readonly Operation[],
+  roles: Readonly<Record<string, RegisterRole>>,
+): Explanation {
   switch (fault.kind) {
-    case 'never-written': return neverWritten(fault, failed(), roles);
-    case 'consumed-twice': return consumedTwice(fault);
-    case 'cas-cycle': return casCycle(fault);
-    case 'too-early': return tooEarly(fault);
-    case 'crossed': return crossed(fault);
+    case 'never-written':
+      return neverWritten(fault, failed(), roles);
+    case 'consumed-twice':
+      return consumedTwice(fault);
+    case 'cas-cycle':
+      return casCycle(fault);
+    case 'too-early':
+      return tooEarly(fault);
+    case 'crossed':
+      return crossed(fault);
   }
 }
 
-function neverWritten({ seen, value }: Extract<UniqueFault, { kind: 'never-written' }>, failed: readonly Operation[], roles: Readonly<Record<string, RegisterRole>>): Explanation {
+function neverWritten(
+  { seen, value }: Extract<UniqueFault, { kind: 'never-written' }>,
+  failed: readonly Operation[],
+  roles: Readonly<Record<string, RegisterRole>>,
+): Explanation {
   const aborted = failed.find(({ invoke }) => same(written(roles[invoke.f], invoke.value), value));
   if (aborted === undefined)
     return explanation('phantom-value', `${name(seen)} saw ${showValue(value)}, which was never written.`, [
@@ -108,10 +156,16 @@ function written(role: RegisterRole | undefined, value: unknown): unknown {
   return role === 'cas' && Array.isArray(value) ? value[1] : undefined;
 }
 
-function consumedTwice({ first, second, value, writer }: Extract<UniqueFault, { kind: 'consumed-twice' }>): Explanation {
+function consumedTwice({
+  first,
+  second,
+  value,
+  writer,
+}: Extract<UniqueFault, { kind: 'consumed-twice' }>): Explanation {
   return explanation(
     'lost-update',
-    `${name(first)} and ${name(second)} both replaced the value ${showValue(value)}, which was there only once: ${origin(writer)}. After the first of them it was gone.`,
+    `${name(first)} and ${name(second)} both replaced the value ${showValue(value)}, which was there only once: ` +
+      `${origin(writer)}. After the first of them it was gone.`,
     [...(writer === undefined ? [] : [writer.operation]), first.operation, second.operation],
   );
 }
@@ -130,9 +184,16 @@ function tooEarly({ earlier, later, chain }: Extract<UniqueFault, { kind: 'too-e
   const ended = `had ended at #${later.ret}, before ${name(earlier)} began`;
   if (earlier.op.f === 'read') {
     const by = forced.length === 0 ? showCall(later.operation) : forced[0];
-    return explanation('stale-read', `${name(earlier)} saw a value that ${by ?? ''} had replaced: ${name(later)} ${ended}.`, operations);
+    return explanation(
+      'stale-read',
+      `${name(earlier)} saw a value that ${by ?? ''} had replaced: ${name(later)} ${ended}.`,
+      operations,
+    );
   }
-  const link = forced.length === 0 ? `the value of ${name(earlier)}` : `a value that came only after ${name(earlier)} (by ${forced.join(', ')})`;
+  const link =
+    forced.length === 0
+      ? `the value of ${name(earlier)}`
+      : `a value that came only after ${name(earlier)} (by ${forced.join(', ')})`;
   return explanation('future-read', `${name(later)} built on ${link}, but it ${ended}.`, operations);
 }
 
@@ -142,21 +203,49 @@ function crossed({ a, b }: Extract<UniqueFault, { kind: 'crossed' }>): Explanati
   const late = old.lastBegin;
   const was = firstEvidence(old, other);
   const gone = `${nameOf(other.firstEnd)} had ended at #${other.firstEnd?.ret ?? 0} before that began`;
-  if (late.op.f === 'read' && old.firstEnd === undefined && old.chain.length === 0 && other.firstEnd !== undefined && other.chain.length <= 1) {
+  if (
+    late.op.f === 'read' &&
+    old.firstEnd === undefined &&
+    old.chain.length === 0 &&
+    other.firstEnd !== undefined &&
+    other.chain.length <= 1
+  ) {
     const { firstEnd } = other;
-    return explanation('stale-read', `${name(late)} saw the initial value, but ${name(firstEnd)} had ended at #${firstEnd.ret}, before it began.`, [...other.chain, firstEnd, late].map(({ operation }) => operation));
+    return explanation(
+      'stale-read',
+      `${name(late)} saw the initial value, but ${name(firstEnd)} had ended at #${firstEnd.ret}, before it began.`,
+      [...other.chain, firstEnd, late].map(({ operation }) => operation),
+    );
   }
-  const overwriter = other.firstEnd === other.lastBegin && other.firstEnd?.op.f === 'write' ? other.firstEnd : undefined;
-  if (late.op.f === 'read' && old.firstEnd !== undefined && overwriter !== undefined && canonical(old.firstValue) === canonical(old.lastValue)) {
+  const overwriter =
+    other.firstEnd === other.lastBegin && other.firstEnd?.op.f === 'write' ? other.firstEnd : undefined;
+  if (
+    late.op.f === 'read' &&
+    old.firstEnd !== undefined &&
+    overwriter !== undefined &&
+    canonical(old.firstValue) === canonical(old.lastValue)
+  ) {
     const seen = old.firstEnd.op.f === 'read' ? `${name(old.firstEnd)} had seen it` : `${name(old.firstEnd)} had ended`;
-    const message = `${name(late)} saw ${showValue(old.lastValue)}, which ${name(overwriter)} had overwritten: ${showCall(overwriter.operation)} began after ${seen}, and ended at #${overwriter.ret}, before the read began.`;
-    return explanation('stale-read', message, [...old.chain, old.firstEnd, overwriter, late].map(({ operation }) => operation).sort((x, y) => x.invoke.index - y.invoke.index));
+    const message =
+      `${name(late)} saw ${showValue(old.lastValue)}, which ${name(overwriter)} had overwritten: ` +
+      `${showCall(overwriter.operation)} began after ${seen}, and ended at #${overwriter.ret}, before the read began.`;
+    return explanation(
+      'stale-read',
+      message,
+      [...old.chain, old.firstEnd, overwriter, late]
+        .map(({ operation }) => operation)
+        .sort((x, y) => x.invoke.index - y.invoke.index),
+    );
   }
   const kind = late.op.f === 'read' ? 'stale-read' : late.op.f === 'cas' ? 'stale-cas' : 'write-order';
-  const operations = [...old.chain, old.firstEnd, ...other.chain, other.lastBegin, other.firstEnd, late].flatMap((entry) => (entry === undefined ? [] : [entry.operation]));
+  const operations = [...old.chain, old.firstEnd, ...other.chain, other.lastBegin, other.firstEnd, late].flatMap(
+    (entry) => (entry === undefined ? [] : [entry.operation]),
+  );
   return explanation(
     kind,
-    `${name(late)} ${late.op.f === 'write' ? 'put' : 'found'} ${showValue(needed(late, old))} in place, but ${gone}, with ${showValue(other.firstValue)} in place, which came after ${showValue(old.firstValue)}: ${was}. ${runs([old, other])}A value that was overwritten does not come back, as each was written once.`,
+    `${name(late)} ${late.op.f === 'write' ? 'put' : 'found'} ${showValue(needed(late, old))} in place, ` +
+      `but ${gone}, with ${showValue(other.firstValue)} in place, which came after ${showValue(old.firstValue)}: ` +
+      `${was}. ${runs([old, other])}A value that was overwritten does not come back, as each was written once.`,
     [...new Set(operations)].sort((x, y) => x.invoke.index - y.invoke.index),
   );
 }
@@ -167,7 +256,10 @@ function runs(blocks: readonly BlockEnds[]): string {
     .filter(({ firstValue, lastValue }) => canonical(firstValue) !== canonical(lastValue))
     .map(({ firstValue, lastValue, chain }) => {
       const cas = chain.filter((entry) => entry.op.f === 'cas').map((entry) => showCall(entry.operation));
-      return `${showValue(firstValue)} and ${showValue(lastValue)} belong to one run of cas (${listOf(cas, 4)}), which no write can enter. `;
+      return (
+        `${showValue(firstValue)} and ${showValue(lastValue)} belong to one run of cas (${listOf(cas, 4)}), ` +
+        'which no write can enter. '
+      );
     })
     .join('');
 }
@@ -178,7 +270,9 @@ function firstEvidence(old: BlockEnds, other: BlockEnds): string {
 }
 
 function needed(late: Entry, block: BlockEnds): unknown {
-  return late.op.f === 'cas' && Array.isArray(late.op.argument) ? (late.op.argument as readonly unknown[])[0] : block.lastValue;
+  return late.op.f === 'cas' && Array.isArray(late.op.argument)
+    ? (late.op.argument as readonly unknown[])[0]
+    : block.lastValue;
 }
 
 function origin(writer: Entry | undefined): string {

@@ -17,12 +17,24 @@ function findingOf(ops: readonly Op[], model: string): KeyFinding | undefined {
   return (details?.findings as readonly KeyFinding[])[0];
 }
 
-/** Whether what was invoked up to an event, of which the rest answered later what it did, allows all that had completed until then. */
+/**
+ * Whether what was invoked up to an event, of which the rest answered later what it did, allows all that had completed
+ * until then.
+ */
 function possibleUntil(operations: readonly Operation[], end: number, model: ReturnType<typeof modelOf>): boolean {
-  return bruteForce(operations.filter(({ invoke }) => invoke.index <= end), model, undefined, ({ completion }) => (completion?.index ?? Infinity) <= end, 'judge');
+  return bruteForce(
+    operations.filter(({ invoke }) => invoke.index <= end),
+    model,
+    undefined,
+    ({ completion }) => (completion?.index ?? Infinity) <= end,
+    'judge',
+  );
 }
 
-/** Whether operations are possible whatever came of all others: of these it is not known any more whether and how they ended. */
+/**
+ * Whether operations are possible whatever came of all others: of these it is not known any more whether and how they
+ * ended.
+ */
 function possibleAlone(
   operations: readonly Operation[],
   known: (operation: Operation) => boolean,
@@ -106,8 +118,14 @@ describe('where the same values come back all the time', () => {
   it('an explanation names what is wrong, and none of the many writes that could be late', () => {
     const writes = Array.from({ length: 40 }, (_, i) => [`0 write ${i % 2}`, '0 ok null']).flat();
     const { explained } = findingOf(script(...writes, '0 read null', '0 ok 0'), 'register') ?? {};
-    expect(explained).toMatchObject({ core: [78, 80], minimal: true, prefix: { end: 81, completions: 40, states: ['1'] } });
-    expect(explained?.message).toMatch(/^Unless another operation took effect after it had ended, these two cannot both/);
+    expect(explained).toMatchObject({
+      core: [78, 80],
+      minimal: true,
+      prefix: { end: 81, completions: 40, states: ['1'] },
+    });
+    expect(explained?.message).toMatch(
+      /^Unless another operation took effect after it had ended, these two cannot both/,
+    );
     expect(explained?.without.map(({ operation }) => operation)).toEqual([78, 80]);
   });
 

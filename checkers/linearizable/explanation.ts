@@ -24,11 +24,14 @@ export interface Explained {
   readonly core: readonly number[];
   readonly minimal: boolean;
   /**
-   * The operation whose result is wrong for certain, or a read of a register whose value was gone. Of any other violation it is not known which operation is wrong: the one at
-   * which every order ends may be right.
+   * The operation whose result is wrong for certain, or a read of a register whose value was gone. Of any other
+   * violation it is not known which operation is wrong: the one at which every order ends may be right.
    */
   readonly blocked?: number;
-  /** The end of one order of the longest linearizable prefix, the states possible then, and the event (a completion) that no order reaches. */
+  /**
+   * The end of one order of the longest linearizable prefix, the states possible then, and the event (a completion)
+   * that no order reaches.
+   */
   readonly prefix?: {
     readonly end?: number;
     readonly completions: number;
@@ -93,13 +96,34 @@ export interface Ending {
   readonly completions: number;
 }
 
-/** Data of a violation whose operations are known: they are shown, and if it is known where the order of the whole object ends, what leads there. */
-export function explainedByOperations(object: ObjectHistory, context: Context, message: string, core: readonly Operation[], budget: Budget, ending?: Ending): Explained {
+/**
+ * Data of a violation whose operations are known: they are shown, and if it is known where the order of the whole
+ * object ends, what leads there.
+ */
+export function explainedByOperations(
+  object: ObjectHistory,
+  context: Context,
+  message: string,
+  core: readonly Operation[],
+  budget: Budget,
+  ending?: Ending,
+): Explained {
   const shown = new Shown(object, core);
   const before =
     ending === undefined ? {} : endOf(ending, shown, context.model.register !== undefined || core.length === 1);
   const operations = shown.list;
-  const without = core.length > MOST_WITHOUT ? [] : core.flatMap((left) => ordersAlone(core.filter((other) => other !== left), left, object, context, budget));
+  const without =
+    core.length > MOST_WITHOUT
+      ? []
+      : core.flatMap((left) =>
+          ordersAlone(
+            core.filter((other) => other !== left),
+            left,
+            object,
+            context,
+            budget,
+          ),
+        );
   const possible = new Set(without.map(({ operation }) => operation));
   return {
     ...(object.key === undefined ? {} : { key: object.key }),
@@ -108,14 +132,31 @@ export function explainedByOperations(object: ObjectHistory, context: Context, m
     operations: operations.map(explainedOperation),
     hidden: Math.max(0, object.size - operations.length),
     core: core.map(({ invoke }) => invoke.index),
-    minimal: core.every((left) => possible.has(left.invoke.index) || isEssential(left, core.filter((other) => other !== left), object, context)),
+    minimal: core.every(
+      (left) =>
+        possible.has(left.invoke.index) ||
+        isEssential(
+          left,
+          core.filter((other) => other !== left),
+          object,
+          context,
+        ),
+    ),
     ...before,
     without,
   };
 }
 
-/** Whether the rest is possible without an operation, or makes no sense, as that gave what the rest saw: what is seen stays with who made it. */
-function isEssential({ invoke, completion }: Operation, rest: readonly Operation[], object: ObjectHistory, context: Context): boolean {
+/**
+ * Whether the rest is possible without an operation, or makes no sense, as that gave what the rest saw: what is seen
+ * stays with who made it.
+ */
+function isEssential(
+  { invoke, completion }: Operation,
+  rest: readonly Operation[],
+  object: ObjectHistory,
+  context: Context,
+): boolean {
   const op = { f: invoke.f, argument: invoke.value, known: completion?.type === 'ok', result: completion?.value };
   const kind = violationAlone(rest, object, context);
   return kind === undefined || (context.model.observes?.(op) !== true && SOURCELESS.test(kind));
@@ -125,7 +166,11 @@ function isEssential({ invoke, completion }: Operation, rest: readonly Operation
 const SOURCELESS = /^(never|phantom|wrong-answer)/;
 
 /** The kind of the violation of operations as a history of their own; undefined if there is none. */
-function violationAlone(rest: readonly Operation[], object: ObjectHistory, { model, initial }: Context): string | undefined {
+function violationAlone(
+  rest: readonly Operation[],
+  object: ObjectHistory,
+  { model, initial }: Context,
+): string | undefined {
   const table = tableOf(rest);
   const [alone] = objectsOf(table, object.results, ignoredResults(model, object.results));
   if (alone === undefined) return undefined;
@@ -137,8 +182,17 @@ function violationAlone(rest: readonly Operation[], object: ObjectHistory, { mod
   return found?.kind === 'invalid' ? found.violation.kind : found?.kind === 'valid' ? undefined : 'not-applicable';
 }
 
-/** An order of a few operations as a history of their own; none if there is none, as is so where the one left out wrote what another one saw. */
-function ordersAlone(rest: readonly Operation[], left: Operation, object: ObjectHistory, { model, initial }: Context, budget: Budget): Explained['without'] {
+/**
+ * An order of a few operations as a history of their own; none if there is none, as is so where the one left out wrote
+ * what another one saw.
+ */
+function ordersAlone(
+  rest: readonly Operation[],
+  left: Operation,
+  object: ObjectHistory,
+  { model, initial }: Context,
+  budget: Budget,
+): Explained['without'] {
   const table = tableOf(rest);
   const [alone] = objectsOf(table, object.results, ignoredResults(model, object.results));
   if (alone === undefined) return [];
@@ -148,19 +202,46 @@ function ordersAlone(rest: readonly Operation[], left: Operation, object: Object
   const made = searchOf(classified, context, { begin: 0, end: alone.positions });
   if (made === undefined || made.search.run(budget, PATIENCE) !== 'valid') return [];
   const order = orderOf(made.search.way(), made.line, kinds, context.states, classified.kind);
-  return [{ operation: left.invoke.index, order: order.map(({ op, state }) => ({ operation: table.invoked[alone.row[op] as number] as number, state: context.states.show(state) })) }];
+  return [
+    {
+      operation: left.invoke.index,
+      order: order.map(({ op, state }) => ({
+        operation: table.invoked[alone.row[op] as number] as number,
+        state: context.states.show(state),
+      })),
+    },
+  ];
 }
 
 /** Data of a violation of which it is known only that some operations cannot all be right. */
-export function explainedByCore(history: ObjectHistory, context: Context, core: Core, message: string, budget: Budget, ending?: Ending): Explained {
-  const shown = new Shown(history, core.operations.map((op) => operationOf(history, op)));
-  const before = ending === undefined ? {} : endOf(ending, shown, core.operations.length === 1 && core.operations[0] === ending.stuck.op);
-  if (ending === undefined) shown.around(core.operations.reduce((last, op) => Math.max(last, (history.ret[op] as number) + 1), 0));
-  const without = core.operations.length > MOST_WITHOUT ? [] : core.operations.flatMap((left) => {
-    const rest = core.operations.filter((op) => op !== left);
-    const found = orderOfSome(history, context, core, rest, budget);
-    return found === undefined ? [] : [{ operation: shown.id(left), order: found.map((step) => shown.step(step)) }];
-  });
+export function explainedByCore(
+  history: ObjectHistory,
+  context: Context,
+  core: Core,
+  message: string,
+  budget: Budget,
+  ending?: Ending,
+): Explained {
+  const shown = new Shown(
+    history,
+    core.operations.map((op) => operationOf(history, op)),
+  );
+  const before =
+    ending === undefined
+      ? {}
+      : endOf(ending, shown, core.operations.length === 1 && core.operations[0] === ending.stuck.op);
+  if (ending === undefined)
+    shown.around(core.operations.reduce((last, op) => Math.max(last, (history.ret[op] as number) + 1), 0));
+  const without =
+    core.operations.length > MOST_WITHOUT
+      ? []
+      : core.operations.flatMap((left) => {
+          const rest = core.operations.filter((op) => op !== left);
+          const found = orderOfSome(history, context, core, rest, budget);
+          return found === undefined
+            ? []
+            : [{ operation: shown.id(left), order: found.map((step) => shown.step(step)) }];
+        });
   return {
     ...(history.key === undefined ? {} : { key: history.key }),
     model: context.model.name,
@@ -219,7 +300,9 @@ class Shown {
   }
 }
 
-/** Where the order of the whole object ends. `blames`: whether the operation that completes there is wrong for certain. */
+/**
+ * Where the order of the whole object ends. `blames`: whether the operation that completes there is wrong for certain.
+ */
 function endOf({ stuck, completions }: Ending, shown: Shown, blames: boolean): Pick<Explained, 'blocked' | 'prefix'> {
   const order = stuck.order.map((step) => shown.step(step));
   shown.around(stuck.end);

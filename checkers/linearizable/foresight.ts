@@ -7,12 +7,14 @@ import type { Uses } from './uses.js';
 const NONE = -1;
 
 /**
- * What a register can still be seen to hold. An operation that must still find a value has no hope if the value is not there and nothing that
- * may take effect before its completion makes it: neither an open operation, nor one invoked in time, nor one in doubt. A configuration
- * with such an operation leads nowhere, and is cut long before the search would run into it.
+ * What a register can still be seen to hold. An operation that must still find a value has no hope if the value is not
+ * there and nothing that may take effect before its completion makes it: neither an open operation, nor one invoked in
+ * time, nor one in doubt. A configuration with such an operation leads nowhere, and is cut long before the search would
+ * run into it.
  *
- * A value stays until an operation that must complete has put or found another one. If no operation invoked by then looks for it, nothing will see it: configurations that
- * differ only in such values, or in open writes of them, go on alike, and are made the same.
+ * A value stays until an operation that must complete has put or found another one. If no operation invoked by then
+ * looks for it, nothing will see it: configurations that differ only in such values, or in open writes of them, go on
+ * alike, and are made the same.
  */
 export class Foresight {
   readonly #line: Timeline;
@@ -28,7 +30,10 @@ export class Foresight {
   /** By kind: the state that it needs to find, or makes; -1: none. */
   readonly #needs: Int32Array;
   readonly #makes: Int32Array;
-  /** Of all operations from one on, the first step at which one completes, the state that it stands for, and the first step for another state. */
+  /**
+   * Of all operations from one on, the first step at which one completes, the state that it stands for, and the first
+   * step for another state.
+   */
   readonly #ends: Ends;
   /** By blind operation: the last one (number) that can find what it makes. */
   readonly #lastSeeker: Int32Array;
@@ -75,8 +80,8 @@ export class Foresight {
   }
 
   /**
-   * Makes the configuration as simple as one that goes on alike. False: it leads nowhere, or no further than another one. `left`: the state that was
-   * left last.
+   * Makes the configuration as simple as one that goes on alike. False: it leads nowhere, or no further than another
+   * one. `left`: the state that was left last.
    */
   simplify(at: Int32Array, open: Int32Array, uses: Uses, left: number): boolean {
     const { kind, opened, step } = this.#line;
@@ -118,7 +123,10 @@ export class Foresight {
     return true;
   }
 
-  /** Takes open writes that need not be seen, and whose value nothing will look for, as done. In a state that nothing sees no write needs to be seen. */
+  /**
+   * Takes open writes that need not be seen, and whose value nothing will look for, as done. In a state that nothing
+   * sees no write needs to be seen.
+   */
   #dropWrites(at: Int32Array, open: Int32Array, uses: Uses, invoked: number, lost: boolean): void {
     const kind = this.#line.kind;
     for (let slot = 0; slot < open.length; slot++) {
@@ -202,7 +210,10 @@ export class Foresight {
   }
 }
 
-/** By operation: the first step at which one of those from it on completes, with its state, and the first for another state. */
+/**
+ * By operation: the first step at which one of those from it on completes, with its state, and the first for another
+ * state.
+ */
 class Ends {
   readonly #never: number;
   readonly #first: Int32Array;

@@ -16,14 +16,16 @@ export interface LinearizableOptions {
 }
 
 /**
- * Judges whether every key is linearizable (Herlihy & Wing, TOPLAS 12(3), 1990): whether each operation can have taken effect at one
- * instant between its invocation and its completion. Throws FaultlineError `unknown-model` (usage).
+ * Judges whether every key is linearizable (Herlihy & Wing, TOPLAS 12(3), 1990): whether each operation can have taken
+ * effect at one instant between its invocation and its completion. Throws FaultlineError `unknown-model` (usage).
  */
 export function linearizable({ model, init }: LinearizableOptions): Checker {
   const chosen = modelOf(model);
   return {
     name: 'linearizable',
-    description: `Every key is a linearizable ${chosen.name}: each operation takes effect at one instant between its invocation and its completion.`,
+    description:
+      `Every key is a linearizable ${chosen.name}: each operation takes effect at one instant between its ` +
+      'invocation and its completion.',
     judges: 'safety',
     check: async (history, context) =>
       checkHistory(tableOf(history.clientOperations()), chosen, {

@@ -10,8 +10,9 @@ const FIELDS = 5;
 const EMPTY = -1;
 
 /**
- * Operations that a model cannot tell apart have the same *kind*, a small integer. A history of a million operations on five values has some fifty kinds, so
- * that a model is asked a few hundred times and a table afterwards. One table serves all objects of a history.
+ * Operations that a model cannot tell apart have the same *kind*, a small integer. A history of a million operations on
+ * five values has some fifty kinds, so that a model is asked a few hundred times and a table afterwards. One table
+ * serves all objects of a history.
  */
 export class Kinds {
   readonly ops: ModelOp[] = [];
@@ -56,7 +57,15 @@ export class Kinds {
     const kinds = new Int32Array(size);
     for (let i = 0; i < size; i++) {
       const known = ret[i] !== PENDING;
-      kinds[i] = this.#find(history, i, f[i] as number, argument[i] as number, argument2[i] as number, known ? (result[i] as number) : -2, known ? (result2[i] as number) : -2);
+      kinds[i] = this.#find(
+        history,
+        i,
+        f[i] as number,
+        argument[i] as number,
+        argument2[i] as number,
+        known ? (result[i] as number) : -2,
+        known ? (result2[i] as number) : -2,
+      );
     }
     return kinds;
   }
@@ -83,7 +92,15 @@ export class Kinds {
     return Int32Array.from(values, (value) => (value === NONE ? NONE : states.id(this.#values.value(value))));
   }
 
-  #find(history: ObjectHistory, op: number, f: number, argument: number, argument2: number, result: number, result2: number): number {
+  #find(
+    history: ObjectHistory,
+    op: number,
+    f: number,
+    argument: number,
+    argument2: number,
+    result: number,
+    result2: number,
+  ): number {
     const mask = this.#buckets.length - 1;
     let bucket = hash(f, argument, argument2, result, result2) & mask;
     for (;;) {
@@ -91,7 +108,14 @@ export class Kinds {
       if (kind === EMPTY) break;
       const at = kind * FIELDS;
       const fields = this.#fields;
-      if (fields[at] === f && fields[at + 1] === argument && fields[at + 2] === argument2 && fields[at + 3] === result && fields[at + 4] === result2) return kind;
+      if (
+        fields[at] === f &&
+        fields[at + 1] === argument &&
+        fields[at + 2] === argument2 &&
+        fields[at + 3] === result &&
+        fields[at + 4] === result2
+      )
+        return kind;
       bucket = (bucket + 1) & mask;
     }
     const kind = this.#add(history, op);
@@ -113,8 +137,12 @@ export class Kinds {
     this.observes.push(this.#model.observes?.(asked) === true ? 1 : 0);
     this.overwrites.push(this.#model.overwrites?.(asked) === true ? 1 : 0);
     this.blind.push(this.overwrites.at(-1) === 1 || this.#model.isBlind?.(asked) === true ? 1 : 0);
-    this.needs.push(role === 'read' && asked.known ? this.#values.id(asked.result) : role === 'cas' ? this.#values.id(pair[0]) : NONE);
-    this.makes.push(role === 'write' ? this.#values.id(asked.argument) : role === 'cas' ? this.#values.id(pair[1]) : NONE);
+    this.needs.push(
+      role === 'read' && asked.known ? this.#values.id(asked.result) : role === 'cas' ? this.#values.id(pair[0]) : NONE,
+    );
+    this.makes.push(
+      role === 'write' ? this.#values.id(asked.argument) : role === 'cas' ? this.#values.id(pair[1]) : NONE,
+    );
     return this.ops.push(asked) - 1;
   }
 

@@ -89,9 +89,16 @@ describe('renaming', () => {
   it('of values and processes keeps the verdict', () => {
     fc.assert(
       fc.property(historyOf(registerMachine('small'), { ...SIZE, edited: true }), (ops) => {
-        const rename = (value: unknown): unknown => (Array.isArray(value) ? value.map(rename) : value === null ? null : { renamed: [value] });
-        const renamed = ops.map((op): Op => ({ ...op, process: 900 - (op.process as number), value: op.f === 'cas' && Array.isArray(op.value) ? op.value.map(rename) : rename(op.value) }));
-        expect(checkOperations(operationsOf(renamed), 'cas-register', LIMITS).valid).toBe(checkOperations(operationsOf(ops), 'cas-register', LIMITS).valid);
+        const rename = (value: unknown): unknown =>
+          Array.isArray(value) ? value.map(rename) : value === null ? null : { renamed: [value] };
+        const renamed = ops.map((op): Op => ({
+          ...op,
+          process: 900 - (op.process as number),
+          value: op.f === 'cas' && Array.isArray(op.value) ? op.value.map(rename) : rename(op.value),
+        }));
+        expect(checkOperations(operationsOf(renamed), 'cas-register', LIMITS).valid).toBe(
+          checkOperations(operationsOf(ops), 'cas-register', LIMITS).valid,
+        );
       }),
       { numRuns: 500 },
     );
@@ -120,7 +127,9 @@ describe('the near-linear algorithm', () => {
             state = next;
           }
           expect(new Set(order).size).toBe(order.length);
-          expect(order.filter((op) => object.ret[op] !== PENDING).length).toBe(object.ret.filter((ret) => ret !== PENDING).length);
+          expect(order.filter((op) => object.ret[op] !== PENDING).length).toBe(
+            object.ret.filter((ret) => ret !== PENDING).length,
+          );
         }
       }),
       { numRuns: 1000 },
@@ -138,7 +147,12 @@ describe('the near-linear algorithm', () => {
         const events = new Set(result.anomalies[0]?.ops);
         if (result.valid !== false || result.details?.unique !== 1) return;
         found++;
-        expect(bruteForce(operations.filter(({ invoke }) => events.has(invoke.index)), model)).toBe(false);
+        expect(
+          bruteForce(
+            operations.filter(({ invoke }) => events.has(invoke.index)),
+            model,
+          ),
+        ).toBe(false);
       }),
       { numRuns: 1500 },
     );
@@ -155,29 +169,34 @@ describe.each(MACHINES)('the order that a search finds: %s, %s', (model, _kind, 
   it('holds every operation once, replays, and keeps to real time', () => {
     const chosen = modelOf(model);
     fc.assert(
-      fc.property(historyOf(machine as typeof listMachine, { maxOps: 30, processes: 6, edited: false, spread: 6 }), (ops) => {
-        const table = tableOf(operationsOf(ops));
-        const results = resultsOf(table, chosen);
-        for (const object of objectsOf(table, results, ignoredResults(chosen, results))) {
-          const kinds = new Kinds(chosen, table.values);
-          const context = { model: chosen, initial: undefined, kinds, states: new States(chosen, kinds) };
-          const classified = classify(object, kinds);
-          const made = searchOf(classified, context, { begin: 0, end: object.positions });
-          expect(made?.search.run(budgetOf(LIMITS), 1e9)).toBe('valid');
-          if (made === undefined) continue;
-          const order = orderOf(made.search.way(), made.line, kinds, context.states, classified.kind);
-          let state = chosen.init();
-          let latest = -1;
-          for (const { op, state: said } of order) {
-            expect(object.ret[op]).toBeGreaterThan(latest);
-            latest = Math.max(latest, object.inv[op] ?? 0);
-            state = chosen.step(state, modelOp(object, op));
-            expect(chosen.show?.(state) ?? chosen.key(state)).toBe(context.states.show(said));
+      fc.property(
+        historyOf(machine as typeof listMachine, { maxOps: 30, processes: 6, edited: false, spread: 6 }),
+        (ops) => {
+          const table = tableOf(operationsOf(ops));
+          const results = resultsOf(table, chosen);
+          for (const object of objectsOf(table, results, ignoredResults(chosen, results))) {
+            const kinds = new Kinds(chosen, table.values);
+            const context = { model: chosen, initial: undefined, kinds, states: new States(chosen, kinds) };
+            const classified = classify(object, kinds);
+            const made = searchOf(classified, context, { begin: 0, end: object.positions });
+            expect(made?.search.run(budgetOf(LIMITS), 1e9)).toBe('valid');
+            if (made === undefined) continue;
+            const order = orderOf(made.search.way(), made.line, kinds, context.states, classified.kind);
+            let state = chosen.init();
+            let latest = -1;
+            for (const { op, state: said } of order) {
+              expect(object.ret[op]).toBeGreaterThan(latest);
+              latest = Math.max(latest, object.inv[op] ?? 0);
+              state = chosen.step(state, modelOp(object, op));
+              expect(chosen.show?.(state) ?? chosen.key(state)).toBe(context.states.show(said));
+            }
+            expect(new Set(order.map(({ op }) => op)).size).toBe(order.length);
+            expect(order.filter(({ op }) => object.ret[op] !== PENDING).length).toBe(
+              object.ret.filter((ret) => ret !== PENDING).length,
+            );
           }
-          expect(new Set(order.map(({ op }) => op)).size).toBe(order.length);
-          expect(order.filter(({ op }) => object.ret[op] !== PENDING).length).toBe(object.ret.filter((ret) => ret !== PENDING).length);
-        }
-      }),
+        },
+      ),
       { numRuns: 300 },
     );
   });
@@ -191,10 +210,19 @@ describe('limits', () => {
     for (const [i, amount] of amounts.entries()) ops.push(event(ops.length, i, 'invoke', 'add', amount));
     for (const i of amounts.keys()) ops.push(event(ops.length, i, 'ok', 'add', null));
     ops.push(event(ops.length, 99, 'invoke', 'read', null), event(ops.length + 1, 99, 'ok', 'read', 1));
-    const result = checkOperations(operationsOf(ops), 'counter', { algorithm: 'search', timeLimitMs: 60_000, memoryLimitBytes: 4_000_000 });
+    const result = checkOperations(operationsOf(ops), 'counter', {
+      algorithm: 'search',
+      timeLimitMs: 60_000,
+      memoryLimitBytes: 4_000_000,
+    });
     expect(result.valid).toBe('unknown');
-    expect(result.summary).toMatch(/memory limit of 4 MiB was hit with .* of 41 completions in order, after [\d,]+ configurations/);
-    expect(checkOperations(operationsOf(ops), 'counter', { algorithm: 'search', timeLimitMs: 1, memoryLimitBytes: 2 ** 30 }).summary).toMatch(/time limit of 0.001 s|not begun/);
+    expect(result.summary).toMatch(
+      /memory limit of 4 MiB was hit with .* of 41 completions in order, after [\d,]+ configurations/,
+    );
+    expect(
+      checkOperations(operationsOf(ops), 'counter', { algorithm: 'search', timeLimitMs: 1, memoryLimitBytes: 2 ** 30 })
+        .summary,
+    ).toMatch(/time limit of 0.001 s|not begun/);
   });
 
   it('of one key leave the others judged', () => {
@@ -207,8 +235,12 @@ describe('limits', () => {
 
 describe('what cannot be judged', () => {
   it('is a usage error that names event, model and remedy', () => {
-    expect(() => checkOperations(operationsOf(script('0 cas [1,2]', '0 ok null')), 'register', LIMITS)).toThrow(/events 0 and 1: .*register.*no operation "cas"/);
-    expect(() => checkOperations(operationsOf(script('0 cas 1', '0 ok null')), 'cas-register', LIMITS)).toThrow(/pair \[from, to\]/);
+    expect(() => checkOperations(operationsOf(script('0 cas [1,2]', '0 ok null')), 'register', LIMITS)).toThrow(
+      /events 0 and 1: .*register.*no operation "cas"/,
+    );
+    expect(() => checkOperations(operationsOf(script('0 cas 1', '0 ok null')), 'cas-register', LIMITS)).toThrow(
+      /pair \[from, to\]/,
+    );
     expect(() => modelOf('regster')).toThrow(/no model "regster"/);
   });
 
@@ -223,13 +255,18 @@ describe('words', () => {
     const result = checkOperations(operationsOf(ops), 'register', LIMITS);
     expect(result.anomalies[0]).toMatchObject({ kind: 'stale-read', ops: [0, 1, 2, 3, 4, 5] });
     expect(result.anomalies[0]?.message).toBe(
-      'read 7 (#4–#5, process 3) saw 7, which write 9 (#2–#3, process 1) had overwritten: write 9 began after write 7 (#0–#1, process 1) had ended, and ended at #3, before the read began.',
+      'read 7 (#4–#5, process 3) saw 7, which write 9 (#2–#3, process 1) had overwritten: ' +
+        'write 9 began after write 7 (#0–#1, process 1) had ended, and ended at #3, before the read began.',
     );
   });
 
   it('quote the error of a write that was called failed and was seen', () => {
-    const ops = script('0 write 5', '0 fail 5', '1 read null', '1 ok 5').map((op) => (op.type === 'fail' ? { ...op, error: { code: 'econnreset', message: 'read ECONNRESET' } } : op));
-    expect(checkOperations(operationsOf(ops), 'register', LIMITS).anomalies[0]?.message).toMatch(/write 5 .*, had failed with "read ECONNRESET", .* the client was wrong to call it failed/);
+    const ops = script('0 write 5', '0 fail 5', '1 read null', '1 ok 5').map((op) =>
+      op.type === 'fail' ? { ...op, error: { code: 'econnreset', message: 'read ECONNRESET' } } : op,
+    );
+    expect(checkOperations(operationsOf(ops), 'register', LIMITS).anomalies[0]?.message).toMatch(
+      /write 5 .*, had failed with "read ECONNRESET", .* the client was wrong to call it failed/,
+    );
   });
 
   it.each([
@@ -248,7 +285,17 @@ describe('words', () => {
 
   it('of a search name the core and nothing else', () => {
     const noise = Array.from({ length: 30 }, (_, i) => [`5 write ${i % 3}`, `5 ok null`]).flat();
-    const ops = script(...noise, '1 write 7', '1 ok null', ...noise, '1 write 8', '1 ok null', '2 read null', '2 ok 7', ...noise);
+    const ops = script(
+      ...noise,
+      '1 write 7',
+      '1 ok null',
+      ...noise,
+      '1 write 8',
+      '1 ok null',
+      '2 read null',
+      '2 ok 7',
+      ...noise,
+    );
     const result = checkOperations(operationsOf(ops), 'register', LIMITS);
     expect(result.details).toMatchObject({
       searched: 1,
@@ -268,14 +315,27 @@ function event(index: number, process: number, type: Op['type'], f: string, valu
 describe('an indeterminate blind write of the value that is there already', () => {
   // Found by the oracle: append b, put a and put "" are open together, put "" hides put a, and the read sees b.
   it('still hides another one', () => {
-    const ops = script('0 append "b"', '3 put ""', '1 put "a"', '0 ok null', '3 info ""', '1 ok null', '1 get null', '1 ok "b"');
-    for (const algorithm of ['auto', 'search'] as const) expect(checkOperations(operationsOf(ops), modelOf('kv'), { ...LIMITS, algorithm }).valid).toBe(true);
+    const ops = script(
+      '0 append "b"',
+      '3 put ""',
+      '1 put "a"',
+      '0 ok null',
+      '3 info ""',
+      '1 ok null',
+      '1 get null',
+      '1 ok "b"',
+    );
+    for (const algorithm of ['auto', 'search'] as const)
+      expect(checkOperations(operationsOf(ops), modelOf('kv'), { ...LIMITS, algorithm }).valid).toBe(true);
   });
 });
 
 describe('keys', () => {
   it('are judged each on its own', () => {
-    const ops = [...script('0 write 1', '0 ok 1').map((op) => ({ ...op, key: 'a' })), ...script('0 read null', '0 ok 1').map((op) => ({ ...op, index: op.index + 2, key: 'b' }))];
+    const ops = [
+      ...script('0 write 1', '0 ok 1').map((op) => ({ ...op, key: 'a' })),
+      ...script('0 read null', '0 ok 1').map((op) => ({ ...op, index: op.index + 2, key: 'b' })),
+    ];
     const result = checkOperations(History.from(ops).clientOperations(), 'register', LIMITS);
     expect(result.anomalies).toMatchObject([{ kind: 'phantom-value', key: 'b', ops: [2, 3] }]);
     expect(result.summary).toBe('not linearizable as register: key b (2 keys, 2 operations)');

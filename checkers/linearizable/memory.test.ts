@@ -25,7 +25,10 @@ function bytesInUse(): number {
   return heapUsed + arrayBuffers;
 }
 
-/** Calls that are all open at once, and a last one whose answer is impossible: without foresight a search goes through every order. */
+/**
+ * Calls that are all open at once, and a last one whose answer is impossible: without foresight a search goes through
+ * every order.
+ */
 function hopeless(f: string, argument: (i: number) => unknown, last: string, answer: unknown): readonly string[] {
   const clients = [...Array(30).keys()];
   return [

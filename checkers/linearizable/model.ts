@@ -4,7 +4,10 @@ import type { ObjectHistory, Quick } from './object-history.js';
 
 export type { ModelOp };
 
-/** What an operation does with a register: a read gives its result, a write puts its argument, a cas with the argument [from, to] puts `to` if it finds `from`. */
+/**
+ * What an operation does with a register: a read gives its result, a write puts its argument, a cas with the argument
+ * [from, to] puts `to` if it finds `from`.
+ */
 export type RegisterRole = 'read' | 'write' | 'cas';
 
 /** A model with what the checkers know of the built-in ones. */
@@ -12,13 +15,13 @@ export interface Model<S> extends SequentialModel<S> {
   /** If the model is a register: what its operations do with it. */
   readonly register?: Readonly<Record<string, RegisterRole>>;
   /**
-   * Whether the operation is possible in every state and says nothing of it. If no observer sees what it did, it can stand just before one that
-   * overwrites that.
+   * Whether the operation is possible in every state and says nothing of it. If no observer sees what it did, it can
+   * stand just before one that overwrites that.
    */
   isBlind?(op: ModelOp): boolean;
   /**
-   * Given all observers of a history, tells whether one of them can have seen that the operation took effect. If none has, an operation in doubt can be
-   * taken out of every order.
+   * Given all observers of a history, tells whether one of them can have seen that the operation took effect. If none
+   * has, an operation in doubt can be taken out of every order.
    */
   witnesses?(observers: readonly ModelOp[]): (op: ModelOp) => boolean;
   /** Whether the object only grows, so that `leadsTo` holds, given all operations of a history. Default: it does. */
@@ -26,8 +29,8 @@ export interface Model<S> extends SequentialModel<S> {
   /** Algorithms that decide some histories of the model faster than a search. */
   quick?(history: ObjectHistory, initial: unknown): Quick;
   /**
-   * Of a history: which operations made what an operation saw. One that is in doubt and made nothing that is known to have been seen can be taken out of every
-   * order. Undefined: that is not so, or cannot be told.
+   * Of a history: which operations made what an operation saw. One that is in doubt and made nothing that is known to
+   * have been seen can be taken out of every order. Undefined: that is not so, or cannot be told.
    */
   sources?(history: ObjectHistory): (op: number) => readonly number[];
   /** An algorithm for what `quick` does not decide, which may take long: it gives up at the limits of a budget. */

@@ -8,8 +8,9 @@ export const PENDING = 2 ** 31 - 1;
 export type Results = 'judge' | 'ignore';
 
 /**
- * The operations on one object as columns, numbered from 0 in order of invocation. Those that failed are not among them: they constrain nothing.
- * Positions are those of the object's own events, dense from 0: operation a precedes b in real time exactly if ret[a] < inv[b].
+ * The operations on one object as columns, numbered from 0 in order of invocation. Those that failed are not among
+ * them: they constrain nothing. Positions are those of the object's own events, dense from 0: operation a precedes b in
+ * real time exactly if ret[a] < inv[b].
  */
 export interface ObjectHistory {
   readonly key: Key | undefined;
@@ -48,7 +49,10 @@ export interface Violation {
   readonly operations: readonly number[];
 }
 
-/** Kind of a violation of which it is only known that its operations cannot all be right. Whoever tells it makes them few and finds the words. */
+/**
+ * Kind of a violation of which it is only known that its operations cannot all be right. Whoever tells it makes them
+ * few and finds the words.
+ */
 export const TOGETHER = 'not-linearizable';
 
 /** What a quick algorithm says: it may not apply, for example as a value was written twice. */
@@ -89,19 +93,36 @@ export function objectsOf(table: OpTable, results: Results, ignored: readonly st
   const silent = Uint8Array.from(table.names, (name) => (ignored.includes(name) ? 1 : 0));
   const objects = keys.map((name, of) => emptyObject(table, name, sizes[of] ?? 0, positions[of] ?? 0, results));
   fill(table, objects, silent);
-  // Objects of which every operation failed are linearizable, and are counted; a key of which there is no operation at all is none.
+  // Objects of which every operation failed are linearizable, and are counted; a key of which there is no operation at
+  // all is none.
   const seen = new Uint8Array(keys.length);
   for (let row = 0; row < size; row++) seen[key[row] as number] = 1;
   return seen.includes(0) ? objects.filter((_object, of) => seen[of] === 1) : objects;
 }
 
-function emptyObject(table: OpTable, key: Key | undefined, size: number, positions: number, results: Results): ObjectHistory {
+function emptyObject(
+  table: OpTable,
+  key: Key | undefined,
+  size: number,
+  positions: number,
+  results: Results,
+): ObjectHistory {
   const column = (): Int32Array => new Int32Array(size);
   return {
-    key, size, positions, table, results,
+    key,
+    size,
+    positions,
+    table,
+    results,
     names: table.names,
     values: table.values,
-    inv: column(), ret: column().fill(PENDING), argument: column(), argument2: column(), result: column().fill(-1), result2: column().fill(-1), row: column(),
+    inv: column(),
+    ret: column().fill(PENDING),
+    argument: column(),
+    argument2: column(),
+    result: column().fill(-1),
+    result2: column().fill(-1),
+    row: column(),
     f: new Uint8Array(size),
     events: new Int32Array(positions),
   };

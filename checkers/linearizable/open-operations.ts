@@ -3,7 +3,10 @@ import { PENDING, type ObjectHistory } from './object-history.js';
 /** Positions between two lists of open operations that are kept. */
 const EVERY = 1024;
 
-/** Which operations, of those that complete, are open at a position: told without going through the whole history each time. */
+/**
+ * Which operations, of those that complete, are open at a position: told without going through the whole history each
+ * time.
+ */
 export class OpenOperations {
   readonly #history: ObjectHistory;
   #kept: readonly (readonly number[])[] | undefined;

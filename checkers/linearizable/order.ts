@@ -23,9 +23,9 @@ export interface Placed {
 type Place = Placed & { readonly overwrites: boolean; readonly at: number };
 
 /**
- * Makes an order of operations out of a way through a search, which tells only what changed the state in sight. An observer stands where its result was first
- * seen while it was open; a blind operation that nothing saw stands just before the last write that took effect while it was open, or else where it
- * completed: then nothing saw that state.
+ * Makes an order of operations out of a way through a search, which tells only what changed the state in sight. An
+ * observer stands where its result was first seen while it was open; a blind operation that nothing saw stands just
+ * before the last write that took effect while it was open, or else where it completed: then nothing saw that state.
  */
 export function orderOf(way: Way, line: Timeline, kinds: Kinds, states: States, kind: Int32Array): readonly Placed[] {
   const order: Place[] = [];

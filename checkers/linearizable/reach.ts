@@ -5,9 +5,10 @@ import { WORD, type Timeline } from './timeline.js';
 import type { Uses } from './uses.js';
 
 /**
- * Where objects grow until they are overwritten: an operation that must still take effect with its result has no hope once the state has grown past it and nothing
- * that may take effect before its completion overwrites the state with one that leads to it. Looks at the operations that are open, and at
- * the observer that is invoked next: to look further is not worth its time, as whatever that one sees is past all that the later ones can miss.
+ * Where objects grow until they are overwritten: an operation that must still take effect with its result has no hope
+ * once the state has grown past it and nothing that may take effect before its completion overwrites the state with one
+ * that leads to it. Looks at the operations that are open, and at the observer that is invoked next: to look further is
+ * not worth its time, as whatever that one sees is past all that the later ones can miss.
  */
 export class Reach {
   readonly #line: Timeline;
@@ -45,7 +46,10 @@ export class Reach {
     this.#found = new Int32Array(op.length).fill(-1);
   }
 
-  /** Makes the configuration as simple as one that goes on alike. False: it leads nowhere, or no further than another one. */
+  /**
+   * Makes the configuration as simple as one that goes on alike. False: it leads nowhere, or no further than another
+   * one.
+   */
   simplify(at: Int32Array, open: Int32Array, uses: Uses): boolean {
     const { kind, opened, step, returns, optional } = this.#line;
     const state = at[STATE] as number;

@@ -9,7 +9,10 @@ import type { SearchAnswer, SearchTask } from './parallel.js';
 import { tableOfShared } from './shared-table.js';
 
 /** A thread of checkInParallel: takes one object after the other until none is left. */
-function work({ table: shared, model: name, options, objects, next }: SearchTask, answer: (answer: SearchAnswer) => void): void {
+function work(
+  { table: shared, model: name, options, objects, next }: SearchTask,
+  answer: (answer: SearchAnswer) => void,
+): void {
   const table = tableOfShared(shared);
   const model = modelOf(name);
   const results = options.results ?? 'judge';

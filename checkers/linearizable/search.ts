@@ -20,21 +20,26 @@ const HEAP_BYTES = getHeapStatistics().heap_size_limit;
 const HEAP_SHARE = 0.6;
 /** Configurations between two looks at the limits. */
 const CHECK_EVERY = 256;
-/** Tiers of moves: the operation that must come now; what enables it, blind writes after others, indeterminate ones last; the rest in the same order. */
+/**
+ * Tiers of moves: the operation that must come now; what enables it, blind writes after others, indeterminate ones
+ * last; the rest in the same order.
+ */
 const TIERS = 7;
 
 /**
- * Searches for an order: just-in-time linearization (Lowe, "Testing for linearizability", CCPE 29(4), 2017) depth first. An operation
- * takes effect only when a completion forces it, so that a configuration concerns open operations only and memory follows
- * concurrency, not length. Sound and complete for every model:
- * - An open observer that the state satisfies is satisfied at once: taking effect early cannot hurt, as it changes nothing.
- * - A blind operation (a write, an append that answers nothing) that is open when a write takes effect may stand unseen just before that one: it is
- *   free from then on, and may still be used visibly.
- * - A blind operation is not followed by a write before an observer saw what it did or a completion was passed: the write alone leads as far, and
- *   leaves the other free.
+ * Searches for an order: just-in-time linearization (Lowe, "Testing for linearizability", CCPE 29(4), 2017) depth
+ * first. An operation takes effect only when a completion forces it, so that a configuration concerns open operations
+ * only and memory follows concurrency, not length. Sound and complete for every model:
+ * - An open observer that the state satisfies is satisfied at once: taking effect early cannot hurt, as it changes
+ *   nothing.
+ * - A blind operation (a write, an append that answers nothing) that is open when a write takes effect may stand unseen
+ *   just before that one: it is free from then on, and may still be used visibly.
+ * - A blind operation is not followed by a write before an observer saw what it did or a completion was passed: the
+ *   write alone leads as far, and leaves the other free.
  * - Of open operations of one kind the one that completes first goes first: two of a kind could be swapped.
  * - An indeterminate operation has no obligation, and counts by class. See Configurations for what is cut.
- * - With foresight, ways in which an operation can no longer find what it needs are left at once. See Foresight and Reach.
+ * - With foresight, ways in which an operation can no longer find what it needs are left at once. See Foresight and
+ *   Reach.
  */
 export class Search {
   /** Completions that could be put in order at best. */
@@ -68,9 +73,9 @@ export class Search {
   readonly #tiers: Uint8Array;
 
   /**
-   * `starts`: states in which the piece may begin. `foresight`: look ahead, where the model knows how: for values of a register that cannot come back, for
-   * states that have grown past what must still be seen. A search that does so is as right but leaves ways that lead on for a while, so that it does not tell
-   * the longest prefix.
+   * `starts`: states in which the piece may begin. `foresight`: look ahead, where the model knows how: for values of a
+   * register that cannot come back, for states that have grown past what must still be seen. A search that does so is
+   * as right but leaves ways that lead on for a while, so that it does not tell the longest prefix.
    */
   constructor(line: Timeline, kinds: Kinds, states: States, starts: readonly number[], foresight = false) {
     this.#line = line;
@@ -92,7 +97,13 @@ export class Search {
     this.#moves = new Int32Array(room);
     this.#nexts = new Int32Array(room);
     this.#tiers = new Uint8Array(room);
-    this.#foresight = !foresight ? undefined : states.grows ? new Reach(line, kinds, states) : kinds.isRegister ? new Foresight(line, kinds, states) : undefined;
+    this.#foresight = !foresight
+      ? undefined
+      : states.grows
+        ? new Reach(line, kinds, states)
+        : kinds.isRegister
+          ? new Foresight(line, kinds, states)
+          : undefined;
     this.#begin(starts);
   }
 
@@ -101,7 +112,10 @@ export class Search {
     return this.#visited.size;
   }
 
-  /** Goes on until there is an outcome; `stalled` after so many configurations without one that is deeper, to be taken up by another call. */
+  /**
+   * Goes on until there is an outcome; `stalled` after so many configurations without one that is deeper, to be taken
+   * up by another call.
+   */
   run(budget: Budget, stallAfter: number): Outcome {
     this.#progressAt = this.visited;
     while (this.#depth > 0) {
@@ -133,7 +147,8 @@ export class Search {
   /** States seen at the deepest step. */
   deepestStates(): readonly number[] {
     const states = new Set<number>();
-    for (let id = 0; id < this.#visited.size; id++) if (this.#visited.field(id, STEP) === this.deepest) states.add(this.#visited.field(id, STATE));
+    for (let id = 0; id < this.#visited.size; id++)
+      if (this.#visited.field(id, STEP) === this.deepest) states.add(this.#visited.field(id, STATE));
     return [...states];
   }
 
@@ -208,7 +223,10 @@ export class Search {
   #welcome(op: number): void {
     const { optional, slot, kind } = this.#line;
     const of = kind[op] as number;
-    if (optional[op] === 1 || (this.#observes[of] === 1 && this.#states.step(this.#at[STATE] as number, of) !== IMPOSSIBLE)) {
+    if (
+      optional[op] === 1 ||
+      (this.#observes[of] === 1 && this.#states.step(this.#at[STATE] as number, of) !== IMPOSSIBLE)
+    ) {
       const place = slot[op] as number;
       const word = MASKS + this.#words + (place >>> 5);
       this.#at[word] = (this.#at[word] as number) | (1 << (place & 31));
@@ -220,12 +238,14 @@ export class Search {
     const target = this.#line.returns[this.#at[STEP] as number] as number;
     const count = this.#gather(target);
     for (let tier = TIERS - 1; tier >= 0; tier--) {
-      for (let i = count - 1; i >= 0; i--) if (this.#tiers[i] === tier) this.#pushMove(this.#moves[i] as number, this.#nexts[i] as number);
+      for (let i = count - 1; i >= 0; i--)
+        if (this.#tiers[i] === tier) this.#pushMove(this.#moves[i] as number, this.#nexts[i] as number);
     }
     const slot = this.#line.slot[target] as number;
     const free = MASKS + this.#words + (slot >>> 5);
     // A free operation need not be seen to take effect.
-    if ((((this.#at[free] as number) >>> (slot & 31)) & 1) === 1) this.#use(this.#push(this.#at[STATE] as number, -1), slot);
+    if ((((this.#at[free] as number) >>> (slot & 31)) & 1) === 1)
+      this.#use(this.#push(this.#at[STATE] as number, -1), slot);
   }
 
   /** Collects what could take effect now, in order of completion. */
@@ -245,7 +265,10 @@ export class Search {
       if (next === IMPOSSIBLE) continue;
       this.#moves[count] = op;
       this.#nexts[count] = next;
-      this.#tiers[count++] = op === target ? 0 : (states.step(next, wanted) !== IMPOSSIBLE ? 1 : 4) + (this.#overwrites[kind[op] as number] as number);
+      this.#tiers[count++] =
+        op === target
+          ? 0
+          : (states.step(next, wanted) !== IMPOSSIBLE ? 1 : 4) + (this.#overwrites[kind[op] as number] as number);
     }
     const step = this.#at[STEP] as number;
     const vector = this.#at[USES] as number;
@@ -264,7 +287,10 @@ export class Search {
     return count;
   }
 
-  /** Open mutators not used yet, in order of completion; of one kind only the first bound one, and a free one if it completes before that. */
+  /**
+   * Open mutators not used yet, in order of completion; of one kind only the first bound one, and a free one if it
+   * completes before that.
+   */
   #findCandidates(): number {
     const { kind, step } = this.#line;
     const open = this.#open;
@@ -276,7 +302,8 @@ export class Search {
       const of = kind[op] as number;
       const word = MASKS + (slot >>> 5);
       if (this.#observes[of] === 1 || (((this.#at[word] as number) >>> (slot & 31)) & 1) === 1) continue;
-      const first = (((this.#at[word + this.#words] as number) >>> (slot & 31)) & 1) === 1 ? this.#firstFree : this.#firstBound;
+      const first =
+        (((this.#at[word + this.#words] as number) >>> (slot & 31)) & 1) === 1 ? this.#firstFree : this.#firstBound;
       const rival = first[of] as number;
       if (rival < 0 || (step[op] as number) < (step[rival] as number)) first[of] = op;
       found[count++] = op;
@@ -286,10 +313,15 @@ export class Search {
       const op = found[i] as number;
       const of = kind[op] as number;
       const bound = this.#firstBound[of] as number;
-      if (bound !== op && !(this.#firstFree[of] === op && (bound < 0 || (step[op] as number) < (step[bound] as number)))) continue;
+      if (
+        bound !== op &&
+        !(this.#firstFree[of] === op && (bound < 0 || (step[op] as number) < (step[bound] as number)))
+      )
+        continue;
       // Insertion keeps them sorted: there are few.
       let at = kept++;
-      for (; at > 0 && (step[found[at - 1] as number] as number) > (step[op] as number); at--) found[at] = found[at - 1] as number;
+      for (; at > 0 && (step[found[at - 1] as number] as number) > (step[op] as number); at--)
+        found[at] = found[at - 1] as number;
       found[at] = op;
     }
     for (let slot = 0; slot < open.length; slot++) {
@@ -315,7 +347,10 @@ export class Search {
     this.#freeOthers(base, kind[move] as number, next, next !== from);
   }
 
-  /** Frees the blind operations that may now stand unseen before one of the kind, and the observers that a new state satisfies. */
+  /**
+   * Frees the blind operations that may now stand unseen before one of the kind, and the observers that a new state
+   * satisfies.
+   */
   #freeOthers(base: number, moved: number, state: number, changed: boolean): void {
     const overwritten = this.#overwrites[moved] === 1;
     this.#stack[base + UNSEEN] = this.#blind[moved] as number;
@@ -376,11 +411,13 @@ export class Search {
     const open = this.#open;
     for (; this.#cursor < step; this.#cursor++) {
       open[slot[returns[this.#cursor] as number] as number] = -1;
-      for (let i = opened[this.#cursor] as number; i < (opened[this.#cursor + 1] as number); i++) open[slot[i] as number] = i;
+      for (let i = opened[this.#cursor] as number; i < (opened[this.#cursor + 1] as number); i++)
+        open[slot[i] as number] = i;
     }
     while (this.#cursor > step) {
       this.#cursor--;
-      for (let i = opened[this.#cursor] as number; i < (opened[this.#cursor + 1] as number); i++) open[slot[i] as number] = -1;
+      for (let i = opened[this.#cursor] as number; i < (opened[this.#cursor + 1] as number); i++)
+        open[slot[i] as number] = -1;
       const op = returns[this.#cursor] as number;
       open[slot[op] as number] = op;
     }

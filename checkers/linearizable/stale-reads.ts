@@ -4,8 +4,9 @@ import type { RegisterRole } from './model.js';
 import { operationOf, PENDING, type ObjectHistory } from './object-history.js';
 
 /**
- * The reads of a register with unique values that are stale by themselves: some other value was written after the one that they saw, and that had ended before they began. (There may be more that are so
- * only by what others saw.) A value that was never there is not stale. `initial`: the value that the register begins with.
+ * The reads of a register with unique values that are stale by themselves: some other value was written after the one
+ * that they saw, and that had ended before they began. (There may be more that are so only by what others saw.) A value
+ * that was never there is not stale. `initial`: the value that the register begins with.
  */
 export function staleReads(
   history: ObjectHistory,
@@ -15,10 +16,13 @@ export function staleReads(
   const { size, names, f, inv, ret, argument, argument2, result } = history;
   const role = (op: number): RegisterRole | undefined => roles[names[f[op] as number] ?? ''];
   const made = (op: number): number => (role(op) === 'cas' ? (argument2[op] as number) : (argument[op] as number));
-  const mutators = Array.from({ length: size }, (_, op) => op).filter((op) => role(op) !== 'read' && role(op) !== undefined);
+  const mutators = Array.from({ length: size }, (_, op) => op).filter(
+    (op) => role(op) !== 'read' && role(op) !== undefined,
+  );
   // Of what began at a mutator or later: when the first of it had ended. Operations stand in order of invocation.
   const endedBy = new Int32Array(mutators.length + 1).fill(PENDING);
-  for (let n = mutators.length - 1; n >= 0; n--) endedBy[n] = Math.min(endedBy[n + 1] as number, ret[mutators[n] as number] as number);
+  for (let n = mutators.length - 1; n >= 0; n--)
+    endedBy[n] = Math.min(endedBy[n + 1] as number, ret[mutators[n] as number] as number);
   const writers = new Map(mutators.map((op) => [made(op), op]));
   const first = history.values.find(initial);
   return Array.from({ length: size }, (_, op) => op)
@@ -42,7 +46,10 @@ export function staleWords(stale: readonly Operation[], key: Key | undefined): s
     if (node !== undefined) byNode.set(node, (byNode.get(node) ?? 0) + 1);
   }
   const where = [...byNode].sort(([, a], [, b]) => b - a).map(([node, reads]) => `${reads} at ${node}`);
-  return `${count(stale.length, 'read')}${key === undefined ? '' : ` of ${key}`} were stale${where.length === 0 ? '' : `: ${where.join(', ')}`}.`;
+  return (
+    `${count(stale.length, 'read')}${key === undefined ? '' : ` of ${key}`} were ` +
+    `stale${where.length === 0 ? '' : `: ${where.join(', ')}`}.`
+  );
 }
 
 /** Place of the first mutator that began after a position. */

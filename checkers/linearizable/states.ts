@@ -18,13 +18,19 @@ const MOST_EDGES = 1 << 20;
 /** States there is room for: a Map takes no more than 2^24 entries. */
 const MOST_STATES = 2 ** 24 - 2 ** 20;
 
-/** The states of a model as small integers, found as a search meets them, and its steps as a table. Shared by all objects of a history. */
+/**
+ * The states of a model as small integers, found as a search meets them, and its steps as a table. Shared by all
+ * objects of a history.
+ */
 export class States {
   readonly #model: AnyModel;
   readonly #kinds: Kinds;
   readonly #states: unknown[] = [];
   readonly #ids = new Map<string, number>();
-  /** By state that is a string: whether it has been looked into. Until then it shares the parts that it was put together from. */
+  /**
+   * By state that is a string: whether it has been looked into. Until then it shares the parts that it was put together
+   * from.
+   */
   readonly #whole: boolean[] = [];
   /** State times width plus kind -> next state; for few states and kinds. */
   #dense = new Int32Array(0);
@@ -139,7 +145,10 @@ export class States {
   }
 }
 
-/** What a state adds to the memory in use, roughly; bytes. A model's objects share what they have in common with those that they came from. */
+/**
+ * What a state adds to the memory in use, roughly; bytes. A model's objects share what they have in common with those
+ * that they came from.
+ */
 function sizeOf(state: unknown, key: string): number {
   if (typeof state === 'string') return STATE_BYTES;
   const own = Array.isArray(state) ? 8 * state.length : 0;

@@ -6,16 +6,20 @@ import { OpenOperations } from './open-operations.js';
 export const WORD = 32;
 
 /**
- * A history of one object, or a piece of it, laid out for the search. Operations known to have happened are numbered in order of invocation and hold a
- * *slot* while they are open, so that a configuration needs bits for open operations only. Indeterminate operations of equal
- * effect are interchangeable: they form a class, of which only the number used so far counts.
+ * A history of one object, or a piece of it, laid out for the search. Operations known to have happened are numbered in
+ * order of invocation and hold a *slot* while they are open, so that a configuration needs bits for open operations
+ * only. Indeterminate operations of equal effect are interchangeable: they form a class, of which only the number used
+ * so far counts.
  */
 export interface Timeline {
   /** Operations (numbers) in order of completion: the steps of the search. */
   readonly returns: Int32Array;
   /** Before step t, operations below opened[t] have been invoked. */
   readonly opened: Int32Array;
-  /** By operation: its number in the history, slot, kind, step at which it completes (the number of steps: none), 1 if it need not happen. */
+  /**
+   * By operation: its number in the history, slot, kind, step at which it completes (the number of steps: none), 1 if
+   * it need not happen.
+   */
   readonly op: Int32Array;
   readonly slot: Int32Array;
   readonly kind: Int32Array;
@@ -54,8 +58,9 @@ export interface Classified {
 }
 
 /**
- * Classifies a history. Indeterminate observers, and indeterminate mutators of a register whose value no other operation needs, transitively, are left
- * out: they can be taken out of any linearization, as whatever follows them there is a write, which has no precondition.
+ * Classifies a history. Indeterminate observers, and indeterminate mutators of a register whose value no other
+ * operation needs, transitively, are left out: they can be taken out of any linearization, as whatever follows them
+ * there is a write, which has no precondition.
  */
 export function classify(history: ObjectHistory, kinds: Kinds): Classified {
   const kind = kinds.of(history);
@@ -102,8 +107,14 @@ function neededValues({ size, ret }: ObjectHistory, kind: Int32Array, kinds: Kin
 /** Pieces longer than this look their operations up in an array over the whole history. */
 const LONG = 4096;
 
-/** Lays out a piece of a history. What was invoked before it is optional in it, and what completes after it has no obligation there. */
-export function layOut({ history, kind, kinds, indeterminate, open }: Classified, { begin, end, released }: Piece): Timeline {
+/**
+ * Lays out a piece of a history. What was invoked before it is optional in it, and what completes after it has no
+ * obligation there.
+ */
+export function layOut(
+  { history, kind, kinds, indeterminate, open }: Classified,
+  { begin, end, released }: Piece,
+): Timeline {
   const { events, ret, inv } = history;
   const carried = begin === 0 ? [] : open.at(begin);
   const capacity = carried.length + (end - begin);
@@ -146,13 +157,31 @@ export function layOut({ history, kind, kinds, indeterminate, open }: Classified
   const kindOf = new Int32Array(count);
   for (let i = 0; i < count; i++) kindOf[i] = kind[op[i] as number] as number;
   return {
-    op: op.subarray(0, count), slot: slot.subarray(0, count), step: step.subarray(0, count), optional: optional.subarray(0, count),
-    returns: returns.subarray(0, steps), opened: opened.subarray(0, steps + 1), width, kind: kindOf,
-    classes: classesOf(indeterminate.filter((i) => (inv[i] as number) < end), kind, history, returns.subarray(0, steps), op),
+    op: op.subarray(0, count),
+    slot: slot.subarray(0, count),
+    step: step.subarray(0, count),
+    optional: optional.subarray(0, count),
+    returns: returns.subarray(0, steps),
+    opened: opened.subarray(0, steps + 1),
+    width,
+    kind: kindOf,
+    classes: classesOf(
+      indeterminate.filter((i) => (inv[i] as number) < end),
+      kind,
+      history,
+      returns.subarray(0, steps),
+      op,
+    ),
   };
 }
 
-function classesOf(members: readonly number[], kind: Int32Array, { inv, ret }: ObjectHistory, returns: Int32Array, op: Int32Array): readonly OptionalClass[] {
+function classesOf(
+  members: readonly number[],
+  kind: Int32Array,
+  { inv, ret }: ObjectHistory,
+  returns: Int32Array,
+  op: Int32Array,
+): readonly OptionalClass[] {
   const byKind = new Map<number, number[]>();
   for (const i of members) {
     const list = byKind.get(kind[i] as number);
@@ -168,5 +197,9 @@ function classesOf(members: readonly number[], kind: Int32Array, { inv, ret }: O
     }
     return low;
   };
-  return [...byKind].map(([of, list]) => ({ kind: of, members: list, from: Int32Array.from(list, (i) => firstStepAfter(inv[i] as number)) }));
+  return [...byKind].map(([of, list]) => ({
+    kind: of,
+    members: list,
+    from: Int32Array.from(list, (i) => firstStepAfter(inv[i] as number)),
+  }));
 }

@@ -3,33 +3,46 @@ import type { Model } from './model.js';
 import { PENDING, type ObjectHistory } from './object-history.js';
 
 /**
- * Linearizability of a register whose written values are unique, in linear time however many clients there are and however many
- * operations are indeterminate. Reads and writes: Gibbons & Korach, "Testing Shared Memories", SIAM J. Comput. 26(4), 1997; zones: Golab, Li & Shah,
- * PODC 2011. Extended to compare-and-set.
+ * Linearizability of a register whose written values are unique, in linear time however many clients there are and
+ * however many operations are indeterminate. Reads and writes: Gibbons & Korach, "Testing Shared Memories", SIAM J.
+ * Comput. 26(4), 1997; zones: Golab, Li & Shah, PODC 2011. Extended to compare-and-set.
  *
- * Why it is exact. A value is current during one stretch only, so that a write, its reads, the cas that consumes it, the reads of
- * that cas and so on form a *block* which no other mutator can enter, and whose inner order is forced up to the order of reads of one
- * value. A block is possible if none of its layers holds an operation that ended before one of an earlier layer began. Block A must precede block B if
- * some operation of A ended before some operation of B began: if f(A), the first end in A, lies before s(B), the last beginning in B. An
- * order exists if these demands have no cycle. In a cycle take the block M of largest s: every X of the cycle has f(X) < s(Y) <= s(M) for its successor
- * Y, hence must precede M; so does M's own successor, which M must precede: a cycle of two. So it is enough to look for pairs, and a
- * sweep over the zones between f and s finds them. An indeterminate mutator whose value no kept operation needs can be taken out of any
- * linearization: whatever follows it there is a write, which has no precondition.
+ * Why it is exact. A value is current during one stretch only, so that a write, its reads, the cas that consumes it,
+ * the reads of that cas and so on form a *block* which no other mutator can enter, and whose inner order is forced up
+ * to the order of reads of one value. A block is possible if none of its layers holds an operation that ended before
+ * one of an earlier layer began. Block A must precede block B if some operation of A ended before some operation of B
+ * began: if f(A), the first end in A, lies before s(B), the last beginning in B. An order exists if these demands have
+ * no cycle. In a cycle take the block M of largest s: every X of the cycle has f(X) < s(Y) <= s(M) for its successor Y,
+ * hence must precede M; so does M's own successor, which M must precede: a cycle of two. So it is enough to look for
+ * pairs, and a sweep over the zones between f and s finds them. An indeterminate mutator whose value no kept operation
+ * needs can be taken out of any linearization: whatever follows it there is a write, which has no precondition.
  */
 export type UniqueResult =
   | { readonly kind: 'not-applicable'; readonly reason: string }
   | { readonly kind: 'valid' }
   | { readonly kind: 'invalid'; readonly fault: UniqueFault };
 
-/** What makes a history of unique values impossible; operations as numbers, values as ids. An indeterminate operation among them must have happened, as its value was seen. */
+/**
+ * What makes a history of unique values impossible; operations as numbers, values as ids. An indeterminate operation
+ * among them must have happened, as its value was seen.
+ */
 export type UniqueFault =
   /** A value was seen that nobody can have written. */
   | { readonly kind: 'never-written'; readonly seen: number; readonly value: number }
   /** Two cas succeeded on one value that was written once, by `writer` (-1: the initial value). */
-  | { readonly kind: 'consumed-twice'; readonly first: number; readonly second: number; readonly value: number; readonly writer: number }
+  | {
+      readonly kind: 'consumed-twice';
+      readonly first: number;
+      readonly second: number;
+      readonly value: number;
+      readonly writer: number;
+    }
   /** Cas that each need the value of another one of them. */
   | { readonly kind: 'cas-cycle'; readonly cas: readonly number[] }
-  /** `later` builds on a value that can only be there after `earlier`, but had ended before `earlier` began. `chain` leads from one to the other. */
+  /**
+   * `later` builds on a value that can only be there after `earlier`, but had ended before `earlier` began. `chain`
+   * leads from one to the other.
+   */
   | { readonly kind: 'too-early'; readonly earlier: number; readonly later: number; readonly chain: readonly number[] }
   /** Each of two blocks would have to be wholly before the other. */
   | { readonly kind: 'crossed'; readonly a: BlockEnds; readonly b: BlockEnds };
@@ -42,7 +55,10 @@ export interface BlockEnds {
   /** The values that these two saw or wrote. */
   readonly firstValue: number;
   readonly lastValue: number;
-  /** The mutators that lead from the earlier of the two in the block's order to the later, where the block begins included. */
+  /**
+   * The mutators that lead from the earlier of the two in the block's order to the later, where the block begins
+   * included.
+   */
   readonly chain: readonly number[];
 }
 
@@ -52,7 +68,10 @@ const WRITE = 1;
 const CAS = 2;
 const ROLES = { read: READ, write: WRITE, cas: CAS } as const;
 
-/** Decides register histories of unique written values of one table, one after the other. The room it needs is shared among them. */
+/**
+ * Decides register histories of unique written values of one table, one after the other. The room it needs is shared
+ * among them.
+ */
 export class UniqueChecker {
   readonly #values: ValueTable;
   readonly #root: number;
@@ -80,7 +99,12 @@ export class UniqueChecker {
   #inv: Int32Array = new Int32Array(0);
   #ret: Int32Array = new Int32Array(0);
 
-  constructor(model: Pick<Model<unknown>, 'init' | 'register'>, initial: unknown, names: readonly string[], values: ValueTable) {
+  constructor(
+    model: Pick<Model<unknown>, 'init' | 'register'>,
+    initial: unknown,
+    names: readonly string[],
+    values: ValueTable,
+  ) {
     this.#values = values;
     this.#root = values.id(model.init(initial));
     this.#roles = Uint8Array.from(names, (name) => ROLES[model.register?.[name] ?? 'read']);
@@ -96,7 +120,10 @@ export class UniqueChecker {
     return this.#proof.get(op);
   }
 
-  /** The operation of a history that writes the value of an id; undefined: none does. What the last check has left is gone then. */
+  /**
+   * The operation of a history that writes the value of an id; undefined: none does. What the last check has left is
+   * gone then.
+   */
   writerOf(history: ObjectHistory, value: number): number | undefined {
     this.#begin(history);
     const writer = this.#makes.subarray(0, history.size).indexOf(value);
@@ -142,11 +169,24 @@ export class UniqueChecker {
       this.#nextReader = new Int32Array(room);
       this.#kept = new Uint8Array(room);
     }
-    const scalar = (first: number, second: number): number => (second < 0 ? first : values.id([values.value(first), values.value(second)]));
+    const scalar = (first: number, second: number): number =>
+      second < 0 ? first : values.id([values.value(first), values.value(second)]);
     for (let i = 0; i < size; i++) {
       const role = (this.#role[i] = this.#roles[f[i] as number] as number);
-      this.#needs[i] = role === READ ? (ret[i] === PENDING ? NONE : scalar(result[i] as number, result2[i] as number)) : role === CAS ? (argument[i] as number) : NONE;
-      this.#makes[i] = role === WRITE ? scalar(argument[i] as number, argument2[i] as number) : role === CAS ? (argument2[i] as number) : NONE;
+      this.#needs[i] =
+        role === READ
+          ? ret[i] === PENDING
+            ? NONE
+            : scalar(result[i] as number, result2[i] as number)
+          : role === CAS
+            ? (argument[i] as number)
+            : NONE;
+      this.#makes[i] =
+        role === WRITE
+          ? scalar(argument[i] as number, argument2[i] as number)
+          : role === CAS
+            ? (argument2[i] as number)
+            : NONE;
       this.#kept[i] = 0;
     }
     if (this.#stamp.length < values.size) {
@@ -176,13 +216,17 @@ export class UniqueChecker {
       if (value === NONE) continue;
       if (value === this.#root) return 'the initial value is written again';
       this.#touch(value);
-      if (this.#writer[value] !== NONE) return `the value ${JSON.stringify(this.value(value))} is written more than once`;
+      if (this.#writer[value] !== NONE)
+        return `the value ${JSON.stringify(this.value(value))} is written more than once`;
       this.#writer[value] = i;
     }
     return undefined;
   }
 
-  /** Keeps what certainly happened and, transitively, the indeterminate operations whose values were needed; notes who needs which value. */
+  /**
+   * Keeps what certainly happened and, transitively, the indeterminate operations whose values were needed; notes who
+   * needs which value.
+   */
   #link(): UniqueFault | undefined {
     const pending: number[] = [];
     for (let i = 0; i < this.#size; i++) {
@@ -221,12 +265,16 @@ export class UniqueChecker {
       return undefined;
     }
     const rival = this.#consumer[value] as number;
-    if (rival !== NONE) return { kind: 'consumed-twice', first: Math.min(rival, op), second: Math.max(rival, op), value, writer };
+    if (rival !== NONE)
+      return { kind: 'consumed-twice', first: Math.min(rival, op), second: Math.max(rival, op), value, writer };
     this.#consumer[value] = op;
     return undefined;
   }
 
-  /** Walks every block from its write along the cas that consume it; an operation that comes too early in its block is a fault. */
+  /**
+   * Walks every block from its write along the cas that consume it; an operation that comes too early in its block is a
+   * fault.
+   */
   #walkBlocks(): UniqueFault | undefined {
     const fault = this.#walk(NONE);
     if (fault !== undefined) return fault;
@@ -247,7 +295,7 @@ export class UniqueChecker {
     let lastBegin = NONE;
     let members = 0;
     let value = head < 0 ? this.#root : (this.#makes[head] as number);
-    for (let mutator = head; ; ) {
+    for (let mutator = head; ;) {
       if (mutator >= 0) {
         const end = ret[mutator] as number;
         if (end < s) return this.#tooEarly(head, lastBegin, mutator);
@@ -305,7 +353,8 @@ export class UniqueChecker {
     for (let position = 0; position < positions; position++) {
       const block = (startsAt[position] as number) - 1;
       if (block < 0) continue;
-      // In both cases s lies after the f of the owner (zones are visited by their start), so that only f against the owner's s decides.
+      // In both cases s lies after the f of the owner (zones are visited by their start), so that only f against the
+      // owner's s decides.
       if ((f[block] as number) < end) return { kind: 'crossed', a: this.#ends(owner), b: this.#ends(block) };
       if ((f[block] as number) < (s[block] as number)) {
         owner = block;
@@ -337,9 +386,14 @@ export class UniqueChecker {
     return { kind: 'too-early', earlier, later, chain: between.filter((i) => i !== earlier && this.#role[i] !== READ) };
   }
 
-  /** Every kept operation outside the blocks hangs on a cycle of cas: goes back from one of them until an operation repeats. */
+  /**
+   * Every kept operation outside the blocks hangs on a cycle of cas: goes back from one of them until an operation
+   * repeats.
+   */
   #cycle(): readonly number[] {
-    const inBlocks = new Set(Array.from({ length: this.#blocks.size }, (_, block) => this.#members(this.#blocks.head[block] as number)).flat());
+    const inBlocks = new Set(
+      Array.from({ length: this.#blocks.size }, (_, block) => this.#members(this.#blocks.head[block] as number)).flat(),
+    );
     let at = NONE;
     for (let i = 0; i < this.#size && at === NONE; i++) if (this.#kept[i] === 1 && !inBlocks.has(i)) at = i;
     const path: number[] = [];
@@ -354,7 +408,8 @@ export class UniqueChecker {
     const firstEnd = this.#blocks.firstEnd[block] as number;
     const lastBegin = this.#blocks.lastBegin[block] as number;
     const members = this.#members(this.#blocks.head[block] as number);
-    const valueAt = (i: number): number => (i === NONE ? this.#root : ((this.#role[i] === READ ? this.#needs[i] : this.#makes[i]) as number));
+    const valueAt = (i: number): number =>
+      i === NONE ? this.#root : ((this.#role[i] === READ ? this.#needs[i] : this.#makes[i]) as number);
     const [from = 0, to = 0] = [members.indexOf(firstEnd), members.indexOf(lastBegin)].sort((a, b) => a - b);
     const first = members[Math.max(from, 0)] ?? NONE;
     const isSource = (i: number): boolean => this.#role[first] === READ && this.#makes[i] === this.#needs[first];
@@ -368,7 +423,10 @@ export class UniqueChecker {
   }
 }
 
-/** Blocks as columns: the write they begin with (-1: the initial value), their first end f and last beginning s, and the operations that these are of. */
+/**
+ * Blocks as columns: the write they begin with (-1: the initial value), their first end f and last beginning s, and the
+ * operations that these are of.
+ */
 class Blocks {
   size = 0;
   /** Operations in them. */

@@ -4,14 +4,20 @@ const EDGE_BYTES = 50;
 /** Entries of the table that is only a short cut, before it is begun anew. */
 const MOST_EDGES = 1 << 20;
 
-/** How many operations of every class of indeterminate ones a configuration has used: vectors of counts as small integers. */
+/**
+ * How many operations of every class of indeterminate ones a configuration has used: vectors of counts as small
+ * integers.
+ */
 export class Uses {
   readonly none = 0;
   readonly #classes: number;
   readonly #vectors: Uint32Array[];
   readonly #ids = new Map<number | string, number>();
   readonly #more: Map<number, number> = new Map();
-  /** The vector as one number, its counts as digits of different bases: what one more of a class adds. Undefined: it would not fit a double. */
+  /**
+   * The vector as one number, its counts as digits of different bases: what one more of a class adds. Undefined: it
+   * would not fit a double.
+   */
   readonly #weights: readonly number[] | undefined;
   readonly #codes: number[] = [0];
 

@@ -10,10 +10,17 @@ export function assertOperations(history: ObjectHistory, model: AnyModel): void 
   const { size, f, names } = history;
   const { register } = model;
   // A register's operations are told by their columns alone, which is quicker; whatever looks wrong is asked about.
-  const strange = Uint8Array.from(names, (name) => (!Object.hasOwn(model.operations, name) || (register === undefined && model.complaint !== undefined) ? 1 : register?.[name] === 'cas' ? 2 : 0));
+  const strange = Uint8Array.from(names, (name) =>
+    !Object.hasOwn(model.operations, name) || (register === undefined && model.complaint !== undefined)
+      ? 1
+      : register?.[name] === 'cas'
+        ? 2
+        : 0,
+  );
   for (let i = 0; i < size; i++) {
     const how = strange[f[i] as number] as number;
-    if (how === 1 || (how === 2 && (history.argument2[i] as number) < 0)) assertFits(history, i, modelOp(history, i), model);
+    if (how === 1 || (how === 2 && (history.argument2[i] as number) < 0))
+      assertFits(history, i, modelOp(history, i), model);
   }
 }
 
@@ -38,7 +45,9 @@ function assertFits(history: ObjectHistory, op: number, asked: ModelOp, model: A
     );
   const { invoke, completion } = operation;
   const events = completion === undefined ? `event ${invoke.index}` : `events ${invoke.index} and ${completion.index}`;
-  const known = Object.entries(model.operations).map(([f, shape]) => `${f} (${shape})`).join('; ');
+  const known = Object.entries(model.operations)
+    .map(([f, shape]) => `${f} (${shape})`)
+    .join('; ');
   const instead = isKnown ? 'Choose another model or give keyed values as such.' : whoKnows(history.names);
   throw new FaultlineError('model-operation', `${events}: not an operation of the model ${model.name}: ${complaint}`, {
     kind: 'usage',

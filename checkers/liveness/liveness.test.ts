@@ -15,14 +15,34 @@ function runner(ms: number, f: string, value: unknown): Event {
 }
 
 /** An operation of a client, from one moment to another. */
-function op(fromMs: number, process: number, type: 'ok' | 'info' | 'fail' | 'open', toMs = fromMs + 1): readonly Event[] {
-  const invoke: Event = { time: fromMs * 1e6, process, type: 'invoke', f: 'write', value: 1, node: NODES[process % 3] ?? '' };
+function op(
+  fromMs: number,
+  process: number,
+  type: 'ok' | 'info' | 'fail' | 'open',
+  toMs = fromMs + 1,
+): readonly Event[] {
+  const invoke: Event = {
+    time: fromMs * 1e6,
+    process,
+    type: 'invoke',
+    f: 'write',
+    value: 1,
+    node: NODES[process % 3] ?? '',
+  };
   return type === 'open' ? [invoke] : [invoke, { ...invoke, time: toMs * 1e6, type }];
 }
 
 /** A history in which n1 and n2 are left alone from 200 to `untilMs`, and all is served afterwards. */
 function alone(events: readonly Event[], untilMs = 1300, plan: unknown = LEFT_ALONE): History {
-  const all = [runner(0, 'phase', 'load'), runner(100, 'phase', 'heal'), runner(200, 'phase', 'core'), runner(200, 'core', plan), ...events, runner(untilMs, 'phase', 'heal'), runner(untilMs + 10, 'phase', 'final')];
+  const all = [
+    runner(0, 'phase', 'load'),
+    runner(100, 'phase', 'heal'),
+    runner(200, 'phase', 'core'),
+    runner(200, 'core', plan),
+    ...events,
+    runner(untilMs, 'phase', 'heal'),
+    runner(untilMs + 10, 'phase', 'final'),
+  ];
   const served = [0, 1, 2].flatMap((process) => op(untilMs + 20 + process * 2, process, 'ok'));
   return history(...[...all, ...served, runner(untilMs + 2000, 'phase', 'done')].sort((a, b) => a.time - b.time));
 }
@@ -31,13 +51,25 @@ const first = op(210, 0, 'ok');
 
 describe('liveness of a quorum that was left alone', () => {
   it('is given when each of its clients succeeds within the bound', async () => {
-    expect(await liveness.check(alone([...first, ...op(220, 1, 'info', 600), ...op(610, 4, 'ok', 700)]), context)).toMatchObject({ valid: true });
+    expect(
+      await liveness.check(alone([...first, ...op(220, 1, 'info', 600), ...op(610, 4, 'ok', 700)]), context),
+    ).toMatchObject({ valid: true });
   });
 
   it('is broken when one of them never does, though all is served afterwards', async () => {
     const result = await liveness.check(alone([...first, ...op(220, 1, 'info', 700), ...op(710, 4, 'fail')]), context);
-    expect(result).toMatchObject({ valid: false, summary: 'stuck: within 1 s after healing no success of client 1 at n2, in a quorum that was left alone' });
-    expect(result.anomalies).toMatchObject([{ kind: 'stuck', message: 'client 1 at n2, in a quorum that was left alone: no success for 1.08 s after n1, n2 were left alone (n3 cut) (#3), in 2 attempts (1 failed, 1 ended in doubt, 0 never completed).' }]);
+    expect(result).toMatchObject({
+      valid: false,
+      summary: 'stuck: within 1 s after healing no success of client 1 at n2, in a quorum that was left alone',
+    });
+    expect(result.anomalies).toMatchObject([
+      {
+        kind: 'stuck',
+        message:
+          'client 1 at n2, in a quorum that was left alone: no success for 1.08 s after n1, ' +
+          'n2 were left alone (n3 cut) (#3), in 2 attempts (1 failed, 1 ended in doubt, 0 never completed).',
+      },
+    ]);
     expect(result.anomalies[0]?.ops).toContain(3);
   });
 
@@ -47,7 +79,9 @@ describe('liveness of a quorum that was left alone', () => {
   });
 
   it('is not judged of those who ail', async () => {
-    expect((await liveness.check(alone([...first, ...op(220, 1, 'ok'), ...op(230, 2, 'info', 1290)]), context)).valid).toBe(true);
+    expect(
+      (await liveness.check(alone([...first, ...op(220, 1, 'ok'), ...op(230, 2, 'info', 1290)]), context)).valid,
+    ).toBe(true);
   });
 
   it('is open when the phase was too short to tell', async () => {
@@ -58,7 +92,9 @@ describe('liveness of a quorum that was left alone', () => {
     const { ops } = alone([]);
     const without = history(...ops.filter(({ f, value }) => f !== 'core' && value !== 'core'));
     expect((await liveness.check(without, context)).valid).toBe(true);
-    expect((await liveness.check(alone([...op(220, 1, 'info', 1290)], 1300, { core: 'all' }), context)).valid).toBe(true);
+    expect((await liveness.check(alone([...op(220, 1, 'info', 1290)], 1300, { core: 'all' }), context)).valid).toBe(
+      true,
+    );
   });
 });
 
@@ -67,20 +103,40 @@ describe('liveness of a node that refuses one function', () => {
   function pair(refused: (ms: number) => boolean): History {
     const tries = [10, 30, 50, 210, 600, 1250].flatMap((ms) => [
       ...op(ms, 0, 'ok'),
-      ...op(ms + 4, 1, refused(ms) ? 'fail' : 'ok').map((event) => (event.type === 'fail' ? { ...event, error: { code: 'not-primary' } } : event)),
+      ...op(ms + 4, 1, refused(ms) ? 'fail' : 'ok').map((event) =>
+        event.type === 'fail' ? { ...event, error: { code: 'not-primary' } } : event,
+      ),
       ...op(ms + 8, 1, 'ok').map((event) => ({ ...event, f: 'read' })),
     ]);
-    return history(runner(0, 'phase', 'load'), ...tries.slice(0, 18), runner(100, 'phase', 'heal'), runner(200, 'phase', 'final'), ...tries.slice(18), runner(1400, 'phase', 'done'));
+    return history(
+      runner(0, 'phase', 'load'),
+      ...tries.slice(0, 18),
+      runner(100, 'phase', 'heal'),
+      runner(200, 'phase', 'final'),
+      ...tries.slice(18),
+      runner(1400, 'phase', 'done'),
+    );
   }
 
   it('names what only a primary may take, if it never succeeded there', async () => {
-    const { summary, anomalies } = await liveness.check(pair(() => true), context);
-    expect(summary).toBe('stuck: within 1 s after healing no success of write at n2; write succeeded at n1 only, in the whole run');
-    expect(anomalies[0]?.message).toContain('In the whole run write succeeded at n1 and never at n2, where other operations did. If only a primary takes it, the client has to send it there');
+    const { summary, anomalies } = await liveness.check(
+      pair(() => true),
+      context,
+    );
+    expect(summary).toBe(
+      'stuck: within 1 s after healing no success of write at n2; write succeeded at n1 only, in the whole run',
+    );
+    expect(anomalies[0]?.message).toContain(
+      'In the whole run write succeeded at n1 and never at n2, where other operations did. ' +
+        'If only a primary takes it, the client has to send it there',
+    );
   });
 
   it('says nothing of it if it did before the faults', async () => {
-    const { summary, anomalies } = await liveness.check(pair((ms) => ms > 100), context);
+    const { summary, anomalies } = await liveness.check(
+      pair((ms) => ms > 100),
+      context,
+    );
     expect(summary).toBe('stuck: within 1 s after healing no success of write at n2');
     expect(anomalies[0]?.message).not.toContain('primary takes');
   });

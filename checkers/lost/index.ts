@@ -24,18 +24,24 @@ export interface LostElement {
 }
 
 /**
- * What became of acknowledged additions, over all keys: those that are gone for good, and who had acknowledged them when, under which fault. It judges less than linearizability does, and tells more:
- * how much was lost, and how it came to that. Elements must be added once each, and never removed.
+ * What became of acknowledged additions, over all keys: those that are gone for good, and who had acknowledged them
+ * when, under which fault. It judges less than linearizability does, and tells more: how much was lost, and how it came
+ * to that. Elements must be added once each, and never removed.
  */
 export const lost: Checker = {
   name: 'lost',
-  description: 'Sets and lists that only grow: no acknowledged element is missing in the end. Says who had acknowledged what is lost, when, and under which fault.',
+  description:
+    'Sets and lists that only grow: no acknowledged element is missing in the end. ' +
+    'Says who had acknowledged what is lost, when, and under which fault.',
   judges: 'safety',
   check: async (history) => check(history),
 };
 
 function check(history: History): CheckResult {
-  const additions = history.clientOperations().filter(isAddition).filter(({ completion }) => completion?.type === 'ok');
+  const additions = history
+    .clientOperations()
+    .filter(isAddition)
+    .filter(({ completion }) => completion?.type === 'ok');
   const elements = lostElements(history);
   const losses = lossesOf(elements, faultsOf(history).faults, history);
   const slips = typeSlips(tableOf(history.clientOperations()), undefined);
@@ -44,7 +50,11 @@ function check(history: History): CheckResult {
   );
   return {
     valid: elements.length === 0,
-    summary: elements.length === 0 ? `no acknowledged element was lost (${count(additions.length, 'element')})` : `${elements.length} of ${count(additions.length, 'acknowledged element')} ${elements.length === 1 ? 'is' : 'are'} gone in the end`,
+    summary:
+      elements.length === 0
+        ? `no acknowledged element was lost (${count(additions.length, 'element')})`
+        : `${elements.length} of ${count(additions.length, 'acknowledged element')} ` +
+          `${elements.length === 1 ? 'is' : 'are'} gone in the end`,
     anomalies,
     details: { acknowledged: additions.length, lost: elements.length },
   };
@@ -52,20 +62,28 @@ function check(history: History): CheckResult {
 
 /** In order of their acknowledgement. In time linear in the operations and the sizes of the reads. */
 export function lostElements(history: History): readonly LostElement[] {
-  return [...history.byKey()].flatMap(([key, operations]) => lostOf(key, operations)).sort((a, b) => (a.add.completion?.index ?? 0) - (b.add.completion?.index ?? 0));
+  return [...history.byKey()]
+    .flatMap(([key, operations]) => lostOf(key, operations))
+    .sort((a, b) => (a.add.completion?.index ?? 0) - (b.add.completion?.index ?? 0));
 }
 
 function lostOf(key: Key | undefined, operations: readonly Operation[]): readonly LostElement[] {
   const reads = operations.filter(({ invoke, completion }) => invoke.f === 'read' && completion?.type === 'ok');
-  // A read that lacks an element may only be stale. It is gone if it is nowhere in the end: in none of the last reads of the clients of each node.
-  const last = [...new Map(reads.map((read) => [read.invoke.node, read])).values()].map((read) => ({ read, elements: elementsOf(read) }));
+  // A read that lacks an element may only be stale. It is gone if it is nowhere in the end: in none of the last reads
+  // of the clients of each node.
+  const last = [...new Map(reads.map((read) => [read.invoke.node, read])).values()].map((read) => ({
+    read,
+    elements: elementsOf(read),
+  }));
   const everRead = new Set(reads.flatMap((read) => [...elementsOf(read)]));
   return operations.flatMap((add): readonly LostElement[] => {
     if (!isAddition(add) || add.completion?.type !== 'ok') return [];
     const [element, acknowledged] = [canonical(add.invoke.value), add.completion.index];
     const later = last.filter(({ read }) => read.invoke.index > acknowledged);
     const [first] = later;
-    return first === undefined || later.some(({ elements }) => elements.has(element)) ? [] : [{ add, key, read: first.read, wasRead: everRead.has(element) }];
+    return first === undefined || later.some(({ elements }) => elements.has(element))
+      ? []
+      : [{ add, key, read: first.read, wasRead: everRead.has(element) }];
   });
 }
 

@@ -21,8 +21,19 @@ export interface Loss {
 }
 
 /** Puts lost elements together, the greatest loss first. */
-export function lossesOf(elements: readonly LostElement[], faults: readonly RecordedFault[], history: History): readonly Loss[] {
-  const groups = new Map<string, { readonly node: string | undefined; readonly fault: RecordedFault | undefined; readonly elements: [LostElement, ...LostElement[]] }>();
+export function lossesOf(
+  elements: readonly LostElement[],
+  faults: readonly RecordedFault[],
+  history: History,
+): readonly Loss[] {
+  const groups = new Map<
+    string,
+    {
+      readonly node: string | undefined;
+      readonly fault: RecordedFault | undefined;
+      readonly elements: [LostElement, ...LostElement[]];
+    }
+  >();
   for (const element of elements) {
     const { invoke, completion } = element.add;
     const node = completion?.node ?? invoke.node;
@@ -40,35 +51,57 @@ export function lossesOf(elements: readonly LostElement[], faults: readonly Reco
     .map((group): Loss => {
       const [first] = group.elements;
       const successor = leaders.find(({ node, time }) => time > first.add.invoke.time && node !== group.node);
-      return { ...group, successor, ops: eventsOf([...group.elements.slice(0, SHOWN).map(({ add }) => add), (group.elements.at(-1) ?? first).read]) };
+      return {
+        ...group,
+        successor,
+        ops: eventsOf([...group.elements.slice(0, SHOWN).map(({ add }) => add), (group.elements.at(-1) ?? first).read]),
+      };
     });
 }
 
-/** Some sentences: how many, who acknowledged them, when, cut off from whom, who led next, and whether they had been seen. */
+/**
+ * Some sentences: how many, who acknowledged them, when, cut off from whom, who led next, and whether they had been
+ * seen.
+ */
 export function tellLoss({ elements, node, fault, successor }: Loss): string {
   const [first] = elements;
   const times = elements.map(({ add: { invoke, completion } }) => completion?.time ?? invoke.time);
   const [from, to] = [seconds(times[0] ?? 0), seconds(times.at(-1) ?? 0)];
   const one = elements.length === 1;
-  const what = one ? `The acknowledged element ${showValue(first.add.invoke.value)} is gone` : `${count(elements.length, 'acknowledged element')} are gone`;
+  const what = one
+    ? `The acknowledged element ${showValue(first.add.invoke.value)} is gone`
+    : `${count(elements.length, 'acknowledged element')} are gone`;
   const when = from === to ? `at ${from}` : `between ${from} and ${to}`;
   const who = `${one ? 'It was' : 'All were'} acknowledged${node === undefined ? '' : ` by ${node}`} ${when}`;
   const under = fault === undefined ? ', before any fault' : `, ${sufferedBy(node, fault, times[0] ?? 0)}`;
   const next = successor === undefined ? '' : ` ${successor.node} led from ${seconds(successor.time)} on.`;
   const read = elements.filter(({ wasRead }) => wasRead).length;
-  const seen = read === 0 ? '' : one ? ' It had been read before.' : ` ${read === elements.length ? 'All' : read} of them had been read before.`;
+  const seen =
+    read === 0
+      ? ''
+      : one
+        ? ' It had been read before.'
+        : ` ${read === elements.length ? 'All' : read} of them had been read before.`;
   return `${what}: no node has ${one ? 'it' : 'them'} in the end. ${who}${under}.${next}${seen}`;
 }
 
 /** Nemeses that take from a node what it had not written down. */
 const FORGETTING: readonly string[] = ['kill', 'terminate', 'power', 'memory', 'disk', 'members'];
 
-/** Of the faults in force at a time, one that cut the node off or was about it. Else the nearest: the one that made the node forget next, or what had been in force last. */
+/**
+ * Of the faults in force at a time, one that cut the node off or was about it. Else the nearest: the one that made the
+ * node forget next, or what had been in force last.
+ */
 function blamed(faults: readonly RecordedFault[], time: number, node: string | undefined): RecordedFault | undefined {
   const then = faults.filter(({ from, ending }) => from <= time && time <= ending);
-  const about = then.findLast((fault) => node !== undefined && (cutOff(node, fault) !== undefined || fault.targets.includes(node)));
+  const about = then.findLast(
+    (fault) => node !== undefined && (cutOff(node, fault) !== undefined || fault.targets.includes(node)),
+  );
   if (about !== undefined) return about;
-  const next = faults.find(({ nemesis, from, targets }) => from > time && FORGETTING.includes(nemesis) && (node === undefined || targets.includes(node)));
+  const next = faults.find(
+    ({ nemesis, from, targets }) =>
+      from > time && FORGETTING.includes(nemesis) && (node === undefined || targets.includes(node)),
+  );
   const last = then.at(-1) ?? faults.findLast(({ ending }) => ending < time);
   if (next === undefined || last === undefined) return next ?? last;
   return last.ending >= time || next.from - time < time - last.ending ? next : last;
@@ -78,11 +111,17 @@ function sufferedBy(node: string | undefined, fault: RecordedFault, time: number
   const cut = node === undefined ? undefined : cutOff(node, fault);
   const name = `${fault.nemesis} ${fault.kind}${cut === undefined && fault.targets.length > 0 ? ` of ${listOf(fault.targets)}` : ''}`;
   if (fault.from > time) return `before a fault (${name}, from ${seconds(fault.from)})`;
-  if (fault.ending < time) return `after ${cut === undefined ? 'a fault' : `a time when ${cut}`} (${name}, until ${seconds(fault.ending)})`;
-  return `while ${cut ?? 'a fault was in force'} (${name}, ${seconds(fault.from)} ${fault.ending === Infinity ? 'on' : `to ${seconds(fault.ending)}`})`;
+  if (fault.ending < time)
+    return `after ${cut === undefined ? 'a fault' : `a time when ${cut}`} (${name}, until ${seconds(fault.ending)})`;
+  return (
+    `while ${cut ?? 'a fault was in force'} (${name}, ` +
+    `${seconds(fault.from)} ${fault.ending === Infinity ? 'on' : `to ${seconds(fault.ending)}`})`
+  );
 }
 
-/** Whom a node could not talk to under a fault, in words; undefined: it is not one that says so, or not about this node. */
+/**
+ * Whom a node could not talk to under a fault, in words; undefined: it is not one that says so, or not about this node.
+ */
 function cutOff(node: string, { grudge }: RecordedFault): string | undefined {
   const unheard = grudge[node] ?? [];
   const deaf = Object.keys(grudge).filter((other) => grudge[other]?.includes(node) === true);

@@ -25,7 +25,10 @@ describe('lost elements', () => {
   });
 
   it.each([
-    ['an element that only a stale read lacks', ['0 add 1', '0 ok 1', '1 read null', '1 ok []', '1 read null', '1 ok [1]']],
+    [
+      'an element that only a stale read lacks',
+      ['0 add 1', '0 ok 1', '1 read null', '1 ok []', '1 read null', '1 ok [1]'],
+    ],
     ['an element whose addition is in doubt', ['0 add 1', '0 info 1', '1 read null', '1 ok []']],
     ['an element that nobody could have read', ['1 read null', '0 add 1', '0 ok 1', '1 ok []']],
   ])('are not %s', async (_, lines) => {
@@ -35,9 +38,25 @@ describe('lost elements', () => {
 
 describe('a loss', () => {
   const S = 1e9;
-  const client = (process: number, type: Op['type'], f: string, value: unknown, time: number, node = 'n1'): Omit<Op, 'index'> => ({ process, type, f, value, time: time * S, node, key: 'k0' });
-  const nemesis = (type: Op['type'], f: string, value: unknown, time: number): Omit<Op, 'index'> => ({ process: 'nemesis/partition', type, f, value, time: time * S });
-  const added = (value: number, time: number, node = 'n1'): readonly Omit<Op, 'index'>[] => [client(0, 'invoke', 'add', value, time, node), client(0, 'ok', 'add', value, time, node)];
+  const client = (
+    process: number,
+    type: Op['type'],
+    f: string,
+    value: unknown,
+    time: number,
+    node = 'n1',
+  ): Omit<Op, 'index'> => ({ process, type, f, value, time: time * S, node, key: 'k0' });
+  const nemesis = (type: Op['type'], f: string, value: unknown, time: number): Omit<Op, 'index'> => ({
+    process: 'nemesis/partition',
+    type,
+    f,
+    value,
+    time: time * S,
+  });
+  const added = (value: number, time: number, node = 'n1'): readonly Omit<Op, 'index'>[] => [
+    client(0, 'invoke', 'add', value, time, node),
+    client(0, 'ok', 'add', value, time, node),
+  ];
   const cut = { kind: 'leader', targets: ['n1'], grudge: { n1: ['n2', 'n3'], n2: ['n1'], n3: ['n1'] } };
 
   it('tells how much is gone, who had acknowledged it when, cut off from whom, and who led next', async () => {
@@ -59,14 +78,37 @@ describe('a loss', () => {
     const { valid, summary, anomalies } = await lost.check(events, CONTEXT);
     expect([valid, summary]).toEqual([false, '3 of 4 acknowledged elements are gone in the end']);
     expect(anomalies.map(({ message }) => message)).toEqual([
-      '2 acknowledged elements are gone: no node has them in the end. All were acknowledged by n1 between 2.5 s and 3.5 s, while it was cut off from n2 and n3 (partition leader, 2.0 s to 5.0 s). n3 led from 4.0 s on. 1 of them had been read before.',
-      'The acknowledged element 4 is gone: no node has it in the end. It was acknowledged by n1 at 5.5 s, after a time when it was cut off from n2 and n3 (partition leader, until 5.0 s).',
+      '2 acknowledged elements are gone: no node has them in the end. ' +
+        'All were acknowledged by n1 between 2.5 s and 3.5 s, while it was cut off from n2 and n3 (partition leader, ' +
+        '2.0 s to 5.0 s). n3 led from 4.0 s on. 1 of them had been read before.',
+      'The acknowledged element 4 is gone: no node has it in the end. It was acknowledged by n1 at 5.5 s, ' +
+        'after a time when it was cut off from n2 and n3 (partition leader, until 5.0 s).',
     ]);
   });
 
   it('is blamed on the kill that followed, not on the fault that was long over', async () => {
-    const kill = (f: 'start' | 'stop', time: number): readonly Omit<Op, 'index'>[] => (['invoke', 'info'] as const).map((type) => ({ process: 'nemesis/kill', type, f, value: type === 'invoke' ? null : { kind: 'one', targets: ['n1'] }, time: time * S }));
-    const { anomalies } = await lost.check(history(...kill('start', 1), ...kill('stop', 2), ...added(1, 9), ...kill('start', 9.5), ...kill('stop', 11), client(1, 'invoke', 'read', null, 12), client(1, 'ok', 'read', [], 12)), CONTEXT);
-    expect(anomalies[0]?.message).toContain('acknowledged by n1 at 9.0 s, before a fault (kill one of n1, from 9.5 s).');
+    const kill = (f: 'start' | 'stop', time: number): readonly Omit<Op, 'index'>[] =>
+      (['invoke', 'info'] as const).map((type) => ({
+        process: 'nemesis/kill',
+        type,
+        f,
+        value: type === 'invoke' ? null : { kind: 'one', targets: ['n1'] },
+        time: time * S,
+      }));
+    const { anomalies } = await lost.check(
+      history(
+        ...kill('start', 1),
+        ...kill('stop', 2),
+        ...added(1, 9),
+        ...kill('start', 9.5),
+        ...kill('stop', 11),
+        client(1, 'invoke', 'read', null, 12),
+        client(1, 'ok', 'read', [], 12),
+      ),
+      CONTEXT,
+    );
+    expect(anomalies[0]?.message).toContain(
+      'acknowledged by n1 at 9.0 s, before a fault (kill one of n1, from 9.5 s).',
+    );
   });
 });

@@ -11,8 +11,16 @@ export interface Budget {
 }
 
 /** A budget that starts now. */
-export function budgetOf(limits: { readonly timeLimitMs: number; readonly memoryLimitBytes: number }, clock: Clock = realClock()): Budget {
-  return { clock, deadline: clock.now() + limits.timeLimitMs * NS_PER_MS, memoryBytes: limits.memoryLimitBytes, timeMs: limits.timeLimitMs };
+export function budgetOf(
+  limits: { readonly timeLimitMs: number; readonly memoryLimitBytes: number },
+  clock: Clock = realClock(),
+): Budget {
+  return {
+    clock,
+    deadline: clock.now() + limits.timeLimitMs * NS_PER_MS,
+    memoryBytes: limits.memoryLimitBytes,
+    timeMs: limits.timeLimitMs,
+  };
 }
 
 /** A part of a budget: at most so many milliseconds of what is left of it. */

@@ -2,7 +2,10 @@
 const CYCLE_EFFORT = 400_000;
 const NONE = -1;
 
-/** A directed graph that only grows. Nodes are numbers from 0; an edge has a label, which is a number that its maker gives a meaning. */
+/**
+ * A directed graph that only grows. Nodes are numbers from 0; an edge has a label, which is a number that its maker
+ * gives a meaning.
+ */
 export class Digraph {
   #nodes = 0;
   #edges = 0;
@@ -69,7 +72,9 @@ export class Digraph {
     return order.subarray(0, size);
   }
 
-  /** The edges of a cycle, one after the other, if there is any: a short one where that can be found with little effort. */
+  /**
+   * The edges of a cycle, one after the other, if there is any: a short one where that can be found with little effort.
+   */
   cycle(): readonly number[] | undefined {
     const order = this.topological();
     if (order.length === this.#nodes) return undefined;
@@ -80,7 +85,13 @@ export class Digraph {
     const seen = new Int32Array(this.#nodes).fill(NONE);
     for (const start of best.map((edge) => this.from(edge))) {
       if (effort <= 0 || best.length <= 2) break;
-      const found = this.#path(start, (edge) => this.to(edge) === start, seen, best.length - 1, (edge) => left[this.to(edge)] === 1 && effort-- > 0);
+      const found = this.#path(
+        start,
+        (edge) => this.to(edge) === start,
+        seen,
+        best.length - 1,
+        (edge) => left[this.to(edge)] === 1 && effort-- > 0,
+      );
       if (found !== undefined) best = found;
     }
     return best;
@@ -92,7 +103,13 @@ export class Digraph {
   }
 
   /** Breadth first. `via` holds the edge by which a node was reached, and is given back as it was: all -1. */
-  #path(from: number, ends: (edge: number) => boolean, via: Int32Array, longest: number, allowed: (edge: number) => boolean): readonly number[] | undefined {
+  #path(
+    from: number,
+    ends: (edge: number) => boolean,
+    via: Int32Array,
+    longest: number,
+    allowed: (edge: number) => boolean,
+  ): readonly number[] | undefined {
     const out = this.outgoing();
     const queue = [from];
     const depth = [0];
@@ -119,7 +136,8 @@ export class Digraph {
 
   #back(from: number, last: number, via: Int32Array): readonly number[] {
     const path = [last];
-    for (let node = this.from(last); node !== from; node = this.from(path.at(-1) as number)) path.push(via[node] as number);
+    for (let node = this.from(last); node !== from; node = this.from(path.at(-1) as number))
+      path.push(via[node] as number);
     return path.reverse();
   }
 

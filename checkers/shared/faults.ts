@@ -41,7 +41,10 @@ export interface FailedFault {
 }
 
 /** The faults of a history, in order of their start. */
-export function faultsOf(history: History): { readonly faults: readonly RecordedFault[]; readonly failed: readonly FailedFault[] } {
+export function faultsOf(history: History): {
+  readonly faults: readonly RecordedFault[];
+  readonly failed: readonly FailedFault[];
+} {
   const { faults, failed } = pairFaults(history.operations);
   return {
     faults: faults.flatMap(({ nemesis, start, stop }): readonly RecordedFault[] => {
@@ -49,23 +52,33 @@ export function faultsOf(history: History): { readonly faults: readonly Recorded
       if (!value.success) return [];
       const { targets = [], grudge = {} } = value.data;
       const { effect, healed } = faultEnd.safeParse(stop?.completion?.value).data ?? {};
-      return [{
-        nemesis,
-        ...hitBy(value.data),
-        targets,
-        grudge,
-        startIndex: start.invoke.index,
-        endIndex: stop?.completion?.index,
-        from: start.completion?.time ?? Infinity,
-        to: stop?.completion?.time ?? Infinity,
-        ending: stop?.invoke.time ?? Infinity,
-        effect,
-        healed,
-      }];
+      return [
+        {
+          nemesis,
+          ...hitBy(value.data),
+          targets,
+          grudge,
+          startIndex: start.invoke.index,
+          endIndex: stop?.completion?.index,
+          from: start.completion?.time ?? Infinity,
+          to: stop?.completion?.time ?? Infinity,
+          ending: stop?.invoke.time ?? Infinity,
+          effect,
+          healed,
+        },
+      ];
     }),
     failed: failed.flatMap((operation) => {
       const { completion } = operation;
-      return completion?.error === undefined ? [] : [{ nemesis: nemesisOf(operation) ?? '', index: completion.index, message: completion.error.message ?? completion.error.code }];
+      return completion?.error === undefined
+        ? []
+        : [
+            {
+              nemesis: nemesisOf(operation) ?? '',
+              index: completion.index,
+              message: completion.error.message ?? completion.error.code,
+            },
+          ];
     }),
   };
 }

@@ -25,7 +25,10 @@ export function outcomesOf(operations: readonly Operation[]): Outcomes {
   return counts;
 }
 
-/** What operations ended with most often, in quotation marks: `"disk full"`, or `mostly "disk full"` if others ended otherwise; undefined: none has an error. */
+/**
+ * What operations ended with most often, in quotation marks: `"disk full"`, or `mostly "disk full"` if others ended
+ * otherwise; undefined: none has an error.
+ */
 export function reasonOf(operations: readonly Operation[]): string | undefined {
   const error = commonestError(operations.map(({ completion }) => completion));
   return error === undefined ? undefined : `${error.count === operations.length ? '' : 'mostly '}"${error.text}"`;
@@ -33,7 +36,10 @@ export function reasonOf(operations: readonly Operation[]): string | undefined {
 
 export function latenciesOf(operations: readonly Operation[]): Latencies | undefined {
   const succeeded = operations.filter(({ completion }) => completion?.type === 'ok');
-  const times = Float64Array.from(succeeded, ({ invoke, completion }) => ((completion?.time ?? invoke.time) - invoke.time) / NS_PER_MS).sort();
+  const times = Float64Array.from(
+    succeeded,
+    ({ invoke, completion }) => ((completion?.time ?? invoke.time) - invoke.time) / NS_PER_MS,
+  ).sort();
   const max = times.at(-1);
   if (max === undefined) return undefined;
   // Nearest rank: the smallest latency that at least the given share of operations did not exceed.
@@ -42,7 +48,10 @@ export function latenciesOf(operations: readonly Operation[]): Latencies | undef
 }
 
 /** Groups by a name, in order of first appearance; what has no name is left out. */
-export function groupBy(operations: readonly Operation[], name: (operation: Operation) => string | undefined): ReadonlyMap<string, readonly Operation[]> {
+export function groupBy(
+  operations: readonly Operation[],
+  name: (operation: Operation) => string | undefined,
+): ReadonlyMap<string, readonly Operation[]> {
   const groups = new Map<string, Operation[]>();
   for (const operation of operations) {
     const of = name(operation);

@@ -41,7 +41,8 @@ describe('a client that changes the types of values is suspected:', () => {
     [
       'register',
       ['0 write 2.5', '0 ok null', '0 read null', '0 ok "2.50"'],
-      'saw "2.50", a text, which was never written; 2.5, a number, was written: does the client return numbers as text?',
+      'saw "2.50", a text, which was never written; 2.5, a number, was written: ' +
+        'does the client return numbers as text?',
     ],
     [
       'register',

@@ -18,8 +18,8 @@ const DONE: Readonly<Record<string, string>> = {
 type Given = (value: unknown) => string | undefined;
 
 /**
- * Adds the likely cause to an anomaly of a history, if there is one besides the system: a client that returns numbers as text makes a right answer look like a value from nowhere.
- * `initial`: the state of a key that was never written.
+ * Adds the likely cause to an anomaly of a history, if there is one besides the system: a client that returns numbers
+ * as text makes a right answer look like a value from nowhere. `initial`: the state of a key that was never written.
  */
 export function typeSlips(
   table: OpTable,
@@ -64,18 +64,25 @@ export function otherTypesOf(value: unknown): readonly unknown[] {
 /** Into the clause that says that the value came from nowhere, or after all. */
 function withCause(message: string, seen: unknown, meant: unknown, how: string): string {
   const named = (value: unknown): string => (value === null ? 'null' : `${showValue(value)}, ${typeOf(value).one}`);
-  const cause = `; ${meant === null ? 'null is another value' : `${named(meant)}, was ${how}`}: ${typeQuestion(seen, meant)}`;
+  const cause =
+    `; ${meant === null ? 'null is another value' : `${named(meant)}, was ${how}`}: ` + `${typeQuestion(seen, meant)}`;
   const clause = `${showValue(seen)}, which was never `;
   const at = message.indexOf(clause);
   const end = message.indexOf('.', at + clause.length);
   if (at < 0 || end < 0) return `${message} Seen was ${named(seen)}${cause}`;
-  return `${message.slice(0, at)}${named(seen)}${message.slice(at + showValue(seen).length, end)}${cause}${message.slice(end + 1)}`;
+  return (
+    `${message.slice(0, at)}${named(seen)}${message.slice(at + showValue(seen).length, end)}${cause}` +
+    `${message.slice(end + 1)}`
+  );
 }
 
 function givenIn(table: OpTable, initial: unknown): Given {
   const { size, names, f, values, argument, argument2 } = table;
   const done = names.map((name) => DONE[name] ?? (name === 'propose' ? 'proposed' : 'written'));
-  /** By value: 1 + the name of an operation that took it. A history may have millions of them, so that only what is made of parts costs more. */
+  /**
+   * By value: 1 + the name of an operation that took it. A history may have millions of them, so that only what is made
+   * of parts costs more.
+   */
   const taken = new Uint8Array(values.size);
   const parts = new Map(partsOf(initial).map((value) => [canonical(value), 'there at first']));
   const add = (value: unknown, how: string): void => {
@@ -95,7 +102,9 @@ function givenIn(table: OpTable, initial: unknown): Given {
   return (value) => parts.get(canonical(value)) ?? done[(taken[values.find(value)] ?? 0) - 1];
 }
 
-/** The operations whose events are given, if their answers tell what the system holds. Rows are in order of invocation. */
+/**
+ * The operations whose events are given, if their answers tell what the system holds. Rows are in order of invocation.
+ */
 function rowsOf(events: readonly number[], { invoked, outcome, names, f }: OpTable): readonly number[] {
   return events.flatMap((event) => {
     let [low, high] = [0, invoked.length];

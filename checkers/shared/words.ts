@@ -16,7 +16,8 @@ export function showValue(value: unknown): string {
 export function showCall({ invoke, completion }: Operation): string {
   const ok = completion?.type === 'ok';
   const argument: unknown = invoke.value;
-  if (invoke.f === 'cas' && Array.isArray(argument) && argument.length === 2) return `cas ${showValue(argument[0])} → ${showValue(argument[1])}`;
+  if (invoke.f === 'cas' && Array.isArray(argument) && argument.length === 2)
+    return `cas ${showValue(argument[0])} → ${showValue(argument[1])}`;
   if (argument === null || argument === undefined) return ok ? `${invoke.f} ${showValue(completion.value)}` : invoke.f;
   const echo = !ok || completion.value === null || canonical(completion.value) === canonical(argument);
   return `${invoke.f} ${showValue(argument)}${echo ? '' : ` → ${showValue(completion.value)}`}`;
@@ -37,11 +38,17 @@ export function showOperation(operation: Operation): string {
   return `${showCall(operation)} (${showSpan(operation)})`;
 }
 
-/** What it means that something was seen whose operation failed, to follow that operation: `had failed with "deadlock", which ...`. */
+/**
+ * What it means that something was seen whose operation failed, to follow that operation:
+ * `had failed with "deadlock", which ...`.
+ */
 export function showRefusal({ completion }: Operation): string {
   const error = completion?.error;
   const why = error === undefined ? '' : ` with "${(error.message ?? error.code).slice(0, ERROR_LENGTH)}"`;
-  return `had failed${why}, which is to say that it took no effect. Either it did all the same, or the client was wrong to call it failed (\`failed\` or \`isDefinite\` of the adapter)`;
+  return (
+    `had failed${why}, which is to say that it took no effect. Either it did all the same, ` +
+    `or the client was wrong to call it failed (\`failed\` or \`isDefinite\` of the adapter)`
+  );
 }
 
 /** Indices of the events of operations, ascending and each once: what an Anomaly points at. */

@@ -21,7 +21,8 @@ export interface Figures extends Outcomes {
 export const stats: Checker = {
   name: 'stats',
   description: [
-    'Counts and latencies by function, outcome and node. Unknown if the history proves nothing: no operation succeeded,',
+    'Counts and latencies by function, outcome and node. Unknown if the history proves nothing: ' +
+      'no operation succeeded,',
     'an operation was tried five times or more and never answered, or nothing was read.',
   ].join(' '),
   judges: 'coverage',
@@ -41,7 +42,9 @@ function check(history: History, { models = [] }: CheckContext): CheckResult {
     completion?.type === 'info' && completion.error?.code !== 'interrupted';
   const doubtful = isCalm ? operations.filter(isDoubtful) : [];
   const inDoubt = doubtful.length === 0 ? '' : `, though there was no fault${because(doubtful)}`;
-  const counts = `${count(total.total, 'operation')}: ${total.ok} ok, ${total.fail} failed, ${total.info + total.open} indeterminate${inDoubt}`;
+  const counts =
+    `${count(total.total, 'operation')}: ${total.ok} ok, ${total.fail} failed, ${total.info + total.open} ` +
+    `indeterminate${inDoubt}`;
   return {
     valid: missing === undefined ? true : 'unknown',
     summary: [missing ?? (unanswered.length > 0 ? unansweredWords(unanswered) : counts), ...unjudgedWords(echoes)].join(
@@ -53,11 +56,17 @@ function check(history: History, { models = [] }: CheckContext): CheckResult {
         message: `${f} was tried ${count(attempts, 'time')} and never succeeded, so it was not tested.`,
         ops: firstOf(own),
       })),
-      ...(doubtful.length === 0 ? [] : [{
-        kind: 'doubt-without-fault',
-        message: `${count(doubtful.length, 'operation')} ended in doubt though there was no fault${because(doubtful)}. Is the database overloaded, or does the adapter leave something open?`,
-        ops: firstOf(doubtful),
-      }]),
+      ...(doubtful.length === 0
+        ? []
+        : [
+            {
+              kind: 'doubt-without-fault',
+              message:
+                `${count(doubtful.length, 'operation')} ended in doubt though there was no ` +
+                `fault${because(doubtful)}. Is the database overloaded, or does the adapter leave something open?`,
+              ops: firstOf(doubtful),
+            },
+          ]),
     ],
     details: {
       total,

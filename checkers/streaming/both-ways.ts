@@ -3,8 +3,8 @@ import type { Contradiction } from './engine.js';
 import { KeyWatch, type Step, type WatchOptions } from './key-watch.js';
 
 /**
- * Watches one key of a model whose answers may be results or mere echoes of the argument, which only the whole history tells: both ways until `judge` says that
- * they are results. A key of any other model is watched one way.
+ * Watches one key of a model whose answers may be results or mere echoes of the argument, which only the whole history
+ * tells: both ways until `judge` says that they are results. A key of any other model is watched one way.
  */
 export class BothWays {
   readonly #model: Model<unknown>;
@@ -38,7 +38,9 @@ export class BothWays {
     this.#found ??= this.#judging.observe(step);
     if (this.#found !== undefined) this.#judging.giveUp('it contradicts itself');
     if (this.#ignoring === undefined) return this.#found;
-    return this.#ignoring.observe(step.type === 'ok' && this.#model.echoes?.includes(step.op.f) === true ? { ...step, result: undefined } : step);
+    return this.#ignoring.observe(
+      step.type === 'ok' && this.#model.echoes?.includes(step.op.f) === true ? { ...step, result: undefined } : step,
+    );
   }
 
   /** From now on answers are results, those of the past too. Gives the contradiction that this brings about. */

@@ -6,7 +6,10 @@ export interface State {
   readonly key: string;
 }
 
-/** An open operation that has taken effect, and the state it took effect in where that decides which answers it may give. */
+/**
+ * An open operation that has taken effect, and the state it took effect in where that decides which answers it may
+ * give.
+ */
 export interface Taken {
   readonly op: Pending;
   readonly before: State | undefined;
@@ -19,8 +22,9 @@ export interface Passed {
 }
 
 /**
- * One way the events so far can have gone: the operations completed are in order and have led to `state`, of the open ones those `taken`
- * have had their effect, and of the crashed ones as many of each kind as `uses` says. Immutable; lists are in order of invocation.
+ * One way the events so far can have gone: the operations completed are in order and have led to `state`, of the open
+ * ones those `taken` have had their effect, and of the crashed ones as many of each kind as `uses` says. Immutable;
+ * lists are in order of invocation.
  */
 export interface Configuration {
   readonly state: State;
@@ -30,9 +34,9 @@ export interface Configuration {
 }
 
 /**
- * Configurations of which none dominates another. One dominates another if it has the same state and the same operations taken in the same
- * states, has passed at least the same states for every open observer, and used at most as many crashed operations of each kind: then
- * whatever the other can go on to do, it can.
+ * Configurations of which none dominates another. One dominates another if it has the same state and the same
+ * operations taken in the same states, has passed at least the same states for every open observer, and used at most as
+ * many crashed operations of each kind: then whatever the other can go on to do, it can.
  */
 export class Antichain {
   readonly #groups = new Map<string, Configuration[]>();

@@ -8,7 +8,10 @@ interface Kind {
   count: number;
 }
 
-/** Operations of unknown outcome. They have no obligation, and each may take effect once at any time to come; configurations tell how many of each kind they have used. */
+/**
+ * Operations of unknown outcome. They have no obligation, and each may take effect once at any time to come;
+ * configurations tell how many of each kind they have used.
+ */
 export class Crashed {
   readonly #kinds = new Map<string, Kind>();
 
@@ -33,11 +36,15 @@ export class Crashed {
     }
   }
 
-  /** Forgets those that have taken effect in every configuration: they are of no account any more. Gives the configurations without them. */
+  /**
+   * Forgets those that have taken effect in every configuration: they are of no account any more. Gives the
+   * configurations without them.
+   */
   settled(configurations: Antichain): Antichain {
     if (this.#kinds.size === 0 || configurations.size === 0) return configurations;
     const everywhere = new Map([...this.#kinds.keys()].map((kind) => [kind, Infinity]));
-    for (const { uses } of configurations) for (const [kind, n] of everywhere) everywhere.set(kind, Math.min(n, uses.get(kind) ?? 0));
+    for (const { uses } of configurations)
+      for (const [kind, n] of everywhere) everywhere.set(kind, Math.min(n, uses.get(kind) ?? 0));
     const common = [...everywhere].filter(([, n]) => n > 0);
     if (common.length === 0) return configurations;
     for (const [kind, n] of common) {
@@ -45,7 +52,8 @@ export class Crashed {
       if (known !== undefined && (known.count -= n) === 0) this.#kinds.delete(kind);
     }
     const settled = new Antichain();
-    for (const configuration of configurations) settled.add({ ...configuration, uses: minus(configuration.uses, common) });
+    for (const configuration of configurations)
+      settled.add({ ...configuration, uses: minus(configuration.uses, common) });
     return settled;
   }
 
@@ -59,7 +67,10 @@ export function plusOne(uses: ReadonlyMap<string, number>, kind: string): Readon
   return new Map(uses).set(kind, (uses.get(kind) ?? 0) + 1);
 }
 
-function minus(uses: ReadonlyMap<string, number>, common: readonly (readonly [string, number])[]): ReadonlyMap<string, number> {
+function minus(
+  uses: ReadonlyMap<string, number>,
+  common: readonly (readonly [string, number])[],
+): ReadonlyMap<string, number> {
   const rest = new Map(uses);
   for (const [kind, n] of common) rest.set(kind, (rest.get(kind) ?? 0) - n);
   for (const [kind, n] of rest) if (n === 0) rest.delete(kind);

@@ -1,4 +1,6 @@
-/** An operation on the key that an engine watches, from its invocation on. An engine tells operations apart by identity. */
+/**
+ * An operation on the key that an engine watches, from its invocation on. An engine tells operations apart by identity.
+ */
 export interface Pending {
   readonly f: string;
   readonly argument: unknown;
@@ -15,8 +17,9 @@ export interface Contradiction {
 }
 
 /**
- * Follows the events of one key. A contradiction is a theorem: the events so far, with open operations free to have happened or not, have no
- * linearization; as that stays so whatever comes, so does the whole history. After a contradiction an engine is asked nothing more.
+ * Follows the events of one key. A contradiction is a theorem: the events so far, with open operations free to have
+ * happened or not, have no linearization; as that stays so whatever comes, so does the whole history. After a
+ * contradiction an engine is asked nothing more.
  */
 export interface Engine {
   invoke(op: Pending): void;

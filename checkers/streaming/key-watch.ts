@@ -20,9 +20,9 @@ export interface WatchOptions {
 }
 
 /**
- * Watches one key: a register by the algorithm for unique values, everything else by a frontier of configurations. Where a register's values repeat within its first
- * events, those are replayed on a frontier, which then knows all that it would have known from the beginning; where they
- * repeat later, the key is given up.
+ * Watches one key: a register by the algorithm for unique values, everything else by a frontier of configurations.
+ * Where a register's values repeat within its first events, those are replayed on a frontier, which then knows all that
+ * it would have known from the beginning; where they repeat later, the key is given up.
  */
 export class KeyWatch {
   readonly #model: Model<unknown>;
@@ -73,7 +73,12 @@ export class KeyWatch {
     const { f, argument } = op;
     if (!Object.hasOwn(this.#model.operations, f)) return `the model has no operation "${f}"`;
     if (type === 'invoke' || type === 'fail') return undefined;
-    return this.#model.complaint?.({ f, argument, known: type === 'ok', result: 'result' in rest ? rest.result : undefined });
+    return this.#model.complaint?.({
+      f,
+      argument,
+      known: type === 'ok',
+      result: 'result' in rest ? rest.result : undefined,
+    });
   }
 
   #fallBack(reason: string): Contradiction | undefined {

@@ -25,7 +25,10 @@ function peakOf<S>(model: string, service: Service<S>, events: number, run: Para
 
 describe('what a monitor holds', () => {
   it('is bounded by the number of clients over 200,000 operations of a register', { timeout: 120_000 }, () => {
-    const { configurations, bytes, last } = peakOf('cas-register', registerService('unique'), 400_000, { clients: 10, seed: 1 });
+    const { configurations, bytes, last } = peakOf('cas-register', registerService('unique'), 400_000, {
+      clients: 10,
+      seed: 1,
+    });
     expect(configurations).toBeLessThan(64);
     expect(bytes).toBeLessThan(32_000);
     expect(last).toMatchObject({ keys: 1, givenUp: 0 });
@@ -34,7 +37,11 @@ describe('what a monitor holds', () => {
   it('grows by no more than a value for each crashed operation', { timeout: 120_000 }, () => {
     const crashes = 0.005;
     const events = 40_000;
-    const { configurations, last } = peakOf('cas-register', registerService('unique'), events, { clients: 10, seed: 2, crashes });
+    const { configurations, last } = peakOf('cas-register', registerService('unique'), events, {
+      clients: 10,
+      seed: 2,
+      crashes,
+    });
     expect(configurations).toBeLessThan(64 + 2 * crashes * events);
     expect(last.givenUp).toBe(0);
   });
@@ -55,7 +62,8 @@ describe('what a monitor holds', () => {
       let index = 0;
       for (let key = 0; key < 100; key++) {
         for (const op of longRun(registerService('unique'), { clients: 3, seed: key, calls: 100 })) {
-          if (monitor.observe({ ...op, key, index, time: index++ }) !== undefined) expect.fail(`a violation at #${op.index}`);
+          if (monitor.observe({ ...op, key, index, time: index++ }) !== undefined)
+            expect.fail(`a violation at #${op.index}`);
         }
       }
       return monitor.watching;

@@ -11,7 +11,10 @@ export interface StreamingOptions {
   readonly initial?: unknown;
   /** Configurations of one key past which it is given up. Default: 4096. */
   readonly maxConfigurations?: number;
-  /** Keys followed at a time; past that, those without open operations that were used least lately are given up. Default: 4096. */
+  /**
+   * Keys followed at a time; past that, those without open operations that were used least lately are given up.
+   * Default: 4096.
+   */
   readonly maxKeys?: number;
 }
 
@@ -29,7 +32,10 @@ export interface Watching {
 }
 
 export interface StreamingMonitor extends HistoryMonitor {
-  /** The next event of the history. The first that makes a linearization impossible gives an anomaly; after that there is nothing more to say. */
+  /**
+   * The next event of the history. The first that makes a linearization impossible gives an anomaly; after that there
+   * is nothing more to say.
+   */
   observe(op: Op): Anomaly | undefined;
   /** Keys that were given up, and why, in words. */
   readonly unfollowed: string | undefined;
@@ -43,11 +49,13 @@ const REASONS_SHOWN = 3;
 const KEY_BYTES = 100;
 
 /**
- * Watches a history event by event and gives an anomaly at the first event at which no linearization exists, whatever open operations come to. It never
- * gives one on a history that has a linearization. Of keys that are not given up it misses none. Memory follows concurrency and crashed operations, not length.
+ * Watches a history event by event and gives an anomaly at the first event at which no linearization exists, whatever
+ * open operations come to. It never gives one on a history that has a linearization. Of keys that are not given up it
+ * misses none. Memory follows concurrency and crashed operations, not length.
  *
- * Answers of the model's `echoes` count as results from the first one on that does not repeat its argument, over all keys; until
- * then each key is watched both ways, so that this costs nothing of the past. As judging them only restricts, an anomaly stays one.
+ * Answers of the model's `echoes` count as results from the first one on that does not repeat its argument, over all
+ * keys; until then each key is watched both ways, so that this costs nothing of the past. As judging them only
+ * restricts, an anomaly stays one.
  */
 export function streamingMonitor(model: Model<unknown>, options: StreamingOptions = {}): StreamingMonitor {
   return new Monitor(model, options);
@@ -66,7 +74,10 @@ class Monitor implements StreamingMonitor {
   #judging: boolean;
   #done = false;
 
-  constructor(model: Model<unknown>, { initial, maxConfigurations = MAX_CONFIGURATIONS, maxKeys = MAX_KEYS }: StreamingOptions) {
+  constructor(
+    model: Model<unknown>,
+    { initial, maxConfigurations = MAX_CONFIGURATIONS, maxKeys = MAX_KEYS }: StreamingOptions,
+  ) {
     this.#model = model;
     this.#initial = initial;
     this.#maxConfigurations = maxConfigurations;
@@ -90,7 +101,10 @@ class Monitor implements StreamingMonitor {
   get unfollowed(): string | undefined {
     const { keys, givenUp, reasons } = this.watching;
     if (givenUp === 0) return undefined;
-    return `${givenUp} of ${count(keys, 'key')} (${listOf(Object.entries(reasons).map(([reason, n]) => `${n}: ${reason}`), REASONS_SHOWN)})`;
+    return `${givenUp} of ${count(keys, 'key')} (${listOf(
+      Object.entries(reasons).map(([reason, n]) => `${n}: ${reason}`),
+      REASONS_SHOWN,
+    )})`;
   }
 
   observe(op: Op): Anomaly | undefined {
@@ -103,7 +117,9 @@ class Monitor implements StreamingMonitor {
     const op: Pending = { f, argument: value, index };
     this.#open.set(process, { op, key });
     if (this.#lost.has(key)) return;
-    const watched = this.#watched.get(key) ?? new BothWays(this.#model, { initial: this.#initial, maxConfigurations: this.#maxConfigurations }, this.#judging);
+    const watched =
+      this.#watched.get(key) ??
+      new BothWays(this.#model, { initial: this.#initial, maxConfigurations: this.#maxConfigurations }, this.#judging);
     // Put in anew, as the one used last.
     this.#watched.delete(key);
     this.#watched.set(key, watched);
@@ -120,7 +136,13 @@ class Monitor implements StreamingMonitor {
     const step: Step = type === 'ok' ? { type, op, result: event.value, index: event.index } : { type, op };
     const watched = this.#watched.get(key);
     let found = this.#anomaly(watched?.observe(step), key, event);
-    if (!this.#judging && type === 'ok' && this.#model.echoes?.includes(op.f) === true && canonical(op.argument) !== canonical(event.value)) found ??= this.#judge(event);
+    if (
+      !this.#judging &&
+      type === 'ok' &&
+      this.#model.echoes?.includes(op.f) === true &&
+      canonical(op.argument) !== canonical(event.value)
+    )
+      found ??= this.#judge(event);
     if (found === undefined) this.#drop(key, watched?.givenUp);
     return found;
   }

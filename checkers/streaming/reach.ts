@@ -8,15 +8,17 @@ export interface Yet {
 
 type Reach = (state: unknown, op: ModelOp, others: Iterable<Yet>) => boolean;
 
-/** By model: whether an operation of known result that does not fit a state can fit one that others lead to from there. */
+/**
+ * By model: whether an operation of known result that does not fit a state can fit one that others lead to from there.
+ */
 const REACH: Readonly<Record<string, Reach>> = {
   counter: totalReach,
   'grow-only-counter': totalReach,
 };
 
 /**
- * False only if the operation fits no state that the others can lead to; then there is no point in letting them take effect before it. It spares
- * the search of all orders of open operations, and decides nothing.
+ * False only if the operation fits no state that the others can lead to; then there is no point in letting them take
+ * effect before it. It spares the search of all orders of open operations, and decides nothing.
  */
 export function mayComeToFit(model: Model<unknown>, state: unknown, op: ModelOp, others: Iterable<Yet>): boolean {
   return REACH[model.name]?.(state, op, others) ?? model.leadsTo?.(state, op) ?? true;

@@ -11,7 +11,8 @@ function recurring(period: number): Machine<unknown> {
   const fold = (value: unknown): unknown => (typeof value === 'number' ? value % period : value);
   return {
     ...unique,
-    draw: (serial) => unique.draw(serial).map(({ f, value }) => ({ f, value: Array.isArray(value) ? value.map(fold) : fold(value) })),
+    draw: (serial) =>
+      unique.draw(serial).map(({ f, value }) => ({ f, value: Array.isArray(value) ? value.map(fold) : fold(value) })),
     edit: (draft, salt) => fold(unique.edit(draft, salt)),
   };
 }

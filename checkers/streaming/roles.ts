@@ -1,7 +1,10 @@
 import type { Model, ModelOp } from '../linearizable/model.js';
 
 /** What a register's operation needs and makes. */
-export type Role = { readonly kind: 'read' } | { readonly kind: 'write'; readonly makes: unknown } | { readonly kind: 'cas'; readonly needs: unknown; readonly makes: unknown };
+export type Role =
+  | { readonly kind: 'read' }
+  | { readonly kind: 'write'; readonly makes: unknown }
+  | { readonly kind: 'cas'; readonly needs: unknown; readonly makes: unknown };
 
 /** Whether the model is a register: the algorithm for unique values applies. */
 export function isRegister(model: Model<unknown>): boolean {
@@ -16,7 +19,9 @@ export function roleOf(model: Model<unknown>, f: string, argument: unknown): Rol
     case 'write':
       return { kind: 'write', makes: argument };
     case 'cas':
-      return Array.isArray(argument) && argument.length === 2 ? { kind: 'cas', needs: argument[0] as unknown, makes: argument[1] as unknown } : undefined;
+      return Array.isArray(argument) && argument.length === 2
+        ? { kind: 'cas', needs: argument[0] as unknown, makes: argument[1] as unknown }
+        : undefined;
     case undefined:
       return undefined;
   }

@@ -2,7 +2,14 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Op } from '../../src/index.js';
 import { modelOf } from '../linearizable/index.js';
-import { counterMachine, historyOf, listMachine, operationsOf, registerMachine, type Machine } from '../testing/arbitrary.js';
+import {
+  counterMachine,
+  historyOf,
+  listMachine,
+  operationsOf,
+  registerMachine,
+  type Machine,
+} from '../testing/arbitrary.js';
 import { bruteForce } from '../testing/brute-force.js';
 import { firstInvalid, reported } from '../testing/prefixes.js';
 
@@ -20,8 +27,22 @@ const PLENTY = 1 << 20;
 /** Nine additions, open at once for the most part. */
 const CROWDED: readonly Op[] = (
   [
-    [1, 'invoke', -2], [3, 'invoke', 0], [100, 'invoke', 1], [101, 'invoke', -2], [102, 'invoke', 2], [1, 'info', -2], [0, 'invoke', 1], [103, 'invoke', 1],
-    [104, 'invoke', 0], [100, 'ok', 1], [103, 'info', 1], [101, 'ok', -1], [0, 'ok', 0], [2, 'invoke', -1], [104, 'ok', -1], [2, 'ok', 1],
+    [1, 'invoke', -2],
+    [3, 'invoke', 0],
+    [100, 'invoke', 1],
+    [101, 'invoke', -2],
+    [102, 'invoke', 2],
+    [1, 'info', -2],
+    [0, 'invoke', 1],
+    [103, 'invoke', 1],
+    [104, 'invoke', 0],
+    [100, 'ok', 1],
+    [103, 'info', 1],
+    [101, 'ok', -1],
+    [0, 'ok', 0],
+    [2, 'invoke', -1],
+    [104, 'ok', -1],
+    [2, 'ok', 1],
   ] as const
 ).map(([process, type, value], index) => ({ index, time: index, process, type, f: 'add', value }));
 
@@ -77,7 +98,10 @@ describe.each(MACHINES)('watching a %s, %s', (model, _kind, machine) => {
 
   it('never blames a correct system', { timeout: 120_000 }, () => {
     const valid = historyOf(opaque, { maxOps: 40, processes: 8, edited: false, spread: 6 });
-    fc.assert(fc.property(valid, (ops) => reported(ops, model).at === -1), { numRuns: 200 });
+    fc.assert(
+      fc.property(valid, (ops) => reported(ops, model).at === -1),
+      { numRuns: 200 },
+    );
   });
 
   it('keeps keys apart', { timeout: 120_000 }, () => {

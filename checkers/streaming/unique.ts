@@ -15,7 +15,10 @@ interface Live {
   block: Block | undefined;
   /** Invocation of the cas that consumed it; -1: none. */
   consumer: number;
-  /** When that was known to have happened: the first completion of an operation that comes after every read of this value. Infinity: never. */
+  /**
+   * When that was known to have happened: the first completion of an operation that comes after every read of this
+   * value. Infinity: never.
+   */
   deadline: number;
 }
 
@@ -32,20 +35,27 @@ const VALUE_BYTES = 300;
 const OPEN_BYTES = 150;
 
 /**
- * Watches a register of unique values: the conditions of Gibbons & Korach (see linearizable/unique.ts), kept up to date event by event. Times are indices of events.
+ * Watches a register of unique values: the conditions of Gibbons & Korach (see linearizable/unique.ts), kept up to date
+ * event by event. Times are indices of events.
  *
- * A block exists from its first completion on, and then has an end `first`, which never changes, and a beginning `last`, which only grows. A prefix
- * is linearizable exactly if every value seen was put by a mutation invoked before and not failed, none is consumed twice, no reader of a
- * value began after the value's deadline, and no two blocks cross: A and B cross if first(A) < last(B) and first(B) < last(A). Only a block whose `last` grows can
- * begin to cross: a block that is born by a completion has its `first` after every invocation there is. Operations that are open or crashed count as soon as their value is seen.
+ * A block exists from its first completion on, and then has an end `first`, which never changes, and a beginning
+ * `last`, which only grows. A prefix is linearizable exactly if every value seen was put by a mutation invoked before
+ * and not failed, none is consumed twice, no reader of a value began after the value's deadline, and no two blocks
+ * cross: A and B cross if first(A) < last(B) and first(B) < last(A). Only a block whose `last` grows can begin to
+ * cross: a block that is born by a completion has its `first` after every invocation there is. Operations that are open
+ * or crashed count as soon as their value is seen.
  *
- * What is forgotten. Let e be the earliest invocation of an open operation, so that whatever completes later began at e or after.
+ * What is forgotten. Let e be the earliest invocation of an open operation, so that whatever completes later began at e
+ * or after.
  * - A value whose deadline is before e: every later reader would begin after the deadline.
- * - A block B for which some A has first(A) < e and last(A) > first(B): a later member of B would make last(B) >= e > first(A), so that the two cross.
- * So whoever sees a forgotten value later is a contradiction, just as one that nobody put. Nor is B missed as a partner: a block that could come to cross B has its
- * `first` before last(B), and so it exists when B goes; if last(B) <= last(A) then A tells that it goes too; otherwise, as A and B do
- * not cross, last(B) <= first(A) < e, and since first(B) < last(A) < last(B) it goes by B itself. Blocks are judged together, before any is removed.
- * What stays are blocks whose first completion is after e, and blocks that were all open at one time: as many as there are clients, and the values of the time that the slowest operation takes.
+ * - A block B for which some A has first(A) < e and last(A) > first(B): a later member of B would make last(B) >= e >
+ *   first(A), so that the two cross.
+ * So whoever sees a forgotten value later is a contradiction, just as one that nobody put. Nor is B missed as a
+ * partner: a block that could come to cross B has its `first` before last(B), and so it exists when B goes; if last(B)
+ * <= last(A) then A tells that it goes too; otherwise, as A and B do not cross, last(B) <= first(A) < e, and since
+ * first(B) < last(A) < last(B) it goes by B itself. Blocks are judged together, before any is removed. What stays are
+ * blocks whose first completion is after e, and blocks that were all open at one time: as many as there are clients,
+ * and the values of the time that the slowest operation takes.
  *
  * A value that is put again after it was forgotten is another value to all that is open, and so no repetition.
  */
@@ -82,14 +92,20 @@ export class UniqueEngine implements Engine {
       this.#open.set(op, undefined);
       return;
     }
-    if (this.#live.has(identity(role.makes))) return this.#giveUp('a value was written again while it might still be seen from before');
+    if (this.#live.has(identity(role.makes)))
+      return this.#giveUp('a value was written again while it might still be seen from before');
     this.#open.set(op, this.#admit(role.makes, op.index, role.kind === 'cas' ? { value: role.needs } : undefined));
   }
 
   ok(op: Pending, result: unknown, index: number): Contradiction | undefined {
     if (this.#givenUp !== undefined) return undefined;
     const made = this.#open.get(op);
-    const found = made === undefined ? this.#see(result ?? null, op, index) : made.block === undefined ? this.#happen(made, index) : undefined;
+    const found =
+      made === undefined
+        ? this.#see(result ?? null, op, index)
+        : made.block === undefined
+          ? this.#happen(made, index)
+          : undefined;
     this.#close(op);
     return found;
   }
@@ -98,7 +114,13 @@ export class UniqueEngine implements Engine {
     const made = this.#open.get(op);
     this.#close(op);
     if (made === undefined) return undefined;
-    if (made.block !== undefined) return { message: `${op.f} ${showValue(op.argument)} (#${op.index}) failed, but its value ${showValue(made.value)} had been seen`, ops: [op.index] };
+    if (made.block !== undefined)
+      return {
+        message:
+          `${op.f} ${showValue(op.argument)} (#${op.index}) failed, ` +
+          `but its value ${showValue(made.value)} had been seen`,
+        ops: [op.index],
+      };
     this.#live.delete(identity(made.value));
     return undefined;
   }
@@ -111,8 +133,20 @@ export class UniqueEngine implements Engine {
   #see(value: unknown, op: Pending, index: number): Contradiction | undefined {
     const live = this.#live.get(identity(value));
     const what = `${op.f} ${showValue(value)} (#${op.index}–#${index})`;
-    if (live === undefined) return { message: `${what}: no operation that this one may have seen put that value: it was never written, its write failed, or it had been overwritten for certain before this began`, ops: [op.index] };
-    if (op.index > live.deadline) return { message: `${what} began after that value was gone: a cas (#${live.consumer}) had replaced it by #${live.deadline}`, ops: [live.consumer, live.deadline, op.index] };
+    if (live === undefined)
+      return {
+        message:
+          `${what}: no operation that this one may have seen put that value: it was never written, its write failed, ` +
+          'or it had been overwritten for certain before this began',
+        ops: [op.index],
+      };
+    if (op.index > live.deadline)
+      return {
+        message:
+          `${what} began after that value was gone: ` +
+          `a cas (#${live.consumer}) had replaced it by #${live.deadline}`,
+        ops: [live.consumer, live.deadline, op.index],
+      };
     const unseen = live.block === undefined ? this.#happen(live, index) : undefined;
     return unseen ?? (live.block === undefined ? undefined : this.#join(live.block, op.index, what));
   }
@@ -122,7 +156,11 @@ export class UniqueEngine implements Engine {
     const chain: Live[] = [];
     let root = seen;
     while (root.block === undefined) {
-      if (chain.includes(root)) return { message: `the cas that began at #${root.index} could only follow itself`, ops: chain.map((live) => live.index) };
+      if (chain.includes(root))
+        return {
+          message: `the cas that began at #${root.index} could only follow itself`,
+          ops: chain.map((live) => live.index),
+        };
       chain.push(root);
       if (root.needs === undefined) break;
       const source = this.#consume(root, root.needs.value, index);
@@ -142,8 +180,18 @@ export class UniqueEngine implements Engine {
   #consume(cas: Live, value: unknown, index: number): Live | Contradiction {
     const live = this.#live.get(identity(value));
     const what = `cas ${showValue(value)} → ${showValue(cas.value)} (#${cas.index}) must have happened by #${index}`;
-    if (live === undefined) return { message: `${what}, but no operation that it may have seen put ${showValue(value)}: it was never written, its write failed, or it had been overwritten for certain`, ops: [cas.index] };
-    if (live.consumer >= 0) return { message: `${what}, but another cas (#${live.consumer}) had taken the same value, which was written once`, ops: [live.consumer, cas.index] };
+    if (live === undefined)
+      return {
+        message:
+          `${what}, but no operation that it may have seen put ${showValue(value)}: it was never written, ` +
+          'its write failed, or it had been overwritten for certain',
+        ops: [cas.index],
+      };
+    if (live.consumer >= 0)
+      return {
+        message: `${what}, but another cas (#${live.consumer}) had taken the same value, which was written once`,
+        ops: [live.consumer, cas.index],
+      };
     live.consumer = cas.index;
     live.deadline = index;
     return live;
@@ -157,7 +205,10 @@ export class UniqueEngine implements Engine {
       if (other === block || other.last <= block.first || other.first >= block.last) continue;
       const ops = [block.first, block.last, other.first, other.last].filter((event) => event >= 0);
       return {
-        message: `${what}: its value had been there by #${Math.max(0, block.first)} and still was at #${block.last}, but another value had been there by #${Math.max(0, other.first)} and still was at #${other.last}: each would have to be wholly before the other`,
+        message:
+          `${what}: its value had been there by #${Math.max(0, block.first)} and still was at #${block.last}, ` +
+          `but another value had been there by #${Math.max(0, other.first)} and still was at #${other.last}: ` +
+          'each would have to be wholly before the other',
         ops,
       };
     }

@@ -6,8 +6,9 @@ import type { AnyModel } from '../linearizable/models/index.js';
 const ONE_IN = 4;
 
 /**
- * The same histories with some answers changed to others that the model takes: the argument, as Jepsen's clients write it down, nothing, yes or no, a number, or what
- * another operation was told. So they also hold answers that no machine gives.
+ * The same histories with some answers changed to others that the model takes: the argument, as Jepsen's clients write
+ * it down, nothing, yes or no, a number, or what another operation was told. So they also hold answers that no machine
+ * gives.
  */
 export function withAnyAnswers(histories: fc.Arbitrary<readonly Op[]>, model: AnyModel): fc.Arbitrary<readonly Op[]> {
   return histories.chain((ops) =>

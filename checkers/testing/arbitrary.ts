@@ -19,39 +19,71 @@ export interface Machine<S> {
   readonly edit: (draft: Draft, salt: number) => unknown;
 }
 
-/** Weights of what can become of an operation: it may succeed, be lost after or before taking effect, or never complete. */
+/**
+ * Weights of what can become of an operation: it may succeed, be lost after or before taking effect, or never complete.
+ */
 const FATES = fc.constantFrom('ok', 'ok', 'ok', 'ok', 'ok', 'ok', 'applied-info', 'lost-info', 'applied-none', 'fail');
 
 /**
- * Histories of a machine: an execution in which every operation takes effect (or not) at one instant, seen from outside with wide intervals; and,
- * if `edited`, one result changed, or one call that failed made a success. Unedited ones are linearizable by construction.
+ * Histories of a machine: an execution in which every operation takes effect (or not) at one instant, seen from outside
+ * with wide intervals; and, if `edited`, one result changed, or one call that failed made a success. Unedited ones are
+ * linearizable by construction.
  */
-export function historyOf<S>(machine: Machine<S>, options: { readonly maxOps: number; readonly processes: number; readonly edited: boolean; /** How far an interval reaches beyond its instant, in operations. */ readonly spread?: number }): fc.Arbitrary<readonly Op[]> {
+export function historyOf<S>(
+  machine: Machine<S>,
+  options: {
+    readonly maxOps: number;
+    readonly processes: number;
+    readonly edited: boolean;
+    /** How far an interval reaches beyond its instant, in operations. */ readonly spread?: number;
+  },
+): fc.Arbitrary<readonly Op[]> {
   const reach = fc.nat({ max: options.spread ?? 3 });
   const call = fc.record({ fate: FATES, process: fc.nat({ max: options.processes - 1 }), before: reach, after: reach });
   return fc
     .array(call, { minLength: 1, maxLength: options.maxOps })
-    .chain((calls) => fc.record({ calls: fc.constant(calls), asks: fc.tuple(...calls.map((_, i) => machine.draw(i + 1))), edit: fc.nat(), salt: fc.nat({ max: 7 }) }))
+    .chain((calls) =>
+      fc.record({
+        calls: fc.constant(calls),
+        asks: fc.tuple(...calls.map((_, i) => machine.draw(i + 1))),
+        edit: fc.nat(),
+        salt: fc.nat({ max: 7 }),
+      }),
+    )
     .map(({ calls, asks, edit, salt }) => {
       let state = machine.init;
       const drafts = asks.map((ask, i): Draft => {
         const fate = calls[i]?.fate ?? 'ok';
         const applied = fate === 'fail' || fate === 'lost-info' ? undefined : machine.apply(state, ask.f, ask.value);
         if (applied !== undefined) state = applied.state;
-        const outcome = fate === 'lost-info' || fate === 'applied-info' ? 'info' : fate === 'applied-none' ? 'none' : applied === undefined ? 'fail' : 'ok';
+        const outcome =
+          fate === 'lost-info' || fate === 'applied-info'
+            ? 'info'
+            : fate === 'applied-none'
+              ? 'none'
+              : applied === undefined
+                ? 'fail'
+                : 'ok';
         return { ...ask, result: applied?.result, outcome };
       });
       const refused = (i: number): boolean => drafts[i]?.outcome === 'fail' && calls[i]?.fate === 'ok';
       const known = drafts.flatMap((draft, i) => (draft.outcome === 'ok' || refused(i) ? i : []));
       const at = known[edit % Math.max(1, known.length)];
-      const changed = (draft: Draft, i: number): Draft => (refused(i) ? { ...draft, outcome: 'ok', result: draft.value } : { ...draft, result: machine.edit(draft, salt) });
+      const changed = (draft: Draft, i: number): Draft =>
+        refused(i) ? { ...draft, outcome: 'ok', result: draft.value } : { ...draft, result: machine.edit(draft, salt) };
       const result = drafts.map((draft, i) => (options.edited && i === at ? changed(draft, i) : draft));
       return eventsOf(result, calls);
     });
 }
 
-/** Widens the instant i of operation i to an interval and makes events of it; a process that is busy is replaced by a fresh one. */
-function eventsOf(drafts: readonly Draft[], calls: readonly { readonly process: number; readonly before: number; readonly after: number }[]): readonly Op[] {
+/**
+ * Widens the instant i of operation i to an interval and makes events of it; a process that is busy is replaced by a
+ * fresh one.
+ */
+function eventsOf(
+  drafts: readonly Draft[],
+  calls: readonly { readonly process: number; readonly before: number; readonly after: number }[],
+): readonly Op[] {
   const ends = drafts.flatMap((draft, i) => {
     const { before = 0, after = 0 } = calls[i] ?? {};
     const begin = { at: i - before - 0.25, i, end: false };
@@ -82,7 +114,8 @@ export function operationsOf(ops: readonly Op[]): readonly Operation[] {
 export function registerMachine(values: 'unique' | 'small'): Machine<unknown> {
   const small = fc.constantFrom<unknown>(null, 1, 2, 'x');
   const fresh = (serial: number): fc.Arbitrary<unknown> => (values === 'unique' ? fc.constant(serial) : small);
-  const seen = (serial: number): fc.Arbitrary<unknown> => (values === 'unique' ? fc.nat({ max: serial }).map((n) => (n === 0 ? null : n)) : small);
+  const seen = (serial: number): fc.Arbitrary<unknown> =>
+    values === 'unique' ? fc.nat({ max: serial }).map((n) => (n === 0 ? null : n)) : small;
   return {
     init: null,
     draw: (serial) =>
@@ -97,14 +130,16 @@ export function registerMachine(values: 'unique' | 'small'): Machine<unknown> {
       const [from, to] = value as readonly unknown[];
       return from === state ? { result: value, state: to } : undefined;
     },
-    edit: ({ f, result }, salt) => (f === 'read' ? (values === 'unique' ? (salt === 0 ? null : salt) : [null, 1, 2, 'x'][salt % 4]) : result),
+    edit: ({ f, result }, salt) =>
+      f === 'read' ? (values === 'unique' ? (salt === 0 ? null : salt) : [null, 1, 2, 'x'][salt % 4]) : result,
   };
 }
 
 /** Lists with unique elements; appends answer the new length. */
 export const listMachine: Machine<readonly number[]> = {
   init: [],
-  draw: (serial) => fc.oneof(fc.constant({ f: 'read', value: null }), fc.constant({ f: 'append', value: 100 + serial })),
+  draw: (serial) =>
+    fc.oneof(fc.constant({ f: 'read', value: null }), fc.constant({ f: 'append', value: 100 + serial })),
   apply: (state, f, value) => {
     if (f === 'read') return { result: state, state };
     const next = [...state, value as number];
@@ -124,8 +159,13 @@ export const listMachine: Machine<readonly number[]> = {
 export function counterMachine(amounts: fc.Arbitrary<number>): Machine<number> {
   return {
     init: 0,
-    draw: () => fc.oneof(fc.constant({ f: 'read', value: null }), amounts.map((value) => ({ f: 'add', value }))),
-    apply: (state, f, value) => (f === 'read' ? { result: state, state } : { result: state + (value as number), state: state + (value as number) }),
+    draw: () =>
+      fc.oneof(
+        fc.constant({ f: 'read', value: null }),
+        amounts.map((value) => ({ f: 'add', value })),
+      ),
+    apply: (state, f, value) =>
+      f === 'read' ? { result: state, state } : { result: state + (value as number), state: state + (value as number) },
     edit: ({ result }, salt) => (result as number) + salt - 3,
   };
 }

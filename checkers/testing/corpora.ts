@@ -1,7 +1,10 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
-/** Folder of recorded histories with known verdicts. It lies beside the repository; where it is absent, tests that need it are skipped and say so. */
+/**
+ * Folder of recorded histories with known verdicts. It lies beside the repository; where it is absent, tests that need
+ * it are skipped and say so.
+ */
 const DATA = fileURLToPath(new URL('../../../shared/data/', import.meta.url));
 
 /** Whether the recorded histories are there. */

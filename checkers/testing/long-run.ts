@@ -27,8 +27,9 @@ export interface LongRun {
 }
 
 /**
- * The events of a correct service, one by one: of the clients one drawn from the seed goes one step: it invokes, its operation takes effect, it
- * gets the answer, or it crashes and comes back as another process. Ends when all operations have completed, and returns the state of the service.
+ * The events of a correct service, one by one: of the clients one drawn from the seed goes one step: it invokes, its
+ * operation takes effect, it gets the answer, or it crashes and comes back as another process. Ends when all operations
+ * have completed, and returns the state of the service.
  */
 export function* longRun<S>(
   service: Service<S>,
@@ -37,7 +38,14 @@ export function* longRun<S>(
   const random = Random.fromSeed(seed);
   const all = Array.from({ length: clients }, (_, process): Client => ({ process, call: undefined, done: undefined }));
   let [index, serial, fresh, state] = [0, 0, clients, service.init];
-  const event = ({ process }: Client, type: Op['type'], f: string, value: unknown): Op => ({ index, time: index++, process, type, f, value });
+  const event = ({ process }: Client, type: Op['type'], f: string, value: unknown): Op => ({
+    index,
+    time: index++,
+    process,
+    type,
+    f,
+    value,
+  });
   for (;;) {
     const client = all[random.int(clients)] as Client;
     const { call, done } = client;
@@ -68,7 +76,9 @@ export function registerService(values: number | 'unique'): Service<unknown> {
     ask: (serial, state, random) => {
       const kind = random.int(3);
       if (kind === 0) return { f: 'read', value: null };
-      return kind === 1 ? { f: 'write', value: value(serial, random) } : { f: 'cas', value: [state, value(serial, random)] };
+      return kind === 1
+        ? { f: 'write', value: value(serial, random) }
+        : { f: 'cas', value: [state, value(serial, random)] };
     },
     answer: (state, f, value) => {
       if (f === 'read') return { result: state, state };
@@ -82,18 +92,24 @@ export function registerService(values: number | 'unique'): Service<unknown> {
 /** A counter; additions answer the new total. */
 export const counterService: Service<number> = {
   init: 0,
-  ask: (_serial, _state, random) => (random.int(5) < 2 ? { f: 'read', value: null } : { f: 'add', value: 1 + random.int(5) }),
-  answer: (state, f, value) => (f === 'read' ? { result: state, state } : { result: state + (value as number), state: state + (value as number) }),
+  ask: (_serial, _state, random) =>
+    random.int(5) < 2 ? { f: 'read', value: null } : { f: 'add', value: 1 + random.int(5) },
+  answer: (state, f, value) =>
+    f === 'read' ? { result: state, state } : { result: state + (value as number), state: state + (value as number) },
 };
 
 /** A list of unique elements; appends answer the new length. */
 export const listService: Service<readonly number[]> = {
   init: [],
   ask: (serial, _state, random) => (random.int(5) < 2 ? { f: 'read', value: null } : { f: 'append', value: serial }),
-  answer: (state, f, value) => (f === 'read' ? { result: state, state } : { result: state.length + 1, state: [...state, value as number] }),
+  answer: (state, f, value) =>
+    f === 'read' ? { result: state, state } : { result: state.length + 1, state: [...state, value as number] },
 };
 
-/** A string that grows by `letters` different texts, or by texts that are never used twice, and is replaced now and then. */
+/**
+ * A string that grows by `letters` different texts, or by texts that are never used twice, and is replaced now and
+ * then.
+ */
 export function stringService(letters: number | 'unique'): Service<string> {
   return {
     init: '',

@@ -7,13 +7,21 @@ type Call = { readonly f: string; readonly value: unknown };
 const call = (f: string, value: unknown = null): fc.Arbitrary<Call> => fc.constant({ f, value });
 
 /** Histories of a machine in which up to a third of the answers are changed. */
-export function wildHistoryOf<S>(machine: Machine<S>, options: { readonly maxOps: number; readonly processes: number }): fc.Arbitrary<readonly Op[]> {
+export function wildHistoryOf<S>(
+  machine: Machine<S>,
+  options: { readonly maxOps: number; readonly processes: number },
+): fc.Arbitrary<readonly Op[]> {
   const salts = fc.array(fc.nat({ max: 23 }), { minLength: 2 * options.maxOps, maxLength: 2 * options.maxOps });
   return fc.tuple(historyOf(machine, { ...options, edited: false, spread: 4 }), salts).map(([ops, salt]) =>
     ops.map((op, i): Op => {
-      const asked = ops.findLast((other) => other.index < op.index && other.process === op.process && other.type === 'invoke');
+      const asked = ops.findLast(
+        (other) => other.index < op.index && other.process === op.process && other.type === 'invoke',
+      );
       if (op.type !== 'ok' || (salt[i] ?? 8) > 7) return op;
-      return { ...op, value: machine.edit({ f: op.f, value: asked?.value, result: op.value, outcome: 'ok' }, salt[i] ?? 0) };
+      return {
+        ...op,
+        value: machine.edit({ f: op.f, value: asked?.value, result: op.value, outcome: 'ok' }, salt[i] ?? 0),
+      };
     }),
   );
 }
@@ -61,7 +69,10 @@ export const consensusMachine: Machine<number | null> = {
   edit: ({ value }, salt) => (salt < 4 ? value : 1 + (salt % 5)),
 };
 
-/** Sets to which numbers are added, some more than once, and which are read as a whole. An addition tells whether the number was new. */
+/**
+ * Sets to which numbers are added, some more than once, and which are read as a whole. An addition tells whether the
+ * number was new.
+ */
 export const readSetMachine: Machine<readonly number[]> = {
   init: [],
   draw: (serial) =>
@@ -88,7 +99,10 @@ export const readSetMachine: Machine<readonly number[]> = {
 export const memberSetMachine: Machine<readonly number[]> = {
   init: [],
   draw: () =>
-    fc.record({ f: fc.constantFrom('add', 'remove', 'contains', 'contains', 'contains'), value: fc.constantFrom(1, 2, 2, 2) }),
+    fc.record({
+      f: fc.constantFrom('add', 'remove', 'contains', 'contains', 'contains'),
+      value: fc.constantFrom(1, 2, 2, 2),
+    }),
   apply: (set, f, value) => {
     const element = value as number;
     const there = set.includes(element);
@@ -108,14 +122,20 @@ export const mutexMachine: Machine<boolean> = {
 };
 
 /** Locks that grant tokens; a release names its token, or it may do without. */
-export function fencedMachine(releases: 'named' | 'either'): Machine<{ readonly token: number | null; readonly last: number }> {
+export function fencedMachine(
+  releases: 'named' | 'either',
+): Machine<{ readonly token: number | null; readonly last: number }> {
   const named = (serial: number): fc.Arbitrary<Call> => call('release', Math.ceil(serial / 2));
   return {
     init: { token: null, last: 0 },
-    draw: (serial) => fc.oneof(call('acquire'), named(serial), releases === 'named' ? named(serial - 1) : call('release')),
+    draw: (serial) =>
+      fc.oneof(call('acquire'), named(serial), releases === 'named' ? named(serial - 1) : call('release')),
     apply: ({ token, last }, f, value) => {
-      if (f === 'acquire') return token === null ? { result: last + 1, state: { token: last + 1, last: last + 1 } } : undefined;
-      return token === null || (value !== null && value !== token) ? undefined : { result: value, state: { token: null, last } };
+      if (f === 'acquire')
+        return token === null ? { result: last + 1, state: { token: last + 1, last: last + 1 } } : undefined;
+      return token === null || (value !== null && value !== token)
+        ? undefined
+        : { result: value, state: { token: null, last } };
     },
     edit: ({ f, result }, salt) => (f === 'acquire' ? salt : result),
   };
@@ -134,7 +154,10 @@ export const txnMachine: Machine<Readonly<Record<string, number | null>>> = {
   init: { x: null, y: null },
   draw: (serial) => {
     const key = fc.constantFrom('x', 'y');
-    const micro = fc.oneof(key.map((name) => ['r', name, null]), fc.tuple(key, fc.nat({ max: 1 })).map(([name, i]) => ['w', name, 2 * serial + i]));
+    const micro = fc.oneof(
+      key.map((name) => ['r', name, null]),
+      fc.tuple(key, fc.nat({ max: 1 })).map(([name, i]) => ['w', name, 2 * serial + i]),
+    );
     return fc.array(micro, { minLength: 1, maxLength: 2 }).map((value) => ({ f: 'txn', value }));
   },
   apply: (registers, _, value) => {
@@ -145,7 +168,12 @@ export const txnMachine: Machine<Readonly<Record<string, number | null>>> = {
     });
     return { result, state };
   },
-  edit: ({ result }, salt) => (result as readonly (readonly unknown[])[]).map(([f, key, value]) => [f, key, f === 'r' ? (salt === 0 ? null : salt + 1) : value]),
+  edit: ({ result }, salt) =>
+    (result as readonly (readonly unknown[])[]).map(([f, key, value]) => [
+      f,
+      key,
+      f === 'r' ? (salt === 0 ? null : salt + 1) : value,
+    ]),
 };
 
 /** Locks of two owners. */
@@ -162,7 +190,13 @@ export const ownerMachine: Machine<number | null> = {
 /** Transactions on two lists of unique elements. */
 export const listTxnMachine: Machine<Readonly<Record<string, readonly number[]>>> = {
   init: {},
-  draw: (serial) => fc.array(fc.record({ reads: fc.boolean(), key: fc.constantFrom('x', 'y') }), { minLength: 1, maxLength: 2 }).map((micros) => ({ f: 'txn', value: micros.map(({ reads, key }, i) => (reads ? ['r', key, null] : ['append', key, 10 * serial + i])) })),
+  draw: (serial) =>
+    fc
+      .array(fc.record({ reads: fc.boolean(), key: fc.constantFrom('x', 'y') }), { minLength: 1, maxLength: 2 })
+      .map((micros) => ({
+        f: 'txn',
+        value: micros.map(({ reads, key }, i) => (reads ? ['r', key, null] : ['append', key, 10 * serial + i])),
+      })),
   apply: (state, _f, value) => {
     let lists = state;
     const result = (value as readonly (readonly [string, string, number | null])[]).map(([f, key, element]) => {
@@ -174,15 +208,25 @@ export const listTxnMachine: Machine<Readonly<Record<string, readonly number[]>>
     return { result, state: lists };
   },
   edit: ({ result }, salt) => {
-    const other = (list: readonly number[]): readonly number[] => (salt % 3 === 0 ? list.slice(0, -1) : salt % 3 === 1 ? list.toReversed() : [...list, 10 * (salt + 1)]);
-    return (result as readonly (readonly [string, string, unknown])[]).map(([f, key, list]) => [f, key, f === 'r' ? other(list as readonly number[]) : list]);
+    const other = (list: readonly number[]): readonly number[] =>
+      salt % 3 === 0 ? list.slice(0, -1) : salt % 3 === 1 ? list.toReversed() : [...list, 10 * (salt + 1)];
+    return (result as readonly (readonly [string, string, unknown])[]).map(([f, key, list]) => [
+      f,
+      key,
+      f === 'r' ? other(list as readonly number[]) : list,
+    ]);
   },
 };
 
 /** Strings that are put, grown and read. Few letters, so that a string can come about in several ways. */
 export const stringMachine: Machine<string> = {
   init: '',
-  draw: () => fc.oneof({ weight: 3, arbitrary: call('get') }, { weight: 3, arbitrary: fc.constantFrom('a', 'b').map((value) => ({ f: 'append', value })) }, { weight: 1, arbitrary: fc.constantFrom('', 'a').map((value) => ({ f: 'put', value })) }),
+  draw: () =>
+    fc.oneof(
+      { weight: 3, arbitrary: call('get') },
+      { weight: 3, arbitrary: fc.constantFrom('a', 'b').map((value) => ({ f: 'append', value })) },
+      { weight: 1, arbitrary: fc.constantFrom('', 'a').map((value) => ({ f: 'put', value })) },
+    ),
   apply: (state, f, value) => {
     if (f === 'get') return { result: state, state };
     return { result: null, state: f === 'put' ? (value as string) : state + (value as string) };

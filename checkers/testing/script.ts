@@ -1,6 +1,9 @@
 import { History, parseJson, type CheckContext, type Op } from '../../src/index.js';
 
-/** Events from lines `process f json` (an invocation) or `process ok|fail|info json`; the time of event i is i milliseconds. */
+/**
+ * Events from lines `process f json` (an invocation) or `process ok|fail|info json`; the time of event i is i
+ * milliseconds.
+ */
 export function script(...lines: readonly string[]): readonly Op[] {
   const asked = new Map<number, string>();
   return lines.map((line, index) => {
@@ -8,7 +11,14 @@ export function script(...lines: readonly string[]): readonly Op[] {
     const completes = word === 'ok' || word === 'fail' || word === 'info';
     if (!completes) asked.set(Number(process), word);
     const f = asked.get(Number(process)) ?? '';
-    return { index, time: index * 1e6, process: Number(process), type: completes ? word : 'invoke', f, value: parseJson(json) };
+    return {
+      index,
+      time: index * 1e6,
+      process: Number(process),
+      type: completes ? word : 'invoke',
+      f,
+      value: parseJson(json),
+    };
   });
 }
 
@@ -18,4 +28,10 @@ export function history(...events: readonly (Omit<Op, 'index'> & { readonly inde
 }
 
 /** A context with limits that tests do not meet. */
-export const CONTEXT: CheckContext = { timeLimitMs: 20_000, memoryLimitBytes: 2 ** 29, nodes: [], nemeses: [], livenessBoundMs: 1000 };
+export const CONTEXT: CheckContext = {
+  timeLimitMs: 20_000,
+  memoryLimitBytes: 2 ** 29,
+  nodes: [],
+  nemeses: [],
+  livenessBoundMs: 1000,
+};

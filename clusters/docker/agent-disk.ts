@@ -1,5 +1,13 @@
 import type Docker from 'dockerode';
-import { FaultlineError, messageOf, waitUntil, type Clock, type Disk, type DiskFault, type DiskFile } from '../../src/index.js';
+import {
+  FaultlineError,
+  messageOf,
+  waitUntil,
+  type Clock,
+  type Disk,
+  type DiskFault,
+  type DiskFile,
+} from '../../src/index.js';
 import type { AgentClient } from '../shared/agent/client.js';
 import { ignoringGone, reasonOf, withDeadline } from './deadline.js';
 import { labelsOf } from './labels.js';
@@ -7,8 +15,13 @@ import { demultiplexed } from './program/container.js';
 
 const ATTACH_MS = 5000;
 const SYNCS = 'fsync,fdatasync';
-/** Attaches to every process that there is, but for this one, whose process strace takes over. It says first which these are. Without subshells: they would be found too. */
-const TRACE_ALL = 'for p in /proc/[0-9]*; do p=${p#/proc/}; [ "$p" = $$ ] || { told="$told $p"; set -- "$@" -p "$p"; }; done; echo "tracing$told" >&2; exec strace "$@"';
+/**
+ * Attaches to every process that there is, but for this one, whose process strace takes over. It says first which these
+ * are. Without subshells: they would be found too.
+ */
+const TRACE_ALL =
+  'for p in /proc/[0-9]*; do p=${p#/proc/}; [ "$p" = $$ ] || { told="$told $p"; set -- "$@" -p "$p"; }; done; ' +
+  'echo "tracing$told" >&2; exec strace "$@"';
 
 export interface AgentDiskSpec {
   readonly docker: Docker;
@@ -22,7 +35,10 @@ export interface AgentDiskSpec {
   readonly program: () => string | undefined;
 }
 
-/** A node's data volume, reached by the agent in its holder; slow and failing fsync by strace in a container that joins the program's process namespace. */
+/**
+ * A node's data volume, reached by the agent in its holder; slow and failing fsync by strace in a container that joins
+ * the program's process namespace.
+ */
 export class AgentDisk implements Disk {
   readonly #spec: AgentDiskSpec;
 
@@ -61,7 +77,13 @@ export class AgentDisk implements Disk {
       filled = `${(await agent.fill()).ballastBytes} of ballast`;
     } catch (error) {
       // The answer may be lost and the disk full all the same.
-      if (await agent.free().then(() => true, () => false)) throw error;
+      if (
+        await agent.free().then(
+          () => true,
+          () => false,
+        )
+      )
+        throw error;
       filled = `ballast (how much is not known: ${messageOf(error)})`;
     }
     let end: { readonly observed: boolean; readonly evidence: string } | undefined;
@@ -70,14 +92,21 @@ export class AgentDisk implements Disk {
       end: async () => {
         if (end !== undefined) return end;
         const { wasFull } = await agent.free();
-        end = { observed: wasFull, evidence: wasFull ? `no byte was free beside ${filled}` : 'there was space again before it ended' };
+        end = {
+          observed: wasFull,
+          evidence: wasFull ? `no byte was free beside ${filled}` : 'there was space again before it ended',
+        };
         return end;
       },
     };
   }
 
   async slow(delayMs: number): Promise<DiskFault> {
-    return this.#trace(`delay_enter=${Math.round(delayMs)}ms`, 'DELAYED', (calls) => `${calls} calls of fsync took ${delayMs} ms longer`);
+    return this.#trace(
+      `delay_enter=${Math.round(delayMs)}ms`,
+      'DELAYED',
+      (calls) => `${calls} calls of fsync took ${delayMs} ms longer`,
+    );
   }
 
   async failSync(): Promise<DiskFault> {
@@ -88,24 +117,49 @@ export class AgentDisk implements Disk {
     const { docker, runId, node, image, clock } = this.#spec;
     const program = this.#spec.program();
     if (program === undefined) throw new FaultlineError('not-running', `${node}: its program does not run`);
-    const container = await withDeadline(`${node}: making the tracer`, docker.createContainer({
-      Image: image,
-      Entrypoint: [],
-      Cmd: ['sh', '-c', TRACE_ALL, 'sh', '-f', '-e', `trace=${SYNCS}`, '-e', `inject=${SYNCS}:${injection}`],
-      Labels: labelsOf(runId, 'exec', node),
-      HostConfig: { PidMode: `container:${program}`, NetworkMode: 'none', CapDrop: ['ALL'], CapAdd: ['SYS_PTRACE'], RestartPolicy: { Name: 'no' } },
-    }));
-    const remove = async (): Promise<void> => ignoringGone(withDeadline(`${node}: removing the tracer`, container.remove({ force: true })));
-    const logs = async (): Promise<string> => demultiplexed(await withDeadline('reading the tracer', container.logs({ stdout: true, stderr: true }))).toString('utf8');
+    const container = await withDeadline(
+      `${node}: making the tracer`,
+      docker.createContainer({
+        Image: image,
+        Entrypoint: [],
+        Cmd: ['sh', '-c', TRACE_ALL, 'sh', '-f', '-e', `trace=${SYNCS}`, '-e', `inject=${SYNCS}:${injection}`],
+        Labels: labelsOf(runId, 'exec', node),
+        HostConfig: {
+          PidMode: `container:${program}`,
+          NetworkMode: 'none',
+          CapDrop: ['ALL'],
+          CapAdd: ['SYS_PTRACE'],
+          RestartPolicy: { Name: 'no' },
+        },
+      }),
+    );
+    const remove = async (): Promise<void> =>
+      ignoringGone(withDeadline(`${node}: removing the tracer`, container.remove({ force: true })));
+    const logs = async (): Promise<string> =>
+      demultiplexed(await withDeadline('reading the tracer', container.logs({ stdout: true, stderr: true }))).toString(
+        'utf8',
+      );
     const callsIn = (said: string): number => said.split('\n').filter((line) => line.includes(`(${mark})`)).length;
     try {
       await withDeadline(`${node}: starting the tracer`, container.start());
-      await waitUntil(`${node}: the tracer`, async () => hasAttached(await logs()), { clock, timeoutMs: ATTACH_MS, intervalMs: 30 });
+      await waitUntil(`${node}: the tracer`, async () => hasAttached(await logs()), {
+        clock,
+        timeoutMs: ATTACH_MS,
+        intervalMs: 30,
+      });
     } catch (cause) {
       const said = await logs().catch(() => '');
       // A program may have ended of its first failed call before anyone looked; and a tracer that stays goes on.
-      const gone = callsIn(said) === 0 && (await remove().then(() => true, () => false));
-      if (gone) throw new FaultlineError('tracer', `${node}: strace cannot attach: ${said.trim() || reasonOf(cause)}`, { cause });
+      const gone =
+        callsIn(said) === 0 &&
+        (await remove().then(
+          () => true,
+          () => false,
+        ));
+      if (gone)
+        throw new FaultlineError('tracer', `${node}: strace cannot attach: ${said.trim() || reasonOf(cause)}`, {
+          cause,
+        });
     }
     let end: { readonly observed: boolean; readonly evidence: string } | undefined;
     return {
@@ -113,8 +167,12 @@ export class AgentDisk implements Disk {
       end: async () => {
         if (end !== undefined) return end;
         // SIGINT detaches; where the program is gone the tracer has ended too.
-        await withDeadline(`${node}: ending the tracer`, container.kill({ signal: 'SIGINT' }), ATTACH_MS).catch(() => undefined);
-        await withDeadline(`${node}: ending the tracer`, container.wait() as Promise<unknown>, ATTACH_MS).catch(() => undefined);
+        await withDeadline(`${node}: ending the tracer`, container.kill({ signal: 'SIGINT' }), ATTACH_MS).catch(
+          () => undefined,
+        );
+        await withDeadline(`${node}: ending the tracer`, container.wait() as Promise<unknown>, ATTACH_MS).catch(
+          () => undefined,
+        );
         const calls = callsIn(await logs());
         await remove();
         end = { observed: calls > 0, evidence: words(calls) };

@@ -15,8 +15,17 @@ export class DockerCluster implements Cluster {
   readonly #undo: readonly (readonly Undo[])[];
   #disposal: Promise<void> | undefined;
 
-  /** `exits` is the list that the nodes report to; the stages of `undo` come one after the other, their parts at once. */
-  constructor(nodes: readonly DockerNode[], net: AgentNet, capabilities: ReadonlyMap<Capability, Support>, exits: readonly UnexpectedExit[], undo: readonly (readonly Undo[])[], lost: AbortSignal) {
+  /**
+   * `exits` is the list that the nodes report to; the stages of `undo` come one after the other, their parts at once.
+   */
+  constructor(
+    nodes: readonly DockerNode[],
+    net: AgentNet,
+    capabilities: ReadonlyMap<Capability, Support>,
+    exits: readonly UnexpectedExit[],
+    undo: readonly (readonly Undo[])[],
+    lost: AbortSignal,
+  ) {
     this.nodes = nodes;
     this.net = net;
     this.#capabilities = capabilities;

@@ -34,8 +34,8 @@ export interface HolderRequest {
 }
 
 /**
- * The container that owns a node's network namespace and data volume for the whole run, and in it the agent that puts faults into force. The only one that may
- * have NET_ADMIN. It ends with the run; if it ends before, the run is void.
+ * The container that owns a node's network namespace and data volume for the whole run, and in it the agent that puts
+ * faults into force. The only one that may have NET_ADMIN. It ends with the run; if it ends before, the run is void.
  */
 export class Holder implements AsyncDisposable {
   readonly agent: AgentClient;
@@ -54,15 +54,23 @@ export class Holder implements AsyncDisposable {
     return this.#container.id;
   }
 
-  /** Makes volume and container, attaches to the agent and starts it. Throws FaultlineError `port-in-use`, `holder-start`. */
+  /**
+   * Makes volume and container, attaches to the agent and starts it. Throws FaultlineError `port-in-use`,
+   * `holder-start`.
+   */
   static async start(request: HolderRequest): Promise<Holder> {
     const { docker, runId, name } = request;
     const volume = await makeVolume(request);
     let container: Docker.Container | undefined;
     try {
-      container = await withDeadline(`${name}: making the holder`, docker.createContainer(optionsOf(request, volume.name)));
+      container = await withDeadline(
+        `${name}: making the holder`,
+        docker.createContainer(optionsOf(request, volume.name)),
+      );
       const held = container;
-      const ends = await startAttached(docker, container, `${name}: the holder`, (said) => request.log(`agent of ${name}: ${said}`));
+      const ends = await startAttached(docker, container, `${name}: the holder`, (said) =>
+        request.log(`agent of ${name}: ${said}`),
+      );
       const agent = new AgentClient({
         ...ends,
         name,
@@ -72,7 +80,10 @@ export class Holder implements AsyncDisposable {
       return new Holder(container, volume, agent);
     } catch (cause) {
       // What cannot be removed now is swept at the end.
-      if (container !== undefined) await ignoringGone(withDeadline('removing the holder', container.remove({ force: true }))).catch(() => undefined);
+      if (container !== undefined)
+        await ignoringGone(withDeadline('removing the holder', container.remove({ force: true }))).catch(
+          () => undefined,
+        );
       await ignoringGone(withDeadline('removing the volume', volume.remove({ force: true }))).catch(() => undefined);
       throw startFailure(runId, name, cause);
     }
@@ -107,16 +118,22 @@ function mountsOf(volume: string): readonly Docker.MountSettings[] {
 /** A small disk in memory: it can be filled, and both containers of the node see it as long as one of them runs. */
 async function makeVolume({ docker, runId, name, volumeBytes }: HolderRequest): Promise<Docker.Volume> {
   const volumeName = `faultline-${runId}-${name}`;
-  await withDeadline(`${name}: making the volume`, docker.createVolume({
-    Name: volumeName,
-    Driver: 'local',
-    DriverOpts: { type: 'tmpfs', device: 'tmpfs', o: `size=${volumeBytes},mode=1777` },
-    Labels: labelsOf(runId, 'volume', name),
-  }));
+  await withDeadline(
+    `${name}: making the volume`,
+    docker.createVolume({
+      Name: volumeName,
+      Driver: 'local',
+      DriverOpts: { type: 'tmpfs', device: 'tmpfs', o: `size=${volumeBytes},mode=1777` },
+      Labels: labelsOf(runId, 'volume', name),
+    }),
+  );
   return docker.getVolume(volumeName);
 }
 
-function optionsOf({ runId, name, index, image, network, nodes, publish, links }: HolderRequest, volume: string): Docker.ContainerCreateOptions {
+function optionsOf(
+  { runId, name, index, image, network, nodes, publish, links }: HolderRequest,
+  volume: string,
+): Docker.ContainerCreateOptions {
   const exposed = [...publish.ports.keys()].map((port) => `${port}/tcp`);
   return {
     name: `faultline-${runId}-${name}-net`,
@@ -137,7 +154,12 @@ function optionsOf({ runId, name, index, image, network, nodes, publish, links }
       RestartPolicy: { Name: 'no' },
       Mounts: [...mountsOf(volume)],
       ExtraHosts: nodes.map((node, i) => `${node}:${network.address(i)}`),
-      PortBindings: Object.fromEntries([...publish.ports].map(([port, hostPort]) => [`${port}/tcp`, [{ HostIp: publish.host, HostPort: hostPort === 0 ? '' : String(hostPort) }]])),
+      PortBindings: Object.fromEntries(
+        [...publish.ports].map(([port, hostPort]) => [
+          `${port}/tcp`,
+          [{ HostIp: publish.host, HostPort: hostPort === 0 ? '' : String(hostPort) }],
+        ]),
+      ),
       LogConfig: { Type: 'none', Config: {} },
     },
     NetworkingConfig: { EndpointsConfig: { [network.name]: { IPAMConfig: { IPv4Address: network.address(index) } } } },
@@ -147,10 +169,26 @@ function optionsOf({ runId, name, index, image, network, nodes, publish, links }
 /** Why the agent of a holder is gone, as far as the engine can tell. */
 async function lossOf(container: Docker.Container, name: string, cause: FaultlineError): Promise<FaultlineError> {
   const how = await withDeadline('inspecting the holder', container.inspect(), LOSS_MS).then(
-    ({ State }) => (State.Running ? `${State.Paused ? 'its holder is paused' : 'its holder runs'}, but ${cause.message}` : `its holder has ended (exit code ${State.ExitCode}${State.OOMKilled ? ', killed by the kernel: out of memory' : ''})`),
-    (error: unknown) => (statusOf(error) === 404 ? 'its holder has been removed' : `${cause.message}; and the engine does not say why: ${reasonOf(error)}`),
+    ({ State }) =>
+      State.Running
+        ? `${State.Paused ? 'its holder is paused' : 'its holder runs'}, but ${cause.message}`
+        : 'its holder has ended (exit code ' +
+          `${State.ExitCode}${State.OOMKilled ? ', killed by the kernel: out of memory' : ''})`,
+    (error: unknown) =>
+      statusOf(error) === 404
+        ? 'its holder has been removed'
+        : `${cause.message}; and the engine does not say why: ${reasonOf(error)}`,
   );
-  return new FaultlineError('holder-gone', `${name}: ${how}. With it went the node's network and the faults on it: the run is void`, { cause, hint: 'Did somebody remove containers, or was the engine stopped or short of memory? Look at its log, and run again.' });
+  return new FaultlineError(
+    'holder-gone',
+    `${name}: ${how}. With it went the node's network and the faults on it: the run is void`,
+    {
+      cause,
+      hint:
+        'Did somebody remove containers, or was the engine stopped or short of memory? Look at ' +
+        'its log, and run again.',
+    },
+  );
 }
 
 function startFailure(runId: string, name: string, cause: unknown): FaultlineError {
@@ -158,7 +196,16 @@ function startFailure(runId: string, name: string, cause: unknown): FaultlineErr
   const reason = reasonOf(cause);
   if (/port is already allocated|address already in use/.test(reason)) {
     const port = /:(\d{2,5})[ :]/.exec(reason)?.[1] ?? '';
-    return new FaultlineError('port-in-use', `${name}: port ${port} of the engine's host is taken: ${reason}`, { cause, kind: 'usage', hint: 'Give another --base-port, or leave it out to get free ones; faultline clean removes what killed runs left.' });
+    return new FaultlineError('port-in-use', `${name}: port ${port} of the engine's host is taken: ${reason}`, {
+      cause,
+      kind: 'usage',
+      hint:
+        'Give another --base-port, or leave it out to get free ones; ' +
+        'faultline clean removes what killed runs left.',
+    });
   }
-  return new FaultlineError('holder-start', `${name}: its holder does not start: ${messageOf(cause)}`, { cause, hint: `faultline doctor --cluster docker tells what the engine can do; run ${runId} left nothing.` });
+  return new FaultlineError('holder-start', `${name}: its holder does not start: ${messageOf(cause)}`, {
+    cause,
+    hint: `faultline doctor --cluster docker tells what the engine can do; run ${runId} left nothing.`,
+  });
 }

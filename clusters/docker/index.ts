@@ -5,7 +5,8 @@ import { provisionDocker } from './provision.js';
 import { FaultlineError, type ClusterProvider } from '../../src/index.js';
 
 /**
- * Nodes as containers on the engine that DOCKER_HOST (or the local socket) names: real packets, real limits, unmodified images. See docs/docker-cluster.md.
+ * Nodes as containers on the engine that DOCKER_HOST (or the local socket) names: real packets, real limits, unmodified
+ * images. See docs/docker-cluster.md.
  */
 export const dockerProvider: ClusterProvider = {
   name: 'docker',
@@ -19,7 +20,8 @@ export const dockerProvider: ClusterProvider = {
       return await cleanEngine(docker, options);
     } catch (error) {
       // Where no engine is, nothing of ours can be.
-      if (error instanceof FaultlineError && error.code === 'engine-down' && (process.env['DOCKER_HOST'] ?? '') === '') return [];
+      if (error instanceof FaultlineError && error.code === 'engine-down' && (process.env['DOCKER_HOST'] ?? '') === '')
+        return [];
       throw error;
     }
   },

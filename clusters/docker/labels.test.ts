@@ -25,6 +25,11 @@ describe('the name of a controller', () => {
   });
 
   it('is on everything', () => {
-    expect(labelsOf('r1', 'program', 'n2')).toEqual({ 'faultline.run': 'r1', 'faultline.role': 'program', 'faultline.node': 'n2', 'faultline.controller': controllerName() });
+    expect(labelsOf('r1', 'program', 'n2')).toEqual({
+      'faultline.run': 'r1',
+      'faultline.role': 'program',
+      'faultline.node': 'n2',
+      'faultline.controller': controllerName(),
+    });
   });
 });

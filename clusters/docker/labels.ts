@@ -17,15 +17,26 @@ const HIDDEN = 'hidden';
 
 /** The labels of something of a run. */
 export function labelsOf(runId: string, role: Role, node?: string): Record<string, string> {
-  return { [LABEL.run]: runId, [LABEL.role]: role, [LABEL.controller]: controllerName(), ...(node === undefined ? {} : { [LABEL.node]: node }) };
+  return {
+    [LABEL.run]: runId,
+    [LABEL.role]: role,
+    [LABEL.controller]: controllerName(),
+    ...(node === undefined ? {} : { [LABEL.node]: node }),
+  };
 }
 
-/** This process, for ever: host, boot, process id and its start, and whose process ids those are. Ids are used again, ids with their start are not. */
+/**
+ * This process, for ever: host, boot, process id and its start, and whose process ids those are. Ids are used again,
+ * ids with their start are not.
+ */
 export function controllerName(): string {
   return [hostname(), bootId(), process.pid, startOf(process.pid) ?? '0', namespaceOfIds()].join(' ');
 }
 
-/** Whether the controller that a label names lives; undefined: it is (or was) on another host or in another container, and nobody here can tell. */
+/**
+ * Whether the controller that a label names lives; undefined: it is (or was) on another host or in another container,
+ * and nobody here can tell.
+ */
 export function controllerLives(name: string): boolean | undefined {
   const [host, boot, pid, start, ids] = name.split(' ');
   if (host !== hostname()) return undefined;
@@ -35,7 +46,10 @@ export function controllerLives(name: string): boolean | undefined {
   return now === start || now === HIDDEN;
 }
 
-/** The start of a process in clock ticks since the boot; undefined if there is none; HIDDEN for one of which we may only know that it lives. Where the system has no /proc, the id alone has to do. */
+/**
+ * The start of a process in clock ticks since the boot; undefined if there is none; HIDDEN for one of which we may only
+ * know that it lives. Where the system has no /proc, the id alone has to do.
+ */
 function startOf(pid: number): string | undefined {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');

@@ -3,7 +3,21 @@ import { mkdir, readFile } from 'node:fs/promises';
 import { basename, dirname, join, posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type Docker from 'dockerode';
-import { FaultlineError, messageOf, type ClockSetting, type Clock, type Disk, type Endpoint, type ExecResult, type Node, type NodeSignal, type ProgramEnd, type ProgramSpec, type ProgramState, type UnexpectedExit } from '../../src/index.js';
+import {
+  FaultlineError,
+  messageOf,
+  type ClockSetting,
+  type Clock,
+  type Disk,
+  type Endpoint,
+  type ExecResult,
+  type Node,
+  type NodeSignal,
+  type ProgramEnd,
+  type ProgramSpec,
+  type ProgramState,
+  type UnexpectedExit,
+} from '../../src/index.js';
 import { SteppedClock } from '../shared/stepped-clock.js';
 import { AgentDisk } from './agent-disk.js';
 import { DATA_DIR, type Holder } from './holder.js';
@@ -52,8 +66,9 @@ export interface DockerNodeSpec {
 }
 
 /**
- * A node in two containers: the holder owns the network namespace and the data volume and lives as long as the run; the program's container joins
- * both, and can be killed and started without losing its address, its published ports or the faults in force.
+ * A node in two containers: the holder owns the network namespace and the data volume and lives as long as the run; the
+ * program's container joins both, and can be killed and started without losing its address, its published ports or the
+ * faults in force.
  */
 export class DockerNode implements Node, AsyncDisposable {
   readonly name: string;
@@ -76,12 +91,25 @@ export class DockerNode implements Node, AsyncDisposable {
     this.#spec = spec;
     this.logDir = join(spec.runDir, 'nodes', name, 'log');
     this.#programClocks = new ProgramClocks({ ...spec, node: name, image: spec.ownImage });
-    this.#clockFace = new SteppedClock(spec.clock, CLOCK_STEP_MS, async (offsetMs) => void (await Promise.all([spec.holder.agent.setClock({ offsetMs }), this.#programClocks.set(offsetMs)])));
+    this.#clockFace = new SteppedClock(
+      spec.clock,
+      CLOCK_STEP_MS,
+      async (offsetMs) =>
+        void (await Promise.all([spec.holder.agent.setClock({ offsetMs }), this.#programClocks.set(offsetMs)])),
+    );
   }
 
   get disk(): Disk {
     const { docker, runId, ownImage, holder, clock } = this.#spec;
-    return new AgentDisk({ docker, runId, node: this.name, image: ownImage, agent: holder.agent, clock, program: () => (this.#program?.alive === true ? this.#program.id : undefined) });
+    return new AgentDisk({
+      docker,
+      runId,
+      node: this.name,
+      image: ownImage,
+      agent: holder.agent,
+      clock,
+      program: () => (this.#program?.alive === true ? this.#program.id : undefined),
+    });
   }
 
   endpoint(port: string): Endpoint {
@@ -101,7 +129,10 @@ export class DockerNode implements Node, AsyncDisposable {
   javascript(file: URL): readonly [string, ...string[]] {
     const path = fileURLToPath(file);
     const program = systemProgramAt(path);
-    if (program === undefined) throw new FaultlineError('no-such-program', `${path} is not in the node image`, { hint: 'Only faultline\'s own programs are; give the system an image of its own.' });
+    if (program === undefined)
+      throw new FaultlineError('no-such-program', `${path} is not in the node image`, {
+        hint: "Only faultline's own programs are; give the system an image of its own.",
+      });
     const place = posix.join(PROGRAMS_DIR, program);
     // What Node.js would say of it is a stack of its own modules.
     if (!this.#spec.imageFacts.programs) throw noProgram(this.#spec.image, place);
@@ -109,12 +140,23 @@ export class DockerNode implements Node, AsyncDisposable {
   }
 
   /** In the program's container while that runs, otherwise in one of its own with the same image, network and data. */
-  async exec(argv: readonly [string, ...string[]], options: { readonly timeoutMs?: number; readonly input?: string } = {}): Promise<ExecResult> {
+  async exec(
+    argv: readonly [string, ...string[]],
+    options: { readonly timeoutMs?: number; readonly input?: string } = {},
+  ): Promise<ExecResult> {
     this.#refuseIfClosed();
-    const request = { argv, timeoutMs: options.timeoutMs ?? EXEC_TIMEOUT_MS, ...(options.input === undefined ? {} : { input: options.input }) };
+    const request = {
+      argv,
+      timeoutMs: options.timeoutMs ?? EXEC_TIMEOUT_MS,
+      ...(options.input === undefined ? {} : { input: options.input }),
+    };
     try {
       if (this.#program?.alive === true) return await execIn(this.#spec.docker.getContainer(this.#program.id), request);
-      return await runOnce(this.#spec.docker, { ...this.#containerOptions({ argv, logFile: '' }), Labels: labelsOf(this.#spec.runId, 'exec', this.name) }, request);
+      return await runOnce(
+        this.#spec.docker,
+        { ...this.#containerOptions({ argv, logFile: '' }), Labels: labelsOf(this.#spec.runId, 'exec', this.name) },
+        request,
+      );
     } catch (error) {
       throw this.#named(error);
     }
@@ -122,22 +164,34 @@ export class DockerNode implements Node, AsyncDisposable {
 
   async upload(localPath: string, remotePath: string): Promise<void> {
     const container = await this.#anyContainer();
-    await withDeadline(`${this.name}: uploading ${localPath}`, container.putArchive(packFile(basename(remotePath), await readFile(localPath)), { path: posix.dirname(remotePath) }), 120_000);
+    await withDeadline(
+      `${this.name}: uploading ${localPath}`,
+      container.putArchive(packFile(basename(remotePath), await readFile(localPath)), {
+        path: posix.dirname(remotePath),
+      }),
+      120_000,
+    );
   }
 
   async download(remotePath: string, localPath: string): Promise<void> {
     const container = await this.#anyContainer();
     await mkdir(dirname(localPath), { recursive: true });
     try {
-      await unpack(await withDeadline(`${this.name}: downloading ${remotePath}`, container.getArchive({ path: remotePath })), localPath);
+      await unpack(
+        await withDeadline(`${this.name}: downloading ${remotePath}`, container.getArchive({ path: remotePath })),
+        localPath,
+      );
     } catch (cause) {
-      throw new FaultlineError('copy-failed', `${this.name}: cannot download ${remotePath}: ${messageOf(cause)}`, { cause });
+      throw new FaultlineError('copy-failed', `${this.name}: cannot download ${remotePath}: ${messageOf(cause)}`, {
+        cause,
+      });
     }
   }
 
   async start(spec: ProgramSpec): Promise<void> {
     await this.#inTurn(async () => {
-      if ((await this.#program?.isOver()) === false) throw new FaultlineError('already-running', `${this.name} runs a program already`);
+      if ((await this.#program?.isOver()) === false)
+        throw new FaultlineError('already-running', `${this.name} runs a program already`);
       this.#refuseIfClosed();
       if (this.#lastStart !== spec) await this.#program?.remove();
       this.#lastStart = spec;
@@ -148,7 +202,8 @@ export class DockerNode implements Node, AsyncDisposable {
 
   async restart(options: { readonly mayEnd?: boolean } = {}): Promise<void> {
     await this.#inTurn(async () => {
-      if (this.#program === undefined) throw new FaultlineError('never-started', `${this.name} has no program to start again`);
+      if (this.#program === undefined)
+        throw new FaultlineError('never-started', `${this.name} has no program to start again`);
       this.#refuseIfClosed();
       if (!(await this.#program.isOver())) {
         await this.#feed(this.#program);
@@ -178,13 +233,15 @@ export class DockerNode implements Node, AsyncDisposable {
 
   async wipe(): Promise<void> {
     await this.#inTurn(async () => {
-      if (this.#program?.alive === true) throw new FaultlineError('still-running', `${this.name}: its data cannot be wiped while its program runs`);
+      if (this.#program?.alive === true)
+        throw new FaultlineError('still-running', `${this.name}: its data cannot be wiped while its program runs`);
       await this.#spec.holder.wipe();
     });
   }
 
   async setClock(setting: ClockSetting): Promise<void> {
-    if (Object.keys(this.#spec.environment).length === 0) throw new FaultlineError('no-clock', `${this.name}: its clock was not prepared for faults`);
+    if (Object.keys(this.#spec.environment).length === 0)
+      throw new FaultlineError('no-clock', `${this.name}: its clock was not prepared for faults`);
     await this.#clockFace.set(setting);
     if (this.#clockFace.isWrong && this.#programClocks.isMissing) await this.#inTurn(() => this.#replaceClocks(false));
   }
@@ -225,15 +282,35 @@ export class DockerNode implements Node, AsyncDisposable {
 
   async #create(spec: ProgramSpec): Promise<ProgramContainer> {
     const { docker, runId, clock, onUnexpectedExit } = this.#spec;
-    const options = { ...this.#containerOptions(spec), name: `faultline-${runId}-${this.name}`, Labels: labelsOf(runId, 'program', this.name), Entrypoint: [], Cmd: [...spec.argv] };
-    const container = await withDeadline(`${this.name}: making the container`, docker.createContainer(options)).catch((error: unknown) => {
-      throw this.#named(error);
-    });
+    const options = {
+      ...this.#containerOptions(spec),
+      name: `faultline-${runId}-${this.name}`,
+      Labels: labelsOf(runId, 'program', this.name),
+      Entrypoint: [],
+      Cmd: [...spec.argv],
+    };
+    const container = await withDeadline(`${this.name}: making the container`, docker.createContainer(options)).catch(
+      (error: unknown) => {
+        throw this.#named(error);
+      },
+    );
     mkdirSync(this.logDir, { recursive: true });
-    return new ProgramContainer(container, clock, join(this.logDir, spec.logFile), {
-      onUnexpectedEnd: ({ code, signal, tail, outOfMemory }) => onUnexpectedExit({ node: this.name, code, signal, tail: outOfMemory ? `${tail}\n(killed by the kernel: out of memory)` : tail }),
-      onLost: (why) => this.#spec.log(`${this.name}: whether its program runs is not known any more: ${why}`),
-    }, spec.stopSignal);
+    return new ProgramContainer(
+      container,
+      clock,
+      join(this.logDir, spec.logFile),
+      {
+        onUnexpectedEnd: ({ code, signal, tail, outOfMemory }) =>
+          onUnexpectedExit({
+            node: this.name,
+            code,
+            signal,
+            tail: outOfMemory ? `${tail}\n(killed by the kernel: out of memory)` : tail,
+          }),
+        onLost: (why) => this.#spec.log(`${this.name}: whether its program runs is not known any more: ${why}`),
+      },
+      spec.stopSignal,
+    );
   }
 
   #containerOptions(spec: ProgramSpec): Docker.ContainerCreateOptions {
@@ -264,16 +341,23 @@ export class DockerNode implements Node, AsyncDisposable {
     } catch (error) {
       throw this.#named(error);
     }
-    // What goes wrong here the clock shows, and the next who sets it is told: it does not keep the program from starting.
-    if (this.#clockFace.isWrong && this.#programClocks.isMissing) await this.#replaceClocks(true).catch((error: unknown) => this.#spec.log(messageOf(error)));
+    // What goes wrong here the clock shows, and the next who sets it is told: it does not keep the program from
+    // starting.
+    if (this.#clockFace.isWrong && this.#programClocks.isMissing)
+      await this.#replaceClocks(true).catch((error: unknown) => this.#spec.log(messageOf(error)));
   }
 
-  /** Has the wrong clock seen by a program too that libfaketime does not reach. In turn: a signal that came between would be taken back. */
+  /**
+   * Has the wrong clock seen by a program too that libfaketime does not reach. In turn: a signal that came between
+   * would be taken back.
+   */
   async #replaceClocks(hasJustBegun: boolean): Promise<void> {
     if (this.#program?.alive !== true || this.#closed) return;
-    await this.#programClocks.replace(this.#program, () => this.#clockFace.offsetMs, hasJustBegun).catch((error: unknown) => {
-      throw this.#named(error);
-    });
+    await this.#programClocks
+      .replace(this.#program, () => this.#clockFace.offsetMs, hasJustBegun)
+      .catch((error: unknown) => {
+        throw this.#named(error);
+      });
   }
 
   /** Gives it the memory back that `exhaustMemory` took. */
@@ -302,16 +386,27 @@ export class DockerNode implements Node, AsyncDisposable {
   }
 
   #unreachable(port: string): never {
-    if (this.#spec.ports.has(port)) throw new FaultlineError('not-published', `${this.name}: its port "${port}" is for its peers and is not published: clients cannot reach it`, { hint: `Published are: ${[...this.#spec.endpoints.keys()].join(', ')}.` });
+    if (this.#spec.ports.has(port))
+      throw new FaultlineError(
+        'not-published',
+        `${this.name}: its port "${port}" is for its peers and is not published: clients cannot reach it`,
+        { hint: `Published are: ${[...this.#spec.endpoints.keys()].join(', ')}.` },
+      );
     return this.#noPort(port);
   }
 
   #noPort(port: string): never {
-    throw new FaultlineError('no-such-port', `${this.name} has no port "${port}"`, { hint: `It has: ${[...this.#spec.ports.keys()].join(', ')}.` });
+    throw new FaultlineError('no-such-port', `${this.name} has no port "${port}"`, {
+      hint: `It has: ${[...this.#spec.ports.keys()].join(', ')}.`,
+    });
   }
 
   #named(error: unknown): FaultlineError {
-    if (error instanceof FaultlineError) return new FaultlineError(error.code, `${this.name}: ${error.message}`, { cause: error, ...(error.hint === undefined ? {} : { hint: error.hint }) });
+    if (error instanceof FaultlineError)
+      return new FaultlineError(error.code, `${this.name}: ${error.message}`, {
+        cause: error,
+        ...(error.hint === undefined ? {} : { hint: error.hint }),
+      });
     return new FaultlineError('engine', `${this.name}: ${messageOf(error)}`, { cause: error });
   }
 }

@@ -20,7 +20,10 @@ describe.skipIf(!support.ok)(`the clock of a local node${support.ok ? '' : ` (sk
     folder = await Folder.make();
     cluster = await provisionTest(folder.path, 2, { needs: ['clock'] });
     node = nodeAt(cluster, 0);
-    await node.start({ argv: [process.execPath, PROGRAM, 'clock', String(node.listen('peer').port)], logFile: 'node.log' });
+    await node.start({
+      argv: [process.execPath, PROGRAM, 'clock', String(node.listen('peer').port)],
+      logFile: 'node.log',
+    });
     await eventually('the program', async () => (await logOf(node)).includes('ready'));
   });
 
@@ -29,9 +32,16 @@ describe.skipIf(!support.ok)(`the clock of a local node${support.ok ? '' : ` (sk
     await folder[Symbol.asyncDispose]();
   });
 
-  it.skipIf(spawnSync('redis-server', ['--version']).status !== 0)('does not hang a program that allocates by jemalloc', async () => {
-    expect(await node.exec(['redis-server', '--version'], { timeoutMs: 20_000 })).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('jemalloc') as unknown });
-  }, 30_000);
+  it.skipIf(spawnSync('redis-server', ['--version']).status !== 0)(
+    'does not hang a program that allocates by jemalloc',
+    async () => {
+      expect(await node.exec(['redis-server', '--version'], { timeoutMs: 20_000 })).toMatchObject({
+        exitCode: 0,
+        stdout: expect.stringContaining('jemalloc') as unknown,
+      });
+    },
+    30_000,
+  );
 
   it('is right at first, and right again after every offset', async () => {
     expect(cluster.supports('clock')).toBe(true);
@@ -47,12 +57,17 @@ describe.skipIf(!support.ok)(`the clock of a local node${support.ok ? '' : ` (sk
     await node.setClock({ offsetMs: 60_000 });
     await node.setClock({ offsetMs: -60_000 });
     const after = await readClocks(node);
-    expect(Math.abs(after.monotonicMs - before.monotonicMs - (after.atMs - before.atMs))).toBeLessThanOrEqual(before.errorMs + after.errorMs + 5);
+    expect(Math.abs(after.monotonicMs - before.monotonicMs - (after.atMs - before.atMs))).toBeLessThanOrEqual(
+      before.errorMs + after.errorMs + 5,
+    );
   });
 
   it('is of one node alone', async () => {
     const other = nodeAt(cluster, 1);
-    await other.start({ argv: [process.execPath, PROGRAM, 'clock', String(other.listen('peer').port)], logFile: 'node.log' });
+    await other.start({
+      argv: [process.execPath, PROGRAM, 'clock', String(other.listen('peer').port)],
+      logFile: 'node.log',
+    });
     await eventually('the program', async () => (await logOf(other)).includes('ready'));
     await node.setClock({ offsetMs: 7000 });
     expect([await isOff(node, 7000), await isOff(other, 0)]).toEqual([true, true]);
@@ -114,10 +129,15 @@ describe.skipIf(!support.ok)(`the clock of a local node${support.ok ? '' : ` (sk
     await node.signal('SIGKILL');
     await node.restart();
     expect(faketimeLeftovers(first)).toEqual([]);
-    const second = await eventually('another child', async () => Number([...(await logOf(node)).matchAll(/child (\d+)/g)][1]?.[1] ?? 0) || undefined);
+    const second = await eventually(
+      'another child',
+      async () => Number([...(await logOf(node)).matchAll(/child (\d+)/g)][1]?.[1] ?? 0) || undefined,
+    );
     await eventually('what the child has', () => faketimeLeftovers(second).length === 2);
     await cluster[Symbol.asyncDispose]();
-    const listed = readLedger(join(folder.path, LEDGER_FILE)).flatMap((resource) => (resource.kind === 'process' ? [resource.pid] : []));
+    const listed = readLedger(join(folder.path, LEDGER_FILE)).flatMap((resource) =>
+      resource.kind === 'process' ? [resource.pid] : [],
+    );
     expect(listed).toHaveLength(2);
     expect([second, ...listed].flatMap(faketimeLeftovers)).toEqual([]);
   });

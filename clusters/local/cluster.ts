@@ -30,8 +30,20 @@ export class LocalCluster implements Cluster {
   }
 
   supports(capability: Capability): boolean {
-    const all: readonly Capability[] = ['links', 'link-delay', 'link-bandwidth', 'kill', 'terminate', 'pause', 'disk-damage'];
-    return all.includes(capability) || (capability === 'clock' && this.nodes.every((node) => node.hasClock)) || (capability === 'slow-disk' && this.#tracer);
+    const all: readonly Capability[] = [
+      'links',
+      'link-delay',
+      'link-bandwidth',
+      'kill',
+      'terminate',
+      'pause',
+      'disk-damage',
+    ];
+    return (
+      all.includes(capability) ||
+      (capability === 'clock' && this.nodes.every((node) => node.hasClock)) ||
+      (capability === 'slow-disk' && this.#tracer)
+    );
   }
 
   unexpectedExits(): readonly UnexpectedExit[] {

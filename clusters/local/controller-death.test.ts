@@ -22,7 +22,13 @@ beforeAll(async () => {
     configFile: false,
     logLevel: 'silent',
     ssr: { noExternal: true },
-    build: { ssr: CONTROLLER, outDir: programs.path, emptyOutDir: false, target: 'node20', rollupOptions: { output: { entryFileNames: 'controller.mjs' } } },
+    build: {
+      ssr: CONTROLLER,
+      outDir: programs.path,
+      emptyOutDir: false,
+      target: 'node20',
+      rollupOptions: { output: { entryFileNames: 'controller.mjs' } },
+    },
   });
 });
 
@@ -49,18 +55,27 @@ interface Controller {
 }
 
 /** Starts a controller and waits until its cluster is up. */
-async function start(end: 'wait' | 'exit' | 'throw', mode: 'family' | 'strays' | 'clock' = 'family'): Promise<Controller> {
+async function start(
+  end: 'wait' | 'exit' | 'throw',
+  mode: 'family' | 'strays' | 'clock' = 'family',
+): Promise<Controller> {
   const runId = freshRunId();
   const runDir = join(results.path, 'suite', runId);
-  const child = spawn(process.execPath, [join(programs.path, 'controller.mjs'), runDir, runId, PROGRAM, end, mode], { stdio: ['ignore', 'pipe', 'ignore'] });
+  const child = spawn(process.execPath, [join(programs.path, 'controller.mjs'), runDir, runId, PROGRAM, end, mode], {
+    stdio: ['ignore', 'pipe', 'ignore'],
+  });
   controller = child;
   let said = '';
   child.stdout.on('data', (text: Buffer) => {
     said += text.toString();
   });
-  const ended = new Promise<number | string | null>((resolve) => child.once('exit', (code, signal) => resolve(signal ?? code)));
+  const ended = new Promise<number | string | null>((resolve) =>
+    child.once('exit', (code, signal) => resolve(signal ?? code)),
+  );
   await eventually('the cluster', () => said.includes('started'));
-  const groups = readLedger(join(runDir, LEDGER_FILE)).flatMap((resource) => (resource.kind === 'process' ? [resource.pgid] : []));
+  const groups = readLedger(join(runDir, LEDGER_FILE)).flatMap((resource) =>
+    resource.kind === 'process' ? [resource.pgid] : [],
+  );
   expect(groups).toHaveLength(2);
   return { process: child, runId, groups, ended };
 }
@@ -76,11 +91,16 @@ describe('no process of a node outlives its controller, when that', () => {
     await eventually('the end of all', () => living(groups).length === 0);
   });
 
-  it.skipIf(process.platform !== 'linux')('exits, also of those that have left the group of their program', async () => {
-    const { runId, ended } = await start('exit', 'strays');
-    expect(await ended).toBe(3);
-    await eventually('the end of all', () => listProcesses().every(({ pid, state }) => state === 'dead' || environmentOf(pid, RUN_VARIABLE) !== runId));
-  });
+  it.skipIf(process.platform !== 'linux')(
+    'exits, also of those that have left the group of their program',
+    async () => {
+      const { runId, ended } = await start('exit', 'strays');
+      expect(await ended).toBe(3);
+      await eventually('the end of all', () =>
+        listProcesses().every(({ pid, state }) => state === 'dead' || environmentOf(pid, RUN_VARIABLE) !== runId),
+      );
+    },
+  );
 
   it('throws', async () => {
     const { groups, ended } = await start('throw');
@@ -115,32 +135,41 @@ describe('clean', () => {
     expect(await localProvider.clean({ dryRun: false, runId, resultsDir: results.path })).toEqual([]);
   });
 
-  it.skipIf(!clockSupport().ok)(`removes the shared memory of clocks that were set${clockSupport().ok ? '' : ' (skipped: no libfaketime)'}`, async () => {
-    const members = ({ groups }: Controller): readonly number[] => groups.flatMap((pgid) => groupMembers(pgid).map(({ pid }) => pid));
-    const left = (pids: readonly number[]): number => pids.flatMap(faketimeLeftovers).length;
-    const killed = await start('wait', 'clock');
-    const orphans = members(killed);
-    // The second node may have been paused before its child had any.
-    await eventually('what they have', () => left(orphans) >= 6);
-    expect(left(killed.groups)).toBe(4);
-    killed.process.kill('SIGKILL');
-    await killed.ended;
-    await localProvider.clean({ dryRun: false, runId: killed.runId });
-    expect(left(orphans)).toBe(0);
+  it.skipIf(!clockSupport().ok)(
+    `removes the shared memory of clocks that were set${clockSupport().ok ? '' : ' (skipped: no libfaketime)'}`,
+    async () => {
+      const members = ({ groups }: Controller): readonly number[] =>
+        groups.flatMap((pgid) => groupMembers(pgid).map(({ pid }) => pid));
+      const left = (pids: readonly number[]): number => pids.flatMap(faketimeLeftovers).length;
+      const killed = await start('wait', 'clock');
+      const orphans = members(killed);
+      // The second node may have been paused before its child had any.
+      await eventually('what they have', () => left(orphans) >= 6);
+      expect(left(killed.groups)).toBe(4);
+      killed.process.kill('SIGKILL');
+      await killed.ended;
+      await localProvider.clean({ dryRun: false, runId: killed.runId });
+      expect(left(orphans)).toBe(0);
 
-    const stopped = await start('wait', 'clock');
-    const ended = members(stopped);
-    stopped.process.kill('SIGINT');
-    await stopped.ended;
-    await eventually('the end of all', () => living(stopped.groups).length === 0);
-    const words = (line: string): boolean => /the shared memory of process \d+ of n[12], run .*, which has ended/.test(line);
-    expect((await localProvider.clean({ dryRun: true, runId: stopped.runId, resultsDir: results.path })).filter(words)).toHaveLength(2);
-    expect(left(stopped.groups)).toBe(4);
-    expect((await localProvider.clean({ dryRun: false, runId: stopped.runId, resultsDir: results.path })).filter(words)).toHaveLength(2);
-    expect(left(stopped.groups)).toBe(0);
-    // No list names the children of programs.
-    ended.forEach(forgetFaketime);
-  });
+      const stopped = await start('wait', 'clock');
+      const ended = members(stopped);
+      stopped.process.kill('SIGINT');
+      await stopped.ended;
+      await eventually('the end of all', () => living(stopped.groups).length === 0);
+      const words = (line: string): boolean =>
+        /the shared memory of process \d+ of n[12], run .*, which has ended/.test(line);
+      expect(
+        (await localProvider.clean({ dryRun: true, runId: stopped.runId, resultsDir: results.path })).filter(words),
+      ).toHaveLength(2);
+      expect(left(stopped.groups)).toBe(4);
+      expect(
+        (await localProvider.clean({ dryRun: false, runId: stopped.runId, resultsDir: results.path })).filter(words),
+      ).toHaveLength(2);
+      expect(left(stopped.groups)).toBe(0);
+      // No list names the children of programs.
+      ended.forEach(forgetFaketime);
+    },
+  );
 
   it('does not touch runs whose controller lives', async () => {
     const other = await start('wait');

@@ -66,7 +66,9 @@ describe.skipIf(!canTellDiallers)(
     it('are seen when only one end is in the table, as with many short ones', async () => {
       const { port } = n1().listen('peer');
       // Once its queue is full, the kernel knows of a dialler no more than that it dials.
-      const busy = `require('node:net').createServer().listen(${port}, '127.0.0.1', 1, () => { Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0) })`;
+      const busy =
+        `require('node:net').createServer().listen(${port}, '127.0.0.1', 1, () => { Atomics.wait(new Int32Array(new ` +
+        'SharedArrayBuffer(4)), 0, 0) })';
       await n1().start({ argv: [process.execPath, '-e', busy], logFile: 'node.log' });
       const queue = await Promise.all(
         [1, 2].map(async () =>

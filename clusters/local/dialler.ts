@@ -5,7 +5,9 @@ import { MAPPED, readTable, socketsOf, TABLES } from './connections.js';
 /** Whether this machine can say who dials: only Linux has these tables. */
 export const canTellDiallers = process.platform === 'linux';
 
-/** The address of its own from which a node's program may dial, by the node's index: all of 127.0.0.0/8 is this machine. */
+/**
+ * The address of its own from which a node's program may dial, by the node's index: all of 127.0.0.0/8 is this machine.
+ */
 export function sourceOf(index: number): string {
   return `127.0.${1 + (index >> 8)}.${index & 255}`;
 }
@@ -42,13 +44,20 @@ async function inodeOfOtherEnd({ remotePort = 0, localPort = 0 }: Socket): Promi
   return undefined;
 }
 
-/** The inode of the connection from one port of 127.0.0.1 to another in a table as /proc/net/tcp has it; undefined if it is not there, or nobody holds it any more. */
+/**
+ * The inode of the connection from one port of 127.0.0.1 to another in a table as /proc/net/tcp has it; undefined if it
+ * is not there, or nobody holds it any more.
+ */
 export function inodeIn(table: string, from: number, to: number): string | undefined {
   const at = table.indexOf(`${loopback(from)} ${loopback(to)} `);
   const at6 = at >= 0 ? at : table.indexOf(`${loopback(from)} ${MAPPED}${loopback(to)} `);
   if (at6 < 0) return undefined;
   // After the two addresses: state, queues, timer, retransmits, user, time-out, inode.
-  const inode = table.slice(at6, at6 + 250).split('\n', 1)[0]?.trim().split(/\s+/)[8];
+  const inode = table
+    .slice(at6, at6 + 250)
+    .split('\n', 1)[0]
+    ?.trim()
+    .split(/\s+/)[8];
   return inode === '0' ? undefined : inode;
 }
 

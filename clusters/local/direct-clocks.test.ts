@@ -30,75 +30,98 @@ async function toldSeconds(): Promise<number> {
   return Math.round((((await node.programWallMs?.()) ?? NaN) - wallClock().getTime()) / 1000);
 }
 
-describe.skipIf(why !== undefined)(`the clock of a program that was started without libfaketime${why === undefined ? '' : ` (skipped: ${why})`}`, () => {
-  beforeEach(async () => {
-    await node.start({ argv: ['env', '-u', 'LD_PRELOAD', process.execPath, PROGRAM, 'clock', String(node.listen('peer').port)], logFile: 'node.log' });
-    await eventually('the program', async () => (await logOf(node)).includes('ready'));
-  });
+describe.skipIf(why !== undefined)(
+  `the clock of a program that was started without libfaketime${why === undefined ? '' : ` (skipped: ${why})`}`,
+  () => {
+    beforeEach(async () => {
+      await node.start({
+        argv: ['env', '-u', 'LD_PRELOAD', process.execPath, PROGRAM, 'clock', String(node.listen('peer').port)],
+        logFile: 'node.log',
+      });
+      await eventually('the program', async () => (await logOf(node)).includes('ready'));
+    });
 
-  it('is set like any other, and its monotonic clock goes on', async () => {
-    const before = await readClocks(node);
-    for (const offsetMs of [5000, -5000, 250.5, -250, 0]) {
-      await node.setClock({ offsetMs });
-      expect([offsetMs, await isOff(node, offsetMs)]).toEqual([offsetMs, true]);
+    it('is set like any other, and its monotonic clock goes on', async () => {
+      const before = await readClocks(node);
+      for (const offsetMs of [5000, -5000, 250.5, -250, 0]) {
+        await node.setClock({ offsetMs });
+        expect([offsetMs, await isOff(node, offsetMs)]).toEqual([offsetMs, true]);
+      }
+      const after = await readClocks(node);
+      expect(Math.abs(after.monotonicMs - before.monotonicMs - (after.atMs - before.atMs))).toBeLessThanOrEqual(
+        before.errorMs + after.errorMs + 5,
+      );
+    });
+
+    it('is found behind another program that starts it, also after a restart', async () => {
+      await node.setClock({ offsetMs: -9000 });
+      await node.signal('SIGKILL');
+      await node.restart();
+      await eventually('the program', async () => ((await logOf(node)).match(/ready/g) ?? []).length === 2);
+      await eventually('its clock to be wrong', () => isOff(node, -9000));
+    });
+
+    it('is set while the program is paused, which it stays', async () => {
+      await node.signal('SIGSTOP');
+      await node.setClock({ offsetMs: 7000 });
+      expect(await node.state()).toBe('paused');
+      await node.signal('SIGCONT');
+      expect(await isOff(node, 7000)).toBe(true);
+    });
+  },
+);
+
+describe.skipIf(whyNoEtcd !== undefined)(
+  `the clock of a program in Go${whyNoEtcd === undefined ? '' : ` (skipped: ${whyNoEtcd})`}`,
+  () => {
+    const url = (port: string): string => `http://${node.listen(port).host}:${node.listen(port).port}`;
+
+    /** What etcd puts at the head of an answer: its own time, in whole seconds. */
+    async function aheadSeconds(): Promise<number> {
+      const response = await fetch(`${url('client')}/version`);
+      await response.text();
+      return (Date.parse(response.headers.get('date') ?? '') - wallClock().getTime()) / 1000;
     }
-    const after = await readClocks(node);
-    expect(Math.abs(after.monotonicMs - before.monotonicMs - (after.atMs - before.atMs))).toBeLessThanOrEqual(before.errorMs + after.errorMs + 5);
-  });
 
-  it('is found behind another program that starts it, also after a restart', async () => {
-    await node.setClock({ offsetMs: -9000 });
-    await node.signal('SIGKILL');
-    await node.restart();
-    await eventually('the program', async () => ((await logOf(node)).match(/ready/g) ?? []).length === 2);
-    await eventually('its clock to be wrong', () => isOff(node, -9000));
-  });
-
-  it('is set while the program is paused, which it stays', async () => {
-    await node.signal('SIGSTOP');
-    await node.setClock({ offsetMs: 7000 });
-    expect(await node.state()).toBe('paused');
-    await node.signal('SIGCONT');
-    expect(await isOff(node, 7000)).toBe(true);
-  });
-});
-
-describe.skipIf(whyNoEtcd !== undefined)(`the clock of a program in Go${whyNoEtcd === undefined ? '' : ` (skipped: ${whyNoEtcd})`}`, () => {
-  const url = (port: string): string => `http://${node.listen(port).host}:${node.listen(port).port}`;
-
-  /** What etcd puts at the head of an answer: its own time, in whole seconds. */
-  async function aheadSeconds(): Promise<number> {
-    const response = await fetch(`${url('client')}/version`);
-    await response.text();
-    return (Date.parse(response.headers.get('date') ?? '') - wallClock().getTime()) / 1000;
-  }
-
-  async function serves(): Promise<boolean> {
-    const response = await fetch(`${url('client')}/v3/kv/put`, { method: 'POST', body: JSON.stringify({ key: 'aw==', value: 'dg==' }) }).catch(() => undefined);
-    return response?.ok === true;
-  }
-
-  async function expectAhead(seconds: number): Promise<void> {
-    expect(Math.abs((await aheadSeconds()) - seconds)).toBeLessThan(20);
-    expect(Math.abs((await toldSeconds()) - seconds)).toBeLessThan(20);
-    expect(await serves()).toBe(true);
-  }
-
-  it('is set while it serves, is read back from it, and stays wrong over a restart', async () => {
-    const argv = ['etcd', '--name=n1', `--data-dir=${node.dataDir}`, `--listen-client-urls=${url('client')}`, `--advertise-client-urls=${url('client')}`, `--listen-peer-urls=${url('peer')}`, `--initial-advertise-peer-urls=${url('peer')}`, `--initial-cluster=n1=${url('peer')}`] as const;
-    await node.start({ argv, logFile: 'node.log' });
-    await eventually('etcd', serves);
-    await expectAhead(0);
-    for (const seconds of [3600, -3600, 0, 3600]) {
-      await node.setClock({ offsetMs: seconds * 1000 });
-      await expectAhead(seconds);
+    async function serves(): Promise<boolean> {
+      const response = await fetch(`${url('client')}/v3/kv/put`, {
+        method: 'POST',
+        body: JSON.stringify({ key: 'aw==', value: 'dg==' }),
+      }).catch(() => undefined);
+      return response?.ok === true;
     }
-    await node.signal('SIGKILL');
-    await node.restart();
-    await eventually('etcd', serves);
-    await expectAhead(3600);
-    await node.setClock({ offsetMs: 0 });
-    await expectAhead(0);
-    expect(cluster.unexpectedExits()).toEqual([]);
-  });
-});
+
+    async function expectAhead(seconds: number): Promise<void> {
+      expect(Math.abs((await aheadSeconds()) - seconds)).toBeLessThan(20);
+      expect(Math.abs((await toldSeconds()) - seconds)).toBeLessThan(20);
+      expect(await serves()).toBe(true);
+    }
+
+    it('is set while it serves, is read back from it, and stays wrong over a restart', async () => {
+      const argv = [
+        'etcd',
+        '--name=n1',
+        `--data-dir=${node.dataDir}`,
+        `--listen-client-urls=${url('client')}`,
+        `--advertise-client-urls=${url('client')}`,
+        `--listen-peer-urls=${url('peer')}`,
+        `--initial-advertise-peer-urls=${url('peer')}`,
+        `--initial-cluster=n1=${url('peer')}`,
+      ] as const;
+      await node.start({ argv, logFile: 'node.log' });
+      await eventually('etcd', serves);
+      await expectAhead(0);
+      for (const seconds of [3600, -3600, 0, 3600]) {
+        await node.setClock({ offsetMs: seconds * 1000 });
+        await expectAhead(seconds);
+      }
+      await node.signal('SIGKILL');
+      await node.restart();
+      await eventually('etcd', serves);
+      await expectAhead(3600);
+      await node.setClock({ offsetMs: 0 });
+      await expectAhead(0);
+      expect(cluster.unexpectedExits()).toEqual([]);
+    });
+  },
+);

@@ -30,11 +30,15 @@ async function put(files: Readonly<Record<string, string>>): Promise<void> {
 }
 
 async function content(): Promise<Readonly<Record<string, string>>> {
-  return Object.fromEntries(await Promise.all((await node.disk.list()).map(async ({ path, bytes }) => {
-    const text = (await node.disk.read(path)).toString();
-    expect(text.length).toBe(bytes);
-    return [path, text] as const;
-  })));
+  return Object.fromEntries(
+    await Promise.all(
+      (await node.disk.list()).map(async ({ path, bytes }) => {
+        const text = (await node.disk.read(path)).toString();
+        expect(text.length).toBe(bytes);
+        return [path, text] as const;
+      }),
+    ),
+  );
 }
 
 describe('the data folder', () => {
@@ -60,7 +64,8 @@ describe('the data folder', () => {
     await put({ a: 'x' });
     await expect(node.disk.replace('.copy', '.', [])).rejects.toMatchObject({ code: 'disk' });
     await expect(node.disk.patch('none', 0, Buffer.from('y'))).rejects.toMatchObject({ code: 'disk' });
-    for (const path of ['../log/node.log', '/etc/hostname', 'a/../..']) await expect(node.disk.read(path)).rejects.toMatchObject({ code: 'bad-path' });
+    for (const path of ['../log/node.log', '/etc/hostname', 'a/../..'])
+      await expect(node.disk.read(path)).rejects.toMatchObject({ code: 'bad-path' });
     await expect(node.disk.fill()).rejects.toMatchObject({ code: 'unsupported' });
     expect(await content()).toEqual({ a: 'x' });
   });
@@ -84,12 +89,17 @@ describe.skipIf(!tracerSupport().ok)('fsync', () => {
     await eventually('that it goes on', async () => (await node.state()) === 'running');
     const end = await fault.end();
     expect(fault.by).toBe('strace');
-    expect(end).toEqual({ observed: true, evidence: expect.stringMatching(/^\d+ calls of fsync took 120 ms longer$/) as unknown });
+    expect(end).toEqual({
+      observed: true,
+      evidence: expect.stringMatching(/^\d+ calls of fsync took 120 ms longer$/) as unknown,
+    });
     expect(await fault.end()).toEqual(end);
     const calls = await lines(/fsync (\d+)/g);
     expect(calls.slice(before + 1, before + 4).every((ms) => ms >= 118)).toBe(true);
     await eventually('fast calls', async () => (await lines(/fsync (\d+)/g)).slice(-3).every((ms) => ms < 100));
-    const tracer = readLedger(join(folder.path, LEDGER_FILE)).find((resource) => resource.kind === 'process' && resource.argv[0] === 'strace');
+    const tracer = readLedger(join(folder.path, LEDGER_FILE)).find(
+      (resource) => resource.kind === 'process' && resource.argv[0] === 'strace',
+    );
     expect(tracer !== undefined && !isAlive(tracer)).toBe(true);
   }, 20_000);
 

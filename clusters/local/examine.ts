@@ -3,7 +3,11 @@ import type { Capability, HostReport, Support } from '../../src/index.js';
 import { clockSupport } from '../shared/process/clock.js';
 import { tracerSupport } from '../shared/process/tracer.js';
 
-const NO_PACKETS: Support = { ok: false, why: 'links are TCP relays, which see bytes and no packets', remedy: 'Use --cluster docker.' };
+const NO_PACKETS: Support = {
+  ok: false,
+  why: 'links are TCP relays, which see bytes and no packets',
+  remedy: 'Use --cluster docker.',
+};
 
 /** What this machine lets the local cluster do. */
 export async function examineLocal(): Promise<HostReport> {
@@ -26,7 +30,12 @@ export async function examineLocal(): Promise<HostReport> {
   return {
     provider: 'local',
     facts: [
-      { what: 'platform', ok: process.platform !== 'win32', detail: `${process.platform} ${process.arch}, Node ${process.versions.node}`, ...(process.platform === 'win32' ? { remedy: 'Run in WSL.' } : {}) },
+      {
+        what: 'platform',
+        ok: process.platform !== 'win32',
+        detail: `${process.platform} ${process.arch}, Node ${process.versions.node}`,
+        ...(process.platform === 'win32' ? { remedy: 'Run in WSL.' } : {}),
+      },
       { what: 'processors', ok: true, detail: `${cpus().length}, ${Math.round(totalmem() / 2 ** 30)} GiB of memory` },
     ],
     capabilities,

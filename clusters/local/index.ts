@@ -4,8 +4,9 @@ import { examineLocal } from './examine.js';
 import { provisionLocal } from './provision.js';
 
 /**
- * Nodes as processes of this machine: no root, no containers. Every directed link between two nodes goes through a relay in
- * the controller, so that it can be cut, slowed and healed at once; see docs/local-cluster.md for what that is and is not.
+ * Nodes as processes of this machine: no root, no containers. Every directed link between two nodes goes through a
+ * relay in the controller, so that it can be cut, slowed and healed at once; see docs/local-cluster.md for what that is
+ * and is not.
  */
 export const localProvider: ClusterProvider = {
   name: 'local',

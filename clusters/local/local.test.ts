@@ -36,7 +36,11 @@ async function codeOf(promise: Promise<unknown>): Promise<string> {
 
 describe('provisioning', () => {
   it('gives every node names, folders, ports of its own and ways to its peers', async () => {
-    expect(cluster.nodes.map(({ name, index }) => [name, index])).toEqual([['n1', 0], ['n2', 1], ['n3', 2]]);
+    expect(cluster.nodes.map(({ name, index }) => [name, index])).toEqual([
+      ['n1', 0],
+      ['n2', 1],
+      ['n3', 2],
+    ]);
     const ports = cluster.nodes.flatMap((node) => [node.listen('client').port, node.listen('peer').port]);
     const ways = cluster.nodes.flatMap((node) => cluster.nodes.map((to) => node.peer(to.name, 'peer').port));
     expect(new Set([...ports, ...ways]).size).toBe(6 + 6);
@@ -83,7 +87,12 @@ describe('a program', () => {
     delete process.env.SECRET;
     const [controller, listed] = readLedger(join(folder.path, LEDGER_FILE));
     expect(controller).toMatchObject({ kind: 'controller', pid: process.pid });
-    expect(listed).toMatchObject({ kind: 'process', node: 'n1', runId: controller?.runId, argv: [process.execPath, PROGRAM, 'serve', expect.anything()] });
+    expect(listed).toMatchObject({
+      kind: 'process',
+      node: 'n1',
+      runId: controller?.runId,
+      argv: [process.execPath, PROGRAM, 'serve', expect.anything()],
+    });
     expect(alive(listed?.pid ?? 0)).toBe(true);
     expect(await logOf(node)).toContain(`run ${controller?.runId} node n1 extra yes home /elsewhere secret undefined`);
   });
@@ -93,7 +102,9 @@ describe('a program', () => {
     await cluster.net.apply('test', [{ from: 'n1', to: 'n2', drop: 'stall' }]);
     const peer = await dial(nodeAt(cluster, 0).peer('n2', 'peer'));
     peer.socket.write('ping');
-    await eventually('the cut', async () => (await cluster.net.stats()).some((link) => link.from === 'n1' && link.to === 'n2' && link.heldBytes === 4));
+    await eventually('the cut', async () =>
+      (await cluster.net.stats()).some((link) => link.from === 'n1' && link.to === 'n2' && link.heldBytes === 4),
+    );
     await answers(nodeAt(cluster, 1));
     expect(peer.text).toBe('');
     await cluster.net.heal();
@@ -115,7 +126,9 @@ describe('a program', () => {
     const peer = await dialled((nodeAt(cluster, 1).alias as Alias).host);
     await cluster.net.apply('test', [{ from: 'n1', to: 'n2', drop: 'stall' }]);
     peer.socket.write('ping');
-    await eventually('the cut', async () => (await cluster.net.stats()).some((link) => link.from === 'n1' && link.to === 'n2' && link.heldBytes === 4));
+    await eventually('the cut', async () =>
+      (await cluster.net.stats()).some((link) => link.from === 'n1' && link.to === 'n2' && link.heldBytes === 4),
+    );
     expect([...peer.received.subarray(0, 4)]).toEqual([5, 0, 5, 0]);
     await cluster.net.heal();
     await eventually('the answer', () => peer.received.subarray(12).toString() === 'pong');
@@ -177,7 +190,11 @@ describe('a program', () => {
 
   it('is ended in order by a signal of its own', async () => {
     const node = nodeAt(cluster, 0);
-    await node.start({ argv: [process.execPath, PROGRAM, 'deaf', String(node.listen('peer').port)], logFile: 'node.log', stopSignal: 'SIGINT' });
+    await node.start({
+      argv: [process.execPath, PROGRAM, 'deaf', String(node.listen('peer').port)],
+      logFile: 'node.log',
+      stopSignal: 'SIGINT',
+    });
     await answers(node);
     await node.signal('SIGTERM');
     expect(await node.lastEnd()).toMatchObject({ code: null, signal: 'SIGINT' });
@@ -215,7 +232,9 @@ describe('a program', () => {
 
   it('that does not exist is an error that says so', async () => {
     const node = nodeAt(cluster, 0);
-    const failure = await node.start({ argv: ['/nowhere/paxosd'], logFile: 'node.log' }).catch((error: unknown) => error);
+    const failure = await node
+      .start({ argv: ['/nowhere/paxosd'], logFile: 'node.log' })
+      .catch((error: unknown) => error);
     expect(failure).toMatchObject({ code: 'program-start' });
     expect((failure as FaultlineError).message).toContain('/nowhere/paxosd');
     expect(await node.state()).toBe('stopped');
@@ -232,7 +251,14 @@ describe('a program', () => {
   it('survives signals from several sides at once', async () => {
     const node = nodeAt(cluster, 0);
     await startProgram(node, 'family');
-    await Promise.all([node.signal('SIGSTOP'), node.signal('SIGKILL'), node.signal('SIGCONT'), node.restart(), node.signal('SIGSTOP'), node.restart()]);
+    await Promise.all([
+      node.signal('SIGSTOP'),
+      node.signal('SIGKILL'),
+      node.signal('SIGCONT'),
+      node.restart(),
+      node.signal('SIGSTOP'),
+      node.restart(),
+    ]);
     expect(await node.state()).toBe('paused');
     await node.signal('SIGCONT');
     await answers(node);
@@ -243,7 +269,9 @@ describe('a program', () => {
 describe('a node', () => {
   it('runs commands', async () => {
     const node = nodeAt(cluster, 1);
-    expect(await node.exec(['sh', '-c', 'cat; echo $FAULTLINE_NODE; pwd; echo oops >&2; exit 5'], { input: 'in ' })).toEqual({
+    expect(
+      await node.exec(['sh', '-c', 'cat; echo $FAULTLINE_NODE; pwd; echo oops >&2; exit 5'], { input: 'in ' }),
+    ).toEqual({
       exitCode: 5,
       stdout: `in n2\n${node.dataDir}`,
       stderr: 'oops',
@@ -276,14 +304,18 @@ describe('disposal', () => {
     await startProgram(nodeAt(cluster, 1), 'serve');
     await nodeAt(cluster, 1).signal('SIGSTOP');
     const busy = nodeAt(cluster, 2).exec(['sleep', '60']);
-    const starting = codeOf(nodeAt(cluster, 2).start({ argv: [process.execPath, PROGRAM, 'family', '0'], logFile: 'node.log' }));
+    const starting = codeOf(
+      nodeAt(cluster, 2).start({ argv: [process.execPath, PROGRAM, 'family', '0'], logFile: 'node.log' }),
+    );
     const child = await childPid(nodeAt(cluster, 0));
     const way = nodeAt(cluster, 0).peer('n2', 'peer');
     await cluster[Symbol.asyncDispose]();
     await cluster[Symbol.asyncDispose]();
     expect((await busy).exitCode).toBe(137);
     expect(['no error', 'cluster-closed']).toContain(await starting);
-    const groups = readLedger(join(folder.path, LEDGER_FILE)).flatMap((resource) => (resource.kind === 'process' ? [resource.pgid] : []));
+    const groups = readLedger(join(folder.path, LEDGER_FILE)).flatMap((resource) =>
+      resource.kind === 'process' ? [resource.pgid] : [],
+    );
     expect([groups.length >= 2, groups.flatMap(groupMembers), alive(child)]).toEqual([true, [], false]);
     expect(await codeOf(nodeAt(cluster, 0).restart())).toBe('cluster-closed');
     const late = await dial(way);
@@ -291,16 +323,20 @@ describe('disposal', () => {
     expect(cluster.unexpectedExits()).toEqual([]);
   });
 
-  it.skipIf(process.platform !== 'linux')('ends also what a command has left in a session of its own, and no other node\'s', async () => {
-    const script = 'setsid sh -c \'echo $$ > daemon; exec sleep 60\' & until [ -s daemon ]; do sleep 0.01; done; cat daemon';
-    await startProgram(nodeAt(cluster, 1), 'serve');
-    const daemon = Number((await nodeAt(cluster, 0).exec(['sh', '-c', script])).stdout);
-    expect(alive(daemon)).toBe(true);
-    await using folder = await Folder.make();
-    await using other = await provisionTest(folder.path, 1);
-    await startProgram(nodeAt(other, 0), 'serve');
-    await cluster[Symbol.asyncDispose]();
-    await eventually('its end', () => !alive(daemon));
-    expect(await nodeAt(other, 0).state()).toBe('running');
-  });
+  it.skipIf(process.platform !== 'linux')(
+    "ends also what a command has left in a session of its own, and no other node's",
+    async () => {
+      const script =
+        "setsid sh -c 'echo $$ > daemon; exec sleep 60' & until [ -s daemon ]; do sleep 0.01; done; cat daemon";
+      await startProgram(nodeAt(cluster, 1), 'serve');
+      const daemon = Number((await nodeAt(cluster, 0).exec(['sh', '-c', script])).stdout);
+      expect(alive(daemon)).toBe(true);
+      await using folder = await Folder.make();
+      await using other = await provisionTest(folder.path, 1);
+      await startProgram(nodeAt(other, 0), 'serve');
+      await cluster[Symbol.asyncDispose]();
+      await eventually('its end', () => !alive(daemon));
+      expect(await nodeAt(other, 0).state()).toBe('running');
+    },
+  );
 });

@@ -56,7 +56,14 @@ describe('a whole link', () => {
     a.socket.write('hello');
     b.socket.write('world!');
     await eventually('both', () => b.text === '?hello' && a.text === 'world!');
-    expect(stats('a', 'b')).toMatchObject({ deliveredBytes: 6, cut: false, heldBytes: 0, stalledChunks: 0, delayedChunks: 0, resets: 0 });
+    expect(stats('a', 'b')).toMatchObject({
+      deliveredBytes: 6,
+      cut: false,
+      heldBytes: 0,
+      stalledChunks: 0,
+      delayedChunks: 0,
+      resets: 0,
+    });
     expect(stats('b', 'a').deliveredBytes).toBe(6);
     expect(stats('b', 'a').deliveredChunks).toBeGreaterThan(0);
     expect(stats('a', 'c')).toMatchObject({ deliveredBytes: 0 });
@@ -86,7 +93,12 @@ describe('a whole link', () => {
 
   it('knows no ways and links but its own', async () => {
     expect(() => net.way('a', 'c', 'peer')).toThrow(/no way from a to port "peer" of c/);
-    await expect(net.apply('x', [{ from: 'a', to: 'b', drop: 'stall' }, { from: 'a', to: 'z' }])).rejects.toThrow(/"z"/);
+    await expect(
+      net.apply('x', [
+        { from: 'a', to: 'b', drop: 'stall' },
+        { from: 'a', to: 'z' },
+      ]),
+    ).rejects.toThrow(/"z"/);
     expect(net.faulty()).toBe(false);
   });
 });
@@ -110,7 +122,12 @@ describe('a stall', () => {
     expect(stats(from, to)).toMatchObject({ cut: true, stalledChunks: 1, deliveredBytes: delivered });
     await net.clear('test');
     await eventually('the held chunk', () => receiver.text === `${heard}held`);
-    expect(stats(from, to)).toMatchObject({ cut: false, heldBytes: 0, stalledChunks: 1, deliveredBytes: delivered + 4 });
+    expect(stats(from, to)).toMatchObject({
+      cut: false,
+      heldBytes: 0,
+      stalledChunks: 1,
+      deliveredBytes: delivered + 4,
+    });
   });
 
   it('holds the end of a stream and a reset too', async () => {
@@ -181,7 +198,9 @@ describe('a stall', () => {
     b.socket.on('data', () => {
       if (stalls >= 20 || b.socket.bytesRead < (stalls * bytes.length) / 20) return;
       stalls += 1;
-      void net.apply('test', [{ from: 'a', to: 'b', drop: 'stall' }]).then(() => setTimeout(() => void net.clear('test'), 5));
+      void net
+        .apply('test', [{ from: 'a', to: 'b', drop: 'stall' }])
+        .then(() => setTimeout(() => void net.clear('test'), 5));
     });
     b.socket.write(bytes.subarray(0, half));
     a.socket.write(bytes);
@@ -286,13 +305,26 @@ describe('faults of several owners', () => {
 
   it('combine to the worst of all', () => {
     const link = { from: 'a', to: 'b' };
-    expect(combineFaults([{ ...link, delayMs: 5, jitterMs: 1 }, { ...link, drop: 'reset' }, { ...link, drop: 'stall', delayMs: 7 }, { ...link, bytesPerSecond: 10 }, { ...link, bytesPerSecond: 20 }])).toMatchObject({
+    expect(
+      combineFaults([
+        { ...link, delayMs: 5, jitterMs: 1 },
+        { ...link, drop: 'reset' },
+        { ...link, drop: 'stall', delayMs: 7 },
+        { ...link, bytesPerSecond: 10 },
+        { ...link, bytesPerSecond: 20 },
+      ]),
+    ).toMatchObject({
       drop: 'reset',
       delayMs: 12,
       jitterMs: 1,
       bytesPerSecond: 10,
     });
     expect(combineFaults([])).toEqual(WHOLE);
-    expect(combineFaults([{ ...link, lossRate: 0.5 }, { ...link, lossRate: 0.5, duplicateRate: 0.25 }])).toMatchObject({ lossRate: 0.75, duplicateRate: 0.25, reorderRate: 0 });
+    expect(
+      combineFaults([
+        { ...link, lossRate: 0.5 },
+        { ...link, lossRate: 0.5, duplicateRate: 0.25 },
+      ]),
+    ).toMatchObject({ lossRate: 0.75, duplicateRate: 0.25, reorderRate: 0 });
   });
 });

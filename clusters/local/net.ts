@@ -1,5 +1,17 @@
 import type { Socket } from 'node:net';
-import { FaultlineError, type Alias, type AppliedFaults, type Clock, type Endpoint, type LinkFault, type LinkName, type LinkProbe, type LinkStats, type Net, Random } from '../../src/index.js';
+import {
+  FaultlineError,
+  type Alias,
+  type AppliedFaults,
+  type Clock,
+  type Endpoint,
+  type LinkFault,
+  type LinkName,
+  type LinkProbe,
+  type LinkStats,
+  type Net,
+  Random,
+} from '../../src/index.js';
 import { addressIn } from '../shared/subnet.js';
 import { RESERVED, unusedRange } from './alias-range.js';
 import { LinkProber } from './probe.js';
@@ -11,10 +23,15 @@ import { Socks } from './relay/socks.js';
 /** The loopback address that everything listens on. */
 export const LOOPBACK = '127.0.0.1';
 
-/** The links between local nodes: a relay for every directed pair and peer port, and the state of every directed link. */
+/**
+ * The links between local nodes: a relay for every directed pair and peer port, and the state of every directed link.
+ */
 export class LocalNet implements Net, AsyncDisposable {
   readonly #links = new Map<string, Link>();
-  /** Twins of the links, always in the same state: what we send along them to see what becomes of it is in nobody's counters. */
+  /**
+   * Twins of the links, always in the same state: what we send along them to see what becomes of it is in nobody's
+   * counters.
+   */
   readonly #twins = new Map<string, Link>();
   readonly #prober: LinkProber;
   readonly #relays = new Map<string, Relay>();
@@ -71,30 +88,52 @@ export class LocalNet implements Net, AsyncDisposable {
   /** Where `from` dials to reach `to`. Throws FaultlineError `no-such-way`. */
   way(from: string, to: string, port: string): Endpoint {
     const relay = this.#relays.get(relayKey(from, to, port));
-    if (relay === undefined) throw new FaultlineError('no-such-way', `there is no way from ${from} to port "${port}" of ${to}`, { hint: 'Ports that nodes use among themselves are declared in the system\'s peerPorts.' });
+    if (relay === undefined)
+      throw new FaultlineError('no-such-way', `there is no way from ${from} to port "${port}" of ${to}`, {
+        hint: "Ports that nodes use among themselves are declared in the system's peerPorts.",
+      });
     return relay.endpoint;
   }
 
-  /** Opens the one address for all of a node's port, which is at `target`; `dialler` tells which node a connection comes from. After the ways to it, which the connections go. */
-  async openToAll(to: string, port: string, target: Endpoint, dialler: (socket: Socket) => Promise<string | undefined>): Promise<void> {
+  /**
+   * Opens the one address for all of a node's port, which is at `target`; `dialler` tells which node a connection comes
+   * from. After the ways to it, which the connections go.
+   */
+  async openToAll(
+    to: string,
+    port: string,
+    target: Endpoint,
+    dialler: (socket: Socket) => Promise<string | undefined>,
+  ): Promise<void> {
     // What a node says to itself no fault can reach.
     const within = new Link(to, to, this.#clock, Random.fromSeed(to));
     this.#relays.set(relayKey(to, to, port), Relay.inner({ forth: within, back: within }, target));
-    this.#gates.set(relayKey('', to, port), await Gate.open(LOOPBACK, async (socket) => this.#relays.get(relayKey((await dialler(socket)) ?? '', to, port))));
+    this.#gates.set(
+      relayKey('', to, port),
+      await Gate.open(LOOPBACK, async (socket) => this.#relays.get(relayKey((await dialler(socket)) ?? '', to, port))),
+    );
   }
 
   /** Where everybody dials to reach `to`. Throws FaultlineError `no-such-way`. */
   wayForAll(to: string, port: string): Endpoint {
     const gate = this.#gates.get(relayKey('', to, port));
     if (gate !== undefined) return gate.endpoint;
-    throw new FaultlineError('no-such-way', `there is no address at which all nodes reach port "${port}" of ${to}`, { hint: 'Ports that nodes use among themselves are declared in the system\'s peerPorts. Who dials can only be told on Linux: elsewhere use --cluster docker.' });
+    throw new FaultlineError('no-such-way', `there is no address at which all nodes reach port "${port}" of ${to}`, {
+      hint:
+        "Ports that nodes use among themselves are declared in the system's peerPorts. " +
+        'Who dials can only be told on Linux: elsewhere use --cluster docker.',
+    });
   }
 
   /** Throws FaultlineError `no-such-link`, with nothing changed. */
   async apply(owner: string, faults: readonly LinkFault[]): Promise<AppliedFaults> {
     const byLink = new Map<string, LinkFault[]>();
     for (const fault of faults) {
-      if (fault.lossRate !== undefined || fault.duplicateRate !== undefined || fault.reorderRate !== undefined) throw new FaultlineError('unsupported', 'links of the local cluster carry bytes, not packets that could be lost, duplicated or overtaken');
+      if (fault.lossRate !== undefined || fault.duplicateRate !== undefined || fault.reorderRate !== undefined)
+        throw new FaultlineError(
+          'unsupported',
+          'links of the local cluster carry bytes, not packets that could be lost, duplicated or overtaken',
+        );
       const key = linkKey(this.#link(fault.from, fault.to));
       byLink.set(key, [...(byLink.get(key) ?? []), fault]);
     }
@@ -129,14 +168,19 @@ export class LocalNet implements Net, AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await Promise.all([...[...this.#gates.values(), ...this.#relays.values(), ...this.#proxies.values()].map((way) => way.close()), this.#prober[Symbol.asyncDispose]()]);
+    await Promise.all([
+      ...[...this.#gates.values(), ...this.#relays.values(), ...this.#proxies.values()].map((way) => way.close()),
+      this.#prober[Symbol.asyncDispose](),
+    ]);
     this.#gates.clear();
     this.#relays.clear();
     this.#places.clear();
     this.#proxies.clear();
   }
 
-  /** First every link gets its new state, then the bytes move: nothing slips through between two links of one grudge. */
+  /**
+   * First every link gets its new state, then the bytes move: nothing slips through between two links of one grudge.
+   */
   #change(set: (link: Link) => boolean): void {
     const changed = [...this.#links.values(), ...this.#twins.values()].filter(set);
     for (const link of changed) link.settle();

@@ -8,7 +8,8 @@ it('are of a block that no other controller has as long as this one lives, free 
   const others = await Promise.all([1, 2, 3].map((seed) => takeBlock(Random.fromSeed(seed))));
   const starts = [first, ...others].map((block) => block.first);
   expect(new Set(starts).size).toBe(4);
-  for (const [i, a] of starts.entries()) for (const b of starts.slice(i + 1)) expect(Math.abs(a - b)).toBeGreaterThanOrEqual(first.size);
+  for (const [i, a] of starts.entries())
+    for (const b of starts.slice(i + 1)) expect(Math.abs(a - b)).toBeGreaterThanOrEqual(first.size);
   for (const { guard } of [first, ...others]) guard.close();
 });
 

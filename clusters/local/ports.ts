@@ -17,38 +17,56 @@ export interface PortWish {
  * Ports of the loopback address that are free now, one for each wish: consecutive ones from `basePort`, or drawn.
  * Throws FaultlineError `port-in-use` or `no-free-port`.
  */
-export async function allocatePorts(wishes: readonly PortWish[], basePort: number | undefined, random: Random): Promise<readonly number[]> {
+export async function allocatePorts(
+  wishes: readonly PortWish[],
+  basePort: number | undefined,
+  random: Random,
+): Promise<readonly number[]> {
   return basePort === undefined ? drawPorts(wishes.length, random) : fixedPorts(wishes, basePort);
 }
 
 async function fixedPorts(wishes: readonly PortWish[], basePort: number): Promise<readonly number[]> {
   const last = basePort + wishes.length - 1;
   if (last > HIGHEST_PORT) {
-    throw new FaultlineError('bad-option', `${wishes.length} ports from ${basePort} on go beyond ${HIGHEST_PORT}`, { kind: 'usage', hint: `Give a first port of ${HIGHEST_PORT + 1 - wishes.length} or lower.` });
+    throw new FaultlineError('bad-option', `${wishes.length} ports from ${basePort} on go beyond ${HIGHEST_PORT}`, {
+      kind: 'usage',
+      hint: `Give a first port of ${HIGHEST_PORT + 1 - wishes.length} or lower.`,
+    });
   }
   const ports = wishes.map((_, i) => basePort + i);
   for (const [i, port] of ports.entries()) {
     const reason = await whyNotFree(port);
     if (reason === undefined) continue;
-    throw new FaultlineError('port-in-use', `port ${port} on ${LOOPBACK} (${wishes[i]?.use ?? ''}) cannot be used: ${reason}`, {
-      kind: 'usage',
-      hint: `Ports ${basePort} to ${last} are needed. Stop what listens on ${port} (ss -ltnp 'sport = :${port}' names it; faultline clean removes what killed runs left), give another --base-port, or leave it out to get free ones.`,
-    });
+    throw new FaultlineError(
+      'port-in-use',
+      `port ${port} on ${LOOPBACK} (${wishes[i]?.use ?? ''}) cannot be used: ${reason}`,
+      {
+        kind: 'usage',
+        hint:
+          `Ports ${basePort} to ${last} are needed. Stop what listens on ${port} (ss -ltnp 'sport = :${port}' names ` +
+          'it; faultline clean removes what killed runs left), give another --base-port, ' +
+          'or leave it out to get free ones.',
+      },
+    );
   }
   return ports;
 }
 
 /**
  * Free ports outside the range that the kernel takes for outgoing connections: from that range a port could be taken
- * while its node is down, or a dialler could meet itself (TCP's simultaneous open) on the port of a dead node. And from this controller's own block: that a port is free may mean that
- * a node of another run is down just now, whose clients would then talk to ours.
+ * while its node is down, or a dialler could meet itself (TCP's simultaneous open) on the port of a dead node. And from
+ * this controller's own block: that a port is free may mean that a node of another run is down just now, whose clients
+ * would then talk to ours.
  */
 async function drawPorts(count: number, random: Random): Promise<readonly number[]> {
   block ??= takeBlock(random);
   const own = await block;
   const ports = new Set<number>();
   for (let attempt = 0; ports.size < count; attempt++) {
-    if (attempt >= own.size) throw new FaultlineError('no-free-port', `found ${ports.size} free ports on ${LOOPBACK}, ${count} are needed`, { hint: 'Give --base-port the first of enough free ones.' });
+    if (attempt >= own.size)
+      throw new FaultlineError('no-free-port', `found ${ports.size} free ports on ${LOOPBACK}, ${count} are needed`, {
+        hint: 'Give --base-port the first of enough free ones.',
+      });
     const port = own.first + (own.next++ % own.size);
     if ((await whyNotFree(port)) === undefined) ports.add(port);
   }
@@ -79,7 +97,9 @@ export async function takeBlock(random: Random): Promise<PortBlock> {
     guard.unref();
     return { first: at + 1, size: BLOCK_PORTS - 1, next: random.int(BLOCK_PORTS - 1), guard };
   }
-  throw new FaultlineError('no-free-port', `all ${count} blocks of ports on ${LOOPBACK} are taken by other runs`, { hint: 'Give --base-port the first of enough free ports.' });
+  throw new FaultlineError('no-free-port', `all ${count} blocks of ports on ${LOOPBACK} are taken by other runs`, {
+    hint: 'Give --base-port the first of enough free ports.',
+  });
 }
 
 function listeningRange(): { readonly first: number; readonly last: number } {
@@ -112,7 +132,9 @@ async function whyNotFree(port: number): Promise<string | undefined> {
 async function listenAt(port: number): Promise<Server | string> {
   const server = createServer((socket) => socket.destroy());
   return new Promise((resolve) => {
-    server.once('error', (error: NodeJS.ErrnoException) => resolve(error.code === 'EADDRINUSE' ? 'something listens there already' : error.message));
+    server.once('error', (error: NodeJS.ErrnoException) =>
+      resolve(error.code === 'EADDRINUSE' ? 'something listens there already' : error.message),
+    );
     server.listen({ host: LOOPBACK, port, exclusive: true }, () => resolve(server));
   });
 }

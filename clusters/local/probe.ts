@@ -16,8 +16,8 @@ const LOOPBACK = '127.0.0.1';
 type Arrivals = { readonly sequence: number; readonly onWayNs: number }[];
 
 /**
- * Sends messages of our own through links: over real sockets and relays, to a listener of ours. TCP neither duplicates nor reorders, so those
- * counts are what the relay would have done wrong.
+ * Sends messages of our own through links: over real sockets and relays, to a listener of ours. TCP neither duplicates
+ * nor reorders, so those counts are what the relay would have done wrong.
  */
 export class LinkProber implements AsyncDisposable {
   readonly #links: ReadonlyMap<string, Link>;
@@ -55,7 +55,11 @@ export class LinkProber implements AsyncDisposable {
       if (socket.writable) socket.write(`${id} ${sequence} ${this.#clock.now()}\n`);
     }
     const { delayMs = 0, jitterMs = 0 } = this.#links.get(`${from}>${to}`)?.state ?? {};
-    await waitUntil('the probe', () => arrivals.length >= MESSAGES || socket.destroyed, { clock: this.#clock, timeoutMs: Math.min(LONGEST_MS, delayMs + jitterMs + PATIENCE_MS), intervalMs: 2 }).catch(() => undefined);
+    await waitUntil('the probe', () => arrivals.length >= MESSAGES || socket.destroyed, {
+      clock: this.#clock,
+      timeoutMs: Math.min(LONGEST_MS, delayMs + jitterMs + PATIENCE_MS),
+      intervalMs: 2,
+    }).catch(() => undefined);
     this.#arrivals.delete(id);
     socket.destroy();
     return { from, to, sent: MESSAGES, ...tallied(arrivals) };
@@ -102,7 +106,9 @@ export class LinkProber implements AsyncDisposable {
 /** The counts of a probe. */
 function tallied(arrivals: Arrivals): Pick<LinkProbe, 'received' | 'duplicates' | 'reordered' | 'meanMs' | 'maxMs'> {
   const received = new Set(arrivals.map(({ sequence }) => sequence)).size;
-  const reordered = arrivals.filter(({ sequence }, i) => arrivals.slice(0, i).some((earlier) => earlier.sequence > sequence)).length;
+  const reordered = arrivals.filter(({ sequence }, i) =>
+    arrivals.slice(0, i).some((earlier) => earlier.sequence > sequence),
+  ).length;
   const times = arrivals.map(({ onWayNs }) => onWayNs / NS_PER_MS);
   const round = (ms: number): number => Math.round(ms * 100) / 100;
   return {

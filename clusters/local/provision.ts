@@ -7,7 +7,14 @@ import { NodeClock } from '../shared/process/clock.js';
 import { LocalCluster } from './cluster.js';
 import { Detours } from './detours.js';
 import { canTellDiallers, diallerOf, sourceOf, type Groups } from './dialler.js';
-import { CONTROLLER_VARIABLE, formatName, NODE_VARIABLE, noteResource, RUN_VARIABLE, selfName } from '../shared/process/ledger.js';
+import {
+  CONTROLLER_VARIABLE,
+  formatName,
+  NODE_VARIABLE,
+  noteResource,
+  RUN_VARIABLE,
+  selfName,
+} from '../shared/process/ledger.js';
 import { LocalNet } from './net.js';
 import { LocalNode } from '../shared/process/node.js';
 import { allocatePorts } from './ports.js';
@@ -17,11 +24,16 @@ import { tracerSupport } from '../shared/process/tracer.js';
 const INHERITED = ['PATH', 'HOME', 'USER', 'LANG', 'LC_ALL', 'TZ', 'TMPDIR', 'LD_LIBRARY_PATH'] as const;
 
 /**
- * Makes folders, ports and ways for the nodes; no program runs yet. Throws FaultlineError `port-in-use`, `no-free-port`,
- * `relay-listen`, `ledger` or `unsupported-platform`, with nothing left behind but empty folders.
+ * Makes folders, ports and ways for the nodes; no program runs yet. Throws FaultlineError `port-in-use`,
+ * `no-free-port`, `relay-listen`, `ledger` or `unsupported-platform`, with nothing left behind but empty folders.
  */
 export async function provisionLocal(request: ProvisionRequest): Promise<LocalCluster> {
-  if (process.platform === 'win32') throw new FaultlineError('unsupported-platform', 'the local cluster needs process groups and signals, which Windows does not have', { hint: 'Run in WSL.', kind: 'usage' });
+  if (process.platform === 'win32')
+    throw new FaultlineError(
+      'unsupported-platform',
+      'the local cluster needs process groups and signals, which Windows does not have',
+      { hint: 'Run in WSL.', kind: 'usage' },
+    );
   request.signal.throwIfAborted();
   const names = Array.from({ length: request.nodeCount }, (_, i) => `n${i + 1}`);
   const ports = await assignPorts(names, request);
@@ -44,7 +56,15 @@ export async function provisionLocal(request: ProvisionRequest): Promise<LocalCl
         environment: inheritedEnvironment(),
         marks: { [RUN_VARIABLE]: request.runId, [NODE_VARIABLE]: name, [CONTROLLER_VARIABLE]: formatName(controller) },
         clock: request.clock,
-        ...(library === undefined ? {} : { wallClock: new NodeClock(join(resolve(request.runDir), 'nodes', name, 'clock', 'rc'), library, request.clock) }),
+        ...(library === undefined
+          ? {}
+          : {
+              wallClock: new NodeClock(
+                join(resolve(request.runDir), 'nodes', name, 'clock', 'rc'),
+                library,
+                request.clock,
+              ),
+            }),
         onUnexpectedExit: (exit) => exits.push(exit),
       }),
   );
@@ -64,11 +84,19 @@ export async function provisionLocal(request: ProvisionRequest): Promise<LocalCl
   }
 }
 
-async function assignPorts(names: readonly string[], request: ProvisionRequest): Promise<ReadonlyMap<string, ReadonlyMap<string, number>>> {
+async function assignPorts(
+  names: readonly string[],
+  request: ProvisionRequest,
+): Promise<ReadonlyMap<string, ReadonlyMap<string, number>>> {
   const wishes = names.flatMap((name) => request.ports.map((port) => ({ name, port, use: `${port} port of ${name}` })));
   // Another run with the same seed may be under way: the run's id makes its draws different.
   const numbers = await allocatePorts(wishes, request.basePort, request.random.fork(`ports of ${request.runId}`));
-  return new Map(names.map((name) => [name, new Map(wishes.flatMap((wish, i) => (wish.name === name ? [[wish.port, numbers[i] ?? 0]] : [])))]));
+  return new Map(
+    names.map((name) => [
+      name,
+      new Map(wishes.flatMap((wish, i) => (wish.name === name ? [[wish.port, numbers[i] ?? 0]] : []))),
+    ]),
+  );
 }
 
 async function openWays(nodes: readonly LocalNode[], net: LocalNet, peerPorts: readonly string[]): Promise<void> {
@@ -84,7 +112,11 @@ async function openWays(nodes: readonly LocalNode[], net: LocalNet, peerPorts: r
     new Map(nodes.flatMap((node) => groupsOf(node).map((pgid) => [pgid, node.name] as const)));
   const dialler = async (socket: Socket): Promise<string | undefined> =>
     nodes.find(({ source }) => source === socket.remoteAddress)?.name ??
-    diallerOf(socket, nodeBy(({ groups }) => groups), () => nodeBy((node) => node.laterGroups()));
+    diallerOf(
+      socket,
+      nodeBy(({ groups }) => groups),
+      () => nodeBy((node) => node.laterGroups()),
+    );
   for (const node of nodes) {
     for (const port of peerPorts) await net.openToAll(node.name, port, node.listen(port), dialler);
   }

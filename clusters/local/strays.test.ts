@@ -24,7 +24,10 @@ describe.skipIf(process.platform !== 'linux')('processes that have left the grou
   });
 
   const states = (pids: readonly number[]): readonly string[] => pids.map((pid) => findProcess(pid)?.state ?? 'dead');
-  const ofTheRun = (): readonly string[] => listProcesses().filter(({ pid, state }) => state !== 'dead' && environmentOf(pid, RUN_VARIABLE) === runId).map(({ state }) => state);
+  const ofTheRun = (): readonly string[] =>
+    listProcesses()
+      .filter(({ pid, state }) => state !== 'dead' && environmentOf(pid, RUN_VARIABLE) === runId)
+      .map(({ state }) => state);
 
   it('are paused and go on with it, whether their parent lives or not', async () => {
     await startProgram(node, 'strays');
@@ -57,7 +60,7 @@ describe.skipIf(process.platform !== 'linux')('processes that have left the grou
     expect(cluster.unexpectedExits()).toEqual([]);
   });
 
-  it('are not those of another node, nor a command\'s', async () => {
+  it("are not those of another node, nor a command's", async () => {
     await startProgram(node, 'strays');
     await startProgram(nodeAt(cluster, 1), 'strays');
     const others = await strayPids(nodeAt(cluster, 1));

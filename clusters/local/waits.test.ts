@@ -16,42 +16,49 @@ const PROGRAMS = [
   { language: 'Java', argv: ['java', file('Waits.java')], ways: ['sleep', 'park', 'monitor'] },
 ] as const;
 
-describe.skipIf(!support.ok)(`what waits on a node with a clock of its own${support.ok ? '' : ` (skipped: ${support.why})`}`, () => {
-  for (const { language, argv, ways } of PROGRAMS) {
-    const missing = spawnSync(argv[0], ['--version']).status !== 0;
-    it.skipIf(missing)(`waits as long as it was to in ${language}, whatever its wall clock does${missing ? ` (skipped without ${argv[0]})` : ''}`, async () => {
-      await using folder = await Folder.make();
-      await using cluster = await provisionTest(folder.path, 1, { needs: ['clock'] });
-      const node = nodeAt(cluster, 0);
-      await node.start({ argv: [...argv], logFile: 'node.log' });
-      await waitsGoOn(node, ways);
-      for (const setting of [{ offsetMs: 300_000 }, { offsetMs: -300_000 }, { rate: 2 }, { rate: 0.5 }]) {
-        await node.setClock(setting);
-        await waitsGoOn(node, ways);
-      }
-      let i = 0;
-      const strobe = setInterval(() => void node.setClock({ offsetMs: i++ % 2 === 0 ? 4000 : -3000 }), 10);
-      await waitsGoOn(node, ways).finally(() => clearInterval(strobe));
-      expect(cluster.unexpectedExits()).toEqual([]);
-    }, 120_000);
-  }
-
-  it('has its clock moved also where the name of the run\'s folder has a space, and leaves no library there', async () => {
-    await using folder = await Folder.make();
-    for (const name of ['a run', 'run']) {
-      const runDir = join(folder.path, name);
-      await mkdir(runDir);
-      await using cluster = await provisionTest(runDir, 1, { needs: ['clock'] });
-      const node = nodeAt(cluster, 0);
-      const shown = async (): Promise<number> => Number((await node.exec(['date', '+%Y'])).stdout);
-      const year = await shown();
-      await node.setClock({ offsetMs: 366 * 86_400_000 });
-      expect(await shown()).toBe(year + 1);
-      await cluster[Symbol.asyncDispose]();
-      expect(await readdir(join(runDir, 'nodes', 'n1', 'clock'))).toEqual(['rc']);
+describe.skipIf(!support.ok)(
+  `what waits on a node with a clock of its own${support.ok ? '' : ` (skipped: ${support.why})`}`,
+  () => {
+    for (const { language, argv, ways } of PROGRAMS) {
+      const missing = spawnSync(argv[0], ['--version']).status !== 0;
+      it.skipIf(missing)(
+        `waits as long as it was to in ${language}, whatever its wall clock does${missing ? ` (skipped without ${argv[0]})` : ''}`,
+        async () => {
+          await using folder = await Folder.make();
+          await using cluster = await provisionTest(folder.path, 1, { needs: ['clock'] });
+          const node = nodeAt(cluster, 0);
+          await node.start({ argv: [...argv], logFile: 'node.log' });
+          await waitsGoOn(node, ways);
+          for (const setting of [{ offsetMs: 300_000 }, { offsetMs: -300_000 }, { rate: 2 }, { rate: 0.5 }]) {
+            await node.setClock(setting);
+            await waitsGoOn(node, ways);
+          }
+          let i = 0;
+          const strobe = setInterval(() => void node.setClock({ offsetMs: i++ % 2 === 0 ? 4000 : -3000 }), 10);
+          await waitsGoOn(node, ways).finally(() => clearInterval(strobe));
+          expect(cluster.unexpectedExits()).toEqual([]);
+        },
+        120_000,
+      );
     }
-  });
-});
+
+    it("has its clock moved also where the name of the run's folder has a space, and leaves no library there", async () => {
+      await using folder = await Folder.make();
+      for (const name of ['a run', 'run']) {
+        const runDir = join(folder.path, name);
+        await mkdir(runDir);
+        await using cluster = await provisionTest(runDir, 1, { needs: ['clock'] });
+        const node = nodeAt(cluster, 0);
+        const shown = async (): Promise<number> => Number((await node.exec(['date', '+%Y'])).stdout);
+        const year = await shown();
+        await node.setClock({ offsetMs: 366 * 86_400_000 });
+        expect(await shown()).toBe(year + 1);
+        await cluster[Symbol.asyncDispose]();
+        expect(await readdir(join(runDir, 'nodes', 'n1', 'clock'))).toEqual(['rc']);
+      }
+    });
+  },
+);
 
 /** Until every way has been waited in some more times; none may have failed or ended early. */
 async function waitsGoOn(node: Node, ways: readonly string[]): Promise<void> {

@@ -1,4 +1,13 @@
-import { FaultlineError, type AppliedFaults, type Clock, type LinkFault, type LinkName, type LinkProbe, type LinkStats, type Net } from '../../src/index.js';
+import {
+  FaultlineError,
+  type AppliedFaults,
+  type Clock,
+  type LinkFault,
+  type LinkName,
+  type LinkProbe,
+  type LinkStats,
+  type Net,
+} from '../../src/index.js';
 import { combineFaults, WHOLE, type LinkState } from './link-state.js';
 import type { AgentClient } from './agent/client.js';
 
@@ -15,7 +24,10 @@ export interface NetMember {
   readonly agent: AgentClient;
 }
 
-/** The links between containers or hosts: rules at the receiver, put there by the agent that each node has, in its holder or on its host. */
+/**
+ * The links between containers or hosts: rules at the receiver, put there by the agent that each node has, in its
+ * holder or on its host.
+ */
 export class AgentNet implements Net {
   readonly #members: ReadonlyMap<string, NetMember>;
   readonly #clock: Clock;
@@ -33,7 +45,8 @@ export class AgentNet implements Net {
 
   async apply(owner: string, faults: readonly LinkFault[]): Promise<AppliedFaults> {
     for (const { from, to } of faults) {
-      if (!this.#members.has(from) || !this.#members.has(to) || from === to) throw new FaultlineError('no-such-link', `there is no link from "${from}" to "${to}"`);
+      if (!this.#members.has(from) || !this.#members.has(to) || from === to)
+        throw new FaultlineError('no-such-link', `there is no link from "${from}" to "${to}"`);
     }
     return this.#inTurn(async () => {
       if (faults.length === 0) this.#faults.delete(owner);
@@ -55,7 +68,13 @@ export class AgentNet implements Net {
 
   async stats(): Promise<readonly LinkStats[]> {
     const states = this.#states();
-    const all = (await Promise.all([...this.#members.values()].map(async ({ name, agent }) => (await agent.stats()).map((counts) => ({ to: name, ...counts }))))).flat();
+    const all = (
+      await Promise.all(
+        [...this.#members.values()].map(async ({ name, agent }) =>
+          (await agent.stats()).map((counts) => ({ to: name, ...counts })),
+        ),
+      )
+    ).flat();
     // What is done where packets are sent is known there.
     const sent = new Map(all.map(({ from: peer, to: sender, outgoing }) => [`${sender}>${peer}`, outgoing]));
     return all.map(({ from, to, ...counts }) => ({
@@ -83,9 +102,23 @@ export class AgentNet implements Net {
     await Promise.all(senders.map(({ member, to }) => member.agent.probeSend({ to, nonce, ...PROBE })));
     await this.#clock.sleep(patience);
     const receivers = [...new Set(links.map(({ to }) => to))].flatMap((name) => this.#members.get(name) ?? []);
-    const results = new Map((await Promise.all(receivers.map(async ({ name, agent }) => (await agent.probeResult(nonce)).map((result) => [`${result.from}>${name}`, result] as const)))).flat());
+    const results = new Map(
+      (
+        await Promise.all(
+          receivers.map(async ({ name, agent }) =>
+            (await agent.probeResult(nonce)).map((result) => [`${result.from}>${name}`, result] as const),
+          ),
+        )
+      ).flat(),
+    );
     return links.map(({ from, to }) => {
-      const { received = 0, duplicates = 0, reordered = 0, meanMs = null, maxMs = null } = results.get(`${from}>${to}`) ?? {};
+      const {
+        received = 0,
+        duplicates = 0,
+        reordered = 0,
+        meanMs = null,
+        maxMs = null,
+      } = results.get(`${from}>${to}`) ?? {};
       return { from, to, sent: PROBE.count, received, duplicates, reordered, meanMs, maxMs };
     });
   }
@@ -98,11 +131,17 @@ export class AgentNet implements Net {
   async #send(faults: readonly LinkFault[]): Promise<AppliedFaults> {
     const states = this.#states();
     const fromNs = this.#clock.now();
-    const ends = await Promise.allSettled([...this.#members.values()].map(({ name, agent }) => {
-      const incoming = [...this.#members.keys()].filter((other) => other !== name).map((from) => ({ from, ...wire(states.get(`${from}>${name}`) ?? WHOLE) }));
-      const outgoing = [...this.#members.keys()].filter((other) => other !== name).map((to) => ({ to, ...wire(states.get(`${name}>${to}`) ?? WHOLE) }));
-      return agent.applyLinks({ incoming, outgoing });
-    }));
+    const ends = await Promise.allSettled(
+      [...this.#members.values()].map(({ name, agent }) => {
+        const incoming = [...this.#members.keys()]
+          .filter((other) => other !== name)
+          .map((from) => ({ from, ...wire(states.get(`${from}>${name}`) ?? WHOLE) }));
+        const outgoing = [...this.#members.keys()]
+          .filter((other) => other !== name)
+          .map((to) => ({ to, ...wire(states.get(`${name}>${to}`) ?? WHOLE) }));
+        return agent.applyLinks({ incoming, outgoing });
+      }),
+    );
     const failed = ends.find((end) => end.status === 'rejected');
     if (failed !== undefined) throw failed.reason;
     return { by: this.#by(faults.map((fault) => combineFaults([fault]))), interval: [fromNs, this.#clock.now()] };
@@ -133,10 +172,20 @@ export class AgentNet implements Net {
 
 function patienceMs({ delayMs, jitterMs, reorderRate, bytesPerSecond }: LinkState): number {
   // What is to be overtaken is held back a little longer; a narrow link has a queue.
-  return Math.min(LONGEST_MS, delayMs + jitterMs + (reorderRate > 0 ? 100 : 0) + (bytesPerSecond === Infinity ? 0 : LONGEST_MS) + PATIENCE_MS);
+  return Math.min(
+    LONGEST_MS,
+    delayMs + jitterMs + (reorderRate > 0 ? 100 : 0) + (bytesPerSecond === Infinity ? 0 : LONGEST_MS) + PATIENCE_MS,
+  );
 }
 
 /** JSON knows no Infinity, and leaves out what is undefined. */
-function wire({ drop, bytesPerSecond, ...rest }: LinkState): Omit<LinkState, 'drop' | 'bytesPerSecond'> & { readonly drop?: 'stall' | 'reset'; readonly bytesPerSecond?: number } {
-  return { ...rest, ...(drop === undefined ? {} : { drop }), ...(bytesPerSecond === Infinity ? {} : { bytesPerSecond }) };
+function wire({ drop, bytesPerSecond, ...rest }: LinkState): Omit<LinkState, 'drop' | 'bytesPerSecond'> & {
+  readonly drop?: 'stall' | 'reset';
+  readonly bytesPerSecond?: number;
+} {
+  return {
+    ...rest,
+    ...(drop === undefined ? {} : { drop }),
+    ...(bytesPerSecond === Infinity ? {} : { bytesPerSecond }),
+  };
 }

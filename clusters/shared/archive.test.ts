@@ -13,10 +13,16 @@ describe('an archive of one file', () => {
   it('gives the file back, whatever is in it', async () => {
     const zeros = fc.integer({ min: 0, max: 200_000 }).map((length) => Buffer.alloc(length));
     const bytes = fc.uint8Array({ maxLength: 100 }).map((array) => Buffer.from(array));
-    await fc.assert(fc.asyncProperty(fc.array(fc.oneof(zeros, bytes), { maxLength: 6 }).map((parts) => Buffer.concat(parts)), async (content) => {
-      await unpack(packFile('a', content), join(folder, 'a'));
-      expect(readFileSync(join(folder, 'a')).equals(content)).toBe(true);
-    }), { numRuns: 50 });
+    await fc.assert(
+      fc.asyncProperty(
+        fc.array(fc.oneof(zeros, bytes), { maxLength: 6 }).map((parts) => Buffer.concat(parts)),
+        async (content) => {
+          await unpack(packFile('a', content), join(folder, 'a'));
+          expect(readFileSync(join(folder, 'a')).equals(content)).toBe(true);
+        },
+      ),
+      { numRuns: 50 },
+    );
   });
 
   it('takes no room for zeros', async () => {
@@ -28,6 +34,8 @@ describe('an archive of one file', () => {
   it('that is torn or names a file outside is an error, and no other one comes after it', async () => {
     const torn = Readable.from([Buffer.from('no archive at all'.repeat(100))]);
     await expect(unpack(torn, join(folder, 'c'))).rejects.toThrow();
-    await expect(unpack(packFile('d/../../e', Buffer.alloc(5)), join(folder, 'd'))).rejects.toThrow('leaves the folder');
+    await expect(unpack(packFile('d/../../e', Buffer.alloc(5)), join(folder, 'd'))).rejects.toThrow(
+      'leaves the folder',
+    );
   });
 });

@@ -12,8 +12,8 @@ export function packFile(name: string, bytes: Buffer): NodeJS.ReadableStream {
 }
 
 /**
- * Unpacks the archive of one file or folder that the engine gives: its first path segment becomes `target`. Regular files and folders only; an entry that
- * would leave `target` ends it with an error.
+ * Unpacks the archive of one file or folder that the engine gives: its first path segment becomes `target`. Regular
+ * files and folders only; an entry that would leave `target` ends it with an error.
  */
 export async function unpack(stream: NodeJS.ReadableStream, target: string): Promise<void> {
   const archive = extract();
@@ -23,7 +23,8 @@ export async function unpack(stream: NodeJS.ReadableStream, target: string): Pro
   for await (const entry of archive) {
     const { name, type } = entry.header;
     const path = resolve(join(target, name.split('/').slice(1).join('/')));
-    if (path !== resolve(target) && !path.startsWith(resolve(target) + sep)) throw new Error(`the archive's entry ${name} leaves the folder`);
+    if (path !== resolve(target) && !path.startsWith(resolve(target) + sep))
+      throw new Error(`the archive's entry ${name} leaves the folder`);
     if (type === 'directory') await mkdir(path, { recursive: true });
     else if (type === 'file') {
       await mkdir(dirname(path), { recursive: true });

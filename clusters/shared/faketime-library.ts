@@ -5,19 +5,25 @@ import { FaultlineError } from '../../src/index.js';
 const LIBRARY = 'libfaketimeMT.so.1';
 
 /**
- * What of libfaketime is left to the C library. 0.9.10 takes every absolute time for that of a wall clock: a sleep until a moment of the monotonic clock, which `time.sleep` of Python is since
- * 3.11, fails with EINVAL, and a timer for such a moment goes off too early or too late by the offset of the wall clock. No setting changes that.
+ * What of libfaketime is left to the C library. 0.9.10 takes every absolute time for that of a wall clock: a sleep
+ * until a moment of the monotonic clock, which `time.sleep` of Python is since 3.11, fails with EINVAL, and a timer for
+ * such a moment goes off too early or too late by the offset of the wall clock. No setting changes that.
  */
 const LEFT_ALONE: ReadonlySet<string> = new Set(['clock_nanosleep', 'timer_settime', 'timerfd_settime']);
 
 /** Where libfaketime is on this machine, or undefined. */
 export function findFaketime(): string | undefined {
   if (process.platform !== 'linux') return undefined;
-  const folders = existsSync('/usr/lib') ? readdirSync('/usr/lib').map((name) => join('/usr/lib', name, 'faketime')) : [];
+  const folders = existsSync('/usr/lib')
+    ? readdirSync('/usr/lib').map((name) => join('/usr/lib', name, 'faketime'))
+    : [];
   return folders.map((folder) => join(folder, LIBRARY)).find((path) => existsSync(path));
 }
 
-/** Writes a copy of libfaketime that programs can be given: one that leaves monotonic sleeps and timers alone. Throws FaultlineError `no-clock` for a library of another kind of processor, and what the file system does. */
+/**
+ * Writes a copy of libfaketime that programs can be given: one that leaves monotonic sleeps and timers alone. Throws
+ * FaultlineError `no-clock` for a library of another kind of processor, and what the file system does.
+ */
 export function copyFaketime(library: string, to: string): void {
   writeFileSync(to, withoutFunctions(readFileSync(library), LEFT_ALONE), { mode: 0o755 });
 }
@@ -27,18 +33,29 @@ const SYMBOL_BYTES = 24;
 const DYNAMIC_SYMBOLS = 11;
 
 /**
- * A shared library (a 64-bit little-endian ELF file, elf(5)) that no longer offers some functions: who looks for a symbol passes over one without a value, and finds that of the next library. Throws
- * FaultlineError `no-clock` if it is no such file.
+ * A shared library (a 64-bit little-endian ELF file, elf(5)) that no longer offers some functions: who looks for a
+ * symbol passes over one without a value, and finds that of the next library. Throws FaultlineError `no-clock` if it is
+ * no such file.
  */
 export function withoutFunctions(library: Buffer, names: ReadonlySet<string>): Buffer {
-  if (library.length < 64 || library.readUInt32BE(0) !== 0x7f454c46 || library[4] !== 2 || library[5] !== 1) throw new FaultlineError('no-clock', 'libfaketime is not a library of a 64-bit little-endian processor');
+  if (library.length < 64 || library.readUInt32BE(0) !== 0x7f454c46 || library[4] !== 2 || library[5] !== 1)
+    throw new FaultlineError('no-clock', 'libfaketime is not a library of a 64-bit little-endian processor');
   const changed = Buffer.from(library);
   const headers = Number(library.readBigUInt64LE(40));
-  const section = (i: number): { readonly type: number; readonly from: number; readonly bytes: number; readonly link: number } => {
+  const section = (
+    i: number,
+  ): { readonly type: number; readonly from: number; readonly bytes: number; readonly link: number } => {
     const at = headers + i * SECTION_BYTES;
-    return { type: library.readUInt32LE(at + 4), from: Number(library.readBigUInt64LE(at + 24)), bytes: Number(library.readBigUInt64LE(at + 32)), link: library.readUInt32LE(at + 40) };
+    return {
+      type: library.readUInt32LE(at + 4),
+      from: Number(library.readBigUInt64LE(at + 24)),
+      bytes: Number(library.readBigUInt64LE(at + 32)),
+      link: library.readUInt32LE(at + 40),
+    };
   };
-  const symbols = Array.from({ length: library.readUInt16LE(60) }, (_, i) => section(i)).find(({ type }) => type === DYNAMIC_SYMBOLS);
+  const symbols = Array.from({ length: library.readUInt16LE(60) }, (_, i) => section(i)).find(
+    ({ type }) => type === DYNAMIC_SYMBOLS,
+  );
   if (symbols === undefined) throw new FaultlineError('no-clock', 'libfaketime has no table of symbols');
   const { from: texts } = section(symbols.link);
   for (let at = symbols.from; at < symbols.from + symbols.bytes; at += SYMBOL_BYTES) {

@@ -13,9 +13,20 @@ export interface LinkState {
 }
 
 /** A link without faults. */
-export const WHOLE: LinkState = { drop: undefined, delayMs: 0, jitterMs: 0, bytesPerSecond: Infinity, lossRate: 0, duplicateRate: 0, reorderRate: 0 };
+export const WHOLE: LinkState = {
+  drop: undefined,
+  delayMs: 0,
+  jitterMs: 0,
+  bytesPerSecond: Infinity,
+  lossRate: 0,
+  duplicateRate: 0,
+  reorderRate: 0,
+};
 
-/** Adds faults up: cut if anyone cuts it (a reset outweighs a stall), delays summed, the narrowest bandwidth, chances as independent ones. */
+/**
+ * Adds faults up: cut if anyone cuts it (a reset outweighs a stall), delays summed, the narrowest bandwidth, chances as
+ * independent ones.
+ */
 export function combineFaults(faults: readonly LinkFault[]): LinkState {
   return faults.reduce<LinkState>(
     (sum, fault) => ({

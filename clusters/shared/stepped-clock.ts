@@ -1,8 +1,9 @@
 import { NS_PER_MS, type Clock, type ClockSetting } from '../../src/index.js';
 
 /**
- * Sets a wall clock by offsets alone. A rate is made of many small ones, by a timer, until the clock is set again or closed: a process that has once read a rate keeps it when
- * it reads an offset (libfaketime 0.9.10, measured), an offset means the same to every process, however old.
+ * Sets a wall clock by offsets alone. A rate is made of many small ones, by a timer, until the clock is set again or
+ * closed: a process that has once read a rate keeps it when it reads an offset (libfaketime 0.9.10, measured), an
+ * offset means the same to every process, however old.
  */
 export class SteppedClock {
   readonly #clock: Clock;
@@ -39,7 +40,10 @@ export class SteppedClock {
       return;
     }
     const [fromMs, sinceNs] = [this.#offsetMs, this.#clock.now()];
-    this.#timer = setInterval(() => this.#step(fromMs + ((setting.rate - 1) * (this.#clock.now() - sinceNs)) / NS_PER_MS), this.#stepMs).unref();
+    this.#timer = setInterval(
+      () => this.#step(fromMs + ((setting.rate - 1) * (this.#clock.now() - sinceNs)) / NS_PER_MS),
+      this.#stepMs,
+    ).unref();
   }
 
   /** Ends the drift. Idempotent. */

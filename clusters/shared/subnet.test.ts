@@ -11,10 +11,12 @@ import {
   type Subnet,
 } from './subnet.js';
 
-const subnets = fc.record({ address: fc.integer({ min: 0, max: 2 ** 32 - 1 }), prefix: fc.integer({ min: 0, max: 32 }) }).map(({ address, prefix }): Subnet => {
-  const text = [24, 16, 8, 0].map((shift) => (address >>> shift) & 255).join('.');
-  return parseSubnet(`${text}/${prefix}`) as Subnet;
-});
+const subnets = fc
+  .record({ address: fc.integer({ min: 0, max: 2 ** 32 - 1 }), prefix: fc.integer({ min: 0, max: 32 }) })
+  .map(({ address, prefix }): Subnet => {
+    const text = [24, 16, 8, 0].map((shift) => (address >>> shift) & 255).join('.');
+    return parseSubnet(`${text}/${prefix}`) as Subnet;
+  });
 
 /** First and last address. */
 function range({ base, prefix }: Subnet): readonly [number, number] {
@@ -23,24 +25,34 @@ function range({ base, prefix }: Subnet): readonly [number, number] {
 
 describe('subnets', () => {
   it('are read and written', () => {
-    fc.assert(fc.property(subnets, (subnet) => { expect(parseSubnet(formatSubnet(subnet))).toEqual(subnet); }));
+    fc.assert(
+      fc.property(subnets, (subnet) => {
+        expect(parseSubnet(formatSubnet(subnet))).toEqual(subnet);
+      }),
+    );
     expect(parseSubnet('10.1.2.3/24')).toEqual(parseSubnet('10.1.2.0/24'));
-    for (const text of ['', '10.1.2.3', '10.1.2.300/24', '10.1.2.0/33', 'fd00::/8']) expect(parseSubnet(text)).toBeUndefined();
+    for (const text of ['', '10.1.2.3', '10.1.2.300/24', '10.1.2.0/33', 'fd00::/8'])
+      expect(parseSubnet(text)).toBeUndefined();
   });
 
   it('overlap if and only if an address is in both', () => {
-    fc.assert(fc.property(subnets, subnets, (a, b) => {
-      const [[a0, a1], [b0, b1]] = [range(a), range(b)];
-      expect(overlap(a, b)).toBe(a0 <= b1 && b0 <= a1);
-    }));
+    fc.assert(
+      fc.property(subnets, subnets, (a, b) => {
+        const [[a0, a1], [b0, b1]] = [range(a), range(b)];
+        expect(overlap(a, b)).toBe(a0 <= b1 && b0 <= a1);
+      }),
+    );
   });
 
   it('that a run may take are many, private, and different', () => {
-    fc.assert(fc.property(fc.integer({ min: 0, max: 2 ** 31 }), (start) => {
-      const some = [...candidates(start)].slice(0, 300);
-      expect(new Set(some.map(formatSubnet)).size).toBe(300);
-      for (const subnet of some) expect(formatSubnet(subnet)).toMatch(/^10\.2[0-5]\d\.\d{1,3}\.0\/24$/);
-    }), { numRuns: 20 });
+    fc.assert(
+      fc.property(fc.integer({ min: 0, max: 2 ** 31 }), (start) => {
+        const some = [...candidates(start)].slice(0, 300);
+        expect(new Set(some.map(formatSubnet)).size).toBe(300);
+        for (const subnet of some) expect(formatSubnet(subnet)).toMatch(/^10\.2[0-5]\d\.\d{1,3}\.0\/24$/);
+      }),
+      { numRuns: 20 },
+    );
     expect([...candidates(0)]).toHaveLength(55 * 256);
   });
 

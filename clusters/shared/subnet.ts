@@ -42,13 +42,16 @@ export function ownRoutes(): readonly Subnet[] {
 
 /** The routes in /proc/net/route. */
 export function parseRoutes(text: string): readonly Subnet[] {
-  return text.split('\n').slice(1).flatMap((line) => {
-    const fields = line.split('\t');
-    const [destination, mask] = [fields[1], fields[7]].map((hex) => littleEndian(hex ?? ''));
-    if (destination === undefined || mask === undefined) return [];
-    const prefix = mask.toString(2).split('1').length - 1;
-    return isDefault(prefix) ? [] : [{ base: maskTo(destination, prefix), prefix }];
-  });
+  return text
+    .split('\n')
+    .slice(1)
+    .flatMap((line) => {
+      const fields = line.split('\t');
+      const [destination, mask] = [fields[1], fields[7]].map((hex) => littleEndian(hex ?? ''));
+      if (destination === undefined || mask === undefined) return [];
+      const prefix = mask.toString(2).split('1').length - 1;
+      return isDefault(prefix) ? [] : [{ base: maskTo(destination, prefix), prefix }];
+    });
 }
 
 /**

@@ -8,26 +8,36 @@ const MANY = 20_000;
 
 describe('the order of simulated time', () => {
   it('is that of the moments, and of one moment that of the asking', async () => {
-    await fc.assert(fc.asyncProperty(fc.array(fc.record({ ms: fc.nat(5), cancelled: fc.boolean(), then: fc.option(fc.nat(5), { nil: undefined }) }), { maxLength: 60 }), async (actions) => {
-      const clock = new SimClock();
-      const happened: { readonly at: number; readonly asked: number }[] = [];
-      let asked = 0;
-      const plan = (ms: number, then?: number) => {
-        const [atMs, order] = [clock.nowMs + ms, asked++];
-        return clock.in(ms, () => {
-          expect(clock.nowMs).toBe(atMs);
-          happened.push({ at: atMs, asked: order });
-          if (then !== undefined) plan(then);
-        });
-      };
-      for (const { ms, cancelled, then } of actions) {
-        const due = plan(ms, then);
-        if (cancelled) due.run = undefined;
-      }
-      await clock.sleep(100);
-      expect(happened).toEqual([...happened].sort((a, b) => a.at - b.at || a.asked - b.asked));
-      expect(happened.length).toBe(actions.flatMap(({ cancelled, then }) => (cancelled ? [] : then === undefined ? [0] : [0, 0])).length);
-    }));
+    await fc.assert(
+      fc.asyncProperty(
+        fc.array(
+          fc.record({ ms: fc.nat(5), cancelled: fc.boolean(), then: fc.option(fc.nat(5), { nil: undefined }) }),
+          { maxLength: 60 },
+        ),
+        async (actions) => {
+          const clock = new SimClock();
+          const happened: { readonly at: number; readonly asked: number }[] = [];
+          let asked = 0;
+          const plan = (ms: number, then?: number) => {
+            const [atMs, order] = [clock.nowMs + ms, asked++];
+            return clock.in(ms, () => {
+              expect(clock.nowMs).toBe(atMs);
+              happened.push({ at: atMs, asked: order });
+              if (then !== undefined) plan(then);
+            });
+          };
+          for (const { ms, cancelled, then } of actions) {
+            const due = plan(ms, then);
+            if (cancelled) due.run = undefined;
+          }
+          await clock.sleep(100);
+          expect(happened).toEqual([...happened].sort((a, b) => a.at - b.at || a.asked - b.asked));
+          expect(happened.length).toBe(
+            actions.flatMap(({ cancelled, then }) => (cancelled ? [] : then === undefined ? [0] : [0, 0])).length,
+          );
+        },
+      ),
+    );
   });
 
   it('is the same however often the process takes a breath', async () => {
@@ -36,7 +46,12 @@ describe('the order of simulated time', () => {
     const seen: number[] = [];
     moments.forEach((ms, i) => clock.in(ms, () => seen.push(i)));
     await clock.sleep(1000);
-    expect(seen).toEqual(moments.map((ms, i) => ({ ms, i })).sort((a, b) => a.ms - b.ms || a.i - b.i).map(({ i }) => i));
+    expect(seen).toEqual(
+      moments
+        .map((ms, i) => ({ ms, i }))
+        .sort((a, b) => a.ms - b.ms || a.i - b.i)
+        .map(({ i }) => i),
+    );
     expect(clock.actions).toBe(MANY + 1);
   });
 
@@ -98,7 +113,8 @@ describe('whoever waits for a promise', () => {
   it('has had it at every one of many actions, at a breath too', async () => {
     const clock = new SimClock();
     let late = 0;
-    for (let ms = 1; ms <= MANY; ms++) clock.in(ms, () => void slowly(clock, 3).then((then) => (late += then === ms ? 0 : 1)));
+    for (let ms = 1; ms <= MANY; ms++)
+      clock.in(ms, () => void slowly(clock, 3).then((then) => (late += then === ms ? 0 : 1)));
     await clock.sleep(MANY + 1);
     expect(late).toBe(0);
   });
@@ -121,11 +137,15 @@ describe('plain actions', () => {
     const clock = new SimClock({ patient });
     const seen: string[] = [];
     for (const name of ['a', 'b', 'c']) {
-      clock.in(1, () => {
-        seen.push(name);
-        void Promise.resolve().then(() => seen.push(`after ${name}`));
-        if (stirs && name === 'b') clock.stir();
-      }, 'plain');
+      clock.in(
+        1,
+        () => {
+          seen.push(name);
+          void Promise.resolve().then(() => seen.push(`after ${name}`));
+          if (stirs && name === 'b') clock.stir();
+        },
+        'plain',
+      );
     }
     await clock.sleep(2);
     return seen;
@@ -179,7 +199,10 @@ describe('waiting in simulated time', () => {
     expect([late.aborted, early.aborted]).toEqual([false, true]);
     expect(early.reason).toMatchObject({ message: 'enough' });
     await clock.sleep(1);
-    expect(late.reason).toMatchObject({ name: 'TimeoutError', message: 'The operation was aborted: not done within 5 ms' });
+    expect(late.reason).toMatchObject({
+      name: 'TimeoutError',
+      message: 'The operation was aborted: not done within 5 ms',
+    });
   });
 
   it('ends with the end of time', async () => {

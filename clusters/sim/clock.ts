@@ -19,17 +19,23 @@ const ROUNDING_NS = 1e-3;
 const BREATH = 8192;
 /** So much never happens at one moment, unless it would go on for ever. */
 const STANDSTILL = 2_000_000;
-/** So much never happens in a second either, unless something makes ever more of itself: a busy run has a tenth of it. */
+/**
+ * So much never happens in a second either, unless something makes ever more of itself: a busy run has a tenth of it.
+ */
 const STORM = 500_000;
-/** What is to run after it is a microtask, without the asynchronous context that Node makes for each of queueMicrotask. */
+/**
+ * What is to run after it is a microtask, without the asynchronous context that Node makes for each of queueMicrotask.
+ */
 const RESOLVED = Promise.resolve();
 
 /**
- * Virtual time: actions in the order of their time, those of one moment in the order in which they were asked for. It goes on by itself, as fast as it can, whenever everybody waits: Node runs
- * `nextTick` when no promise is left that could go on. Nothing that a simulated run waits for may take real time, or virtual time would fly past meanwhile.
+ * Virtual time: actions in the order of their time, those of one moment in the order in which they were asked for. It
+ * goes on by itself, as fast as it can, whenever everybody waits: Node runs `nextTick` when no promise is left that
+ * could go on. Nothing that a simulated run waits for may take real time, or virtual time would fly past meanwhile.
  *
- * Most actions let no promise go on, and to look costs as much as they do. Those that are planned as `plain` are therefore followed by the next at once, unless they have called `stir`. One that
- * forgets to is no less deterministic: the promise goes on later than it should, always at the same place.
+ * Most actions let no promise go on, and to look costs as much as they do. Those that are planned as `plain` are
+ * therefore followed by the next at once, unless they have called `stir`. One that forgets to is no less deterministic:
+ * the promise goes on later than it should, always at the same place.
  */
 export class SimClock implements Clock {
   readonly #heap: Due[] = [];
@@ -72,7 +78,10 @@ export class SimClock implements Clock {
     return EPOCH_MS + Math.floor(this.#nowNs / 1e6);
   }
 
-  /** Plans an action in `ms` milliseconds. Any wait takes time: who waits for a moment between two nanoseconds, and asks again at the first of them, gets to the second. */
+  /**
+   * Plans an action in `ms` milliseconds. Any wait takes time: who waits for a moment between two nanoseconds, and asks
+   * again at the first of them, gets to the second.
+   */
   in(ms: number, run: () => void, plain?: Plain): Due {
     const waitNs = Math.ceil(ms * 1e6 - ROUNDING_NS);
     return this.at(this.#nowNs + (ms > 0 ? Math.max(1, waitNs) : 0), run, plain);
@@ -120,7 +129,8 @@ export class SimClock implements Clock {
     const deadline = new AbortController();
     const either = AbortSignal.any([...signals, deadline.signal]);
     this.in(ms, () => {
-      if (!either.aborted) deadline.abort(new DOMException(`The operation was aborted: not done within ${ms} ms`, 'TimeoutError'));
+      if (!either.aborted)
+        deadline.abort(new DOMException(`The operation was aborted: not done within ${ms} ms`, 'TimeoutError'));
     });
     return either;
   }
@@ -129,7 +139,10 @@ export class SimClock implements Clock {
     return undefined;
   }
 
-  /** Calls back once if ever more happens and time hardly goes on: messages that multiply. No plain action happens from then on, so that what goes by the clock can come to its end. */
+  /**
+   * Calls back once if ever more happens and time hardly goes on: messages that multiply. No plain action happens from
+   * then on, so that what goes by the clock can come to its end.
+   */
   onStorm(run: (error: FaultlineError) => void): void {
     this.#onStorm = run;
   }
@@ -146,7 +159,10 @@ export class SimClock implements Clock {
     void RESOLVED.then(this.#yield);
   }
 
-  /** What is asked for by `nextTick` while promises go on runs when none can any more; asked for anywhere else it would come before them. */
+  /**
+   * What is asked for by `nextTick` while promises go on runs when none can any more; asked for anywhere else it would
+   * come before them.
+   */
   readonly #yield = (): void => process.nextTick(this.#run);
 
   readonly #run = (): void => {
@@ -170,7 +186,12 @@ export class SimClock implements Clock {
   /** Time goes on to a moment. Throws FaultlineError `time-stands-still` if it does not, for ever. */
   #stands(atNs: number): void {
     if (atNs > this.#nowNs) this.#stood = 0;
-    else if (++this.#stood > STANDSTILL) throw new FaultlineError('time-stands-still', `more than ${STANDSTILL} things happen at ${this.#nowNs / 1e6} ms of virtual time: something waits for no time at all, again and again`);
+    else if (++this.#stood > STANDSTILL)
+      throw new FaultlineError(
+        'time-stands-still',
+        `more than ${STANDSTILL} things happen at ${this.#nowNs / 1e6} ms of virtual time: ` +
+          'something waits for no time at all, again and again',
+      );
     this.#nowNs = atNs;
     const second = Math.floor(atNs / 1e9);
     if (second !== this.#second) [this.#second, this.#before] = [second, this.#actions];
@@ -181,7 +202,13 @@ export class SimClock implements Clock {
     this.#broken = true;
     for (const due of this.#heap) if (due.plain) due.run = undefined;
     this.stir();
-    this.#onStorm?.(new FaultlineError('storm', `more than ${STORM} things happened within second ${this.#second} of virtual time: something makes ever more of itself, as messages do that are answered by more than one`));
+    this.#onStorm?.(
+      new FaultlineError(
+        'storm',
+        `more than ${STORM} things happened within second ${this.#second} of virtual time: ` +
+          'something makes ever more of itself, as messages do that are answered by more than one',
+      ),
+    );
   }
 
   #push(item: Due): void {

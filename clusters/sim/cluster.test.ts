@@ -12,8 +12,21 @@ const WAY_MS = 2;
 
 function request(program: Program, over: Partial<ProvisionRequest> = {}): ProvisionRequest {
   return {
-    runId: 'test', nodeCount: 2, ports: ['client'], peerPorts: [], runDir: '/run', clock: new SimClock(), random: Random.fromSeed(1), needs: [], log: () => undefined, signal: never,
-    simulation: { programs: programs(program), clockErrorRate: 0.01, setting: { ...CALM, startMs: [5, 5], network: { ...CALM.network, clientMs: [WAY_MS, WAY_MS] } } },
+    runId: 'test',
+    nodeCount: 2,
+    ports: ['client'],
+    peerPorts: [],
+    runDir: '/run',
+    clock: new SimClock(),
+    random: Random.fromSeed(1),
+    needs: [],
+    log: () => undefined,
+    signal: never,
+    simulation: {
+      programs: programs(program),
+      clockErrorRate: 0.01,
+      setting: { ...CALM, startMs: [5, 5], network: { ...CALM.network, clientMs: [WAY_MS, WAY_MS] } },
+    },
     ...over,
   };
 }
@@ -36,15 +49,30 @@ async function served(program: Program): Promise<Served> {
   for (const node of cluster.nodes) await node.start(SPEC);
   await clock.sleep(5);
   const endpoint = cluster.nodes[0]?.endpoint('client') ?? { host: '', port: 0 };
-  return { cluster, clock, trace, ask: (body, timeoutMs = 1000, aborted) => cluster.exchange({ from: '7', endpoint, method: 'POST', path: '/op', body, timeoutMs, ...(aborted === undefined ? {} : { signal: aborted }) }) };
+  return {
+    cluster,
+    clock,
+    trace,
+    ask: (body, timeoutMs = 1000, aborted) =>
+      cluster.exchange({
+        from: '7',
+        endpoint,
+        method: 'POST',
+        path: '/op',
+        body,
+        timeoutMs,
+        ...(aborted === undefined ? {} : { signal: aborted }),
+      }),
+  };
 }
 
 /** Answers after so many milliseconds. */
 function answers(afterMs: number, heard: unknown[] = []): Program {
-  return (machine) => machine.serve((request, answer) => {
-    heard.push(request.body);
-    machine.after(afterMs, () => answer({ status: 200, body: { was: request.body } }));
-  });
+  return (machine) =>
+    machine.serve((request, answer) => {
+      heard.push(request.body);
+      machine.after(afterMs, () => answer({ status: 200, body: { was: request.body } }));
+    });
 }
 
 describe('a request to a simulated node', () => {
@@ -67,7 +95,9 @@ describe('a request to a simulated node', () => {
     expect(await ask('x')).toMatchObject({ kind: 'not-sent' });
     await clock.sleep(5);
     expect(await ask('x')).toMatchObject({ kind: 'answer' });
-    expect(trace.flatMap((event) => (event.kind === 'message' && event.lost !== undefined ? [event.lost] : []))).toEqual(['down', 'down']);
+    expect(
+      trace.flatMap((event) => (event.kind === 'message' && event.lost !== undefined ? [event.lost] : [])),
+    ).toEqual(['down', 'down']);
   });
 
   it('is lost when the node is killed before it has answered', async () => {
@@ -112,7 +142,9 @@ describe('a request to a simulated node', () => {
 
   it('needs a node that there is', async () => {
     const { cluster } = await served(answers(0));
-    expect(() => cluster.exchange({ endpoint: { host: 'n9', port: 1 }, method: 'GET', path: '/', body: null, timeoutMs: 1 })).toThrow('there is no node "n9"');
+    expect(() =>
+      cluster.exchange({ endpoint: { host: 'n9', port: 1 }, method: 'GET', path: '/', body: null, timeoutMs: 1 }),
+    ).toThrow('there is no node "n9"');
   });
 });
 
@@ -157,7 +189,13 @@ describe('a simulated cluster', () => {
       const clock = new SimClock();
       const shown: (() => number)[] = [];
       const program: Program = (machine) => void shown.push(() => machine.monotonicMs());
-      const cluster = await provisionSim(request(program, { clock, nodeCount: 5, simulation: { programs: programs(program), clockErrorRate: 0.1, setting: { ...CALM, clocks: { drift } } } }));
+      const cluster = await provisionSim(
+        request(program, {
+          clock,
+          nodeCount: 5,
+          simulation: { programs: programs(program), clockErrorRate: 0.1, setting: { ...CALM, clocks: { drift } } },
+        }),
+      );
       for (const node of cluster.nodes) await node.start(SPEC);
       await clock.sleep(100);
       const before = shown.map((read) => read());
@@ -172,9 +210,21 @@ describe('a simulated cluster', () => {
 
   it('is not made without a simulated system, virtual time, and a world that makes sense', async () => {
     const { simulation: _, ...without } = request(answers(0));
-    await expect(provisionSim(without)).rejects.toMatchObject({ code: 'not-simulated', exitCode: 254, hint: expect.stringContaining('--cluster local') as unknown });
-    await expect(provisionSim(request(answers(0), { clock: realClock() }))).rejects.toMatchObject({ code: 'not-simulated' });
-    await expect(provisionSim(request(answers(0), { simulation: { programs: programs(answers(0)), clockErrorRate: 0, setting: { network: { order: 'none' } } } }))).rejects.toThrow(/order/);
+    await expect(provisionSim(without)).rejects.toMatchObject({
+      code: 'not-simulated',
+      exitCode: 254,
+      hint: expect.stringContaining('--cluster local') as unknown,
+    });
+    await expect(provisionSim(request(answers(0), { clock: realClock() }))).rejects.toMatchObject({
+      code: 'not-simulated',
+    });
+    await expect(
+      provisionSim(
+        request(answers(0), {
+          simulation: { programs: programs(answers(0)), clockErrorRate: 0, setting: { network: { order: 'none' } } },
+        }),
+      ),
+    ).rejects.toThrow(/order/);
   });
 });
 
@@ -188,8 +238,17 @@ it('a simulated cluster is lost, and time goes on, when messages make ever more 
     machine.serve(() => machine.send(other, 'first'));
   });
   expect(cluster.lost.aborted).toBe(false);
-  void cluster.exchange({ endpoint: cluster.nodes[0]?.endpoint('client') ?? { host: '', port: 0 }, method: 'POST', path: '/op', body: null, timeoutMs: 100 });
+  void cluster.exchange({
+    endpoint: cluster.nodes[0]?.endpoint('client') ?? { host: '', port: 0 },
+    method: 'POST',
+    path: '/op',
+    body: null,
+    timeoutMs: 100,
+  });
   await clock.sleep(5000);
   expect(cluster.lost.aborted).toBe(true);
-  expect(cluster.lost.reason).toMatchObject({ code: 'storm', message: expect.stringMatching(/more than 500000 things happened within second 0 of virtual time/) as unknown });
+  expect(cluster.lost.reason).toMatchObject({
+    code: 'storm',
+    message: expect.stringMatching(/more than 500000 things happened within second 0 of virtual time/) as unknown,
+  });
 }, 120_000);

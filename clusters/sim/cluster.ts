@@ -1,4 +1,15 @@
-import { FaultlineError, type Capability, type Cluster, type Endpoint, type Exchange, type ExchangeRequest, type Moment, type TraceEvent, type UnexpectedExit, type WantedMoment } from '../../src/index.js';
+import {
+  FaultlineError,
+  type Capability,
+  type Cluster,
+  type Endpoint,
+  type Exchange,
+  type ExchangeRequest,
+  type Moment,
+  type TraceEvent,
+  type UnexpectedExit,
+  type WantedMoment,
+} from '../../src/index.js';
 import type { SimClock } from './clock.js';
 import type { SimNetwork } from './network.js';
 import type { SimNode } from './node.js';
@@ -19,7 +30,23 @@ export interface SimClusterParts {
 }
 
 /** Everything but what systems do for themselves. */
-export const SIM_CAPABILITIES: readonly Capability[] = ['links', 'link-delay', 'link-bandwidth', 'link-loss', 'link-duplicate', 'link-reorder', 'kill', 'terminate', 'pause', 'out-of-memory', 'clock', 'disk-damage', 'full-disk', 'slow-disk', 'power-loss'];
+export const SIM_CAPABILITIES: readonly Capability[] = [
+  'links',
+  'link-delay',
+  'link-bandwidth',
+  'link-loss',
+  'link-duplicate',
+  'link-reorder',
+  'kill',
+  'terminate',
+  'pause',
+  'out-of-memory',
+  'clock',
+  'disk-damage',
+  'full-disk',
+  'slow-disk',
+  'power-loss',
+];
 
 /** Simulated nodes in virtual time. */
 export class SimCluster implements Cluster {
@@ -73,20 +100,56 @@ export class SimCluster implements Cluster {
       const deadline = clock.in(timeoutMs, late, 'plain');
       if (signal?.aborted === true) return late();
       signal?.addEventListener('abort', late, { once: true });
-      clock.in(this.#wayMs(), () => {
-        const program = node.program;
-        const serves = program?.serves === true;
-        trace?.({ kind: 'message', from, to: node.name, sentNs, ...(serves ? { arrivedNs: clock.now() } : { lost: 'down' }), sort: method === 'GET' ? 'status' : 'request', detail: `${path} ${wordsOf(body)}`, ...(method === 'GET' ? { routine: true } : {}) });
-        if (program === undefined || !serves) return end({ kind: 'not-sent', message: `connection refused: ${node.name} is down` });
-        forget = program.onceOver(() => void clock.in(this.#wayMs(), () => end({ kind: 'lost', code: 'connection-lost', message: 'the connection was closed' }), 'plain'));
-        program.request({ method, path, body }, (answer) => {
-          const answeredNs = clock.now();
-          clock.in(this.#wayMs(), () => {
-            trace?.({ kind: 'message', from: node.name, to: from, sentNs: answeredNs, ...(open ? { arrivedNs: clock.now() } : { lost: 'late' }), sort: 'answer', detail: `${answer.status === 200 ? '' : `${answer.status} `}${method === 'GET' ? '' : wordsOf(answer.body)}`, ...(method === 'GET' ? { routine: true } : {}) });
-            end({ kind: 'answer', ...answer });
-          }, 'plain');
-        });
-      }, 'plain');
+      clock.in(
+        this.#wayMs(),
+        () => {
+          const program = node.program;
+          const serves = program?.serves === true;
+          trace?.({
+            kind: 'message',
+            from,
+            to: node.name,
+            sentNs,
+            ...(serves ? { arrivedNs: clock.now() } : { lost: 'down' }),
+            sort: method === 'GET' ? 'status' : 'request',
+            detail: `${path} ${wordsOf(body)}`,
+            ...(method === 'GET' ? { routine: true } : {}),
+          });
+          if (program === undefined || !serves)
+            return end({ kind: 'not-sent', message: `connection refused: ${node.name} is down` });
+          forget = program.onceOver(
+            () =>
+              void clock.in(
+                this.#wayMs(),
+                () => end({ kind: 'lost', code: 'connection-lost', message: 'the connection was closed' }),
+                'plain',
+              ),
+          );
+          program.request({ method, path, body }, (answer) => {
+            const answeredNs = clock.now();
+            clock.in(
+              this.#wayMs(),
+              () => {
+                trace?.({
+                  kind: 'message',
+                  from: node.name,
+                  to: from,
+                  sentNs: answeredNs,
+                  ...(open ? { arrivedNs: clock.now() } : { lost: 'late' }),
+                  sort: 'answer',
+                  detail:
+                    `${answer.status === 200 ? '' : `${answer.status} `}` +
+                    `${method === 'GET' ? '' : wordsOf(answer.body)}`,
+                  ...(method === 'GET' ? { routine: true } : {}),
+                });
+                end({ kind: 'answer', ...answer });
+              },
+              'plain',
+            );
+          });
+        },
+        'plain',
+      );
     });
   }
 

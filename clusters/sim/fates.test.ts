@@ -14,7 +14,13 @@ function ways(of: Fates, link: number, sort: string, nowMs: number, count = 50):
 }
 
 describe('the order "sorts"', () => {
-  const setting: Partial<SimSetting['network']> = { order: 'sorts', delayMs: [0.3, 4000], changesPerSecond: 1, lossRate: 0.5, duplicateRate: 0.5 };
+  const setting: Partial<SimSetting['network']> = {
+    order: 'sorts',
+    delayMs: [0.3, 4000],
+    changesPerSecond: 1,
+    lossRate: 0.5,
+    duplicateRate: 0.5,
+  };
   const of = fates(setting);
   const links = Array.from({ length: 20 }, (_, i) => 1000 + i);
   const times = [100, 1100, 2100, 3100];
@@ -32,12 +38,17 @@ describe('the order "sorts"', () => {
       expect(high / low).toBeLessThanOrEqual(3);
       expect(ways(of, link, sort, at + 300)[0]).toBeCloseTo(ways(of, link, sort, at)[0] ?? 0, 6);
     }
-    const changed = places.filter(({ link, sort, at }) => Math.abs((ways(of, link, sort, at)[0] ?? 0) - (ways(of, link, sort, at + 1000)[0] ?? 0)) > 1e-3);
+    const changed = places.filter(
+      ({ link, sort, at }) =>
+        Math.abs((ways(of, link, sort, at)[0] ?? 0) - (ways(of, link, sort, at + 1000)[0] ?? 0)) > 1e-3,
+    );
     expect(changed.length / places.length).toBeGreaterThan(0.9);
   });
 
   it('loses or doubles some sorts on some links, and leaves most alone', () => {
-    const share = (hit: (link: number, n: number, at: number, sort: string) => boolean): number => places.filter(({ link, sort, at }) => Array.from({ length: 40 }, (_, n) => hit(link, n, at, sort)).some(Boolean)).length / places.length;
+    const share = (hit: (link: number, n: number, at: number, sort: string) => boolean): number =>
+      places.filter(({ link, sort, at }) => Array.from({ length: 40 }, (_, n) => hit(link, n, at, sort)).some(Boolean))
+        .length / places.length;
     for (const hit of [of.lost.bind(of), of.twice.bind(of)]) {
       expect(share(hit)).toBeGreaterThan(0.05);
       expect(share(hit)).toBeLessThan(0.25);

@@ -20,7 +20,10 @@ const EVERYWHERE = 2;
 /** The usual pace with the orders `sorts` and `stragglers`: up to so many milliseconds. */
 const USUAL_MS = 3;
 
-/** What becomes of messages in a world, besides what nemeses do to them: when they arrive, which are lost, which come twice. A function of the link's key, the number of the message, its sort and the time. */
+/**
+ * What becomes of messages in a world, besides what nemeses do to them: when they arrive, which are lost, which come
+ * twice. A function of the link's key, the number of the message, its sort and the time.
+ */
 export class Fates {
   readonly #setting: SimSetting['network'];
   /** The same for all links. */
@@ -46,20 +49,38 @@ export class Fates {
 
   twice(key: number, n: number, nowMs: number, sort: string): boolean {
     const { order, duplicateRate } = this.#setting;
-    return duplicateRate > 0 && unit(key, n, 6) < (order === 'sorts' ? this.#mood(key, nowMs, sort).duplicateRate : duplicateRate);
+    return (
+      duplicateRate > 0 &&
+      unit(key, n, 6) < (order === 'sorts' ? this.#mood(key, nowMs, sort).duplicateRate : duplicateRate)
+    );
   }
 
   /** When a message arrives that is sent now, milliseconds. `salt` tells its copies apart. */
   arrivalMs(key: number, n: number, salt: number, nowMs: number, sort: string): number {
-    const { order, delayMs: [low, high], changesPerSecond, roundMs, lateRate } = this.#setting;
+    const {
+      order,
+      delayMs: [low, high],
+      changesPerSecond,
+      roundMs,
+      lateRate,
+    } = this.#setting;
     switch (order) {
       case 'fifo':
       case 'uniform':
         return nowMs + low + (high - low) * unit(key, n, salt);
       case 'stragglers':
-        return nowMs + (unit(key, n, salt + 1) < lateRate ? spread(USUAL_MS, Math.max(USUAL_MS, high), unit(key, n, salt)) : spread(low, USUAL_MS, unit(key, n, salt)));
+        return (
+          nowMs +
+          (unit(key, n, salt + 1) < lateRate
+            ? spread(USUAL_MS, Math.max(USUAL_MS, high), unit(key, n, salt))
+            : spread(low, USUAL_MS, unit(key, n, salt)))
+        );
       case 'priorities':
-        return nowMs + spread(low, high, unit(key, Math.floor((nowMs / 1000) * changesPerSecond), 8)) * (0.9 + 0.2 * unit(key, n, salt));
+        return (
+          nowMs +
+          spread(low, high, unit(key, Math.floor((nowMs / 1000) * changesPerSecond), 8)) *
+            (0.9 + 0.2 * unit(key, n, salt))
+        );
       case 'rounds':
         return (Math.floor(nowMs / roundMs) + 1) * roundMs + 0.5 * unit(key, n, salt);
       case 'sorts': {
@@ -72,7 +93,12 @@ export class Fates {
   }
 
   #mood(link: number, nowMs: number, sort: string): Mood {
-    const { delayMs: [low, high], changesPerSecond, lossRate, duplicateRate } = this.#setting;
+    const {
+      delayMs: [low, high],
+      changesPerSecond,
+      lossRate,
+      duplicateRate,
+    } = this.#setting;
     const name = this.#hashOf(sort);
     const epoch = Math.floor((nowMs / 1000) * changesPerSecond);
     const key = mix32(name ^ (unit(mix32(name ^ this.#key), epoch, 9) * 10 < EVERYWHERE ? this.#key : link));
@@ -80,7 +106,9 @@ export class Fates {
     const slow = draw >= USUAL && draw < USUAL + SLOW;
     const lossy = draw >= USUAL + SLOW && draw < USUAL + SLOW + LOSSY;
     return {
-      paceMs: slow ? spread(USUAL_MS, Math.max(USUAL_MS, high), unit(key, epoch, 11)) : spread(low, USUAL_MS, unit(key, epoch, 12)),
+      paceMs: slow
+        ? spread(USUAL_MS, Math.max(USUAL_MS, high), unit(key, epoch, 11))
+        : spread(low, USUAL_MS, unit(key, epoch, 12)),
       lossRate: lossy ? lossRate : 0,
       duplicateRate: draw >= USUAL + SLOW + LOSSY ? duplicateRate : 0,
     };

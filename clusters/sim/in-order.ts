@@ -1,7 +1,10 @@
 /** So many places of those that have left are borne before the others move up. */
 const ROOM = 64;
 
-/** Things in the order in which they came, of which nearly always the first leaves: then neither adding nor leaving depends on how many there are. */
+/**
+ * Things in the order in which they came, of which nearly always the first leaves: then neither adding nor leaving
+ * depends on how many there are.
+ */
 export class InOrder<T> {
   #all: (T | undefined)[] = [];
   /** Before it, everything has left. */

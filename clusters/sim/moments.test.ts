@@ -59,18 +59,24 @@ describe('a moment that matters', () => {
       met.add(`${sort} ${was}`);
     }
     expect([...met].sort()).toEqual(['remove done', 'rename done', 'write begun']);
-    expect(await new Links().net.moments.next({ random: Random.fromSeed(1), patienceMs: 300, onDisk: 1 }, never)).toBeUndefined();
+    expect(
+      await new Links().net.moments.next({ random: Random.fromSeed(1), patienceMs: 300, onDisk: 1 }, never),
+    ).toBeUndefined();
   });
 
   it('is not waited for longer than there is patience, nor after the signal, nor where nothing was ever sent', async () => {
     const links = await after('accept');
     const begun = links.clock.nowMs;
-    expect(await links.net.moments.next({ random: Random.fromSeed(1), patienceMs: 300, onDisk: 0 }, never)).toBeUndefined();
+    expect(
+      await links.net.moments.next({ random: Random.fromSeed(1), patienceMs: 300, onDisk: 0 }, never),
+    ).toBeUndefined();
     expect(links.clock.nowMs).toBeCloseTo(begun + 300, 3);
     const stop = new AbortController();
     const moment = links.net.moments.next({ random: Random.fromSeed(1), patienceMs: 1e6, onDisk: 0 }, stop.signal);
     stop.abort();
     expect(await moment).toBeUndefined();
-    expect(await new Links().net.moments.next({ random: Random.fromSeed(1), patienceMs: 300, onDisk: 0 }, never)).toBeUndefined();
+    expect(
+      await new Links().net.moments.next({ random: Random.fromSeed(1), patienceMs: 300, onDisk: 0 }, never),
+    ).toBeUndefined();
   });
 });

@@ -8,11 +8,21 @@ interface Waiting {
   readonly met: (from: string, to: string) => void;
 }
 
-/** So long after it something may be done, milliseconds: at once, before a write is on the disk, or when a message has had its effect. Never at the same moment, or a script that does it again could come first. */
+/**
+ * So long after it something may be done, milliseconds: at once, before a write is on the disk, or when a message has
+ * had its effect. Never at the same moment, or a script that does it again could come first.
+ */
 const LATER_MS = [0.001, 0.001, 0.3, 2, 10] as const;
 
-/** What may be waited for on a disk: bytes that have left the program and not arrived, and names that have changed and may change back. */
-const ACTS: Readonly<Record<string, 'begun' | 'done'>> = { write: 'begun', rename: 'done', remove: 'done' } satisfies Record<DiskAct, 'begun' | 'done'>;
+/**
+ * What may be waited for on a disk: bytes that have left the program and not arrived, and names that have changed and
+ * may change back.
+ */
+const ACTS: Readonly<Record<string, 'begun' | 'done'>> = {
+  write: 'begun',
+  rename: 'done',
+  remove: 'done',
+} satisfies Record<DiskAct, 'begun' | 'done'>;
 
 /** Watches messages go by, and what programs do to their disks, for those who wait for one of a certain sort. */
 export class Moments {
@@ -38,11 +48,16 @@ export class Moments {
     this.#tell(ACTS[act] ?? 'done', act, node, node);
   }
 
-  /** See Cluster.moment. Any sort that was seen so far, the rare ones more often: what happens all the time is met without waiting for it. */
+  /**
+   * See Cluster.moment. Any sort that was seen so far, the rare ones more often: what happens all the time is met
+   * without waiting for it.
+   */
   async next({ random, patienceMs, onDisk }: WantedMoment, signal: AbortSignal): Promise<Moment | undefined> {
     if (signal.aborted) return undefined;
     const disk = random.float() < onDisk && this.#acts.size > 0;
-    const rareFirst = [...(disk ? this.#acts : this.#messages)].sort(([a, often], [b, oftener]) => often - oftener || (a < b ? -1 : 1)).map(([name]) => name);
+    const rareFirst = [...(disk ? this.#acts : this.#messages)]
+      .sort(([a, often], [b, oftener]) => often - oftener || (a < b ? -1 : 1))
+      .map(([name]) => name);
     const sort = rareFirst[Math.floor(random.float() ** (disk ? 1 : 1.5) * rareFirst.length)];
     if (sort === undefined) return undefined;
     const was = disk ? (ACTS[sort] ?? 'done') : random.pick(['sent', 'received'] as const);

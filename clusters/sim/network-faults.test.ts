@@ -21,25 +21,38 @@ async function faulty(...faults: readonly Omit<LinkFault, 'from' | 'to'>[]): Pro
 
 describe('a cut link', () => {
   it('holds what is on its way and what comes, the other direction is whole, and healing lets it go in order', async () => {
-    await fc.assert(fc.asyncProperty(fc.constantFrom('fifo', 'priorities'), fc.array(fc.integer({ min: 0, max: 40 }), { minLength: 1, maxLength: 4 }), async (order, moments) => {
-      const links = new Links({ order, delayMs: [5, 9], changesPerSecond: 0 });
-      const changes = new Set(moments);
-      for (let i = 0; i < 40; i++) {
-        if (changes.has(i)) await links.net.apply('cut', (await stats(links)).cut ? [] : [{ ...AB, drop: 'stall' }]);
-        links.net.send('a', 'b', i);
-        links.net.send('b', 'a', i);
-        await links.clock.sleep(1);
-      }
-      await links.clock.sleep(100);
-      const through = links.got('a', 'b');
-      expect(through).toEqual(upTo(through.length));
-      if ((await stats(links)).cut) expect(await stats(links)).toMatchObject({ heldBytes: (40 - through.length) * 200 });
-      expect(links.got('b', 'a')).toEqual(upTo(40));
-      await links.net.heal();
-      await links.clock.sleep(100);
-      expect(links.got('a', 'b')).toEqual(upTo(40));
-      expect(await stats(links)).toMatchObject({ cut: false, heldBytes: 0, deliveredChunks: 40, deliveredBytes: 8000 });
-    }));
+    await fc.assert(
+      fc.asyncProperty(
+        fc.constantFrom('fifo', 'priorities'),
+        fc.array(fc.integer({ min: 0, max: 40 }), { minLength: 1, maxLength: 4 }),
+        async (order, moments) => {
+          const links = new Links({ order, delayMs: [5, 9], changesPerSecond: 0 });
+          const changes = new Set(moments);
+          for (let i = 0; i < 40; i++) {
+            if (changes.has(i))
+              await links.net.apply('cut', (await stats(links)).cut ? [] : [{ ...AB, drop: 'stall' }]);
+            links.net.send('a', 'b', i);
+            links.net.send('b', 'a', i);
+            await links.clock.sleep(1);
+          }
+          await links.clock.sleep(100);
+          const through = links.got('a', 'b');
+          expect(through).toEqual(upTo(through.length));
+          if ((await stats(links)).cut)
+            expect(await stats(links)).toMatchObject({ heldBytes: (40 - through.length) * 200 });
+          expect(links.got('b', 'a')).toEqual(upTo(40));
+          await links.net.heal();
+          await links.clock.sleep(100);
+          expect(links.got('a', 'b')).toEqual(upTo(40));
+          expect(await stats(links)).toMatchObject({
+            cut: false,
+            heldBytes: 0,
+            deliveredChunks: 40,
+            deliveredBytes: 8000,
+          });
+        },
+      ),
+    );
   });
 
   it('has no more copies of a message the more often it is cut', async () => {
@@ -135,7 +148,9 @@ describe('faults of several owners', () => {
     const links = await faulty(...faults);
     await links.send('a', 'b', MANY);
     await links.settled();
-    expect(Math.abs(MANY - links.got('a', 'b').length - MANY * rate)).toBeLessThan(5 * Math.sqrt(MANY * rate * (1 - rate)));
+    expect(Math.abs(MANY - links.got('a', 'b').length - MANY * rate)).toBeLessThan(
+      5 * Math.sqrt(MANY * rate * (1 - rate)),
+    );
     expect(await stats(links)).toMatchObject({ disturbedChunks: MANY - links.got('a', 'b').length });
   });
 
@@ -187,9 +202,22 @@ describe('a probe', () => {
   }
 
   it('says that a link is whole, whatever the world is like, and is seen by no program', async () => {
-    for (const world of [{}, { order: 'uniform', delayMs: [1, 80], lossRate: 0.9, duplicateRate: 0.9 }, { order: 'rounds', roundMs: 100, lossRate: 0.9 }, { order: 'priorities', delayMs: [0.2, 5000] }] as const) {
+    for (const world of [
+      {},
+      { order: 'uniform', delayMs: [1, 80], lossRate: 0.9, duplicateRate: 0.9 },
+      { order: 'rounds', roundMs: 100, lossRate: 0.9 },
+      { order: 'priorities', delayMs: [0.2, 5000] },
+    ] as const) {
       const links = new Links(world as ConstructorParameters<typeof Links>[0]);
-      expect(await links.net.probe()).toEqual(['a', 'b', 'c'].flatMap((from) => ['a', 'b', 'c'].flatMap((to) => (from === to ? [] : [{ from, to, sent: 12, received: 12, duplicates: 0, reordered: 0, meanMs: 0.5, maxMs: 0.5 }]))));
+      expect(await links.net.probe()).toEqual(
+        ['a', 'b', 'c'].flatMap((from) =>
+          ['a', 'b', 'c'].flatMap((to) =>
+            from === to
+              ? []
+              : [{ from, to, sent: 12, received: 12, duplicates: 0, reordered: 0, meanMs: 0.5, maxMs: 0.5 }],
+          ),
+        ),
+      );
       expect(links.arrivals).toEqual([]);
       expect(links.trace).toEqual([]);
     }
@@ -236,7 +264,13 @@ describe('a probe', () => {
 
 describe('healing', () => {
   it('ends what ails the world itself as well', async () => {
-    const links = new Links({ order: 'stragglers', delayMs: [0.2, 4000], lateRate: 0.5, lossRate: 0.5, duplicateRate: 0.5 });
+    const links = new Links({
+      order: 'stragglers',
+      delayMs: [0.2, 4000],
+      lateRate: 0.5,
+      lossRate: 0.5,
+      duplicateRate: 0.5,
+    });
     await links.net.heal();
     await links.send('a', 'b', 500);
     await links.clock.sleep(5);

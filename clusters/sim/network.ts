@@ -1,4 +1,16 @@
-import { FaultlineError, hashString, mix32, type AppliedFaults, type LinkFault, type LinkName, type LinkProbe, type LinkStats, type MessageWords, type Net, type TraceEvent } from '../../src/index.js';
+import {
+  FaultlineError,
+  hashString,
+  mix32,
+  type AppliedFaults,
+  type LinkFault,
+  type LinkName,
+  type LinkProbe,
+  type LinkStats,
+  type MessageWords,
+  type Net,
+  type TraceEvent,
+} from '../../src/index.js';
 import { combineFaults, WHOLE, type LinkState } from '../shared/link-state.js';
 import type { Due, SimClock } from './clock.js';
 import { Fates, unit } from './fates.js';
@@ -30,11 +42,17 @@ interface Flight {
   readonly sort: string;
   readonly sentNs: number;
   readonly life: number | undefined;
-  /** It has been on its way before, and was held by a cut: whether it comes twice is decided. Otherwise copies would have copies, and links that are cut again and again ever more of them. */
+  /**
+   * It has been on its way before, and was held by a cut: whether it comes twice is decided. Otherwise copies would
+   * have copies, and links that are cut again and again ever more of them.
+   */
   readonly again?: true;
 }
 
-/** A message that is on its way, its arrival, and how that was planned: the n-th message of the link, the draw it began with, and whether it waits its turn on a narrow link. */
+/**
+ * A message that is on its way, its arrival, and how that was planned: the n-th message of the link, the draw it began
+ * with, and whether it waits its turn on a narrow link.
+ */
 interface Way {
   readonly flight: Flight;
   readonly n: number;
@@ -82,8 +100,8 @@ class Probe {
 }
 
 /**
- * The links between simulated nodes. What becomes of the n-th message of a link is a function of the seed, the link and n alone, so that leaving something out elsewhere changes as little as
- * can be: that is what makes failures small.
+ * The links between simulated nodes. What becomes of the n-th message of a link is a function of the seed, the link and
+ * n alone, so that leaving something out elsewhere changes as little as can be: that is what makes failures small.
  */
 export class SimNetwork implements Net {
   readonly moments: Moments;
@@ -108,7 +126,25 @@ export class SimNetwork implements Net {
         if (from === to) continue;
         const key = mix32(hashString(`${from}>${to}`) ^ world);
         const troubled = options.setting.troubled?.includes(`${from}>${to}`) ?? true;
-        const link: Link = { from, to, key, troubled, byOwner: new Map(), trouble: WHOLE, count: 0, ways: new InOrder(), lastArrivalNs: 0, busyUntilNs: 0, held: [], deliveredChunks: 0, deliveredBytes: 0, stalledChunks: 0, resets: 0, delayedChunks: 0, disturbedChunks: 0 };
+        const link: Link = {
+          from,
+          to,
+          key,
+          troubled,
+          byOwner: new Map(),
+          trouble: WHOLE,
+          count: 0,
+          ways: new InOrder(),
+          lastArrivalNs: 0,
+          busyUntilNs: 0,
+          held: [],
+          deliveredChunks: 0,
+          deliveredBytes: 0,
+          stalledChunks: 0,
+          resets: 0,
+          delayedChunks: 0,
+          disturbedChunks: 0,
+        };
         ways.set(to, link);
         this.#links.push(link);
       }
@@ -120,7 +156,12 @@ export class SimNetwork implements Net {
     const link = this.#link(from, to);
     const sort = this.#options.sortOf(message);
     this.moments.pass('sent', sort, from, to);
-    this.#dispatch(link, { message, sort, sentNs: this.#options.clock.now(), life: this.#options.receivers.get(to)?.life });
+    this.#dispatch(link, {
+      message,
+      sort,
+      sentNs: this.#options.clock.now(),
+      life: this.#options.receivers.get(to)?.life,
+    });
   }
 
   /** The program of a node has ended: what was held for it or by it is lost with its connections. */
@@ -135,7 +176,12 @@ export class SimNetwork implements Net {
 
   async apply(owner: string, faults: readonly LinkFault[]): Promise<AppliedFaults> {
     for (const { from, to } of faults) this.#link(from, to);
-    for (const link of this.#links) this.#set(link, owner, faults.filter(({ from, to }) => from === link.from && to === link.to));
+    for (const link of this.#links)
+      this.#set(
+        link,
+        owner,
+        faults.filter(({ from, to }) => from === link.from && to === link.to),
+      );
     for (const link of this.#links) this.#widen(link);
     for (const link of this.#links) this.#release(link);
     const now = this.#options.clock.now();
@@ -146,7 +192,10 @@ export class SimNetwork implements Net {
     await this.apply(owner, []);
   }
 
-  /** Ends the troubles of the world itself too: from now on messages are quick and none is lost, for nothing can be asked of a system whose network stays as bad as it can be. */
+  /**
+   * Ends the troubles of the world itself too: from now on messages are quick and none is lost, for nothing can be
+   * asked of a system whose network stays as bad as it can be.
+   */
   async heal(): Promise<void> {
     this.#healed = true;
     for (const link of this.#links) {
@@ -158,13 +207,40 @@ export class SimNetwork implements Net {
   }
 
   async stats(): Promise<readonly LinkStats[]> {
-    return this.#links.map(({ from, to, trouble, deliveredBytes, deliveredChunks, held, stalledChunks, resets, delayedChunks, disturbedChunks }) => ({ from, to, cut: trouble.drop !== undefined, deliveredBytes, deliveredChunks, heldBytes: held.length * NOMINAL_BYTES, stalledChunks, resets, delayedChunks, disturbedChunks }));
+    return this.#links.map(
+      ({
+        from,
+        to,
+        trouble,
+        deliveredBytes,
+        deliveredChunks,
+        held,
+        stalledChunks,
+        resets,
+        delayedChunks,
+        disturbedChunks,
+      }) => ({
+        from,
+        to,
+        cut: trouble.drop !== undefined,
+        deliveredBytes,
+        deliveredChunks,
+        heldBytes: held.length * NOMINAL_BYTES,
+        stalledChunks,
+        resets,
+        delayedChunks,
+        disturbedChunks,
+      }),
+    );
   }
 
   async probe(links: readonly LinkName[] = this.#links): Promise<readonly LinkProbe[]> {
     const { clock } = this.#options;
     const tried = links.map((name) => ({ name, link: this.#link(name.from, name.to), probes: [] as Probe[] }));
-    const missing = (): boolean => tried.some(({ probes, link }) => link.trouble.drop === undefined && probes.some(({ arrivals }) => arrivals.length === 0));
+    const missing = (): boolean =>
+      tried.some(
+        ({ probes, link }) => link.trouble.drop === undefined && probes.some(({ arrivals }) => arrivals.length === 0),
+      );
     for (let i = 0; i < PROBES; i++) {
       for (const { link, probes } of tried) {
         const probe = new Probe(clock.now());
@@ -211,7 +287,10 @@ export class SimNetwork implements Net {
   #plan(link: Link, flight: Flight, n: number, salt: number): void {
     const { clock } = this.#options;
     const { trouble } = link;
-    let atNs = flight.message instanceof Probe ? clock.now() + PROBE_NS : this.#fatesOn(link).arrivalMs(link.key, n, salt, clock.nowMs, flight.sort) * 1e6;
+    let atNs =
+      flight.message instanceof Probe
+        ? clock.now() + PROBE_NS
+        : this.#fatesOn(link).arrivalMs(link.key, n, salt, clock.nowMs, flight.sort) * 1e6;
     if (trouble.delayMs > 0 || trouble.jitterMs > 0) {
       count(link, flight, 'delayedChunks');
       atNs += (trouble.delayMs + trouble.jitterMs * unit(link.key, n, salt + 10)) * 1e6;
@@ -231,10 +310,14 @@ export class SimNetwork implements Net {
       n,
       salt,
       narrow,
-      arrival: clock.at(Math.round(atNs), () => {
-        link.ways.leave(way);
-        this.#arrive(link, flight);
-      }, 'plain'),
+      arrival: clock.at(
+        Math.round(atNs),
+        () => {
+          link.ways.leave(way);
+          this.#arrive(link, flight);
+        },
+        'plain',
+      ),
     };
     if (inOrder || narrow) link.ways.add(way);
   }
@@ -279,7 +362,14 @@ export class SimNetwork implements Net {
     const { trace, describe, clock } = this.#options;
     if (trace === undefined || message instanceof Probe) return;
     const words = describe(message);
-    trace({ kind: 'message', from: link.from, to: link.to, sentNs, ...(lost === undefined ? { arrivedNs: clock.now() } : { lost }), ...words });
+    trace({
+      kind: 'message',
+      from: link.from,
+      to: link.to,
+      sentNs,
+      ...(lost === undefined ? { arrivedNs: clock.now() } : { lost }),
+      ...words,
+    });
   }
 
   #set(link: Link, owner: string, faults: readonly LinkFault[]): void {
@@ -290,7 +380,10 @@ export class SimNetwork implements Net {
     if (link.trouble.drop !== undefined && link.trouble.drop !== before) this.#cutOff(link);
   }
 
-  /** What is on its way when a link is cut is cut off: it waits before all that is sent from now on, or is lost with its connection. */
+  /**
+   * What is on its way when a link is cut is cut off: it waits before all that is sent from now on, or is lost with its
+   * connection.
+   */
   #cutOff(link: Link): void {
     for (const { flight, arrival } of link.ways.takeAll()) {
       arrival.run = undefined;
@@ -318,7 +411,10 @@ export class SimNetwork implements Net {
   }
 
   #fatesOn({ troubled }: Link): Fates {
-    const { setting: { troubledMs }, clock } = this.#options;
+    const {
+      setting: { troubledMs },
+      clock,
+    } = this.#options;
     const inTime = troubledMs === undefined || (clock.nowMs >= troubledMs[0] && clock.nowMs < troubledMs[1]);
     return troubled && inTime && !this.#healed ? this.#wild : this.#calm;
   }

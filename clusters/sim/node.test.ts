@@ -6,10 +6,11 @@ import { benchOf, SPEC, started, type Program } from './testing/machines.js';
 const IDLE: Program = (machine) => machine.serve(() => undefined);
 
 function ends(code: number): Program {
-  return (machine) => machine.after(100, () => {
-    machine.write('the last line\n');
-    machine.exit(code);
-  }) && undefined;
+  return (machine) =>
+    machine.after(100, () => {
+      machine.write('the last line\n');
+      machine.exit(code);
+    }) && undefined;
 }
 
 describe('the program of a simulated node', () => {
@@ -66,15 +67,25 @@ describe('the program of a simulated node', () => {
   it.each([
     ['an end by itself', ends(3), 3, 'the last line'],
     ['an end at once', () => 4, 4, ''],
-    ['a defect', () => { throw new Error('no such thing'); }, 70, 'no such thing'],
-  ] as const satisfies readonly (readonly [string, Program, number, string])[])('that ends is missed: %s', async (_, program, code, tail) => {
-    const { node, clock, exits } = benchOf(program);
-    await node.start(SPEC);
-    await clock.sleep(1000);
-    expect(await node.state()).toBe('stopped');
-    expect(exits).toEqual([{ node: 'n1', code, signal: null, tail }]);
-    expect(await node.lastEnd()).toEqual({ code, signal: null, tail });
-  });
+    [
+      'a defect',
+      () => {
+        throw new Error('no such thing');
+      },
+      70,
+      'no such thing',
+    ],
+  ] as const satisfies readonly (readonly [string, Program, number, string])[])(
+    'that ends is missed: %s',
+    async (_, program, code, tail) => {
+      const { node, clock, exits } = benchOf(program);
+      await node.start(SPEC);
+      await clock.sleep(1000);
+      expect(await node.state()).toBe('stopped');
+      expect(exits).toEqual([{ node: 'n1', code, signal: null, tail }]);
+      expect(await node.lastEnd()).toEqual({ code, signal: null, tail });
+    },
+  );
 
   it('that ends is not missed if that was to be expected, or we did it; its next life is judged anew', async () => {
     const { node, clock, exits } = benchOf(ends(3));
@@ -95,7 +106,7 @@ describe('the program of a simulated node', () => {
     expect(exits.length).toBe(1);
   });
 
-  it('does not run what is not the system\'s', async () => {
+  it("does not run what is not the system's", async () => {
     const { node, clock, told } = benchOf(IDLE);
     await node.start({ argv: ['sleep', '1'], logFile: 'log' });
     await clock.sleep(10);
@@ -154,26 +165,33 @@ describe('what else is done to a simulated node', () => {
     expect(await node.exec(['javascript', 'program', 'late'])).toMatchObject({ exitCode: 3 });
     expect(await node.exec(['ls'])).toMatchObject({ exitCode: 127 });
     expect(await node.state()).toBe('stopped');
-    await expect(benchOf(IDLE).node.exec(['javascript', 'program'])).rejects.toMatchObject({ code: 'exec-failed', message: expect.stringContaining('goes on') as unknown });
+    await expect(benchOf(IDLE).node.exec(['javascript', 'program'])).rejects.toMatchObject({
+      code: 'exec-failed',
+      message: expect.stringContaining('goes on') as unknown,
+    });
   });
 
   it('executes nothing beside its program, whose disk it has', async () => {
-    const { node, clock } = await started(benchOf((machine, argv) => {
-      if (argv.length === 0) return 0;
-      machine.files.makeFolder('/data');
-      machine.every(100, () => machine.files.open('/data/file', 'a').write(Buffer.from('x')));
-      return undefined;
-    }));
+    const { node, clock } = await started(
+      benchOf((machine, argv) => {
+        if (argv.length === 0) return 0;
+        machine.files.makeFolder('/data');
+        machine.every(100, () => machine.files.open('/data/file', 'a').write(Buffer.from('x')));
+        return undefined;
+      }),
+    );
     await expect(node.exec(['javascript', 'program'])).rejects.toMatchObject({ code: 'exec-failed' });
     await clock.sleep(1000);
     expect((await node.disk.read('file')).length).toBeGreaterThan(5);
   });
 
   it('is not wiped while its program runs, and is empty afterwards', async () => {
-    const { node } = await started(benchOf((machine) => {
-      machine.files.makeFolder('/data');
-      machine.files.open('/data/file', 'w').close();
-    }));
+    const { node } = await started(
+      benchOf((machine) => {
+        machine.files.makeFolder('/data');
+        machine.files.open('/data/file', 'w').close();
+      }),
+    );
     await expect(node.wipe()).rejects.toMatchObject({ code: 'still-running' });
     expect((await node.disk.list()).length).toBe(1);
     await node.signal('SIGKILL');
@@ -183,9 +201,11 @@ describe('what else is done to a simulated node', () => {
 
   it('sets its wall clock, by an offset or a rate, and never its monotonic one', async () => {
     let machine: Machine | undefined;
-    const { node, clock } = await started(benchOf((it) => {
-      machine = it;
-    }));
+    const { node, clock } = await started(
+      benchOf((it) => {
+        machine = it;
+      }),
+    );
     const error = (): number => (machine?.wallMs() ?? 0) - clock.wallMs();
     const startMs = machine?.monotonicMs() ?? 0;
     expect(error()).toBe(0);
@@ -209,10 +229,15 @@ describe('what else is done to a simulated node', () => {
   it('has clocks and timers that are wrong by the same rate', async () => {
     const at: number[] = [];
     let machine: Machine | undefined;
-    const { clock } = await started(benchOf((it) => {
-      machine = it;
-      it.after(1000, () => at.push(clock.nowMs));
-    }, { rateError: 0.25 }));
+    const { clock } = await started(
+      benchOf(
+        (it) => {
+          machine = it;
+          it.after(1000, () => at.push(clock.nowMs));
+        },
+        { rateError: 0.25 },
+      ),
+    );
     const before = { trueMs: clock.nowMs, shownMs: machine?.monotonicMs() ?? 0 };
     await clock.sleep(2000);
     expect((machine?.monotonicMs() ?? 0) - before.shownMs).toBe(2500);
@@ -231,10 +256,12 @@ describe('what else is done to a simulated node', () => {
   });
 
   it('loses what was not durable in a power cut, and not by a kill', async () => {
-    const { node, told } = await started(benchOf((machine) => {
-      machine.files.makeFolder('/data');
-      machine.files.open('/data/file', 'w').write(Buffer.from('x'));
-    }));
+    const { node, told } = await started(
+      benchOf((machine) => {
+        machine.files.makeFolder('/data');
+        machine.files.open('/data/file', 'w').write(Buffer.from('x'));
+      }),
+    );
     await node.signal('SIGKILL');
     expect((await node.disk.read('file')).toString()).toBe('x');
     await node.restart();
@@ -245,7 +272,11 @@ describe('what else is done to a simulated node', () => {
 
   it('has the ports of its system, and takes no files', async () => {
     const { node } = benchOf(IDLE);
-    expect([node.endpoint('client'), node.listen('peer'), node.peer('n2', 'peer')]).toEqual([{ host: 'n1', port: 1 }, { host: 'n1', port: 2 }, { host: 'n2', port: 2 }]);
+    expect([node.endpoint('client'), node.listen('peer'), node.peer('n2', 'peer')]).toEqual([
+      { host: 'n1', port: 1 },
+      { host: 'n1', port: 2 },
+      { host: 'n2', port: 2 },
+    ]);
     expect(() => node.endpoint('admin')).toThrow('n1 has no port "admin"');
     await expect(node.upload()).rejects.toMatchObject({ code: 'unsupported' });
     await expect(node.download()).rejects.toMatchObject({ code: 'unsupported' });

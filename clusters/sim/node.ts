@@ -1,4 +1,20 @@
-import { FaultlineError, messageOf, type ClockSetting, type Disk, type Endpoint, type ExecResult, type FileSystem, type Node, type NodeSignal, type ProgramEnd, type ProgramSpec, type ProgramState, type Random, type Simulation, type UnexpectedExit } from '../../src/index.js';
+import {
+  FaultlineError,
+  messageOf,
+  type ClockSetting,
+  type Disk,
+  type Endpoint,
+  type ExecResult,
+  type FileSystem,
+  type Node,
+  type NodeSignal,
+  type ProgramEnd,
+  type ProgramSpec,
+  type ProgramState,
+  type Random,
+  type Simulation,
+  type UnexpectedExit,
+} from '../../src/index.js';
 import type { SimClock } from './clock.js';
 import type { DiskHost } from './disk/index.js';
 import { SimProcess, type NodeClock } from './process.js';
@@ -56,7 +72,11 @@ export class SimNode implements Node, Receiver {
   #lives = 0;
   #mayEnd = false;
   #expectedEnd = false;
-  #wall: { readonly fromMs: number; readonly offsetMs: number; readonly rate: number } = { fromMs: 0, offsetMs: 0, rate: 1 };
+  #wall: { readonly fromMs: number; readonly offsetMs: number; readonly rate: number } = {
+    fromMs: 0,
+    offsetMs: 0,
+    rate: 1,
+  };
 
   constructor(spec: SimNodeSpec) {
     this.#spec = spec;
@@ -87,7 +107,10 @@ export class SimNode implements Node, Receiver {
 
   listen(port: string): Endpoint {
     const at = this.#spec.ports.indexOf(port);
-    if (at < 0) throw new FaultlineError('no-such-port', `${this.name} has no port "${port}"`, { hint: `It has: ${this.#spec.ports.join(', ')}.` });
+    if (at < 0)
+      throw new FaultlineError('no-such-port', `${this.name} has no port "${port}"`, {
+        hint: `It has: ${this.#spec.ports.join(', ')}.`,
+      });
     return { host: this.name, port: at + 1 };
   }
 
@@ -100,12 +123,23 @@ export class SimNode implements Node, Receiver {
   }
 
   async exec(argv: readonly [string, ...string[]]): Promise<ExecResult> {
-    if (this.program !== undefined) throw new FaultlineError('exec-failed', `${this.name}: ${argv.join(' ')}: its program runs, and has the disk for itself in a simulation`);
+    if (this.program !== undefined)
+      throw new FaultlineError(
+        'exec-failed',
+        `${this.name}: ${argv.join(' ')}: its program runs, and has the disk for itself in a simulation`,
+      );
     const lines: string[] = [];
-    const life = this.#newProcess((text) => lines.push(text), () => this.#spec.disk.unmount());
+    const life = this.#newProcess(
+      (text) => lines.push(text),
+      () => this.#spec.disk.unmount(),
+    );
     const exitCode = this.#run(life, argv) ?? life.end?.code ?? undefined;
     life.finish({ code: exitCode ?? null, signal: null });
-    if (exitCode === undefined) throw new FaultlineError('exec-failed', `${this.name}: ${argv.join(' ')} goes on; only what comes to its end at once can be executed in a simulation`);
+    if (exitCode === undefined)
+      throw new FaultlineError(
+        'exec-failed',
+        `${this.name}: ${argv.join(' ')} goes on; only what comes to its end at once can be executed in a simulation`,
+      );
     const text = lines.join('');
     return exitCode === 0 ? { exitCode, stdout: text, stderr: '' } : { exitCode, stdout: '', stderr: text };
   }
@@ -126,7 +160,8 @@ export class SimNode implements Node, Receiver {
 
   async restart({ mayEnd = false }: { readonly mayEnd?: boolean } = {}): Promise<void> {
     if (this.program !== undefined) return;
-    if (this.#lastStart === undefined) throw new FaultlineError('never-started', `${this.name} has no program to start again`);
+    if (this.#lastStart === undefined)
+      throw new FaultlineError('never-started', `${this.name} has no program to start again`);
     await this.#launch(this.#lastStart, mayEnd);
   }
 
@@ -156,7 +191,8 @@ export class SimNode implements Node, Receiver {
   }
 
   async wipe(): Promise<void> {
-    if (this.program !== undefined) throw new FaultlineError('still-running', `${this.name}: its data cannot be wiped while its program runs`);
+    if (this.program !== undefined)
+      throw new FaultlineError('still-running', `${this.name}: its data cannot be wiped while its program runs`);
     this.#spec.disk.wipe();
   }
 
@@ -166,7 +202,10 @@ export class SimNode implements Node, Receiver {
 
   async setClock(setting: ClockSetting): Promise<void> {
     const now = this.#spec.clock.wallMs();
-    this.#wall = 'offsetMs' in setting ? { fromMs: now, offsetMs: setting.offsetMs, rate: 1 } : { fromMs: now, offsetMs: this.#wallMs() - now, rate: setting.rate };
+    this.#wall =
+      'offsetMs' in setting
+        ? { fromMs: now, offsetMs: setting.offsetMs, rate: 1 }
+        : { fromMs: now, offsetMs: this.#wallMs() - now, rate: setting.rate };
   }
 
   async exhaustMemory(signal: AbortSignal): Promise<void> {
@@ -192,10 +231,18 @@ export class SimNode implements Node, Receiver {
   }
 
   async #launch(spec: ProgramSpec, mayEnd: boolean): Promise<void> {
-    const { clock, startMs: [low, high], random, onState } = this.#spec;
+    const {
+      clock,
+      startMs: [low, high],
+      random,
+      onState,
+    } = this.#spec;
     this.#mayEnd = mayEnd;
     this.#expectedEnd = false;
-    const life = this.#newProcess((text) => this.#spec.log(text), (end) => this.#ended(end));
+    const life = this.#newProcess(
+      (text) => this.#spec.log(text),
+      (end) => this.#ended(end),
+    );
     this.#process = life;
     onState('running');
     const startMs = low + (high - low) * random.fork(`start ${life.life}`).float();
@@ -224,7 +271,19 @@ export class SimNode implements Node, Receiver {
   #newProcess(write: (text: string) => void, onEnd: (end: ProgramEnd) => void): SimProcess {
     const { name, clock, random, disk, send, onRole } = this.#spec;
     const life = ++this.#lives;
-    return new SimProcess({ node: name, life, clock, nodeClock: this.#clock, random: random.fork(`life ${life}`), files: (host) => disk.mount(host), stirs: this.#spec.simulation.stirs === true, send, write, onRole, onEnd });
+    return new SimProcess({
+      node: name,
+      life,
+      clock,
+      nodeClock: this.#clock,
+      random: random.fork(`life ${life}`),
+      files: (host) => disk.mount(host),
+      stirs: this.#spec.simulation.stirs === true,
+      send,
+      write,
+      onRole,
+      onEnd,
+    });
   }
 
   async #terminate(program: SimProcess): Promise<void> {
@@ -235,7 +294,8 @@ export class SimNode implements Node, Receiver {
       program.resume();
     }
     program.terminate();
-    for (let waitedMs = 0; waitedMs < TERMINATE_MS && program.end === undefined; waitedMs += 10) await this.#spec.clock.sleep(10);
+    for (let waitedMs = 0; waitedMs < TERMINATE_MS && program.end === undefined; waitedMs += 10)
+      await this.#spec.clock.sleep(10);
     program.finish({ code: null, signal: 'SIGKILL' });
   }
 

@@ -52,12 +52,13 @@ describe('the promises of a program', () => {
   /** What a program sees of two messages of one moment, of which the first lets a promise go on. */
   async function seen(stirs: boolean | undefined, tells: boolean): Promise<readonly string[]> {
     const order: string[] = [];
-    const program = (machine: Machine): void => machine.receive((_, message) => {
-      order.push(`message ${String(message)}`);
-      if (message !== 1) return;
-      void Promise.resolve().then(() => order.push('promise'));
-      if (tells) machine.stir();
-    });
+    const program = (machine: Machine): void =>
+      machine.receive((_, message) => {
+        order.push(`message ${String(message)}`);
+        if (message !== 1) return;
+        void Promise.resolve().then(() => order.push('promise'));
+        if (tells) machine.stir();
+      });
     const simulation = { ...programs(program), ...(stirs === undefined ? {} : { stirs }) };
     const { node, clock } = await started(benchOf(program, { simulation }));
     for (const i of [1, 2]) clock.in(5, () => node.deliver('n2', i), 'plain');
@@ -91,7 +92,9 @@ describe('a paused program', () => {
     await clock.sleep(100);
     expect(seen).toEqual([]);
     await node.signal('SIGCONT');
-    expect(seen).toEqual(['first from n2', 'timer', 'second from n3', '/status', 'answer'].map((what) => `${what} at 110`));
+    expect(seen).toEqual(
+      ['first from n2', 'timer', 'second from n3', '/status', 'answer'].map((what) => `${what} at 110`),
+    );
     node.deliver('n2', 'third');
     expect(seen.at(-1)).toBe('third from n2 at 110');
   });
@@ -183,10 +186,12 @@ describe('a simulated program', () => {
   ])('goes on with what it waits for at the moment at which that comes: %s', async (_, ask) => {
     const { machine, node, clock } = await running();
     let came = NaN;
-    const went = new Promise<void>((resolve) => ask(machine, () => {
-      came = clock.now();
-      resolve();
-    })).then(() => clock.now());
+    const went = new Promise<void>((resolve) =>
+      ask(machine, () => {
+        came = clock.now();
+        resolve();
+      }),
+    ).then(() => clock.now());
     // Something else happens all the time, as in a cluster that is at work.
     for (let i = 0; i < 20; i++) machine.every(0.1, () => undefined);
     clock.in(2, () => node.deliver('n2', 'x'));

@@ -18,7 +18,10 @@ export interface SimProcessOptions {
   readonly nodeClock: NodeClock;
   readonly random: Random;
   readonly files: (host: DiskHost) => FileSystem;
-  /** Whether the program calls `stir` when promises of its own may go on; otherwise they may whenever anything happens to it. */
+  /**
+   * Whether the program calls `stir` when promises of its own may go on; otherwise they may whenever anything happens
+   * to it.
+   */
   readonly stirs: boolean;
   readonly send: (to: string, message: unknown) => void;
   readonly write: (text: string) => void;
@@ -31,7 +34,10 @@ const TURN_MS = 0.05;
 /** The last lines of the log, for whoever asks how it ended. */
 const TAIL_LINES = 20;
 
-/** One life of a program on a simulated node: the machine that it sees. While it is paused everything that happens to it waits. */
+/**
+ * One life of a program on a simulated node: the machine that it sees. While it is paused everything that happens to it
+ * waits.
+ */
 export class SimProcess implements Machine {
   readonly node: string;
   readonly life: number;
@@ -53,7 +59,13 @@ export class SimProcess implements Machine {
     this.#random = options.random;
     this.node = options.node;
     this.life = options.life;
-    this.files = options.files({ get nowMs() { return options.clock.nowMs; }, after: (ms, run, plain) => void options.clock.in(ms, run, plain), deliver: (run) => this.deliver(run) });
+    this.files = options.files({
+      get nowMs() {
+        return options.clock.nowMs;
+      },
+      after: (ms, run, plain) => void options.clock.in(ms, run, plain),
+      deliver: (run) => this.deliver(run),
+    });
   }
 
   get paused(): boolean {
@@ -85,9 +97,14 @@ export class SimProcess implements Machine {
   after(ms: number, run: () => void): () => void {
     // One that runs out in a pause may be cancelled by what comes before it afterwards.
     let wanted = true;
-    const due = this.#options.clock.in(ms / this.#options.nodeClock.rate, () => this.deliver(() => {
-      if (wanted) run();
-    }), 'plain');
+    const due = this.#options.clock.in(
+      ms / this.#options.nodeClock.rate,
+      () =>
+        this.deliver(() => {
+          if (wanted) run();
+        }),
+      'plain',
+    );
     return () => {
       wanted = false;
       due.run = undefined;

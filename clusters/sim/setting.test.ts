@@ -10,7 +10,10 @@ describe('a world that is confined', () => {
     const few = confine(world, { links: ['n2>n1', 'n5>n1'] });
     expect(troubledLinks(few, 3)).toEqual(['n2>n1']);
     expect(simSettingSchema.parse(few)).toEqual(few);
-    expect({ ...few, network: { ...few.network, troubled: undefined } }).toEqual({ ...world, network: { ...world.network, troubled: undefined } });
+    expect({ ...few, network: { ...few.network, troubled: undefined } }).toEqual({
+      ...world,
+      network: { ...world.network, troubled: undefined },
+    });
   });
 
   it('never has trouble at more times than before', () => {

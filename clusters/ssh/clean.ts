@@ -8,17 +8,19 @@ import { visit } from './programs.js';
 export async function cleanSsh({ access, dryRun, runId, onFailure }: CleanOptions): Promise<readonly string[]> {
   if (access === undefined) return [];
   const { hosts, credentials } = await namedHosts(access, access.hosts.length);
-  const lines = await Promise.all(hosts.map(async (address) => {
-    await using host = new Host(address, credentials);
-    try {
-      const request: SweepRequest = { dryRun, ...(runId === undefined ? {} : { runId }) };
-      const { removed, failed } = sweepReportSchema.parse(await visit(host, 'sweep', request));
-      for (const line of failed) onFailure?.(`${host.name}: ${line}`);
-      return removed.map((line) => `${host.name}: ${line}`);
-    } catch (error) {
-      onFailure?.(messageOf(error));
-      return [];
-    }
-  }));
+  const lines = await Promise.all(
+    hosts.map(async (address) => {
+      await using host = new Host(address, credentials);
+      try {
+        const request: SweepRequest = { dryRun, ...(runId === undefined ? {} : { runId }) };
+        const { removed, failed } = sweepReportSchema.parse(await visit(host, 'sweep', request));
+        for (const line of failed) onFailure?.(`${host.name}: ${line}`);
+        return removed.map((line) => `${host.name}: ${line}`);
+      } catch (error) {
+        onFailure?.(messageOf(error));
+        return [];
+      }
+    }),
+  );
   return lines.flat();
 }

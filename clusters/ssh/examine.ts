@@ -1,4 +1,11 @@
-import { FaultlineError, type Capability, type HostAccess, type HostFact, type HostReport, type Support } from '../../src/index.js';
+import {
+  FaultlineError,
+  type Capability,
+  type HostAccess,
+  type HostFact,
+  type HostReport,
+  type Support,
+} from '../../src/index.js';
 import { linkCapabilities, packetSupport, type LinkMeans } from '../shared/means.js';
 import { parseAddress } from './access/address.js';
 import { credentialsOf } from './access/connect.js';
@@ -8,24 +15,56 @@ import { hostFactsSchema, type HostFacts } from './host/protocol.js';
 import { visit } from './programs.js';
 
 /** What the hosts that are named can do, all of them: each is asked. */
-export async function examineSsh({ nodeCount, access, signal }: { readonly nodeCount: number; readonly access?: HostAccess; readonly signal: AbortSignal }): Promise<HostReport> {
+export async function examineSsh({
+  nodeCount,
+  access,
+  signal,
+}: {
+  readonly nodeCount: number;
+  readonly access?: HostAccess;
+  readonly signal: AbortSignal;
+}): Promise<HostReport> {
   const { hosts, credentials } = await namedHosts(access, nodeCount);
-  const reports = await Promise.all(hosts.map(async (address) => {
-    await using host = new Host(address, credentials);
-    signal.throwIfAborted();
-    return { name: host.name, facts: hostFactsSchema.parse(await visit(host, 'examine', { ports: null, packets: true } satisfies ExamineRequest)) };
-  }));
+  const reports = await Promise.all(
+    hosts.map(async (address) => {
+      await using host = new Host(address, credentials);
+      signal.throwIfAborted();
+      return {
+        name: host.name,
+        facts: hostFactsSchema.parse(
+          await visit(host, 'examine', { ports: null, packets: true } satisfies ExamineRequest),
+        ),
+      };
+    }),
+  );
   return {
     provider: 'ssh',
-    facts: reports.map(({ name, facts }): HostFact => ({ what: name, ok: true, detail: `${facts.system}, ${(facts.memoryBytes / 2 ** 30).toFixed(1)} GiB, ${facts.processors} processors` })),
+    facts: reports.map(({ name, facts }): HostFact => ({
+      what: name,
+      ok: true,
+      detail: `${facts.system}, ${(facts.memoryBytes / 2 ** 30).toFixed(1)} GiB, ${facts.processors} processors`,
+    })),
     capabilities: capabilitiesOf(reports),
   };
 }
 
-/** The first of the hosts that are named, as many as there are nodes, and what they are reached with. Throws FaultlineError (usage) `no-hosts`, and what is wrong with a name or a key. */
-export async function namedHosts(access: HostAccess | undefined, nodeCount: number): Promise<{ readonly hosts: readonly ReturnType<typeof parseAddress>[]; readonly credentials: Awaited<ReturnType<typeof credentialsOf>> }> {
+/**
+ * The first of the hosts that are named, as many as there are nodes, and what they are reached with. Throws
+ * FaultlineError (usage) `no-hosts`, and what is wrong with a name or a key.
+ */
+export async function namedHosts(
+  access: HostAccess | undefined,
+  nodeCount: number,
+): Promise<{
+  readonly hosts: readonly ReturnType<typeof parseAddress>[];
+  readonly credentials: Awaited<ReturnType<typeof credentialsOf>>;
+}> {
   if (access === undefined || access.hosts.length < nodeCount) {
-    throw new FaultlineError('no-hosts', `${nodeCount} nodes need as many hosts, and ${access?.hosts.length ?? 0} are named`, { kind: 'usage', hint: 'Name them: --hosts user@h1,user@h2,user@h3, or a file with one a line.' });
+    throw new FaultlineError(
+      'no-hosts',
+      `${nodeCount} nodes need as many hosts, and ${access?.hosts.length ?? 0} are named`,
+      { kind: 'usage', hint: 'Name them: --hosts user@h1,user@h2,user@h3, or a file with one a line.' },
+    );
   }
   return { hosts: access.hosts.slice(0, nodeCount).map(parseAddress), credentials: await credentialsOf(access) };
 }
@@ -40,13 +79,22 @@ export function meansOfHosts(reports: readonly { readonly name: string; readonly
 }
 
 /** What a cluster can do of which every host must be able to. */
-export function capabilitiesOf(reports: readonly { readonly name: string; readonly facts: HostFacts }[]): ReadonlyMap<Capability, Support> {
+export function capabilitiesOf(
+  reports: readonly { readonly name: string; readonly facts: HostFacts }[],
+): ReadonlyMap<Capability, Support> {
   return new Map<Capability, Support>([
     ...linkCapabilities(meansOfHosts(reports)),
     ['kill', { ok: true, by: 'SIGKILL to all processes' }],
     ['terminate', { ok: true, by: 'SIGTERM to the process group' }],
     ['pause', { ok: true, by: 'SIGSTOP to all processes' }],
-    ['out-of-memory', { ok: false, why: 'a program on a host of yours has no memory limit of its own', remedy: 'Use --cluster docker.' }],
+    [
+      'out-of-memory',
+      {
+        ok: false,
+        why: 'a program on a host of yours has no memory limit of its own',
+        remedy: 'Use --cluster docker.',
+      },
+    ],
     ['clock', everywhere(reports, ({ clock }) => clock)],
     ['disk-damage', { ok: true, by: 'the files of the data folder' }],
     ['slow-disk', everywhere(reports, ({ tracer }) => tracer)],
@@ -55,12 +103,24 @@ export function capabilitiesOf(reports: readonly { readonly name: string; readon
 }
 
 function hostRemedy(support: Support): Support {
-  return support.ok ? support : { ok: false, why: support.why, remedy: 'The host needs iptables, python3 and nfnetlink_queue, or a kernel with sch_netem and htb.' };
+  return support.ok
+    ? support
+    : {
+        ok: false,
+        why: support.why,
+        remedy: 'The host needs iptables, python3 and nfnetlink_queue, or a kernel with sch_netem and htb.',
+      };
 }
 
 /** The means of all, or what the first says that cannot. */
-function everywhere(reports: readonly { readonly name: string; readonly facts: HostFacts }[], of: (facts: HostFacts) => Support): Support {
+function everywhere(
+  reports: readonly { readonly name: string; readonly facts: HostFacts }[],
+  of: (facts: HostFacts) => Support,
+): Support {
   const answers = reports.map(({ name, facts }) => ({ name, support: of(facts) }));
   for (const { name, support } of answers) if (!support.ok) return { ...support, why: `${name}: ${support.why}` };
-  return { ok: true, by: [...new Set(answers.flatMap(({ support }) => (support.ok ? [support.by] : [])))].join(' or ') };
+  return {
+    ok: true,
+    by: [...new Set(answers.flatMap(({ support }) => (support.ok ? [support.by] : [])))].join(' or '),
+  };
 }

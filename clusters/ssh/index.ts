@@ -4,7 +4,8 @@ import { examineSsh } from './examine.js';
 import { provisionSsh } from './provision.js';
 
 /**
- * Nodes as processes on hosts that the user names and reaches over ssh: real machines, real networks, real clocks. See docs/ssh-cluster.md for what the hosts need and what is done to them.
+ * Nodes as processes on hosts that the user names and reaches over ssh: real machines, real networks, real clocks. See
+ * docs/ssh-cluster.md for what the hosts need and what is done to them.
  */
 export const sshProvider: ClusterProvider = {
   name: 'ssh',

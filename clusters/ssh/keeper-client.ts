@@ -1,7 +1,18 @@
 import { promisify } from 'node:util';
 import { gunzip } from 'node:zlib';
 import { z } from 'zod';
-import { FaultlineError, type ClockSetting, type Disk, type DiskFault, type DiskFile, type ExecResult, type NodeSignal, type ProgramEnd, type ProgramSpec, type ProgramState } from '../../src/index.js';
+import {
+  FaultlineError,
+  type ClockSetting,
+  type Disk,
+  type DiskFault,
+  type DiskFile,
+  type ExecResult,
+  type NodeSignal,
+  type ProgramEnd,
+  type ProgramSpec,
+  type ProgramState,
+} from '../../src/index.js';
 import { AgentClient } from '../shared/agent/client.js';
 import { endSchema, type NodeRequest } from './host/protocol.js';
 
@@ -13,7 +24,16 @@ const strainEnd = z.object({ observed: z.boolean(), evidence: z.string() });
 /** The controller's end of the conversation with a keeper, which is also that with the agent for the host's links. */
 export class KeeperClient extends AgentClient {
   async start({ argv, env, cwd, stopSignal, logFile }: ProgramSpec): Promise<void> {
-    await this.#do({ op: 'start', program: { argv: [...argv], logFile, ...(env === undefined ? {} : { env: { ...env } }), ...(cwd === undefined ? {} : { cwd }), ...(stopSignal === undefined ? {} : { stopSignal }) } });
+    await this.#do({
+      op: 'start',
+      program: {
+        argv: [...argv],
+        logFile,
+        ...(env === undefined ? {} : { env: { ...env } }),
+        ...(cwd === undefined ? {} : { cwd }),
+        ...(stopSignal === undefined ? {} : { stopSignal }),
+      },
+    });
   }
 
   async restart(mayEnd: boolean): Promise<void> {
@@ -37,7 +57,10 @@ export class KeeperClient extends AgentClient {
   }
 
   async exec(argv: readonly [string, ...string[]], timeoutMs: number, input?: string): Promise<ExecResult> {
-    const result = await this.#do({ op: 'exec', argv: [...argv], timeoutMs, ...(input === undefined ? {} : { input }) }, timeoutMs + SLOW_MS);
+    const result = await this.#do(
+      { op: 'exec', argv: [...argv], timeoutMs, ...(input === undefined ? {} : { input }) },
+      timeoutMs + SLOW_MS,
+    );
     return z.object({ exitCode: z.number(), stdout: z.string(), stderr: z.string() }).parse(result);
   }
 
@@ -50,7 +73,12 @@ export class KeeperClient extends AgentClient {
   }
 
   async programWallMs(): Promise<number | undefined> {
-    return z.number().nullable().parse(await this.#do({ op: 'programWallMs' })) ?? undefined;
+    return (
+      z
+        .number()
+        .nullable()
+        .parse(await this.#do({ op: 'programWallMs' })) ?? undefined
+    );
   }
 
   async strainSync(delayMs: number | null): Promise<() => Promise<z.infer<typeof strainEnd>>> {
@@ -108,7 +136,9 @@ export class KeeperDisk implements Disk {
   }
 
   async fill(): Promise<DiskFault> {
-    throw new FaultlineError('unsupported', `${this.#node}: the disk of a host that is not ours is not filled`, { hint: 'Use --cluster docker.' });
+    throw new FaultlineError('unsupported', `${this.#node}: the disk of a host that is not ours is not filled`, {
+      hint: 'Use --cluster docker.',
+    });
   }
 
   async slow(delayMs: number): Promise<DiskFault> {

@@ -1,8 +1,9 @@
 import type { AppliedFaults, LinkFault, LinkName, LinkProbe, LinkStats, Net } from '../../src/index.js';
 
 /**
- * The links between hosts, each of which has a clock of its own: what a datagram takes on its way can only be told beyond what it took before any fault. Those clocks are slewed by NTP as a rule, and
- * drift by less than a millisecond in a run.
+ * The links between hosts, each of which has a clock of its own: what a datagram takes on its way can only be told
+ * beyond what it took before any fault. Those clocks are slewed by NTP as a rule, and drift by less than a millisecond
+ * in a run.
  */
 export class CalibratedNet implements Net {
   readonly #net: Net;
@@ -16,7 +17,8 @@ export class CalibratedNet implements Net {
   async calibrate(rounds = 2): Promise<void> {
     for (let i = 0; i < rounds; i++) {
       for (const { from, to, meanMs } of await this.#net.probe()) {
-        if (meanMs !== null) this.#usualMs.set(`${from}>${to}`, Math.min(meanMs, this.#usualMs.get(`${from}>${to}`) ?? Infinity));
+        if (meanMs !== null)
+          this.#usualMs.set(`${from}>${to}`, Math.min(meanMs, this.#usualMs.get(`${from}>${to}`) ?? Infinity));
       }
     }
   }
@@ -24,7 +26,8 @@ export class CalibratedNet implements Net {
   async probe(links?: readonly LinkName[]): Promise<readonly LinkProbe[]> {
     return (await this.#net.probe(links)).map((probe) => {
       const usual = this.#usualMs.get(`${probe.from}>${probe.to}`) ?? 0;
-      const beyond = (ms: number | null): number | null => (ms === null ? null : Math.max(0, Math.round((ms - usual) * 100) / 100));
+      const beyond = (ms: number | null): number | null =>
+        ms === null ? null : Math.max(0, Math.round((ms - usual) * 100) / 100);
       return { ...probe, meanMs: beyond(probe.meanMs), maxMs: beyond(probe.maxMs) };
     });
   }

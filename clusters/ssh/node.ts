@@ -1,6 +1,17 @@
 import { join, posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { FaultlineError, type ClockSetting, type Disk, type Endpoint, type ExecResult, type Node, type NodeSignal, type ProgramEnd, type ProgramSpec, type ProgramState } from '../../src/index.js';
+import {
+  FaultlineError,
+  type ClockSetting,
+  type Disk,
+  type Endpoint,
+  type ExecResult,
+  type Node,
+  type NodeSignal,
+  type ProgramEnd,
+  type ProgramSpec,
+  type ProgramState,
+} from '../../src/index.js';
 import { download, upload } from './access/files.js';
 import { KeeperDisk, type KeeperClient } from './keeper-client.js';
 import { servicePath, type Installed } from './programs.js';
@@ -60,11 +71,19 @@ export class SshNode implements Node {
     const path = fileURLToPath(file).replaceAll('\\', '/');
     const { folder, node } = this.#spec.installed;
     const place = servicePath(folder, path);
-    if (place === undefined) throw new FaultlineError('no-such-program', `${this.name}: ${path} is not on the host`, { hint: 'Only faultline\'s own programs are: let the system copy its program there when it is installed (node.upload).' });
+    if (place === undefined)
+      throw new FaultlineError('no-such-program', `${this.name}: ${path} is not on the host`, {
+        hint:
+          "Only faultline's own programs are: let the system copy its program there when it is " +
+          'installed (node.upload).',
+      });
     return [node, place];
   }
 
-  async exec(argv: readonly [string, ...string[]], options: { readonly timeoutMs?: number; readonly input?: string } = {}): Promise<ExecResult> {
+  async exec(
+    argv: readonly [string, ...string[]],
+    options: { readonly timeoutMs?: number; readonly input?: string } = {},
+  ): Promise<ExecResult> {
     this.#spec.lost.throwIfAborted();
     return this.#spec.keeper.exec(argv, options.timeoutMs ?? EXEC_TIMEOUT_MS, options.input);
   }
@@ -119,18 +138,29 @@ export class SshNode implements Node {
   }
 
   async exhaustMemory(): Promise<void> {
-    throw new FaultlineError('unsupported', `${this.name}: a program on a host of yours has no memory limit of its own`);
+    throw new FaultlineError(
+      'unsupported',
+      `${this.name}: a program on a host of yours has no memory limit of its own`,
+    );
   }
 
   /** What is not installed is so on one of several hosts, and has to be there from a package. */
   #withRemedy(cause: unknown): unknown {
-    const { installed: { host }, packages } = this.#spec;
+    const {
+      installed: { host },
+      packages,
+    } = this.#spec;
     if (!(cause instanceof FaultlineError) || !cause.message.endsWith('ENOENT')) return cause;
-    const install = packages.length === 0 ? 'Install it there.' : `Install it there (on Debian: apt-get install ${packages.join(' ')}), and keep it from starting by itself.`;
+    const install =
+      packages.length === 0
+        ? 'Install it there.'
+        : `Install it there (on Debian: apt-get install ${packages.join(' ')}), and keep it from starting by itself.`;
     return new FaultlineError(cause.code, `${this.name} (${host.name}): ${cause.message}`, { cause, hint: install });
   }
 
   #noPort(port: string): never {
-    throw new FaultlineError('no-such-port', `${this.name} has no port "${port}"`, { hint: `It has: ${[...this.#spec.ports.keys()].join(', ')}.` });
+    throw new FaultlineError('no-such-port', `${this.name} has no port "${port}"`, {
+      hint: `It has: ${[...this.#spec.ports.keys()].join(', ')}.`,
+    });
   }
 }

@@ -8,7 +8,10 @@ import { bundleFolder, packFiles, systemProgramAt, systemPrograms, type PackedFi
 import type { Host } from './access/host.js';
 import type { KeeperConfig } from './host/protocol.js';
 
-/** What runs on hosts besides the bundled systems' own programs, as it stands in the folder of the bundle: the keeper, and the agent for links. */
+/**
+ * What runs on hosts besides the bundled systems' own programs, as it stands in the folder of the bundle: the keeper,
+ * and the agent for links.
+ */
 const HOST_PROGRAM = 'ssh-host.js';
 const PROGRAMS = [HOST_PROGRAM, 'docker-agent.js'];
 const OLDEST_NODE = 20;
@@ -16,16 +19,21 @@ const OLDEST_NODE = 20;
 const PROGRAM_MS = 90_000;
 
 /**
- * What a host is first told, as few words as can be: a login shell may take seconds to begin. It says what it is, from a line of its own on, whatever that shell has said before; and unpacks standard input into
- * the first folder that can be made, which only its owner may look into.
+ * What a host is first told, as few words as can be: a login shell may take seconds to begin. It says what it is, from
+ * a line of its own on, whatever that shell has said before; and unpacks standard input into the first folder that can
+ * be made, which only its owner may look into.
  */
 const INSTALL = [
-  'echo; echo "faultline:" >&2; echo "faultline:system:$(uname -s)"; echo "faultline:tar:$(command -v tar)"; echo "faultline:home:$HOME"; echo "faultline:connection:$SSH_CONNECTION"',
+  'echo; echo "faultline:" >&2; echo "faultline:system:$(uname -s)"; echo "faultline:tar:$(command -v tar)"; ' +
+    'echo "faultline:home:$HOME"; echo "faultline:connection:$SSH_CONNECTION"',
   'echo "faultline:node:$(command -v node)"; echo "faultline:version:$(node --version 2>&1)"',
-  'for place in "/var/tmp/faultline-$1" "$HOME/.faultline-$1"; do mkdir -m 700 "$place" || continue; tar -xzof - -C "$place" && echo "faultline:folder:$place" && exit; rm -rf "$place"; exit; done',
+  'for place in "/var/tmp/faultline-$1" "$HOME/.faultline-$1"; do mkdir -m 700 "$place" || continue; ' +
+    'tar -xzof - -C "$place" && echo "faultline:folder:$place" && exit; rm -rf "$place"; exit; done',
 ].join('; ');
 /** Runs the command after the folder that is named first; if that is gone it says so in the words of `attach`. */
-const ATTACH = `test -d "$1" || { echo; echo '{"event":"keeper-gone","said":"it has removed its folder"}'; exit; }; shift; exec "$@"`;
+const ATTACH =
+  `test -d "$1" || { echo; echo '{"event":"keeper-gone","said":"it has removed its folder"}'; ` +
+  'exit; }; shift; exec "$@"';
 /** Removes the folder that is named first when the command after it has ended. */
 const LEAVE = 'folder=$1; shift; "$@"; code=$?; rm -rf "$folder"; exit $code';
 
@@ -41,17 +49,35 @@ export interface Installed {
 }
 
 /** The command that joins a channel to the keeper of a run; the first starts it. */
-export function attachCommand(installed: Pick<Installed, 'node' | 'folder'>, config: KeeperConfig): readonly [string, ...string[]] {
+export function attachCommand(
+  installed: Pick<Installed, 'node' | 'folder'>,
+  config: KeeperConfig,
+): readonly [string, ...string[]] {
   return ['sh', '-c', ATTACH, 'sh', installed.folder, ...hostCommand(installed, 'attach'), JSON.stringify(config)];
 }
 
-/** Has our own program do something on a host, and gives what it answers. With `leave` the folder is gone afterwards. Throws FaultlineError `host-program`. */
-export async function ask(installed: Installed, what: 'examine' | 'sweep', request: unknown, { leave = false } = {}): Promise<unknown> {
+/**
+ * Has our own program do something on a host, and gives what it answers. With `leave` the folder is gone afterwards.
+ * Throws FaultlineError `host-program`.
+ */
+export async function ask(
+  installed: Installed,
+  what: 'examine' | 'sweep',
+  request: unknown,
+  { leave = false } = {},
+): Promise<unknown> {
   const { host, folder } = installed;
   const command = hostCommand(installed, what);
-  const { stdout, stderr, exitCode } = await host.run(leave ? ['sh', '-c', LEAVE, 'sh', folder, ...command] : command, { input: JSON.stringify(request), timeoutMs: PROGRAM_MS });
+  const { stdout, stderr, exitCode } = await host.run(leave ? ['sh', '-c', LEAVE, 'sh', folder, ...command] : command, {
+    input: JSON.stringify(request),
+    timeoutMs: PROGRAM_MS,
+  });
   const line = stdout.split('\n').findLast((text) => text.startsWith('{'));
-  if (exitCode !== 0 || line === undefined) throw new FaultlineError('host-program', `${host.name}: faultline's program fails there: ${stderr.trim() || `exit code ${exitCode}`}`);
+  if (exitCode !== 0 || line === undefined)
+    throw new FaultlineError(
+      'host-program',
+      `${host.name}: faultline's program fails there: ${stderr.trim() || `exit code ${exitCode}`}`,
+    );
   return JSON.parse(line);
 }
 
@@ -61,7 +87,10 @@ export async function visit(host: Host, what: 'examine' | 'sweep', request: unkn
 }
 
 /** The command that runs our own program on a host. */
-function hostCommand({ node, folder }: Pick<Installed, 'node' | 'folder'>, what: 'attach' | 'examine' | 'sweep'): readonly [string, ...string[]] {
+function hostCommand(
+  { node, folder }: Pick<Installed, 'node' | 'folder'>,
+  what: 'attach' | 'examine' | 'sweep',
+): readonly [string, ...string[]] {
   return [node, posix.join(folder, 'programs', HOST_PROGRAM), what];
 }
 
@@ -72,17 +101,32 @@ export function servicePath(folder: string, path: string): string | undefined {
 }
 
 /**
- * Copies the programs into a new folder `faultline-<name>` below /var/tmp or, where that cannot be written to, `.faultline-<name>` in the home folder.
- * Throws FaultlineError `host-system` or `host-node` if the host cannot run them, and `host-folder` if it has no place for them.
+ * Copies the programs into a new folder `faultline-<name>` below /var/tmp or, where that cannot be written to,
+ * `.faultline-<name>` in the home folder. Throws FaultlineError `host-system` or `host-node` if the host cannot run
+ * them, and `host-folder` if it has no place for them.
  */
 export async function install(host: Host, name: string): Promise<Installed> {
-  const { stdout, stderr } = await host.run(['sh', '-c', INSTALL, 'sh', name.replace(/[^A-Za-z0-9_-]/g, '_')], { input: await programArchive() });
+  const { stdout, stderr } = await host.run(['sh', '-c', INSTALL, 'sh', name.replace(/[^A-Za-z0-9_-]/g, '_')], {
+    input: await programArchive(),
+  });
   // Among what a login shell says by itself.
-  const answers = new Map([...stdout.matchAll(/^faultline:(\w+):(.*)$/gm)].map(([, what = '', said = '']) => [what, said.trim()]));
+  const answers = new Map(
+    [...stdout.matchAll(/^faultline:(\w+):(.*)$/gm)].map(([, what = '', said = '']) => [what, said.trim()]),
+  );
   const folder = answers.get('folder');
   try {
     const node = nodeOf(host, answers, stderr.trim() || stdout.trim());
-    if (folder === undefined) throw new FaultlineError('host-folder', `${host.name}: faultline's programs cannot be copied there: ${stderr.split('faultline:\n').at(-1)?.trim().replaceAll('\n', '; ') ?? ''}`, { hint: `The user needs a place in /var/tmp or at home (${answers.get('home') ?? ''}), with room for the system's data.` });
+    if (folder === undefined)
+      throw new FaultlineError(
+        'host-folder',
+        `${host.name}: faultline's programs cannot be copied there: ` +
+          `${stderr.split('faultline:\n').at(-1)?.trim().replaceAll('\n', '; ') ?? ''}`,
+        {
+          hint:
+            `The user needs a place in /var/tmp or at home (${answers.get('home') ?? ''}), ` +
+            `with room for the system's data.`,
+        },
+      );
     const [, , address = '', port] = (answers.get('connection') ?? '').split(' ');
     return { host, folder, node, address: address.replace(/^::ffff:/, ''), sshPort: Number(port ?? host.address.port) };
   } catch (error) {
@@ -94,18 +138,33 @@ export async function install(host: Host, name: string): Promise<Installed> {
 /** Removes the folder of programs that nobody runs any more. */
 export async function removeFolder({ host, folder }: Pick<Installed, 'host' | 'folder'>): Promise<void> {
   const { exitCode, stderr } = await host.run(['rm', '-rf', '--', folder]);
-  if (exitCode !== 0) throw new FaultlineError('left-behind', `${host.name}: cannot remove ${folder}: ${stderr.trim()}`);
+  if (exitCode !== 0)
+    throw new FaultlineError('left-behind', `${host.name}: cannot remove ${folder}: ${stderr.trim()}`);
 }
 
 /** Path of node on a host that can run our programs. `said` is what it has said in all. */
 function nodeOf(host: Host, answers: ReadonlyMap<string, string>, said: string): string {
   const system = answers.get('system');
-  if (system !== 'Linux') throw new FaultlineError('host-system', `${host.name}: ${system === undefined ? `it does not answer a shell: ${said.slice(0, 500)}` : `it runs ${system}`}`, { hint: 'Hosts need Linux and an account with a shell.' });
-  if (answers.get('tar') === '') throw new FaultlineError('host-system', `${host.name}: there is no tar on the PATH`, { hint: 'Install it: files are copied by it.' });
+  if (system !== 'Linux')
+    throw new FaultlineError(
+      'host-system',
+      `${host.name}: ${system === undefined ? `it does not answer a shell: ${said.slice(0, 500)}` : `it runs ${system}`}`,
+      { hint: 'Hosts need Linux and an account with a shell.' },
+    );
+  if (answers.get('tar') === '')
+    throw new FaultlineError('host-system', `${host.name}: there is no tar on the PATH`, {
+      hint: 'Install it: files are copied by it.',
+    });
   const [node = '', version = ''] = [answers.get('node'), answers.get('version')];
-  const hint = `Install Node.js ${OLDEST_NODE} or newer so that \`ssh ${host.address.host} node --version\` tells it: what only an interactive shell has on its PATH is not found.`;
-  if (!node.startsWith('/')) throw new FaultlineError('host-node', `${host.name}: there is no node on the PATH`, { hint });
-  if (!(Number(/^v(\d+)\./.exec(version)?.[1]) >= OLDEST_NODE)) throw new FaultlineError('host-node', `${host.name}: ${node} is ${version.slice(0, 100)}, which is too old`, { hint });
+  const hint =
+    `Install Node.js ${OLDEST_NODE} or newer so that \`ssh ${host.address.host} node --version\` tells it: ` +
+    'what only an interactive shell has on its PATH is not found.';
+  if (!node.startsWith('/'))
+    throw new FaultlineError('host-node', `${host.name}: there is no node on the PATH`, { hint });
+  if (!(Number(/^v(\d+)\./.exec(version)?.[1]) >= OLDEST_NODE))
+    throw new FaultlineError('host-node', `${host.name}: ${node} is ${version.slice(0, 100)}, which is too old`, {
+      hint,
+    });
   return node;
 }
 
@@ -113,7 +172,13 @@ let packed: Promise<Buffer> | undefined;
 
 /** The programs as a compressed archive; the same for all hosts. */
 function programArchive(): Promise<Buffer> {
-  packed ??= packFiles([...programFiles(bundleFolder()), { name: 'package.json', bytes: Buffer.from('{"type":"module"}\n') }].map(({ name, bytes }) => ({ name: `programs/${name}`, bytes }))).then(buffer).then((archive) => gzipSync(archive));
+  packed ??= packFiles(
+    [...programFiles(bundleFolder()), { name: 'package.json', bytes: Buffer.from('{"type":"module"}\n') }].map(
+      ({ name, bytes }) => ({ name: `programs/${name}`, bytes }),
+    ),
+  )
+    .then(buffer)
+    .then((archive) => gzipSync(archive));
   return packed;
 }
 
@@ -124,12 +189,17 @@ function programFiles(folder: string): readonly PackedFile[] {
     if (files.has(name)) return;
     const bytes = readFileSync(join(folder, name));
     files.set(name, bytes);
-    for (const [, , other = ''] of bytes.toString('utf8').matchAll(/\b(from\s*|import\s*\(?\s*)["'](\.{1,2}\/[^"'\n]+\.js)["']/g)) {
+    for (const [, , other = ''] of bytes
+      .toString('utf8')
+      .matchAll(/\b(from\s*|import\s*\(?\s*)["'](\.{1,2}\/[^"'\n]+\.js)["']/g)) {
       const target = posix.join(posix.dirname(name), other);
       if (!target.startsWith('..') && existsSync(join(folder, target))) add(target);
     }
   };
   for (const program of [...PROGRAMS, ...systemPrograms(folder)]) if (existsSync(join(folder, program))) add(program);
-  if (!files.has(HOST_PROGRAM)) throw new FaultlineError('not-built', `the programs for hosts are not in ${dirname(join(folder, HOST_PROGRAM))}`, { hint: 'Run `npm run build` first.' });
+  if (!files.has(HOST_PROGRAM))
+    throw new FaultlineError('not-built', `the programs for hosts are not in ${dirname(join(folder, HOST_PROGRAM))}`, {
+      hint: 'Run `npm run build` first.',
+    });
   return [...files].map(([name, bytes]) => ({ name, bytes }));
 }

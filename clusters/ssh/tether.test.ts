@@ -28,7 +28,14 @@ describe('a conversation with a keeper', () => {
   let release: () => void;
 
   beforeEach(async () => {
-    [folder, events, gone, sockets, reachable, answers] = [mkdtempSync(join(tmpdir(), 'fl-tether-')), [], [], [], true, true];
+    [folder, events, gone, sockets, reachable, answers] = [
+      mkdtempSync(join(tmpdir(), 'fl-tether-')),
+      [],
+      [],
+      [],
+      true,
+      true,
+    ];
     carriedOut.length = 0;
     const held = new Promise<void>((resolve) => (release = resolve));
     conversation = new Conversation(async (request) => {
@@ -37,7 +44,15 @@ describe('a conversation with a keeper', () => {
       if (request.op === 'state') await held;
       return 'running';
     });
-    server = createServer((socket) => (answers ? conversation.attach(socket, () => undefined, () => undefined) : void socket.on('error', () => undefined).end('Welcome\n')));
+    server = createServer((socket) =>
+      answers
+        ? conversation.attach(
+            socket,
+            () => undefined,
+            () => undefined,
+          )
+        : void socket.on('error', () => undefined).end('Welcome\n'),
+    );
     await new Promise<void>((resolve) => void server.listen(join(folder, 'socket'), resolve));
     const open = async (): Promise<ClientChannel> => {
       if (!reachable) throw new Error('no route');
@@ -46,7 +61,13 @@ describe('a conversation with a keeper', () => {
       return Object.assign(socket, { stderr: new PassThrough() }) as unknown as ClientChannel;
     };
     tether = new Tether({ open, patienceMs: 1000, clock, log: () => undefined });
-    client = new KeeperClient({ name: 'n1', input: tether.input, output: tether.output, onEvent: (event) => events.push(event), onGone: (error) => gone.push(error.message) });
+    client = new KeeperClient({
+      name: 'n1',
+      input: tether.input,
+      output: tether.output,
+      onEvent: (event) => events.push(event),
+      onGone: (error) => gone.push(error.message),
+    });
     await tether.start();
   });
 

@@ -15,8 +15,8 @@ export interface TetherOptions {
 }
 
 /**
- * The way to a keeper, over as many connections as that takes: a request whose answer was lost with one is sent again on the next, and the keeper knows it by its number. `output` ends when the keeper
- * is gone for good.
+ * The way to a keeper, over as many connections as that takes: a request whose answer was lost with one is sent again
+ * on the next, and the keeper knows it by its number. `output` ends when the keeper is gone for good.
  */
 export class Tether {
   readonly output = new PassThrough();
@@ -25,7 +25,10 @@ export class Tether {
   readonly #unanswered = new Map<number, string>();
   #channel: ClientChannel | undefined;
   #eventsHeard = 0;
-  /** Since when the keeper has not been heard, if a connection was lost since it was last; it need not answer on the next. */
+  /**
+   * Since when the keeper has not been heard, if a connection was lost since it was last; it need not answer on the
+   * next.
+   */
   #lostNs: number | undefined;
   #closed = false;
 
@@ -62,7 +65,9 @@ export class Tether {
   #take(channel: ClientChannel): void {
     this.#channel = channel;
     // Each line at once and whole: what a broken connection leaves of the last one is not passed on.
-    createInterface({ input: channel }).on('error', () => undefined).on('line', (line) => this.#hear(line));
+    createInterface({ input: channel })
+      .on('error', () => undefined)
+      .on('line', (line) => this.#hear(line));
     channel.stderr.on('data', (chunk: Buffer) => this.#options.log(chunk.toString('utf8').trim()));
     channel.on('error', () => undefined);
     channel.on('close', () => {
@@ -77,8 +82,12 @@ export class Tether {
     const message = parse(line);
     if (message === undefined || this.#closed) return;
     if (typeof message.id === 'number') this.#unanswered.delete(message.id);
-    if (message.event === 'keeper-gone') return this.#giveUp(`its keeper has ended${message.said === '' ? '' : `: ${String(message.said)}`}`);
-    if (this.#lostNs !== undefined) this.#options.log(`connected again after ${Math.round((this.#options.clock.now() - this.#lostNs) / NS_PER_MS)} ms`);
+    if (message.event === 'keeper-gone')
+      return this.#giveUp(`its keeper has ended${message.said === '' ? '' : `: ${String(message.said)}`}`);
+    if (this.#lostNs !== undefined)
+      this.#options.log(
+        `connected again after ${Math.round((this.#options.clock.now() - this.#lostNs) / NS_PER_MS)} ms`,
+      );
     this.#lostNs = undefined;
     if (typeof message.number === 'number') {
       if (message.number <= this.#eventsHeard) return;
@@ -114,7 +123,9 @@ export class Tether {
   }
 }
 
-function parse(line: string): { readonly id?: unknown; readonly event?: unknown; readonly number?: unknown; readonly said?: unknown } | undefined {
+function parse(
+  line: string,
+): { readonly id?: unknown; readonly event?: unknown; readonly number?: unknown; readonly said?: unknown } | undefined {
   if (!line.startsWith('{')) return undefined;
   try {
     return JSON.parse(line) as object;

@@ -11,8 +11,9 @@ export interface Tunnels extends AsyncDisposable {
 }
 
 /**
- * Leads connections through a host's ssh connection. One that the host refuses is accepted here and broken at once: clients take that for a connection that was lost, whose request may have been
- * carried out, which claims less than they know.
+ * Leads connections through a host's ssh connection. One that the host refuses is accepted here and broken at once:
+ * clients take that for a connection that was lost, whose request may have been carried out, which claims less than
+ * they know.
  */
 export async function openTunnels(host: Host, ports: ReadonlyMap<string, number>): Promise<Tunnels> {
   const sockets = new Set<Socket>();
@@ -27,7 +28,9 @@ export async function openTunnels(host: Host, ports: ReadonlyMap<string, number>
     servers.set(name, server);
   }
   return {
-    endpoints: new Map([...servers].map(([name, server]) => [name, { host: LOOPBACK, port: (server.address() as AddressInfo).port }])),
+    endpoints: new Map(
+      [...servers].map(([name, server]) => [name, { host: LOOPBACK, port: (server.address() as AddressInfo).port }]),
+    ),
     [Symbol.asyncDispose]: async () => {
       for (const socket of sockets) socket.destroy();
       await Promise.all([...servers.values()].map((server) => new Promise((resolve) => server.close(resolve))));

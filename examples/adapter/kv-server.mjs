@@ -1,4 +1,5 @@
-// A register service on one node: what a first system to test may look like. PUT /key writes, GET /key reads, POST /key compares and sets.
+// A register service on one node: what a first system to test may look like. PUT /key writes, GET /key reads, POST /key
+// compares and sets.
 import { createServer } from 'node:http';
 
 const values = new Map();

@@ -6,7 +6,11 @@ import { defineSystem, failed, neverConnected } from 'faultline';
 const SERVER = fileURLToPath(new URL('kv-server.mjs', import.meta.url));
 
 async function ask({ host, port }, method, key, body, signal) {
-  const response = await fetch(`http://${host}:${port}/${key}`, { method, signal, ...(body === undefined ? {} : { body: JSON.stringify(body) }) });
+  const response = await fetch(`http://${host}:${port}/${key}`, {
+    method,
+    signal,
+    ...(body === undefined ? {} : { body: JSON.stringify(body) }),
+  });
   if (response.status === 409) throw failed('cas-mismatch');
   if (!response.ok) throw new Error(`status ${response.status}`);
   return response.json();

@@ -3,15 +3,15 @@
 # What `faultline test --suite faultline.suite.yaml` does, night after night.
 # With the line above, an editor that knows YAML completes and explains every key.
 
-name: nightly                  # the runs are stored below results/nightly/
+name: nightly # the runs are stored below results/nightly/
 
-defaults:                      # options of `faultline test`; an entry may say otherwise
+defaults: # options of `faultline test`; an entry may say otherwise
   time: 60s
 
 entries:
   # Real processes on this machine: partitions, kills, pauses ... whatever it can do.
   - name: everything at once
-    seeds: 2                   # two runs, each with a fresh seed
+    seeds: 2 # two runs, each with a fresh seed
 
   # A run of every combination: here four.
   - name: one fault

@@ -17,7 +17,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        shard: [1, 2, 3]       # so many machines share the runs of the suite
+        shard: [1, 2, 3] # so many machines share the runs of the suite
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4

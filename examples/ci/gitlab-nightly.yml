@@ -6,7 +6,7 @@ faultline:
     - if: $CI_PIPELINE_SOURCE == "schedule"
     - if: $CI_PIPELINE_SOURCE == "web"
   timeout: 1 hour
-  parallel: 3                  # so many jobs share the runs of the suite
+  parallel: 3 # so many jobs share the runs of the suite
   script:
     - npm ci
     # Begins no run after 45 minutes, and says what was left out.

@@ -20,7 +20,8 @@ const theatre = defineModel({
   },
 });
 
-// What clients saw, with the times of each call on one clock. The second booking timed out: nobody knows whether it took place.
+// What clients saw, with the times of each call on one clock. The second booking timed out: nobody knows whether it
+// took place.
 const history = [
   { f: 'book', value: 'A1', result: true, start: 0, end: 10 },
   { f: 'book', value: 'A2', start: 5 },
@@ -29,6 +30,9 @@ const history = [
 ];
 assert.equal(checkLinearizable(history, theatre).valid, true); // A2 was booked between 12 and 22
 
-const { valid, anomalies } = checkLinearizable([...history, { f: 'book', value: 'A1', result: true, start: 30, end: 31 }], theatre);
+const { valid, anomalies } = checkLinearizable(
+  [...history, { f: 'book', value: 'A1', result: true, start: 30, end: 31 }],
+  theatre,
+);
 assert.equal(valid, false); // A1 was sold twice
 for (const { message, at } of anomalies) log(`${message}\n(operations ${at.join(', ')} of the history)`);

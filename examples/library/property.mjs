@@ -31,7 +31,16 @@ class CarefulCounter extends Counter {
   }
 }
 
-const programs = fc.array(fc.array(fc.oneof(fc.record({ f: fc.constant('add'), n: fc.integer({ min: 1, max: 9 }) }), fc.constant({ f: 'read', n: null })), { minLength: 1, maxLength: 4 }), { minLength: 1, maxLength: 3 });
+const programs = fc.array(
+  fc.array(
+    fc.oneof(
+      fc.record({ f: fc.constant('add'), n: fc.integer({ min: 1, max: 9 }) }),
+      fc.constant({ f: 'read', n: null }),
+    ),
+    { minLength: 1, maxLength: 4 },
+  ),
+  { minLength: 1, maxLength: 3 },
+);
 
 function isLinearizable(Kind) {
   return fc.asyncProperty(fc.scheduler(), programs, async (scheduler, clients) => {
@@ -48,7 +57,10 @@ function isLinearizable(Kind) {
 
 const found = await fc.check(isLinearizable(Counter), { numRuns: 1000 });
 assert.ok(found.failed);
-log(`the bug was found after ${found.numRuns} runs (seed ${found.seed}), and shrunk to ${JSON.stringify(found.counterexample[1])}`);
+log(
+  `the bug was found after ${found.numRuns} runs (seed ${found.seed}), ` +
+    `and shrunk to ${JSON.stringify(found.counterexample[1])}`,
+);
 log(found.errorInstance.message);
 
 await fc.assert(isLinearizable(CarefulCounter), { numRuns: 1000 });

@@ -1,6 +1,7 @@
 // PostgreSQL as it is installed, one server: what an adapter for a SQL database looks like. It needs the package pg.
-//   npx faultline test --plugin examples/postgres/adapter.mjs --system postgres --workload counter --nemesis kill,pause --time 20s
-//   npx faultline test --plugin examples/postgres/adapter.mjs --system postgres --workload counter --nemesis none --time 5s -o careless=true    exit 1
+//   npx faultline test --plugin examples/postgres/adapter.mjs --system postgres --workload counter --nemesis kill,pause
+//   --time 20s npx faultline test --plugin examples/postgres/adapter.mjs --system postgres --workload counter --nemesis
+//   none --time 5s -o careless=true exit 1
 import { existsSync, readdirSync } from 'node:fs';
 import { defineSystem } from 'faultline';
 import pg from 'pg';
@@ -19,11 +20,18 @@ async function dial({ host, port }) {
   return db;
 }
 
-const valueOf = async (db, key) => (await db.query('SELECT value FROM kv WHERE key = $1', [key])).rows[0]?.value ?? null;
+const valueOf = async (db, key) =>
+  (await db.query('SELECT value FROM kv WHERE key = $1', [key])).rows[0]?.value ?? null;
 const put = (db, key, value, change = 'EXCLUDED.value') =>
-  db.query(`INSERT INTO kv VALUES ($1, $2::jsonb) ON CONFLICT (key) DO UPDATE SET value = ${change}`, [key, JSON.stringify(value)]);
+  db.query(`INSERT INTO kv VALUES ($1, $2::jsonb) ON CONFLICT (key) DO UPDATE SET value = ${change}`, [
+    key,
+    JSON.stringify(value),
+  ]);
 
-/** A common mistake: what was read is changed here and written back, in a transaction that does not hinder others from doing the same. */
+/**
+ * A common mistake: what was read is changed here and written back, in a transaction that does not hinder others from
+ * doing the same.
+ */
 async function addCarelessly(db, key, amount) {
   await db.query('BEGIN');
   await put(db, key, ((await valueOf(db, key)) ?? 0) + amount);
@@ -37,10 +45,26 @@ export default defineSystem({
   options: { careless: false },
   // At SIGTERM it would wait for all clients to leave.
   stopSignal: 'SIGINT',
-  install: (node) => node.exec([...AS, `${BIN}initdb`, '-D', `${node.dataDir}/pg`, '-U', 'postgres', '-A', 'trust'], { timeoutMs: 60_000 }),
+  install: (node) =>
+    node.exec([...AS, `${BIN}initdb`, '-D', `${node.dataDir}/pg`, '-U', 'postgres', '-A', 'trust'], {
+      timeoutMs: 60_000,
+    }),
   start: (node) => {
     const { host, port } = node.listen('client');
-    return [...AS, `${BIN}postgres`, '-D', `${node.dataDir}/pg`, '-h', host, '-p', String(port), '-k', '', '-c', 'dynamic_shared_memory_type=mmap'];
+    return [
+      ...AS,
+      `${BIN}postgres`,
+      '-D',
+      `${node.dataDir}/pg`,
+      '-h',
+      host,
+      '-p',
+      String(port),
+      '-k',
+      '',
+      '-c',
+      'dynamic_shared_memory_type=mmap',
+    ];
   },
   ready: async (node) => (await dial(node.endpoint('client'))).end(),
   client: {
@@ -49,15 +73,27 @@ export default defineSystem({
       await db.query('CREATE TABLE IF NOT EXISTS kv (key text PRIMARY KEY, value jsonb)');
       await db.end();
     },
-    connect: async ({ node }, run) => Object.assign(await dial(node.endpoint('client')), { careless: run.systemOptions.careless }),
+    connect: async ({ node }, run) =>
+      Object.assign(await dial(node.endpoint('client')), { careless: run.systemOptions.careless }),
     operations: {
       read: (db, { key }) => valueOf(db, key),
       write: async (db, { key, value }) => void (await put(db, key, value)),
-      cas: async (db, { key, value: [from, to] }) => (await db.query('UPDATE kv SET value = $3::jsonb WHERE key = $1 AND value = $2::jsonb', [key, JSON.stringify(from), JSON.stringify(to)])).rowCount === 1,
-      add: async (db, { key, value }) => void (await (db.careless ? addCarelessly(db, key, value) : put(db, key, value, 'to_jsonb(kv.value::int + EXCLUDED.value::int)'))),
+      cas: async (db, { key, value: [from, to] }) =>
+        (
+          await db.query('UPDATE kv SET value = $3::jsonb WHERE key = $1 AND value = $2::jsonb', [
+            key,
+            JSON.stringify(from),
+            JSON.stringify(to),
+          ])
+        ).rowCount === 1,
+      add: async (db, { key, value }) =>
+        void (await (db.careless
+          ? addCarelessly(db, key, value)
+          : put(db, key, value, 'to_jsonb(kv.value::int + EXCLUDED.value::int)'))),
       append: async (db, { key, value }) => void (await put(db, key, [value], 'kv.value || EXCLUDED.value')),
     },
-    // A client is replaced when nobody knows what became of its operation. Reads count as such here, so that a connection that broke is dialled again.
+    // A client is replaced when nobody knows what became of its operation. Reads count as such here, so that a
+    // connection that broke is dialled again.
     readOnly: [],
     // What it rolled back by itself, by SQLSTATE. All else may have been committed.
     isDefinite: ({ code }) => ['40001', '40P01'].includes(code) || /^(22|23|42)/.test(code),

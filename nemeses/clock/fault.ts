@@ -1,4 +1,12 @@
-import { messageOf, minoritySize, NS_PER_MS, type FaultEnd, type FaultValue, type Node, type Run } from '../../src/index.js';
+import {
+  messageOf,
+  minoritySize,
+  NS_PER_MS,
+  type FaultEnd,
+  type FaultValue,
+  type Node,
+  type Run,
+} from '../../src/index.js';
 import { aimAtLeader, type Aim } from '../shared/aim.js';
 import type { Fault } from '../shared/lifecycle.js';
 import { evidenceOf, worthFirst } from '../shared/targets.js';
@@ -6,7 +14,10 @@ import { baselineOf, readClock, type Baseline } from './observe.js';
 import { Strobe } from './strobe.js';
 import { DriftWatch, OffsetWatch, type Watch } from './watch.js';
 
-/** A fault is watched from its start, and at its end for so much longer if it was not seen yet; so is its healing, milliseconds. */
+/**
+ * A fault is watched from its start, and at its end for so much longer if it was not seen yet; so is its healing,
+ * milliseconds.
+ */
 const LONGER_MS = 1500;
 /** No fault is watched longer than this. */
 const LONGEST_MS = 120_000;
@@ -67,15 +78,20 @@ export class ClockFault implements Fault {
       const target = { node, offsetMs, baseline, watch: this.#watchFor(offsetMs, baseline) };
       this.#targets.push(target);
       this.#wrong.add(target);
-      await node.setClock(this.#aim.rate === undefined ? { offsetMs } : { rate: this.#aim.rate }).catch((error: unknown) => {
-        this.#refusals.set(node, messageOf(error).replace(`${node.name}: `, ''));
-        throw error;
-      });
+      await node
+        .setClock(this.#aim.rate === undefined ? { offsetMs } : { rate: this.#aim.rate })
+        .catch((error: unknown) => {
+          this.#refusals.set(node, messageOf(error).replace(`${node.name}: `, ''));
+          throw error;
+        });
     }
     const { betweenMs, periodMs } = this.#aim;
-    if (betweenMs !== undefined && periodMs !== undefined) this.#strobe = Strobe.start(this.#run.clock, nodes, betweenMs, periodMs);
+    if (betweenMs !== undefined && periodMs !== undefined)
+      this.#strobe = Strobe.start(this.#run.clock, nodes, betweenMs, periodMs);
     this.#untilNs = this.#run.clock.now() + LONGEST_MS * NS_PER_MS;
-    this.#watches = Promise.all(this.#targets.map(({ node, watch }) => this.#follow(node, watch, () => this.#untilNs, this.#watching.signal)));
+    this.#watches = Promise.all(
+      this.#targets.map(({ node, watch }) => this.#follow(node, watch, () => this.#untilNs, this.#watching.signal)),
+    );
     return this.#value;
   }
 
@@ -86,7 +102,13 @@ export class ClockFault implements Fault {
     else signal.addEventListener('abort', () => this.#watching.abort(), { once: true });
     await this.#watches;
     await this.#strobe?.end();
-    const bitten = new Map(await Promise.all(this.#targets.map(async ({ node, watch }) => [node.name, this.#refusals.get(node) ?? (await wordsOf(node, watch))] as const)));
+    const bitten = new Map(
+      await Promise.all(
+        this.#targets.map(
+          async ({ node, watch }) => [node.name, this.#refusals.get(node) ?? (await wordsOf(node, watch))] as const,
+        ),
+      ),
+    );
     const verdicts = this.#targets.map(({ watch }) => watch.verdict);
     const after = new Map<string, string>();
     const healed = await Promise.all([...this.#wrong].map((target) => this.#reset(target, after, signal)));
@@ -101,9 +123,23 @@ export class ClockFault implements Fault {
   async #resolve(signal: AbortSignal): Promise<readonly Node[]> {
     const { kind, order, rate, betweenMs, periodMs } = this.#aim;
     const leaderAim = kind.endsWith('-leader') ? await aimAtLeader(this.#run, order, signal) : undefined;
-    const targets = (await worthFirst(this.#run, leaderAim?.order ?? order, ['running'], undefined, signal)).slice(0, this.#count());
-    const how = rate !== undefined ? { rate } : betweenMs !== undefined ? { betweenMs, periodMs } : { offsets: Object.fromEntries(targets.map((name, i) => [name, this.#offsetOf(i)])) };
-    this.#value = { kind, targets, ...how, ...(leaderAim === undefined ? {} : { leader: leaderAim.leader }), ...(leaderAim?.note === undefined ? {} : { note: leaderAim.note }) };
+    const targets = (await worthFirst(this.#run, leaderAim?.order ?? order, ['running'], undefined, signal)).slice(
+      0,
+      this.#count(),
+    );
+    const how =
+      rate !== undefined
+        ? { rate }
+        : betweenMs !== undefined
+          ? { betweenMs, periodMs }
+          : { offsets: Object.fromEntries(targets.map((name, i) => [name, this.#offsetOf(i)])) };
+    this.#value = {
+      kind,
+      targets,
+      ...how,
+      ...(leaderAim === undefined ? {} : { leader: leaderAim.leader }),
+      ...(leaderAim?.note === undefined ? {} : { note: leaderAim.note }),
+    };
     return targets.flatMap((name) => this.#run.cluster.nodes.find((node) => node.name === name) ?? []);
   }
 
@@ -127,7 +163,10 @@ export class ClockFault implements Fault {
   async #reset(target: Target, after: Map<string, string>, signal: AbortSignal): Promise<boolean> {
     const { node, offsetMs, baseline } = target;
     const { rate, betweenMs } = this.#aim;
-    const left = rate === undefined ? (betweenMs ?? [offsetMs]) : [((rate - 1) * (this.#run.clock.now() - this.#sinceNs)) / NS_PER_MS];
+    const left =
+      rate === undefined
+        ? (betweenMs ?? [offsetMs])
+        : [((rate - 1) * (this.#run.clock.now() - this.#sinceNs)) / NS_PER_MS];
     try {
       await node.setClock({ offsetMs: 0 });
     } catch (error) {
@@ -147,9 +186,11 @@ export class ClockFault implements Fault {
     for (let i = 0; !watch.shown && !signal.aborted && this.#run.clock.now() < untilNs(); i++) {
       const reading = await readClock(this.#run, node, signal);
       if (reading !== undefined) watch.take(reading);
-      // Until its end a fault may still meet a node that comes back; then nobody waits for one that is down, but for one that is paused: it goes on soon, and with the wrong time.
+      // Until its end a fault may still meet a node that comes back; then nobody waits for one that is down, but for
+      // one that is paused: it goes on soon, and with the wrong time.
       else if (this.#ending && !['running', 'paused'].includes(await node.state())) return;
-      if (!watch.shown) await this.#run.clock.sleep(PAUSES_MS[i % PAUSES_MS.length] ?? 10, signal).catch(() => undefined);
+      if (!watch.shown)
+        await this.#run.clock.sleep(PAUSES_MS[i % PAUSES_MS.length] ?? 10, signal).catch(() => undefined);
     }
   }
 }

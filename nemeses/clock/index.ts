@@ -23,7 +23,10 @@ const startSchema = z.object({
   periodMs: z.number().min(10).optional(),
 });
 
-/** Smaller offsets are hard to tell from slow answers on a busy machine; larger ones bring out nothing new. Milliseconds. */
+/**
+ * Smaller offsets are hard to tell from slow answers on a busy machine; larger ones bring out nothing new.
+ * Milliseconds.
+ */
 const LEAST_MS = 50;
 const MOST_MS = 5 * 60_000;
 
@@ -35,7 +38,13 @@ export const clockNemesis: Nemesis = {
   kinds: KINDS,
   create: (run) =>
     new FaultLifecycle({
-      generator: (random) => faultSchedule({ random, pace: paceFor(run, 'clock'), kinds: Object.keys(KINDS).map((name) => ({ name })), choose: (kind, random) => draw(run, kind, random) }),
+      generator: (random) =>
+        faultSchedule({
+          random,
+          pace: paceFor(run, 'clock'),
+          kinds: Object.keys(KINDS).map((name) => ({ name })),
+          choose: (kind, random) => draw(run, kind, random),
+        }),
       prepare: async (value) => new ClockFault(run, parseStart(run, 'clock', KINDS, startSchema, value)),
     }),
 };

@@ -7,7 +7,10 @@ const BASELINE_MS = 600;
 /** Both clocks are read in whole milliseconds. */
 const ROUNDING_MS = 1;
 
-/** How far a node's wall clock is ahead of the controller's, milliseconds, and how much that may be wrong: half of the round trip. */
+/**
+ * How far a node's wall clock is ahead of the controller's, milliseconds, and how much that may be wrong: half of the
+ * round trip.
+ */
 export interface Reading {
   readonly offsetMs: number;
   readonly errorMs: number;
@@ -19,8 +22,9 @@ export interface Reading {
 export type Baseline = Omit<Reading, 'atNs'>;
 
 /**
- * Asks a node for its clock: by its status; of a system whose status has none, as the node reads it from the program; or else by a command on the node, which is told what the program is told.
- * Undefined if it is down or paused, or does not answer in time.
+ * Asks a node for its clock: by its status; of a system whose status has none, as the node reads it from the program;
+ * or else by a command on the node, which is told what the program is told. Undefined if it is down or paused, or does
+ * not answer in time.
  */
 export async function readClock(run: Run, node: Node, signal: AbortSignal): Promise<Reading | undefined> {
   if ((await node.state()) !== 'running') return undefined;
@@ -37,12 +41,16 @@ async function timed(run: Run, ask: () => Promise<number | undefined>): Promise<
   const wallMs = await ask().catch(() => undefined);
   const takenNs = run.clock.now() - askedNs;
   if (wallMs === undefined || !Number.isFinite(wallMs)) return undefined;
-  return { offsetMs: wallMs - (askedMs + takenNs / NS_PER_MS / 2), errorMs: takenNs / NS_PER_MS / 2 + ROUNDING_MS, atNs: askedNs + takenNs / 2 };
+  return {
+    offsetMs: wallMs - (askedMs + takenNs / NS_PER_MS / 2),
+    errorMs: takenNs / NS_PER_MS / 2 + ROUNDING_MS,
+    atNs: askedNs + takenNs / 2,
+  };
 }
 
 /**
- * Of several readings the one with the shortest round trip: it is no more wrong than that allows, which cannot be said of a mean or a median on a busy machine. Of a
- * node that gives none: that it is right.
+ * Of several readings the one with the shortest round trip: it is no more wrong than that allows, which cannot be said
+ * of a mean or a median on a busy machine. Of a node that gives none: that it is right.
  */
 export async function baselineOf(run: Run, node: Node, signal: AbortSignal): Promise<Baseline> {
   const deadlineNs = run.clock.now() + BASELINE_MS * NS_PER_MS;

@@ -1,6 +1,8 @@
 import { NS_PER_MS, type Clock, type Node } from '../../src/index.js';
 
-/** Switches the clocks of nodes to and fro between two offsets, from the second one on; the first has been set already. */
+/**
+ * Switches the clocks of nodes to and fro between two offsets, from the second one on; the first has been set already.
+ */
 export class Strobe {
   readonly #over = new AbortController();
   readonly #work: Promise<void>;
@@ -21,7 +23,12 @@ export class Strobe {
   }
 
   /** A clock that cannot be set any more is left alone: what the nodes show tells of it. */
-  async #switch(clock: Clock, nodes: readonly Node[], betweenMs: readonly [number, number], periodMs: number): Promise<void> {
+  async #switch(
+    clock: Clock,
+    nodes: readonly Node[],
+    betweenMs: readonly [number, number],
+    periodMs: number,
+  ): Promise<void> {
     const { signal } = this.#over;
     let dueNs = clock.now();
     for (let i = 1; !signal.aborted; i++) {

@@ -20,8 +20,9 @@ export interface Watch {
 }
 
 /**
- * Waits for each of the wanted offsets from the baseline. A reading counts for one if its round trip and the baseline's explain the difference, and if neither another
- * wanted offset nor one of `others` is explained as well: a slow answer proves nothing.
+ * Waits for each of the wanted offsets from the baseline. A reading counts for one if its round trip and the baseline's
+ * explain the difference, and if neither another wanted offset nor one of `others` is explained as well: a slow answer
+ * proves nothing.
  */
 export class OffsetWatch implements Watch {
   readonly #missing: Set<number>;
@@ -50,14 +51,21 @@ export class OffsetWatch implements Watch {
   get evidence(): string | undefined {
     if (this.shown) return `${this.word}: ${this.#met.join(' and ')} ms`;
     if (this.#best === undefined) return undefined;
-    const [offset, error] = [Math.round(this.#best.offsetMs - this.baseline.offsetMs), Math.ceil(this.#errorOf(this.#best))];
-    return this.verdict === false ? `shows ${offset} ms (give or take ${error}), not ${[...this.#missing].map(Math.round).join(' or ')}` : `answers too slowly to tell: ${offset} ms, give or take ${error}`;
+    const [offset, error] = [
+      Math.round(this.#best.offsetMs - this.baseline.offsetMs),
+      Math.ceil(this.#errorOf(this.#best)),
+    ];
+    return this.verdict === false
+      ? `shows ${offset} ms (give or take ${error}), not ${[...this.#missing].map(Math.round).join(' or ')}`
+      : `answers too slowly to tell: ${offset} ms, give or take ${error}`;
   }
 
   take(reading: Reading): void {
     if (reading.errorMs < (this.#best?.errorMs ?? Infinity)) this.#best = reading;
     const offset = reading.offsetMs - this.baseline.offsetMs;
-    const explained = [...new Set([...this.wanted, ...this.others])].filter((candidate) => Math.abs(offset - candidate) <= this.#errorOf(reading));
+    const explained = [...new Set([...this.wanted, ...this.others])].filter(
+      (candidate) => Math.abs(offset - candidate) <= this.#errorOf(reading),
+    );
     if (explained.length > 1) return;
     this.#telling += 1;
     const [only] = explained;
@@ -69,7 +77,10 @@ export class OffsetWatch implements Watch {
   }
 }
 
-/** Waits for two readings between which the clock has gained or lost what its rate (seconds it shows for each true one) makes of the time, beyond what the round trips explain. */
+/**
+ * Waits for two readings between which the clock has gained or lost what its rate (seconds it shows for each true one)
+ * makes of the time, beyond what the round trips explain.
+ */
 export class DriftWatch implements Watch {
   readonly #readings: Reading[] = [];
   #shown: string | undefined;
@@ -104,7 +115,8 @@ export class DriftWatch implements Watch {
     const error = (before.errorMs + after.errorMs) * (1 + Math.abs(excess)) + SLACK_MS;
     if (Math.abs(excess * passedMs) <= 2 * error) return;
     const words = `${grown < 0 ? 'lost' : 'gained'} ${Math.round(Math.abs(grown))} ms in ${Math.round(passedMs)} ms`;
-    if (Math.abs(grown - excess * passedMs) <= error) this.#shown = `${words}, as ${this.rate} times the true speed does`;
+    if (Math.abs(grown - excess * passedMs) <= error)
+      this.#shown = `${words}, as ${this.rate} times the true speed does`;
     else this.#telling = `${words}, where ${this.rate} times the true speed makes ${Math.round(excess * passedMs)} ms`;
   }
 }

@@ -19,8 +19,8 @@ export interface DamageAim extends Aim {
 }
 
 /**
- * Nodes that were killed, damaged and started again. One that refuses to start does right if durable data was destroyed; one that serves on has forgotten something, and
- * the undo does not make it unsaid.
+ * Nodes that were killed, damaged and started again. One that refuses to start does right if durable data was
+ * destroyed; one that serves on has forgotten something, and the undo does not make it unsaid.
  */
 export class DamageFault implements Fault {
   readonly #run: Run;
@@ -46,10 +46,14 @@ export class DamageFault implements Fault {
     const targets = (await worthFirst(this.#run, order, ['running', 'paused'], isFree, signal)).slice(0, count);
     this.#value = { kind, targets };
     const nodes = targets.flatMap((name) => this.#run.cluster.nodes.find((node) => node.name === name) ?? []);
-    const results = await Promise.allSettled(nodes.map((node, i) => this.#harm(node, this.#aim.luck[i] ?? { file: 0, place: 0, bit: 0 }, signal)));
+    const results = await Promise.allSettled(
+      nodes.map((node, i) => this.#harm(node, this.#aim.luck[i] ?? { file: 0, place: 0, bit: 0 }, signal)),
+    );
     const failed = results.find((result) => result.status === 'rejected');
     if (failed !== undefined) throw failed.reason;
-    const damage = Object.fromEntries([...this.#patients].flatMap(([node, done]) => (done === undefined ? [] : [[node.name, done.detail]])));
+    const damage = Object.fromEntries(
+      [...this.#patients].flatMap(([node, done]) => (done === undefined ? [] : [[node.name, done.detail]])),
+    );
     this.#value = { ...this.#value, damage };
     return this.#value;
   }
@@ -61,7 +65,10 @@ export class DamageFault implements Fault {
     return {
       ...this.#value,
       effect: { observed: this.#bitten > 0, evidence: evidenceOf(this.#findings) },
-      healed: patients.length === 0 ? { observed: true, evidence: 'no node was damaged by this fault' } : { observed: well.every(Boolean), evidence: evidenceOf(findings) },
+      healed:
+        patients.length === 0
+          ? { observed: true, evidence: 'no node was damaged by this fault' }
+          : { observed: well.every(Boolean), evidence: evidenceOf(findings) },
     };
   }
 
@@ -75,7 +82,8 @@ export class DamageFault implements Fault {
     }
     this.#patients.set(node, undefined);
     await node.signal('SIGKILL');
-    if ((await node.state()) !== 'stopped') throw new FaultlineError('still-running', `${node.name} runs after SIGKILL`);
+    if ((await node.state()) !== 'stopped')
+      throw new FaultlineError('still-running', `${node.name} runs after SIGKILL`);
     const damage = await DAMAGES[this.#aim.kind].plan(node, this.#run, luck);
     this.#patients.set(node, damage);
     await damage?.apply();
@@ -90,12 +98,25 @@ export class DamageFault implements Fault {
     if (comeback.kind === 'ended' || (comeback.kind === 'answers' && !destroys)) this.#bitten += 1;
     // One that has coped is a node like any other; one that runs on destroyed data may stumble at any time.
     if (comeback.kind === 'answers' && !destroys) node.expectEnd(false);
-    const met = comeback.kind === 'ended' ? `does not start (${endWords(comeback.end)})` : comeback.kind === 'answers' ? `answers${destroys ? ' all the same' : ''}` : `does not answer (${comeback.why})`;
+    const met =
+      comeback.kind === 'ended'
+        ? `does not start (${endWords(comeback.end)})`
+        : comeback.kind === 'answers'
+          ? `answers${destroys ? ' all the same' : ''}`
+          : `does not answer (${comeback.why})`;
     this.#findings.set(node.name, `${damage.words}; ${met}`);
   }
 
-  /** Whether it is whole, there, and answers. A node that is not stays in our hands, for the next attempt, unless it was started and does not answer. */
-  async #mend(node: Node, damage: Damage | undefined, findings: Map<string, string>, signal: AbortSignal): Promise<boolean> {
+  /**
+   * Whether it is whole, there, and answers. A node that is not stays in our hands, for the next attempt, unless it was
+   * started and does not answer.
+   */
+  async #mend(
+    node: Node,
+    damage: Damage | undefined,
+    findings: Map<string, string>,
+    signal: AbortSignal,
+  ): Promise<boolean> {
     try {
       if (damage?.undo !== undefined) await node.signal('SIGKILL');
       const done = damage?.undo === undefined ? '' : `${await damage.undo()}; `;
@@ -104,7 +125,10 @@ export class DamageFault implements Fault {
       const comeback = await comebackOf(this.#run, node, startLimitMs(this.#run.system), signal);
       // It may have run on all the time, started with leave to end; its files are whole now.
       if (comeback.kind === 'answers') node.expectEnd(false);
-      findings.set(node.name, `${done}${comeback.kind === 'answers' ? 'running and answering again' : comeback.kind === 'ended' ? `started, but ended: ${endWords(comeback.end)}` : `started, but does not answer: ${comeback.why}`}`);
+      findings.set(
+        node.name,
+        `${done}${comeback.kind === 'answers' ? 'running and answering again' : comeback.kind === 'ended' ? `started, but ended: ${endWords(comeback.end)}` : `started, but does not answer: ${comeback.why}`}`,
+      );
       return comeback.kind === 'answers';
     } catch (error) {
       findings.set(node.name, `could not be mended: ${messageOf(error)}`);

@@ -3,7 +3,10 @@ import type { Disk, Node, Random, Run, System } from '../../src/index.js';
 import { dataFiles, type Damage } from './files.js';
 import { loseDirectory } from './lost-directory.js';
 
-/** What was drawn for one node: which file, where in it, how much of it (each from 0 to 1), which bit; and what a torn write leaves. */
+/**
+ * What was drawn for one node: which file, where in it, how much of it (each from 0 to 1), which bit; and what a torn
+ * write leaves.
+ */
 export const luckSchema = z.object({
   file: z.number().min(0).max(1),
   place: z.number().min(0).max(1).default(0),
@@ -33,18 +36,31 @@ export function isDamage(kind: string): kind is keyof typeof DAMAGES {
 
 /** A torn write leaves up to so many bytes. */
 const MOST_TORN = 48;
-/** A record torn within its header or soon after: shorter than any whole one that could stand at the head of a log (the shortest of the bundled systems, an empty list, has 18 bytes). */
+/**
+ * A record torn within its header or soon after: shorter than any whole one that could stand at the head of a log (the
+ * shortest of the bundled systems, an empty list, has 18 bytes).
+ */
 const MOST_REPEATED = 17;
 
 export function drawLuck(kind: keyof typeof DAMAGES, random: Random): Partial<Luck> {
   const part = (): number => Number(random.float().toFixed(6));
   if (kind === 'lost-directory') return { file: 0 };
-  if (kind === 'torn-tail') return { file: part(), tail: random.float() < 0.5 ? 1 + random.int(MOST_REPEATED) : Buffer.from(Array.from({ length: 1 + random.int(MOST_TORN) }, () => random.int(256))).toString('hex') };
+  if (kind === 'torn-tail')
+    return {
+      file: part(),
+      tail:
+        random.float() < 0.5
+          ? 1 + random.int(MOST_REPEATED)
+          : Buffer.from(Array.from({ length: 1 + random.int(MOST_TORN) }, () => random.int(256))).toString('hex'),
+    };
   return { file: part(), place: part(), ...(kind === 'bit-flip' ? { bit: random.int(8) } : {}) };
 }
 
 async function flipBit(disk: Disk, { file, place, bit }: Luck): Promise<Damage | undefined> {
-  const chosen = pick(dataFiles(await disk.list()).filter(({ bytes }) => bytes > 0), file);
+  const chosen = pick(
+    dataFiles(await disk.list()).filter(({ bytes }) => bytes > 0),
+    file,
+  );
   if (chosen === undefined) return undefined;
   const { path, bytes } = chosen;
   const offset = Math.min(bytes - 1, Math.floor(place * bytes));
@@ -55,7 +71,9 @@ async function flipBit(disk: Disk, { file, place, bit }: Luck): Promise<Damage |
     words: `bit ${bit} of byte ${offset} of ${path} changed`,
     apply: () => disk.patch(path, offset, Buffer.from([after])),
     undo: async () => {
-      const now = (await disk.list()).some((listed) => listed.path === path) ? (await disk.read(path, offset, 1))[0] : undefined;
+      const now = (await disk.list()).some((listed) => listed.path === path)
+        ? (await disk.read(path, offset, 1))[0]
+        : undefined;
       if (now === before) return `${path} is as it was`;
       if (now !== after) return `${path} was written over`;
       await disk.patch(path, offset, Buffer.from([before]));
@@ -66,7 +84,10 @@ async function flipBit(disk: Disk, { file, place, bit }: Luck): Promise<Damage |
 
 /** Small cuts are likelier: the end is what a program is careless about. */
 async function truncate(disk: Disk, { file, place }: Luck): Promise<Damage | undefined> {
-  const chosen = pick(dataFiles(await disk.list()).filter(({ bytes }) => bytes > 0), file);
+  const chosen = pick(
+    dataFiles(await disk.list()).filter(({ bytes }) => bytes > 0),
+    file,
+  );
   if (chosen === undefined) return undefined;
   const { path, bytes } = chosen;
   const length = bytes - Math.min(bytes, 1 + Math.floor(place ** 3 * bytes));
@@ -87,7 +108,10 @@ async function truncate(disk: Disk, { file, place }: Luck): Promise<Damage | und
 async function tearTail(disk: Disk, system: System, { file, tail = 1 }: Luck): Promise<Damage | undefined> {
   const files = dataFiles(await disk.list());
   const logs = system.appendOnlyFiles?.(files.map(({ path }) => path)) ?? [];
-  const chosen = pick(files.filter(({ path }) => logs.includes(path)), file);
+  const chosen = pick(
+    files.filter(({ path }) => logs.includes(path)),
+    file,
+  );
   if (chosen === undefined) return undefined;
   const { path, bytes } = chosen;
   const garbage = typeof tail === 'string' ? Buffer.from(tail, 'hex') : await disk.read(path, 0, tail);

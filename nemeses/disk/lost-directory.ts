@@ -26,13 +26,18 @@ export async function loseDirectory(disk: Disk): Promise<Damage | undefined> {
 async function putBack(disk: Disk, aside: string, entries: readonly string[]): Promise<void> {
   const files = await disk.list();
   const made = dataFiles(files).length > 0;
-  const gone = (entry: string): boolean => !files.some(({ path }) => path === `${aside}/${entry}` || path.startsWith(`${aside}/${entry}/`));
+  const gone = (entry: string): boolean =>
+    !files.some(({ path }) => path === `${aside}/${entry}` || path.startsWith(`${aside}/${entry}/`));
   if (!made || entries.some(gone)) {
     // Also after an attempt that was cut short: what is back already is left there.
     for (const entry of entries) if (!gone(entry)) await disk.rename(`${aside}/${entry}`, entry);
     return;
   }
-  await disk.replace(aside, '.', topEntries(files.map(({ path }) => path)).filter((entry) => entry.startsWith('.')));
+  await disk.replace(
+    aside,
+    '.',
+    topEntries(files.map(({ path }) => path)).filter((entry) => entry.startsWith('.')),
+  );
   // The copy that is left takes no space.
   for (const { path } of files) if (path.startsWith(`${aside}/`)) await disk.truncate(path, 0);
 }

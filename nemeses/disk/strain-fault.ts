@@ -22,7 +22,10 @@ export interface StrainAim extends Aim {
   readonly delayMs: number;
 }
 
-/** Disks that are full, slow or failing under running nodes. A node that ends of it is started again when it is over; until then it is in our hands. */
+/**
+ * Disks that are full, slow or failing under running nodes. A node that ends of it is started again when it is over;
+ * until then it is in our hands.
+ */
 export class StrainFault implements Fault {
   readonly #run: Run;
   readonly #aim: StrainAim;
@@ -61,7 +64,10 @@ export class StrainFault implements Fault {
     return {
       ...this.#value,
       effect: { observed: this.#observed, evidence: evidenceOf(this.#findings) },
-      healed: strained.length === 0 ? { observed: true, evidence: 'no disk was touched by this fault' } : { observed: well.every(Boolean), evidence: evidenceOf(after) },
+      healed:
+        strained.length === 0
+          ? { observed: true, evidence: 'no disk was touched by this fault' }
+          : { observed: well.every(Boolean), evidence: evidenceOf(after) },
     };
   }
 
@@ -106,7 +112,14 @@ export class StrainFault implements Fault {
       return true;
     }
     const comeback = await comebackOf(this.#run, node, startLimitMs(this.#run.system), signal);
-    after.set(node.name, comeback.kind === 'answers' ? 'running and answering' : comeback.kind === 'ended' ? `ended: ${endWords(comeback.end)}` : `does not answer: ${comeback.why}`);
+    after.set(
+      node.name,
+      comeback.kind === 'answers'
+        ? 'running and answering'
+        : comeback.kind === 'ended'
+          ? `ended: ${endWords(comeback.end)}`
+          : `does not answer: ${comeback.why}`,
+    );
     return comeback.kind === 'answers';
   }
 

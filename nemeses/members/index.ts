@@ -11,7 +11,9 @@ const startSchema = z.object(aimFields);
 /** Takes nodes out of the cluster and in again, as an operator would: by the system's own commands. */
 export const membersNemesis: Nemesis = {
   name: 'members',
-  description: 'Takes nodes out of the cluster, which go on running, and takes them in again under a new identity, with an empty disk; or replaces a node that has lost its disk.',
+  description:
+    'Takes nodes out of the cluster, which go on running, and takes them in again under a new identity, ' +
+    'with an empty disk; or replaces a node that has lost its disk.',
   needs: ['membership', 'kill'],
   kinds: Object.fromEntries(Object.entries(CHANGES).map(([name, { description }]) => [name, description])),
   kindNodes: Object.fromEntries(Object.entries(CHANGES).map(([name, { minNodes }]) => [name, minNodes])),
@@ -21,7 +23,9 @@ export const membersNemesis: Nemesis = {
         faultSchedule({
           random,
           pace: paceFor(run, 'members'),
-          kinds: Object.entries(CHANGES).flatMap(([name, { minNodes, replaces }]) => (nodeNames(run).length < minNodes || (replaces === true && !canReplace(run)) ? [] : [{ name }])),
+          kinds: Object.entries(CHANGES).flatMap(([name, { minNodes, replaces }]) =>
+            nodeNames(run).length < minNodes || (replaces === true && !canReplace(run)) ? [] : [{ name }],
+          ),
           choose: (kind, chance) => drawAim(run, kind, chance),
         }),
       oneAtATime: true,

@@ -8,7 +8,10 @@ import { evidenceOf, worthFirst } from '../shared/targets.js';
 
 /** How long the cluster may take for one change while other faults are at work; longer if its nodes start slowly. */
 const CHANGE_MS = 8000;
-/** How long it may take when the fault is to end: other faults that are in force may be in its way, so that it has to be tried again when they are healed. */
+/**
+ * How long it may take when the fault is to end: other faults that are in force may be in its way, so that it has to be
+ * tried again when they are healed.
+ */
 const RESTORE_MS = 8000;
 
 interface ChangeKind {
@@ -21,10 +24,28 @@ interface ChangeKind {
 }
 
 export const CHANGES: Readonly<Record<string, ChangeKind>> = {
-  'remove-one': { description: 'Takes one node out, and in again later under a new identity.', minNodes: 3, count: () => 1 },
-  'remove-minority': { description: 'Takes as many nodes out at once as leave a majority, and in again one after the other.', minNodes: 5, count: minoritySize },
-  'remove-leader': { description: 'Takes the leader out, and in again later.', minNodes: 3, atLeader: true, count: () => 1 },
-  replace: { description: 'Kills a node, wipes its disk, and puts a new one in its place in one change.', minNodes: 3, replaces: true, count: () => 1 },
+  'remove-one': {
+    description: 'Takes one node out, and in again later under a new identity.',
+    minNodes: 3,
+    count: () => 1,
+  },
+  'remove-minority': {
+    description: 'Takes as many nodes out at once as leave a majority, and in again one after the other.',
+    minNodes: 5,
+    count: minoritySize,
+  },
+  'remove-leader': {
+    description: 'Takes the leader out, and in again later.',
+    minNodes: 3,
+    atLeader: true,
+    count: () => 1,
+  },
+  replace: {
+    description: 'Kills a node, wipes its disk, and puts a new one in its place in one change.',
+    minNodes: 3,
+    replaces: true,
+    count: () => 1,
+  },
 };
 
 /** How far a node is on its way out and in. */
@@ -65,11 +86,15 @@ export class MembersFault implements Fault {
     }
     const bounded = this.#run.clock.within(CHANGE_MS + this.#slowStartsMs, signal);
     if (this.#kind.replaces === true) await this.#replace(bounded);
-    else await this.#takeOut(bounded).catch((error: unknown) => this.#note(`still to be taken out: ${messageOf(error)}`));
+    else
+      await this.#takeOut(bounded).catch((error: unknown) => this.#note(`still to be taken out: ${messageOf(error)}`));
     return this.#value;
   }
 
-  /** Whatever the way out had come to: the nodes are members when it is over, or the next attempt goes on from where this one was. */
+  /**
+   * Whatever the way out had come to: the nodes are members when it is over, or the next attempt goes on from where
+   * this one was.
+   */
   async end(signal: AbortSignal): Promise<FaultEnd> {
     const findings = new Map<string, string>();
     const had = this.#stages.size;
@@ -91,7 +116,10 @@ export class MembersFault implements Fault {
     return {
       ...this.#value,
       effect: { observed: this.#changed > 0, evidence: evidenceOf(this.#findings) },
-      healed: had === 0 ? { observed: true, evidence: evidenceOf(this.#findings) } : { observed: well && left.length === 0, evidence: evidenceOf(findings) },
+      healed:
+        had === 0
+          ? { observed: true, evidence: evidenceOf(this.#findings) }
+          : { observed: well && left.length === 0, evidence: evidenceOf(findings) },
     };
   }
 
@@ -104,7 +132,12 @@ export class MembersFault implements Fault {
     const aimed = this.#kind.atLeader === true ? await aimAtLeader(this.#run, this.#aim.order, signal) : undefined;
     const order = await worthFirst(this.#run, aimed?.order ?? this.#aim.order, ['running'], isFree, signal);
     const targets = order.slice(0, this.#kind.count(nodeNames(this.#run).length));
-    this.#value = { kind: this.#aim.kind, targets, ...(aimed === undefined ? {} : { leader: aimed.leader }), ...(aimed?.note === undefined ? {} : { note: aimed.note }) };
+    this.#value = {
+      kind: this.#aim.kind,
+      targets,
+      ...(aimed === undefined ? {} : { leader: aimed.leader }),
+      ...(aimed?.note === undefined ? {} : { note: aimed.note }),
+    };
     return targets.flatMap((name) => this.#run.cluster.nodes.find((node) => node.name === name) ?? []);
   }
 
@@ -115,7 +148,11 @@ export class MembersFault implements Fault {
     for (const node of going) this.#stages.set(node, 'out');
     this.#changed += going.length;
     const members = await membersOf(this.#run).list(this.#run, signal);
-    for (const { name } of going) this.#findings.set(name, members.includes(name) ? 'a member all the same' : `no member; members: ${[...members].sort().join(', ')}`);
+    for (const { name } of going)
+      this.#findings.set(
+        name,
+        members.includes(name) ? 'a member all the same' : `no member; members: ${[...members].sort().join(', ')}`,
+      );
   }
 
   async #replace(signal: AbortSignal): Promise<void> {
@@ -136,12 +173,20 @@ export class MembersFault implements Fault {
   async #takeIn(node: Node, stage: Stage, findings: Map<string, string>, signal: AbortSignal): Promise<boolean> {
     try {
       await node.signal('SIGKILL');
-      if ((await node.state()) !== 'stopped') throw new FaultlineError('still-running', `${node.name} runs after SIGKILL`);
+      if ((await node.state()) !== 'stopped')
+        throw new FaultlineError('still-running', `${node.name} runs after SIGKILL`);
       this.#stages.set(node, stage === 'going' ? 'going' : 'lost');
       await membersOf(this.#run).add(node, this.#run, signal);
       this.#stages.delete(node);
       const comeback = await comebackOf(this.#run, node, startLimitMs(this.#run.system), signal);
-      findings.set(node.name, comeback.kind === 'answers' ? 'a member again, and answering' : comeback.kind === 'ended' ? `a member again, but ended: ${endWords(comeback.end)}` : `a member again, but does not answer: ${comeback.why}`);
+      findings.set(
+        node.name,
+        comeback.kind === 'answers'
+          ? 'a member again, and answering'
+          : comeback.kind === 'ended'
+            ? `a member again, but ended: ${endWords(comeback.end)}`
+            : `a member again, but does not answer: ${comeback.why}`,
+      );
       return comeback.kind === 'answers';
     } catch (error) {
       findings.set(node.name, `could not be taken in: ${messageOf(error)}`);
@@ -153,6 +198,7 @@ export class MembersFault implements Fault {
 }
 
 function membersOf(run: Run): Members {
-  if (run.system.members === undefined) throw new FaultlineError('no-membership', `${run.system.name} does not say how its members are changed`);
+  if (run.system.members === undefined)
+    throw new FaultlineError('no-membership', `${run.system.name} does not say how its members are changed`);
   return run.system.members;
 }

@@ -12,11 +12,21 @@ import { PACKET_KINDS, type PacketKind } from './kinds.js';
 
 const OWNER = 'nemesis/packet';
 
-/** The part of the packets that is hit, by sort: enough that a probe of twenty datagrams a link shows it on most links. */
-const RATES: Readonly<Record<PacketKind['sort'], readonly number[]>> = { loss: [0.1, 0.25, 0.5], duplicate: [0.25, 0.5, 1], reorder: [0.1, 0.25, 0.5] };
+/**
+ * The part of the packets that is hit, by sort: enough that a probe of twenty datagrams a link shows it on most links.
+ */
+const RATES: Readonly<Record<PacketKind['sort'], readonly number[]>> = {
+  loss: [0.1, 0.25, 0.5],
+  duplicate: [0.25, 0.5, 1],
+  reorder: [0.1, 0.25, 0.5],
+};
 
 /** What each sort needs besides. */
-const NEEDS: Readonly<Record<PacketKind['sort'], readonly Capability[]>> = { loss: [], duplicate: ['link-duplicate'], reorder: ['link-reorder'] };
+const NEEDS: Readonly<Record<PacketKind['sort'], readonly Capability[]>> = {
+  loss: [],
+  duplicate: ['link-duplicate'],
+  reorder: ['link-reorder'],
+};
 
 const rate = z.number().gt(0).max(1).optional();
 const startSchema = z.object({ ...aimFields, lossRate: rate, duplicateRate: rate, reorderRate: rate });
@@ -46,7 +56,11 @@ export const packetNemesis: Nemesis = {
 function drawRate(kind: string, random: Random): Omit<Start, 'kind' | 'order'> {
   const sort = PACKET_KINDS[kind]?.sort ?? 'loss';
   const value = random.pick(RATES[sort]);
-  return sort === 'loss' ? { lossRate: value } : sort === 'duplicate' ? { duplicateRate: value } : { reorderRate: value };
+  return sort === 'loss'
+    ? { lossRate: value }
+    : sort === 'duplicate'
+      ? { duplicateRate: value }
+      : { reorderRate: value };
 }
 
 function disturbanceOf(run: Run, { kind, order, lossRate, duplicateRate, reorderRate }: Start): Fault {
@@ -54,14 +68,24 @@ function disturbanceOf(run: Run, { kind, order, lossRate, duplicateRate, reorder
     owner: OWNER,
     aim: { kind, order },
     on: PACKET_KINDS[kind] ?? ALL,
-    fault: { ...(lossRate === undefined ? {} : { lossRate }), ...(duplicateRate === undefined ? {} : { duplicateRate }), ...(reorderRate === undefined ? {} : { reorderRate }) },
+    fault: {
+      ...(lossRate === undefined ? {} : { lossRate }),
+      ...(duplicateRate === undefined ? {} : { duplicateRate }),
+      ...(reorderRate === undefined ? {} : { reorderRate }),
+    },
     effect: (probes, during) => effectOf(PACKET_KINDS[kind]?.sort ?? 'loss', probes, during),
     // Chance may spare or hit a few datagrams on a healthy link under other faults: what must be gone is the pattern.
-    healthy: { what: 'carry packets whole', test: ({ sent, received, duplicates, reordered }) => received >= sent * 0.9 && duplicates + reordered <= sent * 0.1 },
+    healthy: {
+      what: 'carry packets whole',
+      test: ({ sent, received, duplicates, reordered }) =>
+        received >= sent * 0.9 && duplicates + reordered <= sent * 0.1,
+    },
   });
 }
 
-const SEEN: Readonly<Record<PacketKind['sort'], { readonly words: string; readonly of: (probe: LinkProbe) => number }>> = {
+const SEEN: Readonly<
+  Record<PacketKind['sort'], { readonly words: string; readonly of: (probe: LinkProbe) => number }>
+> = {
   loss: { words: 'lost', of: ({ sent, received }) => sent - received },
   duplicate: { words: 'arrived twice', of: ({ duplicates }) => duplicates },
   reorder: { words: 'were overtaken', of: ({ reordered }) => reordered },
@@ -71,7 +95,11 @@ const SEEN: Readonly<Record<PacketKind['sort'], { readonly words: string; readon
  * What counts is that packets of the nodes were hit. Where the cluster cannot count those that were overtaken, it
  * counts all that were held back for it, and our own messages show whether some were.
  */
-function effectOf(sort: PacketKind['sort'], probes: readonly LinkProbe[] | string, during: readonly LinkChange[]): FaultEnd['effect'] {
+function effectOf(
+  sort: PacketKind['sort'],
+  probes: readonly LinkProbe[] | string,
+  during: readonly LinkChange[],
+): FaultEnd['effect'] {
   const [hit, held] = [sumOf(during, 'disturbedChunks'), sumOf(during, 'delayedChunks')];
   const traffic = `${hit} packets of the nodes were hit${sort === 'reorder' ? `, ${held} held back` : ''}`;
   if (typeof probes === 'string') return { observed: hit > 0, evidence: `${traffic}; probing failed: ${probes}` };

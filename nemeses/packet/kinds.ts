@@ -11,8 +11,20 @@ export const PACKET_KINDS: Readonly<Record<string, PacketKind>> = {
   'leader-loss': { ...OF_LEADER, description: 'A part of the packets from and to the leader is lost.', sort: 'loss' },
   'one-way-loss': { ...ONE_WAY, description: 'Between every two nodes one direction loses packets.', sort: 'loss' },
   'all-loss': { ...ALL, description: 'A part of all packets between nodes is lost.', sort: 'loss' },
-  'leader-duplicate': { ...OF_LEADER, description: 'A part of the packets from and to the leader arrives twice.', sort: 'duplicate' },
+  'leader-duplicate': {
+    ...OF_LEADER,
+    description: 'A part of the packets from and to the leader arrives twice.',
+    sort: 'duplicate',
+  },
   'all-duplicate': { ...ALL, description: 'A part of all packets between nodes arrives twice.', sort: 'duplicate' },
-  'one-way-reorder': { ...ONE_WAY, description: 'Between every two nodes one direction has packets overtaken by later ones.', sort: 'reorder' },
-  'all-reorder': { ...ALL, description: 'A part of all packets between nodes is overtaken by later ones.', sort: 'reorder' },
+  'one-way-reorder': {
+    ...ONE_WAY,
+    description: 'Between every two nodes one direction has packets overtaken by later ones.',
+    sort: 'reorder',
+  },
+  'all-reorder': {
+    ...ALL,
+    description: 'A part of all packets between nodes is overtaken by later ones.',
+    sort: 'reorder',
+  },
 };

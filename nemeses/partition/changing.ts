@@ -40,17 +40,29 @@ export class ChangingPartition implements Fault {
     const nodes = aim?.order ?? order;
     const { first, steps } = course.course(start, nodes, drop, this.#run);
     const { downMs, upMs, stepMs } = start;
-    this.#value = { kind, targets: targets(nodes), drop, ...(downMs === undefined ? {} : { downMs }), ...(upMs === undefined ? {} : { upMs }), ...(stepMs === undefined ? {} : { stepMs }), ...(aim === undefined ? {} : { leader: aim.leader }), ...(aim?.note === undefined ? {} : { note: aim.note }) };
+    this.#value = {
+      kind,
+      targets: targets(nodes),
+      drop,
+      ...(downMs === undefined ? {} : { downMs }),
+      ...(upMs === undefined ? {} : { upMs }),
+      ...(stepMs === undefined ? {} : { stepMs }),
+      ...(aim === undefined ? {} : { leader: aim.leader }),
+      ...(aim?.note === undefined ? {} : { note: aim.note }),
+    };
     this.#before = await snapshot(this.#run);
     this.inForce = true;
     this.#value = { ...this.#value, ...(await this.#apply(first)) };
-    this.#sequence = new Sequence(this.#run.clock, steps.map(({ afterMs, cut }) => ({
-      afterMs,
-      act: async (stop) => {
-        const faults = await cut(stop);
-        if (faults !== undefined) await this.#apply(faults);
-      },
-    })));
+    this.#sequence = new Sequence(
+      this.#run.clock,
+      steps.map(({ afterMs, cut }) => ({
+        afterMs,
+        act: async (stop) => {
+          const faults = await cut(stop);
+          if (faults !== undefined) await this.#apply(faults);
+        },
+      })),
+    );
     return this.#value;
   }
 
@@ -62,11 +74,21 @@ export class ChangingPartition implements Fault {
     await this.#run.cluster.net.clear(this.#options.owner);
     this.inForce = false;
     const held = sumOf(during, 'stalledChunks') + sumOf(during, 'resets');
-    const effect = typeof made === 'string' ? { observed: false, evidence: made } : { observed: held > 0, evidence: `changed ${made ?? 0} times; ${held} chunks of the nodes ran into a cut, ${sumOf(during, 'deliveredChunks')} came through when there was none` };
+    const effect =
+      typeof made === 'string'
+        ? { observed: false, evidence: made }
+        : {
+            observed: held > 0,
+            evidence:
+              `changed ${made ?? 0} times; ${held} chunks of the nodes ran into a cut, ` +
+              `${sumOf(during, 'deliveredChunks')} came through when there was none`,
+          };
     return { ...this.#value, effect, healed: await seenPassing(this.#run, links, signal) };
   }
 
-  async #apply(faults: readonly LinkFault[]): Promise<{ readonly by: string; readonly interval: readonly [number, number] }> {
+  async #apply(
+    faults: readonly LinkFault[],
+  ): Promise<{ readonly by: string; readonly interval: readonly [number, number] }> {
     for (const { from, to } of faults) this.#cut.set(`${from}>${to}`, { from, to });
     return this.#run.cluster.net.apply(this.#options.owner, faults);
   }

@@ -1,5 +1,14 @@
 import { z } from 'zod';
-import { grudgeFaults, grudgeRecord, type FaultEnd, type FaultValue, type LinkFault, type LinkName, type Nemesis, type Run } from '../../src/index.js';
+import {
+  grudgeFaults,
+  grudgeRecord,
+  type FaultEnd,
+  type FaultValue,
+  type LinkFault,
+  type LinkName,
+  type Nemesis,
+  type Run,
+} from '../../src/index.js';
 import { aimAtLeader, aimFields, drawAim, nodeNames, parseStart } from '../shared/aim.js';
 import { FaultLifecycle, type Fault } from '../shared/lifecycle.js';
 import { seenPassing, startProbe, sumOf, type ProbeLater } from '../shared/probes.js';
@@ -23,7 +32,9 @@ type StillStart = Pick<Start, 'kind' | 'order' | 'drop'>;
 /** Cuts links between nodes, in both directions or one; clients still reach every node. */
 export const partitionNemesis: Nemesis = {
   name: 'partition',
-  description: 'Cuts links between nodes: messages wait or are lost until it is over (stall), or connections break and are refused (reset).',
+  description:
+    'Cuts links between nodes: messages wait or are lost until it is over (stall), ' +
+    'or connections break and are refused (reset).',
   needs: ['links'],
   kinds: Object.fromEntries(Object.entries(PARTITION_KINDS).map(([name, kind]) => [name, kind.description])),
   kindNodes: Object.fromEntries(Object.entries(PARTITION_KINDS).map(([name, { minNodes }]) => [name, minNodes])),
@@ -33,7 +44,11 @@ export const partitionNemesis: Nemesis = {
         faultSchedule({
           random,
           pace: paceFor(run, 'partition'),
-          kinds: Object.entries(PARTITION_KINDS).flatMap(([name, { minNodes, course }]) => (minNodes > nodeNames(run).length ? [] : [{ name, ...(course === undefined ? {} : { lengthFactor: CHANGING }) }])),
+          kinds: Object.entries(PARTITION_KINDS).flatMap(([name, { minNodes, course }]) =>
+            minNodes > nodeNames(run).length
+              ? []
+              : [{ name, ...(course === undefined ? {} : { lengthFactor: CHANGING }) }],
+          ),
           choose: (kind, random): Start => ({
             ...drawAim(run, kind, random),
             drop: random.int(10) < STALLS_OF_TEN ? 'stall' : 'reset',
@@ -43,7 +58,9 @@ export const partitionNemesis: Nemesis = {
       prepare: async (value) => {
         const { kind, order, drop, ...start } = parseStart(run, 'partition', PARTITION_KINDS, startSchema, value);
         const { course, targets = () => order, atLeader = false } = PARTITION_KINDS[kind] ?? {};
-        return course === undefined ? new Partition(run, { kind, order, drop }) : new ChangingPartition(run, { owner: OWNER, kind, atLeader, order, drop, start, course, targets });
+        return course === undefined
+          ? new Partition(run, { kind, order, drop })
+          : new ChangingPartition(run, { owner: OWNER, kind, atLeader, order, drop, start, course, targets });
       },
     }),
 };
@@ -73,7 +90,14 @@ class Partition implements Fault {
     const nodes = aim?.order ?? order;
     const grudge = kind.shape(nodes);
     const faults = grudgeFaults(grudge, drop);
-    this.#value = { kind: name, targets: kind.targets(nodes), grudge: grudgeRecord(grudge), drop, ...(aim === undefined ? {} : { leader: aim.leader }), ...(aim?.note === undefined ? {} : { note: aim.note }) };
+    this.#value = {
+      kind: name,
+      targets: kind.targets(nodes),
+      grudge: grudgeRecord(grudge),
+      drop,
+      ...(aim === undefined ? {} : { leader: aim.leader }),
+      ...(aim?.note === undefined ? {} : { note: aim.note }),
+    };
     this.#links = faults.map(({ from, to }) => ({ from, to }));
     this.inForce = true;
     this.#value = { ...this.#value, ...(await this.#apply(faults)) };
@@ -93,7 +117,9 @@ class Partition implements Fault {
     return { ...this.#value, effect, healed: await seenPassing(this.#run, this.#links, signal) };
   }
 
-  async #apply(faults: readonly LinkFault[]): Promise<{ readonly by: string; readonly interval: readonly [number, number] }> {
+  async #apply(
+    faults: readonly LinkFault[],
+  ): Promise<{ readonly by: string; readonly interval: readonly [number, number] }> {
     const { net } = this.#run.cluster;
     this.#before = this.#applied = await snapshot(this.#run);
     const applied = await net.apply(OWNER, faults);
@@ -112,11 +138,19 @@ function effectOf(
   if (leaked > 0) return { observed: false, evidence: `${leaked} bytes passed links that were cut` };
   const bitten = during.filter((change) => change.stalledChunks + change.resets > 0).length;
   const passed = typeof probes === 'string' ? [] : probes.filter(({ received }) => received > 0);
-  const traffic = bitten === 0 ? `no node tried to cross any of ${during.length} cut links` : [
-    `${sumOf(during, 'stalledChunks')} chunks of the nodes held, ${sumOf(during, 'resets')} refused or broken off`,
-    `on ${bitten} of ${during.length} cut links`,
-  ].join(' ');
-  if (passed.length > 0) return { observed: false, evidence: `probes passed ${passed.map(({ from, to, received, sent }) => `${from} -> ${to} (${received} of ${sent})`).join(', ')}; ${traffic}` };
+  const traffic =
+    bitten === 0
+      ? `no node tried to cross any of ${during.length} cut links`
+      : [
+          `${sumOf(during, 'stalledChunks')} chunks of the nodes held, ${sumOf(during, 'resets')} ` +
+            'refused or broken off',
+          `on ${bitten} of ${during.length} cut links`,
+        ].join(' ');
+  if (passed.length > 0)
+    return {
+      observed: false,
+      evidence: `probes passed ${passed.map(({ from, to, received, sent }) => `${from} -> ${to} (${received} of ${sent})`).join(', ')}; ${traffic}`,
+    };
   const ours = typeof probes === 'string' ? `probing failed: ${probes}` : 'no probe passed';
   return { observed: bitten > 0, evidence: `${traffic}; ${ours}` };
 }

@@ -33,7 +33,8 @@ export class Sequence {
   async stop(): Promise<number> {
     this.#stop.abort(new Error('no more steps'));
     await this.#loop;
-    if (this.#failure !== undefined) throw new Error(`the changes ended by themselves: ${messageOf(this.#failure)}`, { cause: this.#failure });
+    if (this.#failure !== undefined)
+      throw new Error(`the changes ended by themselves: ${messageOf(this.#failure)}`, { cause: this.#failure });
     return this.#made;
   }
 }

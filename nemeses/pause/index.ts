@@ -3,20 +3,38 @@ import { messageOf, type FaultEnd, type FaultValue, type Nemesis, type Node, typ
 import { aimFields, drawAim, parseStart, type Aim } from '../shared/aim.js';
 import { FaultLifecycle, type Fault } from '../shared/lifecycle.js';
 import { faultSchedule, paceFor } from '../shared/schedule.js';
-import { describeKinds, evidenceOf, resolveTargets, scheduledTargets, TARGET_KIND_NODES, TARGET_KINDS } from '../shared/targets.js';
+import {
+  describeKinds,
+  evidenceOf,
+  resolveTargets,
+  scheduledTargets,
+  TARGET_KIND_NODES,
+  TARGET_KINDS,
+} from '../shared/targets.js';
 
 const startSchema = z.object(aimFields);
 
-/** Stops nodes, as a long garbage collection or a suspended machine would, and lets them go on: by SIGSTOP and SIGCONT, in containers by the cgroup freezer. */
+/**
+ * Stops nodes, as a long garbage collection or a suspended machine would, and lets them go on: by SIGSTOP and SIGCONT,
+ * in containers by the cgroup freezer.
+ */
 export const pauseNemesis: Nemesis = {
   name: 'pause',
-  description: 'Pauses nodes (SIGSTOP to all their processes; in containers the cgroup freezer): they miss time and do not know it.',
+  description:
+    'Pauses nodes (SIGSTOP to all their processes; in containers the cgroup freezer): ' +
+    'they miss time and do not know it.',
   needs: ['pause'],
   kinds: describeKinds('Pauses'),
   kindNodes: TARGET_KIND_NODES,
   create: (run) =>
     new FaultLifecycle({
-      generator: (random) => faultSchedule({ random, pace: paceFor(run, 'pause'), kinds: scheduledTargets(run), choose: (kind, random) => drawAim(run, kind, random) }),
+      generator: (random) =>
+        faultSchedule({
+          random,
+          pace: paceFor(run, 'pause'),
+          kinds: scheduledTargets(run),
+          choose: (kind, random) => drawAim(run, kind, random),
+        }),
       prepare: async (value) => new Pause(run, parseStart(run, 'pause', TARGET_KINDS, startSchema, value)),
     }),
 };
@@ -57,7 +75,10 @@ class Pause implements Fault {
     return {
       ...this.#value,
       effect: { observed: this.#stopped > 0, evidence: evidenceOf(this.#findings) },
-      healed: paused.length === 0 ? { observed: true, evidence: 'no node was paused by this fault' } : { observed: well.every(Boolean), evidence: evidenceOf(findings) },
+      healed:
+        paused.length === 0
+          ? { observed: true, evidence: 'no node was paused by this fault' }
+          : { observed: well.every(Boolean), evidence: evidenceOf(findings) },
     };
   }
 

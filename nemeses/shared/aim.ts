@@ -20,10 +20,18 @@ export function drawAim(run: Run, kind: string, random: Random): Aim {
 }
 
 /** Reads the value of a `start`. Throws FaultlineError `nemesis-value` for one that this nemesis cannot carry out. */
-export function parseStart<T extends Aim>(run: Run, nemesis: string, kinds: Readonly<Record<string, unknown>>, schema: z.ZodType<T>, value: unknown): T {
+export function parseStart<T extends Aim>(
+  run: Run,
+  nemesis: string,
+  kinds: Readonly<Record<string, unknown>>,
+  schema: z.ZodType<T>,
+  value: unknown,
+): T {
   const parsed = schema.safeParse(value);
-  if (!parsed.success) throw badStart(nemesis, parsed.error.issues.map((issue) => `${issue.path.join('.')}: ${issue.message}`).join('; '));
-  if (!Object.hasOwn(kinds, parsed.data.kind)) throw badStart(nemesis, `no kind "${parsed.data.kind}"`, `Known are: ${Object.keys(kinds).join(', ')}.`);
+  if (!parsed.success)
+    throw badStart(nemesis, parsed.error.issues.map((issue) => `${issue.path.join('.')}: ${issue.message}`).join('; '));
+  if (!Object.hasOwn(kinds, parsed.data.kind))
+    throw badStart(nemesis, `no kind "${parsed.data.kind}"`, `Known are: ${Object.keys(kinds).join(', ')}.`);
   const known = nodeNames(run);
   const stranger = parsed.data.order.find((node) => !known.includes(node));
   if (stranger !== undefined) throw badStart(nemesis, `no node "${stranger}"`, `The run has: ${known.join(', ')}.`);

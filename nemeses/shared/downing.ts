@@ -5,7 +5,14 @@ import { aimFields, drawAim, parseStart, type Aim } from './aim.js';
 import { isFree, releaseNode, takeNode } from './lease.js';
 import { FaultLifecycle, type Fault } from './lifecycle.js';
 import { faultSchedule, paceFor } from './schedule.js';
-import { describeKinds, evidenceOf, resolveTargets, scheduledTargets, TARGET_KIND_NODES, TARGET_KINDS } from './targets.js';
+import {
+  describeKinds,
+  evidenceOf,
+  resolveTargets,
+  scheduledTargets,
+  TARGET_KIND_NODES,
+  TARGET_KINDS,
+} from './targets.js';
 
 const startSchema = z.object(aimFields);
 
@@ -17,8 +24,17 @@ export interface WayDown {
   down(node: Node, signal: AbortSignal): Promise<string>;
 }
 
-/** A nemesis that brings nodes down by one way and starts them again on their data. `verb`: for the descriptions of its kinds. */
-export function downingNemesis(spec: { readonly name: string; readonly description: string; readonly verb: string; readonly needs: readonly Capability[]; readonly way: (run: Run) => WayDown }): Nemesis {
+/**
+ * A nemesis that brings nodes down by one way and starts them again on their data. `verb`: for the descriptions of its
+ * kinds.
+ */
+export function downingNemesis(spec: {
+  readonly name: string;
+  readonly description: string;
+  readonly verb: string;
+  readonly needs: readonly Capability[];
+  readonly way: (run: Run) => WayDown;
+}): Nemesis {
   const { name, description, verb, needs, way } = spec;
   return {
     name,
@@ -28,13 +44,23 @@ export function downingNemesis(spec: { readonly name: string; readonly descripti
     kindNodes: TARGET_KIND_NODES,
     create: (run) =>
       new FaultLifecycle({
-        generator: (random) => faultSchedule({ random, pace: paceFor(run, name), kinds: scheduledTargets(run), choose: (kind, random) => drawAim(run, kind, random) }),
-        prepare: async (value) => new Downing(run, name, parseStart(run, name, TARGET_KINDS, startSchema, value), way(run)),
+        generator: (random) =>
+          faultSchedule({
+            random,
+            pace: paceFor(run, name),
+            kinds: scheduledTargets(run),
+            choose: (kind, random) => drawAim(run, kind, random),
+          }),
+        prepare: async (value) =>
+          new Downing(run, name, parseStart(run, name, TARGET_KINDS, startSchema, value), way(run)),
       }),
   };
 }
 
-/** Brings nodes down and starts them again. It starts only those that it brought down itself: one that crashed stays down and is seen to be. */
+/**
+ * Brings nodes down and starts them again. It starts only those that it brought down itself: one that crashed stays
+ * down and is seen to be.
+ */
 export class Downing implements Fault {
   readonly #run: Run;
   readonly #name: string;
@@ -74,7 +100,10 @@ export class Downing implements Fault {
     return {
       ...this.#value,
       effect: { observed: this.#gone > 0, evidence: evidenceOf(this.#findings) },
-      healed: killed.length === 0 ? { observed: true, evidence: 'no node was down by this fault' } : { observed: ready.every(Boolean), evidence: evidenceOf(findings) },
+      healed:
+        killed.length === 0
+          ? { observed: true, evidence: 'no node was down by this fault' }
+          : { observed: ready.every(Boolean), evidence: evidenceOf(findings) },
     };
   }
 
@@ -107,7 +136,10 @@ export class Downing implements Fault {
         findings.set(node.name, 'started, and paused since by another fault');
         return true;
       }
-      findings.set(node.name, `${this.#down.has(node.name) ? 'could not be started' : 'started, but does not answer'}: ${messageOf(error)}`);
+      findings.set(
+        node.name,
+        `${this.#down.has(node.name) ? 'could not be started' : 'started, but does not answer'}: ${messageOf(error)}`,
+      );
       return false;
     } finally {
       if (!this.#down.has(node.name)) releaseNode(node, this);

@@ -8,9 +8,10 @@ interface Holder {
 const holders = new WeakMap<Node, Holder>();
 
 /**
- * Takes a node into the hands of one fault: nobody else brings it down or starts it until it is released. So no program is started on files that are being damaged, and
- * none is brought down by one fault and started by another. `name` and `owner`: the nemesis and the fault. Returns who has it already, or undefined when it is taken
- * (also by one that has it).
+ * Takes a node into the hands of one fault: nobody else brings it down or starts it until it is released. So no program
+ * is started on files that are being damaged, and none is brought down by one fault and started by another. `name` and
+ * `owner`: the nemesis and the fault. Returns who has it already, or undefined when it is taken (also by one that has
+ * it).
  */
 export function takeNode(node: Node, name: string, owner: object): string | undefined {
   const holder = holders.get(node);

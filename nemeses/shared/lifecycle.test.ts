@@ -25,7 +25,11 @@ class Stubborn implements Fault {
   async end(): Promise<FaultEnd> {
     this.attempts += 1;
     if (this.inForce && this.throws) throw new Error(`${this.kind} does not end`);
-    return { kind: this.kind, effect: { observed: true, evidence: '' }, healed: { observed: !this.inForce, evidence: '' } };
+    return {
+      kind: this.kind,
+      effect: { observed: true, evidence: '' },
+      healed: { observed: !this.inForce, evidence: '' },
+    };
   }
 }
 
@@ -46,8 +50,14 @@ describe('a fault that does not end at once', () => {
   it('is tried again by stop and by the next start, and healed beside later ones', async () => {
     faults = [new Stubborn('first', 5), new Stubborn('second', 1)];
     await nemesis.invoke({ f: 'start', value: null }, signal);
-    expect(await nemesis.invoke({ f: 'stop', value: null }, signal)).toMatchObject({ kind: 'first', healed: { observed: false } });
-    expect(await nemesis.invoke({ f: 'stop', value: null }, signal)).toMatchObject({ kind: 'first', healed: { observed: false } });
+    expect(await nemesis.invoke({ f: 'stop', value: null }, signal)).toMatchObject({
+      kind: 'first',
+      healed: { observed: false },
+    });
+    expect(await nemesis.invoke({ f: 'stop', value: null }, signal)).toMatchObject({
+      kind: 'first',
+      healed: { observed: false },
+    });
     await nemesis.invoke({ f: 'start', value: null }, signal);
     expect(await kinds(nemesis.heal(signal))).toEqual(['second', 'first', 'first']);
     expect(faults.map(({ inForce }) => inForce)).toEqual([false, false]);
@@ -62,11 +72,17 @@ describe('a fault that does not end at once', () => {
   });
 
   it('lets none begin beside it where one is borne at a time', async () => {
-    const careful = new FaultLifecycle({ generator: () => ({ next: () => undefined }) as never, oneAtATime: true, prepare: async () => first });
+    const careful = new FaultLifecycle({
+      generator: () => ({ next: () => undefined }) as never,
+      oneAtATime: true,
+      prepare: async () => first,
+    });
     const first = new Stubborn('first', 2);
     await careful.invoke({ f: 'start', value: null }, signal);
     await careful.invoke({ f: 'stop', value: null }, signal);
-    await expect(careful.invoke({ f: 'start', value: null }, signal)).rejects.toThrow('an earlier fault could not be ended yet');
+    await expect(careful.invoke({ f: 'start', value: null }, signal)).rejects.toThrow(
+      'an earlier fault could not be ended yet',
+    );
     expect(await careful.invoke({ f: 'stop', value: null }, signal)).toMatchObject({ healed: { observed: true } });
     await careful.invoke({ f: 'start', value: null }, signal);
   });
@@ -85,5 +101,8 @@ describe('a fault that does not end at once', () => {
 
 it('says that nothing was in force', async () => {
   faults = [];
-  expect(await nemesis.invoke({ f: 'stop', value: null }, signal)).toMatchObject({ kind: 'none', healed: { observed: true } });
+  expect(await nemesis.invoke({ f: 'stop', value: null }, signal)).toMatchObject({
+    kind: 'none',
+    healed: { observed: true },
+  });
 });

@@ -1,10 +1,21 @@
-import { FaultlineError, type FaultEnd, type FaultValue, type Generator, type NemesisCall, type Random, type RunningNemesis } from '../../src/index.js';
+import {
+  FaultlineError,
+  type FaultEnd,
+  type FaultValue,
+  type Generator,
+  type NemesisCall,
+  type Random,
+  type RunningNemesis,
+} from '../../src/index.js';
 
 /** One fault of a nemesis, from its start to its end. */
 export interface Fault {
   /** Puts it into force and says what was done. If it throws, what was done so far counts as in force. */
   begin(signal: AbortSignal): Promise<FaultValue>;
-  /** Undoes it and says what was seen. It undoes whatever it can although the signal is aborted; the signal only ends the watching. */
+  /**
+   * Undoes it and says what was seen. It undoes whatever it can although the signal is aborted; the signal only ends
+   * the watching.
+   */
   end(signal: AbortSignal): Promise<FaultEnd>;
   /** Whether something of it is left to undo. */
   readonly inForce: boolean;
@@ -12,9 +23,15 @@ export interface Fault {
 
 export interface LifecycleOptions {
   readonly generator: (random: Random) => Generator;
-  /** Makes the fault that a `start` asks for, without putting it into force. Throws FaultlineError for a value that is none. */
+  /**
+   * Makes the fault that a `start` asks for, without putting it into force. Throws FaultlineError for a value that is
+   * none.
+   */
   readonly prepare: (value: unknown, signal: AbortSignal) => Promise<Fault>;
-  /** No fault may begin while something of an earlier one is left: together they would do more harm than one is meant to. */
+  /**
+   * No fault may begin while something of an earlier one is left: together they would do more harm than one is meant
+   * to.
+   */
   readonly oneAtATime?: true;
 }
 
@@ -28,8 +45,9 @@ const NOTHING: FaultEnd = {
 };
 
 /**
- * A nemesis that puts one fault after the other into force. A fault counts as in force from the moment it begins until nothing of it is
- * left, whatever throws in between: `stop`, the next `start` and `heal` all try again, also when a later one has begun.
+ * A nemesis that puts one fault after the other into force. A fault counts as in force from the moment it begins until
+ * nothing of it is left, whatever throws in between: `stop`, the next `start` and `heal` all try again, also when a
+ * later one has begun.
  */
 export class FaultLifecycle implements RunningNemesis {
   readonly #options: LifecycleOptions;
@@ -55,7 +73,8 @@ export class FaultLifecycle implements RunningNemesis {
   }
 
   async #start(value: unknown, signal: AbortSignal): Promise<FaultValue> {
-    if (this.#options.oneAtATime === true && this.#unfinished.length > 0) throw new FaultlineError('not-over', 'an earlier fault could not be ended yet');
+    if (this.#options.oneAtATime === true && this.#unfinished.length > 0)
+      throw new FaultlineError('not-over', 'an earlier fault could not be ended yet');
     await this.#endAll(signal);
     const fault = await this.#options.prepare(value, signal);
     this.#current = fault;
@@ -71,7 +90,8 @@ export class FaultLifecycle implements RunningNemesis {
   /** What one fault leaves, another may have held up that ends at the same time: so what is left is tried again. */
   async #healAll(signal: AbortSignal): Promise<readonly FaultEnd[]> {
     const ends = await this.#endAll(signal);
-    for (let tries = 1; tries < HEAL_TRIES && this.#unfinished.length > 0 && !signal.aborted; tries++) ends.push(...(await this.#endAll(signal)));
+    for (let tries = 1; tries < HEAL_TRIES && this.#unfinished.length > 0 && !signal.aborted; tries++)
+      ends.push(...(await this.#endAll(signal)));
     return ends;
   }
 
@@ -80,7 +100,11 @@ export class FaultLifecycle implements RunningNemesis {
     const faults = [...(this.#current === undefined ? [] : [this.#current]), ...this.#unfinished];
     const ends: FaultEnd[] = [];
     const failures: unknown[] = [];
-    for (const fault of faults) await fault.end(signal).then((end) => ends.push(end), (error: unknown) => failures.push(error));
+    for (const fault of faults)
+      await fault.end(signal).then(
+        (end) => ends.push(end),
+        (error: unknown) => failures.push(error),
+      );
     this.#unfinished = faults.filter((fault) => fault.inForce);
     this.#current = undefined;
     if (failures.length > 0) throw failures[0];

@@ -49,7 +49,13 @@ export class LinkDisturbance implements Fault {
     };
     this.#before = await snapshot(this.#run);
     this.inForce = true;
-    this.#value = { ...this.#value, ...(await this.#run.cluster.net.apply(owner, this.#links.map((link) => ({ ...link, ...fault })))) };
+    this.#value = {
+      ...this.#value,
+      ...(await this.#run.cluster.net.apply(
+        owner,
+        this.#links.map((link) => ({ ...link, ...fault })),
+      )),
+    };
     this.#probe = startProbe(this.#run, this.#links);
     return this.#value;
   }

@@ -18,10 +18,17 @@ export const OF_ONE: LinkSet = { links: linksOfFirst, targets: (order) => order.
 export const OF_LEADER: LinkSet = { ...OF_ONE, atLeader: true };
 
 /** The links to the leader. */
-export const TO_LEADER: LinkSet = { links: (order) => linksOfFirst(order).filter(({ to }) => to === order[0]), targets: OF_ONE.targets, atLeader: true };
+export const TO_LEADER: LinkSet = {
+  links: (order) => linksOfFirst(order).filter(({ to }) => to === order[0]),
+  targets: OF_ONE.targets,
+  atLeader: true,
+};
 
 /** Of every pair the direction from the earlier to the later node in the order. */
-export const ONE_WAY: LinkSet = { links: (order) => allLinks(order).filter((link) => order.indexOf(link.from) < order.indexOf(link.to)), targets: (order) => order };
+export const ONE_WAY: LinkSet = {
+  links: (order) => allLinks(order).filter((link) => order.indexOf(link.from) < order.indexOf(link.to)),
+  targets: (order) => order,
+};
 
 function allLinks(order: readonly string[]): readonly LinkName[] {
   return order.flatMap((from) => order.filter((to) => to !== from).map((to) => ({ from, to })));

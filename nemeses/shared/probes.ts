@@ -21,8 +21,16 @@ export interface Healthy {
 
 const PASSES: Healthy = { what: 'carry what we send', test: ({ received }) => received > 0 };
 
-/** Probes links until each is healthy; those that another fault still cuts are let off. The evidence names those that are not. */
-export async function seenPassing(run: Run, links: readonly LinkName[], signal: AbortSignal, healthy: Healthy = PASSES): Promise<{ readonly observed: boolean; readonly evidence: string }> {
+/**
+ * Probes links until each is healthy; those that another fault still cuts are let off. The evidence names those that
+ * are not.
+ */
+export async function seenPassing(
+  run: Run,
+  links: readonly LinkName[],
+  signal: AbortSignal,
+  healthy: Healthy = PASSES,
+): Promise<{ readonly observed: boolean; readonly evidence: string }> {
   let bad: readonly LinkProbe[] = [];
   let excused = 0;
   const look = async (): Promise<boolean> => {
@@ -39,7 +47,10 @@ export async function seenPassing(run: Run, links: readonly LinkName[], signal: 
   }
   const parts = [`${links.length - bad.length - excused} of ${links.length} links ${healthy.what} again`];
   if (excused > 0) parts.push(`${excused} are cut by another fault`);
-  if (bad.length > 0) parts.push(`not: ${bad.map(({ from, to, received, sent, meanMs }) => `${from} -> ${to} (${received} of ${sent}${meanMs === null ? '' : `, ${meanMs} ms`})`).join(', ')}`);
+  if (bad.length > 0)
+    parts.push(
+      `not: ${bad.map(({ from, to, received, sent, meanMs }) => `${from} -> ${to} (${received} of ${sent}${meanMs === null ? '' : `, ${meanMs} ms`})`).join(', ')}`,
+    );
   return { observed: bad.length === 0, evidence: parts.join('; ') };
 }
 

@@ -14,7 +14,17 @@ const ORIGIN_NS = 7_000 * NS_PER_MS;
 
 function context(timeNs: number, free: boolean): GeneratorContext {
   const threads = ['nemesis/test'];
-  const self: GeneratorContext = { time: timeNs, threads, free: free ? threads : [], processOf: (thread) => thread, threadOf: (process) => process, path: 0, at: () => self, draw: () => 0, on: () => self };
+  const self: GeneratorContext = {
+    time: timeNs,
+    threads,
+    free: free ? threads : [],
+    processOf: (thread) => thread,
+    threadOf: (process) => process,
+    path: 0,
+    at: () => self,
+    draw: () => 0,
+    on: () => self,
+  };
   return self;
 }
 
@@ -46,7 +56,12 @@ function drive(generator: Generator, opMs: number, nudgeMs = 0, end: unknown = n
 const KINDS: readonly ScheduledKind[] = [{ name: 'a' }, { name: 'b' }, { name: 'c', lengthFactor: 0.5 }, { name: 'd' }];
 
 function schedule(seed: number, timeMs: number, kinds = KINDS): Generator {
-  return faultSchedule({ random: Random.fromSeed(seed), pace: paceFor({ timeMs, nemeses: [] }, 'kill'), kinds, choose: (kind, random) => ({ kind, luck: random.float() }) });
+  return faultSchedule({
+    random: Random.fromSeed(seed),
+    pace: paceFor({ timeMs, nemeses: [] }, 'kill'),
+    kinds,
+    choose: (kind, random) => ({ kind, luck: random.float() }),
+  });
 }
 
 const seeds = fc.integer({ min: 0, max: 2 ** 31 });
@@ -55,7 +70,9 @@ describe('a schedule of faults', () => {
   it('goes on soon after a fault that had no effect, with the faults that it would have chosen anyhow', () => {
     const told = (observed: boolean): readonly Done[] => drive(schedule(5, 60_000), 100, 0, { effect: { observed } });
     const [vain, well] = [told(false), told(true)];
-    const gaps = vain.flatMap(({ f, at }, i) => (f === 'start' && i > 0 ? [Math.round(at - (vain[i - 1]?.at ?? 0) - 100)] : []));
+    const gaps = vain.flatMap(({ f, at }, i) =>
+      f === 'start' && i > 0 ? [Math.round(at - (vain[i - 1]?.at ?? 0) - 100)] : [],
+    );
     expect(new Set(gaps)).toEqual(new Set([500]));
     expect(vain.length).toBeGreaterThan(well.length * 1.3);
     expect(vain.slice(0, well.length).map(({ value }) => value)).toEqual(well.map(({ value }) => value));
@@ -63,13 +80,20 @@ describe('a schedule of faults', () => {
 
   it('alternates start and stop, begins early, and ends before the load does', () => {
     fc.assert(
-      fc.property(seeds, fc.integer({ min: 2_000, max: 120_000 }), fc.integer({ min: 0, max: 500 }), (seed, timeMs, opMs) => {
-        const ops = drive(schedule(seed, timeMs), opMs);
-        expect(ops.length).toBeGreaterThanOrEqual(2);
-        expect(ops.map(({ f }) => f)).toEqual(ops.map((_, i) => (i % 2 === 0 ? 'start' : 'stop')));
-        expect(ops[0]?.at).toBeLessThanOrEqual(0.15 * Math.min(timeMs, 30_000) + 1);
-        expect(Math.max(...ops.filter(({ f }) => f === 'start').map(({ at }) => at))).toBeLessThanOrEqual(Math.max(0.15 * timeMs, timeMs - 600) + 1);
-      }),
+      fc.property(
+        seeds,
+        fc.integer({ min: 2_000, max: 120_000 }),
+        fc.integer({ min: 0, max: 500 }),
+        (seed, timeMs, opMs) => {
+          const ops = drive(schedule(seed, timeMs), opMs);
+          expect(ops.length).toBeGreaterThanOrEqual(2);
+          expect(ops.map(({ f }) => f)).toEqual(ops.map((_, i) => (i % 2 === 0 ? 'start' : 'stop')));
+          expect(ops[0]?.at).toBeLessThanOrEqual(0.15 * Math.min(timeMs, 30_000) + 1);
+          expect(Math.max(...ops.filter(({ f }) => f === 'start').map(({ at }) => at))).toBeLessThanOrEqual(
+            Math.max(0.15 * timeMs, timeMs - 600) + 1,
+          );
+        },
+      ),
     );
   });
 
@@ -78,7 +102,9 @@ describe('a schedule of faults', () => {
     // The longest faults with the longest gaps leave room for four.
     [30_000, 4],
   ])('makes several faults in %d ms', (timeMs, least) => {
-    fc.assert(fc.property(seeds, (seed) => drive(schedule(seed, timeMs), 100).filter(({ f }) => f === 'start').length >= least));
+    fc.assert(
+      fc.property(seeds, (seed) => drive(schedule(seed, timeMs), 100).filter(({ f }) => f === 'start').length >= least),
+    );
   });
 
   it('keeps a fault in force for its length after it began, however long that took', () => {
@@ -122,7 +148,9 @@ describe('a schedule of faults', () => {
     const orders = new Set<string>();
     fc.assert(
       fc.property(seeds, (seed) => {
-        const kinds = drive(schedule(seed, 300_000), 0).flatMap(({ f, value }) => (f === 'start' ? [(value as { kind: string }).kind] : []));
+        const kinds = drive(schedule(seed, 300_000), 0).flatMap(({ f, value }) =>
+          f === 'start' ? [(value as { kind: string }).kind] : [],
+        );
         for (let at = 0; at + KINDS.length <= kinds.length; at += KINDS.length) {
           const round = kinds.slice(at, at + KINDS.length);
           expect([...round].sort()).toEqual(['a', 'b', 'c', 'd']);
@@ -140,7 +168,9 @@ describe('a schedule of faults', () => {
         const generator = schedule(seed, 60_000);
         const once = drive(generator, 10);
         expect(drive(generator, 10, nudgeMs)).toEqual(once);
-        const slow = drive(schedule(seed, 60_000), opMs).filter(({ f }) => f === 'start').map(({ value }) => value);
+        const slow = drive(schedule(seed, 60_000), opMs)
+          .filter(({ f }) => f === 'start')
+          .map(({ value }) => value);
         const quick = once.filter(({ f }) => f === 'start').map(({ value }) => value);
         expect(slow.slice(0, quick.length)).toEqual(quick.slice(0, slow.length));
       }),

@@ -29,8 +29,8 @@ type Timing = Pick<Run, 'timeMs' | 'nemeses' | 'paces' | 'faultLengthMs'>;
 
 /**
  * The pace of a nemesis for a load phase of `timeMs`: in 30 s a nemesis makes about seven faults of one to three
- * seconds and leaves about as much quiet between them; in 10 s still about five. Where several nemeses of a run do the same sort of harm each leaves more quiet, or
- * there would be no service left to test.
+ * seconds and leaves about as much quiet between them; in 10 s still about five. Where several nemeses of a run do the
+ * same sort of harm each leaves more quiet, or there would be no service left to test.
  */
 export function paceFor({ timeMs, nemeses, paces, faultLengthMs }: Timing, nemesis: string): Pace {
   const scale = Math.min(1, Math.max(QUICKEST, timeMs / FULL_PACE_MS));
@@ -94,7 +94,11 @@ export interface FaultSchedule {
   readonly choose: (kind: string, random: Random) => unknown;
 }
 
-/** Alternating `start` and `stop`. Every choice is a function of the seed and of the fault's number; only the moments depend on how long the operations take, and on whether the faults bite: after one that had no effect the next comes soon. */
+/**
+ * Alternating `start` and `stop`. Every choice is a function of the seed and of the fault's number; only the moments
+ * depend on how long the operations take, and on whether the faults bite: after one that had no effect the next comes
+ * soon.
+ */
 export function faultSchedule(schedule: FaultSchedule): Generator {
   const wanted = schedule.pace.kinds;
   const kinds = wanted === undefined ? schedule.kinds : schedule.kinds.filter(({ name }) => wanted.includes(name));
@@ -126,10 +130,20 @@ class Scheduled implements Generator {
     const beganNs = this.position.beganNs ?? context.time;
     const dueNs = this.position.dueNs ?? context.time + this.#pauseMs() * NS_PER_MS;
     if (!inForce && dueNs > beganNs + this.schedule.pace.lastStart * NS_PER_MS) return { kind: 'done' };
-    if (dueNs > context.time) return { kind: 'pending', until: dueNs, rest: new Scheduled(this.schedule, { fault, inForce, beganNs, dueNs }) };
-    if (inForce) return { kind: 'op', op: { f: 'stop', value: null }, rest: new Scheduled(this.schedule, { fault: fault + 1, inForce: false, beganNs }) };
+    if (dueNs > context.time)
+      return { kind: 'pending', until: dueNs, rest: new Scheduled(this.schedule, { fault, inForce, beganNs, dueNs }) };
+    if (inForce)
+      return {
+        kind: 'op',
+        op: { f: 'stop', value: null },
+        rest: new Scheduled(this.schedule, { fault: fault + 1, inForce: false, beganNs }),
+      };
     const value = this.schedule.choose(this.#kind().name, this.#random('value'));
-    return { kind: 'op', op: { f: 'start', value }, rest: new Scheduled(this.schedule, { fault, inForce: true, beganNs }) };
+    return {
+      kind: 'op',
+      op: { f: 'start', value },
+      rest: new Scheduled(this.schedule, { fault, inForce: true, beganNs }),
+    };
   }
 
   update(context: GeneratorContext, { process, type, f, value }: Op): Generator {

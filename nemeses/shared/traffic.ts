@@ -21,8 +21,18 @@ export async function snapshot(run: Run): Promise<Snapshot> {
 export function changes(links: readonly LinkName[], before: Snapshot, after: Snapshot): readonly LinkChange[] {
   return links.map(({ from, to }) => {
     const [old, now] = [before.get(linkKey({ from, to })), after.get(linkKey({ from, to }))];
-    const grown = (counter: Exclude<keyof LinkChange, 'from' | 'to'>): number => (now?.[counter] ?? 0) - (old?.[counter] ?? 0);
-    return { from, to, deliveredBytes: grown('deliveredBytes'), deliveredChunks: grown('deliveredChunks'), stalledChunks: grown('stalledChunks'), resets: grown('resets'), delayedChunks: grown('delayedChunks'), disturbedChunks: grown('disturbedChunks') };
+    const grown = (counter: Exclude<keyof LinkChange, 'from' | 'to'>): number =>
+      (now?.[counter] ?? 0) - (old?.[counter] ?? 0);
+    return {
+      from,
+      to,
+      deliveredBytes: grown('deliveredBytes'),
+      deliveredChunks: grown('deliveredChunks'),
+      stalledChunks: grown('stalledChunks'),
+      resets: grown('resets'),
+      delayedChunks: grown('delayedChunks'),
+      disturbedChunks: grown('disturbedChunks'),
+    };
   });
 }
 

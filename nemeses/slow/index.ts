@@ -22,8 +22,14 @@ const BANDWIDTHS = [2048, 8192, 24_576] as const;
 /** What each sort needs besides. */
 const NEEDS: Readonly<Record<SlowKind['sort'], readonly Capability[]>> = { delay: [], bandwidth: ['link-bandwidth'] };
 
-const slowness = { delayMs: z.number().nonnegative(), jitterMs: z.number().nonnegative(), bytesPerSecond: z.number().positive() };
-const startSchema = z.object({ ...aimFields, ...slowness }).partial({ delayMs: true, jitterMs: true, bytesPerSecond: true });
+const slowness = {
+  delayMs: z.number().nonnegative(),
+  jitterMs: z.number().nonnegative(),
+  bytesPerSecond: z.number().positive(),
+};
+const startSchema = z
+  .object({ ...aimFields, ...slowness })
+  .partial({ delayMs: true, jitterMs: true, bytesPerSecond: true });
 type Start = z.infer<typeof startSchema>;
 
 /** Slows links between nodes: delay with jitter, or little bandwidth. Nothing is lost and nothing overtakes. */
@@ -55,7 +61,11 @@ function drawSlowness(kind: string, random: Random): Omit<LinkFault, 'from' | 't
 
 function slownessOf(run: Run, { kind, order, ...fault }: Start): Fault {
   const { delayMs, jitterMs, bytesPerSecond } = fault;
-  const slowness = { ...(delayMs === undefined ? {} : { delayMs }), ...(jitterMs === undefined ? {} : { jitterMs }), ...(bytesPerSecond === undefined ? {} : { bytesPerSecond }) };
+  const slowness = {
+    ...(delayMs === undefined ? {} : { delayMs }),
+    ...(jitterMs === undefined ? {} : { jitterMs }),
+    ...(bytesPerSecond === undefined ? {} : { bytesPerSecond }),
+  };
   return new LinkDisturbance(run, {
     owner: OWNER,
     aim: { kind, order },
@@ -64,16 +74,26 @@ function slownessOf(run: Run, { kind, order, ...fault }: Start): Fault {
     effect: (probes, during) => effectOf(probes, during, delayMs),
     healthy: {
       what: 'are quick',
-      test: ({ received, meanMs }) => received > 0 && (delayMs === undefined || (meanMs ?? Infinity) < delayMs + (jitterMs ?? 0) / 2),
+      test: ({ received, meanMs }) =>
+        received > 0 && (delayMs === undefined || (meanMs ?? Infinity) < delayMs + (jitterMs ?? 0) / 2),
     },
   });
 }
 
 /** What counts is that the nodes' messages were slowed. Ours show how much, but are too small to feel a narrow link. */
-function effectOf(probes: readonly LinkProbe[] | string, during: readonly LinkChange[], delayMs: number | undefined): FaultEnd['effect'] {
+function effectOf(
+  probes: readonly LinkProbe[] | string,
+  during: readonly LinkChange[],
+  delayMs: number | undefined,
+): FaultEnd['effect'] {
   const slowed = during.filter((change) => change.delayedChunks > 0).length;
-  const traffic = `${sumOf(during, 'delayedChunks')} chunks of the nodes delayed on ${slowed} of ${during.length} slow links`;
-  if (delayMs === undefined || typeof probes === 'string') return { observed: slowed > 0, evidence: `${traffic}${typeof probes === 'string' ? `; probing failed: ${probes}` : ''}` };
+  const traffic =
+    `${sumOf(during, 'delayedChunks')} chunks of the nodes delayed on ${slowed} of ` + `${during.length} slow links`;
+  if (delayMs === undefined || typeof probes === 'string')
+    return {
+      observed: slowed > 0,
+      evidence: `${traffic}${typeof probes === 'string' ? `; probing failed: ${probes}` : ''}`,
+    };
   const late = probes.filter(({ meanMs }) => meanMs === null || meanMs >= delayMs * 0.9);
   const ours = `probes took ${range(probes)} on ${late.length} of ${probes.length} links`;
   return { observed: slowed > 0 && late.length === probes.length, evidence: `${ours}; ${traffic}` };

@@ -1,5 +1,5 @@
-// A node of the nemeses' tests: listens on PORT and sends every peer (further arguments: ports) a byte every few milliseconds,
-// over a connection that it dials again whenever it is broken.
+// A node of the nemeses' tests: listens on PORT and sends every peer (further arguments: ports) a byte every few
+// milliseconds, over a connection that it dials again whenever it is broken.
 import { connect, createServer } from 'node:net';
 import process from 'node:process';
 import { clearInterval, setInterval, setTimeout } from 'node:timers';

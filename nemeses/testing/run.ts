@@ -4,7 +4,21 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { z } from 'zod';
-import { Random, realClock, waitUntil, type Capability, type Cluster, type FaultEnd, type FaultValue, type LinkStats, type Nemesis, type Node, type Run, type RunningNemesis, type System } from '../../src/index.js';
+import {
+  Random,
+  realClock,
+  waitUntil,
+  type Capability,
+  type Cluster,
+  type FaultEnd,
+  type FaultValue,
+  type LinkStats,
+  type Nemesis,
+  type Node,
+  type Run,
+  type RunningNemesis,
+  type System,
+} from '../../src/index.js';
 import { localProvider } from '../../clusters/local/index.js';
 
 const GOSSIP = fileURLToPath(new URL('gossip.mjs', import.meta.url));
@@ -57,7 +71,9 @@ export class TestRun implements AsyncDisposable {
     });
     const test = new TestRun(folder, cluster, runId);
     for (const node of cluster.nodes) await test.run.system.start(node, test.run);
-    await test.eventually('gossip on every link', async () => (await cluster.net.stats()).every((link) => link.deliveredBytes > 0));
+    await test.eventually('gossip on every link', async () =>
+      (await cluster.net.stats()).every((link) => link.deliveredBytes > 0),
+    );
     return test;
   }
 
@@ -77,9 +93,14 @@ export class TestRun implements AsyncDisposable {
 
   /** Waits until something has run into every link that is cut now. */
   async bitten(): Promise<void> {
-    const before = new Map((await this.run.cluster.net.stats()).map((link) => [`${link.from}>${link.to}`, link.stalledChunks + link.resets]));
-    const met = (link: LinkStats): boolean => link.stalledChunks + link.resets > (before.get(`${link.from}>${link.to}`) ?? 0);
-    await this.eventually('something on every cut link', async () => (await this.run.cluster.net.stats()).every((link) => !link.cut || met(link)));
+    const before = new Map(
+      (await this.run.cluster.net.stats()).map((link) => [`${link.from}>${link.to}`, link.stalledChunks + link.resets]),
+    );
+    const met = (link: LinkStats): boolean =>
+      link.stalledChunks + link.resets > (before.get(`${link.from}>${link.to}`) ?? 0);
+    await this.eventually('something on every cut link', async () =>
+      (await this.run.cluster.net.stats()).every((link) => !link.cut || met(link)),
+    );
   }
 
   /** Waits until every link between the named pairs has delivered more than now. */
@@ -118,10 +139,22 @@ function gossipSystem(primaries: TestRun['primaries']): System {
     workloads: [],
     start: (node, run) =>
       node.start({
-        argv: [process.execPath, GOSSIP, ...run.cluster.nodes.map((peer) => String(node.peer(peer.name, 'peer').port)).sort((a, b) => Number(b === ownPort(node)) - Number(a === ownPort(node)))],
+        argv: [
+          process.execPath,
+          GOSSIP,
+          ...run.cluster.nodes
+            .map((peer) => String(node.peer(peer.name, 'peer').port))
+            .sort((a, b) => Number(b === ownPort(node)) - Number(a === ownPort(node))),
+        ],
         logFile: 'node.log',
       }),
-    ready: (node, run, signal) => waitUntil(`${node.name} listens`, () => listens(node), { clock: run.clock, timeoutMs: 5000, intervalMs: 10, signal }).then(() => undefined),
+    ready: (node, run, signal) =>
+      waitUntil(`${node.name} listens`, () => listens(node), {
+        clock: run.clock,
+        timeoutMs: 5000,
+        intervalMs: 10,
+        signal,
+      }).then(() => undefined),
     primaries: (_run, signal) => primaries(signal),
     client: { open: () => Promise.reject(new Error('no clients')) },
   };

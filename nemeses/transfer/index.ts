@@ -1,5 +1,13 @@
 import { z } from 'zod';
-import { messageOf, waitUntil, whoLeads, type FaultEnd, type FaultValue, type Nemesis, type Run } from '../../src/index.js';
+import {
+  messageOf,
+  waitUntil,
+  whoLeads,
+  type FaultEnd,
+  type FaultValue,
+  type Nemesis,
+  type Run,
+} from '../../src/index.js';
 import { aimFields, drawAim, parseStart, type Aim } from '../shared/aim.js';
 import { kindsToBeHad } from '../shared/kinds.js';
 import { FaultLifecycle, type Fault } from '../shared/lifecycle.js';
@@ -18,7 +26,7 @@ const KINDS = {
 /** Has the leader hand over to another node, as an operator or a balancer would, by the system's own command. */
 export const transferNemesis: Nemesis = {
   name: 'transfer',
-  description: 'Asks the leader to hand leadership over to another node, by the system\'s own command.',
+  description: "Asks the leader to hand leadership over to another node, by the system's own command.",
   needs: ['transfer'],
   kinds: KINDS,
   kindNodes: { any: 2, 'to-one': 2 },
@@ -63,7 +71,8 @@ class Transfer implements Fault {
       return this.#value;
     }
     const node = this.#run.cluster.nodes.find(({ name }) => name === to);
-    this.#words = (await this.#run.system.transfer?.(leader, node, this.#run, signal).catch(messageOf)) ?? 'the system cannot';
+    this.#words =
+      (await this.#run.system.transfer?.(leader, node, this.#run, signal).catch(messageOf)) ?? 'the system cannot';
     return { ...this.#value, answer: this.#words };
   }
 
@@ -71,7 +80,10 @@ class Transfer implements Fault {
     const leads = await this.#leader(signal);
     return {
       ...this.#value,
-      effect: { observed: this.#before !== null && leads !== null && leads !== this.#before, evidence: `${this.#words}; ${leads === null ? `nobody leads within ${LEADS_MS / 1000} s` : `${leads} leads`}, and ${this.#before ?? 'nobody'} led before` },
+      effect: {
+        observed: this.#before !== null && leads !== null && leads !== this.#before,
+        evidence: `${this.#words}; ${leads === null ? `nobody leads within ${LEADS_MS / 1000} s` : `${leads} leads`}, and ${this.#before ?? 'nobody'} led before`,
+      },
       healed: { observed: true, evidence: 'nothing was left to heal' },
     };
   }
@@ -79,6 +91,8 @@ class Transfer implements Fault {
   /** Who leads now, or soon. */
   async #leader(signal: AbortSignal): Promise<string | null> {
     const look = async (): Promise<string | undefined> => (await whoLeads(this.#run, signal)).leader ?? undefined;
-    return waitUntil('a leader', look, { clock: this.#run.clock, timeoutMs: LEADS_MS, intervalMs: 50, signal }).catch(() => null);
+    return waitUntil('a leader', look, { clock: this.#run.clock, timeoutMs: LEADS_MS, intervalMs: 50, signal }).catch(
+      () => null,
+    );
   }
 }

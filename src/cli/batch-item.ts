@@ -28,15 +28,31 @@ export interface ItemsWanted {
   readonly host?: HostReport;
 }
 
-/** The runs that options ask for, one by one; those in virtual time together, as one search. Workloads take turns over all of them. */
+/**
+ * The runs that options ask for, one by one; those in virtual time together, as one search. Workloads take turns over
+ * all of them.
+ */
 export function itemsOf({ name, entry, options, seeds, expected, host }: ItemsWanted): readonly BatchItem[] {
   const runs = options.runs ?? 1;
   const searches = isSearch(options);
   const common = { ...(entry === undefined ? {} : { entry }), options, expected, searches };
-  const each = searches ? seeds.map((seed) => (number: number) => planOf(options, seed, number, host)) : seeds.flatMap((seed, start) => Array.from({ length: runs }, (_, run) => () => nth(options, seed + run, start * runs + run, host)));
+  const each = searches
+    ? seeds.map((seed) => (number: number) => planOf(options, seed, number, host))
+    : seeds.flatMap((seed, start) =>
+        Array.from({ length: runs }, (_, run) => () => nth(options, seed + run, start * runs + run, host)),
+      );
   // Runs of several workloads are each called by their own, unless a name was given.
-  const differ = entry === undefined && options.name === undefined && !searches && options.workload !== undefined && (options.workload.length > 1 || options.workload[0] === 'all');
-  return each.map((planned, index) => ({ ...common, name: each.length === 1 ? name : `${differ ? planned(0).plan.suite : name} #${index + 1}`, planned }));
+  const differ =
+    entry === undefined &&
+    options.name === undefined &&
+    !searches &&
+    options.workload !== undefined &&
+    (options.workload.length > 1 || options.workload[0] === 'all');
+  return each.map((planned, index) => ({
+    ...common,
+    name: each.length === 1 ? name : `${differ ? planned(0).plan.suite : name} #${index + 1}`,
+    planned,
+  }));
 }
 
 /** Whether the runs of these options are one search. */

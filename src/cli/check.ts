@@ -47,14 +47,41 @@ function option<T>(spec: OptionSpec<T>): OptionSpec<T> {
 }
 
 const OPTIONS = {
-  model: option({ flag: '--model <name>', help: `for a bare history: what each key must be a linearizable ${Object.keys(models).join(', ')}`, parse: text }),
-  level: option({ flag: '--promise <name>', help: `judge registers by a weaker promise: ${Object.keys(PROMISES).join(', ')}`, parse: text }),
-  init: option({ flag: '--init <json>', help: 'state of a key that was never written', defaultText: 'the model\'s own', parse: jsonValue }),
+  model: option({
+    flag: '--model <name>',
+    help: `for a bare history: what each key must be a linearizable ${Object.keys(models).join(', ')}`,
+    parse: text,
+  }),
+  level: option({
+    flag: '--promise <name>',
+    help: `judge registers by a weaker promise: ${Object.keys(PROMISES).join(', ')}`,
+    parse: text,
+  }),
+  init: option({
+    flag: '--init <json>',
+    help: 'state of a key that was never written',
+    defaultText: "the model's own",
+    parse: jsonValue,
+  }),
   format: formatOption,
   keyed: keyedOption,
-  timeLimit: option({ flag: '--time-limit <duration>', help: 'then the verdict is unknown', defaultText: '60s', parse: duration(1) }),
-  memoryLimit: option({ flag: '--memory-limit <size>', help: 'then the verdict is unknown', defaultText: '2g', parse: (value: string, source: string) => parseSize(source, value) }),
-  explain: option({ flag: '--explain <file.html>', help: 'of an invalid history: a page that shows why, to step through', parse: text }),
+  timeLimit: option({
+    flag: '--time-limit <duration>',
+    help: 'then the verdict is unknown',
+    defaultText: '60s',
+    parse: duration(1),
+  }),
+  memoryLimit: option({
+    flag: '--memory-limit <size>',
+    help: 'then the verdict is unknown',
+    defaultText: '2g',
+    parse: (value: string, source: string) => parseSize(source, value),
+  }),
+  explain: option({
+    flag: '--explain <file.html>',
+    help: 'of an invalid history: a page that shows why, to step through',
+    parse: text,
+  }),
   json: option({ flag: '--json', help: 'one JSON document on standard output', parse: flag }),
 } as const;
 
@@ -66,8 +93,15 @@ export function checkCommand(context: CliContext, done: (code: number) => void):
     .argument('<run or file>', 'a folder below results/ (results/latest), a history file, or -')
     .action(async (source: string, flags: Record<string, unknown>) => {
       const options = parseFlags(OPTIONS, flags);
-      const limits = { timeLimitMs: options.timeLimit ?? DEFAULT_LIMITS.timeLimitMs, memoryLimitBytes: options.memoryLimit ?? DEFAULT_LIMITS.memoryLimitBytes };
-      if (source !== '-' && !existsSync(source)) throw usageError(`${source}: there is no such file or folder`, 'Give the folder of a stored run (results/latest), a history file, or - for standard input.');
+      const limits = {
+        timeLimitMs: options.timeLimit ?? DEFAULT_LIMITS.timeLimitMs,
+        memoryLimitBytes: options.memoryLimit ?? DEFAULT_LIMITS.memoryLimitBytes,
+      };
+      if (source !== '-' && !existsSync(source))
+        throw usageError(
+          `${source}: there is no such file or folder`,
+          'Give the folder of a stored run (results/latest), a history file, or - for standard input.',
+        );
       if (options.explain !== undefined) {
         if (options.level !== undefined) {
           throw usageError(
@@ -78,12 +112,24 @@ export function checkCommand(context: CliContext, done: (code: number) => void):
         explainTarget(options.explain);
       }
       const isRun = source !== '-' && statSync(source).isDirectory();
-      done(await (isRun && options.model === undefined ? checkRun(source, options, limits, context) : checkFile(isRun ? RunFolder.open(source).path(FILES.history) : source, options, limits, context)));
+      done(
+        await (isRun && options.model === undefined
+          ? checkRun(source, options, limits, context)
+          : checkFile(isRun ? RunFolder.open(source).path(FILES.history) : source, options, limits, context)),
+      );
     });
 }
 
-/** A stored run gets the verdict that it got when it was performed: the same checkers see the same history. Nothing in it is changed. */
-async function checkRun(path: string, options: CheckOptions, limits: JudgeLimits, context: CliContext): Promise<number> {
+/**
+ * A stored run gets the verdict that it got when it was performed: the same checkers see the same history. Nothing in
+ * it is changed.
+ */
+async function checkRun(
+  path: string,
+  options: CheckOptions,
+  limits: JudgeLimits,
+  context: CliContext,
+): Promise<number> {
   const folder = RunFolder.open(path);
   assertOfRuns(options, path);
   const stored = folder.plan();
@@ -94,10 +140,30 @@ async function checkRun(path: string, options: CheckOptions, limits: JudgeLimits
   tellTorn(torn, context);
   const clock = realClock();
   const before = folder.has(FILES.results) ? folder.results() : undefined;
-  const outcome = { nodes: before?.nodes.map(({ name, unexpectedExits }) => ({ name, unexpectedExits })) ?? [], troubles: [], interrupted: before?.interrupted ?? false, ...(before?.zeroWallMs === undefined ? {} : { zeroWallMs: before.zeroWallMs }), ...(before?.exercised === undefined ? {} : { exercised: before.exercised }) };
-  const results = await judgeRun(plan, workload, ops, { runId: folder.run().id, outcome, durationMs: before?.durationMs ?? 0, now: () => clock.now() / NS_PER_MS }, limits);
+  const outcome = {
+    nodes: before?.nodes.map(({ name, unexpectedExits }) => ({ name, unexpectedExits })) ?? [],
+    troubles: [],
+    interrupted: before?.interrupted ?? false,
+    ...(before?.zeroWallMs === undefined ? {} : { zeroWallMs: before.zeroWallMs }),
+    ...(before?.exercised === undefined ? {} : { exercised: before.exercised }),
+  };
+  const results = await judgeRun(
+    plan,
+    workload,
+    ops,
+    { runId: folder.run().id, outcome, durationMs: before?.durationMs ?? 0, now: () => clock.now() / NS_PER_MS },
+    limits,
+  );
   if (options.json === true) context.out(`${JSON.stringify(results, null, 2)}\n`);
-  else context.out(summaryText(results, plan, { columns: context.columns, color: false, reportPath: folder.path(FILES.report), runDir: folder.dir }));
+  else
+    context.out(
+      summaryText(results, plan, {
+        columns: context.columns,
+        color: false,
+        reportPath: folder.path(FILES.report),
+        runDir: folder.dir,
+      }),
+    );
   if (options.explain !== undefined) await writeExplanation(options.explain, results, explainOptionsOf(plan), context);
   return exitCodeOf(results);
 }
@@ -120,11 +186,24 @@ function promiseOf(name: string, workload: Workload): Level {
   throw usageError(`--promise ${level}: ${why}`, 'Leave it out.');
 }
 
-async function checkFile(source: string, options: CheckOptions, limits: JudgeLimits, context: CliContext): Promise<number> {
-  if (options.model === undefined) throw usageError(`${source}: a bare history needs --model`, `Known are: ${Object.keys(models).join(', ')}.`);
+async function checkFile(
+  source: string,
+  options: CheckOptions,
+  limits: JudgeLimits,
+  context: CliContext,
+): Promise<number> {
+  if (options.model === undefined)
+    throw usageError(`${source}: a bare history needs --model`, `Known are: ${Object.keys(models).join(', ')}.`);
   const model = lookUp('model', options.model, models);
   const level = options.level === undefined ? undefined : levelNamed(options.level);
-  if (level !== undefined && model.register === undefined) throw usageError(`--promise ${level}: weaker promises are judged of registers, and ${options.model} is none`, `Give --model ${Object.values(models).filter(({ register }) => register !== undefined).map(({ name }) => name).join(' or ')}, or leave out --promise.`);
+  if (level !== undefined && model.register === undefined)
+    throw usageError(
+      `--promise ${level}: weaker promises are judged of registers, and ${options.model} is none`,
+      `Give --model ${Object.values(models)
+        .filter(({ register }) => register !== undefined)
+        .map(({ name }) => name)
+        .join(' or ')}, or leave out --promise.`,
+    );
   const clock = realClock();
   const { table, torn } = await readTable(source, options, context);
   assertUnkeyed(table, model, source === '-' ? 'standard input' : source);
@@ -144,7 +223,14 @@ async function checkFile(source: string, options: CheckOptions, limits: JudgeLim
     const data = { source, model: options.model, ...promise, operations: table.size, leftOut, ms, ...result };
     context.out(`${JSON.stringify(data, null, 2)}\n`);
   } else context.out(resultText(source, table.size, result, ms, context.columns));
-  if (options.explain !== undefined) await writeExplanation(options.explain, result, { title: source === '-' ? 'standard input' : source }, context, source === '-' ? undefined : { file: source, format: formatOf(options) });
+  if (options.explain !== undefined)
+    await writeExplanation(
+      options.explain,
+      result,
+      { title: source === '-' ? 'standard input' : source },
+      context,
+      source === '-' ? undefined : { file: source, format: formatOf(options) },
+    );
   return result.valid === true ? EXIT.valid : result.valid === false ? EXIT.invalid : EXIT.unknown;
 }
 
@@ -177,7 +263,10 @@ function levelNamed(name: string): Level {
   return name as Level;
 }
 
-/** The operations of a file as columns. Lines of JSON are scanned without an object for each; other formats go by way of events. */
+/**
+ * The operations of a file as columns. Lines of JSON are scanned without an object for each; other formats go by way of
+ * events.
+ */
 async function readTable(
   source: string,
   options: CheckOptions,
@@ -203,7 +292,10 @@ async function readTable(
   return { table: builder.build(), torn: history.torn() };
 }
 
-/** A register is read without an argument: one that is read with [8 nil] is many, as jepsen.independent writes them, and would be judged wrongly as one. */
+/**
+ * A register is read without an argument: one that is read with [8 nil] is many, as jepsen.independent writes them, and
+ * would be judged wrongly as one.
+ */
 function assertUnkeyed(table: OpTable, { register }: AnyModel, name: string): void {
   const { size, names, f, keys, key, argument2, invoked, values } = table;
   const nothing = values.find(null);
@@ -223,7 +315,10 @@ function assertUnkeyed(table: OpTable, { register }: AnyModel, name: string): vo
 }
 
 function formatOf({ format, keyed }: CheckOptions): { readonly format?: HistoryFormat; readonly keyed?: boolean } {
-  return { ...(format === undefined ? {} : { format: formatNamed(format) }), ...(keyed === undefined ? {} : { keyed }) };
+  return {
+    ...(format === undefined ? {} : { format: formatNamed(format) }),
+    ...(keyed === undefined ? {} : { keyed }),
+  };
 }
 
 function beginningOf(path: string): Uint8Array {
@@ -238,12 +333,23 @@ function beginningOf(path: string): Uint8Array {
 
 function resultText(source: string, operations: number, result: CheckResult, ms: number, width: number): string {
   const verdict = result.valid === true ? 'VALID' : result.valid === false ? 'INVALID' : 'UNKNOWN';
-  const anomalies = result.anomalies.flatMap((anomaly) => ['', ...wrap(`${anomaly.key === undefined ? '' : `key ${anomaly.key}: `}${anomaly.message}`, width - 2).map((line) => `  ${line}`)]);
-  return [`${verdict}  ${source}: ${operations} operations in ${ms} ms`, ...wrap(result.summary, width - 2).map((line) => `  ${line}`), ...anomalies, ''].join('\n');
+  const anomalies = result.anomalies.flatMap((anomaly) => [
+    '',
+    ...wrap(`${anomaly.key === undefined ? '' : `key ${anomaly.key}: `}${anomaly.message}`, width - 2).map(
+      (line) => `  ${line}`,
+    ),
+  ]);
+  return [
+    `${verdict}  ${source}: ${operations} operations in ${ms} ms`,
+    ...wrap(result.summary, width - 2).map((line) => `  ${line}`),
+    ...anomalies,
+    '',
+  ].join('\n');
 }
 
 function tellTorn(torn: ReadResult['torn'], context: CliContext): void {
-  if (torn !== undefined) context.err(`faultline: line ${torn.line} was cut off while it was written; judging what comes before it\n`);
+  if (torn !== undefined)
+    context.err(`faultline: line ${torn.line} was cut off while it was written; judging what comes before it\n`);
 }
 
 /** Wrapped, so that a given null is told from nothing given. */
@@ -251,6 +357,10 @@ function jsonValue(value: string, source: string): { readonly value: unknown } {
   try {
     return { value: parseJson(value) };
   } catch (error) {
-    throw new FaultlineError('bad-option', `${source}: ${value} is not JSON`, { kind: 'usage', cause: error, hint: 'Write null, 0, "text" (with its quotes) or [1,2].' });
+    throw new FaultlineError('bad-option', `${source}: ${value} is not JSON`, {
+      kind: 'usage',
+      cause: error,
+      hint: 'Write null, 0, "text" (with its quotes) or [1,2].',
+    });
   }
 }

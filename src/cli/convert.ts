@@ -15,8 +15,18 @@ import { lookUp } from '../judge/suggest.js';
 const WRITERS: Readonly<Record<string, (op: Op) => string>> = { ndjson: ndjsonLine, edn: ednLine };
 
 const OPTIONS = {
-  to: { flag: '--to <format>', help: `what to write: ${Object.keys(WRITERS).join(', ')}`, defaultText: 'edn for a file .edn, else ndjson', parse: text } satisfies OptionSpec<string>,
-  out: { flag: '--out <file>', help: 'where to write it', defaultText: 'standard output', parse: text } satisfies OptionSpec<string>,
+  to: {
+    flag: '--to <format>',
+    help: `what to write: ${Object.keys(WRITERS).join(', ')}`,
+    defaultText: 'edn for a file .edn, else ndjson',
+    parse: text,
+  } satisfies OptionSpec<string>,
+  out: {
+    flag: '--out <file>',
+    help: 'where to write it',
+    defaultText: 'standard output',
+    parse: text,
+  } satisfies OptionSpec<string>,
   force: { flag: '--force', help: 'replace the file if it is there', parse: flag } satisfies OptionSpec<boolean>,
   format: formatOption,
   keyed: keyedOption,
@@ -24,12 +34,17 @@ const OPTIONS = {
 
 /** `faultline convert`: reads a history of any known format and writes it in another, as a stream. */
 export function convertCommand(context: CliContext, done: (code: number) => void): Command {
-  return commandWith('convert', 'reads a history of any known format (- for standard input) and writes it as ndjson or edn', OPTIONS)
+  return commandWith(
+    'convert',
+    'reads a history of any known format (- for standard input) and writes it as ndjson or edn',
+    OPTIONS,
+  )
     .argument('<file>', 'a history file, or -')
     .action(async (source: string, flags: Record<string, unknown>) => {
       const { to, out, force, format, keyed } = parseFlags(OPTIONS, flags);
       const write = lookUp('format to write', to ?? (out?.endsWith('.edn') === true ? 'edn' : 'ndjson'), WRITERS);
-      if (out !== undefined && existsSync(out) && force !== true) throw usageError(`${out} is there already`, 'Give another name, or --force to replace it.');
+      if (out !== undefined && existsSync(out) && force !== true)
+        throw usageError(`${out} is there already`, 'Give another name, or --force to replace it.');
       const name = source === '-' ? 'standard input' : source;
       const progress = readProgress(name, context);
       const history = await openHistory(source === '-' ? (context.stdin as AsyncIterable<Uint8Array>) : source, {
@@ -39,15 +54,23 @@ export function convertCommand(context: CliContext, done: (code: number) => void
         ...(keyed === undefined ? {} : { keyed }),
         ...(progress === undefined ? {} : { onProgress: progress }),
       });
-      const events = out === undefined ? await toStream(history.batches, write, context) : await toFile(history.batches, write, out, context);
+      const events =
+        out === undefined
+          ? await toStream(history.batches, write, context)
+          : await toFile(history.batches, write, out, context);
       const torn = history.torn();
-      if (torn !== undefined) context.err(`faultline: line ${torn.line} was cut off while it was written, and is left out\n`);
+      if (torn !== undefined)
+        context.err(`faultline: line ${torn.line} was cut off while it was written, and is left out\n`);
       if (out !== undefined) context.err(`${out}: ${events.toLocaleString('en-US')} events (from ${history.format})\n`);
       done(EXIT.valid);
     });
 }
 
-async function toStream(batches: AsyncIterable<readonly Op[]>, write: (op: Op) => string, context: CliContext): Promise<number> {
+async function toStream(
+  batches: AsyncIterable<readonly Op[]>,
+  write: (op: Op) => string,
+  context: CliContext,
+): Promise<number> {
   let events = 0;
   for await (const batch of batches) {
     if (batch.length > 0) context.out(`${batch.map(write).join('\n')}\n`);
@@ -58,7 +81,12 @@ async function toStream(batches: AsyncIterable<readonly Op[]>, write: (op: Op) =
 }
 
 /** Writes beside the file and renames, so that a file is there whole or not at all. */
-async function toFile(batches: AsyncIterable<readonly Op[]>, write: (op: Op) => string, out: string, { signal }: CliContext): Promise<number> {
+async function toFile(
+  batches: AsyncIterable<readonly Op[]>,
+  write: (op: Op) => string,
+  out: string,
+  { signal }: CliContext,
+): Promise<number> {
   const part = `${out}.part`;
   const file = orRefuse(out, () => openSync(part, 'w'));
   let events = 0;
@@ -85,6 +113,9 @@ function orRefuse<T>(out: string, attempt: () => T): T {
   try {
     return attempt();
   } catch (error) {
-    throw usageError(`${out} cannot be written: ${messageOf(error)}`, 'Give a file in a folder that is there and can be written.');
+    throw usageError(
+      `${out} cannot be written: ${messageOf(error)}`,
+      'Give a file in a folder that is there and can be written.',
+    );
   }
 }

@@ -23,14 +23,31 @@ export interface AdapterOptions {
 
 const MARKS = { ok: 'ok', failed: 'FAILED', 'not-checked': '–' } as const;
 
-/** Checks the adapter of a system with each of its workloads, and tells each finding when it is made. The exit code is 1 if a check failed. */
+/**
+ * Checks the adapter of a system with each of its workloads, and tells each finding when it is made. The exit code is 1
+ * if a check failed.
+ */
 export async function examineAdapter(asked: AdapterOptions, context: CliContext): Promise<number> {
   const { cluster = ['local'], json = false } = asked;
   const provider = lookUp('cluster', cluster[0] ?? 'local', clusters);
-  if (cluster.length !== 1 || provider.virtual !== undefined) throw usageError(`--cluster ${cluster.join(',')}: an adapter is checked on real nodes, of one cluster`, 'Take --cluster local or docker.');
-  const options = { system: asked.system, cluster: provider.name, nemesis: ['none'], ...(asked.option === undefined ? {} : { option: asked.option }) };
+  if (cluster.length !== 1 || provider.virtual !== undefined)
+    throw usageError(
+      `--cluster ${cluster.join(',')}: an adapter is checked on real nodes, of one cluster`,
+      'Take --cluster local or docker.',
+    );
+  const options = {
+    system: asked.system,
+    cluster: provider.name,
+    nemesis: ['none'],
+    ...(asked.option === undefined ? {} : { option: asked.option }),
+  };
   const count = planOf({ ...options, workload: asked.workload ?? ['all'] }, 1, 0).parts.system.workloads.length;
-  const names = new Set(Array.from({ length: count }, (_, number) => planOf({ ...options, workload: asked.workload ?? ['all'] }, 1, number).plan.workload));
+  const names = new Set(
+    Array.from(
+      { length: count },
+      (_, number) => planOf({ ...options, workload: asked.workload ?? ['all'] }, 1, number).plan.workload,
+    ),
+  );
   let failures = 0;
   for (const name of names) {
     const { system, systemOptions, workload } = planOf({ ...options, workload: [name] }, 1, 0).parts;
@@ -38,9 +55,20 @@ export async function examineAdapter(asked: AdapterOptions, context: CliContext)
     const dir = mkdtempSync(join(tmpdir(), 'faultline-doctor-'));
     // The system's program may run as another user, whose folder lies below.
     chmodSync(dir, 0o711);
-    if (!json) context.out(`${system.name}, workload ${name}, ${nodeCount === 1 ? 'one node' : `${nodeCount} nodes`} (${provider.name})\n`);
+    if (!json)
+      context.out(
+        `${system.name}, workload ${name}, ${nodeCount === 1 ? 'one node' : `${nodeCount} nodes`} (${provider.name})\n`,
+      );
     let failed = 0;
-    for await (const finding of examineSystem({ system, systemOptions, workload, provider, nodeCount, dir, signal: context.signal })) {
+    for await (const finding of examineSystem({
+      system,
+      systemOptions,
+      workload,
+      provider,
+      nodeCount,
+      dir,
+      signal: context.signal,
+    })) {
       if (finding.status === 'failed') failed++;
       context.out(json ? `${JSON.stringify(finding)}\n` : lineOf(finding, context.columns));
     }
@@ -48,12 +76,18 @@ export async function examineAdapter(asked: AdapterOptions, context: CliContext)
     if (failed === 0) rmSync(dir, { recursive: true, force: true });
     else context.err(`The data and logs of the nodes are in ${dir}\n`);
   }
-  if (!json) context.out(failures === 0 ? `Nothing is wrong with it: faultline test --system ${asked.system} puts it under faults.\n` : '');
+  if (!json)
+    context.out(
+      failures === 0 ? `Nothing is wrong with it: faultline test --system ${asked.system} puts it under faults.\n` : '',
+    );
   return failures === 0 ? EXIT.valid : EXIT.invalid;
 }
 
 function lineOf({ check, status, detail, remedy }: Finding, columns: number): string {
   const indent = ' '.repeat(22);
-  const lines = [...wrap(detail, Math.max(40, columns - indent.length)), ...(remedy === undefined ? [] : wrap(`-> ${remedy}`, Math.max(40, columns - indent.length)))];
+  const lines = [
+    ...wrap(detail, Math.max(40, columns - indent.length)),
+    ...(remedy === undefined ? [] : wrap(`-> ${remedy}`, Math.max(40, columns - indent.length))),
+  ];
   return `  ${MARKS[status].padEnd(7)} ${check.padEnd(12)}${lines.join(`\n${indent}`)}\n`;
 }

@@ -11,15 +11,44 @@ afterAll(() => rmSync(FOLDER, { recursive: true, force: true }));
 const INVALID = {
   valid: false,
   details: {
-    findings: [{ valid: false, explained: { model: 'register', message: 'read 2 is impossible.', operations: [{ id: 0, process: 1, call: 'read 2', begin: 0, end: 1, beginTime: 0, endTime: 1, outcome: 'ok' }], hidden: 0, core: [0], minimal: true, without: [] } }],
+    findings: [
+      {
+        valid: false,
+        explained: {
+          model: 'register',
+          message: 'read 2 is impossible.',
+          operations: [
+            { id: 0, process: 1, call: 'read 2', begin: 0, end: 1, beginTime: 0, endTime: 1, outcome: 'ok' },
+          ],
+          hidden: 0,
+          core: [0],
+          minimal: true,
+          without: [],
+        },
+      },
+    ],
   },
 };
 
-async function write(name: string, results: unknown, history?: string): Promise<{ readonly path: string; readonly said: string }> {
+async function write(
+  name: string,
+  results: unknown,
+  history?: string,
+): Promise<{ readonly path: string; readonly said: string }> {
   let said = '';
   const path = join(FOLDER, name);
-  const context = { err: (text: string) => { said += text; } } satisfies Partial<CliContext>;
-  await writeExplanation(path, results, { title: 'a history' }, context as unknown as CliContext, history === undefined ? undefined : { file: history, format: {} });
+  const context = {
+    err: (text: string) => {
+      said += text;
+    },
+  } satisfies Partial<CliContext>;
+  await writeExplanation(
+    path,
+    results,
+    { title: 'a history' },
+    context as unknown as CliContext,
+    history === undefined ? undefined : { file: history, format: {} },
+  );
   return { path, said };
 }
 
@@ -32,7 +61,11 @@ describe('writeExplanation', () => {
 
   it('takes times and nodes from the file that was judged', async () => {
     const history = join(FOLDER, 'history.ndjson');
-    writeFileSync(history, '{"process":1,"type":"invoke","f":"read","value":null,"time":5000000,"node":"n7"}\n{"process":1,"type":"ok","f":"read","value":2,"time":9000000,"node":"n7"}\n');
+    writeFileSync(
+      history,
+      '{"process":1,"type":"invoke","f":"read","value":null,"time":5000000,"node":"n7"}\n' +
+        '{"process":1,"type":"ok","f":"read","value":2,"time":9000000,"node":"n7"}\n',
+    );
     const { path } = await write('timed.html', INVALID, history);
     expect(readFileSync(path, 'utf8')).toContain('n7');
     expect(readFileSync(path, 'utf8')).toContain('"timed":true');

@@ -22,10 +22,23 @@ export function exploreText(explored: Explored, result: ExploreResult, width: nu
     ['states generated', count(generated)],
     ['depth', count(depth)],
     ...(result.outcome === 'complete' ? [] : [['states left', count(queue)]]),
-    ['time', `${(elapsedMs / 1000).toFixed(1)} s${elapsedMs < 1 ? '' : ` (${count(Math.round((1000 * distinct) / elapsedMs))} states a second)`}`],
-    ['fingerprints', `${count(Math.ceil(tableBytes / 2 ** 20))} MiB; odds that two states were taken for one ${collisionOdds.toExponential(1)}`],
+    [
+      'time',
+      `${(elapsedMs / 1000).toFixed(1)} s${elapsedMs < 1 ? '' : ` (${count(Math.round((1000 * distinct) / elapsedMs))} states a second)`}`,
+    ],
+    [
+      'fingerprints',
+      `${count(Math.ceil(tableBytes / 2 ** 20))} MiB; ` +
+        `odds that two states were taken for one ${collisionOdds.toExponential(1)}`,
+    ],
   ];
-  return [`${explored.model}: ${scopeText(explored)}`, ...columns(rows).map((line) => `  ${line}`), '', ...verdictLines(result, width), ''].join('\n');
+  return [
+    `${explored.model}: ${scopeText(explored)}`,
+    ...columns(rows).map((line) => `  ${line}`),
+    '',
+    ...verdictLines(result, width),
+    '',
+  ].join('\n');
 }
 
 /** The result for a program: what was explored, and the figures. */
@@ -35,21 +48,38 @@ export function exploreJson({ model, scope, bug }: Explored, result: ExploreResu
 
 /** One line for a terminal. */
 export function progressText({ distinct, generated, depth, queue, elapsedMs }: ExploreProgress): string {
-  return `depth ${depth}: ${count(distinct)} states, ${count(generated)} generated, ${count(queue)} left, ${count(Math.round((1000 * distinct) / Math.max(1, elapsedMs)))} a second`;
+  return (
+    `depth ${depth}: ${count(distinct)} states, ${count(generated)} generated, ${count(queue)} left, ` +
+    `${count(Math.round((1000 * distinct) / Math.max(1, elapsedMs)))} a second`
+  );
 }
 
 /** The models for a person, each with its options, its bugs and a command to begin with. */
 export function explorationsText(models: readonly Exploration[], width: number): string {
-  return models.map(({ name, description, numbers, switches, bugs }) => {
-    const options = [...Object.entries(numbers).map(([option, { help, defaultText }]) => [`--${kebab(option)} <n>`, `${help} (default: ${defaultText})`]), ...Object.entries(switches).map(([option, help]) => [`--${kebab(option)}`, help])];
-    const lines = [...wrap(description, width - 2), ...columns(options), ...wrap(`Bugs (--bug): ${bugs.map((bug) => bug.name).join(', ')}.`, width - 2), `faultline explore ${name}`];
-    return `${name}\n${lines.map((line) => `  ${line}\n`).join('')}`;
-  }).join('\n');
+  return models
+    .map(({ name, description, numbers, switches, bugs }) => {
+      const options = [
+        ...Object.entries(numbers).map(([option, { help, defaultText }]) => [
+          `--${kebab(option)} <n>`,
+          `${help} (default: ${defaultText})`,
+        ]),
+        ...Object.entries(switches).map(([option, help]) => [`--${kebab(option)}`, help]),
+      ];
+      const lines = [
+        ...wrap(description, width - 2),
+        ...columns(options),
+        ...wrap(`Bugs (--bug): ${bugs.map((bug) => bug.name).join(', ')}.`, width - 2),
+        `faultline explore ${name}`,
+      ];
+      return `${name}\n${lines.map((line) => `  ${line}\n`).join('')}`;
+    })
+    .join('\n');
 }
 
 function verdictLines({ outcome, limit, counterexample }: ExploreResult, width: number): readonly string[] {
   if (outcome === 'complete') return ['No violation: every state within this scope was seen.'];
-  if (counterexample === undefined) return [`Unknown: ${limit === undefined ? 'it was not finished' : LIMITS[limit]}. No violation in what was seen.`];
+  if (counterexample === undefined)
+    return [`Unknown: ${limit === undefined ? 'it was not finished' : LIMITS[limit]}. No violation in what was seen.`];
   const { violated, steps } = counterexample;
   const digits = String(steps.length).length;
   return [
@@ -69,7 +99,9 @@ function indented(lines: readonly string[], first: string): readonly string[] {
 }
 
 function scopeText({ scope, bug }: Explored): string {
-  const parts = Object.entries(scope).filter(([, value]) => value !== false).map(([name, value]) => (value === true ? kebab(name) : `${kebab(name)} ${value}`));
+  const parts = Object.entries(scope)
+    .filter(([, value]) => value !== false)
+    .map(([name, value]) => (value === true ? kebab(name) : `${kebab(name)} ${value}`));
   return [...parts, ...(bug === undefined ? [] : [`bug ${bug}`])].join(', ');
 }
 

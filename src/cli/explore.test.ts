@@ -2,7 +2,10 @@ import { Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
 import { main } from './main.js';
 
-async function run(argv: readonly string[], options: { readonly signal?: AbortSignal; readonly terminal?: boolean } = {}): Promise<{ code: number; out: string; err: string }> {
+async function run(
+  argv: readonly string[],
+  options: { readonly signal?: AbortSignal; readonly terminal?: boolean } = {},
+): Promise<{ code: number; out: string; err: string }> {
   let out = '';
   let err = '';
   const code = await main(['explore', ...argv], {
@@ -24,7 +27,9 @@ describe('faultline explore', () => {
     expect(out).toMatch(/^single-decree$/m);
     expect(out).toMatch(/--ballots <n> +number of ballots/);
     expect(out).toMatch(/Bugs \(--bug\): own-value/);
-    expect(JSON.parse((await run(['--json'])).out)).toEqual(expect.arrayContaining([expect.objectContaining({ name: 'single-decree' })]));
+    expect(JSON.parse((await run(['--json'])).out)).toEqual(
+      expect.arrayContaining([expect.objectContaining({ name: 'single-decree' })]),
+    );
   });
 
   it('exits 0 when the whole scope is right, with the figures', async () => {
@@ -46,14 +51,21 @@ describe('faultline explore', () => {
   it('gives one JSON document', async () => {
     const { code, out } = await run(['single-decree', '--q1', '1', '--own-values', '--json']);
     expect(code).toBe(1);
-    expect(JSON.parse(out)).toMatchObject({ model: 'single-decree', scope: { q1: 1, q2: 2, ownValues: true }, outcome: 'violated', counterexample: { violated: 'Agreement: both v0 and v1 are chosen' } });
+    expect(JSON.parse(out)).toMatchObject({
+      model: 'single-decree',
+      scope: { q1: 1, q2: 2, ownValues: true },
+      outcome: 'violated',
+      counterexample: { violated: 'Agreement: both v0 and v1 are chosen' },
+    });
   });
 
   it('exits 2 when a limit comes first', async () => {
     const { code, out } = await run(['single-decree', '--max-states', '100']);
     expect(code).toBe(2);
     expect(out).toMatch(/^Unknown: there are more states than --max-states allows/m);
-    expect((await run(['single-decree', '--ballots', '4', '--memory-limit', '1m'])).out).toMatch(/the memory limit came first/);
+    expect((await run(['single-decree', '--ballots', '4', '--memory-limit', '1m'])).out).toMatch(
+      /the memory limit came first/,
+    );
   });
 
   it('takes what a bug needs for its scope', async () => {

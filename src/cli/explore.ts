@@ -1,9 +1,26 @@
 import type { Command } from 'commander';
 import { parseFlags } from '../config/load.js';
-import { duration, flag, integer, optionKey, text, usageError, type OptionSpec, type OptionTable, type OptionValues } from '../config/option-spec.js';
+import {
+  duration,
+  flag,
+  integer,
+  optionKey,
+  text,
+  usageError,
+  type OptionSpec,
+  type OptionTable,
+  type OptionValues,
+} from '../config/option-spec.js';
 import { parseSize } from '../config/size.js';
 import { EXIT } from '../errors.js';
-import type { Exploration, ExplorationRun, ExploreLimits, ExploreProgress, ExploreResult, ExploreSettings } from '../explore/index.js';
+import type {
+  Exploration,
+  ExplorationRun,
+  ExploreLimits,
+  ExploreProgress,
+  ExploreResult,
+  ExploreSettings,
+} from '../explore/index.js';
 import { explorations } from '../registry.js';
 import { NS_PER_MS, realClock } from '../time/clock.js';
 import type { CliContext } from './context.js';
@@ -15,16 +32,34 @@ const DEFAULT_MEMORY_BYTES = 3 * 1024 ** 3;
 
 const OPTIONS = {
   bug: { flag: '--bug <name>', help: 'switches a bug of the model on', parse: text } satisfies OptionSpec<string>,
-  maxStates: { flag: '--max-states <n>', help: 'stops when there are more distinct states', defaultText: 'none', parse: integer(1, 2 ** 30) } satisfies OptionSpec<number>,
-  timeLimit: { flag: '--time-limit <duration>', help: 'then it stops', defaultText: 'none', parse: duration(1) } satisfies OptionSpec<number>,
-  memoryLimit: { flag: '--memory-limit <size>', help: 'then it stops', defaultText: '3g', parse: (value: string, source: string) => parseSize(source, value) } satisfies OptionSpec<number>,
+  maxStates: {
+    flag: '--max-states <n>',
+    help: 'stops when there are more distinct states',
+    defaultText: 'none',
+    parse: integer(1, 2 ** 30),
+  } satisfies OptionSpec<number>,
+  timeLimit: {
+    flag: '--time-limit <duration>',
+    help: 'then it stops',
+    defaultText: 'none',
+    parse: duration(1),
+  } satisfies OptionSpec<number>,
+  memoryLimit: {
+    flag: '--memory-limit <size>',
+    help: 'then it stops',
+    defaultText: '3g',
+    parse: (value: string, source: string) => parseSize(source, value),
+  } satisfies OptionSpec<number>,
   json: { flag: '--json', help: 'one JSON document on standard output', parse: flag } satisfies OptionSpec<boolean>,
 } as const;
 
 /** `faultline explore`: explores a model exhaustively, or lists the models. */
 export function exploreCommand(context: CliContext, done: (code: number) => void): Command {
   const scope = scopeOptions(Object.values(explorations));
-  return commandWith('explore', 'explores every state of a model within bounds, or lists the models', { ...scope, ...OPTIONS })
+  return commandWith('explore', 'explores every state of a model within bounds, or lists the models', {
+    ...scope,
+    ...OPTIONS,
+  })
     .argument('[model]', `what to explore: ${Object.keys(explorations).join(', ')}`)
     .action(async (name: string | undefined, flags: Record<string, unknown>) => {
       const options = parseFlags(OPTIONS, flags);
@@ -45,8 +80,22 @@ export function exploreCommand(context: CliContext, done: (code: number) => void
 /** An option for every name that a model declares, a model's switches without value. */
 function scopeOptions(models: readonly Exploration[]): OptionTable {
   const kebab = (name: string): string => name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
-  const numbers = models.flatMap(({ name: model, numbers }) => Object.entries(numbers).map(([name, spec]) => ({ name, text: `${model}: ${spec.help} (default: ${spec.defaultText})`, flag: `--${kebab(name)} <n>`, parse: integer(0) })));
-  const switches = models.flatMap(({ name: model, switches }) => Object.entries(switches).map(([name, help]) => ({ name, text: `${model}: ${help}`, flag: `--${kebab(name)}`, parse: flag })));
+  const numbers = models.flatMap(({ name: model, numbers }) =>
+    Object.entries(numbers).map(([name, spec]) => ({
+      name,
+      text: `${model}: ${spec.help} (default: ${spec.defaultText})`,
+      flag: `--${kebab(name)} <n>`,
+      parse: integer(0),
+    })),
+  );
+  const switches = models.flatMap(({ name: model, switches }) =>
+    Object.entries(switches).map(([name, help]) => ({
+      name,
+      text: `${model}: ${help}`,
+      flag: `--${kebab(name)}`,
+      parse: flag,
+    })),
+  );
   const table: Record<string, OptionSpec<unknown>> = {};
   for (const { name, text: help, flag: spelling, parse } of [...numbers, ...switches]) {
     const known = table[name];
@@ -55,45 +104,83 @@ function scopeOptions(models: readonly Exploration[]): OptionTable {
   return table;
 }
 
-function settingsOf(model: Exploration, scope: OptionTable, flags: Readonly<Record<string, unknown>>, bug: string | undefined): ExploreSettings {
+function settingsOf(
+  model: Exploration,
+  scope: OptionTable,
+  flags: Readonly<Record<string, unknown>>,
+  bug: string | undefined,
+): ExploreSettings {
   const values = parseFlags(scope, flags);
   const numbers: Record<string, number> = {};
   const switches = new Set<string>();
   for (const [name, value] of Object.entries(values)) {
     if (value === undefined || value === false) continue;
     const spelling = (scope[name]?.flag ?? name).split(' ')[0] ?? name;
-    if (typeof value === 'number' && Object.hasOwn(model.numbers, name)) numbers[name] = bounded(model, name, spelling, value);
+    if (typeof value === 'number' && Object.hasOwn(model.numbers, name))
+      numbers[name] = bounded(model, name, spelling, value);
     else if (value === true && Object.hasOwn(model.switches, name)) switches.add(name);
-    else throw usageError(`${spelling}: the model ${model.name} has no such option`, `It has: ${optionsOf(model, scope).join(', ')}.`);
+    else
+      throw usageError(
+        `${spelling}: the model ${model.name} has no such option`,
+        `It has: ${optionsOf(model, scope).join(', ')}.`,
+      );
   }
-  if (bug !== undefined) lookUp(`bug of ${model.name}`, bug, Object.fromEntries(model.bugs.map((known) => [known.name, known])));
+  if (bug !== undefined)
+    lookUp(`bug of ${model.name}`, bug, Object.fromEntries(model.bugs.map((known) => [known.name, known])));
   return { numbers, switches, ...(bug === undefined ? {} : { bug }) };
 }
 
 function bounded(model: Exploration, name: string, spelling: string, value: number): number {
   const { min, max } = model.numbers[name] ?? { min: 0, max: Infinity };
-  if (value < min || value > max) throw usageError(`${spelling}: ${value} is not from ${min} to ${max}`, `It is the ${model.numbers[name]?.help ?? name} of the model ${model.name}.`);
+  if (value < min || value > max)
+    throw usageError(
+      `${spelling}: ${value} is not from ${min} to ${max}`,
+      `It is the ${model.numbers[name]?.help ?? name} of the model ${model.name}.`,
+    );
   return value;
 }
 
 function optionsOf(model: Exploration, scope: OptionTable): readonly string[] {
-  return Object.values(scope).filter((spec) => [...Object.keys(model.numbers), ...Object.keys(model.switches)].includes(optionKey(spec))).map((spec) => spec.flag.split(' ')[0] ?? spec.flag);
+  return Object.values(scope)
+    .filter((spec) => [...Object.keys(model.numbers), ...Object.keys(model.switches)].includes(optionKey(spec)))
+    .map((spec) => spec.flag.split(' ')[0] ?? spec.flag);
 }
 
 function listModels(json: boolean, context: CliContext): number {
   const models = Object.values(explorations);
-  context.out(json ? `${JSON.stringify(models.map(({ name, description, numbers, switches, bugs }) => ({ name, description, numbers, switches, bugs })), null, 2)}\n` : explorationsText(models, context.columns));
+  context.out(
+    json
+      ? `${JSON.stringify(
+          models.map(({ name, description, numbers, switches, bugs }) => ({
+            name,
+            description,
+            numbers,
+            switches,
+            bugs,
+          })),
+          null,
+          2,
+        )}\n`
+      : explorationsText(models, context.columns),
+  );
   return EXIT.valid;
 }
 
 function limitsOf({ maxStates, timeLimit, memoryLimit }: OptionValues<typeof OPTIONS>): ExploreLimits {
-  return { memoryBytes: memoryLimit ?? DEFAULT_MEMORY_BYTES, ...(maxStates === undefined ? {} : { maxStates }), ...(timeLimit === undefined ? {} : { timeMs: timeLimit }) };
+  return {
+    memoryBytes: memoryLimit ?? DEFAULT_MEMORY_BYTES,
+    ...(maxStates === undefined ? {} : { maxStates }),
+    ...(timeLimit === undefined ? {} : { timeMs: timeLimit }),
+  };
 }
 
 /** Runs it, with a pause now and then for signals, and for a terminal that is told how far it is. */
 async function carryOut(run: ExplorationRun, limits: ExploreLimits, context: CliContext): Promise<ExploreResult> {
   const clock = realClock();
-  const exploration = run.run(limits, { now: () => clock.now() / NS_PER_MS, memoryBytes: () => process.memoryUsage.rss() });
+  const exploration = run.run(limits, {
+    now: () => clock.now() / NS_PER_MS,
+    memoryBytes: () => process.memoryUsage.rss(),
+  });
   const show = progressOn(context);
   for (;;) {
     const turn = exploration.next();

@@ -2,7 +2,9 @@ import { formatDuration } from '../config/duration.js';
 import { leastLoadMs, LONGEST_FAULT } from '../runner/limits.js';
 import type { StoredPlan } from '../store/schema.js';
 
-/** The length of the faults and of the load phase, for the first line of a run; empty if faults have the usual length. */
+/**
+ * The length of the faults and of the load phase, for the first line of a run; empty if faults have the usual length.
+ */
 export function faultLengthText({ faultLengthMs, timeMs }: StoredPlan): string {
   if (faultLengthMs === undefined) return '';
   const most = formatDuration(faultLengthMs * LONGEST_FAULT);

@@ -4,9 +4,18 @@ import { models } from '../registry.js';
 import { lookUp } from '../judge/suggest.js';
 
 /** How a history file is to be read: what `check` and `convert` share. */
-export const formatOption: OptionSpec<string> = { flag: '--format <name>', help: `of the file: ${FORMATS.join(', ')}`, defaultText: 'told by its beginning', parse: text };
+export const formatOption: OptionSpec<string> = {
+  flag: '--format <name>',
+  help: `of the file: ${FORMATS.join(', ')}`,
+  defaultText: 'told by its beginning',
+  parse: text,
+};
 
-export const keyedOption: OptionSpec<boolean> = { flag: '--keyed', help: 'values are [key value] tuples, as jepsen.independent writes them', parse: flag };
+export const keyedOption: OptionSpec<boolean> = {
+  flag: '--keyed',
+  help: 'values are [key value] tuples, as jepsen.independent writes them',
+  parse: flag,
+};
 
 const OPERATIONS: ReadonlySet<string> = new Set(
   Object.values(models).flatMap(({ operations }) => Object.keys(operations)),

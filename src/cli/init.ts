@@ -11,14 +11,35 @@ import { packageFolder } from './package-folder.js';
 
 /** What is written, from which example, and what comes next. */
 const FILES = {
-  suite: { from: 'faultline.suite.yaml', to: 'faultline.suite.yaml', next: 'faultline test --suite faultline.suite.yaml --dry-run   shows what it does; without --dry-run it does it.\nfaultline init github (or gitlab)                       makes it a nightly job.' },
-  github: { from: 'github-nightly.yml', to: '.github/workflows/faultline.yml', next: 'Commit it with faultline.suite.yaml; it runs every night, and on demand under Actions.' },
-  gitlab: { from: 'gitlab-nightly.yml', to: '.gitlab/faultline.yml', next: "Add  include: '.gitlab/faultline.yml'  to .gitlab-ci.yml, commit both with faultline.suite.yaml, and add a schedule under Build > Pipeline schedules." },
+  suite: {
+    from: 'faultline.suite.yaml',
+    to: 'faultline.suite.yaml',
+    next:
+      'faultline test --suite faultline.suite.yaml --dry-run   shows what it does; without --dry-run it does it.\n' +
+      'faultline init github (or gitlab)                       makes it a nightly job.',
+  },
+  github: {
+    from: 'github-nightly.yml',
+    to: '.github/workflows/faultline.yml',
+    next: 'Commit it with faultline.suite.yaml; it runs every night, and on demand under Actions.',
+  },
+  gitlab: {
+    from: 'gitlab-nightly.yml',
+    to: '.gitlab/faultline.yml',
+    next:
+      "Add  include: '.gitlab/faultline.yml'  to .gitlab-ci.yml, commit both with faultline.suite.yaml, " +
+      'and add a schedule under Build > Pipeline schedules.',
+  },
 } as const;
 
 /** `faultline init`: writes a suite file, or the job that carries it out every night. Never replaces a file. */
 export function initCommand(context: CliContext, done: (code: number) => void): Command {
-  return commandWith('init', 'writes a suite file with comments (faultline.suite.yaml), the nightly job for it (init github, init gitlab), or a project that tests your own database (init adapter NAME)', {})
+  return commandWith(
+    'init',
+    'writes a suite file with comments (faultline.suite.yaml), the nightly job for it (init github, init gitlab), ' +
+      'or a project that tests your own database (init adapter NAME)',
+    {},
+  )
     .argument('[what]', `${Object.keys(FILES).join(', ')}, adapter`, 'suite')
     .argument('[name]', 'with adapter: the name of your database')
     .action((what: string, name: string | undefined) => {
@@ -31,7 +52,8 @@ export function initCommand(context: CliContext, done: (code: number) => void): 
       const { from, to, next } = lookUp<(typeof FILES)[keyof typeof FILES]>('file to write', what, FILES);
       writeNew(to, readFileSync(join(packageFolder(), 'examples/ci', from), 'utf8'));
       context.err(`${to} is written.\n${next}\n`);
-      if (what !== 'suite' && !existsSync(FILES.suite.to)) context.err(`There is no ${FILES.suite.to} yet: faultline init writes one.\n`);
+      if (what !== 'suite' && !existsSync(FILES.suite.to))
+        context.err(`There is no ${FILES.suite.to} yet: faultline init writes one.\n`);
       done(EXIT.valid);
     });
 }
@@ -41,7 +63,8 @@ function writeNew(path: string, text: string): void {
     mkdirSync(dirname(path), { recursive: true });
     writeFileSync(path, text, { flag: 'wx' });
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'EEXIST') throw usageError(`${path} is there already, and is left as it is`, 'Move it away to have a new one.');
+    if ((error as NodeJS.ErrnoException).code === 'EEXIST')
+      throw usageError(`${path} is there already, and is left as it is`, 'Move it away to have a new one.');
     throw usageError(`${path} cannot be written: ${messageOf(error)}`, 'Run this in a folder that can be written.');
   }
 }

@@ -10,7 +10,12 @@ import { commandWith } from './options.js';
 import { columns } from './text.js';
 
 const OPTIONS = {
-  results: { flag: '--results <dir>', help: 'folder of stored runs', defaultText: 'results', parse: text } satisfies OptionSpec<string>,
+  results: {
+    flag: '--results <dir>',
+    help: 'folder of stored runs',
+    defaultText: 'results',
+    parse: text,
+  } satisfies OptionSpec<string>,
   json: { flag: '--json', help: 'one JSON object a run on standard output', parse: flag } satisfies OptionSpec<boolean>,
 } as const;
 
@@ -22,9 +27,22 @@ export function listCommand(context: CliContext, done: (code: number) => void): 
     const { rows, damaged } = storedRuns(root);
     const path = ({ dir }: { readonly dir: string }): string => resolve(root, dir);
     for (const run of damaged) context.err(`faultline: ${run.message}\n`);
-    if (options.json === true) for (const row of rows) context.out(`${JSON.stringify({ ...row, verdict: verdictWord(row), dir: path(row) })}\n`);
+    if (options.json === true)
+      for (const row of rows) context.out(`${JSON.stringify({ ...row, verdict: verdictWord(row), dir: path(row) })}\n`);
     else if (rows.length === 0) context.out('No stored runs.\n');
-    else for (const line of columns([['VERDICT', 'SEED', 'WORKLOAD', 'NEMESES', 'BUGS', 'FOLDER'], ...rows.map((row) => [verdictWord(row), String(row.seed), row.workload, row.nemeses.join(',') || 'none', row.bugs.join(',') || '-', path(row)])])) context.out(`${line}\n`);
+    else
+      for (const line of columns([
+        ['VERDICT', 'SEED', 'WORKLOAD', 'NEMESES', 'BUGS', 'FOLDER'],
+        ...rows.map((row) => [
+          verdictWord(row),
+          String(row.seed),
+          row.workload,
+          row.nemeses.join(',') || 'none',
+          row.bugs.join(',') || '-',
+          path(row),
+        ]),
+      ]))
+        context.out(`${line}\n`);
     done(EXIT.valid);
   });
 }

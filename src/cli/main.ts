@@ -30,7 +30,9 @@ Start with: faultline test          then look at: results/latest/report.html`;
 export async function main(argv: readonly string[], context: CliContext): Promise<number> {
   let exitCode: number = EXIT.valid;
   const program = new Command('faultline')
-    .description('Finds consistency bugs in distributed systems: concurrent clients, injected faults, a judged history.')
+    .description(
+      'Finds consistency bugs in distributed systems: concurrent clients, injected faults, a judged history.',
+    )
     .version(version(), '-V, --version')
     .showSuggestionAfterError()
     .exitOverride()
@@ -39,8 +41,31 @@ export async function main(argv: readonly string[], context: CliContext): Promis
   const done = (code: number): void => {
     exitCode = code;
   };
-  for (const make of [testCommand, planCommand, checkCommand, replayCommand, shrinkCommand, mutantsCommand, exploreCommand, convertCommand, bugsCommand, listCommand, serveCommand, doctorCommand, imageCommand, cleanCommand, initCommand, schemaCommand, referenceCommand]) {
-    program.addCommand(make(context, done).exitOverride().configureOutput({ writeOut: (text) => context.out(text), writeErr: (text) => context.err(text) }).showSuggestionAfterError());
+  for (const make of [
+    testCommand,
+    planCommand,
+    checkCommand,
+    replayCommand,
+    shrinkCommand,
+    mutantsCommand,
+    exploreCommand,
+    convertCommand,
+    bugsCommand,
+    listCommand,
+    serveCommand,
+    doctorCommand,
+    imageCommand,
+    cleanCommand,
+    initCommand,
+    schemaCommand,
+    referenceCommand,
+  ]) {
+    program.addCommand(
+      make(context, done)
+        .exitOverride()
+        .configureOutput({ writeOut: (text) => context.out(text), writeErr: (text) => context.err(text) })
+        .showSuggestionAfterError(),
+    );
   }
   try {
     if (argv.length === 0) {

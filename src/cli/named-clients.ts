@@ -7,8 +7,8 @@ import type { CliContext } from './context.js';
 const MAX_LISTED = 20;
 
 /**
- * Warns about named processes whose events are not judged, and lists the numbers that the verdict uses for named clients.
- * Returns the verdict: unknown instead of valid if events of a client were left out.
+ * Warns about named processes whose events are not judged, and lists the numbers that the verdict uses for named
+ * clients. Returns the verdict: unknown instead of valid if events of a client were left out.
  */
 export function tellNamed(
   result: CheckResult,

@@ -9,11 +9,19 @@ const TAKES_PLUGINS = ['check', 'replay', 'shrink', 'doctor', 'bugs', 'reference
 export function commandWith(name: string, description: string, table: OptionTable): Command {
   const command = new Command(name).description(description);
   // Read before the command is: see plugins.ts.
-  if (!Object.hasOwn(table, 'plugin') && TAKES_PLUGINS.includes(name)) command.option('--plugin <path|package>', 'loads what a plug-in brings; repeatable', (value: string, previous: string | undefined) => (previous === undefined ? value : `${previous},${value}`));
+  if (!Object.hasOwn(table, 'plugin') && TAKES_PLUGINS.includes(name))
+    command.option(
+      '--plugin <path|package>',
+      'loads what a plug-in brings; repeatable',
+      (value: string, previous: string | undefined) => (previous === undefined ? value : `${previous},${value}`),
+    );
   for (const spec of Object.values(table)) {
     const suffix = spec.defaultText === undefined ? '' : ` (default: ${spec.defaultText})`;
     const option = new Option(spec.flag, `${spec.help}${suffix}`);
-    if (spec.repeatable === true) option.argParser((value: string, previous: string | undefined) => (previous === undefined ? value : `${previous},${value}`));
+    if (spec.repeatable === true)
+      option.argParser((value: string, previous: string | undefined) =>
+        previous === undefined ? value : `${previous},${value}`,
+      );
     command.addOption(option);
   }
   return command;
@@ -21,6 +29,12 @@ export function commandWith(name: string, description: string, table: OptionTabl
 
 /** The FAULTLINE_ variables that no option reads: most likely a misspelling. */
 export function unknownVariables(table: OptionTable, context: CliContext): readonly string[] {
-  const known = new Set([...Object.values(table).map(optionVariable), 'FAULTLINE_DEBUG', 'FAULTLINE_RUN', 'FAULTLINE_NODE', 'FAULTLINE_CONTROLLER']);
+  const known = new Set([
+    ...Object.values(table).map(optionVariable),
+    'FAULTLINE_DEBUG',
+    'FAULTLINE_RUN',
+    'FAULTLINE_NODE',
+    'FAULTLINE_CONTROLLER',
+  ]);
   return Object.keys(context.environment).filter((name) => name.startsWith('FAULTLINE_') && !known.has(name));
 }

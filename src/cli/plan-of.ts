@@ -31,26 +31,47 @@ export interface PlannedRun {
   readonly parts: TestParts;
 }
 
-/** Makes the plan of the run with the given number, from 0: it has its own seed, and the workloads take turns. With `host`, `all` nemeses are those that it can make, and any other is refused. Throws FaultlineError (usage) that names the option. */
-export function planOf(options: Partial<TestOptions>, firstSeed: number, number: number, host?: HostReport): PlannedRun {
+/**
+ * Makes the plan of the run with the given number, from 0: it has its own seed, and the workloads take turns. With
+ * `host`, `all` nemeses are those that it can make, and any other is refused. Throws FaultlineError (usage) that names
+ * the option.
+ */
+export function planOf(
+  options: Partial<TestOptions>,
+  firstSeed: number,
+  number: number,
+  host?: HostReport,
+): PlannedRun {
   const system = lookUp('system', options.system ?? 'paxos', systems);
   const provider = lookUp('cluster', options.cluster ?? 'local', clusters);
-  if (options.image !== undefined && provider.containers !== true) throw usageError(`--image: the cluster ${provider.name} does not run images`, 'Take --cluster docker.');
+  if (options.image !== undefined && provider.containers !== true)
+    throw usageError(`--image: the cluster ${provider.name} does not run images`, 'Take --cluster docker.');
   const access = accessOf(options);
-  if (provider.hosts !== true && access !== undefined) throw usageError(`--hosts: the cluster ${provider.name} makes its own nodes`, 'Take --cluster ssh.');
-  if (provider.hosts === true && access === undefined) throw usageError(`--cluster ${provider.name}: it needs hosts`, 'Name them: --hosts user@h1,user@h2,user@h3, or a file with one a line.');
+  if (provider.hosts !== true && access !== undefined)
+    throw usageError(`--hosts: the cluster ${provider.name} makes its own nodes`, 'Take --cluster ssh.');
+  if (provider.hosts === true && access === undefined)
+    throw usageError(
+      `--cluster ${provider.name}: it needs hosts`,
+      'Name them: --hosts user@h1,user@h2,user@h3, or a file with one a line.',
+    );
   const nodes = nodeCountOf(options, system.nodes);
   const names = chosen('workload', options.workload ?? system.workloads.slice(0, 1), system.workloads);
   const workload = lookUp('workload', names[number % names.length] ?? '', workloads);
   refuseUnknownOperations(system, workload);
   const settled = settledNodes(options, provider, system);
-  const able = Object.fromEntries(Object.entries(nemeses).filter(([, nemesis]) => tooFew(nemesis, settled) === undefined && (host === undefined || obstacles(nemesis, host, system).length === 0)));
+  const able = Object.fromEntries(
+    Object.entries(nemeses).filter(
+      ([, nemesis]) =>
+        tooFew(nemesis, settled) === undefined && (host === undefined || obstacles(nemesis, host, system).length === 0),
+    ),
+  );
   const asked = askedFaults(options.nemesis ?? ['all'], nemeses);
   const nemesisNames = chosen('nemesis', asked.names, Object.keys(nemeses), Object.keys(able));
   for (const name of nemesisNames.filter((each) => !Object.hasOwn(able, each))) {
     const nemesis = lookUp<Nemesis>('nemesis', name, nemeses);
     const few = tooFew(nemesis, settled);
-    if (few !== undefined) throw usageError(`--nemesis ${name}: ${few}`, `Give --nodes ${leastNodes(nemesis)} or more, or leave it out.`);
+    if (few !== undefined)
+      throw usageError(`--nemesis ${name}: ${few}`, `Give --nodes ${leastNodes(nemesis)} or more, or leave it out.`);
     if (host !== undefined) throw unable(nemesis, host, system);
   }
   refuseKinds(asked.kinds, nemeses, system, settled, host);
@@ -58,17 +79,28 @@ export function planOf(options: Partial<TestOptions>, firstSeed: number, number:
   const known = Object.fromEntries((system.bugs ?? []).map((bug) => [bug.name, bug]));
   for (const bug of bugs) lookUp(`bug of ${system.name}`, bug, known);
   const settings = bugs.map((bug) => known[bug]?.setting ?? {});
-  const systemOptions = { ...Object.assign({}, ...settings) as object, ...options.option, ...(bugs.length === 0 ? {} : { bugs }) };
+  const systemOptions = {
+    ...(Object.assign({}, ...settings) as object),
+    ...options.option,
+    ...(bugs.length === 0 ? {} : { bugs }),
+  };
   const parsed = system.options.safeParse(systemOptions);
   if (!parsed.success) {
     const issue = parsed.error.issues[0];
     const unknown = issue?.code === 'unrecognized_keys' ? issue.keys[0] : undefined;
-    const told = unknown === undefined ? `${issue?.path.join('.') ?? ''}: ${issue?.message ?? messageOf(parsed.error)}` : `${unknown}: ${system.name} has no such option.${guess(unknown, Object.keys((system.options as { readonly shape?: object }).shape ?? {}))}`;
+    const told =
+      unknown === undefined
+        ? `${issue?.path.join('.') ?? ''}: ${issue?.message ?? messageOf(parsed.error)}`
+        : `${unknown}: ${system.name} has no such option.${guess(unknown, Object.keys((system.options as { readonly shape?: object }).shape ?? {}))}`;
     throw usageError(`-o ${told}`, `faultline reference lists the options of ${system.name}.`);
   }
   const promise = system.promise?.(parsed.data);
   const judges = promisedCheckers(workload, promise);
-  if (options.failFast === true && !judges.some((judge) => judge.monitor !== undefined)) throw usageError(`--fail-fast: nothing watches for violations of ${promise === undefined ? 'what this workload promises' : `${promise} consistency`} during a run`, 'Leave it out: the history is judged at the end.');
+  if (options.failFast === true && !judges.some((judge) => judge.monitor !== undefined))
+    throw usageError(
+      `--fail-fast: nothing watches for violations of ${promise === undefined ? 'what this workload promises' : `${promise} consistency`} during a run`,
+      'Leave it out: the history is judged at the end.',
+    );
   refuseMatter(options.about, provider, system);
   const concurrency = options.concurrency ?? { count: 2, perNode: true };
   const seed = (firstSeed + number) % 2 ** 32;
@@ -99,12 +131,28 @@ export function planOf(options: Partial<TestOptions>, firstSeed: number, number:
     keepData: options.keepData === true,
     ...(options.failFast === true ? { failFast: true } : {}),
     ...(promise === undefined ? {} : { promise }),
-    ...(Object.keys(asked.kinds).length === 0 ? {} : { paces: Object.fromEntries(Object.entries(asked.kinds).map(([name, kinds]) => [name, { quiet: 1, length: 1, kinds: [...kinds] }])) }),
+    ...(Object.keys(asked.kinds).length === 0
+      ? {}
+      : {
+          paces: Object.fromEntries(
+            Object.entries(asked.kinds).map(([name, kinds]) => [name, { quiet: 1, length: 1, kinds: [...kinds] }]),
+          ),
+        }),
     command: '',
   };
-  const parts: TestParts = { system, systemOptions: parsed.data, provider, workload, nemeses: nemesisNames.map((name) => lookUp<Nemesis>('nemesis', name, nemeses)) };
+  const parts: TestParts = {
+    system,
+    systemOptions: parsed.data,
+    provider,
+    workload,
+    nemeses: nemesisNames.map((name) => lookUp<Nemesis>('nemesis', name, nemeses)),
+  };
   if (provider.virtual === undefined) return { plan: { ...plan, command: commandOf(plan) }, parts };
-  if (system.simulate === undefined) throw usageError(`--cluster ${provider.name}: ${system.name} does not run in a simulation`, 'Take --cluster local or docker.');
+  if (system.simulate === undefined)
+    throw usageError(
+      `--cluster ${provider.name}: ${system.name} does not run in a simulation`,
+      'Take --cluster local or docker.',
+    );
   const drawn = swarm(plan, parts, pinnedBy(options));
   // A command repeats the choices that were made for the user; the seed repeats the others.
   return { plan: { ...drawn, command: virtualCommandOf(plan, options) }, parts: partsOf(drawn) };
@@ -112,16 +160,32 @@ export function planOf(options: Partial<TestOptions>, firstSeed: number, number:
 
 /** A client that does not know an operation shows nothing of it. Throws FaultlineError (usage). */
 function refuseUnknownOperations({ name, client }: System, workload: Workload): void {
-  const missing = Object.keys(workload.operations).filter((f) => client.operations?.includes(f) === false && workload.optional?.includes(f) !== true);
-  if (missing.length > 0) throw usageError(`--workload ${workload.name}: the client of ${name} does not know ${missing.map((f) => `${f} (${workload.operations[f]})`).join(', ')}; it knows ${client.operations?.join(', ')}`, `Add it to the operations of its client, or take ${workload.name} out of the workloads of ${name}.`);
+  const missing = Object.keys(workload.operations).filter(
+    (f) => client.operations?.includes(f) === false && workload.optional?.includes(f) !== true,
+  );
+  if (missing.length > 0)
+    throw usageError(
+      `--workload ${workload.name}: ` +
+        `the client of ${name} does not know ${missing.map((f) => `${f} (${workload.operations[f]})`).join(', ')}; ` +
+        `it knows ${client.operations?.join(', ')}`,
+      `Add it to the operations of its client, or take ${workload.name} out of the workloads of ${name}.`,
+    );
 }
 
-/** Only runs that are drawn from their seeds are about something, and not every system has everything. Throws FaultlineError (usage). */
+/**
+ * Only runs that are drawn from their seeds are about something, and not every system has everything. Throws
+ * FaultlineError (usage).
+ */
 function refuseMatter(about: TestOptions['about'], provider: ClusterProvider, { name, simulate }: System): void {
   if (about === undefined) return;
-  if (provider.virtual === undefined) throw usageError(`--about ${about}: only runs in virtual time are about something`, 'Give --cluster sim, or choose the faults by --nemesis.');
+  if (provider.virtual === undefined)
+    throw usageError(
+      `--about ${about}: only runs in virtual time are about something`,
+      'Give --cluster sim, or choose the faults by --nemesis.',
+    );
   const { matters = RUN_MATTERS } = simulate ?? {};
-  if (!matters.includes(about)) throw usageError(`--about ${about}: there is no such matter with ${name}`, `Known are: ${matters.join(', ')}.`);
+  if (!matters.includes(about))
+    throw usageError(`--about ${about}: there is no such matter with ${name}`, `Known are: ${matters.join(', ')}.`);
 }
 
 /** What the user has chosen, so it is not drawn. The length of the faults determines that of the load phase. */
@@ -149,7 +213,9 @@ function virtualCommandOf(plan: StoredPlan, options: Partial<TestOptions>): stri
     ...(time ? [`--time ${plan.timeMs}ms`] : []),
     ...faultLengthWords(plan),
     ...(rate ? [`--rate ${plan.rate}`] : []),
-    ...(options.concurrency === undefined ? [] : [`--concurrency ${options.concurrency.count}${options.concurrency.perNode ? 'n' : ''}`]),
+    ...(options.concurrency === undefined
+      ? []
+      : [`--concurrency ${options.concurrency.count}${options.concurrency.perNode ? 'n' : ''}`]),
     ...(options.callTimeout === undefined ? [] : [`--call-timeout ${plan.callTimeoutMs}ms`]),
     ...(options.livenessBound === undefined ? [] : [`--liveness-bound ${plan.livenessBoundMs}ms`]),
     ...(plan.failFast === true ? ['--fail-fast'] : []),
@@ -179,7 +245,12 @@ function chosen(what: string, names: readonly string[], all: readonly string[], 
 function accessWords(access: StoredPlan['access']): readonly string[] {
   if (access === undefined) return [];
   const { hosts, key, jump, knownHosts } = access;
-  const named = [['--hosts', hosts.join(',')], ['--ssh-key', key], ['--ssh-jump', jump], ['--ssh-known-hosts', knownHosts]] as const;
+  const named = [
+    ['--hosts', hosts.join(',')],
+    ['--ssh-key', key],
+    ['--ssh-jump', jump],
+    ['--ssh-known-hosts', knownHosts],
+  ] as const;
   return named.flatMap(([flag, value]) => (value === undefined ? [] : [`${flag} ${shellWord(value)}`]));
 }
 
@@ -189,8 +260,10 @@ function commandOf(plan: StoredPlan): string {
   const words = [
     'faultline test',
     ...(plan.plugins ?? []).map((name) => `--plugin ${shellWord(name)}`),
-    `--seed ${plan.seed} --system ${plan.system} --cluster ${plan.cluster} --nodes ${plan.nodes} --workload ${plan.workload}`,
-    `--nemesis ${faultNames(plan).join(',') || 'none'} --time ${plan.timeMs}ms --concurrency ${plan.concurrency} --rate ${plan.rate}`,
+    `--seed ${plan.seed} --system ${plan.system} --cluster ${plan.cluster} --nodes ${plan.nodes} ` +
+      `--workload ${plan.workload}`,
+    `--nemesis ${faultNames(plan).join(',') || 'none'} --time ${plan.timeMs}ms --concurrency ` +
+      `${plan.concurrency} --rate ${plan.rate}`,
     `--call-timeout ${plan.callTimeoutMs}ms --liveness-bound ${plan.livenessBoundMs}ms`,
     ...faultLengthWords(plan),
     ...(plan.failFast === true ? ['--fail-fast'] : []),

@@ -4,9 +4,10 @@ import { main } from './main.js';
 import { unhandledError } from './unhandled.js';
 
 /**
- * The command as a process: signals, streams, exit code. Of a command that asks for `signal` the first SIGINT or SIGTERM ends the run in order (faults healed,
- * history closed, nothing left running), the second the process at once, its nodes with it. Any other command has nothing to put in order: it dies of the first,
- * also in the middle of a long computation. An error that nobody handled ends it in the same way, with the exit code of a crash.
+ * The command as a process: signals, streams, exit code. Of a command that asks for `signal` the first SIGINT or
+ * SIGTERM ends the run in order (faults healed, history closed, nothing left running), the second the process at once,
+ * its nodes with it. Any other command has nothing to put in order: it dies of the first, also in the middle of a long
+ * computation. An error that nobody handled ends it in the same way, with the exit code of a crash.
  */
 export async function runProcess(): Promise<void> {
   const abort = new AbortController();
@@ -25,7 +26,10 @@ export async function runProcess(): Promise<void> {
     if (crashed) return;
     crashed = true;
     const unhandled = unhandledError(error);
-    process.stderr.write(`\nfaultline: ${unhandled.message}\n  ${unhandled.hint}\n${process.env['FAULTLINE_DEBUG'] === '1' ? `${error.stack}\n` : ''}`);
+    process.stderr.write(
+      `\nfaultline: ${unhandled.message}\n  ${unhandled.hint}\n` +
+        `${process.env['FAULTLINE_DEBUG'] === '1' ? `${error.stack}\n` : ''}`,
+    );
     if (!listening) process.exit(EXIT.crash);
     abort.abort(unhandled);
   });
@@ -42,7 +46,10 @@ export async function runProcess(): Promise<void> {
   }
   const context: CliContext = {
     out: (text) => void process.stdout.write(text),
-    drained: () => (process.stdout.writableNeedDrain && !process.stdout.destroyed ? new Promise((resolve) => void process.stdout.once('drain', resolve).once('close', resolve)) : Promise.resolve()),
+    drained: () =>
+      process.stdout.writableNeedDrain && !process.stdout.destroyed
+        ? new Promise((resolve) => void process.stdout.once('drain', resolve).once('close', resolve))
+        : Promise.resolve(),
     err: (text) => void process.stderr.write(text),
     environment: process.env,
     get signal() {

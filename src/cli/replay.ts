@@ -21,29 +21,55 @@ function option<T>(spec: OptionSpec<T>): OptionSpec<T> {
 }
 
 const OPTIONS = {
-  times: option({ flag: '--times <n>', help: 'of a run on real nodes: how often its faults are repeated, until one fails as it did', defaultText: '1', parse: integer(1, 1000) }),
+  times: option({
+    flag: '--times <n>',
+    help: 'of a run on real nodes: how often its faults are repeated, until one fails as it did',
+    defaultText: '1',
+    parse: integer(1, 1000),
+  }),
   results: option({ flag: '--results <dir>', help: 'folder of stored runs', defaultText: 'results', parse: text }),
   json: option({ flag: '--json', help: 'one JSON document a run on standard output', parse: flag }),
 } as const;
 
-/** `faultline replay`: does a stored run again. In virtual time it gives the same history to the byte; on real nodes the same faults come at the same times. */
+/**
+ * `faultline replay`: does a stored run again. In virtual time it gives the same history to the byte; on real nodes the
+ * same faults come at the same times.
+ */
 export function replayCommand(context: CliContext, done: (code: number) => void): Command {
-  return commandWith('replay', 'does a stored run again: to the byte in virtual time, its faults at their times on real nodes', OPTIONS)
+  return commandWith(
+    'replay',
+    'does a stored run again: to the byte in virtual time, its faults at their times on real nodes',
+    OPTIONS,
+  )
     .argument('<run>', 'a folder below results/ (results/latest)')
     .action(async (path: string, flags: Record<string, unknown>) => {
       const options = parseFlags(OPTIONS, flags);
       const folder = RunFolder.open(path);
       const plan = folder.plan();
       await usePlugins(plan.plugins ?? []);
-      done(await (clusters[plan.cluster]?.virtual !== undefined ? replayVirtual(folder, plan, options, context) : replayLive(folder, plan, options, context)));
+      done(
+        await (clusters[plan.cluster]?.virtual !== undefined
+          ? replayVirtual(folder, plan, options, context)
+          : replayLive(folder, plan, options, context)),
+      );
     });
 }
 
 type ReplayOptions = OptionValues<typeof OPTIONS>;
 
 /** The same plan, and then a look at whether it was the same run. */
-async function replayVirtual(folder: RunFolder, plan: StoredPlan, options: ReplayOptions, context: CliContext): Promise<number> {
-  const again = await performRun({ plan: { ...plan, origin: plan.origin ?? folder.dir }, parts: partsOf(plan) }, options.results ?? 'results', ['replay', folder.dir], context);
+async function replayVirtual(
+  folder: RunFolder,
+  plan: StoredPlan,
+  options: ReplayOptions,
+  context: CliContext,
+): Promise<number> {
+  const again = await performRun(
+    { plan: { ...plan, origin: plan.origin ?? folder.dir }, parts: partsOf(plan) },
+    options.results ?? 'results',
+    ['replay', folder.dir],
+    context,
+  );
   const events = (run: RunFolder): string => withoutFormat(readFileSync(run.path(FILES.history), 'utf8'));
   const difference = firstDifference(events(folder), events(again.folder));
   tell(again.folder, again.results, options, context);
@@ -52,7 +78,9 @@ async function replayVirtual(folder: RunFolder, plan: StoredPlan, options: Repla
     return exitCodeOf(again.results);
   }
   const by = folder.run().version;
-  context.err(`the history differs from event ${difference} on: ${by === version() ? 'the code has changed since, or the run was cut short' : `the run is of faultline ${by}, this is ${version()}`}\n`);
+  context.err(
+    `the history differs from event ${difference} on: ${by === version() ? 'the code has changed since, or the run was cut short' : `the run is of faultline ${by}, this is ${version()}`}\n`,
+  );
   return worstExitCode([exitCodeOf(again.results), EXIT.unknown]);
 }
 
@@ -64,19 +92,34 @@ function firstDifference(before: string, after: string): number | undefined {
 }
 
 /** The same faults at the same times; clients and the network go their own way. */
-async function replayLive(folder: RunFolder, plan: StoredPlan, options: ReplayOptions, context: CliContext): Promise<number> {
+async function replayLive(
+  folder: RunFolder,
+  plan: StoredPlan,
+  options: ReplayOptions,
+  context: CliContext,
+): Promise<number> {
   const { ops } = await readHistory(folder.path(FILES.history));
   const faults = plan.script?.faults ?? [...faultsOf(ops)];
-  if (faults.length === 0) throw usageError(`${folder.dir}: no fault is recorded in this run`, 'There is nothing to be done again; faultline test --seed repeats what a seed decides.');
+  if (faults.length === 0)
+    throw usageError(
+      `${folder.dir}: no fault is recorded in this run`,
+      'There is nothing to be done again; faultline test --seed repeats what a seed decides.',
+    );
   const before = folder.has(FILES.results) ? folder.results() : undefined;
   const times = options.times ?? 1;
   const codes: number[] = [];
   for (let time = 1; time <= times && !context.signal.aborted; time++) {
     if (times > 1) context.err(`\nreplay ${time} of ${times}\n`);
-    const again = await performRun({ plan: { ...plan, command: '', script: { ...plan.script, faults }, origin: folder.dir }, parts: partsOf(plan) }, options.results ?? 'results', ['replay', folder.dir], context);
+    const again = await performRun(
+      { plan: { ...plan, command: '', script: { ...plan.script, faults }, origin: folder.dir }, parts: partsOf(plan) },
+      options.results ?? 'results',
+      ['replay', folder.dir],
+      context,
+    );
     tell(again.folder, again.results, options, context);
     codes.push(exitCodeOf(again.results));
-    if (before?.verdict === 'invalid' && again.results.verdict === 'invalid' && again.results.kind === before.kind) break;
+    if (before?.verdict === 'invalid' && again.results.verdict === 'invalid' && again.results.kind === before.kind)
+      break;
   }
   return context.signal.aborted ? EXIT.interrupted : worstExitCode(codes);
 }

@@ -11,12 +11,21 @@ import { commandWith } from './options.js';
 /** What there is a schema of, and its title. */
 export const SCHEMAS = {
   suite: { schema: suiteSchema, title: 'A suite of faultline: what faultline test --suite reads' },
-  results: { schema: resultsSchema, title: 'results.json of a stored run of faultline: the verdict and how it came about' },
-  plan: { schema: planSchema, title: 'plan.json of a stored run of faultline: everything that was decided before it started' },
+  results: {
+    schema: resultsSchema,
+    title: 'results.json of a stored run of faultline: the verdict and how it came about',
+  },
+  plan: {
+    schema: planSchema,
+    title: 'plan.json of a stored run of faultline: everything that was decided before it started',
+  },
   run: { schema: runSchema, title: 'run.json of a stored run of faultline: what carried it out' },
 } as const;
 
-/** `faultline schema`: JSON schemas, for editors and for programs that read stored runs. Those in docs/schema are made by it; a test fails when they are stale. */
+/**
+ * `faultline schema`: JSON schemas, for editors and for programs that read stored runs. Those in docs/schema are made
+ * by it; a test fails when they are stale.
+ */
 export function schemaCommand(context: CliContext, done: (code: number) => void): Command {
   return commandWith('schema', `prints the JSON schema of a file: ${Object.keys(SCHEMAS).join(', ')}`, {})
     .argument('<file>', Object.keys(SCHEMAS).join(', '))
@@ -46,14 +55,34 @@ const NAMES: Readonly<Record<string, readonly string[]>> = {
 function withNames(schema: unknown): unknown {
   if (Array.isArray(schema)) return schema.map(withNames);
   if (typeof schema !== 'object' || schema === null) return schema;
-  return Object.fromEntries(Object.entries(schema).map(([key, value]: [string, unknown]) => [key, key === 'properties' ? propertiesWithNames(value as object) : withNames(value)]));
+  return Object.fromEntries(
+    Object.entries(schema).map(([key, value]: [string, unknown]) => [
+      key,
+      key === 'properties' ? propertiesWithNames(value as object) : withNames(value),
+    ]),
+  );
 }
 
 function propertiesWithNames(properties: object): object {
-  return Object.fromEntries(Object.entries(properties).map(([key, value]: [string, unknown]) => [key, NAMES[key] === undefined ? withNames(value) : onlyNames(value, SEVERAL[key] !== undefined ? { anyOf: [{ enum: NAMES[key] }, { type: 'string', pattern: SEVERAL[key] }] } : { enum: NAMES[key] })]));
+  return Object.fromEntries(
+    Object.entries(properties).map(([key, value]: [string, unknown]) => [
+      key,
+      NAMES[key] === undefined
+        ? withNames(value)
+        : onlyNames(
+            value,
+            SEVERAL[key] !== undefined
+              ? { anyOf: [{ enum: NAMES[key] }, { type: 'string', pattern: SEVERAL[key] }] }
+              : { enum: NAMES[key] },
+          ),
+    ]),
+  );
 }
 
-/** Of these there may be several, as a list or with commas; and of nemeses single kinds (`partition/leader`). What no list of names can say fits this pattern. */
+/**
+ * Of these there may be several, as a list or with commas; and of nemeses single kinds (`partition/leader`). What no
+ * list of names can say fits this pattern.
+ */
 const SEVERAL: Readonly<Record<string, string>> = { workload: ',', nemesis: '[,/]', bug: ',' };
 
 /** Every text in a schema becomes one of the names. */
@@ -62,5 +91,7 @@ function onlyNames(schema: unknown, names: object): unknown {
   if (typeof schema !== 'object' || schema === null) return schema;
   const { type, ...rest } = schema as Readonly<Record<string, unknown>>;
   if (type === 'string') return { ...rest, ...names };
-  return Object.fromEntries(Object.entries(schema).map(([key, value]: [string, unknown]) => [key, onlyNames(value, names)]));
+  return Object.fromEntries(
+    Object.entries(schema).map(([key, value]: [string, unknown]) => [key, onlyNames(value, names)]),
+  );
 }

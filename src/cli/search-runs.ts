@@ -38,7 +38,10 @@ export interface SearchedRuns {
   readonly stored: readonly PerformedRun[];
 }
 
-/** Many runs in virtual time on all cores (`--cluster sim --runs N`). What fails is repeated, and stored as any other run. */
+/**
+ * Many runs in virtual time on all cores (`--cluster sim --runs N`). What fails is repeated, and stored as any other
+ * run.
+ */
 export async function searchRuns(item: BatchItem, manner: BatchManner, context: CliContext): Promise<SearchedRuns> {
   const { options } = item;
   const first = item.planned(0).plan;
@@ -46,8 +49,16 @@ export async function searchRuns(item: BatchItem, manner: BatchManner, context: 
   const totals = new Totals();
   const runs = options.runs ?? 1;
   const jobs = options.jobs ?? availableParallelism();
-  context.err(`seed ${first.seed}: ${runs} runs in virtual time on ${jobs} ${jobs === 1 ? 'thread' : 'threads'} (${first.system}${first.bugs.length === 0 ? '' : `, bugs: ${first.bugs.join(', ')}`})\n`);
-  const line = new SearchProgressLine({ write: (text) => context.err(text), terminal: isLive(context.environment, context.terminal), columns: context.columns, runs });
+  context.err(
+    `seed ${first.seed}: ${runs} runs in virtual time on ${jobs} ${jobs === 1 ? 'thread' : 'threads'} ` +
+      `(${first.system}${first.bugs.length === 0 ? '' : `, bugs: ${first.bugs.join(', ')}`})\n`,
+  );
+  const line = new SearchProgressLine({
+    write: (text) => context.err(text),
+    terminal: isLive(context.environment, context.terminal),
+    columns: context.columns,
+    runs,
+  });
   let result: SearchResult;
   {
     await using pool = new Pool(Math.min(jobs, runs));
@@ -71,10 +82,19 @@ export async function searchRuns(item: BatchItem, manner: BatchManner, context: 
   const seconds = clock.now() / 1e9;
   const figures = totals.figures();
   context.err(searchSummaryText({ ...result, ...figures, seconds }, context.columns));
-  if (options.json === true) context.out(`${JSON.stringify({ ...(item.entry === undefined ? {} : { entry: item.entry }), seed: first.seed, runs: result.runs, failures: result.found.map(briefly), states: result.states, ...figures, seconds })}\n`);
+  if (options.json === true)
+    context.out(
+      `${JSON.stringify({ ...(item.entry === undefined ? {} : { entry: item.entry }), seed: first.seed, runs: result.runs, failures: result.found.map(briefly), states: result.states, ...figures, seconds })}\n`,
+    );
   const { codes, stored } = await storeFailures(result.found, item, manner, context);
   const showsNothing = result.found.length === 0 && result.runs > 0 && (figures.verdicts['valid'] ?? 0) === 0;
-  return { code: worstExitCode([...codes, showsNothing ? EXIT.unknown : EXIT.valid]), runs: result.runs, figures, found: result.found, stored };
+  return {
+    code: worstExitCode([...codes, showsNothing ? EXIT.unknown : EXIT.valid]),
+    runs: result.runs,
+    figures,
+    found: result.found,
+    stored,
+  };
 }
 
 /** A search for a known bug ends at that one; any other ends at whatever fails. */
@@ -88,8 +108,16 @@ function briefly({ plan, verdict, kind, checker, anomaly, headline }: RunSummary
   return { seed: plan.seed, verdict, kind, checker, anomaly, headline };
 }
 
-/** Repeats what failed, which gives the same history, and stores it with its report; also when the search was interrupted: that takes seconds, and a mutated plan could not be found again. */
-async function storeFailures(found: readonly RunSummary[], { options, expected }: BatchItem, { argv, labels, brief }: BatchManner, context: CliContext): Promise<{ readonly codes: readonly number[]; readonly stored: readonly PerformedRun[] }> {
+/**
+ * Repeats what failed, which gives the same history, and stores it with its report; also when the search was
+ * interrupted: that takes seconds, and a mutated plan could not be found again.
+ */
+async function storeFailures(
+  found: readonly RunSummary[],
+  { options, expected }: BatchItem,
+  { argv, labels, brief }: BatchManner,
+  context: CliContext,
+): Promise<{ readonly codes: readonly number[]; readonly stored: readonly PerformedRun[] }> {
   const interrupted = context.signal.aborted;
   const storing = interrupted ? { ...context, signal: new AbortController().signal } : context;
   const codes: number[] = [];
@@ -101,11 +129,24 @@ async function storeFailures(found: readonly RunSummary[], { options, expected }
       codes.push(EXIT.crash);
       continue;
     }
-    const performed = await performRun({ plan, parts: partsOf(plan) }, options.results ?? 'results', argv, storing, { labels, ...(brief ? { quietIf: expected } : {}) });
+    const performed = await performRun({ plan, parts: partsOf(plan) }, options.results ?? 'results', argv, storing, {
+      labels,
+      ...(brief ? { quietIf: expected } : {}),
+    });
     stored.push(performed);
-    if (!isFailure(performed.results)) context.err(`faultline: seed ${plan.seed} failed in the search and not when it was repeated: the simulation is not deterministic there; please report this\n`);
+    if (!isFailure(performed.results))
+      context.err(
+        `faultline: seed ${plan.seed} failed in the search and not when it was repeated: ` +
+          'the simulation is not deterministic there; please report this\n',
+      );
     codes.push(isFailure(performed.results) ? exitCodeOf(performed.results) : EXIT.crash);
   }
-  if (found.length > STORED) context.err(`${found.length - STORED} more runs failed, and are not stored: ${found.slice(STORED, STORED + 20).map(({ plan }) => plan.seed).join(', ')}${found.length > STORED + 20 ? ' ...' : ''}\n`);
+  if (found.length > STORED)
+    context.err(
+      `${found.length - STORED} more runs failed, and are not stored: ${found
+        .slice(STORED, STORED + 20)
+        .map(({ plan }) => plan.seed)
+        .join(', ')}${found.length > STORED + 20 ? ' ...' : ''}\n`,
+    );
   return { codes, stored };
 }

@@ -9,10 +9,23 @@ const root = mkdtempSync(join(tmpdir(), 'faultline-cli-serve-'));
 afterAll(() => rmSync(root, { recursive: true }));
 
 /** A command that goes on until it is ended. */
-function start(...argv: readonly string[]): { readonly out: () => string; readonly err: () => string; readonly code: Promise<number>; readonly end: () => void } {
+function start(...argv: readonly string[]): {
+  readonly out: () => string;
+  readonly err: () => string;
+  readonly code: Promise<number>;
+  readonly end: () => void;
+} {
   const abort = new AbortController();
   let [out, err] = ['', ''];
-  const code = main(['serve', '--results', root, ...argv], { out: (text) => void (out += text), err: (text) => void (err += text), environment: {}, signal: abort.signal, terminal: false, columns: 100, stdin: Readable.from([]) });
+  const code = main(['serve', '--results', root, ...argv], {
+    out: (text) => void (out += text),
+    err: (text) => void (err += text),
+    environment: {},
+    signal: abort.signal,
+    terminal: false,
+    columns: 100,
+    stdin: Readable.from([]),
+  });
   return { out: () => out, err: () => err, code, end: () => abort.abort(new Error('interrupted by SIGINT')) };
 }
 
@@ -39,7 +52,11 @@ it('warns when others can read the results', async () => {
   await server.code;
 });
 
-it.each([[['--results', '/nowhere'], '/nowhere is no folder'], [['--port', '70000'], 'from 0 to 65535'], [['--host', 'no such host'], 'cannot listen on no such host']])('refuses %j', async (argv, message) => {
+it.each([
+  [['--results', '/nowhere'], '/nowhere is no folder'],
+  [['--port', '70000'], 'from 0 to 65535'],
+  [['--host', 'no such host'], 'cannot listen on no such host'],
+])('refuses %j', async (argv, message) => {
   const server = start(...argv);
   expect(await server.code).toBe(254);
   expect(server.err()).toContain(message);

@@ -26,7 +26,9 @@ type Flags = Readonly<Record<string, unknown>>;
 
 /** `faultline test`: carries out one run, several, or those of a suite, and judges them. */
 export function testCommand(context: CliContext, done: (code: number) => void): Command {
-  return withConfig(commandWith('test', 'tests a system: load under faults, healing, verdict, report', TEST_OPTIONS)).action(async (flags: Flags) => {
+  return withConfig(
+    commandWith('test', 'tests a system: load under faults, healing, verdict, report', TEST_OPTIONS),
+  ).action(async (flags: Flags) => {
     const options = optionsOf(flags, context);
     const batch = await batchOf(options, flags, context);
     done(await (options.dryRun === true ? showBatch(batch, context) : runBatch(batch, context)));
@@ -35,7 +37,9 @@ export function testCommand(context: CliContext, done: (code: number) => void): 
 
 /** `faultline plan`: what `test` with the same options would do. */
 export function planCommand(context: CliContext, done: (code: number) => void): Command {
-  return withConfig(commandWith('plan', 'prints what a seed would do, and does nothing (test --dry-run)', TEST_OPTIONS)).action(async (flags: Flags) => {
+  return withConfig(
+    commandWith('plan', 'prints what a seed would do, and does nothing (test --dry-run)', TEST_OPTIONS),
+  ).action(async (flags: Flags) => {
     done(await showBatch(await batchOf({ ...optionsOf(flags, context), dryRun: true }, flags, context), context));
   });
 }
@@ -49,14 +53,23 @@ function sourcesOf({ config, ...flags }: Flags, { environment }: CliContext): Pa
 }
 
 function optionsOf(flags: Flags, context: CliContext): TestOptions {
-  for (const name of unknownVariables(TEST_OPTIONS, context)) context.err(`faultline: ${name} is in the environment, but there is no such option\n`);
+  for (const name of unknownVariables(TEST_OPTIONS, context))
+    context.err(`faultline: ${name} is in the environment, but there is no such option\n`);
   return loadOptions(TEST_OPTIONS, sourcesOf(flags, context));
 }
 
-/** Everything that was asked for, planned: every mistake in the options shows before anything is asked of the host, and every fault that it cannot make before the first run. */
+/**
+ * Everything that was asked for, planned: every mistake in the options shows before anything is asked of the host, and
+ * every fault that it cannot make before the first run.
+ */
 async function batchOf(options: TestOptions, flags: Flags, context: CliContext): Promise<Batch> {
   const seed = options.seed ?? freshSeed();
-  const common = { options, seed, argv: Object.entries(flags).map(([name, value]) => `${name}=${String(value)}`), command: commandOf(flags, seed, context) };
+  const common = {
+    options,
+    seed,
+    argv: Object.entries(flags).map(([name, value]) => `${name}=${String(value)}`),
+    command: commandOf(flags, seed, context),
+  };
   const examine = examiner(context);
   if (options.suite !== undefined) {
     const { name, items } = await planSuite(options.suite, { ...sourcesOf(flags, context), seed }, examine);
@@ -73,14 +86,30 @@ async function batchOf(options: TestOptions, flags: Flags, context: CliContext):
   return { ...common, name: plan.suite, isSuite: false, items: shardOf(items, options.shard) };
 }
 
-/** Options of a search say nothing to runs that come one after the other, and a search is not divided. Throws FaultlineError (usage). */
+/**
+ * Options of a search say nothing to runs that come one after the other, and a search is not divided. Throws
+ * FaultlineError (usage).
+ */
 function refuseSearchOptions(options: TestOptions): void {
   const searches = isSearch(options);
   const given = [options.jobs === undefined ? [] : '--jobs', options.keepGoing === true ? '--keep-going' : []].flat();
-  if (!searches && given.length > 0) throw usageError(`${given.join(', ')}: only for many runs in virtual time`, 'Give --cluster sim and --runs 2 or more, or leave it out.');
-  if (options.budget !== undefined && (options.runs ?? 1) === 1) throw usageError('--budget: there is only one run, and none is cut short', 'Give --runs 2 or more, or --time for the length of a run.');
-  if (options.shard !== undefined && (options.runs ?? 1) === 1) throw usageError('--shard: there is only one run', 'Give --suite, or --runs 2 or more.');
-  if (searches && options.shard !== undefined) throw usageError('--shard: many runs in virtual time are one search, which is not divided', 'Give each machine another --seed, or none.');
+  if (!searches && given.length > 0)
+    throw usageError(
+      `${given.join(', ')}: only for many runs in virtual time`,
+      'Give --cluster sim and --runs 2 or more, or leave it out.',
+    );
+  if (options.budget !== undefined && (options.runs ?? 1) === 1)
+    throw usageError(
+      '--budget: there is only one run, and none is cut short',
+      'Give --runs 2 or more, or --time for the length of a run.',
+    );
+  if (options.shard !== undefined && (options.runs ?? 1) === 1)
+    throw usageError('--shard: there is only one run', 'Give --suite, or --runs 2 or more.');
+  if (searches && options.shard !== undefined)
+    throw usageError(
+      '--shard: many runs in virtual time are one search, which is not divided',
+      'Give each machine another --seed, or none.',
+    );
 }
 
 /** What the host of the nodes can do; asked once for each cluster, number of nodes and what these need installed. */
@@ -90,9 +119,18 @@ function examiner(context: CliContext): (options: TestOptions) => Promise<HostRe
     const provider = lookUp('cluster', cluster, clusters);
     const system = systems[options.system ?? 'paxos'];
     const [nodes, access] = [nodeCountOf(options, system?.nodes), accessOf(options)];
-    const packages = provider.containers !== true || (options.image ?? system?.image) !== undefined ? [] : (system?.packages ?? []);
+    const packages =
+      provider.containers !== true || (options.image ?? system?.image) !== undefined ? [] : (system?.packages ?? []);
     const key = JSON.stringify([cluster, nodes, access, packages]);
-    const report = known.get(key) ?? provider.examine({ nodeCount: nodes, ...(access === undefined ? {} : { access }), packages, signal: context.signal, ...(dryRun === true ? {} : { prepare: (line: string) => context.err(`${line}\n`) }) });
+    const report =
+      known.get(key) ??
+      provider.examine({
+        nodeCount: nodes,
+        ...(access === undefined ? {} : { access }),
+        packages,
+        signal: context.signal,
+        ...(dryRun === true ? {} : { prepare: (line: string) => context.err(`${line}\n`) }),
+      });
     known.set(key, report);
     return report;
   };
@@ -107,10 +145,21 @@ function tellLeftOut(options: TestOptions, host: HostReport, context: CliContext
     const { name, kindNeeds = {} } = nemesis;
     const whole = obstacles(nemesis, host, system)[0]?.why ?? tooFew(nemesis, nodes);
     if (whole !== undefined) return [{ what: name, why: whole }];
-    const unbearable = Object.entries(system.unbearable ?? {}).filter(([kind]) => kind.startsWith(`${name} `)).map(([what, why]) => ({ what, why }));
-    return [...unbearable, ...Object.entries(kindNeeds).flatMap(([kind, needs]) => obstacles({ needs }, host, system).slice(0, 1).map(({ why }) => ({ what: `${name} ${kind}`, why })))];
+    const unbearable = Object.entries(system.unbearable ?? {})
+      .filter(([kind]) => kind.startsWith(`${name} `))
+      .map(([what, why]) => ({ what, why }));
+    return [
+      ...unbearable,
+      ...Object.entries(kindNeeds).flatMap(([kind, needs]) =>
+        obstacles({ needs }, host, system)
+          .slice(0, 1)
+          .map(({ why }) => ({ what: `${name} ${kind}`, why })),
+      ),
+    ];
   });
-  const reasons = [...new Set(leftOut.map(({ why }) => why))].map((reason) => `${leftOut.flatMap(({ what, why }) => (why === reason ? [what] : [])).join(', ')} (${reason})`);
+  const reasons = [...new Set(leftOut.map(({ why }) => why))].map(
+    (reason) => `${leftOut.flatMap(({ what, why }) => (why === reason ? [what] : [])).join(', ')} (${reason})`,
+  );
   const text = `without ${reasons.join(', ')}: faultline doctor --cluster ${host.provider} tells more\n`;
   if (leftOut.length > 0 && !told.has(text)) context.err(text);
   told.add(text);
@@ -125,17 +174,33 @@ function commandOf(flags: Flags, seed: number, context: CliContext): string {
     const name = /--[a-z-]+/.exec(spec.flag)?.[0] ?? '';
     return spec.flag.includes('<') ? `${name} ${shellWord(optionText(value))}` : name;
   });
-  return ['faultline test', ...(typeof flags['config'] === 'string' ? [`--config ${shellWord(flags['config'])}`] : []), ...given, `--seed ${seed}`].join(' ');
+  return [
+    'faultline test',
+    ...(typeof flags['config'] === 'string' ? [`--config ${shellWord(flags['config'])}`] : []),
+    ...given,
+    `--seed ${seed}`,
+  ].join(' ');
 }
 
-async function showBatch({ isSuite, name, items, options, seed, command }: Batch, context: CliContext): Promise<number> {
-  const plans = items.flatMap((item) => (item.searches && !isSuite ? Array.from({ length: options.runs ?? 1 }, (_, number) => item.planned(number)) : [item.planned(0)]));
+async function showBatch(
+  { isSuite, name, items, options, seed, command }: Batch,
+  context: CliContext,
+): Promise<number> {
+  const plans = items.flatMap((item) =>
+    item.searches && !isSuite
+      ? Array.from({ length: options.runs ?? 1 }, (_, number) => item.planned(number))
+      : [item.planned(0)],
+  );
   if (options.json === true) for (const { plan } of plans) context.out(`${JSON.stringify(plan)}\n`);
   else if (!isSuite) {
     const host = await examiner(context)({ ...options, dryRun: true });
     for (const planned of plans) context.out(`${planText(planned, host)}\n`);
   } else {
-    const rows = items.map((item) => [item.name, item.expected, item.planned(0).plan.command + (item.searches ? ` --runs ${item.options.runs ?? 1}` : '')]);
+    const rows = items.map((item) => [
+      item.name,
+      item.expected,
+      item.planned(0).plan.command + (item.searches ? ` --runs ${item.options.runs ?? 1}` : ''),
+    ]);
     const mind = items.flatMap((item) => {
       const short = shortLoadText(item.planned(0).plan);
       return short === undefined ? [] : [`Mind that in ${item.name} ${short}.`];

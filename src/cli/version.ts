@@ -4,5 +4,6 @@ import { packageFolder } from './package-folder.js';
 
 /** The version in package.json. */
 export function version(): string {
-  return (JSON.parse(readFileSync(join(packageFolder(), 'package.json'), 'utf8')) as { readonly version: string }).version;
+  return (JSON.parse(readFileSync(join(packageFolder(), 'package.json'), 'utf8')) as { readonly version: string })
+    .version;
 }

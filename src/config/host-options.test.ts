@@ -22,7 +22,11 @@ describe('--hosts', () => {
   });
 
   it('decides how many nodes there are, unless fewer are asked for', () => {
-    expect([nodeCountOf({ hosts: ['h1', 'h2', 'h3'] }), nodeCountOf({ hosts: ['h1', 'h2'], nodes: 1 }), nodeCountOf({})]).toEqual([3, 1, 5]);
+    expect([
+      nodeCountOf({ hosts: ['h1', 'h2', 'h3'] }),
+      nodeCountOf({ hosts: ['h1', 'h2'], nodes: 1 }),
+      nodeCountOf({}),
+    ]).toEqual([3, 1, 5]);
     expect(() => nodeCountOf({ hosts: ['h1'], nodes: 2 })).toThrow('there are 1 --hosts');
   });
 

@@ -14,7 +14,11 @@ function configFile(text: string): string {
   return path;
 }
 
-function load(flags: Record<string, unknown>, environment: Record<string, string> = {}, file = '{}'): ReturnType<typeof loadOptions<typeof TEST_OPTIONS>> {
+function load(
+  flags: Record<string, unknown>,
+  environment: Record<string, string> = {},
+  file = '{}',
+): ReturnType<typeof loadOptions<typeof TEST_OPTIONS>> {
   return loadOptions(TEST_OPTIONS, { flags, environment, configFile: configFile(file) });
 }
 
@@ -29,7 +33,11 @@ describe('options', () => {
   });
 
   it('read lists, switches, pairs and concurrency', () => {
-    const options = load({ bug: 'no-dedupe,local-read', option: 'q1=4,reads=log', concurrency: '2n', json: true }, {}, '{"nemesis": ["kill", "pause"]}');
+    const options = load(
+      { bug: 'no-dedupe,local-read', option: 'q1=4,reads=log', concurrency: '2n', json: true },
+      {},
+      '{"nemesis": ["kill", "pause"]}',
+    );
     expect(options.bug).toEqual(['no-dedupe', 'local-read']);
     expect(options.option).toEqual({ q1: 4, reads: 'log' });
     expect(options.concurrency).toEqual({ count: 2, perNode: true });
@@ -54,6 +62,8 @@ describe('options', () => {
   });
 
   it('say that a named file cannot be read', () => {
-    expect(() => loadOptions(TEST_OPTIONS, { flags: {}, environment: {}, configFile: join(folder, 'missing.json') })).toThrow(/cannot read the configuration file/);
+    expect(() =>
+      loadOptions(TEST_OPTIONS, { flags: {}, environment: {}, configFile: join(folder, 'missing.json') }),
+    ).toThrow(/cannot read the configuration file/);
   });
 });

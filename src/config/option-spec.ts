@@ -1,7 +1,9 @@
 import { FaultlineError } from '../errors.js';
 import { parseDuration } from './duration.js';
 
-/** One option: its flag, its place in the environment and in a configuration file, its help and its meaning, in one row. */
+/**
+ * One option: its flag, its place in the environment and in a configuration file, its help and its meaning, in one row.
+ */
 export interface OptionSpec<T> {
   /** As commander wants it: `--nodes <n>`. The name in a configuration file is the flag's in camelCase. */
   readonly flag: string;
@@ -38,7 +40,8 @@ export function integer(min: number, max = Number.MAX_SAFE_INTEGER): (text: stri
 /** A number that is not negative. */
 export function nonNegative(text: string, source: string): number {
   const value = Number(text);
-  if (text.trim() === '' || !Number.isFinite(value) || value < 0) throw usageError(`${source}: "${text}" is not a number from 0 up`);
+  if (text.trim() === '' || !Number.isFinite(value) || value < 0)
+    throw usageError(`${source}: "${text}" is not a number from 0 up`);
   return value;
 }
 
@@ -46,7 +49,8 @@ export function nonNegative(text: string, source: string): number {
 export function duration(minMs: number, maxMs = 24 * 3_600_000): (text: string, source: string) => number {
   return (text, source) => {
     const ms = parseDuration(source, text);
-    if (ms < minMs || ms > maxMs) throw usageError(`${source}: ${text} is outside ${minMs} ms to ${maxMs / 3_600_000} h`);
+    if (ms < minMs || ms > maxMs)
+      throw usageError(`${source}: ${text} is outside ${minMs} ms to ${maxMs / 3_600_000} h`);
     return ms;
   };
 }
@@ -66,7 +70,10 @@ export function oneOf<T extends string>(...words: readonly T[]): (text: string, 
 }
 
 export function list(value: string): readonly string[] {
-  return value.split(',').map((name) => name.trim()).filter((name) => name !== '');
+  return value
+    .split(',')
+    .map((name) => name.trim())
+    .filter((name) => name !== '');
 }
 
 /** A switch: true unless the text says no. */
@@ -84,5 +91,7 @@ export function optionKey(spec: Pick<OptionSpec<unknown>, 'flag'>): string {
 
 /** `--call-timeout <d>` -> `FAULTLINE_CALL_TIMEOUT`. */
 export function optionVariable(spec: Pick<OptionSpec<unknown>, 'flag'>): string {
-  return `FAULTLINE_${optionKey(spec).replace(/[A-Z]/g, (letter) => `_${letter}`).toUpperCase()}`;
+  return `FAULTLINE_${optionKey(spec)
+    .replace(/[A-Z]/g, (letter) => `_${letter}`)
+    .toUpperCase()}`;
 }

@@ -7,7 +7,10 @@ export function parseSize(option: string, text: string): number {
   const match = /^(\d+(?:\.\d+)?)\s*([kmg]?)b?$/i.exec(text.trim());
   const bytes = match === null ? NaN : Math.round(Number(match[1]) * (UNITS[(match[2] ?? '').toLowerCase()] ?? NaN));
   if (!Number.isFinite(bytes) || bytes <= 0) {
-    throw new FaultlineError('bad-option', `${option}: "${text}" is not a size`, { kind: 'usage', hint: 'Write it like 512m or 2g.' });
+    throw new FaultlineError('bad-option', `${option}: "${text}" is not a size`, {
+      kind: 'usage',
+      hint: 'Write it like 512m or 2g.',
+    });
   }
   return bytes;
 }

@@ -45,8 +45,9 @@ const CHECKS = [
 ] as const;
 
 /**
- * Checks an adapter on real nodes before any fault is injected: whether it tells the truth about what happened to an operation, and whether its programs can be stopped and started. What could not
- * be checked is said, with the reason. Rejects only if the signal is aborted.
+ * Checks an adapter on real nodes before any fault is injected: whether it tells the truth about what happened to an
+ * operation, and whether its programs can be stopped and started. What could not be checked is said, with the reason.
+ * Rejects only if the signal is aborted.
  */
 export async function* examineSystem(wanted: SystemExamination): AsyncGenerator<Finding> {
   const told = new Set<string>(wanted.nodeCount === 1 ? ['links'] : []);
@@ -62,7 +63,10 @@ export async function* examineSystem(wanted: SystemExamination): AsyncGenerator<
     const check = CHECKS.find((name) => !told.has(name)) ?? 'removal';
     told.add(check);
     why = 'an error came before it';
-    yield { workload: wanted.workload.name, ...failure(check, messageOf(error), error instanceof FaultlineError ? error.hint : undefined) };
+    yield {
+      workload: wanted.workload.name,
+      ...failure(check, messageOf(error), error instanceof FaultlineError ? error.hint : undefined),
+    };
   }
   for (const check of CHECKS) if (!told.has(check)) yield { workload: wanted.workload.name, ...notChecked(check, why) };
 }
@@ -79,7 +83,10 @@ async function* findings(wanted: SystemExamination): AsyncGenerator<Finding> {
   try {
     await startNodes(run, signal);
     await setUp(run, signal);
-    yield ok('starts', run.cluster.nodes.length === 1 ? 'the node answers' : `all ${run.cluster.nodes.length} nodes answer`);
+    yield ok(
+      'starts',
+      run.cluster.nodes.length === 1 ? 'the node answers' : `all ${run.cluster.nodes.length} nodes answer`,
+    );
     const trial = new Trial(run, workload, signal);
     const links = await watchLinks(run);
     try {
@@ -116,19 +123,58 @@ async function* afterStart(trial: Trial, workload: Workload, signal: AbortSignal
   yield restart;
   yield* await checkUnreachable(trial);
   const { durable = true } = run.system;
-  const why =
-    trial.wrong ? WRONG
-    : restart.status === 'failed' ? 'a clean restart failed already: see restart'
-    : durable ? undefined
-    : 'it does not keep its data (durable: false)';
+  const why = trial.wrong
+    ? WRONG
+    : restart.status === 'failed'
+      ? 'a clean restart failed already: see restart'
+      : durable
+        ? undefined
+        : 'it does not keep its data (durable: false)';
   yield why === undefined ? await checkRestart(trial, 'SIGKILL', signal) : notChecked('kill', why);
 }
 
-async function provision({ system, workload, systemOptions, provider, nodeCount, dir, signal }: SystemExamination): Promise<Run> {
+async function provision({
+  system,
+  workload,
+  systemOptions,
+  provider,
+  nodeCount,
+  dir,
+  signal,
+}: SystemExamination): Promise<Run> {
   const clock = realClock();
   const random = Random.fromSeed(1);
   const id = `fl-doctor-${process.pid.toString(36)}-${clock.wallMs().toString(36)}`;
   const log = (): void => undefined;
-  const cluster = await provider.provision({ runId: id, runDir: dir, nodeCount, ports: system.ports, peerPorts: system.peerPorts, clock, random: random.fork('cluster'), ...(system.image === undefined ? {} : { image: system.image }), ...(system.packages === undefined ? {} : { packages: system.packages }), needs: [], log, signal });
-  return { id, seed: 1, random: random.fork('run'), clock, cluster, system, workload: workload.name, concurrency: Math.max(2, nodeCount), nemeses: [], needs: [], timeMs: 1000, rate: 0, damage: 'minority', systemOptions, log };
+  const cluster = await provider.provision({
+    runId: id,
+    runDir: dir,
+    nodeCount,
+    ports: system.ports,
+    peerPorts: system.peerPorts,
+    clock,
+    random: random.fork('cluster'),
+    ...(system.image === undefined ? {} : { image: system.image }),
+    ...(system.packages === undefined ? {} : { packages: system.packages }),
+    needs: [],
+    log,
+    signal,
+  });
+  return {
+    id,
+    seed: 1,
+    random: random.fork('run'),
+    clock,
+    cluster,
+    system,
+    workload: workload.name,
+    concurrency: Math.max(2, nodeCount),
+    nemeses: [],
+    needs: [],
+    timeMs: 1000,
+    rate: 0,
+    damage: 'minority',
+    systemOptions,
+    log,
+  };
 }

@@ -41,7 +41,9 @@ function silence({ cluster, system: { peerPorts } }: Run): Finding {
   const remedy = [
     `Each has to dial the others at node.peer(..., '${peerPorts[0]}').`,
     'If they have nothing to say to each other, say peerPorts: [].',
-    ...(cluster.provider === 'local' ? ['If they talk by UDP, take --cluster docker: these links carry TCP alone.'] : []),
+    ...(cluster.provider === 'local'
+      ? ['If they talk by UDP, take --cluster docker: these links carry TCP alone.']
+      : []),
   ].join(' ');
   return failure('links', `${silent}: no fault on links can affect them`, remedy);
 }

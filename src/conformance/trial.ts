@@ -36,7 +36,10 @@ export class Trial {
   readonly #bookmark: Bookmark;
   /** Processes whose client is at work. */
   readonly #busy = new Set<number>();
-  /** By thread: clients that are still good, for the next operations. So there are open ones when nodes are paused or killed. */
+  /**
+   * By thread: clients that are still good, for the next operations. So there are open ones when nodes are paused or
+   * killed.
+   */
   readonly #idle = new Map<number, Client>();
   #processes: readonly number[] | undefined;
   /** Names of operations that went on after their deadline and the time of grace. */
@@ -81,8 +84,13 @@ export class Trial {
     return refusal;
   }
 
-  /** What is wrong with everything that was seen so far, by the workload's own checkers and what the system promises; undefined: nothing. */
-  async complaint(promise = this.#conceded ?? this.run.system.promise?.(this.run.systemOptions)): Promise<string | undefined> {
+  /**
+   * What is wrong with everything that was seen so far, by the workload's own checkers and what the system promises;
+   * undefined: nothing.
+   */
+  async complaint(
+    promise = this.#conceded ?? this.run.system.promise?.(this.run.systemOptions),
+  ): Promise<string | undefined> {
     const checkers = promisedCheckers(this.#workload, promise);
     const { valid, summary, outcomes } = await judge(checkers, History.from(this.#ops), {
       ...LIMITS,
@@ -92,7 +100,9 @@ export class Trial {
       concurrency: this.run.concurrency,
     });
     if (valid === true) return undefined;
-    const [anomaly] = outcomes.flatMap((outcome) => (outcome.status === 'judged' && outcome.result.valid === false ? outcome.result.anomalies : []));
+    const [anomaly] = outcomes.flatMap((outcome) =>
+      outcome.status === 'judged' && outcome.result.valid === false ? outcome.result.anomalies : [],
+    );
     return anomaly?.message ?? summary;
   }
 
@@ -108,8 +118,9 @@ export class Trial {
   }
 
   /**
-   * The strongest of the weaker promises that all answers keep so far; what comes is judged by it, and right again. Undefined: none, or the workload cannot show it.
-   * Before that every client does more, one operation right after the other: a promise that is kept by chance would fail the first run.
+   * The strongest of the weaker promises that all answers keep so far; what comes is judged by it, and right again.
+   * Undefined: none, or the workload cannot show it. Before that every client does more, one operation right after the
+   * other: a promise that is kept by chance would fail the first run.
    */
   async concede(): Promise<string | undefined> {
     if (!this.isRegister) return undefined;
@@ -123,10 +134,19 @@ export class Trial {
     return undefined;
   }
 
-  /** Whether a node has shown something that was written through another one. Of registers only: what they show is what was written. */
+  /**
+   * Whether a node has shown something that was written through another one. Of registers only: what they show is what
+   * was written.
+   */
   get shares(): boolean {
-    const writers = new Map(this.#ops.flatMap(({ type, f, value, node }) => (type === 'invoke' && f === 'write' ? [[canonical(value), node]] : [])));
-    return this.#ops.some(({ type, f, value, node }) => type === 'ok' && f === 'read' && (writers.get(canonical(value)) ?? node) !== node);
+    const writers = new Map(
+      this.#ops.flatMap(({ type, f, value, node }) =>
+        type === 'invoke' && f === 'write' ? [[canonical(value), node]] : [],
+      ),
+    );
+    return this.#ops.some(
+      ({ type, f, value, node }) => type === 'ok' && f === 'read' && (writers.get(canonical(value)) ?? node) !== node,
+    );
   }
 
   async #interpret(generator: Generator): Promise<readonly Op[]> {
@@ -136,7 +156,13 @@ export class Trial {
       generator: clients(generator),
       threads: run.concurrency,
       ...(this.#processes === undefined ? {} : { processes: this.#processes }),
-      openClient: async ({ thread, process }, signal) => this.#watched(thread, process, this.#takeIdle(thread) ?? (await run.system.client.open({ thread, process, node: this.nodeOf(thread) }, run, signal))),
+      openClient: async ({ thread, process }, signal) =>
+        this.#watched(
+          thread,
+          process,
+          this.#takeIdle(thread) ??
+            (await run.system.client.open({ thread, process, node: this.nodeOf(thread) }, run, signal)),
+        ),
       clientName: `the client of ${run.system.name}`,
       nodeOf: (thread) => this.nodeOf(thread).name,
       clock: run.clock,

@@ -16,7 +16,10 @@ export interface TurnOptions {
   readonly together?: boolean;
 }
 
-/** The next operations of a generator, one after the other, each by another client; the next call goes on where this one ended, so that unique values stay unique. */
+/**
+ * The next operations of a generator, one after the other, each by another client; the next call goes on where this one
+ * ended, so that unique values stay unique.
+ */
 export function turns(bookmark: Bookmark, options: TurnOptions): Generator {
   return new Turns(bookmark, bookmark.current, options, 0);
 }

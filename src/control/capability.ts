@@ -1,4 +1,7 @@
-/** What a cluster can do to its nodes and links, or a system lets be done to its nodes; nemeses state what they need. Each with what it means for a person. */
+/**
+ * What a cluster can do to its nodes and links, or a system lets be done to its nodes; nemeses state what they need.
+ * Each with what it means for a person.
+ */
 export const CAPABILITIES = {
   links: 'cut directed links between nodes',
   'link-delay': 'delay messages, with jitter',

@@ -24,7 +24,10 @@ export interface ExecResult {
 export const STOP_SIGNALS = ['SIGTERM', 'SIGINT', 'SIGQUIT', 'SIGHUP'] as const;
 export type StopSignal = (typeof STOP_SIGNALS)[number];
 
-/** A long-running program on a node: what `Node.start` starts. One program a node at a time; it stays in the foreground and is over when its first process ends. */
+/**
+ * A long-running program on a node: what `Node.start` starts. One program a node at a time; it stays in the foreground
+ * and is over when its first process ends.
+ */
 export interface ProgramSpec {
   readonly argv: readonly [string, ...string[]];
   readonly env?: Readonly<Record<string, string>>;
@@ -58,7 +61,10 @@ export interface Alias {
    * on.
    */
   readonly host: string;
-  /** The SOCKS5 proxy by which the node's own program reaches the others under their aliases; link faults act on that way too. */
+  /**
+   * The SOCKS5 proxy by which the node's own program reaches the others under their aliases; link faults act on that
+   * way too.
+   */
   readonly proxy: Endpoint;
 }
 
@@ -78,35 +84,55 @@ export interface Node {
   listen(port: string): Endpoint;
   /** Where this node must connect to reach a peer's named port; link faults act on that way. */
   peer(to: string, port: string): Endpoint;
-  /** For programs that know one address of each member, whoever dials it. Absent where `peer` gives all nodes the same one anyway. */
+  /**
+   * For programs that know one address of each member, whoever dials it. Absent where `peer` gives all nodes the same
+   * one anyway.
+   */
   readonly alias?: Alias;
   /**
-   * Where all nodes, itself included, reach this node's named peer port: for systems that announce one address to everybody. Link faults act on that way like on `peer`'s. Absent: `peer` gives every
-   * node the same address anyway; see `announcedBy`.
+   * Where all nodes, itself included, reach this node's named peer port: for systems that announce one address to
+   * everybody. Link faults act on that way like on `peer`'s. Absent: `peer` gives every node the same address anyway;
+   * see `announcedBy`.
    */
   announced?(port: string): Endpoint;
-  /** The address that the node's program should dial from where it can choose: a local cluster knows by it at once who dials what is announced. Absent: that does not matter. */
+  /**
+   * The address that the node's program should dial from where it can choose: a local cluster knows by it at once who
+   * dials what is announced. Absent: that does not matter.
+   */
   readonly source?: string | undefined;
-  /** The command line, as far as its arguments, that runs one of faultline's own compiled programs on the node. `file` is its URL on the controller. */
+  /**
+   * The command line, as far as its arguments, that runs one of faultline's own compiled programs on the node. `file`
+   * is its URL on the controller.
+   */
   javascript(file: URL): readonly [string, ...string[]];
-  exec(argv: readonly [string, ...string[]], options?: { readonly timeoutMs?: number; readonly input?: string }): Promise<ExecResult>;
+  exec(
+    argv: readonly [string, ...string[]],
+    options?: { readonly timeoutMs?: number; readonly input?: string },
+  ): Promise<ExecResult>;
   upload(localPath: string, remotePath: string): Promise<void>;
   download(remotePath: string, localPath: string): Promise<void>;
-  /** Starts the program and returns when the process exists (readiness is the system's business). Throws FaultlineError if it cannot be started. */
+  /**
+   * Starts the program and returns when the process exists (readiness is the system's business). Throws FaultlineError
+   * if it cannot be started.
+   */
   start(spec: ProgramSpec): Promise<void>;
   /**
-   * Starts the program of the last `start` again. Does nothing if it runs. With `mayEnd` the program may refuse its data and end by itself: that is no
-   * unexpected exit. Throws FaultlineError if it was never started or cannot be.
+   * Starts the program of the last `start` again. Does nothing if it runs. With `mayEnd` the program may refuse its
+   * data and end by itself: that is no unexpected exit. Throws FaultlineError if it was never started or cannot be.
    */
   restart(options?: { readonly mayEnd?: boolean }): Promise<void>;
   /**
-   * Signals all of the program's processes, SIGTERM only its process group. SIGKILL and SIGTERM return when all of it is gone (SIGTERM also wakes a paused program, and
-   * turns into SIGKILL after a few seconds); SIGSTOP and SIGCONT when the state has changed. Does nothing on a stopped program.
-   * Throws FaultlineError `signal-failed` if the operating system does not do it in time.
+   * Signals all of the program's processes, SIGTERM only its process group. SIGKILL and SIGTERM return when all of it
+   * is gone (SIGTERM also wakes a paused program, and turns into SIGKILL after a few seconds); SIGSTOP and SIGCONT when
+   * the state has changed. Does nothing on a stopped program. Throws FaultlineError `signal-failed` if the operating
+   * system does not do it in time.
    */
   signal(signal: NodeSignal): Promise<void>;
   state(): Promise<ProgramState>;
-  /** Whether an end of the running program by itself is nothing unexpected, from now on: a fault is in force that it may rightly give in to. Its next life is judged anew. */
+  /**
+   * Whether an end of the running program by itself is nothing unexpected, from now on: a fault is in force that it may
+   * rightly give in to. Its next life is judged anew.
+   */
   expectEnd(expected: boolean): void;
   /** Empties the data folder. The program must be stopped. */
   wipe(): Promise<void>;
@@ -115,22 +141,26 @@ export interface Node {
   /** The data folder from outside the program. */
   readonly disk: Disk;
   /**
-   * Sets the wall clock that the program sees, at once and without its knowledge; the monotonic clock goes on. Holds over restarts until it is set
-   * again. Needs the capability `clock`. Throws FaultlineError `no-clock` without it.
+   * Sets the wall clock that the program sees, at once and without its knowledge; the monotonic clock goes on. Holds
+   * over restarts until it is set again. Needs the capability `clock`. Throws FaultlineError `no-clock` without it.
    */
   setClock(setting: ClockSetting): Promise<void>;
   /**
-   * What the running program is told that the time is (milliseconds since 1970), read from outside. Undefined, or absent: a command on the node is told the same (`date`), or nothing runs.
+   * What the running program is told that the time is (milliseconds since 1970), read from outside. Undefined, or
+   * absent: a command on the node is told the same (`date`), or nothing runs.
    */
   programWallMs?(): Promise<number | undefined>;
   /**
-   * Lets the program run out of memory, and returns when the kernel has killed it; its limit is the old one again then. Needs the capability
-   * `out-of-memory`. Throws FaultlineError `still-alive` if it does not happen before the signal.
+   * Lets the program run out of memory, and returns when the kernel has killed it; its limit is the old one again then.
+   * Needs the capability `out-of-memory`. Throws FaultlineError `still-alive` if it does not happen before the signal.
    */
   exhaustMemory(signal: AbortSignal): Promise<void>;
 }
 
-/** The one address at which all nodes reach a node's named peer port, whatever the cluster: what a system announces that tells everybody the same. Throws FaultlineError `no-such-way` where there is none. */
+/**
+ * The one address at which all nodes reach a node's named peer port, whatever the cluster: what a system announces that
+ * tells everybody the same. Throws FaultlineError `no-such-way` where there is none.
+ */
 export function announcedBy(node: Node, port: string, nodes: readonly Node[]): Endpoint {
   return node.announced?.(port) ?? (nodes.find((other) => other !== node) ?? node).peer(node.name, port);
 }
@@ -145,16 +175,17 @@ export interface ProgramEnd {
 }
 
 /**
- * What a node's wall clock is set to: true time plus an offset (milliseconds; negative: it is slow), or a rate (seconds that it shows for every true second) at which it
- * goes on from what it shows now, and which a program that starts meanwhile finds.
+ * What a node's wall clock is set to: true time plus an offset (milliseconds; negative: it is slow), or a rate (seconds
+ * that it shows for every true second) at which it goes on from what it shows now, and which a program that starts
+ * meanwhile finds.
  */
 export type ClockSetting = { readonly offsetMs: number } | { readonly rate: number };
 
 /** The links between the nodes, as far as the controller can act on them. */
 export interface Net {
   /**
-   * Replaces all faults that `owner` has in force, on all links as one. Faults of several owners add up: a link is cut if anyone cuts it, delays are summed.
-   * Says by what means; that stands in the history.
+   * Replaces all faults that `owner` has in force, on all links as one. Faults of several owners add up: a link is cut
+   * if anyone cuts it, delays are summed. Says by what means; that stands in the history.
    */
   apply(owner: string, faults: readonly LinkFault[]): Promise<AppliedFaults>;
   /** Removes all faults of `owner`. */
@@ -163,7 +194,10 @@ export interface Net {
   heal(): Promise<void>;
   /** Counters of every directed link since the start; what verifies that a fault bit and that it was healed. */
   stats(): Promise<readonly LinkStats[]>;
-  /** Sends messages of our own along directed links (all if left out) under the faults in force, and says what became of them. Takes less than a second. */
+  /**
+   * Sends messages of our own along directed links (all if left out) under the faults in force, and says what became of
+   * them. Takes less than a second.
+   */
   probe(links?: readonly LinkName[]): Promise<readonly LinkProbe[]>;
   /** Whether any fault is in force on any link. */
   faulty(): boolean;
@@ -175,7 +209,10 @@ export interface Cluster extends AsyncDisposable {
   readonly nodes: readonly Node[];
   readonly net: Net;
   supports(capability: Capability): boolean;
-  /** Aborted, with what happened, when the cluster itself has lost something without which the run proves nothing: the run ends then. Absent: it does not notice. */
+  /**
+   * Aborted, with what happened, when the cluster itself has lost something without which the run proves nothing: the
+   * run ends then. Absent: it does not notice.
+   */
   readonly lost?: AbortSignal;
   /** Ends of programs that no `signal` of ours caused, in order. */
   unexpectedExits(): readonly UnexpectedExit[];
@@ -184,11 +221,15 @@ export interface Cluster extends AsyncDisposable {
    * nothing shows them.
    */
   detours?(): Promise<readonly Detour[]>;
-  /** Takes the power from a node: its program is killed, and what it had not made durable is gone. Says in words what that was. Absent: `System.powerLoss` does what it can. */
+  /**
+   * Takes the power from a node: its program is killed, and what it had not made durable is gone. Says in words what
+   * that was. Absent: `System.powerLoss` does what it can.
+   */
   powerCut?(node: Node): Promise<string>;
   /**
-   * In a simulation: waits for a moment that may matter, when a message of a certain sort is sent or arrives, or a node does something to its disk; which, and how soon after it, is drawn. Undefined:
-   * none came in `patienceMs`, nor before the signal. Absent: nobody can tell.
+   * In a simulation: waits for a moment that may matter, when a message of a certain sort is sent or arrives, or a node
+   * does something to its disk; which, and how soon after it, is drawn. Undefined: none came in `patienceMs`, nor
+   * before the signal. Absent: nobody can tell.
    */
   moment?(wanted: WantedMoment, signal: AbortSignal): Promise<Moment | undefined>;
   /** In place of real connections: how clients reach the programs of a simulation. */
@@ -203,7 +244,10 @@ export interface WantedMoment {
   readonly onDisk: number;
 }
 
-/** When something was done: this long after a message of this sort, between these nodes; or after a node had begun a write, or had changed a name on its disk (it is both `from` and `to` then). */
+/**
+ * When something was done: this long after a message of this sort, between these nodes; or after a node had begun a
+ * write, or had changed a name on its disk (it is both `from` and `to` then).
+ */
 export interface Moment {
   readonly sort: string;
   readonly was: 'sent' | 'received' | 'begun' | 'done';
@@ -242,7 +286,9 @@ export interface ProvisionRequest {
   /** The run's id: every process, file and rule made carries it. */
   readonly runId: string;
   readonly nodeCount: number;
-  /** Names of the ports a node of the system listens on, e.g. `client`, `peer`. `peer`-to-peer ways are made for each. */
+  /**
+   * Names of the ports a node of the system listens on, e.g. `client`, `peer`. `peer`-to-peer ways are made for each.
+   */
   readonly ports: readonly string[];
   /** Which of these ports nodes use among themselves (their links get faults). */
   readonly peerPorts: readonly string[];
@@ -292,11 +338,23 @@ export interface VirtualWorld {
   draw(random: Random, matter?: RunMatter): unknown;
   /** The same world with other fates of its messages. */
   reseed(setting: unknown, random: Random): unknown;
-  /** The links between so many nodes on which messages fare as this world has it; and the same world with trouble on these, or in this time (milliseconds), alone. */
+  /**
+   * The links between so many nodes on which messages fare as this world has it; and the same world with trouble on
+   * these, or in this time (milliseconds), alone.
+   */
   troubledLinks(setting: unknown, nodes: number): readonly string[];
-  confine(setting: unknown, to: { readonly links?: readonly string[]; readonly timeMs?: readonly [number, number] }): unknown;
-  /** Worlds with less trouble than this one: those that are quiet altogether, the quietest first; and steps that each take one trouble away. */
-  calmer(setting: unknown): { readonly whole: readonly unknown[]; readonly single: readonly ((setting: unknown) => unknown)[] };
+  confine(
+    setting: unknown,
+    to: { readonly links?: readonly string[]; readonly timeMs?: readonly [number, number] },
+  ): unknown;
+  /**
+   * Worlds with less trouble than this one: those that are quiet altogether, the quietest first; and steps that each
+   * take one trouble away.
+   */
+  calmer(setting: unknown): {
+    readonly whole: readonly unknown[];
+    readonly single: readonly ((setting: unknown) => unknown)[];
+  };
 }
 
 export interface ClusterProvider {
@@ -309,13 +367,21 @@ export interface ClusterProvider {
   /** Its time is virtual, and a seed decides everything: such a run can be repeated to the byte. */
   readonly virtual?: VirtualWorld;
   /**
-   * What could be done here, asked of the machine now: `faultline doctor`'s table, and what refuses a fault before the run. With `prepare`, what is missing and
-   * can be made (an image, with the `packages` of a system) is made, and its progress told line by line. Throws FaultlineError if there is nothing to ask, or nothing to run on.
+   * What could be done here, asked of the machine now: `faultline doctor`'s table, and what refuses a fault before the
+   * run. With `prepare`, what is missing and can be made (an image, with the `packages` of a system) is made, and its
+   * progress told line by line. Throws FaultlineError if there is nothing to ask, or nothing to run on.
    */
-  examine(options: { readonly nodeCount: number; readonly access?: HostAccess; readonly packages?: readonly string[]; readonly prepare?: (progress: string) => void; readonly signal: AbortSignal }): Promise<HostReport>;
+  examine(options: {
+    readonly nodeCount: number;
+    readonly access?: HostAccess;
+    readonly packages?: readonly string[];
+    readonly prepare?: (progress: string) => void;
+    readonly signal: AbortSignal;
+  }): Promise<HostReport>;
   provision(request: ProvisionRequest): Promise<Cluster>;
   /**
-   * Finds and removes what runs whose controller is gone left behind; returns a line for each thing removed. Never touches a live run.
+   * Finds and removes what runs whose controller is gone left behind; returns a line for each thing removed. Never
+   * touches a live run.
    */
   clean(options: CleanOptions): Promise<readonly string[]>;
 }

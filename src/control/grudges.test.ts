@@ -1,15 +1,34 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { grudgeFaults, type Grudge } from './grudge.js';
-import { bridge, completeGrudge, deafenFirst, grudgeRecord, halves, hears, isolateFirst, majoritiesRing, majoritySize, minoritySize, muteFirst, oneWay, splitMinority } from './grudges.js';
+import {
+  bridge,
+  completeGrudge,
+  deafenFirst,
+  grudgeRecord,
+  halves,
+  hears,
+  isolateFirst,
+  majoritiesRing,
+  majoritySize,
+  minoritySize,
+  muteFirst,
+  oneWay,
+  splitMinority,
+} from './grudges.js';
 
 /** 3 to 25 nodes in any order. */
-const clusters = fc
-  .integer({ min: 3, max: 25 })
-  .chain((n) => fc.shuffledSubarray(Array.from({ length: n }, (_, i) => `n${i + 1}`), { minLength: n, maxLength: n }));
+const clusters = fc.integer({ min: 3, max: 25 }).chain((n) =>
+  fc.shuffledSubarray(
+    Array.from({ length: n }, (_, i) => `n${i + 1}`),
+    { minLength: n, maxLength: n },
+  ),
+);
 
 function isSymmetric(grudge: Grudge, nodes: readonly string[]): boolean {
-  return nodes.every((a) => nodes.every((b) => hears(grudge, nodes, a).includes(b) === hears(grudge, nodes, b).includes(a)));
+  return nodes.every((a) =>
+    nodes.every((b) => hears(grudge, nodes, a).includes(b) === hears(grudge, nodes, b).includes(a)),
+  );
 }
 
 function heardSets(grudge: Grudge, nodes: readonly string[]): readonly string[] {
@@ -18,7 +37,12 @@ function heardSets(grudge: Grudge, nodes: readonly string[]): readonly string[] 
 
 describe('sizes', () => {
   it('a minority and a majority make the whole', () => {
-    fc.assert(fc.property(fc.integer({ min: 1, max: 99 }), (n) => minoritySize(n) + majoritySize(n) === n && majoritySize(n) * 2 > n && (majoritySize(n) - 1) * 2 <= n));
+    fc.assert(
+      fc.property(
+        fc.integer({ min: 1, max: 99 }),
+        (n) => minoritySize(n) + majoritySize(n) === n && majoritySize(n) * 2 > n && (majoritySize(n) - 1) * 2 <= n,
+      ),
+    );
   });
 });
 
@@ -75,7 +99,13 @@ describe('bridge', () => {
         const [middle = '', ...others] = nodes;
         expect(hears(grudge, nodes, middle)).toHaveLength(nodes.length);
         expect(isSymmetric(grudge, nodes)).toBe(true);
-        const sides = new Set(others.map((node) => hears(grudge, nodes, node).filter((other) => other !== middle).join()));
+        const sides = new Set(
+          others.map((node) =>
+            hears(grudge, nodes, node)
+              .filter((other) => other !== middle)
+              .join(),
+          ),
+        );
         expect(sides.size).toBe(2);
       }),
     );
@@ -114,7 +144,8 @@ describe('majorities-ring', () => {
       fc.property(clusters, (nodes) => {
         const grudge = majoritiesRing(nodes);
         expect(isSymmetric(grudge, nodes)).toBe(true);
-        for (const node of nodes) expect(hears(grudge, nodes, node).length).toBeGreaterThanOrEqual(majoritySize(nodes.length));
+        for (const node of nodes)
+          expect(hears(grudge, nodes, node).length).toBeGreaterThanOrEqual(majoritySize(nodes.length));
         expect(new Set(heardSets(grudge, nodes)).size).toBe(nodes.length);
       }),
     );
@@ -132,7 +163,13 @@ describe('majorities-ring', () => {
 
   it('of five nodes: each hears its two neighbours', () => {
     const nodes = ['a', 'b', 'c', 'd', 'e'];
-    expect(grudgeRecord(majoritiesRing(nodes))).toEqual({ a: ['c', 'd'], b: ['d', 'e'], c: ['a', 'e'], d: ['a', 'b'], e: ['b', 'c'] });
+    expect(grudgeRecord(majoritiesRing(nodes))).toEqual({
+      a: ['c', 'd'],
+      b: ['d', 'e'],
+      c: ['a', 'e'],
+      d: ['a', 'b'],
+      e: ['b', 'c'],
+    });
   });
 
   it.each([1, 2])('of %d nodes cuts nothing', (n) => {

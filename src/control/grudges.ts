@@ -18,7 +18,11 @@ export function minoritySize(n: number): number {
 
 /** Nobody hears anybody of another component. Components are disjoint lists of nodes. */
 export function completeGrudge(components: readonly (readonly string[])[]): Grudge {
-  return new Map(components.flatMap((own) => own.map((node) => [node, new Set(components.flatMap((other) => (other === own ? [] : other)))] as const)));
+  return new Map(
+    components.flatMap((own) =>
+      own.map((node) => [node, new Set(components.flatMap((other) => (other === own ? [] : other)))] as const),
+    ),
+  );
 }
 
 /** The first node alone against all others. */
@@ -61,8 +65,8 @@ export function muteFirst(nodes: readonly string[]): Grudge {
 /**
  * Every node hears a majority, itself included, and no two hear the same one; who hears is heard. The nodes stand on a
  * ring and hear their nearest neighbours on both sides; if a majority leaves an odd number of peers, also the node
- * opposite. Everybody hears exactly a majority wherever such a graph exists: for n = 3, 7, 11 ... it does not (an odd number
- * of nodes of odd degree), and one node hears one peer more. Fewer than 3 nodes: nobody is cut off.
+ * opposite. Everybody hears exactly a majority wherever such a graph exists: for n = 3, 7, 11 ... it does not (an odd
+ * number of nodes of odd degree), and one node hears one peer more. Fewer than 3 nodes: nobody is cut off.
  */
 export function majoritiesRing(nodes: readonly string[]): Grudge {
   const heard = ringNeighbours(nodes.length);
@@ -96,5 +100,7 @@ export function hears(grudge: Grudge, nodes: readonly string[], node: string): r
 
 /** A grudge as plain data, for the history; who hears everybody is left out. */
 export function grudgeRecord(grudge: Grudge): Readonly<Record<string, readonly string[]>> {
-  return Object.fromEntries([...grudge].flatMap(([node, senders]) => (senders.size === 0 ? [] : [[node, [...senders].sort()]])));
+  return Object.fromEntries(
+    [...grudge].flatMap(([node, senders]) => (senders.size === 0 ? [] : [[node, [...senders].sort()]])),
+  );
 }

@@ -1,7 +1,9 @@
 import type { Capability } from './capability.js';
 
 /** Whether a host can do something: by what means, or why not and what would help. */
-export type Support = { readonly ok: true; readonly by: string } | { readonly ok: false; readonly why: string; readonly remedy?: string };
+export type Support =
+  | { readonly ok: true; readonly by: string }
+  | { readonly ok: false; readonly why: string; readonly remedy?: string };
 
 /** Something that a person wants to know of a host before a run. */
 export interface HostFact {

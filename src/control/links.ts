@@ -9,8 +9,9 @@ export interface LinkFault {
   readonly from: string;
   readonly to: string;
   /**
-   * `stall`: bytes wait (as with lost packets that TCP sends again); `reset`: connections that `from` dialled break and new ones are
-   * refused, while on those that `to` dialled the bytes of this direction wait: the other direction stays as whole as TCP allows.
+   * `stall`: bytes wait (as with lost packets that TCP sends again); `reset`: connections that `from` dialled break and
+   * new ones are refused, while on those that `to` dialled the bytes of this direction wait: the other direction stays
+   * as whole as TCP allows.
    */
   readonly drop?: 'stall' | 'reset';
   /** Added to every chunk, milliseconds. */
@@ -63,7 +64,10 @@ export function detourWords({ from, to, address }: Pick<Detour, 'from' | 'to' | 
   return `${from} is connected to ${to} at ${address}, past the links, where no fault on them reaches`;
 }
 
-/** Counters of a directed link since the start of the run. A chunk is what a cluster sees at a time: a packet, or what a socket read gave. */
+/**
+ * Counters of a directed link since the start of the run. A chunk is what a cluster sees at a time: a packet, or what a
+ * socket read gave.
+ */
 export interface LinkStats {
   readonly from: string;
   readonly to: string;
@@ -71,7 +75,9 @@ export interface LinkStats {
   readonly cut: boolean;
   readonly deliveredBytes: number;
   readonly deliveredChunks: number;
-  /** Bytes that at this moment wait because of a cut: seen by us and not passed on. 0 where senders keep what is lost. */
+  /**
+   * Bytes that at this moment wait because of a cut: seen by us and not passed on. 0 where senders keep what is lost.
+   */
   readonly heldBytes: number;
   /** Chunks that had to wait because of a cut, ever. */
   readonly stalledChunks: number;

@@ -2,8 +2,9 @@ import type { Random } from '../random/random.js';
 import type { FileSystem } from './file-system.js';
 
 /**
- * What a program has in a simulation in place of an operating system. All that it does it does through this, and so nothing happens to it but what the simulation decides. When its
- * life ends, by itself or by a kill, nothing of it is called any more.
+ * What a program has in a simulation in place of an operating system. All that it does it does through this, and so
+ * nothing happens to it but what the simulation decides. When its life ends, by itself or by a kill, nothing of it is
+ * called any more.
  */
 export interface Machine {
   /** Name of the node. */
@@ -18,7 +19,10 @@ export interface Machine {
   every(ms: number, run: () => void): () => void;
   /** Calls back when what has arrived by now has been dealt with: the end of a turn of the event loop. */
   soon(run: () => void): void;
-  /** Says that promises of the program may go on that nothing outside of it has resolved; those of `files` go on by themselves. See Simulation.stirs. */
+  /**
+   * Says that promises of the program may go on that nothing outside of it has resolved; those of `files` go on by
+   * themselves. See Simulation.stirs.
+   */
   stir(): void;
   /** A whole number below `bound`; other ones in every life. */
   random(bound: number): number;
@@ -30,7 +34,10 @@ export interface Machine {
   exit(code: number): void;
   /** Calls back when the program is asked to end (SIGTERM); one that does not listen is ended. */
   onTerminate(run: () => void): void;
-  /** Sends a message to another node's program: it arrives, late, twice or never. It is handed over as it is: nobody may change it any more. */
+  /**
+   * Sends a message to another node's program: it arrives, late, twice or never. It is handed over as it is: nobody may
+   * change it any more.
+   */
   send(to: string, message: unknown): void;
   /** Who gets the messages of others. */
   receive(run: (from: string, message: unknown) => void): void;
@@ -66,8 +73,9 @@ export interface MessageWords {
 }
 
 /**
- * What a run may be about: leaders that change (whoever leads is to be missed soon, and replaced at once), what is on disks, what goes by clocks (leases), who belongs to the cluster, or proposers
- * that duel: several at a time want the same thing and get in each other's way. Of a run about duels nobody asks that anything goes on.
+ * What a run may be about: leaders that change (whoever leads is to be missed soon, and replaced at once), what is on
+ * disks, what goes by clocks (leases), who belongs to the cluster, or proposers that duel: several at a time want the
+ * same thing and get in each other's way. Of a run about duels nobody asks that anything goes on.
  */
 export const RUN_MATTERS = ['leaders', 'disks', 'time', 'members', 'duels'] as const;
 export type RunMatter = (typeof RUN_MATTERS)[number];
@@ -75,19 +83,30 @@ export type RunMatter = (typeof RUN_MATTERS)[number];
 /** How a system runs in a simulation: its programs, written against a Machine. */
 export interface Simulation {
   /**
-   * Runs the program that a node would run from this compiled file. Gives its exit code if it has come to its end at once, undefined if it goes on; what it throws is a defect. `file` is the
-   * URL that the system gave to Node.javascript.
+   * Runs the program that a node would run from this compiled file. Gives its exit code if it has come to its end at
+   * once, undefined if it goes on; what it throws is a defect. `file` is the URL that the system gave to
+   * Node.javascript.
    */
   run(file: string, argv: readonly string[], machine: Machine): number | undefined;
-  /** By how much the rate of a node's clock may be wrong with these options (as `System.options` has parsed them): 0.01 is a hundredth. */
+  /**
+   * By how much the rate of a node's clock may be wrong with these options (as `System.options` has parsed them): 0.01
+   * is a hundredth.
+   */
   clockErrorRate(options: unknown): number;
-  /** Options of the system to try, from a seed: those that change how it works, within what it stands for; those that show more of a matter, if the run is about one. */
-  draw?(random: Random, wanted: { readonly nodes: number; readonly matter?: RunMatter }): Readonly<Record<string, unknown>>;
+  /**
+   * Options of the system to try, from a seed: those that change how it works, within what it stands for; those that
+   * show more of a matter, if the run is about one.
+   */
+  draw?(
+    random: Random,
+    wanted: { readonly nodes: number; readonly matter?: RunMatter },
+  ): Readonly<Record<string, unknown>>;
   /** What runs of it may be about; anything, if left out. */
   readonly matters?: readonly RunMatter[];
   /**
-   * Whether the programs call `Machine.stir` whenever promises of theirs may go on, which spares the simulation to look. Left out: they may whenever anything happens to the program. Where a call
-   * is missing they go on a little late.
+   * Whether the programs call `Machine.stir` whenever promises of theirs may go on, which spares the simulation to
+   * look. Left out: they may whenever anything happens to the program. Where a call is missing they go on a little
+   * late.
    */
   readonly stirs?: boolean;
   /** What a message between nodes says. */

@@ -18,8 +18,9 @@ export interface Counterexample {
 }
 
 /**
- * Finds the steps to a state again, since only fingerprints were kept: from a state to begin with, always on to the successor whose fingerprint is the next one on the way. Under symmetry
- * the states found may differ from those that were explored, by names that do not matter.
+ * Finds the steps to a state again, since only fingerprints were kept: from a state to begin with, always on to the
+ * successor whose fingerprint is the next one on the way. Under symmetry the states found may differ from those that
+ * were explored, by names that do not matter.
  */
 export function counterexample<S>(model: Model<S>, table: StateTable, state: number, violated: string): Counterexample {
   const way: number[] = [];
@@ -35,10 +36,14 @@ export function counterexample<S>(model: Model<S>, table: StateTable, state: num
   for (const number of way.slice(1)) {
     const before = current;
     let step: { readonly next: S; readonly label: string } | undefined;
-    if (before !== undefined) model.successors(before, (next, label) => {
-      if (step === undefined && isState(next, number)) step = { next, label };
-    });
-    if (before === undefined || step === undefined) throw new Error('the model gives other successors than before: its steps depend on something that is not in its states');
+    if (before !== undefined)
+      model.successors(before, (next, label) => {
+        if (step === undefined && isState(next, number)) step = { next, label };
+      });
+    if (before === undefined || step === undefined)
+      throw new Error(
+        'the model gives other successors than before: its steps depend on something that is not in its states',
+      );
     steps.push({ label: step.label, changes: model.changes(before, step.next) });
     current = step.next;
   }

@@ -27,7 +27,10 @@ export interface Exploration {
   /** By name in camelCase: what is different when it is on. */
   readonly switches: Readonly<Record<string, string>>;
   readonly bugs: readonly { readonly name: string; readonly meaning: string }[];
-  /** Begins. Throws FaultlineError (usage) for numbers that do not fit each other; `settings` has only declared names, within their bounds. */
+  /**
+   * Begins. Throws FaultlineError (usage) for numbers that do not fit each other; `settings` has only declared names,
+   * within their bounds.
+   */
   begin(settings: ExploreSettings): ExplorationRun;
 }
 

@@ -25,12 +25,19 @@ function grid(size: number, wrong: (x: number, y: number) => boolean): Model<rea
 }
 
 const never = (): boolean => false;
-const run = (model: Model<readonly [number, number]>, limits: ExploreLimits = {}, surroundings = IDLE): ExploreResult => exploreToEnd(explore(model, limits, surroundings));
+const run = (model: Model<readonly [number, number]>, limits: ExploreLimits = {}, surroundings = IDLE): ExploreResult =>
+  exploreToEnd(explore(model, limits, surroundings));
 
 describe('exploration', () => {
   it('counts distinct and generated states and depth as TLC does', () => {
     const result = run(grid(100, never));
-    expect(result).toMatchObject({ outcome: 'complete', distinct: 101 * 101, generated: 1 + 2 * 100 * 101, depth: 201, queue: 0 });
+    expect(result).toMatchObject({
+      outcome: 'complete',
+      distinct: 101 * 101,
+      generated: 1 + 2 * 100 * 101,
+      depth: 201,
+      queue: 0,
+    });
     expect(result.counterexample).toBeUndefined();
   });
 
@@ -52,7 +59,10 @@ describe('exploration', () => {
   });
 
   it('takes states for one that the model has one representative for, and still finds the steps', () => {
-    const folded = { ...grid(100, (x, y) => x === 3 && y === 3), canonical: ([x, y]: readonly [number, number]) => [Math.min(x, y), Math.max(x, y)] as const };
+    const folded = {
+      ...grid(100, (x, y) => x === 3 && y === 3),
+      canonical: ([x, y]: readonly [number, number]) => [Math.min(x, y), Math.max(x, y)] as const,
+    };
     expect(run({ ...folded, violation: () => undefined }).distinct).toBe((101 * 102) / 2);
     expect(run(folded).counterexample?.steps).toHaveLength(6);
   });
@@ -60,8 +70,14 @@ describe('exploration', () => {
   it('stops at a limit and says which', () => {
     expect(run(grid(100, never), { maxStates: 500 })).toMatchObject({ outcome: 'limited', limit: 'maxStates' });
     let now = 0;
-    expect(run(grid(100, never), { timeMs: 3 }, { now: () => now++, memoryBytes: () => 0 })).toMatchObject({ outcome: 'limited', limit: 'timeMs' });
-    expect(run(grid(100, never), { memoryBytes: 7 }, { now: () => 0, memoryBytes: () => 7 })).toMatchObject({ outcome: 'limited', limit: 'memoryBytes' });
+    expect(run(grid(100, never), { timeMs: 3 }, { now: () => now++, memoryBytes: () => 0 })).toMatchObject({
+      outcome: 'limited',
+      limit: 'timeMs',
+    });
+    expect(run(grid(100, never), { memoryBytes: 7 }, { now: () => 0, memoryBytes: () => 7 })).toMatchObject({
+      outcome: 'limited',
+      limit: 'memoryBytes',
+    });
   });
 
   it('is complete if there are just as many states as the limit', () => {
@@ -72,23 +88,30 @@ describe('exploration', () => {
 describe('the table of fingerprints', () => {
   it('knows what was added, like a set', () => {
     const small = fc.tuple(fc.integer({ min: 0, max: 40 }), fc.constantFrom(0, 1, 0xffffffff));
-    fc.assert(fc.property(fc.array(small, { maxLength: 300 }), (keys) => {
-      const table = new StateTable();
-      const set = new Set<string>();
-      for (const [low, high] of keys) {
-        const fresh = !set.has(`${low}/${high}`);
-        set.add(`${low}/${high}`);
-        expect(table.add(low, high, 0)).toBe(fresh);
-      }
-      expect(table.size).toBe(set.size);
-    }));
+    fc.assert(
+      fc.property(fc.array(small, { maxLength: 300 }), (keys) => {
+        const table = new StateTable();
+        const set = new Set<string>();
+        for (const [low, high] of keys) {
+          const fresh = !set.has(`${low}/${high}`);
+          set.add(`${low}/${high}`);
+          expect(table.add(low, high, 0)).toBe(fresh);
+        }
+        expect(table.size).toBe(set.size);
+      }),
+    );
   });
 
   it('keeps fingerprints and parents as it grows', () => {
     const table = new StateTable();
     for (let i = 0; i < 50_000; i++) table.add(i % 7, i, i - 1);
     expect(table.size).toBe(50_000);
-    expect([table.is(0, 0, 0), table.is(49_999, 49_999 % 7, 49_999), table.parentOf(0), table.parentOf(49_999)]).toEqual([true, true, 0xffffffff, 49_998]);
+    expect([
+      table.is(0, 0, 0),
+      table.is(49_999, 49_999 % 7, 49_999),
+      table.parentOf(0),
+      table.parentOf(49_999),
+    ]).toEqual([true, true, 0xffffffff, 49_998]);
     expect(table.add(49_999 % 7, 49_999, 0)).toBe(false);
   });
 });

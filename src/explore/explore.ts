@@ -32,7 +32,10 @@ export interface ExploreProgress {
   readonly elapsedMs: number;
 }
 
-/** `complete`: every state within the scope was seen and is right. `violated`: the counterexample is a shortest one. `limited`: a limit came first. */
+/**
+ * `complete`: every state within the scope was seen and is right. `violated`: the counterexample is a shortest one.
+ * `limited`: a limit came first.
+ */
 export interface ExploreResult extends ExploreProgress {
   readonly outcome: 'complete' | 'violated' | 'limited';
   readonly limit?: keyof ExploreLimits;
@@ -47,10 +50,15 @@ export interface ExploreResult extends ExploreProgress {
 const LOOK_EVERY = 2048;
 
 /**
- * Explores a model breadth-first, so that the first violation is one that takes the fewest steps. Yields how far it is every few thousand states, so that whoever runs it can show that
- * or stop; returns the result. Memory: the table of fingerprints, and the states of two levels.
+ * Explores a model breadth-first, so that the first violation is one that takes the fewest steps. Yields how far it is
+ * every few thousand states, so that whoever runs it can show that or stop; returns the result. Memory: the table of
+ * fingerprints, and the states of two levels.
  */
-export function* explore<S>(model: Model<S>, limits: ExploreLimits, surroundings: Surroundings): Generator<ExploreProgress, ExploreResult> {
+export function* explore<S>(
+  model: Model<S>,
+  limits: ExploreLimits,
+  surroundings: Surroundings,
+): Generator<ExploreProgress, ExploreResult> {
   const search = new Search(model);
   const start = surroundings.now();
   const at = (): ExploreProgress => ({ ...search.progress(), elapsedMs: surroundings.now() - start });
@@ -81,13 +89,18 @@ function ended<S>(search: Search<S>, progress: ExploreProgress, limit?: keyof Ex
     ...progress,
     outcome: violated !== undefined ? 'violated' : limit !== undefined ? 'limited' : 'complete',
     ...(violated === undefined && limit !== undefined ? { limit } : {}),
-    ...(violated === undefined ? {} : { counterexample: counterexample(search.model, table, violated.state, violated.invariant) }),
+    ...(violated === undefined
+      ? {}
+      : { counterexample: counterexample(search.model, table, violated.state, violated.invariant) }),
     collisionOdds: collisionOdds(progress.distinct, progress.generated),
     tableBytes: table.bytes,
   };
 }
 
-/** States are numbered as they are found, and their steps are taken in that order: so the n-th state of a level has the level's first number plus n. */
+/**
+ * States are numbered as they are found, and their steps are taken in that order: so the n-th state of a level has the
+ * level's first number plus n.
+ */
 class Search<S> {
   readonly table = new StateTable();
   violated: { readonly state: number; readonly invariant: string } | undefined;
@@ -107,7 +120,12 @@ class Search<S> {
   }
 
   progress(): Omit<ExploreProgress, 'elapsedMs'> {
-    return { distinct: this.table.size, generated: this.#generated, depth: this.#depth + (this.#next.length > 0 ? 1 : 0), queue: this.queue };
+    return {
+      distinct: this.table.size,
+      generated: this.#generated,
+      depth: this.#depth + (this.#next.length > 0 ? 1 : 0),
+      queue: this.queue,
+    };
   }
 
   begin(): void {

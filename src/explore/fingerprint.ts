@@ -1,6 +1,7 @@
 /**
- * A 64-bit fingerprint of a state, in two lanes of 32 bits: every word goes through the finalizer of MurmurHash3 (Appleby) in both, with constants of their own. Different
- * states are taken for the same one if both lanes agree; `collisionOdds` says how likely that was.
+ * A 64-bit fingerprint of a state, in two lanes of 32 bits: every word goes through the finalizer of MurmurHash3
+ * (Appleby) in both, with constants of their own. Different states are taken for the same one if both lanes agree;
+ * `collisionOdds` says how likely that was.
  */
 export class Fingerprint {
   #low = 0;
@@ -42,8 +43,9 @@ export class Fingerprint {
 }
 
 /**
- * How likely it is that two different states had one fingerprint, so that a part of the graph was not seen: the product of new and repeated sightings over 2^64, as TLC
- * estimates it (Lamport, Specifying Systems, 14.4), taking fingerprints to be random.
+ * How likely it is that two different states had one fingerprint, so that a part of the graph was not seen: the product
+ * of new and repeated sightings over 2^64, as TLC estimates it (Lamport, Specifying Systems, 14.4), taking fingerprints
+ * to be random.
  */
 export function collisionOdds(distinct: number, generated: number): number {
   return Math.min(1, (distinct * Math.max(0, generated - distinct)) / 2 ** 64);

@@ -1,4 +1,11 @@
-export { explore, exploreToEnd, type ExploreLimits, type ExploreProgress, type ExploreResult, type Surroundings } from './explore.js';
+export {
+  explore,
+  exploreToEnd,
+  type ExploreLimits,
+  type ExploreProgress,
+  type ExploreResult,
+  type Surroundings,
+} from './explore.js';
 export type { Counterexample, ExploreStep } from './counterexample.js';
 export type { Fingerprint } from './fingerprint.js';
 export type { Emit, Model } from './model.js';

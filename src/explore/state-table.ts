@@ -4,8 +4,9 @@ const STRIDE = 3;
 export const NO_PARENT = 0xffffffff;
 
 /**
- * The fingerprints of all states seen, numbered in the order in which they were first seen, and the state that each was first reached from. Open addressing with linear probing over
- * typed arrays: 20 to 40 bytes a state, whatever the states themselves take.
+ * The fingerprints of all states seen, numbered in the order in which they were first seen, and the state that each was
+ * first reached from. Open addressing with linear probing over typed arrays: 20 to 40 bytes a state, whatever the
+ * states themselves take.
  */
 export class StateTable {
   /** By number: low, high, parent. */

@@ -3,7 +3,10 @@ import { DONE, pending, soonest, tellAll, type Branch } from './ask.js';
 import { lift, type Source } from './source.js';
 import type { Generator, GeneratorContext, Next } from './types.js';
 
-/** Whichever source has an operation soonest, until all are done; a draw decides between several that have one now. This is how clients and nemeses run side by side. */
+/**
+ * Whichever source has an operation soonest, until all are done; a draw decides between several that have one now. This
+ * is how clients and nemeses run side by side.
+ */
 export function any(...sources: readonly Source[]): Generator {
   return new AnyOf(sources.map(lift), 0);
 }

@@ -17,7 +17,10 @@ export function earlier(a: number | undefined, b: number | undefined): number | 
   return b === undefined || a <= b ? a : b;
 }
 
-/** Asks a generator. An operation that is not due yet comes back as pending, so that combinators only see what can start now. */
+/**
+ * Asks a generator. An operation that is not due yet comes back as pending, so that combinators only see what can start
+ * now.
+ */
 export function ask(generator: Generator, context: GeneratorContext): Next {
   const next = generator.next(context);
   if (next.kind !== 'op' || next.op.time === undefined || next.op.time <= context.time) return next;
@@ -29,8 +32,15 @@ export function tell(generator: Generator, context: GeneratorContext, event: Op)
   return generator.update === undefined ? generator : generator.update(context, event);
 }
 
-/** Tells child `i` of each, under `context.at(i)`; the same array comes back if none changed. Undefined children are finished ones. */
-export function tellAll<T extends Generator | undefined>(children: readonly T[], context: GeneratorContext, event: Op): readonly T[] {
+/**
+ * Tells child `i` of each, under `context.at(i)`; the same array comes back if none changed. Undefined children are
+ * finished ones.
+ */
+export function tellAll<T extends Generator | undefined>(
+  children: readonly T[],
+  context: GeneratorContext,
+  event: Op,
+): readonly T[] {
   let told: T[] | undefined;
   for (let i = 0; i < children.length; i++) {
     const child = children[i];
@@ -81,7 +91,12 @@ export interface Branch {
 
 /** What came of asking branches; `rests` are their generators from now on, undefined for finished ones. */
 export type Soonest =
-  | { readonly kind: 'op'; readonly op: OpDraft; readonly index: number; readonly rests: readonly (Generator | undefined)[] }
+  | {
+      readonly kind: 'op';
+      readonly op: OpDraft;
+      readonly index: number;
+      readonly rests: readonly (Generator | undefined)[];
+    }
   | { readonly kind: 'pending'; readonly until: number | undefined; readonly rests: readonly (Generator | undefined)[] }
   | { readonly kind: 'done' };
 
@@ -104,7 +119,15 @@ export function soonest(branches: readonly Branch[], drawn: () => number): Soone
       until = earlier(until, next.until);
     }
   }
-  const chosen = ready.length <= 1 ? ready[0] : ready[weighted(ready.map(({ index }) => branches[index]?.weight ?? 0), drawn())];
+  const chosen =
+    ready.length <= 1
+      ? ready[0]
+      : ready[
+          weighted(
+            ready.map(({ index }) => branches[index]?.weight ?? 0),
+            drawn(),
+          )
+        ];
   if (chosen === undefined) return waiting ? { kind: 'pending', until, rests } : { kind: 'done' };
   rests[chosen.index] = chosen.rest;
   return { kind: 'op', op: chosen.op, index: chosen.index, rests };

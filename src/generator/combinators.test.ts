@@ -1,5 +1,27 @@
 import { describe, expect, it } from 'vitest';
-import { andThen, any, clients, concat, cycle, delay, flipFlop, fromIterable, limit, mix, onNemesis, onThreads, phases, repeat, sleep, stagger, synchronize, timeLimit, type OpSpec, type SimulatedCall, type SimulatedOutcome } from './index.js';
+import {
+  andThen,
+  any,
+  clients,
+  concat,
+  cycle,
+  delay,
+  flipFlop,
+  fromIterable,
+  limit,
+  mix,
+  onNemesis,
+  onThreads,
+  phases,
+  repeat,
+  sleep,
+  stagger,
+  synchronize,
+  timeLimit,
+  type OpSpec,
+  type SimulatedCall,
+  type SimulatedOutcome,
+} from './index.js';
 import { ops, MS, r, drawn, invocations, fs, times } from './testing/run.js';
 
 describe('sources', () => {
@@ -76,11 +98,19 @@ describe('choice', () => {
   });
 
   it('mix waits for the first of several that are pending', () => {
-    for (const seed of [1, 2, 3, 4]) expect(times(mix([concat(sleep(10), r), concat(sleep(30), r)]), { seed })).toEqual([10, 30]);
+    for (const seed of [1, 2, 3, 4])
+      expect(times(mix([concat(sleep(10), r), concat(sleep(30), r)]), { seed })).toEqual([10, 30]);
   });
 
   it('any takes the soonest', () => {
-    expect(fs(any(delay(10, repeat({ f: 'a' }, 3)), concat(sleep(5), delay(10, repeat({ f: 'b' }, 3)))))).toEqual(['a', 'b', 'a', 'b', 'a', 'b']);
+    expect(fs(any(delay(10, repeat({ f: 'a' }, 3)), concat(sleep(5), delay(10, repeat({ f: 'b' }, 3)))))).toEqual([
+      'a',
+      'b',
+      'a',
+      'b',
+      'a',
+      'b',
+    ]);
   });
 
   it('any is fair where several could go', () => {
@@ -117,7 +147,10 @@ describe('time', () => {
   });
 
   it('stagger does not burst after a standstill', () => {
-    const model = ({ time }: SimulatedCall): SimulatedOutcome => ({ type: 'ok', latencyMs: time < 1000 * MS ? 1000 - time / MS : 0.01 });
+    const model = ({ time }: SimulatedCall): SimulatedOutcome => ({
+      type: 'ok',
+      latencyMs: time < 1000 * MS ? 1000 - time / MS : 0.01,
+    });
     const at = times(timeLimit(1100, clients(stagger(1, repeat(r)))), { model });
     expect(at.filter((time) => time >= 1000 && time < 1001).length).toBeLessThan(40);
     expect(at.filter((time) => time >= 1000).length).toBeGreaterThan(70);
@@ -126,7 +159,15 @@ describe('time', () => {
   it('delay is even, and makes up for what was late', () => {
     expect(times(limit(4, delay(10, repeat(r))))).toEqual([0, 10, 20, 30]);
     const model = ({ time }: SimulatedCall): SimulatedOutcome => ({ type: 'ok', latencyMs: time === 0 ? 15 : 0 });
-    expect(times(limit(4, onThreads((thread) => thread === 0, delay(10, repeat(r)))), { model })).toEqual([0, 15, 20, 30]);
+    expect(
+      times(
+        limit(
+          4,
+          onThreads((thread) => thread === 0, delay(10, repeat(r))),
+        ),
+        { model },
+      ),
+    ).toEqual([0, 15, 20, 30]);
   });
 
   it('sleep counts from when it is first asked, however often', () => {

@@ -8,7 +8,10 @@ import type { Generator, GeneratorContext, Next } from './types.js';
 /** So many empty sources in a row count as an endless search. */
 const MAX_EMPTY = 100_000;
 
-/** One source after the other; the next begins as soon as the one before has nothing more to give, though its operations may still be open. */
+/**
+ * One source after the other; the next begins as soon as the one before has nothing more to give, though its operations
+ * may still be open.
+ */
 export function concat(...sources: readonly Source[]): Generator {
   return fromIterable(sources);
 }
@@ -40,7 +43,8 @@ class Concat implements Generator {
       const next = ask(child, context.at(index));
       if (next.kind === 'op') return { kind: 'op', op: next.op, rest: new Concat(this.item, index, next.rest) };
       if (next.kind === 'pending') return pending(new Concat(this.item, index, next.rest), next.until);
-      if (index - this.index >= MAX_EMPTY) throw new FaultlineError('generator-empty', `concat: ${MAX_EMPTY} sources in a row gave nothing`);
+      if (index - this.index >= MAX_EMPTY)
+        throw new FaultlineError('generator-empty', `concat: ${MAX_EMPTY} sources in a row gave nothing`);
     }
     return DONE;
   }

@@ -6,9 +6,16 @@ describe('contexts', () => {
   const context = rootContext(5, { free: [1, 2], processes: [0, 4, 2] }, scope, 17);
 
   it('know threads and processes', () => {
-    expect([context.threads, context.free]).toEqual([[0, 1, 2, 'nemesis/a'], [1, 2]]);
+    expect([context.threads, context.free]).toEqual([
+      [0, 1, 2, 'nemesis/a'],
+      [1, 2],
+    ]);
     expect([context.processOf(1), context.processOf('nemesis/a')]).toEqual([4, 'nemesis/a']);
-    expect([context.threadOf(4), context.threadOf(1), context.threadOf('nemesis/a')]).toEqual([1, undefined, 'nemesis/a']);
+    expect([context.threadOf(4), context.threadOf(1), context.threadOf('nemesis/a')]).toEqual([
+      1,
+      undefined,
+      'nemesis/a',
+    ]);
   });
 
   it('are narrowed, again and again', () => {
@@ -21,12 +28,22 @@ describe('contexts', () => {
 
   it('draw by place and number alone, uniformly', () => {
     const numbers = Array.from({ length: 20_000 }, (_, k) => context.draw(k));
-    expect(context.at(1).on(() => true).draw(3)).toBe(rootContext(9, { free: [], processes: [0] }, scope, 17).at(1).draw(3));
+    expect(
+      context
+        .at(1)
+        .on(() => true)
+        .draw(3),
+    ).toBe(
+      rootContext(9, { free: [], processes: [0] }, scope, 17)
+        .at(1)
+        .draw(3),
+    );
     const buckets = Array<number>(20).fill(0);
     for (const number of numbers) buckets[Math.floor(number * 20)] = (buckets[Math.floor(number * 20)] ?? 0) + 1;
     // Chi-square with 19 degrees of freedom: above 50 once in ten thousand seeds, and this seed is fixed.
     expect(buckets.reduce((sum, count) => sum + (count - 1000) ** 2 / 1000, 0)).toBeLessThan(50);
-    const lag = numbers.slice(1).reduce((sum, number, i) => sum + (number - 0.5) * ((numbers[i] ?? 0) - 0.5), 0) / numbers.length;
+    const lag =
+      numbers.slice(1).reduce((sum, number, i) => sum + (number - 0.5) * ((numbers[i] ?? 0) - 0.5), 0) / numbers.length;
     expect(Math.abs(lag)).toBeLessThan(0.003);
   });
 });

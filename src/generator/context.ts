@@ -34,7 +34,8 @@ export class Scope {
 
   /** Those of `threads` that belong to it. */
   of(threads: readonly ThreadId[]): readonly ThreadId[] {
-    if (this.#latest?.threads !== threads) this.#latest = { threads, own: threads.filter((thread) => this.#members.has(thread)) };
+    if (this.#latest?.threads !== threads)
+      this.#latest = { threads, own: threads.filter((thread) => this.#members.has(thread)) };
     return this.#latest.own;
   }
 }

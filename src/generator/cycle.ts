@@ -35,7 +35,9 @@ class Cycle implements Generator {
       case 'pending':
         return pending(this.with(next.rest), next.until);
       case 'done':
-        return this.lively ? new Cycle(this.original, this.original, this.round + 1, this.times, false).next(context) : DONE;
+        return this.lively
+          ? new Cycle(this.original, this.original, this.round + 1, this.times, false).next(context)
+          : DONE;
     }
   }
 

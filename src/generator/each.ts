@@ -9,9 +9,16 @@ export function eachThread(source: Source): Generator {
   return new Each({ original: lift(source), owner: (_, thread) => thread, alone: singles() }, new Map(), 0);
 }
 
-/** A copy of the source for every process: a thread whose process was retired begins afresh. Done when the copies of all present processes are. */
+/**
+ * A copy of the source for every process: a thread whose process was retired begins afresh. Done when the copies of all
+ * present processes are.
+ */
 export function eachProcess(source: Source): Generator {
-  return new Each({ original: lift(source), owner: (context, thread) => context.processOf(thread), alone: singles() }, new Map(), 0);
+  return new Each(
+    { original: lift(source), owner: (context, thread) => context.processOf(thread), alone: singles() },
+    new Map(),
+    0,
+  );
 }
 
 interface Template {
@@ -48,7 +55,9 @@ class Each implements Generator {
       return op === undefined ? pending(this) : { kind: 'op', op, rest: this.with(copies, this.draws + 1) };
     }
     const finished = context.threads.every((thread) => isFinished(copies, owner(context, thread)));
-    return finished ? DONE : pending(this.with(copies, this.draws), result.kind === 'pending' ? result.until : undefined);
+    return finished
+      ? DONE
+      : pending(this.with(copies, this.draws), result.kind === 'pending' ? result.until : undefined);
   }
 
   update(context: GeneratorContext, event: Op): Generator {

@@ -1,17 +1,62 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { any, clients, concat, concurrentKeys, delay, limit, mix, nemeses, repeat, reserve, stagger, timeLimit, withState, type Generator, type SimulationOptions, type Source } from './index.js';
+import {
+  any,
+  clients,
+  concat,
+  concurrentKeys,
+  delay,
+  limit,
+  mix,
+  nemeses,
+  repeat,
+  reserve,
+  stagger,
+  timeLimit,
+  withState,
+  type Generator,
+  type SimulationOptions,
+  type Source,
+} from './index.js';
 import { MS, r, drawn, run, invocations, chance } from './testing/run.js';
 import { terminating } from './testing/arbitrary.js';
 
 describe('every generator', () => {
   const source = fc.oneof(
     { weight: 4, arbitrary: terminating },
-    { weight: 1, arbitrary: fc.tuple(terminating, terminating, terminating).map(([a, b, c]) => reserve([[1, a], [1, b]], c)) },
-    { weight: 1, arbitrary: fc.tuple(fc.integer({ min: 1, max: 3 }), terminating).map(([threads, child]) => clients(concurrentKeys(threads, ['k', 'l', 'm'], () => child))) },
-    { weight: 1, arbitrary: fc.integer({ min: 1, max: 9 }).map((most) => withState(0, (n, event) => (event.type === 'invoke' ? n : n + 1), (n) => (n > most ? undefined : { f: 's', value: n }))) },
+    {
+      weight: 1,
+      arbitrary: fc.tuple(terminating, terminating, terminating).map(([a, b, c]) =>
+        reserve(
+          [
+            [1, a],
+            [1, b],
+          ],
+          c,
+        ),
+      ),
+    },
+    {
+      weight: 1,
+      arbitrary: fc
+        .tuple(fc.integer({ min: 1, max: 3 }), terminating)
+        .map(([threads, child]) => clients(concurrentKeys(threads, ['k', 'l', 'm'], () => child))),
+    },
+    {
+      weight: 1,
+      arbitrary: fc.integer({ min: 1, max: 9 }).map((most) =>
+        withState(
+          0,
+          (n, event) => (event.type === 'invoke' ? n : n + 1),
+          (n) => (n > most ? undefined : { f: 's', value: n }),
+        ),
+      ),
+    },
   );
-  const seeded = fc.tuple(source.map((child) => limit(60, timeLimit(2000, child))), fc.nat());
+  const seeded = fc.tuple(
+    source.map((child) => limit(60, timeLimit(2000, child))),
+    fc.nat(),
+  );
 
   it('is pure: asking twice gives the same answer, and so does running it twice', () => {
     const asksTwice = (generator: Generator): Generator => ({
@@ -46,11 +91,17 @@ describe('every generator', () => {
 
   it('gives no operation after its time limit, and at most as many as its limit', () => {
     fc.assert(
-      fc.property(source, fc.integer({ min: 1, max: 50 }), fc.integer({ min: 0, max: 20 }), fc.nat(), (child, ms, n, seed) => {
-        const made = invocations(timeLimit(ms, limit(n, child)), { seed, model: chance });
-        expect(made.length).toBeLessThanOrEqual(n);
-        for (const op of made) expect(op.time).toBeLessThan(ms * MS);
-      }),
+      fc.property(
+        source,
+        fc.integer({ min: 1, max: 50 }),
+        fc.integer({ min: 0, max: 20 }),
+        fc.nat(),
+        (child, ms, n, seed) => {
+          const made = invocations(timeLimit(ms, limit(n, child)), { seed, model: chance });
+          expect(made.length).toBeLessThanOrEqual(n);
+          for (const op of made) expect(op.time).toBeLessThan(ms * MS);
+        },
+      ),
     );
   });
 
@@ -69,17 +120,25 @@ describe('independence', () => {
   it('the faults of a seed are the same whatever the clients do', () => {
     const faults = nemeses(limit(30, stagger(20, mix([drawn, repeat({ f: 's' })]))));
     const chosen = (load: Source, model: SimulationOptions['model']): unknown[] => {
-      const made = invocations(timeLimit(5000, any(faults, clients(load))), { seed: 7, maxOperations: 50_000, ...(model === undefined ? {} : { model }) });
+      const made = invocations(timeLimit(5000, any(faults, clients(load))), {
+        seed: 7,
+        maxOperations: 50_000,
+        ...(model === undefined ? {} : { model }),
+      });
       return made.filter((op) => typeof op.process === 'string').map((op) => [op.f, op.value]);
     };
     const quiet = chosen(concat(), undefined);
     expect(quiet).toHaveLength(30);
-    expect(chosen(repeat(r), ({ thread }) => ({ type: 'fail', latencyMs: typeof thread === 'string' ? 1 : 2 }))).toEqual(quiet);
+    expect(
+      chosen(repeat(r), ({ thread }) => ({ type: 'fail', latencyMs: typeof thread === 'string' ? 1 : 2 })),
+    ).toEqual(quiet);
     expect(chosen(stagger(3, mix([drawn, drawn])), undefined)).toEqual(quiet);
   });
 
   it('children of one parent draw differently', () => {
-    const values = invocations(concat(limit(20, drawn), limit(20, drawn), mix([limit(20, drawn), limit(20, drawn)]))).map((op) => op.value);
+    const values = invocations(
+      concat(limit(20, drawn), limit(20, drawn), mix([limit(20, drawn), limit(20, drawn)])),
+    ).map((op) => op.value);
     expect(new Set(values).size).toBe(80);
   });
 });

@@ -14,10 +14,11 @@ export function sequentialKeys(keys: Iterable<Key>, source: (key: Key) => Source
 }
 
 /**
- * Several keys at a time: the client threads are divided into groups of `threadsPerKey` (what is left over is spread over
- * the groups), and each group works on a key of its own until the source of that key is done, then takes the next. A
- * source hears only of its own key. Keys may be endless.
- * Throws FaultlineError `generator-argument`; asking throws `generator-no-thread` if there are too few client threads for one group.
+ * Several keys at a time: the client threads are divided into groups of `threadsPerKey` (what is left over is spread
+ * over the groups), and each group works on a key of its own until the source of that key is done, then takes the next.
+ * A source hears only of its own key. Keys may be endless.
+ * Throws FaultlineError `generator-argument`; asking throws `generator-no-thread` if there are too few client threads
+ * for one group.
  */
 export function concurrentKeys(threadsPerKey: number, keys: Iterable<Key>, source: (key: Key) => Source): Generator {
   if (!Number.isInteger(threadsPerKey) || threadsPerKey < 1) {
@@ -45,9 +46,13 @@ function divide(threadsPerKey: number, threads: readonly ThreadId[]): readonly T
   const available = threads.filter(isClientThread);
   const count = Math.floor(available.length / threadsPerKey);
   if (count === 0) {
-    throw new FaultlineError('generator-no-thread', `concurrentKeys: ${threadsPerKey} threads a key are asked for, ${available.length} client threads are there`, {
-      hint: 'Raise the concurrency.',
-    });
+    throw new FaultlineError(
+      'generator-no-thread',
+      `concurrentKeys: ${threadsPerKey} threads a key are asked for, ${available.length} client threads are there`,
+      {
+        hint: 'Raise the concurrency.',
+      },
+    );
   }
   return Array.from({ length: count }, (_, group) => {
     const own = new Set<ThreadId>(available.filter((_thread, position) => position % count === group));
@@ -83,10 +88,17 @@ class ConcurrentKeys implements Generator {
     const assignments = this.assignments;
     const branches = groups.map((group, i): Branch => {
       const own = context.on(group);
-      return { generator: assignments[i]?.generator, context: own.at(assignments[i]?.index ?? 0), weight: own.threads.length };
+      return {
+        generator: assignments[i]?.generator,
+        context: own.at(assignments[i]?.index ?? 0),
+        weight: own.threads.length,
+      };
     });
     const result = soonest(branches, () => context.draw(2 * this.draws));
-    const rests = assignments.map(({ index }, i): Assignment => ({ index, generator: result.kind === 'done' ? undefined : result.rests[i] }));
+    const rests = assignments.map(({ index }, i): Assignment => ({
+      index,
+      generator: result.kind === 'done' ? undefined : result.rests[i],
+    }));
     const fresh = this.replaceFinished(assignments, rests);
     // A group took another key: what that key has to give now competes with the others' operations.
     if (fresh !== undefined) return fresh.next(context);
@@ -102,13 +114,19 @@ class ConcurrentKeys implements Generator {
     const groups = this.plan.groupsOf(context.threads);
     const at = groups.findIndex((group) => group(thread));
     const assignment = this.assignments[at];
-    if (assignment?.generator?.update === undefined || this.plan.keyAt(assignment.index)?.key !== event.key) return this;
+    if (assignment?.generator?.update === undefined || this.plan.keyAt(assignment.index)?.key !== event.key)
+      return this;
     const generator = tell(assignment.generator, context.on(groups[at] ?? none).at(assignment.index), event);
-    return generator === assignment.generator ? this : this.with(this.assignments.with(at, { ...assignment, generator }), this.draws);
+    return generator === assignment.generator
+      ? this
+      : this.with(this.assignments.with(at, { ...assignment, generator }), this.draws);
   }
 
   private begin(groups: number): ConcurrentKeys {
-    const assignments = Array.from({ length: groups }, (_, index): Assignment => ({ index, generator: this.plan.keyAt(index)?.generator }));
+    const assignments = Array.from({ length: groups }, (_, index): Assignment => ({
+      index,
+      generator: this.plan.keyAt(index)?.generator,
+    }));
     return new ConcurrentKeys(this.plan, assignments, groups, this.draws);
   }
 

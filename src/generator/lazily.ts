@@ -1,5 +1,11 @@
-/** Indexed access to an iterable, whose items are taken in order, when first needed, and kept: a pure view of an iterator. */
-export function lazily<T, U>(items: Iterable<T>, make: (item: T, index: number) => U): (index: number) => U | undefined {
+/**
+ * Indexed access to an iterable, whose items are taken in order, when first needed, and kept: a pure view of an
+ * iterator.
+ */
+export function lazily<T, U>(
+  items: Iterable<T>,
+  make: (item: T, index: number) => U,
+): (index: number) => U | undefined {
   const taken: U[] = [];
   let iterator: Iterator<T> | undefined;
   let exhausted = false;

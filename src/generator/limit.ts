@@ -5,7 +5,10 @@ import { lift, type Source } from './source.js';
 import type { Generator, GeneratorContext, Next } from './types.js';
 import type { ProcessId } from '../history/op.js';
 
-/** At most `count` operations of the source. Throws FaultlineError `generator-argument` if it is not a whole number from 0 up. */
+/**
+ * At most `count` operations of the source. Throws FaultlineError `generator-argument` if it is not a whole number from
+ * 0 up.
+ */
 export function limit(count: number, source: Source): Generator {
   if (!(count >= 0) || (Number.isFinite(count) && !Number.isInteger(count))) {
     throw new FaultlineError('generator-argument', `limit: ${count} is not a number of operations`);
@@ -14,8 +17,8 @@ export function limit(count: number, source: Source): Generator {
 }
 
 /**
- * Operations by at most `count` different processes. Once so many have been used, only those go on; when all of them are
- * retired, it ends. Bounds how many clients can be left in doubt.
+ * Operations by at most `count` different processes. Once so many have been used, only those go on; when all of them
+ * are retired, it ends. Bounds how many clients can be left in doubt.
  */
 export function processLimit(count: number, source: Source): Generator {
   return new ProcessLimit(count, new Set(), 0, lift(source));
@@ -34,7 +37,9 @@ class Limit implements Generator {
       case 'op':
         return { kind: 'op', op: next.op, rest: new Limit(this.left - 1, next.rest) };
       case 'pending':
-        return next.rest === this.child ? pending(this, next.until) : pending(new Limit(this.left, next.rest), next.until);
+        return next.rest === this.child
+          ? pending(this, next.until)
+          : pending(new Limit(this.left, next.rest), next.until);
       case 'done':
         return DONE;
     }
@@ -61,7 +66,8 @@ class ProcessLimit implements Generator {
     const next = ask(this.child, allowed.at(0));
     if (next.kind === 'done') return DONE;
     const op = next.kind === 'op' ? assign(next.op, allowed, this.draws) : undefined;
-    if (next.kind === 'pending') return pending(new ProcessLimit(this.count, this.used, this.draws, next.rest), next.until);
+    if (next.kind === 'pending')
+      return pending(new ProcessLimit(this.count, this.used, this.draws, next.rest), next.until);
     if (op === undefined) return pending(this);
     const process = context.processOf(op.thread);
     const used = this.used.has(process) ? this.used : new Set([...this.used, process]);

@@ -1,10 +1,30 @@
 import { describe, expect, it } from 'vitest';
-import { any, clients, concat, delay, filter, limit, nemeses, onUpdate, repeat, trace, untilOk, validate, withState, type Generator, type SimulatedCall, type SimulatedOutcome } from './index.js';
+import {
+  any,
+  clients,
+  concat,
+  delay,
+  filter,
+  limit,
+  nemeses,
+  onUpdate,
+  repeat,
+  trace,
+  untilOk,
+  validate,
+  withState,
+  type Generator,
+  type SimulatedCall,
+  type SimulatedOutcome,
+} from './index.js';
 import { MS, r, run, invocations, fs, failure, times } from './testing/run.js';
 
 describe('listening', () => {
   it('untilOk stops at the first success of its own', () => {
-    const model = ({ time, thread }: SimulatedCall): SimulatedOutcome => ({ type: typeof thread === 'number' && time < 5 * MS ? 'fail' : 'ok', latencyMs: 1 });
+    const model = ({ time, thread }: SimulatedCall): SimulatedOutcome => ({
+      type: typeof thread === 'number' && time < 5 * MS ? 'fail' : 'ok',
+      latencyMs: 1,
+    });
     const made = invocations(any(clients(untilOk(delay(1, repeat(r)))), nemeses(repeat({ f: 'n' }, 20))), { model });
     expect(made.filter((op) => op.f === 'r').map((op) => op.time / MS)).toEqual([0, 1, 2, 3, 4, 5]);
     expect(made.filter((op) => op.f === 'n')).toHaveLength(20);
@@ -37,7 +57,14 @@ describe('listening', () => {
   });
 
   it('onUpdate may replace the generator', () => {
-    const made = fs(clients(onUpdate(repeat({ f: 'try' }, 10), (generator, event) => (event.type === 'ok' ? limit(1, repeat({ f: 'stop' })) : generator))), { threads: 1 });
+    const made = fs(
+      clients(
+        onUpdate(repeat({ f: 'try' }, 10), (generator, event) =>
+          event.type === 'ok' ? limit(1, repeat({ f: 'stop' })) : generator,
+        ),
+      ),
+      { threads: 1 },
+    );
     expect(made.slice(0, 2)).toEqual(['try', 'stop']);
   });
 });
@@ -45,7 +72,12 @@ describe('listening', () => {
 describe('debugging', () => {
   it('trace shows what was asked and told', () => {
     const kinds: string[] = [];
-    expect(fs(trace((entry) => kinds.push(entry.kind === 'told' ? entry.event.type : entry.answer.kind), limit(2, repeat(r))), { threads: 1, nemeses: [] })).toEqual(['r', 'r']);
+    expect(
+      fs(
+        trace((entry) => kinds.push(entry.kind === 'told' ? entry.event.type : entry.answer.kind), limit(2, repeat(r))),
+        { threads: 1, nemeses: [] },
+      ),
+    ).toEqual(['r', 'r']);
     expect(kinds).toEqual(['op', 'invoke', 'pending', 'ok', 'op', 'invoke', 'done', 'ok', 'done']);
   });
 
@@ -55,25 +87,53 @@ describe('debugging', () => {
     ['no rest', { kind: 'op', op: { f: 'r', value: 1 } }, /without a rest/],
     ['no f', { kind: 'op', op: { value: 1 }, rest: concat() }, /without f/],
     ['no value', { kind: 'op', op: { f: 'r' }, rest: concat() }, /without a value/],
-    ['a foreign thread', { kind: 'op', op: { f: 'r', value: 1, thread: 99 }, rest: concat() }, /thread 99, which is not free/],
+    [
+      'a foreign thread',
+      { kind: 'op', op: { f: 'r', value: 1, thread: 99 }, rest: concat() },
+      /thread 99, which is not free/,
+    ],
     ['no time', { kind: 'pending', rest: concat(), until: NaN }, /not a time/],
   ])('validate names who gave %s', (_, answer, message) => {
     const broken = { next: () => answer } as unknown as Generator;
     const error = failure(() => run(limit(3, validate('workload "mine"', broken))));
-    expect(error).toMatchObject({ code: 'generator-invalid', message: expect.stringContaining('the generator of workload "mine"') as string });
+    expect(error).toMatchObject({
+      code: 'generator-invalid',
+      message: expect.stringContaining('the generator of workload "mine"') as string,
+    });
     expect(String(error)).toMatch(message);
   });
 
   it('validate names who threw, and keeps the cause', () => {
     const cause = new Error('boom');
-    const error = failure(() => run(any(validate('mine', () => { throw cause; }))));
+    const error = failure(() =>
+      run(
+        any(
+          validate('mine', () => {
+            throw cause;
+          }),
+        ),
+      ),
+    );
     expect(error).toMatchObject({ message: 'the generator of mine threw: boom', cause });
   });
 
   it('says so when nothing can ever happen again', () => {
-    expect(failure(() => run(withState(0, (n) => n, () => 'pending')))).toMatchObject({ code: 'generator-stuck' });
+    expect(
+      failure(() =>
+        run(
+          withState(
+            0,
+            (n) => n,
+            () => 'pending',
+          ),
+        ),
+      ),
+    ).toMatchObject({ code: 'generator-stuck' });
     const hasty: Generator = { next: () => ({ kind: 'pending', rest: hasty, until: 0 }) };
     expect(failure(() => run(hasty))).toMatchObject({ code: 'generator-stuck' });
-    expect(failure(() => run(filter(() => false, repeat(r))))).toMatchObject({ code: 'generator-invalid', message: expect.stringContaining('filter') as string });
+    expect(failure(() => run(filter(() => false, repeat(r))))).toMatchObject({
+      code: 'generator-invalid',
+      message: expect.stringContaining('filter') as string,
+    });
   });
 });

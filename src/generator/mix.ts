@@ -11,7 +11,10 @@ import type { Generator, GeneratorContext, Next } from './types.js';
  */
 export function mix(sources: readonly Source[], weights: readonly number[] = sources.map(() => 1)): Generator {
   if (weights.length !== sources.length || weights.some((weight) => !(weight > 0) || !Number.isFinite(weight))) {
-    throw new FaultlineError('generator-argument', `mix: ${sources.length} sources need as many positive weights, not [${weights.join(', ')}]`);
+    throw new FaultlineError(
+      'generator-argument',
+      `mix: ${sources.length} sources need as many positive weights, not [${weights.join(', ')}]`,
+    );
   }
   return new Mix(sources.map(lift), weights, 0);
 }
@@ -32,13 +35,16 @@ class Mix implements Generator {
       if (at === -1) break;
       const child = children[at];
       const next = child === undefined ? DONE : ask(child, context.at(at));
-      if (next.kind === 'op') return { kind: 'op', op: next.op, rest: new Mix(children.with(at, next.rest), weights, draws + 1) };
+      if (next.kind === 'op')
+        return { kind: 'op', op: next.op, rest: new Mix(children.with(at, next.rest), weights, draws + 1) };
       untried = untried.with(at, 0);
       children = children.with(at, next.kind === 'done' ? undefined : next.rest);
       if (next.kind === 'done') weights = weights.with(at, 0);
       else until = earlier(until, next.until);
     }
-    return children.every((child) => child === undefined) ? DONE : pending(new Mix(children, weights, this.draws), until);
+    return children.every((child) => child === undefined)
+      ? DONE
+      : pending(new Mix(children, weights, this.draws), until);
   }
 
   update(context: GeneratorContext, event: Op): Generator {

@@ -4,7 +4,10 @@ import { ask, assign, DONE, pending, tell } from './ask.js';
 import { lift, type Source } from './source.js';
 import type { Generator, GeneratorContext, Next, ThreadId, ThreadPredicate } from './types.js';
 
-/** The source on the threads that the predicate accepts: it sees no others, and hears of no others. Done if there are none. */
+/**
+ * The source on the threads that the predicate accepts: it sees no others, and hears of no others. Done if there are
+ * none.
+ */
 export function onThreads(threads: ThreadPredicate, source: Source): Generator {
   return new OnThreads({ threads, missing: () => DONE }, lift(source), 0);
 }
@@ -31,7 +34,9 @@ export function nemeses(source: Source): Generator {
 export function onNemesis(name: string, source: Source): Generator {
   const own = nemesisThread(name);
   const missing = (): Next => {
-    throw new FaultlineError('generator-no-thread', `onNemesis: this run has no nemesis "${name}"`, { hint: 'Give it to the interpreter, or leave its generator out.' });
+    throw new FaultlineError('generator-no-thread', `onNemesis: this run has no nemesis "${name}"`, {
+      hint: 'Give it to the interpreter, or leave its generator out.',
+    });
   };
   return new OnThreads({ threads: (thread) => thread === own, missing }, lift(source), 0);
 }
@@ -67,9 +72,12 @@ class OnThreads implements Generator {
     if (own.threads.length === 0) return this.route.missing();
     const next = ask(this.child, own.at(0));
     if (next.kind === 'done') return DONE;
-    if (next.kind === 'pending') return pending(next.rest === this.child ? this : new OnThreads(this.route, next.rest, this.draws), next.until);
+    if (next.kind === 'pending')
+      return pending(next.rest === this.child ? this : new OnThreads(this.route, next.rest, this.draws), next.until);
     const op = assign(next.op, own, this.draws);
-    return op === undefined ? pending(this) : { kind: 'op', op, rest: new OnThreads(this.route, next.rest, this.draws + 1) };
+    return op === undefined
+      ? pending(this)
+      : { kind: 'op', op, rest: new OnThreads(this.route, next.rest, this.draws + 1) };
   }
 
   update(context: GeneratorContext, event: Op): Generator {
@@ -94,7 +102,9 @@ class OnProcesses implements Generator {
     if (next.kind === 'done') return DONE;
     if (next.kind === 'pending') return pending(new OnProcesses(this.processes, next.rest, this.draws), next.until);
     const op = assign(next.op, own, this.draws);
-    return op === undefined ? pending(this) : { kind: 'op', op, rest: new OnProcesses(this.processes, next.rest, this.draws + 1) };
+    return op === undefined
+      ? pending(this)
+      : { kind: 'op', op, rest: new OnProcesses(this.processes, next.rest, this.draws + 1) };
   }
 
   update(context: GeneratorContext, event: Op): Generator {

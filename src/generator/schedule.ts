@@ -15,7 +15,9 @@ export interface ScheduleOptions {
   /** Names of the nemeses, each a thread `nemesis/<name>`. */
   readonly nemeses?: readonly string[];
   readonly seed: number | string;
-  /** The process that each client thread starts as; by default its own number. Congruent to the thread modulo `threads`. */
+  /**
+   * The process that each client thread starts as; by default its own number. Congruent to the thread modulo `threads`.
+   */
   readonly processes?: readonly number[];
 }
 
@@ -46,8 +48,16 @@ export class Schedule {
   constructor(options: ScheduleOptions) {
     const { threads, seed } = options;
     const processes = options.processes ?? Array.from({ length: threads }, (_, thread) => thread);
-    if (!Number.isInteger(threads) || threads < 0 || processes.length !== threads || processes.some((process, thread) => process % threads !== thread)) {
-      throw new FaultlineError('generator-argument', `a schedule of ${threads} client threads cannot have the processes [${processes.join(', ')}]`);
+    if (
+      !Number.isInteger(threads) ||
+      threads < 0 ||
+      processes.length !== threads ||
+      processes.some((process, thread) => process % threads !== thread)
+    ) {
+      throw new FaultlineError(
+        'generator-argument',
+        `a schedule of ${threads} client threads cannot have the processes [${processes.join(', ')}]`,
+      );
     }
     const all = [...Array(threads).keys(), ...(options.nemeses ?? []).map(nemesisThread)];
     this.#scope = new Scope(all);
@@ -81,10 +91,15 @@ export class Schedule {
     for (let stale = 0; stale < MAX_STALE_ANSWERS; stale++) {
       const next = this.#generator.next(context.at(0));
       if (next.kind === 'done') return { kind: 'done' };
-      if (next.kind === 'op' && (next.op.time === undefined || next.op.time <= now)) return this.#begin(next.op, next.rest, context);
+      if (next.kind === 'op' && (next.op.time === undefined || next.op.time <= now))
+        return this.#begin(next.op, next.rest, context);
       const until = next.kind === 'op' ? next.op.time : next.until;
       if (next.kind === 'pending') this.#generator = next.rest;
-      if (until === undefined && this.idle) throw new FaultlineError('generator-stuck', 'the generator waits for an event, but nothing is open and so none can come');
+      if (until === undefined && this.idle)
+        throw new FaultlineError(
+          'generator-stuck',
+          'the generator waits for an event, but nothing is open and so none can come',
+        );
       if (until === undefined || until > now) return { kind: 'wait', until };
     }
     throw new FaultlineError('generator-stuck', 'the generator keeps waiting for a moment that is past');
@@ -96,7 +111,10 @@ export class Schedule {
     this.#generator = tell(this.#generator, this.#context(event.time).at(0), event);
   }
 
-  /** A busy thread is free again; `retired`: as a new process, because nobody knows what became of the old one's operation. */
+  /**
+   * A busy thread is free again; `retired`: as a new process, because nobody knows what became of the old one's
+   * operation.
+   */
   release(thread: ThreadId, retired = false): void {
     const { free, processes } = this.#world;
     const rank = this.#rank.get(thread) ?? 0;
@@ -104,13 +122,17 @@ export class Schedule {
     if (free[at] === thread) return;
     this.#world = {
       free: free.toSpliced(at === -1 ? free.length : at, 0, thread),
-      processes: retired && isClientThread(thread) ? processes.with(thread, (processes[thread] ?? thread) + this.#clients) : processes,
+      processes:
+        retired && isClientThread(thread)
+          ? processes.with(thread, (processes[thread] ?? thread) + this.#clients)
+          : processes,
     };
   }
 
   #begin(op: OpDraft, rest: Generator, context: GeneratorContext): Decision {
     const assigned = assign(op, context, this.#draws);
-    if (assigned === undefined) throw new FaultlineError('generator-invalid', `the generator gave ${op.f} though no thread is free`);
+    if (assigned === undefined)
+      throw new FaultlineError('generator-invalid', `the generator gave ${op.f} though no thread is free`);
     if (op.thread === undefined) this.#draws++;
     const { thread } = assigned;
     this.#generator = rest;

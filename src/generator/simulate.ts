@@ -17,7 +17,10 @@ export interface SimulatedCall {
   readonly draw: (i: number) => number;
 }
 
-/** How it ends, and after how long. `ok`: the result, by default the argument. A nemesis always ends `info`, with `value`. */
+/**
+ * How it ends, and after how long. `ok`: the result, by default the argument. A nemesis always ends `info`, with
+ * `value`.
+ */
 export interface SimulatedOutcome {
   readonly type: 'ok' | 'fail' | 'info';
   readonly value?: unknown;
@@ -46,8 +49,8 @@ const DEFAULT_MAX_OPERATIONS = 100_000;
 const DEFAULT_LATENCY_MS = 1;
 
 /**
- * What a generator would do, in virtual time, without I/O: for tests and for showing a plan. The same arguments give the
- * same history. Throws what Schedule throws.
+ * What a generator would do, in virtual time, without I/O: for tests and for showing a plan. The same arguments give
+ * the same history. Throws what Schedule throws.
  */
 export function simulate(generator: ScheduleOptions['generator'], options: SimulationOptions): Simulation {
   return new Simulator(generator, options).run();
@@ -102,7 +105,15 @@ class Simulator {
   #invoke(op: AssignedDraft, process: ProcessId): void {
     const path = childPath(rootPath(this.#options.seed), -1 - this.#calls++);
     const { f, value, key, thread } = op;
-    const call = { f, value, ...(key === undefined ? {} : { key }), process, thread, time: this.#now, draw: (i: number) => drawAt(path, i) };
+    const call = {
+      f,
+      value,
+      ...(key === undefined ? {} : { key }),
+      process,
+      thread,
+      time: this.#now,
+      draw: (i: number) => drawAt(path, i),
+    };
     const outcome = this.#model(call);
     this.#record(op, process, 'invoke', value, undefined);
     const at = this.#now + Math.max(0, outcome.latencyMs) * NS_PER_MS;

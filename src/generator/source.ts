@@ -11,10 +11,16 @@ export interface OpSpec {
   readonly time?: number;
 }
 
-/** Makes the next operation from the context alone; undefined: there are no more. Each call has draws of its own: `draw(0)` is a new number every time. */
+/**
+ * Makes the next operation from the context alone; undefined: there are no more. Each call has draws of its own:
+ * `draw(0)` is a new number every time.
+ */
 export type OpFunction = (context: GeneratorContext) => OpSpec | undefined;
 
-/** What every combinator takes: a generator, one operation, or a function that makes operations until it gives undefined. */
+/**
+ * What every combinator takes: a generator, one operation, or a function that makes operations until it gives
+ * undefined.
+ */
 export type Source = Generator | OpSpec | OpFunction;
 
 /** The generator of a source. */
@@ -31,10 +37,14 @@ export function op(spec: OpSpec): Generator {
 
 /** As many operations as the function makes. It must be pure: chance comes from the context's draws. */
 export function fromFunction(make: OpFunction): Generator {
-  return new Made((context) => {
-    const spec = make(context);
-    return spec === undefined ? undefined : draftOf(spec);
-  }, 0, Infinity);
+  return new Made(
+    (context) => {
+      const spec = make(context);
+      return spec === undefined ? undefined : draftOf(spec);
+    },
+    0,
+    Infinity,
+  );
 }
 
 /** One operation over and over: the quick path of repeat. */
@@ -63,7 +73,8 @@ class Made implements Generator {
     if (this.count >= this.times) return DONE;
     const op = this.make(context.at(this.count));
     if (op === undefined) return DONE;
-    if (context.free.length === 0 || (op.thread !== undefined && !context.free.includes(op.thread))) return pending(this);
+    if (context.free.length === 0 || (op.thread !== undefined && !context.free.includes(op.thread)))
+      return pending(this);
     return { kind: 'op', op, rest: new Made(this.make, this.count + 1, this.times) };
   }
 }

@@ -4,12 +4,14 @@ import { draftOf, lift, type OpSpec, type Source } from './source.js';
 import type { Generator, GeneratorContext, Next } from './types.js';
 
 /**
- * Operations made from a state of your own that events change: `make` gives the next operation, `'pending'` if the state
- * has to change first, or undefined when there are no more. Both functions must be pure; states are never changed in place.
- * Each `make` has draws of its own.
+ * Operations made from a state of your own that events change: `make` gives the next operation, `'pending'` if the
+ * state has to change first, or undefined when there are no more. Both functions must be pure; states are never changed
+ * in place. Each `make` has draws of its own.
  *
- * Events come when something happens, not when it is decided on: an operation that was made may still wait for its client to connect while the next ones are made, and the state does not know
- * of it yet. What must be different for every operation, such as a name, is therefore made from `serial`: how many operations were made before, 0 and up, the same for no two.
+ * Events come when something happens, not when it is decided on: an operation that was made may still wait for its
+ * client to connect while the next ones are made, and the state does not know of it yet. What must be different for
+ * every operation, such as a name, is therefore made from `serial`: how many operations were made before, 0 and up, the
+ * same for no two.
  */
 export function withState<S>(
   initial: S,

@@ -13,7 +13,10 @@ export function phases(...sources: readonly Source[]): Generator {
   return concat(...sources.map(synchronize));
 }
 
-/** The first, and when all its operations have completed the second. (Not `then`: a module with that export could not be awaited.) */
+/**
+ * The first, and when all its operations have completed the second. (Not `then`: a module with that export could not be
+ * awaited.)
+ */
 export function andThen(first: Source, second: Source): Generator {
   return concat(first, synchronize(second));
 }

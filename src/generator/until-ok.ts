@@ -3,7 +3,10 @@ import { ask, assign, DONE, pending, tell } from './ask.js';
 import { lift, type Source } from './source.js';
 import type { Generator, GeneratorContext, Next } from './types.js';
 
-/** The source until one of its operations, whichever it was, has completed with `ok`. `untilOk(repeat({ f: 'read' }))` tries until it works. */
+/**
+ * The source until one of its operations, whichever it was, has completed with `ok`. `untilOk(repeat({ f: 'read' }))`
+ * tries until it works.
+ */
 export function untilOk(source: Source): Generator {
   return new UntilOk({ child: lift(source), open: new Set(), succeeded: false, draws: 0 });
 }

@@ -7,7 +7,8 @@ import { isRecord } from '../history/is-record.js';
 
 /**
  * The source, checked: at the boundary to a plug-in, under the plug-in's name. Asking and telling throw FaultlineError
- * `generator-invalid` that names it and says what it did: threw, gave something that is no answer, or used a thread that is not free.
+ * `generator-invalid` that names it and says what it did: threw, gave something that is no answer, or used a thread
+ * that is not free.
  */
 export function validate(name: string, source: Source): Generator {
   return new Validated(name, lift(source));
@@ -42,7 +43,9 @@ function guarded<T>(name: string, action: () => T): T {
     return action();
   } catch (error) {
     if (error instanceof FaultlineError && error.code === 'generator-invalid') throw error;
-    throw new FaultlineError('generator-invalid', `the generator of ${name} threw: ${messageOf(error)}`, { cause: error });
+    throw new FaultlineError('generator-invalid', `the generator of ${name} threw: ${messageOf(error)}`, {
+      cause: error,
+    });
   }
 }
 
@@ -60,7 +63,9 @@ function complaintAbout(next: unknown, context: GeneratorContext): string | unde
       if (!isGenerator(next.rest)) return `a pending answer without a rest: ${shown(next)}`;
       return isTime(next.until) ? undefined : `a pending answer until ${shown(next.until)}, which is not a time`;
     case 'op':
-      return isGenerator(next.rest) ? complaintAboutOp(next.op, context) : `an operation without a rest: ${shown(next.op)}`;
+      return isGenerator(next.rest)
+        ? complaintAboutOp(next.op, context)
+        : `an operation without a rest: ${shown(next.op)}`;
     default:
       return `next gave ${shown(next)}, whose kind is neither op, pending nor done`;
   }
@@ -69,11 +74,17 @@ function complaintAbout(next: unknown, context: GeneratorContext): string | unde
 function complaintAboutOp(op: unknown, context: GeneratorContext): string | undefined {
   if (!isRecord(op) || typeof op.f !== 'string' || op.f === '') return `an operation without f: ${shown(op)}`;
   if (op.value === undefined) return `an operation without a value (null for none): ${shown(op)}`;
-  if (op.key !== undefined && typeof op.key !== 'string' && typeof op.key !== 'number') return `a key is a text or a number: ${shown(op)}`;
+  if (op.key !== undefined && typeof op.key !== 'string' && typeof op.key !== 'number')
+    return `a key is a text or a number: ${shown(op)}`;
   if (!isTime(op.time)) return `an operation at ${shown(op.time)}, which is not a time`;
-  if (op.thread === undefined) return context.free.length > 0 ? undefined : `an operation though no thread is free: ${shown(op)}`;
-  const fits = (op.time !== undefined && Number(op.time) > context.time ? context.threads : context.free).some((thread) => thread === op.thread);
-  return fits ? undefined : `an operation on thread ${shown(op.thread)}, which is not free or not its own: ${shown(op)}`;
+  if (op.thread === undefined)
+    return context.free.length > 0 ? undefined : `an operation though no thread is free: ${shown(op)}`;
+  const fits = (op.time !== undefined && Number(op.time) > context.time ? context.threads : context.free).some(
+    (thread) => thread === op.thread,
+  );
+  return fits
+    ? undefined
+    : `an operation on thread ${shown(op.thread)}, which is not free or not its own: ${shown(op)}`;
 }
 
 function isTime(time: unknown): boolean {

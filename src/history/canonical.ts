@@ -1,6 +1,9 @@
 import { exactNumber, ExactNumber } from './exact-number.js';
 
-/** Canonical JSON: equal texts exactly for deeply equal values (keys of objects are sorted; undefined reads as null, -0 as 0). */
+/**
+ * Canonical JSON: equal texts exactly for deeply equal values (keys of objects are sorted; undefined reads as null, -0
+ * as 0).
+ */
 export function canonical(value: unknown): string {
   if (value === undefined || value === null) return 'null';
   if (typeof value === 'bigint') return canonical(exactNumber(String(value)));

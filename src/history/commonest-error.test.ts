@@ -2,12 +2,23 @@ import { describe, expect, it } from 'vitest';
 import { commonestError } from './commonest-error.js';
 import type { Op, OpError } from './op.js';
 
-const ended = (error?: OpError): Op => ({ index: 0, time: 0, process: 0, type: 'info', f: 'write', value: 1, ...(error === undefined ? {} : { error }) });
+const ended = (error?: OpError): Op => ({
+  index: 0,
+  time: 0,
+  process: 0,
+  type: 'info',
+  f: 'write',
+  value: 1,
+  ...(error === undefined ? {} : { error }),
+});
 
 describe('the commonest error', () => {
   it('is one code, whatever value its message names', () => {
     const refused = [1, 2].map((value) => ended({ code: '22p02', message: `invalid input: "v${value}"` }));
-    expect(commonestError([ended({ code: 'timeout' }), ...refused, ended(), undefined])).toEqual({ text: 'invalid input: "v1"', count: 2 });
+    expect(commonestError([ended({ code: 'timeout' }), ...refused, ended(), undefined])).toEqual({
+      text: 'invalid input: "v1"',
+      count: 2,
+    });
   });
 
   it('is told by its words where the code says nothing, and by its code where there are no words', () => {

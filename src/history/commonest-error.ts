@@ -11,7 +11,10 @@ export interface CommonestError {
   readonly count: number;
 }
 
-/** The error that most completions have; undefined: none has one. Errors are told apart by their codes, as a message may name a value; and by their words where the code says nothing. */
+/**
+ * The error that most completions have; undefined: none has one. Errors are told apart by their codes, as a message may
+ * name a value; and by their words where the code says nothing.
+ */
 export function commonestError(completions: Iterable<Op | undefined>): CommonestError | undefined {
   const found = new Map<string, { text: string; count: number }>();
   for (const completion of completions) {

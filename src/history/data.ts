@@ -5,18 +5,20 @@ const MAX_DEPTH = 100;
 
 /**
  * What keeps a value from being data of a history, in words; undefined: nothing does. Values are compared by their
- * contents as data, so that two different Maps, which have none, would pass for equal ones. undefined counts as null, and
- * a bigint as the number that it is.
+ * contents as data, so that two different Maps, which have none, would pass for equal ones. undefined counts as null,
+ * and a bigint as the number that it is.
  */
 export function notData(value: unknown, depth = 0): string | undefined {
-  if (value === null || value === undefined || typeof value === 'string' || typeof value === 'boolean') return undefined;
+  if (value === null || value === undefined || typeof value === 'string' || typeof value === 'boolean')
+    return undefined;
   if (typeof value === 'number') return Number.isFinite(value) ? undefined : `${value} is not JSON data`;
   if (typeof value === 'bigint' || isNumber(value)) return undefined;
   if (typeof value !== 'object') return `a ${typeof value} is not JSON data`;
   if (depth === MAX_DEPTH) return `a value that is nested deeper than ${MAX_DEPTH}`;
   if (Array.isArray(value)) return firstOf(value, depth);
   const prototype: unknown = Object.getPrototypeOf(value);
-  if (prototype !== null && Object.getPrototypeOf(prototype) !== null) return `a ${value.constructor.name || 'class instance'} is not JSON data`;
+  if (prototype !== null && Object.getPrototypeOf(prototype) !== null)
+    return `a ${value.constructor.name || 'class instance'} is not JSON data`;
   return firstOf(Object.values(value), depth);
 }
 

@@ -1,6 +1,9 @@
 import type { OpType, ProcessId } from './op.js';
 
-/** Clocks are read before events are put down, so that two threads may do it crosswise: by that much, in nanoseconds, and by such a part of an operation, times go back in sound histories. */
+/**
+ * Clocks are read before events are put down, so that two threads may do it crosswise: by that much, in nanoseconds,
+ * and by such a part of an operation, times go back in sound histories.
+ */
 const MOST_BACK_NS = 1_000_000;
 const MOST_BACK = 0.1;
 /** The same if indices say that the order is right. */
@@ -9,7 +12,9 @@ const MOST_BACK_INDEXED = 0.5;
 const DENSE_PROCESSES = 1 << 16;
 
 /** What to do about events out of order. */
-export const ORDER_HINT = 'The order of the events is their order in real time: sort them by index or time. Judge several runs one by one. If the order is right, leave index and time out.';
+export const ORDER_HINT =
+  'The order of the events is their order in real time: sort them by index or time. Judge several runs one by one. ' +
+  'If the order is right, leave index and time out.';
 
 /** What an event says of its place, that what stands before it does not allow. */
 export interface Disorder {
@@ -18,8 +23,9 @@ export interface Disorder {
 }
 
 /**
- * Finds events whose index or time contradicts their position. Indices must go up. Times may go back, unless the end of one operation and the beginning of another change their
- * order: then operations that overlap would seem to follow each other, or the other way round.
+ * Finds events whose index or time contradicts their position. Indices must go up. Times may go back, unless the end of
+ * one operation and the beginning of another change their order: then operations that overlap would seem to follow each
+ * other, or the other way round.
  */
 export class EventOrder {
   #index = -1;
@@ -46,13 +52,15 @@ export class EventOrder {
   /** Takes the next event. `index`, `time`: undefined if it does not say. */
   add(process: ProcessId, type: OpType, index: number | undefined, time: number | undefined): Disorder | undefined {
     if (index === undefined) this.#indexed = false;
-    else if (index <= this.#index) return { field: 'index', message: `expected a number above ${this.#index}, found ${index}` };
+    else if (index <= this.#index)
+      return { field: 'index', message: `expected a number above ${this.#index}, found ${index}` };
     else this.#index = index;
     if (type === 'invoke') {
       this.#setBegan(process, time);
       return time === undefined ? undefined : this.#begins(time);
     }
-    const began = typeof process === 'number' && process < DENSE_PROCESSES ? this.#began[process] : this.#beganOf.get(process);
+    const began =
+      typeof process === 'number' && process < DENSE_PROCESSES ? this.#began[process] : this.#beganOf.get(process);
     this.#setBegan(process, undefined);
     // An operation whose end is not known, or that did nothing, is before no other.
     if (type !== 'ok' || time === undefined) return undefined;
@@ -67,12 +75,22 @@ export class EventOrder {
   #begins(time: number): Disorder | undefined {
     if (time > this.#begin) this.#begin = time;
     if (time >= this.#end || this.#end - time <= this.#tolerated(this.#end - this.#endBegan)) return undefined;
-    return { field: 'time', message: `expected at least ${this.#end}, found ${time}: an operation that ended at ${this.#end} stands before one that began earlier` };
+    return {
+      field: 'time',
+      message:
+        `expected at least ${this.#end}, found ${time}: an operation that ended at ${this.#end} stands before ` +
+        'one that began earlier',
+    };
   }
 
   #ends(time: number, began: number): Disorder | undefined {
     if (time < this.#begin && this.#begin - time > this.#tolerated(time - began)) {
-      return { field: 'time', message: `expected at least ${this.#begin}, found ${time}: an operation that began at ${this.#begin} stands before the end of one that ended earlier` };
+      return {
+        field: 'time',
+        message:
+          `expected at least ${this.#begin}, found ${time}: an operation that began at ${this.#begin} stands before ` +
+          'the end of one that ended earlier',
+      };
     }
     if (time > this.#end) [this.#end, this.#endBegan] = [time, began];
     return undefined;

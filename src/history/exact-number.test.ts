@@ -13,13 +13,30 @@ function written(negative: boolean, digits: bigint, power: number, zeros: number
 }
 
 describe('exactNumber', () => {
-  it.each(['0', '1', '-7', '0.1', '9007199254740992', '100000000000000000000', '1e21', '1.7976931348623157e+308', '5e-324'])('takes %s for the double that it is', (text) => {
+  it.each([
+    '0',
+    '1',
+    '-7',
+    '0.1',
+    '9007199254740992',
+    '100000000000000000000',
+    '1e21',
+    '1.7976931348623157e+308',
+    '5e-324',
+  ])('takes %s for the double that it is', (text) => {
     expect(exactNumber(text)).toBe(Number(text));
   });
 
   it.each([
-    ['9007199254740993', '9007199254740993'], ['-9223372036854775809', '-9223372036854775809'], ['9007199254740993.0', '9007199254740993'], ['90071992547409930e-1', '9007199254740993'],
-    ['0.1234567890123456789', '0.1234567890123456789'], ['12345678901234567.5', '12345678901234567.5'], ['1e400', '1e400'], ['1e-5000', '1e-5000'], ['1E+99999999999999999999', '1e99999999999999999999'],
+    ['9007199254740993', '9007199254740993'],
+    ['-9223372036854775809', '-9223372036854775809'],
+    ['9007199254740993.0', '9007199254740993'],
+    ['90071992547409930e-1', '9007199254740993'],
+    ['0.1234567890123456789', '0.1234567890123456789'],
+    ['12345678901234567.5', '12345678901234567.5'],
+    ['1e400', '1e400'],
+    ['1e-5000', '1e-5000'],
+    ['1E+99999999999999999999', '1e99999999999999999999'],
   ])('keeps %s', (text, expected) => {
     const number = exactNumber(text) as unknown;
     expect(number).toBeInstanceOf(ExactNumber);
@@ -29,13 +46,21 @@ describe('exactNumber', () => {
 
   it('makes equal what is equal, and nothing else', () => {
     fc.assert(
-      fc.property(decimal, decimal, fc.nat({ max: 5 }), ([minus, digits, power], [otherMinus, otherDigits, otherPower], zeros) => {
-        const same = canonical(exactNumber(written(minus, digits, power, 0)));
-        expect(canonical(exactNumber(written(minus, digits, power, zeros)))).toBe(same);
-        expect(canonical(exactNumber(written(minus, digits + 1n, power, 0)))).not.toBe(same);
-        const scaled = (n: bigint, by: number, negative: boolean): bigint => (negative ? -n : n) * 10n ** BigInt(by + 30);
-        expect(canonical(exactNumber(written(otherMinus, otherDigits, otherPower, 0))) === same).toBe(scaled(digits, power, minus) === scaled(otherDigits, otherPower, otherMinus));
-      }),
+      fc.property(
+        decimal,
+        decimal,
+        fc.nat({ max: 5 }),
+        ([minus, digits, power], [otherMinus, otherDigits, otherPower], zeros) => {
+          const same = canonical(exactNumber(written(minus, digits, power, 0)));
+          expect(canonical(exactNumber(written(minus, digits, power, zeros)))).toBe(same);
+          expect(canonical(exactNumber(written(minus, digits + 1n, power, 0)))).not.toBe(same);
+          const scaled = (n: bigint, by: number, negative: boolean): bigint =>
+            (negative ? -n : n) * 10n ** BigInt(by + 30);
+          expect(canonical(exactNumber(written(otherMinus, otherDigits, otherPower, 0))) === same).toBe(
+            scaled(digits, power, minus) === scaled(otherDigits, otherPower, otherMinus),
+          );
+        },
+      ),
     );
   });
 });

@@ -3,8 +3,9 @@ const DECIMAL = /^([+-]?)(\d+)\.?(\d*)(?:[eE]([+-]?\d+))?$/;
 const MOST_PLACES = 400;
 
 /**
- * A number that no double can tell from its neighbours, such as 9007199254740993: a history may hold it as a value, a key or a time. It is data like a number of JavaScript, and equal
- * to another by its digits (see `canonical`); in arithmetic it is the nearest double, and JSON.stringify gives it as a text, so that a reader does not round it.
+ * A number that no double can tell from its neighbours, such as 9007199254740993: a history may hold it as a value, a
+ * key or a time. It is data like a number of JavaScript, and equal to another by its digits (see `canonical`); in
+ * arithmetic it is the nearest double, and JSON.stringify gives it as a text, so that a reader does not round it.
  */
 export class ExactNumber {
   /** As JSON writes it, the same for all ways to write the number. */
@@ -28,8 +29,9 @@ export class ExactNumber {
 }
 
 /**
- * The number of a decimal text, such as 3, -0.5 or 1e20: a double if that is the number and nothing else, else an ExactNumber. It is typed as a number because it stands wherever one may.
- * What a double is printed as is always read as that double.
+ * The number of a decimal text, such as 3, -0.5 or 1e20: a double if that is the number and nothing else, else an
+ * ExactNumber. It is typed as a number because it stands wherever one may. What a double is printed as is always read
+ * as that double.
  */
 export function exactNumber(text: string): number {
   const number = Number(text);
@@ -77,5 +79,7 @@ function textOf({ sign, digits, power }: Decimal): string {
   if ((point > MOST_PLACES && power > 0n) || point < -MOST_PLACES) return `${sign}${digits}e${power}`;
   if (power >= 0n) return `${sign}${digits}${'0'.repeat(Number(power))}`;
   const places = Number(point);
-  return places > 0 ? `${sign}${digits.slice(0, places)}.${digits.slice(places)}` : `${sign}0.${'0'.repeat(-places)}${digits}`;
+  return places > 0
+    ? `${sign}${digits.slice(0, places)}.${digits.slice(places)}`
+    : `${sign}0.${'0'.repeat(-places)}${digits}`;
 }

@@ -38,8 +38,9 @@ export function kindHit({ kind, targets, leader }: FaultAim): string {
 }
 
 /**
- * Joins the starts and stops of nemeses to faults. A nemesis has one fault in force at a time; its next start or stop ends it. A stop when none is in force belongs to the latest,
- * if that was not seen to be gone and this one says what became of it.
+ * Joins the starts and stops of nemeses to faults. A nemesis has one fault in force at a time; its next start or stop
+ * ends it. A stop when none is in force belongs to the latest, if that was not seen to be gone and this one says what
+ * became of it.
  */
 export function pairFaults(operations: readonly Operation[]): FaultPairs {
   const faults: FaultPair[] = [];
@@ -56,7 +57,11 @@ export function pairFaults(operations: readonly Operation[]): FaultPairs {
     } else if (operation.invoke.f === 'stop') {
       const at = open.get(nemesis) ?? faults.findLastIndex((fault) => fault.nemesis === nemesis);
       const fault = faults[at];
-      if (fault === undefined || (!open.delete(nemesis) && (healing(fault.stop) !== false || healing(operation) === undefined))) continue;
+      if (
+        fault === undefined ||
+        (!open.delete(nemesis) && (healing(fault.stop) !== false || healing(operation) === undefined))
+      )
+        continue;
       faults[at] = { ...fault, stop: operation };
     }
   }

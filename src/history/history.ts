@@ -13,21 +13,32 @@ export class History {
     this.operations = operations;
   }
 
-  /** Pairs events. Throws FaultlineError `history-pairing` (usage) for a completion without invocation or two open invocations of one process. */
+  /**
+   * Pairs events. Throws FaultlineError `history-pairing` (usage) for a completion without invocation or two open
+   * invocations of one process.
+   */
   static from(ops: readonly Op[]): History {
     const open = new Map<ProcessId, number>();
     const operations: { invoke: Op; completion?: Op }[] = [];
     for (const op of ops) {
       const at = open.get(op.process);
       if (op.type === 'invoke') {
-        if (at !== undefined) throw pairingError(op, `process ${op.process} invokes ${op.f} while its ${operations[at]?.invoke.f} (#${operations[at]?.invoke.index}) is still open`);
+        if (at !== undefined)
+          throw pairingError(
+            op,
+            `process ${op.process} invokes ${op.f} while its ${operations[at]?.invoke.f} ` +
+              `(#${operations[at]?.invoke.index}) is still open`,
+          );
         open.set(op.process, operations.length);
         operations.push({ invoke: op });
         continue;
       }
       if (at === undefined) {
         // Notes of non-clients (a monitor's observation, a phase) are single `info` events.
-        if (!isClientOp(op)) { operations.push({ invoke: op, completion: op }); continue; }
+        if (!isClientOp(op)) {
+          operations.push({ invoke: op, completion: op });
+          continue;
+        }
         throw pairingError(op, `completion (${op.type} ${op.f}) of process ${op.process} without an invocation`);
       }
       open.delete(op.process);

@@ -25,11 +25,16 @@ const someOp = fc.record(
     value: fc.jsonValue(),
     key: fc.oneof(fc.string(), fc.integer()),
     node: fc.string(),
-    error: fc.oneof(fc.record({ code: fc.string() }), fc.record({ code: fc.string(), message: fc.string({ unit: 'grapheme' }) })),
+    error: fc.oneof(
+      fc.record({ code: fc.string() }),
+      fc.record({ code: fc.string(), message: fc.string({ unit: 'grapheme' }) }),
+    ),
   },
   { requiredKeys: ['process', 'type', 'f', 'value'], noNullPrototype: true },
 );
-const someOps = fc.array(someOp, { maxLength: 30 }).map((list) => list.map((op, index) => ({ index, time: index * 1000, ...op })));
+const someOps = fc
+  .array(someOp, { maxLength: 30 })
+  .map((list) => list.map((op, index) => ({ index, time: index * 1000, ...op })));
 
 function write(path: string, ops: readonly Op[]): void {
   using journal = new JournalWriter(path);
@@ -71,7 +76,14 @@ describe('JournalWriter and readHistory', () => {
   });
 
   it('leave a readable prefix wherever the file is cut off', async () => {
-    const ops: Op[] = Array.from({ length: 6 }, (_, index) => ({ index, time: index, process: index, type: 'invoke', f: 'write', value: { é: [index, '"}\n'] } }));
+    const ops: Op[] = Array.from({ length: 6 }, (_, index) => ({
+      index,
+      time: index,
+      process: index,
+      type: 'invoke',
+      f: 'write',
+      value: { é: [index, '"}\n'] },
+    }));
     const path = join(folder, 'whole');
     write(path, ops);
     const bytes = readFileSync(path);
@@ -91,7 +103,9 @@ describe('JournalWriter and readHistory', () => {
     const source = `const { JournalWriter } = await import(${JSON.stringify(await compiled(module.pathname))});
       const journal = new JournalWriter(${JSON.stringify(path)});
       for (let index = 0; ; index++) { journal.append({ index, time: index, process: 0, type: 'invoke', f: 'write', value: 'x'.repeat(50) }); if (index % 50 === 0) await new Promise((r) => setTimeout(r, 1)); }`;
-    const child = spawn(process.execPath, ['--input-type=module', '-e', source], { stdio: ['ignore', 'ignore', 'inherit'] });
+    const child = spawn(process.execPath, ['--input-type=module', '-e', source], {
+      stdio: ['ignore', 'ignore', 'inherit'],
+    });
     try {
       await expect.poll(() => size(path), { timeout: 10_000, interval: 5 }).toBeGreaterThan(20_000);
     } finally {
@@ -124,7 +138,9 @@ describe('JournalWriter and readHistory', () => {
     const closed = new JournalWriter(join(folder, 'closed'));
     closed.close();
     closed.close();
-    expect(() => closed.append({ ...op, value: 1 })).toThrow(expect.objectContaining({ code: 'journal-closed' }) as Error);
+    expect(() => closed.append({ ...op, value: 1 })).toThrow(
+      expect.objectContaining({ code: 'journal-closed' }) as Error,
+    );
     const full = new JournalWriter(join(folder, 'full'));
     closeSync(lastDescriptor());
     full.append({ ...op, value: 1 });
@@ -158,7 +174,12 @@ async function compiled(path: string): Promise<string> {
   await build({
     logLevel: 'silent',
     configFile: false,
-    build: { ssr: path, outDir: join(folder, 'out'), emptyOutDir: false, rollupOptions: { output: { entryFileNames: 'journal.mjs', inlineDynamicImports: true } } },
+    build: {
+      ssr: path,
+      outDir: join(folder, 'out'),
+      emptyOutDir: false,
+      rollupOptions: { output: { entryFileNames: 'journal.mjs', inlineDynamicImports: true } },
+    },
     ssr: { noExternal: ['zod'] },
   });
   return join(folder, 'out', 'journal.mjs');
@@ -170,7 +191,9 @@ async function read(text: string): ReturnType<typeof readHistory> {
 
 describe('readHistory', () => {
   it('fills in what a bare history leaves out', async () => {
-    const { ops, renumbered, torn } = await read('{"process":0,"type":"invoke","f":"read"}\n{"process":0,"type":"ok","f":"read","value":null}');
+    const { ops, renumbered, torn } = await read(
+      '{"process":0,"type":"invoke","f":"read"}\n{"process":0,"type":"ok","f":"read","value":null}',
+    );
     expect(ops).toEqual([
       { index: 0, time: 0, process: 0, type: 'invoke', f: 'read', value: null },
       { index: 1, time: 1, process: 0, type: 'ok', f: 'read', value: null },
@@ -179,7 +202,10 @@ describe('readHistory', () => {
   });
 
   it('takes CRLF, a byte order mark, blank lines and unknown fields; keeps the rest', async () => {
-    const { ops } = await read('\uFEFF{"process":"nemesis","type":"info","f":"start","value":1,"extra":[]}\r\n\r\n  \n{"process":4,"type":"info","f":"w","value":2,"key":7,"node":"n1","error":"boom"}\r\n');
+    const { ops } = await read(
+      '\uFEFF{"process":"nemesis","type":"info","f":"start","value":1,"extra":[]}\r\n\r\n  \n' +
+        '{"process":4,"type":"info","f":"w","value":2,"key":7,"node":"n1","error":"boom"}\r\n',
+    );
     expect(ops).toEqual([
       { index: 0, time: 0, process: 'nemesis', type: 'info', f: 'start', value: 1 },
       { index: 1, time: 1, process: 4, type: 'info', f: 'w', value: 2, key: 7, node: 'n1', error: { code: 'boom' } },
@@ -187,8 +213,14 @@ describe('readHistory', () => {
   });
 
   it('numbers a filtered history anew and says so', async () => {
-    const { ops, renumbered } = await read('{"index":4,"time":9,"process":0,"type":"invoke","f":"r","value":1}\n{"index":7,"time":9,"process":0,"type":"ok","f":"r","value":1}\n');
-    expect(ops.map((op) => [op.index, op.time])).toEqual([[0, 9], [1, 9]]);
+    const { ops, renumbered } = await read(
+      '{"index":4,"time":9,"process":0,"type":"invoke","f":"r","value":1}\n' +
+        '{"index":7,"time":9,"process":0,"type":"ok","f":"r","value":1}\n',
+    );
+    expect(ops.map((op) => [op.index, op.time])).toEqual([
+      [0, 9],
+      [1, 9],
+    ]);
     expect(renumbered).toBe(true);
   });
 
@@ -198,32 +230,74 @@ describe('readHistory', () => {
 
   const good = '{"process":0,"type":"invoke","f":"r","value":1}\n';
   it.each([
-    [`${good}{"process":0,"type":"ok","f":"r",}\n`, 'history-json', 'h.ndjson:2:34: not JSON: expected a name in double quotes'],
+    [
+      `${good}{"process":0,"type":"ok","f":"r",}\n`,
+      'history-json',
+      'h.ndjson:2:34: not JSON: expected a name in double quotes',
+    ],
     [`{"process":0\n`, 'history-json', 'h.ndjson:1:13: not JSON: expected "," or "}"'],
     [`${good}\n[1]\n`, 'history-line', 'h.ndjson:3:1: expected a JSON object'],
     [`${good}[1]`, 'history-line', 'h.ndjson:2:1: expected a JSON object'],
-    ['{"process":"3","type":"ok","f":"r","value":1}\n', 'history-line', ':1:2: process: expected a whole number from 0 up for a client (without quotes)'],
+    [
+      '{"process":"3","type":"ok","f":"r","value":1}\n',
+      'history-line',
+      ':1:2: process: expected a whole number from 0 up for a client (without quotes)',
+    ],
     ['{"process":-1,"type":"ok","f":"r","value":1}\n', 'history-line', ':1:2: process: expected a whole number'],
     ['{"process":1.5,"type":"ok","f":"r","value":1}\n', 'history-line', ':1:2: process: expected a whole number'],
-    ['{"process":0,"type":"OK","f":"r","value":1}\n', 'history-line', ':1:14: type: expected "invoke", "ok", "fail" or "info", found "OK"'],
-    ['{"process":0,"type":"ok","value":1}\n', 'history-line', ':1:1: f: expected the name of the operation, such as "read", it is missing'],
+    [
+      '{"process":0,"type":"OK","f":"r","value":1}\n',
+      'history-line',
+      ':1:14: type: expected "invoke", "ok", "fail" or "info", found "OK"',
+    ],
+    [
+      '{"process":0,"type":"ok","value":1}\n',
+      'history-line',
+      ':1:1: f: expected the name of the operation, such as "read", it is missing',
+    ],
     ['{"process":0,"type":"ok","f":"","value":1}\n', 'history-line', 'f: expected the name'],
     ['{"process":0,"type":"ok","f":"r"}\n', 'history-line', 'value: expected the result of the operation'],
-    ['{"process":0,"type":"ok","f":"r","value":1,"key":{}}\n', 'history-line', ':1:44: key: expected a text or a number, found {}'],
-    ['{"process":0,"type":"ok","f":"r","value":1,"index":-1}\n', 'history-line', 'index: expected a whole number from 0 up'],
+    [
+      '{"process":0,"type":"ok","f":"r","value":1,"key":{}}\n',
+      'history-line',
+      ':1:44: key: expected a text or a number, found {}',
+    ],
+    [
+      '{"process":0,"type":"ok","f":"r","value":1,"index":-1}\n',
+      'history-line',
+      'index: expected a whole number from 0 up',
+    ],
     ['{"process":0,"type":"ok","f":"r","value":1,"time":"1"}\n', 'history-line', 'time: expected nanoseconds'],
     ['{"process":0,"type":"ok","f":"r","value":1,"node":1}\n', 'history-line', 'node: expected the name of a node'],
     ['{"process":0,"type":"ok","f":"r","value":1,"error":{"message":1}}\n', 'history-line', 'error: expected {"code"'],
-    ['{"index":1,"process":0,"type":"ok","f":"r","value":1}\n{"index":1,"process":0,"type":"ok","f":"r","value":1}\n', 'history-order', ':2:2: index: expected a number above 1, found 1'],
-    ['{"time":5,"process":0,"type":"ok","f":"r","value":1}\n{"time":4,"process":0,"type":"ok","f":"r","value":1}\n', 'history-order', ':2:2: time: expected at least 5, found 4'],
+    [
+      '{"index":1,"process":0,"type":"ok","f":"r","value":1}\n{"index":1,"process":0,"type":"ok","f":"r","value":1}\n',
+      'history-order',
+      ':2:2: index: expected a number above 1, found 1',
+    ],
+    [
+      '{"time":5,"process":0,"type":"ok","f":"r","value":1}\n{"time":4,"process":0,"type":"ok","f":"r","value":1}\n',
+      'history-order',
+      ':2:2: time: expected at least 5, found 4',
+    ],
   ])('refuses %j', async (text, code, message) => {
-    await expect(read(text)).rejects.toMatchObject({ code, exitCode: 254, message: expect.stringContaining(message) as string, hint: expect.any(String) as string });
+    await expect(read(text)).rejects.toMatchObject({
+      code,
+      exitCode: 254,
+      message: expect.stringContaining(message) as string,
+      hint: expect.any(String) as string,
+    });
   });
 
   it('refuses what is not text, with the line, and names a compressed file as such', async () => {
     const bytes = Buffer.concat([Buffer.from(good), Buffer.from([0xff, 0x0a])]);
-    await expect(readHistory(chunksOf(bytes, [9]), 'b')).rejects.toMatchObject({ code: 'history-encoding', message: 'b:2: not UTF-8 text' });
-    await expect(readHistory(chunksOf(Buffer.from([0x1f, 0x8b, 0x0a]), [9]), 'b')).rejects.toMatchObject({ hint: 'The file is compressed: unpack it first.' });
+    await expect(readHistory(chunksOf(bytes, [9]), 'b')).rejects.toMatchObject({
+      code: 'history-encoding',
+      message: 'b:2: not UTF-8 text',
+    });
+    await expect(readHistory(chunksOf(Buffer.from([0x1f, 0x8b, 0x0a]), [9]), 'b')).rejects.toMatchObject({
+      hint: 'The file is compressed: unpack it first.',
+    });
   });
 
   it('says so if the file is not there', async () => {
@@ -242,10 +316,12 @@ describe('readHistory', () => {
 
 describe('locateJsonError', () => {
   it('finds an error exactly where JSON.parse does', () => {
-    const mutated = fc.tuple(fc.json(), fc.nat(), fc.constantFrom('', '"', ',', '{', ']', '\\', '1', 'x', '\u0001', 'nul')).map(([text, at, insert]) => {
-      const place = at % (text.length + 1);
-      return text.slice(0, place) + insert + text.slice(place + (insert === '' ? 1 : 0));
-    });
+    const mutated = fc
+      .tuple(fc.json(), fc.nat(), fc.constantFrom('', '"', ',', '{', ']', '\\', '1', 'x', '\u0001', 'nul'))
+      .map(([text, at, insert]) => {
+        const place = at % (text.length + 1);
+        return text.slice(0, place) + insert + text.slice(place + (insert === '' ? 1 : 0));
+      });
     fc.assert(
       fc.property(mutated, (text) => {
         const parses = failure(() => void JSON.parse(text)) === undefined;
@@ -257,7 +333,10 @@ describe('locateJsonError', () => {
 
   it('blames a place up to which the text could still have become JSON', () => {
     expect(locateJsonError('{"a":1,"b":tru}')).toEqual({ offset: 11, expected: 'a value' });
-    expect(locateJsonError('{"a":"\\x"}')).toEqual({ offset: 6, expected: expect.stringContaining('escape') as string });
+    expect(locateJsonError('{"a":"\\x"}')).toEqual({
+      offset: 6,
+      expected: expect.stringContaining('escape') as string,
+    });
     expect(locateJsonError('[1 2]')).toEqual({ offset: 3, expected: '"," or "]"' });
     expect(locateJsonError('1 2')).toEqual({ offset: 2, expected: 'the end of the line' });
     expect(locateJsonError('')).toEqual({ offset: 0, expected: 'a value' });

@@ -26,14 +26,19 @@ export class JournalWriter implements Disposable {
   #failure: FaultlineError | undefined;
   #closed = false;
 
-  /** Creates the file. Throws FaultlineError `journal-exists` if there is one, `journal-write` if that fails otherwise. */
+  /**
+   * Creates the file. Throws FaultlineError `journal-exists` if there is one, `journal-write` if that fails otherwise.
+   */
   constructor(path: string) {
     this.#path = path;
     try {
       this.#file = openSync(path, 'wx');
     } catch (error) {
       if (isExisting(error)) {
-        throw new FaultlineError('journal-exists', `${path} exists already and is never overwritten`, { hint: 'Choose another folder for the results.', cause: error });
+        throw new FaultlineError('journal-exists', `${path} exists already and is never overwritten`, {
+          hint: 'Choose another folder for the results.',
+          cause: error,
+        });
       }
       throw this.#writeError(error);
     }
@@ -60,14 +65,17 @@ export class JournalWriter implements Disposable {
     const bytes = Buffer.from(this.#batch, 'utf8');
     this.#batch = '';
     try {
-      for (let written = 0; written < bytes.length; ) written += writeSync(this.#file, bytes, written);
+      for (let written = 0; written < bytes.length;) written += writeSync(this.#file, bytes, written);
     } catch (error) {
       this.#failure = this.#writeError(error);
       throw this.#failure;
     }
   }
 
-  /** Writes what waits, and waits for the disk. Throws FaultlineError `journal-write`; closes the file even then. Idempotent. */
+  /**
+   * Writes what waits, and waits for the disk. Throws FaultlineError `journal-write`; closes the file even then.
+   * Idempotent.
+   */
   close(): void {
     if (this.#closed) return;
     this.#closed = true;
@@ -110,7 +118,11 @@ export class JournalWriter implements Disposable {
     try {
       return jsonOf(value);
     } catch (error) {
-      throw new FaultlineError('journal-value', `event ${op.index} (${op.type} ${op.f} of process ${op.process}): its value is not JSON: ${messageOf(error)}`, { cause: error });
+      throw new FaultlineError(
+        'journal-value',
+        `event ${op.index} (${op.type} ${op.f} of process ${op.process}): its value is not JSON: ${messageOf(error)}`,
+        { cause: error },
+      );
     }
   }
 
@@ -125,7 +137,10 @@ export class JournalWriter implements Disposable {
   }
 
   #writeError(error: unknown): FaultlineError {
-    return new FaultlineError('journal-write', `the history cannot be written to ${this.#path}: ${messageOf(error)}`, { cause: error, hint: 'Is the disk full, or the folder read-only?' });
+    return new FaultlineError('journal-write', `the history cannot be written to ${this.#path}: ${messageOf(error)}`, {
+      cause: error,
+      hint: 'Is the disk full, or the folder read-only?',
+    });
   }
 }
 

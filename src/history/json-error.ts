@@ -7,7 +7,10 @@ export interface JsonError {
   readonly expected: string;
 }
 
-/** The first error of a text that is not JSON, the same on every version of Node (whose messages differ and often name no position); undefined if there is none. */
+/**
+ * The first error of a text that is not JSON, the same on every version of Node (whose messages differ and often name
+ * no position); undefined if there is none.
+ */
 export function locateJsonError(text: string): JsonError | undefined {
   try {
     new JsonReader(text).all();

@@ -13,7 +13,8 @@ const SPACE = /[ \t\r\n]*/y;
 const WORD = /true|false|null/y;
 
 /**
- * The same as JSON.parse, but numbers that a double cannot hold stay exact (see ExactNumber), and nesting has a limit. Throws an error, of any kind, if the text is not JSON.
+ * The same as JSON.parse, but numbers that a double cannot hold stay exact (see ExactNumber), and nesting has a limit.
+ * Throws an error, of any kind, if the text is not JSON.
  */
 export function parseJson(text: string): unknown {
   return PERHAPS_INEXACT.test(text) || isPerhapsDeep(text) ? new JsonReader(text).all() : (JSON.parse(text) as unknown);
@@ -78,7 +79,9 @@ export class JsonReader {
         return this.#string('a string');
       default: {
         const number = this.#skip(NUMBER);
-        return number === undefined ? (JSON.parse(this.#skip(WORD) ?? this.#fail('a value')) as unknown) : exactNumber(number);
+        return number === undefined
+          ? (JSON.parse(this.#skip(WORD) ?? this.#fail('a value')) as unknown)
+          : exactNumber(number);
       }
     }
   }

@@ -15,16 +15,20 @@ export interface Line {
 }
 
 /**
- * The lines of a stream of UTF-8 without their ends (LF or CRLF) and without a byte order mark, a block at a time, holding
- * no more than a block and a line. Throws FaultlineError (usage) `history-encoding` and `history-line-length` that name
- * file and line.
+ * The lines of a stream of UTF-8 without their ends (LF or CRLF) and without a byte order mark, a block at a time,
+ * holding no more than a block and a line. Throws FaultlineError (usage) `history-encoding` and `history-line-length`
+ * that name file and line.
  */
-export async function* readLines(chunks: AsyncIterable<Uint8Array | string>, file: string): AsyncGenerator<readonly Line[]> {
+export async function* readLines(
+  chunks: AsyncIterable<Uint8Array | string>,
+  file: string,
+): AsyncGenerator<readonly Line[]> {
   let tail: Buffer[] = [];
   let tailBytes = 0;
   let number = 1;
   for await (const chunk of chunks) {
-    const bytes = typeof chunk === 'string' ? Buffer.from(chunk) : Buffer.from(chunk.buffer, chunk.byteOffset, chunk.byteLength);
+    const bytes =
+      typeof chunk === 'string' ? Buffer.from(chunk) : Buffer.from(chunk.buffer, chunk.byteOffset, chunk.byteLength);
     const end = bytes.lastIndexOf(NEWLINE) + 1;
     if (end > 0) {
       const lines = split(Buffer.concat([...tail, bytes.subarray(0, end)]), number, file);
@@ -38,7 +42,11 @@ export async function* readLines(chunks: AsyncIterable<Uint8Array | string>, fil
     tail.push(Buffer.from(bytes.subarray(end)));
     tailBytes += bytes.length - end;
     if (tailBytes > MAX_LINE_BYTES) {
-      throw new FaultlineError('history-line-length', `${file}:${number}: longer than ${MAX_LINE_BYTES / 1024 / 1024} MiB`, { kind: 'usage', hint: 'A history has one event a line.' });
+      throw new FaultlineError(
+        'history-line-length',
+        `${file}:${number}: longer than ${MAX_LINE_BYTES / 1024 / 1024} MiB`,
+        { kind: 'usage', hint: 'A history has one event a line.' },
+      );
     }
   }
   if (tailBytes === 0) return;

@@ -1,4 +1,7 @@
-/** Who performed an operation: an integer is a client process; a string (`nemesis/partition`, `monitor`, `runner`) is not a client. */
+/**
+ * Who performed an operation: an integer is a client process; a string (`nemesis/partition`, `monitor`, `runner`) is
+ * not a client.
+ */
 export type ProcessId = number | string;
 
 /** `invoke` opens an operation; `ok` it took effect; `fail` it certainly did not; `info` nobody knows. */

@@ -17,27 +17,39 @@ export interface ReadResult {
 
 /**
  * Reads a history: one JSON object a line with process, type, f and value; index, time, key, node and error if they are
- * there. Blank lines, CRLF, a byte order mark and a last line without end are fine. Text is not kept, so the file may be
- * larger than the memory for strings.
+ * there. Blank lines, CRLF, a byte order mark and a last line without end are fine. Text is not kept, so the file may
+ * be larger than the memory for strings.
  * `source` is a path or a stream of bytes; `name` is what messages call it.
- * Throws FaultlineError (usage) `history-file`, `history-json`, `history-line`, `history-order`, `history-encoding` that
- * name file, line and column.
+ * Throws FaultlineError (usage) `history-file`, `history-json`, `history-line`, `history-order`, `history-encoding`
+ * that name file, line and column.
  */
-export async function readHistory(source: string | AsyncIterable<Uint8Array | string>, name = typeof source === 'string' ? source : 'standard input'): Promise<ReadResult> {
+export async function readHistory(
+  source: string | AsyncIterable<Uint8Array | string>,
+  name = typeof source === 'string' ? source : 'standard input',
+): Promise<ReadResult> {
   const ops: Op[] = [];
   const reader = new OpReader(name);
-  for await (const batch of readWith(reader, typeof source === 'string' ? fileChunks(source) : source, name)) for (const op of batch) ops.push(op);
+  for await (const batch of readWith(reader, typeof source === 'string' ? fileChunks(source) : source, name))
+    for (const op of batch) ops.push(op);
   return { ops, torn: reader.torn, renumbered: reader.renumbered };
 }
 
 /** The same a few events at a time, so that memory does not depend on the length. `onTorn` is told at the end. */
-export async function* readBatches(chunks: AsyncIterable<Uint8Array | string>, name: string, onTorn: (torn: ReadResult['torn']) => void): AsyncGenerator<readonly Op[]> {
+export async function* readBatches(
+  chunks: AsyncIterable<Uint8Array | string>,
+  name: string,
+  onTorn: (torn: ReadResult['torn']) => void,
+): AsyncGenerator<readonly Op[]> {
   const reader = new OpReader(name);
   yield* readWith(reader, chunks, name);
   onTorn(reader.torn);
 }
 
-async function* readWith(reader: OpReader, chunks: AsyncIterable<Uint8Array | string>, name: string): AsyncGenerator<readonly Op[]> {
+async function* readWith(
+  reader: OpReader,
+  chunks: AsyncIterable<Uint8Array | string>,
+  name: string,
+): AsyncGenerator<readonly Op[]> {
   for await (const batch of readLines(chunks, name)) yield batch.flatMap((line) => reader.read(line) ?? []);
 }
 
@@ -47,7 +59,11 @@ async function* fileChunks(path: string): AsyncGenerator<Uint8Array> {
   try {
     for await (const chunk of createReadStream(path, { highWaterMark: CHUNK_BYTES })) yield chunk as Uint8Array;
   } catch (error) {
-    throw new FaultlineError('history-file', `${path} cannot be read: ${messageOf(error)}`, { kind: 'usage', cause: error, hint: 'Give a history file, a folder of results, or - for standard input.' });
+    throw new FaultlineError('history-file', `${path} cannot be read: ${messageOf(error)}`, {
+      kind: 'usage',
+      cause: error,
+      hint: 'Give a history file, a folder of results, or - for standard input.',
+    });
   }
 }
 

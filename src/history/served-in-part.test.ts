@@ -13,7 +13,9 @@ function operations(...lines: readonly string[]): readonly Operation[] {
 
 describe('a function that only some nodes carry out', () => {
   it('is found where the others do something else', () => {
-    const found = servedInPart(operations('write n1', 'read n1', 'write n2 fail', 'read n2', 'write n3 info', 'read n3', 'write n2 fail'));
+    const found = servedInPart(
+      operations('write n1', 'read n1', 'write n2 fail', 'read n2', 'write n3 info', 'read n3', 'write n2 fail'),
+    );
     expect(found).toEqual([{ f: 'write', at: ['n1'], never: ['n2', 'n3'] }]);
     expect(found.map(partWords)[0]).toMatch(/^write succeeded at n1 and never at n2, n3, where other operations did\./);
   });

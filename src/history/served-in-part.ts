@@ -8,19 +8,29 @@ export interface ServedInPart {
   readonly never: readonly string[];
 }
 
-/** Functions that some nodes carried out, and others never, although these did other things: so it looks where only a primary takes writes, and each client sends them to its own node. */
+/**
+ * Functions that some nodes carried out, and others never, although these did other things: so it looks where only a
+ * primary takes writes, and each client sends them to its own node.
+ */
 export function servedInPart(operations: readonly Operation[]): readonly ServedInPart[] {
-  const nodesOf = (of: readonly Operation[]): readonly string[] => [...new Set(of.flatMap(({ invoke }) => invoke.node ?? []))].sort();
+  const nodesOf = (of: readonly Operation[]): readonly string[] =>
+    [...new Set(of.flatMap(({ invoke }) => invoke.node ?? []))].sort();
   const succeeded = operations.filter(({ completion }) => completion?.type === 'ok');
   const alive = nodesOf(succeeded);
   return [...new Set(operations.map(({ invoke }) => invoke.f))].flatMap((f) => {
     const at = nodesOf(succeeded.filter(({ invoke }) => invoke.f === f));
-    const never = nodesOf(operations.filter(({ invoke }) => invoke.f === f)).filter((node) => alive.includes(node) && !at.includes(node));
+    const never = nodesOf(operations.filter(({ invoke }) => invoke.f === f)).filter(
+      (node) => alive.includes(node) && !at.includes(node),
+    );
     return at.length === 0 || never.length === 0 ? [] : [{ f, at, never }];
   });
 }
 
 /** The same in a sentence, with what may have to be done about it. */
 export function partWords({ f, at, never }: ServedInPart): string {
-  return `${f} succeeded at ${at.join(', ')} and never at ${never.join(', ')}, where other operations did. If only a primary takes it, the client has to send it there, whichever node it is given: docs/your-own-system.md shows how, under "Where only a primary takes writes".`;
+  return (
+    `${f} succeeded at ${at.join(', ')} and never at ${never.join(', ')}, where other operations did. ` +
+    'If only a primary takes it, the client has to send it there, whichever node it is given: ' +
+    'docs/your-own-system.md shows how, under "Where only a primary takes writes".'
+  );
 }

@@ -1,4 +1,7 @@
-/** What happened inside a run, as only a simulation can tell: for diagrams of who sent what to whom. Times are nanoseconds of the history's clock. */
+/**
+ * What happened inside a run, as only a simulation can tell: for diagrams of who sent what to whom. Times are
+ * nanoseconds of the history's clock.
+ */
 export type TraceEvent = TracedMessage | TracedState | TracedNote;
 
 /** A message from one lane to another: a node by its name, a client by its process as text (`3`). */

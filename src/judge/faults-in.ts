@@ -21,16 +21,18 @@ export function faultsIn(history: History): readonly StoredFault[] {
     if (!value.success || start.completion === undefined) return [];
     const { targets, by, interval } = value.data;
     const { effect, healed } = ended.safeParse(stop?.completion?.value).data ?? {};
-    return [{
-      nemesis,
-      kind: kindHit(value.data),
-      targets,
-      fromMs: start.completion.time / NS_PER_MS,
-      toMs: stop?.completion === undefined ? null : stop.completion.time / NS_PER_MS,
-      ...(by === undefined ? {} : { by }),
-      ...(interval === undefined ? {} : { appliedMs: [interval[0] / NS_PER_MS, interval[1] / NS_PER_MS] as const }),
-      ...(effect === undefined ? {} : { effect }),
-      ...(healed === undefined ? {} : { healed }),
-    }];
+    return [
+      {
+        nemesis,
+        kind: kindHit(value.data),
+        targets,
+        fromMs: start.completion.time / NS_PER_MS,
+        toMs: stop?.completion === undefined ? null : stop.completion.time / NS_PER_MS,
+        ...(by === undefined ? {} : { by }),
+        ...(interval === undefined ? {} : { appliedMs: [interval[0] / NS_PER_MS, interval[1] / NS_PER_MS] as const }),
+        ...(effect === undefined ? {} : { effect }),
+        ...(healed === undefined ? {} : { healed }),
+      },
+    ];
   });
 }

@@ -6,17 +6,27 @@ import type { Judgement } from '../registry.js';
 import type { StoredResults } from '../store/schema.js';
 
 /** What the liveness checker measured. */
-const measured = z.object({ recoveryMs: z.record(z.string(), z.number()).exactOptional(), availability: z.object({ okDuringFaults: z.number(), okOtherwise: z.number() }).exactOptional() });
+const measured = z.object({
+  recoveryMs: z.record(z.string(), z.number()).exactOptional(),
+  availability: z.object({ okDuringFaults: z.number(), okOtherwise: z.number() }).exactOptional(),
+});
 
 /** The figures by which runs are compared: of the load phase, and how long the system took to come back after it. */
 export function figuresOf(history: History, { outcomes }: Judgement): NonNullable<StoredResults['figures']> {
-  const phase = (name: string): number | undefined => history.ops.find((op) => op.process === 'runner' && op.f === 'phase' && op.value === name)?.time;
+  const phase = (name: string): number | undefined =>
+    history.ops.find((op) => op.process === 'runner' && op.f === 'phase' && op.value === name)?.time;
   const from = phase('load') ?? 0;
   const to = phase('heal') ?? phase('final') ?? history.ops.at(-1)?.time ?? from;
-  const latencies = latenciesOf(history.clientOperations().filter(({ completion }) => completion?.type === 'ok' && completion.time >= from && completion.time <= to));
-  const quantile = (q: number): number | null => latencies[Math.min(latencies.length - 1, Math.floor(q * latencies.length))] ?? null;
+  const latencies = latenciesOf(
+    history
+      .clientOperations()
+      .filter(({ completion }) => completion?.type === 'ok' && completion.time >= from && completion.time <= to),
+  );
+  const quantile = (q: number): number | null =>
+    latencies[Math.min(latencies.length - 1, Math.floor(q * latencies.length))] ?? null;
   const liveness = outcomes.find(({ name }) => name === 'liveness');
-  const { recoveryMs = {}, availability } = measured.safeParse(liveness?.status === 'judged' ? liveness.result.details : undefined).data ?? {};
+  const { recoveryMs = {}, availability } =
+    measured.safeParse(liveness?.status === 'judged' ? liveness.result.details : undefined).data ?? {};
   const recovered = Object.values(recoveryMs);
   const recovers = liveness?.status === 'judged' && liveness.result.valid === true && recovered.length > 0;
   return {
@@ -31,5 +41,8 @@ export function figuresOf(history: History, { outcomes }: Judgement): NonNullabl
 
 /** How long completed operations took, milliseconds, the shortest first. */
 export function latenciesOf(operations: readonly Operation[]): Float64Array {
-  return Float64Array.from(operations, ({ invoke, completion }) => ((completion?.time ?? invoke.time) - invoke.time) / NS_PER_MS).sort();
+  return Float64Array.from(
+    operations,
+    ({ invoke, completion }) => ((completion?.time ?? invoke.time) - invoke.time) / NS_PER_MS,
+  ).sort();
 }

@@ -7,12 +7,32 @@ import type { StoredPlan, StoredResults } from '../store/schema.js';
 import { exitCodeOf, judgeRun } from './judge-run.js';
 
 const PLAN: StoredPlan = {
-  format: 1, seed: 1, suite: 's', system: 'paxos', systemOptions: {}, bugs: [], cluster: 'local', nodes: 1, workload: 'register', nemeses: [],
-  timeMs: 1000, concurrency: 1, rate: 10, callTimeoutMs: 1000, livenessBoundMs: 1000, keepData: false, failFast: true, command: '',
+  format: 1,
+  seed: 1,
+  suite: 's',
+  system: 'paxos',
+  systemOptions: {},
+  bugs: [],
+  cluster: 'local',
+  nodes: 1,
+  workload: 'register',
+  nemeses: [],
+  timeMs: 1000,
+  concurrency: 1,
+  rate: 10,
+  callTimeoutMs: 1000,
+  livenessBoundMs: 1000,
+  keepData: false,
+  failFast: true,
+  command: '',
 };
 
 /** A register is written and read; then the runner notes that it found a violation. */
-async function judged(seen: number, over: Partial<StoredPlan> = {}, faults: readonly Omit<Op, 'index' | 'time'>[] = []): Promise<StoredResults> {
+async function judged(
+  seen: number,
+  over: Partial<StoredPlan> = {},
+  faults: readonly Omit<Op, 'index' | 'time'>[] = [],
+): Promise<StoredResults> {
   const client = { process: 0, key: 'k' };
   const events: readonly Omit<Op, 'index' | 'time'>[] = [
     { ...client, type: 'invoke', f: 'write', value: 1 },
@@ -26,7 +46,13 @@ async function judged(seen: number, over: Partial<StoredPlan> = {}, faults: read
   const workload = workloads['register'];
   if (workload === undefined) throw new Error('no workload');
   const outcome = { nodes: [], troubles: [], interrupted: false };
-  return judgeRun({ ...PLAN, ...over }, workload, ops, { runId: 'r', outcome, durationMs: 1, now: () => 0 }, { timeLimitMs: 10_000, memoryLimitBytes: 2 ** 28 });
+  return judgeRun(
+    { ...PLAN, ...over },
+    workload,
+    ops,
+    { runId: 'r', outcome, durationMs: 1, now: () => 0 },
+    { timeLimitMs: 10_000, memoryLimitBytes: 2 ** 28 },
+  );
 }
 
 describe('a system that need not go on', () => {
@@ -41,8 +67,12 @@ describe('a system that need not go on', () => {
 describe('the headline of a valid run', () => {
   it('says how many faults bit, if there were any', async () => {
     const value = { kind: 'one', targets: ['n1'], effect: { observed: true, evidence: 'it stood still' } };
-    const pause = ['start', 'stop'].flatMap((f) => (['invoke', 'info'] as const).map((type) => ({ process: 'nemesis/pause', type, f, value })));
-    expect((await judged(1, { progress: false })).headline).toBe('2 operations without faults: nothing that a correct system could not have answered.');
+    const pause = ['start', 'stop'].flatMap((f) =>
+      (['invoke', 'info'] as const).map((type) => ({ process: 'nemesis/pause', type, f, value })),
+    );
+    expect((await judged(1, { progress: false })).headline).toBe(
+      '2 operations without faults: nothing that a correct system could not have answered.',
+    );
     expect((await judged(1, { progress: false }, pause)).headline).toMatch(/^2 operations under 1 fault that bit: /);
   });
 });
@@ -50,7 +80,12 @@ describe('the headline of a valid run', () => {
 describe('a run that ended early', () => {
   it('is invalid if the final check agrees', async () => {
     const results = await judged(2);
-    expect(results).toMatchObject({ verdict: 'invalid', kind: 'safety', endedEarly: { event: 3, message: 'read 2' }, troubles: [] });
+    expect(results).toMatchObject({
+      verdict: 'invalid',
+      kind: 'safety',
+      endedEarly: { event: 3, message: 'read 2' },
+      troubles: [],
+    });
     expect(exitCodeOf(results)).toBe(EXIT.invalid);
   });
 

@@ -28,11 +28,23 @@ export interface RunFacts {
   readonly now: () => number;
 }
 
-/** Judges the history of a planned run: the workload's checkers and those of every run. The same for `test` and for `check`. */
-export async function judgeRun(plan: StoredPlan, workload: Workload, ops: readonly Op[], facts: RunFacts, limits: JudgeLimits): Promise<StoredResults> {
+/**
+ * Judges the history of a planned run: the workload's checkers and those of every run. The same for `test` and for
+ * `check`.
+ */
+export async function judgeRun(
+  plan: StoredPlan,
+  workload: Workload,
+  ops: readonly Op[],
+  facts: RunFacts,
+  limits: JudgeLimits,
+): Promise<StoredResults> {
   const startedMs = facts.now();
   const history = History.from(ops);
-  const checkers = [...promisedCheckers(workload, plan.promise), ...standardCheckers.filter(({ judges }) => judges !== 'liveness' || plan.progress !== false)];
+  const checkers = [
+    ...promisedCheckers(workload, plan.promise),
+    ...standardCheckers.filter(({ judges }) => judges !== 'liveness' || plan.progress !== false),
+  ];
   const judgement = await judge(checkers, history, {
     ...limits,
     nodes: Array.from({ length: plan.nodes }, (_, i) => `n${i + 1}`),
@@ -55,9 +67,19 @@ export async function judgeRun(plan: StoredPlan, workload: Workload, ops: readon
     events: ops.length,
     faults: [...faults],
     leaderChanges: leaderChangesOf(judgement),
-    nodes: facts.outcome.nodes.map(({ name, status, unexpectedExits }) => ({ name, ...(status === undefined ? {} : { status: { ...status } }), unexpectedExits: [...unexpectedExits] })),
+    nodes: facts.outcome.nodes.map(({ name, status, unexpectedExits }) => ({
+      name,
+      ...(status === undefined ? {} : { status: { ...status } }),
+      unexpectedExits: [...unexpectedExits],
+    })),
     ...(facts.outcome.exercised === undefined ? {} : { exercised: { ...facts.outcome.exercised } }),
-    troubles: [...facts.outcome.troubles, ...judgement.outcomes.flatMap((outcome) => (outcome.status === 'crash' ? [`checker ${outcome.name} crashed: ${outcome.error}`] : [])), ...unconfirmed(endedEarly, judgement)],
+    troubles: [
+      ...facts.outcome.troubles,
+      ...judgement.outcomes.flatMap((outcome) =>
+        outcome.status === 'crash' ? [`checker ${outcome.name} crashed: ${outcome.error}`] : [],
+      ),
+      ...unconfirmed(endedEarly, judgement),
+    ],
     interrupted: facts.outcome.interrupted,
     ...(facts.outcome.zeroWallMs === undefined ? {} : { zeroWallMs: facts.outcome.zeroWallMs }),
     ...(endedEarly === undefined ? {} : { endedEarly }),
@@ -69,14 +91,16 @@ export async function judgeRun(plan: StoredPlan, workload: Workload, ops: readon
 /** The kinds of fault that were asked for, by nemesis. In virtual time they are drawn from the seed. */
 function askedKinds({ paces = {}, world }: StoredPlan): Readonly<Record<string, readonly string[]>> {
   if (world !== undefined) return {};
-  return Object.fromEntries(Object.entries(paces).flatMap(([name, { kinds }]) => {
-    return kinds === undefined ? [] : [[name, kinds]];
-  }));
+  return Object.fromEntries(
+    Object.entries(paces).flatMap(([name, { kinds }]) => {
+      return kinds === undefined ? [] : [[name, kinds]];
+    }),
+  );
 }
 
 /**
- * The exit code of results. A crashed checker is a crash of the tool, unless another one found a violation all the same; so is a violation that
- * ended the run early and that the final check denies.
+ * The exit code of results. A crashed checker is a crash of the tool, unless another one found a violation all the
+ * same; so is a violation that ended the run early and that the final check denies.
  */
 export function exitCodeOf(results: StoredResults): number {
   if (isDenied(results.endedEarly, results.checkers)) return EXIT.crash;
@@ -89,11 +113,20 @@ const SEVERITY: readonly number[] = [EXIT.valid, EXIT.unknown, EXIT.invalid, EXI
 
 /** The worst of several exit codes: interrupted over crash over usage over invalid over unknown over valid. */
 export function worstExitCode(codes: readonly number[]): number {
-  return codes.reduce<number>((worst, code) => (SEVERITY.indexOf(code) > SEVERITY.indexOf(worst) ? code : worst), EXIT.valid);
+  return codes.reduce<number>(
+    (worst, code) => (SEVERITY.indexOf(code) > SEVERITY.indexOf(worst) ? code : worst),
+    EXIT.valid,
+  );
 }
 
-/** Whether every checker of safety calls a history valid in which a violation was proven while it was recorded: one of the two is wrong. */
-function isDenied(endedEarly: EarlyEnd | undefined, checkers: readonly { readonly judges: string; readonly valid: unknown }[]): boolean {
+/**
+ * Whether every checker of safety calls a history valid in which a violation was proven while it was recorded: one of
+ * the two is wrong.
+ */
+function isDenied(
+  endedEarly: EarlyEnd | undefined,
+  checkers: readonly { readonly judges: string; readonly valid: unknown }[],
+): boolean {
   return endedEarly !== undefined && checkers.every(({ judges, valid }) => judges !== 'safety' || valid === true);
 }
 
@@ -101,7 +134,11 @@ function isDenied(endedEarly: EarlyEnd | undefined, checkers: readonly { readonl
 function unconfirmed(endedEarly: EarlyEnd | undefined, { valid, kind, outcomes }: Judgement): readonly string[] {
   if (endedEarly === undefined || (valid === false && kind === 'safety')) return [];
   const found = `--fail-fast ended the run at event #${endedEarly.event} (${endedEarly.message})`;
-  if (isDenied(endedEarly, outcomes.map(storedChecker))) return [`BUG IN FAULTLINE: ${found}, but the final check of the same history finds no violation. Neither is to be trusted; please report this with the run's folder.`];
+  if (isDenied(endedEarly, outcomes.map(storedChecker)))
+    return [
+      `BUG IN FAULTLINE: ${found}, but the final check of the same history finds no violation. ` +
+        `Neither is to be trusted; please report this with the run's folder.`,
+    ];
   return [`${found}, but the final check could not decide about the same history within its limits`];
 }
 
@@ -113,7 +150,11 @@ function verdictOf({ valid }: Judgement): StoredResults['verdict'] {
 const ADAPTERS: readonly string[] = ['past-links', 'leader-not-found'];
 
 function headlineOf(judgement: Judgement, history: History, faults: readonly StoredFault[]): string {
-  const decisive = judgement.outcomes.flatMap((outcome) => (outcome.status === 'judged' && outcome.judges === judgement.kind && outcome.result.valid !== true ? [outcome.result] : []))[0];
+  const decisive = judgement.outcomes.flatMap((outcome) =>
+    outcome.status === 'judged' && outcome.judges === judgement.kind && outcome.result.valid !== true
+      ? [outcome.result]
+      : [],
+  )[0];
   const told = decisive?.summary ?? judgement.summary;
   const count = plural(history.clientOperations().length, 'operation');
   switch (judgement.valid) {
@@ -124,7 +165,10 @@ function headlineOf(judgement: Judgement, history: History, faults: readonly Sto
         ? tooLittle(told, decisive?.anomalies ?? [])
         : `Not decided: ${decisive?.summary ?? judgement.summary}.`;
     case false:
-      return judgement.kind === 'liveness' ? `Safe but stuck: nothing wrong was answered, but ${(decisive?.summary ?? judgement.summary).replace(/^stuck: /, '')}.` : (decisive?.anomalies[0]?.message ?? decisive?.summary ?? judgement.summary);
+      return judgement.kind === 'liveness'
+        ? 'Safe but stuck: nothing wrong was answered, ' +
+            `but ${(decisive?.summary ?? judgement.summary).replace(/^stuck: /, '')}.`
+        : (decisive?.anomalies[0]?.message ?? decisive?.summary ?? judgement.summary);
   }
 }
 
@@ -135,14 +179,31 @@ function tooLittle(summary: string, anomalies: readonly Anomaly[]): string {
 }
 
 function bitten(faults: readonly StoredFault[]): string {
-  return faults.length === 0 ? 'without faults' : `under ${plural(faults.filter(({ effect }) => effect?.observed === true).length, 'fault')} that bit`;
+  return faults.length === 0
+    ? 'without faults'
+    : `under ${plural(faults.filter(({ effect }) => effect?.observed === true).length, 'fault')} that bit`;
 }
 
 function storedChecker(outcome: CheckerOutcome): StoredChecker {
   const { name, judges } = outcome;
-  if (outcome.status === 'crash') return { name, judges, valid: 'crash', summary: outcome.error, anomalies: [], ...(outcome.stack === undefined ? {} : { details: { stack: outcome.stack } }) };
+  if (outcome.status === 'crash')
+    return {
+      name,
+      judges,
+      valid: 'crash',
+      summary: outcome.error,
+      anomalies: [],
+      ...(outcome.stack === undefined ? {} : { details: { stack: outcome.stack } }),
+    };
   const { valid, summary, anomalies, details } = outcome.result;
-  return { name, judges, valid, summary, anomalies: anomalies.map((anomaly) => ({ ...anomaly, ops: [...anomaly.ops] })), ...(details === undefined ? {} : { details: { ...details } }) };
+  return {
+    name,
+    judges,
+    valid,
+    summary,
+    anomalies: anomalies.map((anomaly) => ({ ...anomaly, ops: [...anomaly.ops] })),
+    ...(details === undefined ? {} : { details: { ...details } }),
+  };
 }
 
 function leaderChangesOf({ outcomes }: Judgement): number {
@@ -157,7 +218,16 @@ function operationCounts(operations: readonly Operation[]): StoredResults['opera
     const own = operations.filter(({ invoke }) => invoke.f === f);
     const ended = (type: Op['type']): readonly Operation[] => own.filter(({ completion }) => completion?.type === type);
     const latencies = latenciesOf(ended('ok'));
-    const quantile = (q: number): number | null => latencies[Math.min(latencies.length - 1, Math.floor(q * latencies.length))] ?? null;
-    return { f, ok: latencies.length, fail: ended('fail').length, info: own.length - latencies.length - ended('fail').length, p50Ms: quantile(0.5), p99Ms: quantile(0.99), maxMs: latencies.at(-1) ?? null };
+    const quantile = (q: number): number | null =>
+      latencies[Math.min(latencies.length - 1, Math.floor(q * latencies.length))] ?? null;
+    return {
+      f,
+      ok: latencies.length,
+      fail: ended('fail').length,
+      info: own.length - latencies.length - ended('fail').length,
+      p50Ms: quantile(0.5),
+      p99Ms: quantile(0.99),
+      maxMs: latencies.at(-1) ?? null,
+    };
   });
 }

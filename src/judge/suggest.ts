@@ -10,8 +10,12 @@ export function lookUp<T>(what: string, name: string, table: Readonly<Record<str
 
 /** ` Did you mean kill?`, with a space before it; empty if no known name is near. */
 export function guess(name: string, names: readonly string[]): string {
-  const nearest = names.map((known) => ({ known, distance: editDistance(name, known) })).sort((a, b) => a.distance - b.distance)[0];
-  return nearest !== undefined && nearest.distance <= Math.max(2, name.length / 3) ? ` Did you mean ${nearest.known}?` : '';
+  const nearest = names
+    .map((known) => ({ known, distance: editDistance(name, known) }))
+    .sort((a, b) => a.distance - b.distance)[0];
+  return nearest !== undefined && nearest.distance <= Math.max(2, name.length / 3)
+    ? ` Did you mean ${nearest.known}?`
+    : '';
 }
 
 /** Levenshtein distance. */
@@ -20,7 +24,9 @@ function editDistance(a: string, b: string): number {
   for (let i = 1; i <= a.length; i++) {
     const next = [i];
     for (let j = 1; j <= b.length; j++) {
-      next.push(Math.min((row[j] ?? 0) + 1, (next[j - 1] ?? 0) + 1, (row[j - 1] ?? 0) + (a[i - 1] === b[j - 1] ? 0 : 1)));
+      next.push(
+        Math.min((row[j] ?? 0) + 1, (next[j - 1] ?? 0) + 1, (row[j - 1] ?? 0) + (a[i - 1] === b[j - 1] ? 0 : 1)),
+      );
     }
     row = next;
   }

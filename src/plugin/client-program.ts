@@ -33,7 +33,9 @@ export class ClientProgram implements Client {
   lastWords = '';
   #node = 'a node';
   #id = 0;
-  #waiting: { readonly id: number; readonly resolve: (answer: Answer) => void; readonly reject: (error: unknown) => void } | undefined;
+  #waiting:
+    | { readonly id: number; readonly resolve: (answer: Answer) => void; readonly reject: (error: unknown) => void }
+    | undefined;
   /** Why there will be no more answers. */
   #over: Error | undefined;
 
@@ -42,8 +44,12 @@ export class ClientProgram implements Client {
     this.name = `the client of ${run.system.name} (${[program, ...args].join(' ')})`;
     // In a group of its own, so that its children can be ended with it.
     this.#process = spawn(program, args, { detached: true });
-    this.#process.on('error', (error) => this.#end(this.#mistake(`cannot be started: ${messageOf(error)}`, 'Is it installed, and on the PATH?')));
-    this.#process.on('exit', (code, signal) => this.#end(new FaultlineError('client-died', `${this.name} ended: ${signal ?? `exit code ${String(code)}`}`)));
+    this.#process.on('error', (error) =>
+      this.#end(this.#mistake(`cannot be started: ${messageOf(error)}`, 'Is it installed, and on the PATH?')),
+    );
+    this.#process.on('exit', (code, signal) =>
+      this.#end(new FaultlineError('client-died', `${this.name} ended: ${signal ?? `exit code ${String(code)}`}`)),
+    );
     this.#process.stdin.on('error', () => undefined);
     createInterface(this.#process.stdout).on('line', (line) => this.#read(line));
     createInterface(this.#process.stderr).on('line', (line) => this.#log(line.slice(0, LOG_LENGTH)));
@@ -54,7 +60,10 @@ export class ClientProgram implements Client {
     return this.#over !== undefined;
   }
 
-  /** Has it connect to its node. False if it says that it cannot, with the reason in `lastWords`. Throws if it gives no answer. */
+  /**
+   * Has it connect to its node. False if it says that it cannot, with the reason in `lastWords`. Throws if it gives no
+   * answer.
+   */
   async open(node: Node, signal: AbortSignal): Promise<boolean> {
     this.#node = node.name;
     const endpoints = Object.fromEntries(this.#run.system.ports.map((port) => [port, node.endpoint(port)]));
@@ -66,11 +75,15 @@ export class ClientProgram implements Client {
   async invoke(call: Call, signal: AbortSignal): Promise<Outcome> {
     const { type, value, error = 'unknown', message } = await this.#ask(call, signal);
     if (type !== 'ok') return { type, error: message === undefined ? { code: error } : { code: error, message } };
-    if (value === undefined && call.f === 'read') throw this.#mistake('answered a read without a value', 'Give "value": null if there is nothing.');
+    if (value === undefined && call.f === 'read')
+      throw this.#mistake('answered a read without a value', 'Give "value": null if there is nothing.');
     return { type, value: value === undefined ? call.value : value };
   }
 
-  /** Sends a line and waits for its answer. After the deadline the process is ended: its answer would be taken for that of the next call. */
+  /**
+   * Sends a line and waits for its answer. After the deadline the process is ended: its answer would be taken for that
+   * of the next call.
+   */
   async #ask(call: object, signal: AbortSignal): Promise<Answer> {
     const id = this.#id++;
     const abort = (): void => this.#end(signal.reason);
@@ -105,7 +118,14 @@ export class ClientProgram implements Client {
 
   #read(line: string): void {
     const answer = parsed(line);
-    if (answer === undefined || answer.id !== this.#waiting?.id) return this.#end(this.#mistake(`wrote ${JSON.stringify(line.slice(0, 200))}, which is no answer to what it was asked`, 'An answer is {"id": <that of the call>, "type": "ok", "value": ...}, or "fail" or "info" with an "error". Everything else belongs on standard error.'));
+    if (answer === undefined || answer.id !== this.#waiting?.id)
+      return this.#end(
+        this.#mistake(
+          `wrote ${JSON.stringify(line.slice(0, 200))}, which is no answer to what it was asked`,
+          'An answer is {"id": <that of the call>, "type": "ok", "value": ' +
+            '...}, or "fail" or "info" with an "error". Everything else belongs on standard error.',
+        ),
+      );
     this.#waiting.resolve(answer);
   }
 
@@ -135,7 +155,9 @@ export class ClientProgram implements Client {
 function parsed(line: string): Answer | undefined {
   try {
     const answer = parseJson(line) as Answer | null;
-    return answer !== null && typeof answer === 'object' && ['ok', 'fail', 'info'].includes(answer.type) ? answer : undefined;
+    return answer !== null && typeof answer === 'object' && ['ok', 'fail', 'info'].includes(answer.type)
+      ? answer
+      : undefined;
   } catch {
     return undefined;
   }

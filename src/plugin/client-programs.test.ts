@@ -4,7 +4,9 @@ import type { Run } from '../runner/run-context.js';
 import { realClock, type Clock } from '../time/clock.js';
 import { ClientPrograms } from './client-programs.js';
 
-const NODES = ['n1', 'n2'].map((name) => ({ name, endpoint: () => ({ host: '127.0.0.1', port: 7001 }) }) as unknown as Node);
+const NODES = ['n1', 'n2'].map(
+  (name) => ({ name, endpoint: () => ({ host: '127.0.0.1', port: 7001 }) }) as unknown as Node,
+);
 const [N1, N2] = NODES as [Node, Node];
 const never = new AbortController().signal;
 const OPENS = "console.log(JSON.stringify({ id: call.id, type: 'ok' }))";
@@ -12,12 +14,29 @@ const OPENS = "console.log(JSON.stringify({ id: call.id, type: 'ok' }))";
 /** By a clock that stands still every program is quick. */
 const STILL: Partial<Clock> = { now: () => 0 };
 
-/** The programs of a run with three clients; each says its process id first, and does what the body says with each call. */
-function programsOf(body: string, clock = STILL): { readonly programs: ClientPrograms; readonly pids: () => readonly number[] } {
+/**
+ * The programs of a run with three clients; each says its process id first, and does what the body says with each call.
+ */
+function programsOf(
+  body: string,
+  clock = STILL,
+): { readonly programs: ClientPrograms; readonly pids: () => readonly number[] } {
   const logged: string[] = [];
-  const run = { system: { name: 'mydb', ports: ['client'] }, systemOptions: {}, concurrency: 3, cluster: { nodes: NODES }, clock: { ...realClock(), ...clock }, log: (line: string) => void logged.push(line) } as unknown as Run;
-  const program = `console.error('pid', process.pid); require('readline').createInterface(process.stdin).on('line', (line) => { const call = JSON.parse(line); ${body} })`;
-  return { programs: new ClientPrograms([process.execPath, '-e', program], run), pids: () => [...logged.join('\n').matchAll(/pid (\d+)/g)].map(([, pid]) => Number(pid)) };
+  const run = {
+    system: { name: 'mydb', ports: ['client'] },
+    systemOptions: {},
+    concurrency: 3,
+    cluster: { nodes: NODES },
+    clock: { ...realClock(), ...clock },
+    log: (line: string) => void logged.push(line),
+  } as unknown as Run;
+  const program =
+    `console.error('pid', process.pid); require('readline').createInterface(process.stdin).on('line', ` +
+    `(line) => { const call = JSON.parse(line); ${body} })`;
+  return {
+    programs: new ClientPrograms([process.execPath, '-e', program], run),
+    pids: () => [...logged.join('\n').matchAll(/pid (\d+)/g)].map(([, pid]) => Number(pid)),
+  };
 }
 
 /** Every look at it shows a second more. */
@@ -69,13 +88,24 @@ it('of a program that is slow to start others wait in reserve, and its opening h
 
 it('a program that does not start is named, with what it said', async () => {
   const dies = programsOf("console.error('no such driver'); process.exitCode = 3; process.stdin.destroy()").programs;
-  await expect(dies.begin(never)).rejects.toMatchObject({ code: 'client-start', exitCode: 254, message: expect.stringMatching(/^the client of mydb \(.*ended: exit code 3\. Its last words: no such driver$/s) as string });
+  await expect(dies.begin(never)).rejects.toMatchObject({
+    code: 'client-start',
+    exitCode: 254,
+    message: expect.stringMatching(
+      /^the client of mydb \(.*ended: exit code 3\. Its last words: no such driver$/s,
+    ) as string,
+  });
   const hangs = programsOf('', { within: () => AbortSignal.abort(new Error('too late')) }).programs;
-  await expect(hangs.begin(never)).rejects.toMatchObject({ code: 'client-start', message: expect.stringContaining('did not answer "open" within 30 s') as string });
+  await expect(hangs.begin(never)).rejects.toMatchObject({
+    code: 'client-start',
+    message: expect.stringContaining('did not answer "open" within 30 s') as string,
+  });
 });
 
 it('a program that cannot reach its node is tried again in the load', async () => {
-  const { programs, pids } = programsOf("console.log(JSON.stringify({ id: call.id, type: 'fail', message: 'nobody listens' }))");
+  const { programs, pids } = programsOf(
+    "console.log(JSON.stringify({ id: call.id, type: 'fail', message: 'nobody listens' }))",
+  );
   await programs.begin(never);
   await expect(programs.open(N1, never)).rejects.toThrow('nobody listens');
   expect(pids().filter(isAlive)).toEqual([]);

@@ -8,12 +8,18 @@ import type { CommandLine } from './define-system.js';
 
 /** So long a program may take to start, before the load, milliseconds. */
 const START_MS = 30_000;
-/** A program that takes longer than this to start is slow: others wait in reserve, so that a new client need not wait for it, milliseconds. */
+/**
+ * A program that takes longer than this to start is slow: others wait in reserve, so that a new client need not wait
+ * for it, milliseconds.
+ */
 const SLOW_MS = 500;
 /** What a program that has ended had to say is there so much later, milliseconds. */
 const LAST_WORDS_MS = 50;
 
-/** The client programs of a run. The first are started before the load; of slow ones there are always as many in reserve, started and not opened, as there are clients. */
+/**
+ * The client programs of a run. The first are started before the load; of slow ones there are always as many in
+ * reserve, started and not opened, as there are clients.
+ */
 export class ClientPrograms {
   readonly #command: CommandLine;
   readonly #run: Run;
@@ -27,23 +33,34 @@ export class ClientPrograms {
     this.#run = run;
   }
 
-  /** How much longer than a call opening may take: twice what the slowest program took when all started at once; 0 for quick ones. */
+  /**
+   * How much longer than a call opening may take: twice what the slowest program took when all started at once; 0 for
+   * quick ones.
+   */
   get startMs(): number {
     return this.#isSlow ? 2 * this.#slowestMs : 0;
   }
 
-  /** Opens a client for each thread. Throws FaultlineError `client-start` (usage) if no program gives an answer, and `bad-client`. One that cannot reach its node will be tried again in the load. */
+  /**
+   * Opens a client for each thread. Throws FaultlineError `client-start` (usage) if no program gives an answer, and
+   * `bad-client`. One that cannot reach its node will be tried again in the load.
+   */
   async begin(signal: AbortSignal): Promise<void> {
     const { clock, concurrency, cluster } = this.#run;
     const deadline = clock.within(START_MS, signal);
-    const nodes = Array.from({ length: concurrency }, (_, i) => cluster.nodes[i % cluster.nodes.length]).filter((node) => node !== undefined);
+    const nodes = Array.from({ length: concurrency }, (_, i) => cluster.nodes[i % cluster.nodes.length]).filter(
+      (node) => node !== undefined,
+    );
     const starts = await Promise.allSettled(nodes.map((node) => this.#openAhead(node, deadline)));
     signal.throwIfAborted();
     const failures = starts.flatMap((start) => (start.status === 'rejected' ? [start.reason as unknown] : []));
     const mistake = failures.find((error) => (error as FaultlineError).code !== 'client-start');
-    if (mistake !== undefined || (failures.length > 0 && failures.length === starts.length)) throw mistake ?? failures[0];
+    if (mistake !== undefined || (failures.length > 0 && failures.length === starts.length))
+      throw mistake ?? failures[0];
     if (!this.#isSlow) return;
-    this.#run.log(`the client program takes ${Math.round(this.#slowestMs)} ms to start: ${concurrency} are kept in reserve`);
+    this.#run.log(
+      `the client program takes ${Math.round(this.#slowestMs)} ms to start: ${concurrency} are kept in reserve`,
+    );
     for (let i = 0; i < concurrency; i++) this.#reserve.push(this.#start());
     await clock.sleep(this.#slowestMs, signal);
   }
@@ -105,10 +122,13 @@ export class ClientPrograms {
 
 /** `error`: how it ended; undefined: it did not answer in time. */
 function startFailure({ name, lastWords }: ClientProgram, error: unknown): FaultlineError {
-  const how = error === undefined ? `${name} did not answer "open" within ${START_MS / 1000} s of its start` : messageOf(error);
+  const how =
+    error === undefined ? `${name} did not answer "open" within ${START_MS / 1000} s of its start` : messageOf(error);
   return new FaultlineError('client-start', `${how}${lastWords === '' ? '' : `. Its last words: ${lastWords}`}`, {
     kind: 'usage',
     cause: error,
-    hint: 'Start it by hand and type {"id":0,"f":"open","node":"n1","endpoints":{},"options":{}}: it has to answer {"id":0,"type":"ok"}.',
+    hint:
+      'Start it by hand and type {"id":0,"f":"open","node":"n1","endpoints":{},"options":{}}: ' +
+      'it has to answer {"id":0,"type":"ok"}.',
   });
 }

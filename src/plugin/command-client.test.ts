@@ -6,13 +6,23 @@ import type { Run } from '../runner/run-context.js';
 import { defineCommandClient } from './command-client.js';
 
 const logged: string[] = [];
-const RUN = { system: { name: 'mydb', ports: ['client'] }, systemOptions: { fast: true }, log: (line: string) => void logged.push(line) } as unknown as Run;
+const RUN = {
+  system: { name: 'mydb', ports: ['client'] },
+  systemOptions: { fast: true },
+  log: (line: string) => void logged.push(line),
+} as unknown as Run;
 const NODE = { name: 'n1', endpoint: () => ({ host: '127.0.0.1', port: 7001 }) } as unknown as Node;
 const never = new AbortController().signal;
 
 /** Answers what the body makes of each call. */
 function program(body: string): readonly [string, ...string[]] {
-  return [process.execPath, '-e', `require('readline').createInterface(process.stdin).on('line', (line) => { const call = JSON.parse(line); const answer = (rest) => console.log(JSON.stringify({ id: call.id, ...rest })); if (call.f === 'open') globalThis.opened = call; ${body} })`];
+  return [
+    process.execPath,
+    '-e',
+    `require('readline').createInterface(process.stdin).on('line', (line) => { const call = JSON.parse(line); ` +
+      'const answer = (rest) => console.log(JSON.stringify({ id: call.id, ...rest })); ' +
+      `if (call.f === 'open') globalThis.opened = call; ${body} })`,
+  ];
 }
 
 async function open(body: string): Promise<Client> {
@@ -23,10 +33,25 @@ const OPENS = "if (call.f === 'open') return answer({ type: 'ok' });";
 
 describe('a client that is a program', () => {
   it('is told its node and the options, and gives outcomes', async () => {
-    await using client = await open(`${OPENS} if (call.f === 'read') return answer({ type: 'ok', value: globalThis.opened }); answer(call.f === 'write' ? { type: 'ok' } : { type: 'fail', error: 'cas-mismatch', message: 'it holds 3' });`);
-    expect(await client.invoke({ f: 'read', key: 'k', value: null }, never)).toEqual({ type: 'ok', value: { id: 0, f: 'open', node: 'n1', endpoints: { client: { host: '127.0.0.1', port: 7001 } }, options: { fast: true } } });
+    await using client = await open(
+      `${OPENS} if (call.f === 'read') return answer({ type: 'ok', value: globalThis.opened }); answer(call.f === ` +
+        `'write' ? { type: 'ok' } : { type: 'fail', error: 'cas-mismatch', message: 'it holds 3' });`,
+    );
+    expect(await client.invoke({ f: 'read', key: 'k', value: null }, never)).toEqual({
+      type: 'ok',
+      value: {
+        id: 0,
+        f: 'open',
+        node: 'n1',
+        endpoints: { client: { host: '127.0.0.1', port: 7001 } },
+        options: { fast: true },
+      },
+    });
     expect(await client.invoke({ f: 'write', key: 'k', value: 5 }, never)).toEqual({ type: 'ok', value: 5 });
-    expect(await client.invoke({ f: 'cas', key: 'k', value: [1, 2] }, never)).toEqual({ type: 'fail', error: { code: 'cas-mismatch', message: 'it holds 3' } });
+    expect(await client.invoke({ f: 'cas', key: 'k', value: [1, 2] }, never)).toEqual({
+      type: 'fail',
+      error: { code: 'cas-mismatch', message: 'it holds 3' },
+    });
   });
 
   it('is asked with, and answers, numbers that a double cannot hold', async () => {
@@ -36,12 +61,26 @@ describe('a client that is a program', () => {
   });
 
   it('that cannot connect is not opened', async () => {
-    await expect(open("answer({ type: 'fail', error: 'refused', message: 'nobody listens' });")).rejects.toThrow('nobody listens');
+    await expect(open("answer({ type: 'fail', error: 'refused', message: 'nobody listens' });")).rejects.toThrow(
+      'nobody listens',
+    );
   });
 
   it.each([
-    ['dies', 'process.exit(3);', { code: 'client-died', exitCode: 255, message: expect.stringMatching(/ended: exit code 3$/) as string }],
-    ['says something else', "console.log('hello');", { code: 'bad-client', exitCode: 254, message: expect.stringContaining('wrote "hello", which is no answer') as string }],
+    [
+      'dies',
+      'process.exit(3);',
+      { code: 'client-died', exitCode: 255, message: expect.stringMatching(/ended: exit code 3$/) as string },
+    ],
+    [
+      'says something else',
+      "console.log('hello');",
+      {
+        code: 'bad-client',
+        exitCode: 254,
+        message: expect.stringContaining('wrote "hello", which is no answer') as string,
+      },
+    ],
     ['reads nothing', "answer({ type: 'ok' });", { code: 'bad-client', exitCode: 254 }],
   ])('that %s throws: its call is in doubt', async (_, body, error) => {
     await using client = await open(`${OPENS} ${body}`);
@@ -58,6 +97,8 @@ describe('a client that is a program', () => {
   });
 
   it('that is not there is named', async () => {
-    await expect(defineCommandClient({ command: ['no-such-program'] }).open({ node: NODE, process: 0, thread: 0 }, RUN, never)).rejects.toThrow('the client of mydb (no-such-program) cannot be started');
+    await expect(
+      defineCommandClient({ command: ['no-such-program'] }).open({ node: NODE, process: 0, thread: 0 }, RUN, never),
+    ).rejects.toThrow('the client of mydb (no-such-program) cannot be started');
   });
 });

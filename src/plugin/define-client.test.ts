@@ -14,7 +14,12 @@ const closed: string[] = [];
 const adapter = defineClient({
   connect: () => 'the connection',
   operations: {
-    read: async (_, { key }) => (key === 'gone' ? Promise.reject(new Error('no answer')) : key === 'forgotten' ? undefined : (store.get(key) ?? null)),
+    read: async (_, { key }) =>
+      key === 'gone'
+        ? Promise.reject(new Error('no answer'))
+        : key === 'forgotten'
+          ? undefined
+          : (store.get(key) ?? null),
     write: async (_, { key, value }) => {
       store.set(key, key === 'int8' ? BigInt(value) : value);
       return 'OK';
@@ -23,8 +28,12 @@ const adapter = defineClient({
       if (from === 0) throw failed('cas-mismatch', 'it holds 3');
       return from === 1;
     },
-    append: async () => { throw new TypeError('fetch failed', { cause: Object.assign(new Error('refused'), { code: 'ECONNREFUSED' }) }); },
-    add: async () => { throw Object.assign(new Error('reset'), { code: 'ECONNRESET' }); },
+    append: async () => {
+      throw new TypeError('fetch failed', { cause: Object.assign(new Error('refused'), { code: 'ECONNREFUSED' }) });
+    },
+    add: async () => {
+      throw Object.assign(new Error('reset'), { code: 'ECONNRESET' });
+    },
     propose: async () => new Map(),
     enqueue: async () => (store as unknown as { push(): void }).push(),
   },
@@ -51,7 +60,12 @@ describe('a client in its parts', () => {
   it.each([
     ['cas', [0, 2], { type: 'fail', error: { code: 'cas-mismatch', message: 'it holds 3' } }, 'says so itself'],
     ['cas', [7, 2], { type: 'fail', error: { code: 'cas-mismatch' } }, 'gives false'],
-    ['append', 1, { type: 'fail', error: { code: 'econnrefused', message: 'fetch failed: refused' } }, 'was certainly not taken'],
+    [
+      'append',
+      1,
+      { type: 'fail', error: { code: 'econnrefused', message: 'fetch failed: refused' } },
+      'was certainly not taken',
+    ],
     ['add', 1, { type: 'info', error: { code: 'econnreset', message: 'reset' } }, 'may have taken effect'],
   ])('%s %j: gives %j when it %s', async (f, value, outcome, _when) => {
     expect(await invoke(f, 'k', value)).toEqual(outcome);
@@ -59,7 +73,10 @@ describe('a client in its parts', () => {
 
   it('never leaves a read in doubt, and everything else when the time was up', async () => {
     const over = AbortSignal.abort(Object.assign(new Error('no answer within 2000 ms'), { code: 'timeout' }));
-    expect(await invoke('read', 'gone', null)).toEqual({ type: 'fail', error: { code: 'exception', message: 'no answer' } });
+    expect(await invoke('read', 'gone', null)).toEqual({
+      type: 'fail',
+      error: { code: 'exception', message: 'no answer' },
+    });
     expect(await invoke('append', 'k', 1, over)).toMatchObject({ type: 'info', error: { code: 'timeout' } });
   });
 
@@ -69,7 +86,10 @@ describe('a client in its parts', () => {
     ['enqueue', 'k', 'the client of mydb: enqueue: store.push is not a function (define-client.test.ts:'],
     ['pop', 'k', 'the client of mydb: pop: it is asked for, and not one of its operations (read, write, '],
   ])('%s %s: ends the run when only its author can help', async (f, key, message) => {
-    await expect(invoke(f, key, 1)).rejects.toMatchObject({ exitCode: 254, message: expect.stringContaining(message) as string });
+    await expect(invoke(f, key, 1)).rejects.toMatchObject({
+      exitCode: 254,
+      message: expect.stringContaining(message) as string,
+    });
   });
 
   it('closes its connection', async () => {
@@ -87,7 +107,9 @@ describe('neverConnected', () => {
       });
     });
     expect(neverConnected(await fetch(`http://127.0.0.1:${port}`).catch((error: unknown) => error))).toBe(true);
-    expect(neverConnected(new AggregateError([Object.assign(new Error(), { syscall: 'connect' }), new Error('reset')]))).toBe(false);
+    expect(
+      neverConnected(new AggregateError([Object.assign(new Error(), { syscall: 'connect' }), new Error('reset')])),
+    ).toBe(false);
     expect([new Error('no'), undefined, 'ECONNREFUSED'].map(neverConnected)).toEqual([false, false, false]);
   });
 });

@@ -21,18 +21,26 @@ interface ModelParts<S> {
 /** A model whose operations have one possible answer in each state: what a sequential implementation would do. */
 export interface ModelByAnswers<S> extends ModelParts<S> {
   /**
-   * The state after an operation, and its answer: both a pure function of state and argument, so that the given state is never changed. Without a `result`
-   * the answer is not judged. Undefined: the operation is impossible in this state.
+   * The state after an operation, and its answer: both a pure function of state and argument, so that the given state
+   * is never changed. Without a `result` the answer is not judged. Undefined: the operation is impossible in this
+   * state.
    */
-  apply(state: S, op: { readonly f: string; readonly argument: unknown }): { readonly state: S; readonly result?: unknown } | undefined;
+  apply(
+    state: S,
+    op: { readonly f: string; readonly argument: unknown },
+  ): { readonly state: S; readonly result?: unknown } | undefined;
 }
 
-/** A model as the search knows it, for operations with several possible answers; and hints that make it faster. See SequentialModel. */
+/**
+ * A model as the search knows it, for operations with several possible answers; and hints that make it faster. See
+ * SequentialModel.
+ */
 export type ModelBySteps<S> = ModelParts<S> & Partial<SequentialModel<S>> & Pick<SequentialModel<S>, 'step'>;
 
 /**
- * A model of one's own, by what operations answer or by which steps are possible. An operation that nobody knows the answer of is possible whatever it
- * would have answered; a `step` must see to that itself: its `result` is undefined then.
+ * A model of one's own, by what operations answer or by which steps are possible. An operation that nobody knows the
+ * answer of is possible whatever it would have answered; a `step` must see to that itself: its `result` is undefined
+ * then.
  *
  * @example
  * const account = defineModel({
@@ -59,20 +67,30 @@ function stepBy<S>(parts: ModelByAnswers<S>, state: S, { f, argument, result }: 
 function keyOfData(state: unknown, name: string): string {
   const wrong = notData(state);
   if (wrong === undefined) return canonical(state);
-  throw new FaultlineError('model-state', `the model ${name}: its state holds what cannot be compared: ${wrong}`, { kind: 'usage', hint: 'Make the state of plain data, or give the model a key(state) with equal texts exactly for equal states.' });
+  throw new FaultlineError('model-state', `the model ${name}: its state holds what cannot be compared: ${wrong}`, {
+    kind: 'usage',
+    hint: 'Make the state of plain data, or give the model a key(state) with equal texts exactly for equal states.',
+  });
 }
 
 /** A model with all that it needs. Throws FaultlineError `bad-model` (usage). */
 export function assertModel<M extends Pick<SequentialModel<unknown>, 'name' | 'operations'>>(model: M): M {
   const { name, operations } = model as Partial<SequentialModel<unknown>>;
   if (typeof name !== 'string' || name === '') throw modelError('a model needs a name');
-  if (operations === null || typeof operations !== 'object' || Array.isArray(operations)) throw modelError(`the model ${name} needs its operations, an object of their names`);
+  if (operations === null || typeof operations !== 'object' || Array.isArray(operations))
+    throw modelError(`the model ${name} needs its operations, an object of their names`);
   for (const part of ['init', 'step', 'key'] as const) {
-    if (typeof (model as Partial<SequentialModel<unknown>>)[part] !== 'function') throw modelError(`the model ${name} needs ${part}(), a function`);
+    if (typeof (model as Partial<SequentialModel<unknown>>)[part] !== 'function')
+      throw modelError(`the model ${name} needs ${part}(), a function`);
   }
   return model;
 }
 
 function modelError(message: string): FaultlineError {
-  return new FaultlineError('bad-model', message, { kind: 'usage', hint: 'defineModel({ name, operations, init, apply }) makes a model; or give one of the exported models, such as registerModel, or the name of one, such as "register".' });
+  return new FaultlineError('bad-model', message, {
+    kind: 'usage',
+    hint:
+      'defineModel({ name, operations, init, apply }) makes a model; or give one of the exported models, ' +
+      'such as registerModel, or the name of one, such as "register".',
+  });
 }

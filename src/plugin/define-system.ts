@@ -21,12 +21,23 @@ const DIRECT = ['promise', 'quorum', 'appendOnlyFiles'] as const;
 
 /** What is declared anew for authors. */
 type OwnPart =
-  | 'description' | 'ports' | 'peerPorts' | 'options' | 'client'
-  | 'install' | 'start' | 'ready' | 'status' | AwaitedPart;
+  | 'description'
+  | 'ports'
+  | 'peerPorts'
+  | 'options'
+  | 'client'
+  | 'install'
+  | 'start'
+  | 'ready'
+  | 'status'
+  | AwaitedPart;
 type Shared<Options> = Omit<System<NoInfer<Options>>, OwnPart>;
 type Maybe<T> = T | null | undefined;
 
-/** A system as its author writes it: what most have in common may be left out. `C` is a connection of its clients, `F` the names of their operations. */
+/**
+ * A system as its author writes it: what most have in common may be left out. `C` is a connection of its clients, `F`
+ * the names of their operations.
+ */
 export type SystemDraft<Options = unknown, C = unknown, F extends string = string> = Shared<Options> & {
   /** Default: the name. */
   readonly description?: string;
@@ -34,15 +45,30 @@ export type SystemDraft<Options = unknown, C = unknown, F extends string = strin
   readonly ports?: readonly string[];
   /** Default: `peer`, if that is one of its ports. */
   readonly peerPorts?: readonly string[];
-  /** Options that `-o name=value` sets, by their defaults: `{ fsync: true, shards: 4 }`. Or a zod schema, where more is to be said. Default: it has none. */
+  /**
+   * Options that `-o name=value` sets, by their defaults: `{ fsync: true, shards: 4 }`. Or a zod schema, where more is
+   * to be said. Default: it has none.
+   */
   readonly options?: z.ZodType<Options> | Options;
-  /** Once on each node, before its first start: files, an empty database. Give what `node.exec` gave, and a command that failed ends the run with what it said. */
+  /**
+   * Once on each node, before its first start: files, an empty database. Give what `node.exec` gave, and a command that
+   * failed ends the run with what it said.
+   */
   install?(node: Node, run: Run<NoInfer<Options>>): ExecResult | void | Promise<ExecResult | void>;
-  /** Gives the command line of a node's program, which stays in the foreground and logs to `<name>.log`; or starts it by `node.start`. */
+  /**
+   * Gives the command line of a node's program, which stays in the foreground and logs to `<name>.log`; or starts it by
+   * `node.start`.
+   */
   start(node: Node, run: Run<NoInfer<Options>>): CommandLine | void | Promise<CommandLine | void>;
-  /** What asks the program to end in order, where that is not SIGTERM: `SIGINT` for PostgreSQL, which waits for its clients else. */
+  /**
+   * What asks the program to end in order, where that is not SIGTERM: `SIGINT` for PostgreSQL, which waits for its
+   * clients else.
+   */
   readonly stopSignal?: StopSignal;
-  /** Rejects as long as the node does not answer: it is asked again. Each attempt has two seconds. Default: the first port takes connections. */
+  /**
+   * Rejects as long as the node does not answer: it is asked again. Each attempt has two seconds. Default: the first
+   * port takes connections.
+   */
   ready?(node: Node, run: Run<NoInfer<Options>>, signal: AbortSignal): unknown;
   /** What a node says of itself: `leader` (the name of the node that leads, as far as it knows), `term`, `role` ... */
   status?(node: Node, run: Run<NoInfer<Options>>, signal: AbortSignal): Maybe<ToldStatus> | Promise<Maybe<ToldStatus>>;
@@ -64,7 +90,8 @@ const STATUS_MS = 500;
 const SAID = 500;
 
 /**
- * A system to test: how a node's program starts, when it answers, and how clients talk to it. Throws FaultlineError `bad-plugin` (usage) that names it and what is missing.
+ * A system to test: how a node's program starts, when it answers, and how clients talk to it. Throws FaultlineError
+ * `bad-plugin` (usage) that names it and what is missing.
  *
  * @example
  * export default defineSystem({
@@ -78,7 +105,9 @@ const SAID = 500;
  *   },
  * });
  */
-export function defineSystem<Options = unknown, C = unknown, F extends string = string>(draft: SystemDraft<Options, C, F>): System {
+export function defineSystem<Options = unknown, C = unknown, F extends string = string>(
+  draft: SystemDraft<Options, C, F>,
+): System {
   const ports = draft.ports ?? ['client'];
   return checked('system', {
     description: draft.name,
@@ -100,12 +129,30 @@ function methodsOf(draft: SystemDraft): Partial<System> {
   const leaders: System['primaries'] = (run, signal) => leadersByStatus(status, run, signal);
   return {
     ...(typeof draft.status === 'function' ? { status, primaries: leaders } : {}),
-    ...functionsOf(draft, AWAITED, (call) => async (...args) => call(...args)),
-    ...functionsOf(draft, DIRECT, (call, part) => (...args) => direct(name, part, call(...args))),
-    ...(typeof draft.start === 'function' ? { start: (node, run) => told(name, 'start', () => started(draft, node, run)) } : {}),
-    ...(typeof draft.install === 'function' ? { install: (node, run) => told(name, 'install', () => installed(draft, node, run)) } : {}),
+    ...functionsOf(
+      draft,
+      AWAITED,
+      (call) =>
+        async (...args) =>
+          call(...args),
+    ),
+    ...functionsOf(
+      draft,
+      DIRECT,
+      (call, part) =>
+        (...args) =>
+          direct(name, part, call(...args)),
+    ),
+    ...(typeof draft.start === 'function'
+      ? { start: (node, run) => told(name, 'start', () => started(draft, node, run)) }
+      : {}),
+    ...(typeof draft.install === 'function'
+      ? { install: (node, run) => told(name, 'install', () => installed(draft, node, run)) }
+      : {}),
     ready: (node, run, signal) => answered(draft, node, run, signal),
-    ...(typeof client === 'object' && 'operations' in client && !('open' in client) ? { client: defineClient(client, name) } : {}),
+    ...(typeof client === 'object' && 'operations' in client && !('open' in client)
+      ? { client: defineClient(client, name) }
+      : {}),
   };
 }
 
@@ -130,19 +177,30 @@ async function told(system: string, part: string, action: () => Promise<void>): 
     await action();
   } catch (error) {
     if (error instanceof FaultlineError) throw error;
-    throw new FaultlineError('bad-plugin', `system "${system}": ${part}: ${messageWithPlace(error)}`, { kind: 'usage', cause: error });
+    throw new FaultlineError('bad-plugin', `system "${system}": ${part}: ${messageWithPlace(error)}`, {
+      kind: 'usage',
+      cause: error,
+    });
   }
 }
 
 async function installed(draft: SystemDraft, node: Node, run: Run): Promise<void> {
   const result = await draft.install?.(node, run);
   if (typeof result !== 'object' || result.exitCode === 0) return;
-  throw new Error(`${node.name}: a command ended with exit code ${result.exitCode}: ${(result.stderr.trim() || result.stdout.trim()).slice(-SAID)}`);
+  throw new Error(
+    `${node.name}: a command ended with exit code ${result.exitCode}: ` +
+      `${(result.stderr.trim() || result.stdout.trim()).slice(-SAID)}`,
+  );
 }
 
 async function started(draft: SystemDraft, node: Node, run: Run): Promise<void> {
   const argv = await draft.start(node, run);
-  if (argv !== undefined) await node.start({ argv: [argv[0], ...argv.slice(1)], logFile: `${draft.name}.log`, ...(draft.stopSignal === undefined ? {} : { stopSignal: draft.stopSignal }) });
+  if (argv !== undefined)
+    await node.start({
+      argv: [argv[0], ...argv.slice(1)],
+      logFile: `${draft.name}.log`,
+      ...(draft.stopSignal === undefined ? {} : { stopSignal: draft.stopSignal }),
+    });
 }
 
 async function answered(draft: SystemDraft, node: Node, run: Run, signal: AbortSignal): Promise<void> {
@@ -152,7 +210,12 @@ async function answered(draft: SystemDraft, node: Node, run: Run, signal: AbortS
       await asked(draft, node, run, run.clock.within(ATTEMPT_MS, signal));
       return;
     } catch (error) {
-      if (isSlip(error)) throw new FaultlineError('bad-plugin', `system "${draft.name}": ready: ${messageWithPlace(error)}`, { kind: 'usage', hint: 'Correct it there.', cause: error });
+      if (isSlip(error))
+        throw new FaultlineError('bad-plugin', `system "${draft.name}": ready: ${messageWithPlace(error)}`, {
+          kind: 'usage',
+          hint: 'Correct it there.',
+          cause: error,
+        });
       // The last answer says more than that the time was up.
       await run.clock.sleep(PAUSE_MS, signal).catch(() => {
         throw new Error(messageOf(error), { cause: error });
@@ -170,7 +233,14 @@ async function asked(draft: SystemDraft, node: Node, run: Run, signal: AbortSign
 /** The schema of the system's options, made of their defaults unless it is one. */
 function schemaOf(system: string, options: unknown): z.ZodType {
   if (typeof (options as { readonly safeParse?: unknown }).safeParse === 'function') return options as z.ZodType;
-  return z.strictObject(Object.fromEntries(Object.entries(options as object).map(([name, value]: [string, unknown]) => [name, optionOf(system, name, value)])));
+  return z.strictObject(
+    Object.fromEntries(
+      Object.entries(options as object).map(([name, value]: [string, unknown]) => [
+        name,
+        optionOf(system, name, value),
+      ]),
+    ),
+  );
 }
 
 function optionOf(system: string, name: string, value: unknown): z.ZodType {
@@ -179,5 +249,10 @@ function optionOf(system: string, name: string, value: unknown): z.ZodType {
   if (typeof value === 'number') return z.number().default(value).describe(help);
   // On the command line, `-o version=5` reads as a number.
   if (typeof value === 'string') return z.coerce.string().default(value).describe(help);
-  throw new FaultlineError('bad-plugin', `system "${system}": the option ${name} has the default ${String(value)}`, { kind: 'usage', hint: 'Defaults are texts, numbers, true or false; for anything else give a zod schema: options: z.strictObject({ ... }).' });
+  throw new FaultlineError('bad-plugin', `system "${system}": the option ${name} has the default ${String(value)}`, {
+    kind: 'usage',
+    hint:
+      'Defaults are texts, numbers, true or false; for anything else give a zod schema: options: ' +
+      'z.strictObject({ ... }).',
+  });
 }

@@ -11,16 +11,18 @@ const METHOD = z.custom((value) => typeof value === 'function', 'a function is n
 const TEXTS = z.array(z.string());
 const SPAN = z.number('a number of milliseconds is needed').positive('a number of milliseconds is needed').optional();
 /** Functions that a system may have. */
-const OPTIONAL = z.looseObject({
-  install: METHOD,
-  promise: METHOD,
-  quorum: METHOD,
-  status: METHOD,
-  primaries: METHOD,
-  transfer: METHOD,
-  powerLoss: METHOD,
-  appendOnlyFiles: METHOD,
-}).partial().shape;
+const OPTIONAL = z
+  .looseObject({
+    install: METHOD,
+    promise: METHOD,
+    quorum: METHOD,
+    status: METHOD,
+    primaries: METHOD,
+    transfer: METHOD,
+    powerLoss: METHOD,
+    appendOnlyFiles: METHOD,
+  })
+  .partial().shape;
 const NAMED = z.record(z.string(), z.string());
 
 /** What must be there, by kind; what else there is, is the type's business. */
@@ -40,19 +42,33 @@ const SHAPES = {
     ...OPTIONAL,
     client: z.looseObject({ open: METHOD }),
   }),
-  workload: z.looseObject({ name: NAME, description: z.string(), operations: NAMED, generator: METHOD, final: METHOD, checkers: z.array(z.looseObject({})).min(1) }),
+  workload: z.looseObject({
+    name: NAME,
+    description: z.string(),
+    operations: NAMED,
+    generator: METHOD,
+    final: METHOD,
+    checkers: z.array(z.looseObject({})).min(1),
+  }),
   nemesis: z.looseObject({ name: NAME, description: z.string(), needs: TEXTS, kinds: NAMED, create: METHOD }),
-  checker: z.looseObject({ name: NAME, description: z.string(), judges: z.enum(['safety', 'liveness', 'coverage']), check: METHOD }),
+  checker: z.looseObject({
+    name: NAME,
+    description: z.string(),
+    judges: z.enum(['safety', 'liveness', 'coverage']),
+    check: METHOD,
+  }),
   cluster: z.looseObject({ name: NAME, description: z.string(), examine: METHOD, provision: METHOD, clean: METHOD }),
 } satisfies Record<PluginKind, z.ZodType>;
 
 /** What each part that may be missing is for: the remedy in the message. */
 const REMEDIES: Readonly<Record<string, string>> = {
-  'system.start': 'start: (node) => ["mydb", "--port", String(node.listen("client").port)] gives the command line of a node.',
+  'system.start':
+    'start: (node) => ["mydb", "--port", String(node.listen("client").port)] gives the command line of a node.',
   'system.client': 'client: defineClient({ connect, operations }) says how a client talks to it.',
   'system.workloads': 'workloads: ["register"] names what clients can do with it; faultline reference lists them.',
   'workload.final': 'final: (run, keys) => ... reads everything once more after healing.',
-  'workload.checkers': 'checkers: [{ checker: "linearizable", options: { model: "register" } }] says what judges the history.',
+  'workload.checkers':
+    'checkers: [{ checker: "linearizable", options: { model: "register" } }] says what judges the history.',
 };
 
 /** What clients do, and what judges it. Throws FaultlineError `bad-plugin` (usage). */
@@ -70,13 +86,30 @@ export function defineChecker(checker: Checker): Checker {
   return checked('checker', checker);
 }
 
-/** What a plug-in brings, with its kind for whoever looks for it. Throws FaultlineError `bad-plugin` (usage) that names it, the part that is wrong, and the remedy. */
-export function checked<K extends PluginKind>(kind: K, thing: Parameters<typeof marked<K>>[1]): Parameters<typeof marked<K>>[1] {
+/**
+ * What a plug-in brings, with its kind for whoever looks for it. Throws FaultlineError `bad-plugin` (usage) that names
+ * it, the part that is wrong, and the remedy.
+ */
+export function checked<K extends PluginKind>(
+  kind: K,
+  thing: Parameters<typeof marked<K>>[1],
+): Parameters<typeof marked<K>>[1] {
   const result = SHAPES[kind].safeParse(thing);
   if (result.success) return marked(kind, thing);
   const [issue] = result.error.issues;
   const part = issue?.path.join('.') ?? '';
-  const missing = issue?.path.reduce<unknown>((value, step) => (value as Record<PropertyKey, unknown> | undefined)?.[step], thing) === undefined;
+  const missing =
+    issue?.path.reduce<unknown>((value, step) => (value as Record<PropertyKey, unknown> | undefined)?.[step], thing) ===
+    undefined;
   const name = typeof thing.name === 'string' ? ` "${thing.name}"` : '';
-  throw new FaultlineError('bad-plugin', `${kind}${name}: ${part} ${missing ? 'is missing' : `is not right: ${issue?.message ?? ''}`}`, { kind: 'usage', hint: REMEDIES[`${kind}.${String(issue?.path[0])}`] ?? `define${kind[0]?.toUpperCase()}${kind.slice(1)} takes what its type says: see the reference.` });
+  throw new FaultlineError(
+    'bad-plugin',
+    `${kind}${name}: ${part} ${missing ? 'is missing' : `is not right: ${issue?.message ?? ''}`}`,
+    {
+      kind: 'usage',
+      hint:
+        REMEDIES[`${kind}.${String(issue?.path[0])}`] ??
+        `define${kind[0]?.toUpperCase()}${kind.slice(1)} takes what its type says: see the reference.`,
+    },
+  );
 }

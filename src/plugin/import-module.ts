@@ -2,8 +2,9 @@ import { createRequire, register } from 'node:module';
 import { pathToFileURL } from 'node:url';
 
 /**
- * Imports a module of the user's by its absolute path. TypeScript is read as well, in the same way on every version of Node: its types are taken out, not checked. `import ... from 'faultline'` in it
- * means this very copy, also where none is installed beside it. Rejects with whatever the module throws.
+ * Imports a module of the user's by its absolute path. TypeScript is read as well, in the same way on every version of
+ * Node: its types are taken out, not checked. `import ... from 'faultline'` in it means this very copy, also where none
+ * is installed beside it. Rejects with whatever the module throws.
  */
 export async function importModule(path: string): Promise<Readonly<Record<string, unknown>>> {
   readOthersModules();
@@ -15,20 +16,27 @@ let reading = false;
 function readOthersModules(): void {
   if (reading) return;
   reading = true;
-  register(`data:text/javascript,${encodeURIComponent(HOOKS)}`, { data: { own: ownAddresses(), esbuild: pathToFileURL(createRequire(import.meta.url).resolve('esbuild')).href } });
+  register(`data:text/javascript,${encodeURIComponent(HOOKS)}`, {
+    data: { own: ownAddresses(), esbuild: pathToFileURL(createRequire(import.meta.url).resolve('esbuild')).href },
+  });
 }
 
 /** Where our own entries are; none before they are built: what is installed beside the module will do. */
 function ownAddresses(): Readonly<Record<string, string>> {
   const { resolve } = createRequire(import.meta.url);
   try {
-    return Object.fromEntries(['faultline', 'faultline/checkers'].map((name) => [name, pathToFileURL(resolve(name)).href]));
+    return Object.fromEntries(
+      ['faultline', 'faultline/checkers'].map((name) => [name, pathToFileURL(resolve(name)).href]),
+    );
   } catch {
     return {};
   }
 }
 
-/** Node runs these in a thread of their own, whence it asks them for every module (node:module, "Customization hooks"). As in TypeScript, `./other.js` may be `./other.ts`. */
+/**
+ * Node runs these in a thread of their own, whence it asks them for every module (node:module, "Customization hooks").
+ * As in TypeScript, `./other.js` may be `./other.ts`.
+ */
 const HOOKS = `
 import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';

@@ -37,10 +37,12 @@ interface Claim {
 export async function leadersByStatus(status: Ask, run: Run, signal: AbortSignal): Promise<readonly string[]> {
   const errors: unknown[] = [];
   const statuses = new Map<string, NodeStatus>();
-  await Promise.all(run.cluster.nodes.map(async (node) => {
-    const told = await heeding(signal, status(node, run, signal)).catch((error: unknown) => void errors.push(error));
-    if (told !== undefined) statuses.set(node.name, told);
-  }));
+  await Promise.all(
+    run.cluster.nodes.map(async (node) => {
+      const told = await heeding(signal, status(node, run, signal)).catch((error: unknown) => void errors.push(error));
+      if (told !== undefined) statuses.set(node.name, told);
+    }),
+  );
   if (statuses.size === 0 && errors.length > 0) throw errors[0];
   const claims = [...statuses].flatMap(([node, { leader, term = '0' }]): readonly Claim[] => {
     return leader === undefined || isDenied(leader, statuses) ? [] : [{ leader, term, own: leader === node }];

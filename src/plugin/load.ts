@@ -9,8 +9,8 @@ import { kindOf, type PluginKind, type PluginKinds } from './kinds.js';
 export type Brought = { readonly [K in PluginKind]: { readonly kind: K; readonly thing: PluginKinds[K] } }[PluginKind];
 
 /**
- * Loads a plug-in, a file or an installed package, and gives what it exports of what the define functions have made; a list or an object of them counts as well.
- * Throws FaultlineError `bad-plugin` (usage) that names it.
+ * Loads a plug-in, a file or an installed package, and gives what it exports of what the define functions have made; a
+ * list or an object of them counts as well. Throws FaultlineError `bad-plugin` (usage) that names it.
  */
 export async function loadPlugin(name: string): Promise<readonly Brought[]> {
   const module = await imported(name);
@@ -18,12 +18,16 @@ export async function loadPlugin(name: string): Promise<readonly Brought[]> {
   for (const value of Object.values(module)) gather(value, found);
   const brought = [...found].map((thing) => ({ kind: kindOf(thing), thing }) as Brought);
   if (brought.length > 0) return brought;
-  throw badPlugin(`--plugin ${name}: it exports nothing that faultline can use`, 'Export what defineSystem, defineWorkload, defineNemesis or defineChecker gives.');
+  throw badPlugin(
+    `--plugin ${name}: it exports nothing that faultline can use`,
+    'Export what defineSystem, defineWorkload, defineNemesis or defineChecker gives.',
+  );
 }
 
 function gather(value: unknown, found: Set<unknown>): void {
   if (kindOf(value) !== undefined) found.add(value);
-  else if (typeof value === 'object' && value !== null) for (const one of Object.values(value)) if (kindOf(one) !== undefined) found.add(one);
+  else if (typeof value === 'object' && value !== null)
+    for (const one of Object.values(value)) if (kindOf(one) !== undefined) found.add(one);
 }
 
 async function imported(name: string): Promise<Readonly<Record<string, unknown>>> {
@@ -31,8 +35,17 @@ async function imported(name: string): Promise<Readonly<Record<string, unknown>>
   try {
     return await importModule(path);
   } catch (error) {
-    if (error instanceof FaultlineError) throw new FaultlineError(error.code, `--plugin ${name}: ${error.message}`, { kind: 'usage', cause: error, ...(error.hint === undefined ? {} : { hint: error.hint }) });
-    throw badPlugin(`--plugin ${name} cannot be loaded: ${messageOf(error)}`, 'It has to be a module that Node can import.', error);
+    if (error instanceof FaultlineError)
+      throw new FaultlineError(error.code, `--plugin ${name}: ${error.message}`, {
+        kind: 'usage',
+        cause: error,
+        ...(error.hint === undefined ? {} : { hint: error.hint }),
+      });
+    throw badPlugin(
+      `--plugin ${name} cannot be loaded: ${messageOf(error)}`,
+      'It has to be a module that Node can import.',
+      error,
+    );
   }
 }
 
@@ -42,7 +55,11 @@ function pathOf(name: string): string {
   try {
     return createRequire(resolve('package.json')).resolve(name);
   } catch (error) {
-    throw badPlugin(`--plugin ${name}: there is no such file, and no such package is installed here`, 'Give the path of a module, such as ./mydb.mjs, or the name of an installed package.', error);
+    throw badPlugin(
+      `--plugin ${name}: there is no such file, and no such package is installed here`,
+      'Give the path of a module, such as ./mydb.mjs, or the name of an installed package.',
+      error,
+    );
   }
 }
 

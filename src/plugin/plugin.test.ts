@@ -20,7 +20,12 @@ describe('what is defined', () => {
 
   it('has what most systems have in common', () => {
     const system = defineSystem(mydb);
-    expect(system).toMatchObject({ description: 'mydb', ports: ['client'], peerPorts: [], client: { operations: ['read'] } });
+    expect(system).toMatchObject({
+      description: 'mydb',
+      ports: ['client'],
+      peerPorts: [],
+      client: { operations: ['read'] },
+    });
     expect(system.options.safeParse({ typo: 1 }).success).toBe(false);
     expect(kindOf(system)).toBe('system');
     expect(defineSystem({ ...mydb, ports: ['client', 'peer'] }).peerPorts).toEqual(['peer']);
@@ -35,13 +40,25 @@ describe('what is defined', () => {
   it('starts the program that it names', async () => {
     const started: unknown[] = [];
     await defineSystem(mydb).start({ ...NODE, start: async (spec) => void started.push(spec) }, RUN);
-    await defineSystem({ ...mydb, stopSignal: 'SIGINT' }).start({ ...NODE, start: async (spec) => void started.push(spec) }, RUN);
-    expect(started).toEqual([{ argv: ['mydb', '--fast'], logFile: 'mydb.log' }, { argv: ['mydb', '--fast'], logFile: 'mydb.log', stopSignal: 'SIGINT' }]);
+    await defineSystem({ ...mydb, stopSignal: 'SIGINT' }).start(
+      { ...NODE, start: async (spec) => void started.push(spec) },
+      RUN,
+    );
+    expect(started).toEqual([
+      { argv: ['mydb', '--fast'], logFile: 'mydb.log' },
+      { argv: ['mydb', '--fast'], logFile: 'mydb.log', stopSignal: 'SIGINT' },
+    ]);
   });
 
   it('is not installed if a command of that failed', async () => {
-    const install = (exitCode: number) => async () => ({ exitCode, stdout: '', stderr: 'initdb: cannot be run as root\n' });
-    await expect(defineSystem({ ...mydb, install: install(1) }).install?.(NODE, RUN)).rejects.toThrow(/^system "mydb": install: n1: a command ended with exit code 1: initdb: cannot be run as root/);
+    const install = (exitCode: number) => async () => ({
+      exitCode,
+      stdout: '',
+      stderr: 'initdb: cannot be run as root\n',
+    });
+    await expect(defineSystem({ ...mydb, install: install(1) }).install?.(NODE, RUN)).rejects.toThrow(
+      /^system "mydb": install: n1: a command ended with exit code 1: initdb: cannot be run as root/,
+    );
     await expect(defineSystem({ ...mydb, install: install(0) }).install?.(NODE, RUN)).resolves.toBeUndefined();
   });
 
@@ -62,16 +79,26 @@ describe('what is defined', () => {
 
   it('names itself and the part when that does not work', async () => {
     const slip = (): never => (NODE as unknown as { lissten(): never }).lissten();
-    await expect(defineSystem({ ...mydb, start: slip }).start(NODE, RUN)).rejects.toThrow(/^system "mydb": start: .*lissten is not a function \(plugin.test.ts:\d+\)$/);
-    await expect(defineSystem({ ...mydb, ready: slip }).ready(NODE, RUN, AbortSignal.timeout(10_000))).rejects.toThrow(/^system "mydb": ready: .*lissten is not a function/);
+    await expect(defineSystem({ ...mydb, start: slip }).start(NODE, RUN)).rejects.toThrow(
+      /^system "mydb": start: .*lissten is not a function \(plugin.test.ts:\d+\)$/,
+    );
+    await expect(defineSystem({ ...mydb, ready: slip }).ready(NODE, RUN, AbortSignal.timeout(10_000))).rejects.toThrow(
+      /^system "mydb": ready: .*lissten is not a function/,
+    );
   });
 
   it.each([
     [{ ...mydb, start: undefined }, 'system "mydb": start is missing'],
-    [{ ...mydb, name: 'My DB' }, 'system "My DB": name is not right: a name of small letters, digits and dashes is needed'],
+    [
+      { ...mydb, name: 'My DB' },
+      'system "My DB": name is not right: a name of small letters, digits and dashes is needed',
+    ],
     [{ ...mydb, client: undefined }, 'system "mydb": client is missing'],
     [{ ...mydb, client: { operations: client.operations } }, 'system "mydb": client: connect is missing'],
-    [{ ...mydb, client: { ...client, operations: { read: 3 } } }, 'system "mydb": client: the operation read is no function'],
+    [
+      { ...mydb, client: { ...client, operations: { read: 3 } } },
+      'system "mydb": client: the operation read is no function',
+    ],
     [{ ...mydb, stopSignal: 'SIGKILL' }, 'system "mydb": stopSignal is not right'],
     [{ ...mydb, workloads: [] }, 'system "mydb": workloads is not right'],
     [{ ...mydb, options: { limit: [1] } }, 'system "mydb": the option limit has the default 1'],
@@ -92,9 +119,12 @@ describe('a plug-in', () => {
   };
 
   it('is looked through for what was defined, each once', async () => {
-    const file = write('mydb.mjs', `import { defineSystem } from '${source('./define-system.ts')}';
+    const file = write(
+      'mydb.mjs',
+      `import { defineSystem } from '${source('./define-system.ts')}';
       const system = defineSystem({ name: 'mydb', workloads: ['register'], start() {}, client: { open() {} } });
-      export default system; export const all = [system, 3]; export const limit = 4;`);
+      export default system; export const all = [system, 3]; export const limit = 4;`,
+    );
     expect((await loadPlugin(file)).map(({ kind, thing }) => [kind, thing.name])).toEqual([['system', 'mydb']]);
   });
 
@@ -106,6 +136,8 @@ describe('a plug-in', () => {
   });
 
   it('that is nowhere is named', async () => {
-    await expect(loadPlugin('./nowhere.mjs')).rejects.toThrow('--plugin ./nowhere.mjs: there is no such file, and no such package is installed here');
+    await expect(loadPlugin('./nowhere.mjs')).rejects.toThrow(
+      '--plugin ./nowhere.mjs: there is no such file, and no such package is installed here',
+    );
   });
 });

@@ -1,9 +1,9 @@
 import { hashString, mix32 } from './random.js';
 
 /**
- * Random numbers by address instead of by order: the k-th draw of a place is a pure function of the place and k, so that
- * no part of a program can disturb what another part draws (counter-based generators: Salmon et al., "Parallel random
- * numbers: as easy as 1, 2, 3", SC 2011). A place is 32 bits; draws repeat after 2^32.
+ * Random numbers by address instead of by order: the k-th draw of a place is a pure function of the place and k, so
+ * that no part of a program can disturb what another part draws (counter-based generators: Salmon et al., "Parallel
+ * random numbers: as easy as 1, 2, 3", SC 2011). A place is 32 bits; draws repeat after 2^32.
  */
 export function drawAt(path: number, k: number): number {
   const high = mix32(path ^ mix32(k + 0x9e3779b9));

@@ -45,7 +45,10 @@ export interface ReportedBatch {
 }
 
 /** What the nights before say of a run's entry, if it is flaky. */
-export function flakinessOf({ entry }: Pick<ReportedRun, 'entry'>, { flaky }: Pick<ReportedBatch, 'flaky'>): FlakyEntry | undefined {
+export function flakinessOf(
+  { entry }: Pick<ReportedRun, 'entry'>,
+  { flaky }: Pick<ReportedBatch, 'flaky'>,
+): FlakyEntry | undefined {
   return flaky.find((known) => known.entry === entry);
 }
 
@@ -57,12 +60,22 @@ export function outcomeOf(verdict: RunVerdict, expected: ReportedRun['expected']
 }
 
 /** The verdict of results in a word. */
-export function verdictOf({ verdict, kind, interrupted }: Pick<StoredResults, 'verdict' | 'kind' | 'interrupted'>): RunVerdict {
+export function verdictOf({
+  verdict,
+  kind,
+  interrupted,
+}: Pick<StoredResults, 'verdict' | 'kind' | 'interrupted'>): RunVerdict {
   if (verdict === 'invalid') return kind === 'liveness' ? 'stuck' : 'invalid';
   return interrupted ? 'interrupted' : verdict;
 }
 
 /** What is wrong with a run, in a sentence; also that a bug was not found that had to be. */
-export function complaint({ verdict, expected, headline }: Pick<ReportedRun, 'verdict' | 'expected' | 'headline'>): string {
-  return expected === 'valid' || verdict === expected || verdict === 'crashed' ? headline : `This run has to be ${expected}, and was ${verdict}: ${headline}`;
+export function complaint({
+  verdict,
+  expected,
+  headline,
+}: Pick<ReportedRun, 'verdict' | 'expected' | 'headline'>): string {
+  return expected === 'valid' || verdict === expected || verdict === 'crashed'
+    ? headline
+    : `This run has to be ${expected}, and was ${verdict}: ${headline}`;
 }

@@ -4,14 +4,31 @@ const TOLD = 2;
 /** By node: whom it does not hear. */
 export type Grudge = Readonly<Record<string, readonly string[]>>;
 
-/** Who cannot talk to whom: `n1 | n2, n3` where the cluster falls into parts, `n3 is not heard by n1, n2` where a cut goes one way. Undefined: it cannot be said shortly. */
+/**
+ * Who cannot talk to whom: `n1 | n2, n3` where the cluster falls into parts, `n3 is not heard by n1, n2` where a cut
+ * goes one way. Undefined: it cannot be said shortly.
+ */
 export function grudgeWords(grudge: Grudge, nodes: readonly string[]): string | undefined {
   const hears = (to: string, from: string): boolean => grudge[to]?.includes(from) !== true;
   const parts = partsOf(nodes, (a, b) => hears(a, b) && hears(b, a));
-  const apart = parts.every((part, i) => parts.slice(i + 1).every((other) => part.every((a) => other.every((b) => !hears(a, b) && !hears(b, a)))));
+  const apart = parts.every((part, i) =>
+    parts.slice(i + 1).every((other) => part.every((a) => other.every((b) => !hears(a, b) && !hears(b, a)))),
+  );
   if (parts.length > 1 && apart) return parts.map((part) => part.join(', ')).join(' | ');
-  const listeners = nodes.flatMap((node) => told(node, 'does not hear', nodes.filter((other) => !hears(node, other))));
-  const speakers = nodes.flatMap((node) => told(node, 'is not heard by', nodes.filter((other) => !hears(other, node))));
+  const listeners = nodes.flatMap((node) =>
+    told(
+      node,
+      'does not hear',
+      nodes.filter((other) => !hears(node, other)),
+    ),
+  );
+  const speakers = nodes.flatMap((node) =>
+    told(
+      node,
+      'is not heard by',
+      nodes.filter((other) => !hears(other, node)),
+    ),
+  );
   const shorter = speakers.length < listeners.length ? speakers : listeners;
   return shorter.length === 0 || shorter.length > TOLD ? undefined : shorter.join('; ');
 }
@@ -26,7 +43,8 @@ function partsOf(nodes: readonly string[], talk: (a: string, b: string) => boole
   return nodes.flatMap((node) => {
     if (!left.delete(node)) return [];
     const part = [node];
-    for (const member of part) for (const other of [...left]) if (talk(member, other) && left.delete(other)) part.push(other);
+    for (const member of part)
+      for (const other of [...left]) if (talk(member, other) && left.delete(other)) part.push(other);
     return [part.sort((a, b) => nodes.indexOf(a) - nodes.indexOf(b))];
   });
 }

@@ -6,7 +6,10 @@ import { clip, showValue } from './text.js';
 
 /** Longest line, characters. */
 const LONGEST = 300;
-/** A line may be as much older than the one before it, milliseconds: clocks show whole milliseconds, and are measured to within a few. */
+/**
+ * A line may be as much older than the one before it, milliseconds: clocks show whole milliseconds, and are measured to
+ * within a few.
+ */
 const SLACK = 20;
 
 /** A line of a log at its time in the run. */
@@ -31,8 +34,10 @@ const TIME_FIELDS = ['time', 'ts', 'timestamp', '@timestamp', 'date'];
 const QUIET_FIELDS = ['node', 'hostname', 'pid'];
 
 /**
- * Puts the lines of all logs in one order, by the time of the run. `zeroWallMs` is what the controller's wall clock showed at its beginning; a node whose own clock was
- * set wrong is corrected by what the monitor saw of it. A line without a time belongs to the one before it, and if there is none to the next; where no line has one, nothing is said of when they were written.
+ * Puts the lines of all logs in one order, by the time of the run. `zeroWallMs` is what the controller's wall clock
+ * showed at its beginning; a node whose own clock was set wrong is corrected by what the monitor saw of it. A line
+ * without a time belongs to the one before it, and if there is none to the next; where no line has one, nothing is said
+ * of when they were written.
  */
 export function placeLines(files: readonly LogFile[], ops: readonly Op[], zeroWallMs: number): PlacedLines {
   const clocks = ops.flatMap((op) => {
@@ -43,15 +48,25 @@ export function placeLines(files: readonly LogFile[], ops: readonly Op[], zeroWa
   const placed = files.map((file) => ({ file, lines: placeFile(file, clocks, zeroWallMs, endMs) }));
   return {
     lines: placed.flatMap(({ lines }) => lines ?? []).sort((a, b) => a.time - b.time),
-    undated: placed.flatMap(({ file: { source, lines }, lines: dated }) => (dated === undefined && lines.length > 0 ? [{ source, lines: lines.map((line) => clip(line, LONGEST)) }] : [])),
+    undated: placed.flatMap(({ file: { source, lines }, lines: dated }) =>
+      dated === undefined && lines.length > 0 ? [{ source, lines: lines.map((line) => clip(line, LONGEST)) }] : [],
+    ),
   };
 }
 
 type Clocks = readonly { readonly atMs: number; readonly note: Readonly<Record<string, number>> }[];
 
 /** Undefined: no line says when it was written. */
-function placeFile({ source, node, lines }: LogFile, clocks: Clocks, zeroWallMs: number, endMs: number): readonly LogLine[] | undefined {
-  const offsets = node === undefined ? [] : clocks.flatMap(({ atMs, note }) => (note[node] === undefined ? [] : [{ atMs, offsetMs: note[node] }]));
+function placeFile(
+  { source, node, lines }: LogFile,
+  clocks: Clocks,
+  zeroWallMs: number,
+  endMs: number,
+): readonly LogLine[] | undefined {
+  const offsets =
+    node === undefined
+      ? []
+      : clocks.flatMap(({ atMs, note }) => (note[node] === undefined ? [] : [{ atMs, offsetMs: note[node] }]));
   /** How far a wall clock's time lies outside the run: tells which zone it is of. */
   const outside = (wallMs: number): number => Math.max(0, zeroWallMs - wallMs, wallMs - zeroWallMs - endMs);
   let lastMs = 0;
@@ -62,10 +77,16 @@ function placeFile({ source, node, lines }: LogFile, clocks: Clocks, zeroWallMs:
     if (undated === at && wallMs === undefined && runMs === undefined) undated++;
     if (wallMs !== undefined) {
       const shownMs = wallMs - zeroWallMs;
-      // The clock may have been set since the last line: its offset is the first from there on that was measured about then, and by which time does not go back.
+      // The clock may have been set since the last line: its offset is the first from there on that was measured about
+      // then, and by which time does not go back.
       const measured = offsets.findIndex(({ offsetMs }, n) => {
         const ms = shownMs - offsetMs;
-        return n >= from && ms >= lastMs - SLACK && ms >= (offsets[n - 1]?.atMs ?? 0) - SLACK && ms <= (offsets[n + 1]?.atMs ?? Infinity) + SLACK;
+        return (
+          n >= from &&
+          ms >= lastMs - SLACK &&
+          ms >= (offsets[n - 1]?.atMs ?? 0) - SLACK &&
+          ms <= (offsets[n + 1]?.atMs ?? Infinity) + SLACK
+        );
       });
       if (measured >= 0) from = measured;
       if (measured >= 0 || offsets.length === 0) lastMs = shownMs - (offsets[from]?.offsetMs ?? 0);
@@ -74,10 +95,15 @@ function placeFile({ source, node, lines }: LogFile, clocks: Clocks, zeroWallMs:
     return { time: lastMs * NS_PER_MS, source, text: clip(text, LONGEST) };
   });
   const first = placed[undated];
-  return first === undefined ? undefined : placed.map((line, at) => (at < undated ? { ...line, time: first.time } : line));
+  return first === undefined
+    ? undefined
+    : placed.map((line, at) => (at < undated ? { ...line, time: first.time } : line));
 }
 
-/** What a line says, and when: by a wall clock (milliseconds since 1970), or since the run began, as the runner writes it. */
+/**
+ * What a line says, and when: by a wall clock (milliseconds since 1970), or since the run began, as the runner writes
+ * it.
+ */
 interface ReadLine {
   readonly wallMs?: number;
   readonly runMs?: number;
@@ -90,20 +116,31 @@ function readLine(line: string, outside: (wallMs: number) => number): ReadLine {
     if (fields !== undefined) return readFields(fields);
   }
   const [since, seconds] = /^ *(\d+\.\d{3}) /.exec(line) ?? [];
-  if (since !== undefined && seconds !== undefined) return { runMs: Number(seconds) * 1000, text: line.slice(since.length) };
-  const stamp = /\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\d\d:\d\d(?:[.,]\d+)?(?: ?(?:Z|UTC|[+-]\d\d:?\d\d))?|\d{1,2} [A-Z][a-z]{2} \d{4} \d\d:\d\d:\d\d(?:\.\d+)?/.exec(line)?.[0];
+  if (since !== undefined && seconds !== undefined)
+    return { runMs: Number(seconds) * 1000, text: line.slice(since.length) };
+  const stamp =
+    /\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\d\d:\d\d(?:[.,]\d+)?(?: ?(?:Z|UTC|[+-]\d\d:?\d\d))?|\d{1,2} [A-Z][a-z]{2} \d{4} \d\d:\d\d:\d\d(?:\.\d+)?/.exec(
+      line,
+    )?.[0];
   if (stamp === undefined) return { text: line };
   // Without a zone it may be the controller's time or, in a container, universal time: whichever is nearer to the run.
   const plain = stamp.replace(',', '.').replaceAll('/', '-');
-  const wallMs = [Date.parse(plain), Date.parse(`${plain}Z`), Date.parse(`${plain} UTC`)].filter((ms) => !Number.isNaN(ms)).sort((a, b) => outside(a) - outside(b))[0];
-  const text = line.replace(stamp, '').replace(/^[\s:[\]-]+/, '').trim();
+  const wallMs = [Date.parse(plain), Date.parse(`${plain}Z`), Date.parse(`${plain} UTC`)]
+    .filter((ms) => !Number.isNaN(ms))
+    .sort((a, b) => outside(a) - outside(b))[0];
+  const text = line
+    .replace(stamp, '')
+    .replace(/^[\s:[\]-]+/, '')
+    .trim();
   return wallMs === undefined ? { text: line } : { wallMs, text };
 }
 
 function parseFields(line: string): Readonly<Record<string, unknown>> | undefined {
   try {
     const value: unknown = JSON.parse(line);
-    return typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as Readonly<Record<string, unknown>>) : undefined;
+    return typeof value === 'object' && value !== null && !Array.isArray(value)
+      ? (value as Readonly<Record<string, unknown>>)
+      : undefined;
   } catch {
     return undefined;
   }
@@ -113,7 +150,14 @@ function parseFields(line: string): Readonly<Record<string, unknown>> | undefine
 function readFields(fields: Readonly<Record<string, unknown>>): ReadLine {
   const name = TIME_FIELDS.find((field) => fields[field] !== undefined);
   const stamp = name === undefined ? undefined : fields[name];
-  const wallMs = typeof stamp === 'string' ? Date.parse(stamp) : typeof stamp === 'number' ? (stamp > 1e11 ? stamp : stamp * 1000) : NaN;
+  const wallMs =
+    typeof stamp === 'string'
+      ? Date.parse(stamp)
+      : typeof stamp === 'number'
+        ? stamp > 1e11
+          ? stamp
+          : stamp * 1000
+        : NaN;
   const { level, message, msg, ...rest } = fields;
   const shown = Object.entries(rest).filter(([field]) => field !== name && !QUIET_FIELDS.includes(field));
   const words = [

@@ -6,20 +6,22 @@ const observation = z.object({ observed: z.boolean(), evidence: z.string() });
 const names = z.array(z.string());
 
 /** What a nemesis says of a fault in the history; its kind is what it counts as. Unknown details are kept. */
-const faultSchema = z.looseObject({
-  kind: z.string(),
-  targets: names.optional().catch(undefined),
-  leader: z.string().nullable().optional().catch(undefined),
-  grudge: z.record(z.string(), names).optional().catch(undefined),
-  killed: names.optional().catch(undefined),
-  ended: names.optional().catch(undefined),
-  unpowered: names.optional().catch(undefined),
-  starved: names.optional().catch(undefined),
-  drop: z.string().optional().catch(undefined),
-  delayMs: z.number().optional().catch(undefined),
-  effect: observation.optional().catch(undefined),
-  healed: observation.optional().catch(undefined),
-}).transform((note) => ({ ...note, kind: kindHit(note) }));
+const faultSchema = z
+  .looseObject({
+    kind: z.string(),
+    targets: names.optional().catch(undefined),
+    leader: z.string().nullable().optional().catch(undefined),
+    grudge: z.record(z.string(), names).optional().catch(undefined),
+    killed: names.optional().catch(undefined),
+    ended: names.optional().catch(undefined),
+    unpowered: names.optional().catch(undefined),
+    starved: names.optional().catch(undefined),
+    drop: z.string().optional().catch(undefined),
+    delayMs: z.number().optional().catch(undefined),
+    effect: observation.optional().catch(undefined),
+    healed: observation.optional().catch(undefined),
+  })
+  .transform((note) => ({ ...note, kind: kindHit(note) }));
 
 /** A fault as the history tells it. */
 export type FaultNote = z.infer<typeof faultSchema>;
@@ -31,12 +33,16 @@ export type LeaderNote = z.infer<typeof leaderSchema>;
 
 const clocksSchema = z.record(z.string(), z.number());
 
-/** What the nodes' wall clocks showed, milliseconds ahead of the controller's; a node that gave no answer is missing. */
+/**
+ * What the nodes' wall clocks showed, milliseconds ahead of the controller's; a node that gave no answer is missing.
+ */
 export type ClocksNote = z.infer<typeof clocksSchema>;
 
 /** The name of the nemesis that an event belongs to, if it is one's. */
 export function nemesisOf(op: Pick<Op, 'process'>): string | undefined {
-  return typeof op.process === 'string' && op.process.startsWith('nemesis/') ? op.process.slice('nemesis/'.length) : undefined;
+  return typeof op.process === 'string' && op.process.startsWith('nemesis/')
+    ? op.process.slice('nemesis/'.length)
+    : undefined;
 }
 
 /** The fault that an event of a nemesis tells of; undefined if its value is not of that shape. */

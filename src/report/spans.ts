@@ -43,13 +43,21 @@ export function spansOf(ops: readonly Op[]): Spans {
     if (typeof op.process === 'number') continue;
     const nemesis = nemesisOf(op);
     const leader = leaderNote(op);
-    if (leader !== undefined) follow(leaders, { from: op.time, to: end, node: leader.node, label: `${leader.node} (term ${leader.term})` });
-    else if (op.process === 'runner' && op.f === 'phase' && typeof op.value === 'string') follow(phases, { from: op.time, to: end, label: op.value });
+    if (leader !== undefined)
+      follow(leaders, { from: op.time, to: end, node: leader.node, label: `${leader.node} (term ${leader.term})` });
+    else if (op.process === 'runner' && op.f === 'phase' && typeof op.value === 'string')
+      follow(phases, { from: op.time, to: end, label: op.value });
     else if (nemesis !== undefined && op.type === 'invoke' && op.f === 'stop') beginEnd(open, nemesis, op.time);
-    else if (nemesis !== undefined && op.type !== 'invoke' && op.error === undefined) step(nemesis, op, open, faults, end);
+    else if (nemesis !== undefined && op.type !== 'invoke' && op.error === undefined)
+      step(nemesis, op, open, faults, end);
   }
   faults.push(...open.values());
-  return { faults: faults.sort((a, b) => a.from - b.from), leaders: leaders.map((leader) => untilDown(leader, faults)), phases, end };
+  return {
+    faults: faults.sort((a, b) => a.from - b.from),
+    leaders: leaders.map((leader) => untilDown(leader, faults)),
+    phases,
+    end,
+  };
 }
 
 function beginEnd(open: Map<string, FaultSpan>, nemesis: string, time: number): void {
@@ -59,7 +67,9 @@ function beginEnd(open: Map<string, FaultSpan>, nemesis: string, time: number): 
 
 /** The monitor notes who leads, not that nobody does any more: who goes down leads no longer. */
 function untilDown(leader: LeaderSpan, faults: readonly FaultSpan[]): LeaderSpan {
-  const downs = faults.flatMap(({ from, note }) => (from > leader.from && from < leader.to && isDown(note, leader.node) ? [from] : []));
+  const downs = faults.flatMap(({ from, note }) =>
+    from > leader.from && from < leader.to && isDown(note, leader.node) ? [from] : [],
+  );
   return downs.length === 0 ? leader : { ...leader, to: Math.min(...downs) };
 }
 
@@ -86,14 +96,31 @@ function step(nemesis: string, op: Op, open: Map<string, FaultSpan>, faults: Fau
     const note = faultNote(op.value);
     if (note === undefined) return;
     if (begun !== undefined) faults.push({ ...begun, to: op.time });
-    open.set(nemesis, { nemesis, note, from: op.time, to: end, ending: end, label: faultWords(nemesis, note), ended: false });
+    open.set(nemesis, {
+      nemesis,
+      note,
+      from: op.time,
+      to: end,
+      ending: end,
+      label: faultWords(nemesis, note),
+      ended: false,
+    });
   } else {
     open.delete(nemesis);
     const { effect, healed } = faultNote(op.value) ?? {};
     // Healing tries again to end what was not seen to be gone.
     const last = faults.findLastIndex((fault) => fault.nemesis === nemesis);
-    const again = begun === undefined && healed !== undefined && faults[last]?.note.healed?.observed === false ? faults.splice(last, 1)[0] : begun;
-    if (again !== undefined) faults.push({ ...again, to: op.time, ended: true, note: { ...again.note, effect: effect ?? again.note.effect, healed: healed ?? again.note.healed } });
+    const again =
+      begun === undefined && healed !== undefined && faults[last]?.note.healed?.observed === false
+        ? faults.splice(last, 1)[0]
+        : begun;
+    if (again !== undefined)
+      faults.push({
+        ...again,
+        to: op.time,
+        ended: true,
+        note: { ...again.note, effect: effect ?? again.note.effect, healed: healed ?? again.note.healed },
+      });
   }
 }
 
@@ -101,17 +128,32 @@ function step(nemesis: string, op: Op, open: Map<string, FaultSpan>, faults: Fau
 export const NODE_STATES = ['killed', 'paused', 'cut off', 'partly cut', 'disturbed'] as const;
 export type NodeState = (typeof NODE_STATES)[number];
 
-/** What a fault does to one of the cluster's nodes, if anything. A node that hears less than a majority (itself included) is cut off. */
-export function stateUnder({ nemesis, note }: Pick<FaultSpan, 'nemesis' | 'note'>, node: string, nodes: readonly string[]): NodeState | undefined {
+/**
+ * What a fault does to one of the cluster's nodes, if anything. A node that hears less than a majority (itself
+ * included) is cut off.
+ */
+export function stateUnder(
+  { nemesis, note }: Pick<FaultSpan, 'nemesis' | 'note'>,
+  node: string,
+  nodes: readonly string[],
+): NodeState | undefined {
   if (note.grudge !== undefined) {
     const unheard = note.grudge[node]?.filter((sender) => sender !== node).length ?? 0;
     if ((nodes.length - unheard) * 2 <= nodes.length) return 'cut off';
-    return unheard > 0 || Object.values(note.grudge).some((senders) => senders.includes(node)) ? 'partly cut' : undefined;
+    return unheard > 0 || Object.values(note.grudge).some((senders) => senders.includes(node))
+      ? 'partly cut'
+      : undefined;
   }
   if (isDown(note, node)) return 'killed';
   if (downed(note).length > 0) return undefined;
   if (note.targets?.includes(node) !== true) return undefined;
-  return nemesis === 'kill' ? 'killed' : nemesis === 'pause' ? 'paused' : nemesis === 'partition' ? 'partly cut' : 'disturbed';
+  return nemesis === 'kill'
+    ? 'killed'
+    : nemesis === 'pause'
+      ? 'paused'
+      : nemesis === 'partition'
+        ? 'partly cut'
+        : 'disturbed';
 }
 
 /** What a state is called under the faults of a nemesis, where that tells more. */

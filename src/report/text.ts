@@ -1,9 +1,15 @@
 import { jsonOf } from '../history/json.js';
 
-/** Control, format and line-separating characters: what could move a terminal's cursor, hide text, or turn its direction. */
+/**
+ * Control, format and line-separating characters: what could move a terminal's cursor, hide text, or turn its
+ * direction.
+ */
 const UNPRINTABLE = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
 
-/** Text from outside on one line, without characters that a terminal would obey; each becomes its code, such as `\u001b`. */
+/**
+ * Text from outside on one line, without characters that a terminal would obey; each becomes its code, such as
+ * `\u001b`.
+ */
 export function printable(text: string): string {
   return text.replace(UNPRINTABLE, (char) => `\\u${(char.codePointAt(0) ?? 0).toString(16).padStart(4, '0')}`);
 }
@@ -14,7 +20,9 @@ export function clip(text: string, width: number): string {
   return width <= 1 ? '…'.slice(0, Math.max(0, width)) : `${text.slice(0, width - 1)}…`;
 }
 
-/** Breaks into lines of at most `width` characters, at spaces where it can. Lines are never empty; no words: no lines. */
+/**
+ * Breaks into lines of at most `width` characters, at spaces where it can. Lines are never empty; no words: no lines.
+ */
 export function wrap(text: string, width: number): readonly string[] {
   const room = Math.max(1, width);
   const lines: string[] = [];
@@ -39,7 +47,9 @@ export function showValue(value: unknown, limit = 60): string {
 
 /** 12345.6 -> `12,346`. */
 export function showCount(count: number): string {
-  return Math.round(count).toString().replace(/\B(?=(\d{3})+$)/g, ',');
+  return Math.round(count)
+    .toString()
+    .replace(/\B(?=(\d{3})+$)/g, ',');
 }
 
 /** Milliseconds with three significant digits at most: `0.42 ms`, `12.3 ms`, `1.24 s`. Null: a dash. */

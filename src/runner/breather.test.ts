@@ -4,21 +4,38 @@ import { withBreathers } from './breather.js';
 
 const S = 1e9;
 
-/** When faults begin, in seconds, while the service is down from 10 s until `untilS`. Each nemesis makes a fault about every 200 ms. */
+/**
+ * When faults begin, in seconds, while the service is down from 10 s until `untilS`. Each nemesis makes a fault about
+ * every 200 ms.
+ */
 function startsWith(untilS: number, patienceMs: number): readonly (readonly number[])[] {
   const names = ['kill', 'partition'];
-  const faults = names.map((name) => withBreathers(onNemesis(name, stagger(100, flipFlop(repeat({ f: 'start' }), repeat({ f: 'stop' })))), patienceMs, 0));
+  const faults = names.map((name) =>
+    withBreathers(
+      onNemesis(name, stagger(100, flipFlop(repeat({ f: 'start' }), repeat({ f: 'stop' })))),
+      patienceMs,
+      0,
+    ),
+  );
   const { ops } = simulate(any(clients(stagger(50, repeat({ f: 'read' }))), ...faults), {
     threads: 3,
     nemeses: names,
     seed: 1,
     maxMs: 60_000,
-    model: ({ f, time }) => ({ type: f !== 'read' ? 'info' : time > 10 * S && time < untilS * S ? 'fail' : 'ok', latencyMs: 1 }),
+    model: ({ f, time }) => ({
+      type: f !== 'read' ? 'info' : time > 10 * S && time < untilS * S ? 'fail' : 'ok',
+      latencyMs: 1,
+    }),
   });
-  return names.map((name) => ops.filter(({ process, type, f }) => process === `nemesis/${name}` && type === 'invoke' && f === 'start').map(({ time }) => time / S));
+  return names.map((name) =>
+    ops
+      .filter(({ process, type, f }) => process === `nemesis/${name}` && type === 'invoke' && f === 'start')
+      .map(({ time }) => time / S),
+  );
 }
 
-const between = (starts: readonly number[], from: number, to: number): number => starts.filter((at) => at > from && at < to).length;
+const between = (starts: readonly number[], from: number, to: number): number =>
+  starts.filter((at) => at > from && at < to).length;
 
 describe('faults with breathers', () => {
   it('go on during a short outage, not during a long one, and come back one by one', () => {

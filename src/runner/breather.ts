@@ -8,15 +8,20 @@ const OUTAGE_MS = 1500;
 const SPREAD_MS = 6000;
 
 /**
- * The faults of a generator, but none that begins while the service has been down for long: a system that needs seconds to start again would otherwise never be up while faults are at work, and the run
- * would show nothing. `startNs`: when the load began. If it is still down after `patienceMs`, when it had to be served again, faults begin for a while all the same; then it has another chance.
+ * The faults of a generator, but none that begins while the service has been down for long: a system that needs seconds
+ * to start again would otherwise never be up while faults are at work, and the run would show nothing. `startNs`: when
+ * the load began. If it is still down after `patienceMs`, when it had to be served again, faults begin for a while all
+ * the same; then it has another chance.
  */
 export function withBreathers(faults: Generator, patienceMs: number, startNs: number): Generator {
   return new Breather(faults, patienceMs, { servedNs: startNs, holds: 0, held: false, fromNs: 0 });
 }
 
 interface State {
-  /** When an operation last succeeded, or the load began if none has; nanoseconds of the run's clock, give or take a tenth of an outage. */
+  /**
+   * When an operation last succeeded, or the load began if none has; nanoseconds of the run's clock, give or take a
+   * tenth of an outage.
+   */
   readonly servedNs: number;
   /** A fault waits for the end of an outage. */
   readonly held: boolean;
@@ -36,8 +41,16 @@ class Breather implements Generator {
     const next = this.faults.next(context);
     if (next.kind === 'done') return next;
     const until = next.kind === 'op' && next.op.f === 'start' ? this.#heldUntil(context.time) : undefined;
-    if (until !== undefined) return { kind: 'pending', until, rest: this.state.held ? this : new Breather(this.faults, this.patienceMs, { ...this.state, held: true }) };
-    const rest = next.rest === this.faults && !this.state.held ? this : new Breather(next.rest, this.patienceMs, { ...this.state, held: false });
+    if (until !== undefined)
+      return {
+        kind: 'pending',
+        until,
+        rest: this.state.held ? this : new Breather(this.faults, this.patienceMs, { ...this.state, held: true }),
+      };
+    const rest =
+      next.rest === this.faults && !this.state.held
+        ? this
+        : new Breather(next.rest, this.patienceMs, { ...this.state, held: false });
     return { ...next, rest };
   }
 
@@ -45,7 +58,8 @@ class Breather implements Generator {
     const { faults, patienceMs, state } = this;
     const told = faults.update?.(context, event) ?? faults;
     const { servedNs, held, holds } = state;
-    if (event.type !== 'ok' || !isClientOp(event) || event.time - servedNs <= (OUTAGE_MS / 10) * NS_PER_MS) return told === faults ? this : new Breather(told, patienceMs, state);
+    if (event.type !== 'ok' || !isClientOp(event) || event.time - servedNs <= (OUTAGE_MS / 10) * NS_PER_MS)
+      return told === faults ? this : new Breather(told, patienceMs, state);
     const ended = held && event.time - servedNs > OUTAGE_MS * NS_PER_MS;
     const fromNs = ended ? event.time + context.at(1).draw(holds) * SPREAD_MS * NS_PER_MS : state.fromNs;
     return new Breather(told, patienceMs, { ...state, servedNs: event.time, fromNs, holds: ended ? holds + 1 : holds });

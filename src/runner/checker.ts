@@ -34,7 +34,10 @@ export interface CheckContext {
   readonly nemeses: readonly string[];
   /** By nemesis: the kinds of fault that it was to keep to, where the run asked for some only. */
   readonly kinds?: Readonly<Record<string, readonly string[]>>;
-  /** How many clients were at work at a time: process p, and p plus this when it was retired, are one client. Undefined: not known, as for a bare history. */
+  /**
+   * How many clients were at work at a time: process p, and p plus this when it was retired, are one client. Undefined:
+   * not known, as for a bare history.
+   */
   readonly concurrency?: number;
   /** Milliseconds within which every client must succeed after healing. */
   readonly livenessBoundMs: number;
@@ -44,7 +47,10 @@ export interface CheckContext {
 
 /** Follows a history event by event while it happens, and so holds little of it. */
 export interface HistoryMonitor {
-  /** The next event. An anomaly is a theorem about the history so far, which no later event can mend; a monitor that cannot tell says nothing. */
+  /**
+   * The next event. An anomaly is a theorem about the history so far, which no later event can mend; a monitor that
+   * cannot tell says nothing.
+   */
   observe(op: Op): Anomaly | undefined;
   /** What it could not follow so far, in words; undefined: nothing. */
   readonly unfollowed?: string | undefined;
@@ -59,6 +65,9 @@ export interface Checker {
   /** The model that it goes by, if it has one: it says which answers could have been wrong at all. */
   readonly model?: SequentialModel<unknown>;
   check(history: History, context: CheckContext): Promise<CheckResult>;
-  /** Makes a monitor that finds violations of the same promise during a run, for --fail-fast: where it gives an anomaly, `check` of that history gives `false`. */
+  /**
+   * Makes a monitor that finds violations of the same promise during a run, for --fail-fast: where it gives an anomaly,
+   * `check` of that history gives `false`.
+   */
   monitor?(context: Pick<CheckContext, 'initial'>): HistoryMonitor;
 }

@@ -12,7 +12,15 @@ describe('a quorum alone', () => {
         return { by: 'test', end: async () => ({ observed: ++ended > 0, evidence: '' }) };
       },
     };
-    const run = { cluster: { nodes: [{ name: 'n1', disk }, { name: 'n2', disk }], net: { apply: async () => undefined, clear: async () => undefined } } } as unknown as Run;
+    const run = {
+      cluster: {
+        nodes: [
+          { name: 'n1', disk },
+          { name: 'n2', disk },
+        ],
+        net: { apply: async () => undefined, clear: async () => undefined },
+      },
+    } as unknown as Run;
     const phase = new CorePhase(run, { core: ['n2'], ailments: { n1: 'disk' } });
     await phase.begin();
     // Longer than the phase is not enough: a sync that has begun lasts as long as it was told to.

@@ -7,14 +7,21 @@ export class CounterTotals {
   /** Of lives that are over. */
   readonly #past: Counters[] = [];
 
-  /** Takes in what a node says of itself. Counters begin at 0 in each of its lives; where it does not name its life, a counter that has sunk tells of a new one. */
+  /**
+   * Takes in what a node says of itself. Counters begin at 0 in each of its lives; where it does not name its life, a
+   * counter that has sunk tells of a new one.
+   */
   note(node: string, counters: Counters, life?: string): void {
     const last = this.#latest.get(node);
-    if (last !== undefined && (last.life !== life || (life === undefined && hasSunk(counters, last.counters)))) this.#past.push(last.counters);
+    if (last !== undefined && (last.life !== life || (life === undefined && hasSunk(counters, last.counters))))
+      this.#past.push(last.counters);
     this.#latest.set(node, { life, counters });
   }
 
-  /** By name, in the order of the alphabet. At least so much: what a node counted after it was last seen alive is lost with it. */
+  /**
+   * By name, in the order of the alphabet. At least so much: what a node counted after it was last seen alive is lost
+   * with it.
+   */
   totals(): Counters {
     const totals = new Map<string, number>();
     for (const counters of [...this.#past, ...[...this.#latest.values()].map((last) => last.counters)]) {

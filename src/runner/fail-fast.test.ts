@@ -22,19 +22,27 @@ describe('failing fast', () => {
 
   it('leaves a monitor out that throws, and says so', () => {
     const troubles: string[] = [];
-    const broken: HistoryMonitor = { observe: () => { throw new Error('no such state'); } };
+    const broken: HistoryMonitor = {
+      observe: () => {
+        throw new Error('no such state');
+      },
+    };
     const failFast = new FailFast([broken, finds(1)], (trouble) => troubles.push(trouble));
     expect([failFast.observe(event(0)), failFast.observe(event(1))]).toEqual([false, true]);
     expect(troubles).toEqual([expect.stringMatching(/#0 .* no such state/)]);
   });
 
   it('tells what was not followed', () => {
-    expect(new FailFast([finds(1), { ...finds(1), unfollowed: '2 of 3 keys' }], () => undefined).unfollowed).toEqual(['2 of 3 keys']);
+    expect(new FailFast([finds(1), { ...finds(1), unfollowed: '2 of 3 keys' }], () => undefined).unfollowed).toEqual([
+      '2 of 3 keys',
+    ]);
   });
 
   it('is told by the history', () => {
     const found = { event: 4, message: 'gone' };
-    expect(earlyEndOf([event(0), { ...event(1), process: 'runner', type: 'info', ...earlyEndNote(found) }])).toEqual(found);
+    expect(earlyEndOf([event(0), { ...event(1), process: 'runner', type: 'info', ...earlyEndNote(found) }])).toEqual(
+      found,
+    );
     expect(earlyEndOf([event(0)])).toBeUndefined();
   });
 });

@@ -24,7 +24,10 @@ export function earlyEndOf(ops: readonly Op[]): EarlyEnd | undefined {
   return { event: Number(value.event), message: String(value.message) };
 }
 
-/** Shows the events of a run to monitors, until one of them has proven a violation. A monitor that throws is left out from then on: it must not cost the run. */
+/**
+ * Shows the events of a run to monitors, until one of them has proven a violation. A monitor that throws is left out
+ * from then on: it must not cost the run.
+ */
 export class FailFast {
   readonly #monitors: Set<HistoryMonitor>;
   readonly #trouble: (message: string) => void;
@@ -51,7 +54,10 @@ export class FailFast {
     for (const monitor of this.#monitors) {
       const anomaly = this.#ask(monitor, op);
       if (anomaly === undefined) continue;
-      this.#found = { event: op.index, message: `${anomaly.key === undefined ? '' : `key ${anomaly.key}: `}${anomaly.message}` };
+      this.#found = {
+        event: op.index,
+        message: `${anomaly.key === undefined ? '' : `key ${anomaly.key}: `}${anomaly.message}`,
+      };
       return true;
     }
     return false;

@@ -3,7 +3,10 @@ import type { Clock } from '../time/clock.js';
 /** Longer sleeps are cut: the alarm then goes off early, which is allowed. */
 const MAX_SLEEP_MS = 1e9;
 
-/** Calls back at a moment or a little earlier. One timer at a time, and none is made while an earlier one is running: setting it is nearly free. */
+/**
+ * Calls back at a moment or a little earlier. One timer at a time, and none is made while an earlier one is running:
+ * setting it is nearly free.
+ */
 export class Alarm {
   readonly #clock: Clock;
   readonly #ring: () => void;

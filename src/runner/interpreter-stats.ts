@@ -20,7 +20,9 @@ export interface InterpreterStats {
   readonly durationNs: number;
   /** Whether the signal ended it before the generator was done. */
   readonly interrupted: boolean;
-  /** The process of each client thread afterwards: the `processes` of a further interpretation into the same history. */
+  /**
+   * The process of each client thread afterwards: the `processes` of a further interpretation into the same history.
+   */
   readonly processes: readonly number[];
 }
 

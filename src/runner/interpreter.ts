@@ -26,8 +26,14 @@ export interface InterpreterOptions {
   readonly processes?: readonly number[];
   /** By name; each is a thread `nemesis/<name>`. */
   readonly nemeses?: ReadonlyMap<string, NemesisInvoke>;
-  /** Opens a client for a process; a rejection is recorded as `fail`, code `open-failed`, of the operation that wanted it. */
-  readonly openClient: (client: { readonly thread: number; readonly process: number }, signal: AbortSignal) => Promise<Client>;
+  /**
+   * Opens a client for a process; a rejection is recorded as `fail`, code `open-failed`, of the operation that wanted
+   * it.
+   */
+  readonly openClient: (
+    client: { readonly thread: number; readonly process: number },
+    signal: AbortSignal,
+  ) => Promise<Client>;
   /** What messages about a misbehaving client call it. */
   readonly clientName?: string;
   /** The node that a client thread is pinned to: recorded with its events. */
@@ -55,15 +61,16 @@ const INTERRUPTED_CLOSE_MS = 250;
 
 /**
  * Performs what a generator says: each client thread and each nemesis is a worker that does one operation at a time. An
- * invocation is recorded immediately before the call and a completion in the very callback of its answer, so that recorded
- * intervals are as tight as they can be and the order of events is their order in real time.
+ * invocation is recorded immediately before the call and a completion in the very callback of its answer, so that
+ * recorded intervals are as tight as they can be and the order of events is their order in real time.
  *
  * Every call has a deadline; a client that ignores its signal is abandoned half a second later. An operation that ends
- * `info` retires its process: nobody knows whether it will still take effect, so nothing else may happen under its name.
+ * `info` retires its process: nobody knows whether it will still take effect, so nothing else may happen under its
+ * name.
  *
  * Resolves when the generator is done and everything has completed, or quickly after the signal. Rejects with what the
- * generator or `record` threw (FaultlineError `generator-invalid`, `generator-stuck`, `journal-write` ...), after having
- * recorded open operations as `info`.
+ * generator or `record` threw (FaultlineError `generator-invalid`, `generator-stuck`, `journal-write` ...), after
+ * having recorded open operations as `info`.
  */
 export async function interpret(options: InterpreterOptions): Promise<InterpreterStats> {
   return new Interpreter(options).run();
@@ -95,7 +102,8 @@ class Interpreter implements WorkerHost {
     this.#schedule = new Schedule({ ...options, nemeses: [...nemeses.keys()] });
     this.#nodes = Array.from({ length: threads }, (_, thread) => nodeOf?.(thread));
     for (let thread = 0; thread < threads; thread++) this.#workers.set(thread, this.#clientWorker(thread));
-    for (const [name, invoke] of nemeses) this.#workers.set(nemesisThread(name), new NemesisWorker(invoke, options.nemesisTimeoutMs ?? 60_000, this));
+    for (const [name, invoke] of nemeses)
+      this.#workers.set(nemesisThread(name), new NemesisWorker(invoke, options.nemesisTimeoutMs ?? 60_000, this));
     this.#alarm = new Alarm(clock, () => this.#pump());
     this.#startedNs = this.#turnNs = clock.now();
     // Every worker may be in a pause that ends with it: that is no leak.
@@ -216,7 +224,14 @@ class Interpreter implements WorkerHost {
     return false;
   }
 
-  #record(op: AssignedDraft, process: ProcessId, type: Op['type'], value: unknown, error?: Op['error'], answeredBy?: string): void {
+  #record(
+    op: AssignedDraft,
+    process: ProcessId,
+    type: Op['type'],
+    value: unknown,
+    error?: Op['error'],
+    answeredBy?: string,
+  ): void {
     const event: { -readonly [K in keyof Unrecorded]: Unrecorded[K] } = { process, type, f: op.f, value };
     if (op.key !== undefined) event.key = op.key;
     const node = answeredBy ?? (typeof op.thread === 'number' ? this.#nodes[op.thread] : undefined);
@@ -250,13 +265,18 @@ class Interpreter implements WorkerHost {
     const shortestMs = Math.min(callTimeoutMs, openTimeoutMs, nemesisTimeoutMs);
     const leastMs = Math.min(25, Math.max(1, shortestMs / 20));
     while (!this.ended.aborted) {
-      await this.clock.sleep(Math.max(leastMs, Math.min(shortestMs, this.#nextDeadlineMs())), this.ended).catch(() => undefined);
+      await this.clock
+        .sleep(Math.max(leastMs, Math.min(shortestMs, this.#nextDeadlineMs())), this.ended)
+        .catch(() => undefined);
       const now = this.clock.now();
       for (const worker of this.#workers.values()) if (!this.ended.aborted) worker.tick(now);
     }
   }
 
-  /** In how many milliseconds the earliest deadline is. Of what is begun from now on none is earlier than the shortest time that is given. */
+  /**
+   * In how many milliseconds the earliest deadline is. Of what is begun from now on none is earlier than the shortest
+   * time that is given.
+   */
   #nextDeadlineMs(): number {
     let dueNs = Infinity;
     for (const worker of this.#workers.values()) dueNs = Math.min(dueNs, worker.dueNs);

@@ -12,7 +12,9 @@ export function startLimitMs({ startMs = START_MS }: Limits): number {
   return startMs;
 }
 
-/** How much longer than usual a start may take, milliseconds. Limits for steps that start nodes are extended by this. */
+/**
+ * How much longer than usual a start may take, milliseconds. Limits for steps that start nodes are extended by this.
+ */
 export function slowStartMs(system: Limits): number {
   return Math.max(0, startLimitMs(system) - START_MS);
 }

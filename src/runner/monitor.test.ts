@@ -8,7 +8,11 @@ import type { NodeStatus } from './system.js';
 /** A run of which only the nodes' names, their statuses and the time matter. */
 function runOf(statusOf: (node: string) => NodeStatus | undefined, nowNs: () => number): Run {
   const nodes = ['n1', 'n2'].map((name) => ({ name }));
-  return { cluster: { nodes }, clock: { ...realClock(), now: nowNs }, system: { status: async ({ name }: { readonly name: string }) => statusOf(name) } } as unknown as Run;
+  return {
+    cluster: { nodes },
+    clock: { ...realClock(), now: nowNs },
+    system: { status: async ({ name }: { readonly name: string }) => statusOf(name) },
+  } as unknown as Run;
 }
 
 describe('the monitor', () => {
@@ -16,7 +20,10 @@ describe('the monitor', () => {
     const moved: Record<string, number | undefined> = { n1: 0, n2: 0 };
     let ms = 0;
     const notes: ClocksNote[] = [];
-    const run = runOf((name) => (moved[name] === undefined ? undefined : { wallMs: wallClock().getTime() + moved[name] }), () => ms * 1e6);
+    const run = runOf(
+      (name) => (moved[name] === undefined ? undefined : { wallMs: wallClock().getTime() + moved[name] }),
+      () => ms * 1e6,
+    );
     const monitor = new Monitor(run, { leader: () => undefined, clocks: (note) => notes.push(note) });
     const poll = async (): Promise<number> => {
       ms += 200;
@@ -38,7 +45,13 @@ describe('the monitor', () => {
 
   it('notes leaders and no clocks if it is not asked to', async () => {
     const leaders: LeaderNote[] = [];
-    const monitor = new Monitor(runOf(() => ({ leader: 'n2', term: '1.2', wallMs: 5 }), () => 0), { leader: (note) => leaders.push(note) });
+    const monitor = new Monitor(
+      runOf(
+        () => ({ leader: 'n2', term: '1.2', wallMs: 5 }),
+        () => 0,
+      ),
+      { leader: (note) => leaders.push(note) },
+    );
     await monitor.poll();
     await monitor.poll();
     expect(leaders).toEqual([{ node: 'n2', term: '1.2' }]);
@@ -46,7 +59,10 @@ describe('the monitor', () => {
 
   it('has the node read the clock of a program whose status has none, if it can', async () => {
     const notes: ClocksNote[] = [];
-    const run = runOf(() => ({ role: 'follower' }), () => 0);
+    const run = runOf(
+      () => ({ role: 'follower' }),
+      () => 0,
+    );
     Object.assign(run.cluster.nodes[0] ?? {}, { programWallMs: async () => wallClock().getTime() + 60_000 });
     await new Monitor(run, { leader: () => undefined, clocks: (note) => notes.push(note) }).poll();
     expect(Object.keys(notes[0] ?? {})).toEqual(['n1']);
@@ -56,19 +72,36 @@ describe('the monitor', () => {
   it('numbers leaders that tell no term, also while one that was deposed has not heard of it', async () => {
     const leaders: LeaderNote[] = [];
     let leading: readonly string[] = ['n1'];
-    const monitor = new Monitor(runOf((name) => ({ leader: leading.includes(name) ? name : 'n3' }), () => 0), { leader: (note) => leaders.push(note) });
+    const monitor = new Monitor(
+      runOf(
+        (name) => ({ leader: leading.includes(name) ? name : 'n3' }),
+        () => 0,
+      ),
+      { leader: (note) => leaders.push(note) },
+    );
     for (leading of [['n1'], ['n1'], ['n1', 'n2'], ['n2'], ['n1']]) await monitor.poll();
-    expect(leaders).toEqual([{ node: 'n1', term: '1' }, { node: 'n2', term: '2' }, { node: 'n1', term: '3' }]);
+    expect(leaders).toEqual([
+      { node: 'n1', term: '1' },
+      { node: 'n2', term: '2' },
+      { node: 'n1', term: '3' },
+    ]);
   });
 
   it('counts leaders by primaries as long as no status tells of one', async () => {
     const leaders: LeaderNote[] = [];
     let [leading, status]: [readonly string[], NodeStatus] = [['n1'], { role: 'follower' }];
-    const run = runOf(() => status, () => 0);
+    const run = runOf(
+      () => status,
+      () => 0,
+    );
     Object.assign(run.system, { primaries: async () => leading });
     const monitor = new Monitor(run, { leader: (note) => leaders.push(note) });
     for (leading of [['n1'], [], ['n1'], ['n9', 'n2', 'n1'], ['n1']]) await monitor.poll();
-    expect(leaders).toEqual([{ node: 'n1', term: '1' }, { node: 'n2', term: '2' }, { node: 'n1', term: '3' }]);
+    expect(leaders).toEqual([
+      { node: 'n1', term: '1' },
+      { node: 'n2', term: '2' },
+      { node: 'n1', term: '3' },
+    ]);
     for (const term of ['1.5', '1.6']) {
       status = { leader: 'n1', term };
       await monitor.poll();
@@ -77,7 +110,10 @@ describe('the monitor', () => {
   });
 
   it('tells of nodes that run and give their status too late, whether they heed the signal or not', async () => {
-    const run = runOf(() => undefined, () => 0);
+    const run = runOf(
+      () => undefined,
+      () => 0,
+    );
     const states: Record<string, string> = { n1: 'running', n2: 'paused' };
     for (const node of run.cluster.nodes) Object.assign(node, { state: async () => states[node.name] });
     Object.assign(run.system, { name: 'mydb', statusMs: 20, status: () => new Promise(() => undefined) });
@@ -90,7 +126,13 @@ describe('the monitor', () => {
 
   it('works with systems whose status has no clock', async () => {
     const notes: ClocksNote[] = [];
-    const monitor = new Monitor(runOf(() => ({ role: 'follower' }), () => 0), { leader: () => undefined, clocks: (note) => notes.push(note) });
+    const monitor = new Monitor(
+      runOf(
+        () => ({ role: 'follower' }),
+        () => 0,
+      ),
+      { leader: () => undefined, clocks: (note) => notes.push(note) },
+    );
     await monitor.poll();
     expect(notes).toEqual([]);
   });

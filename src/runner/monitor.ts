@@ -36,7 +36,10 @@ export interface MonitorNotes {
   state?(fingerprint: number): void;
 }
 
-/** Watches who leads and what the nodes' clocks show, from outside, and gathers the counters of the nodes. Never used for a verdict on safety. */
+/**
+ * Watches who leads and what the nodes' clocks show, from outside, and gathers the counters of the nodes. Never used
+ * for a verdict on safety.
+ */
 export class Monitor implements AsyncDisposable {
   readonly #run: Run;
   readonly #notes: MonitorNotes;
@@ -158,9 +161,14 @@ export class Monitor implements AsyncDisposable {
     }
   }
 
-  /** A leader is a node that says so of itself; of several (an old one that was cut off, say) the one with the newest term. */
+  /**
+   * A leader is a node that says so of itself; of several (an old one that was cut off, say) the one with the newest
+   * term.
+   */
   #noteLeader(): void {
-    const leaders = [...this.#latest].flatMap(([node, { leader, term = this.#claims.get(node) }]) => (leader === node && term !== undefined ? [{ node, term }] : []));
+    const leaders = [...this.#latest].flatMap(([node, { leader, term = this.#claims.get(node) }]) =>
+      leader === node && term !== undefined ? [{ node, term }] : [],
+    );
     const newest = leaders.sort((a, b) => compareTerms(b.term, a.term))[0];
     if (newest === undefined || newest.term === this.#term) return;
     const isKnown = newest.node === this.#primary;
@@ -184,6 +192,7 @@ export class Monitor implements AsyncDisposable {
   }
 
   #noteClocks(offsets: ClocksNote): void {
-    if (this.#notes.clocks !== undefined && this.#clockNotes.due(offsets, this.#run.clock.now())) this.#notes.clocks(offsets);
+    if (this.#notes.clocks !== undefined && this.#clockNotes.due(offsets, this.#run.clock.now()))
+      this.#notes.clocks(offsets);
   }
 }

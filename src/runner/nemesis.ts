@@ -35,7 +35,10 @@ export interface Nemesis {
   readonly name: string;
   readonly description: string;
   readonly needs: readonly Capability[];
-  /** Kinds of fault it chooses from, with what each does. Its generator keeps to those in `run.paces[name].kinds`, if there are any: nobody else sees to it. */
+  /**
+   * Kinds of fault it chooses from, with what each does. Its generator keeps to those in `run.paces[name].kinds`, if
+   * there are any: nobody else sees to it.
+   */
   readonly kinds: Readonly<Record<string, string>>;
   /** What single kinds need besides: they are left out where it cannot be had. */
   readonly kindNeeds?: Readonly<Record<string, readonly Capability[]>>;
@@ -48,14 +51,20 @@ export interface Nemesis {
 export interface RunningNemesis {
   /** Its schedule for the load phase: alternating start and stop at a pace of its own, chosen from the seed alone. */
   generator(random: Random): Generator;
-  /** Does it. The result is the completion's value: FaultValue for start, FaultEnd for stop. A throw is recorded and the run goes on. */
+  /**
+   * Does it. The result is the completion's value: FaultValue for start, FaultEnd for stop. A throw is recorded and the
+   * run goes on.
+   */
   invoke(call: NemesisCall, signal: AbortSignal): Promise<FaultValue | FaultEnd>;
   /** Ends what is still in force, verified; idempotent. Returns the ends of the faults that it ended, if any. */
   heal(signal: AbortSignal): Promise<readonly FaultEnd[]>;
 }
 
 /** The kinds of a nemesis that so many nodes are enough for. */
-export function kindsOn(nodes: number, { kinds, kindNodes = {} }: Pick<Nemesis, 'kinds' | 'kindNodes'>): readonly string[] {
+export function kindsOn(
+  nodes: number,
+  { kinds, kindNodes = {} }: Pick<Nemesis, 'kinds' | 'kindNodes'>,
+): readonly string[] {
   return Object.keys(kinds).filter((kind) => (kindNodes[kind] ?? 1) <= nodes);
 }
 

@@ -1,6 +1,9 @@
 import type { Op } from '../history/op.js';
 
-/** The phases of a run, in order (`core` only where it was asked for); each begins with an event of process `runner`, f `phase`. */
+/**
+ * The phases of a run, in order (`core` only where it was asked for); each begins with an event of process `runner`, f
+ * `phase`.
+ */
 export const PHASES = ['provision', 'load', 'heal', 'core', 'final', 'done'] as const;
 export type Phase = (typeof PHASES)[number];
 

@@ -6,8 +6,8 @@ import type { Clock } from '../time/clock.js';
 export type Unrecorded = Omit<Op, 'index' | 'time'>;
 
 /**
- * Gives events their index and time, in one place for everyone who has something to record (the interpreter, the monitor,
- * the phases of the run), so that index order is real-time order, and hands them on at once.
+ * Gives events their index and time, in one place for everyone who has something to record (the interpreter, the
+ * monitor, the phases of the run), so that index order is real-time order, and hands them on at once.
  */
 export class Recorder {
   readonly #clock: Clock;

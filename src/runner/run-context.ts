@@ -4,7 +4,10 @@ import type { Random } from '../random/random.js';
 import type { Clock } from '../time/clock.js';
 import type { System } from './system.js';
 
-/** How a nemesis departs from its usual pace: factors of the quiet between two faults and of their length, and the kinds that it keeps to (all, if left out). */
+/**
+ * How a nemesis departs from its usual pace: factors of the quiet between two faults and of their length, and the kinds
+ * that it keeps to (all, if left out).
+ */
 export interface Pacing {
   readonly quiet: number;
   readonly length: number;

@@ -7,7 +7,10 @@ import type { Run } from './run-context.js';
 /** So long it has, after the deadline, to say what was wrong, milliseconds. */
 const LAST_WORD_MS = 500;
 
-/** Installs and starts the system on every node, and waits until each answers. Throws FaultlineError `node-start` that names the node and quotes its log. */
+/**
+ * Installs and starts the system on every node, and waits until each answers. Throws FaultlineError `node-start` that
+ * names the node and quotes its log.
+ */
 export async function startNodes(run: Run, signal: AbortSignal): Promise<void> {
   await Promise.all(run.cluster.nodes.map((node) => startNode(node, run, signal)));
 }
@@ -20,7 +23,12 @@ export async function setUp(run: Run, signal: AbortSignal): Promise<void> {
   } catch (error) {
     signal.throwIfAborted();
     if (error instanceof FaultlineError && error.exitCode === EXIT.usage) throw error;
-    throw new FaultlineError('setup', `the client of ${name}: setup failed: ${messageOf(error)}`, { cause: error, hint: 'It is called as soon as every node is ready. If the database was still starting, define ready: it has to throw until the database serves what setup asks for.' });
+    throw new FaultlineError('setup', `the client of ${name}: setup failed: ${messageOf(error)}`, {
+      cause: error,
+      hint:
+        'It is called as soon as every node is ready. If the database was still starting, define ready: ' +
+        'it has to throw until the database serves what setup asks for.',
+    });
   }
 }
 
@@ -73,14 +81,22 @@ async function silence(node: Node, run: Run, cause: unknown): Promise<FaultlineE
 /** Rejects when the node's program has ended by itself. */
 async function deathOf(node: Node, run: Run, signal: AbortSignal): Promise<never> {
   for (;;) {
-    if (run.cluster.unexpectedExits().some(({ node: name }) => name === node.name)) throw new FaultlineError('node-died', `${node.name} has ended`);
+    if (run.cluster.unexpectedExits().some(({ node: name }) => name === node.name))
+      throw new FaultlineError('node-died', `${node.name} has ended`);
     // Whoever waits for an answer knows more about why there is none: it has the first word.
     await run.clock.sleep(50, signal).catch(() => run.clock.sleep(LAST_WORD_MS).then(() => signal.throwIfAborted()));
   }
 }
 
-/** Starts every program that is not running, at the end of the faults, and waits until each answers. With `mayEnd` a program may end again by itself. Returns what could not be started, in words. */
-export async function reviveNodes(run: Run, signal: AbortSignal, options: { readonly mayEnd?: boolean } = {}): Promise<readonly string[]> {
+/**
+ * Starts every program that is not running, at the end of the faults, and waits until each answers. With `mayEnd` a
+ * program may end again by itself. Returns what could not be started, in words.
+ */
+export async function reviveNodes(
+  run: Run,
+  signal: AbortSignal,
+  options: { readonly mayEnd?: boolean } = {},
+): Promise<readonly string[]> {
   const failures = await Promise.all(
     run.cluster.nodes.map(async (node) => {
       let inTime = signal;
@@ -102,5 +118,9 @@ export async function reviveNodes(run: Run, signal: AbortSignal, options: { read
 }
 
 function indent(text: string): string {
-  return text.trimEnd().split('\n').map((line) => `    ${line}`).join('\n');
+  return text
+    .trimEnd()
+    .split('\n')
+    .map((line) => `    ${line}`)
+    .join('\n');
 }

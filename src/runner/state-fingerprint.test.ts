@@ -3,7 +3,13 @@ import { describe, expect, it } from 'vitest';
 import { fingerprintOf } from './state-fingerprint.js';
 import type { NodeStatus } from './system.js';
 
-const status = fc.record({ role: fc.constantFrom('leader', 'follower', 'candidate'), leader: fc.option(fc.constantFrom('n1', 'n2'), { nil: undefined }), term: fc.constantFrom('1.1', '2.1', '3.2'), gauges: fc.record({ committed: fc.nat(5), applied: fc.nat(5) }) })
+const status = fc
+  .record({
+    role: fc.constantFrom('leader', 'follower', 'candidate'),
+    leader: fc.option(fc.constantFrom('n1', 'n2'), { nil: undefined }),
+    term: fc.constantFrom('1.1', '2.1', '3.2'),
+    gauges: fc.record({ committed: fc.nat(5), applied: fc.nat(5) }),
+  })
   .map(({ leader, ...rest }): NodeStatus => ({ ...rest, ...(leader === undefined ? {} : { leader }) }));
 const statuses = fc.array(fc.option(status, { nil: undefined }), { minLength: 1, maxLength: 5 });
 
@@ -13,20 +19,36 @@ function node(role: string, committed: number, more: Partial<NodeStatus> = {}): 
 
 describe('the fingerprint of a cluster', () => {
   it('does not depend on who is who', () => {
-    fc.assert(fc.property(statuses.chain((all) => fc.tuple(fc.constant(all), fc.shuffledSubarray(all, { minLength: all.length }))), ([all, others]) => {
-      expect(fingerprintOf(others)).toBe(fingerprintOf(all));
-    }));
+    fc.assert(
+      fc.property(
+        statuses.chain((all) => fc.tuple(fc.constant(all), fc.shuffledSubarray(all, { minLength: all.length }))),
+        ([all, others]) => {
+          expect(fingerprintOf(others)).toBe(fingerprintOf(all));
+        },
+      ),
+    );
   });
 
   it('does not depend on how far all of them are, only on who is ahead', () => {
-    fc.assert(fc.property(statuses, fc.nat(100), fc.integer({ min: 1, max: 4 }), (all, more, times) => {
-      const later = all.map((each) => each && { ...each, gauges: Object.fromEntries(Object.entries(each.gauges ?? {}).map(([name, value]) => [name, value * times + more])) });
-      expect(fingerprintOf(later)).toBe(fingerprintOf(all));
-    }));
+    fc.assert(
+      fc.property(statuses, fc.nat(100), fc.integer({ min: 1, max: 4 }), (all, more, times) => {
+        const later = all.map(
+          (each) =>
+            each && {
+              ...each,
+              gauges: Object.fromEntries(
+                Object.entries(each.gauges ?? {}).map(([name, value]) => [name, value * times + more]),
+              ),
+            },
+        );
+        expect(fingerprintOf(later)).toBe(fingerprintOf(all));
+      }),
+    );
   });
 
   it('ranks terms by their numbers', () => {
-    const cluster = (older: string, newer: string) => fingerprintOf([node('leader', 5, { term: newer }), node('follower', 5, { term: older })]);
+    const cluster = (older: string, newer: string) =>
+      fingerprintOf([node('leader', 5, { term: newer }), node('follower', 5, { term: older })]);
     expect(cluster('9.1', '10.1')).toBe(cluster('1.1', '2.1'));
     expect(cluster('9.2', '9.10')).toBe(cluster('1.1', '2.1'));
     expect(cluster('2.1', '1.1')).not.toBe(cluster('1.1', '2.1'));

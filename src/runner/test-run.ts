@@ -1,6 +1,15 @@
 import type { Cluster, ClusterProvider, ProvisionRequest } from '../control/cluster.js';
 import { FaultlineError, messageOf } from '../errors.js';
-import { any, clients, onNemesis, onThreads, stagger, timeLimit, type Generator, type ThreadId } from '../generator/index.js';
+import {
+  any,
+  clients,
+  onNemesis,
+  onThreads,
+  stagger,
+  timeLimit,
+  type Generator,
+  type ThreadId,
+} from '../generator/index.js';
 import { withBreathers } from './breather.js';
 import { inTurn, stopsPrograms } from './turns.js';
 import { CorePhase, drawCore, type CorePlan } from './core-phase.js';
@@ -16,7 +25,14 @@ import { slowStartMs } from './limits.js';
 import { LinkUse } from './link-use.js';
 import { Monitor } from './monitor.js';
 import { aiming, atMoment } from './moments.js';
-import { needsOf, type FaultEnd, type FaultValue, type Nemesis, type NemesisCall, type RunningNemesis } from './nemesis.js';
+import {
+  needsOf,
+  type FaultEnd,
+  type FaultValue,
+  type Nemesis,
+  type NemesisCall,
+  type RunningNemesis,
+} from './nemesis.js';
 import type { Phase } from './phases.js';
 import type { StoredPlan as TestPlan } from '../store/schema.js';
 import { Recorder } from './recorder.js';
@@ -56,13 +72,20 @@ export interface TestSinks {
 
 /** What a run leaves besides its history. */
 export interface TestOutcome {
-  readonly nodes: readonly { readonly name: string; readonly status?: NodeStatus; readonly unexpectedExits: readonly string[] }[];
+  readonly nodes: readonly {
+    readonly name: string;
+    readonly status?: NodeStatus;
+    readonly unexpectedExits: readonly string[];
+  }[];
   /** What the nodes counted, in all their lives together. */
   readonly exercised?: Readonly<Record<string, number>>;
   /** What went wrong around the run without ending it: a node that could not be started again, a failed teardown. */
   readonly troubles: readonly string[];
   readonly interrupted: boolean;
-  /** What the controller's wall clock showed when the run's time was zero, milliseconds since 1970: by it the nodes' logs are put beside the history. */
+  /**
+   * What the controller's wall clock showed when the run's time was zero, milliseconds since 1970: by it the nodes'
+   * logs are put beside the history.
+   */
   readonly zeroWallMs?: number;
 }
 
@@ -74,10 +97,15 @@ const SETTLED_MS = 5000;
 
 /**
  * Carries out a plan: provision, start, load under faults, heal, final phase, collect, tear down. Whatever happens, the
- * cluster is removed and the history is as far as it went. Throws what made the run impossible (FaultlineError: a node that does
- * not start, a port in use, a disk that is full); an aborted signal ends the run early and in order.
+ * cluster is removed and the history is as far as it went. Throws what made the run impossible (FaultlineError: a node
+ * that does not start, a port in use, a disk that is full); an aborted signal ends the run early and in order.
  */
-export async function runTest(plan: TestPlan, parts: TestParts, sinks: TestSinks, signal: AbortSignal): Promise<TestOutcome> {
+export async function runTest(
+  plan: TestPlan,
+  parts: TestParts,
+  sinks: TestSinks,
+  signal: AbortSignal,
+): Promise<TestOutcome> {
   const clock = parts.provider.virtual?.clock() ?? realClock();
   const random = Random.fromSeed(plan.seed);
   sinks.phase('provision');
@@ -116,15 +144,29 @@ export async function runTest(plan: TestPlan, parts: TestParts, sinks: TestSinks
 }
 
 /** The programs and the world of a run in virtual time. */
-function simulationOf(plan: TestPlan, { provider, system, systemOptions }: TestParts, sinks: TestSinks): Pick<ProvisionRequest, 'simulation'> {
+function simulationOf(
+  plan: TestPlan,
+  { provider, system, systemOptions }: TestParts,
+  sinks: TestSinks,
+): Pick<ProvisionRequest, 'simulation'> {
   if (provider.virtual === undefined || system.simulate === undefined) return {};
   const clockErrorRate = system.simulate.clockErrorRate(systemOptions);
-  return { simulation: { programs: system.simulate, clockErrorRate, setting: plan.world, ...(sinks.trace === undefined ? {} : { trace: (event) => sinks.trace?.(event) }), ...(sinks.nodeLog === undefined ? {} : { log: (node, text) => sinks.nodeLog?.(node, text) }) } };
+  return {
+    simulation: {
+      programs: system.simulate,
+      clockErrorRate,
+      setting: plan.world,
+      ...(sinks.trace === undefined ? {} : { trace: (event) => sinks.trace?.(event) }),
+      ...(sinks.nodeLog === undefined ? {} : { log: (node, text) => sinks.nodeLog?.(node, text) }),
+    },
+  };
 }
 
 async function dispose(run: Run): Promise<string | undefined> {
   const { cluster, system } = run;
-  await system.client.teardown?.(run).catch((error: unknown) => run.log(`the client of ${system.name}: teardown failed: ${messageOf(error)}`));
+  await system.client
+    .teardown?.(run)
+    .catch((error: unknown) => run.log(`the client of ${system.name}: teardown failed: ${messageOf(error)}`));
   try {
     await cluster[Symbol.asyncDispose]();
     return undefined;
@@ -133,7 +175,14 @@ async function dispose(run: Run): Promise<string | undefined> {
   }
 }
 
-function runOf(plan: TestPlan, parts: TestParts, sinks: TestSinks, cluster: Cluster, clock: Clock, random: Random): Run {
+function runOf(
+  plan: TestPlan,
+  parts: TestParts,
+  sinks: TestSinks,
+  cluster: Cluster,
+  clock: Clock,
+  random: Random,
+): Run {
   const log = (message: string): void => sinks.log(message);
   return { ...plannedPart(plan, parts), id: sinks.runId, random: random.fork('run'), clock, cluster, log };
 }
@@ -157,7 +206,9 @@ export function plannedPart(plan: TestPlan, parts: TestParts): PlannedPart {
 
 /** The error that ended the run, with its remedy, if it was not a person who did. */
 function crashIn({ reason }: AbortSignal): readonly string[] {
-  return reason instanceof FaultlineError ? [`It was ended by an error: ${reason.message}${reason.hint === undefined ? '' : `. ${reason.hint}`}`] : [];
+  return reason instanceof FaultlineError
+    ? [`It was ended by an error: ${reason.message}${reason.hint === undefined ? '' : `. ${reason.hint}`}`]
+    : [];
 }
 
 /** Whether the end of a fault, as its nemesis tells it, leaves nothing that is known to be left. */
@@ -192,7 +243,11 @@ class TestRun {
     this.#recorder = new Recorder(run.clock, (op) => this.#record(op));
     const note = (f: string) => (value: unknown) => void this.#recorder.note('monitor', f, value);
     const setsClocks = parts.nemeses.some(({ needs }) => needs.includes('clock'));
-    this.#monitor = new Monitor(run, { leader: note('leader'), ...(setsClocks ? { clocks: note('clocks') } : {}), ...(sinks.state === undefined ? {} : { state: (fingerprint: number) => sinks.state?.(fingerprint) }) });
+    this.#monitor = new Monitor(run, {
+      leader: note('leader'),
+      ...(setsClocks ? { clocks: note('clocks') } : {}),
+      ...(sinks.state === undefined ? {} : { state: (fingerprint: number) => sinks.state?.(fingerprint) }),
+    });
     this.#nemeses = new Map(parts.nemeses.map((nemesis) => [nemesis.name, nemesis.create(run)]));
   }
 
@@ -208,7 +263,11 @@ class TestRun {
       await this.#interpret(this.#load());
       this.#begin('heal');
       await this.#heal();
-      if ((this.plan.script?.core === undefined ? this.plan.core === true : this.plan.script.core !== null) && this.#goesOn) await this.#core();
+      if (
+        (this.plan.script?.core === undefined ? this.plan.core === true : this.plan.script.core !== null) &&
+        this.#goesOn
+      )
+        await this.#core();
       if (this.#goesOn) {
         this.#begin('final');
         await this.#interpret(clients(this.#bounded(this.#final())));
@@ -222,7 +281,9 @@ class TestRun {
     }
     const slow = this.#monitor.slow();
     if (slow !== undefined) this.#trouble(slow);
-    if (this.#failFast.found === undefined) for (const words of this.#failFast.unfollowed) this.#trouble(`--fail-fast did not follow everything: ${words}; the final check judged it all the same`);
+    if (this.#failFast.found === undefined)
+      for (const words of this.#failFast.unfollowed)
+        this.#trouble(`--fail-fast did not follow everything: ${words}; the final check judged it all the same`);
     return this.#outcome();
   }
 
@@ -258,26 +319,37 @@ class TestRun {
     return timeLimit(this.plan.livenessBoundMs + this.plan.callTimeoutMs, generator);
   }
 
-  /** A quorum has to make progress by itself: its clients work, while what is outside stays broken. Then that is mended too. */
+  /**
+   * A quorum has to make progress by itself: its clients work, while what is outside stays broken. Then that is mended
+   * too.
+   */
   async #core(): Promise<void> {
     const { run } = this;
     const leader = [...this.#monitor.latest()].find(([name, status]) => status.leader === name)?.[0];
     const scripted = this.plan.script?.core ?? undefined;
-    const plan = scripted === undefined ? drawCore(run, run.random.fork('core'), leader) : { core: scripted.core, ailments: scripted.ailments as CorePlan['ailments'] };
+    const plan =
+      scripted === undefined
+        ? drawCore(run, run.random.fork('core'), leader)
+        : { core: scripted.core, ailments: scripted.ailments as CorePlan['ailments'] };
     if (plan === undefined || !(await this.#settled())) return;
     const phase = new CorePhase(run, plan);
     this.#begin('core');
     this.#recorder.note('runner', 'core', plan);
     try {
       await phase.begin();
-      const inCore = (thread: ThreadId): boolean => typeof thread === 'number' && plan.core.includes(this.#nodeOf(thread).name);
-      const work = scripted === undefined ? this.parts.workload.final(run, [...this.#keys].slice(-2), 1) : timedOps(scripted.ops, run.clock.now());
+      const inCore = (thread: ThreadId): boolean =>
+        typeof thread === 'number' && plan.core.includes(this.#nodeOf(thread).name);
+      const work =
+        scripted === undefined
+          ? this.parts.workload.final(run, [...this.#keys].slice(-2), 1)
+          : timedOps(scripted.ops, run.clock.now());
       await this.#interpret(onThreads(inCore, this.#bounded(work)));
     } finally {
       await phase.end();
     }
     this.#begin('heal');
-    for (const failure of await reviveNodes(run, this.signal)) this.#trouble(`not up after the quorum was alone: ${failure}`);
+    for (const failure of await reviveNodes(run, this.signal))
+      this.#trouble(`not up after the quorum was alone: ${failure}`);
   }
 
   /** Whether everybody knows who belongs to the cluster. */
@@ -328,15 +400,24 @@ class TestRun {
     const { timeMs, script } = this.plan;
     const startNs = this.run.clock.now();
     const scripted = script?.faults;
-    const faults = [...this.#nemeses].map(([name, nemesis]) => (scripted === undefined ? this.#spaced(name, onNemesis(name, nemesis.generator(this.run.random.fork(`nemesis ${name}`))), startNs) : timedFaults(name, scripted, startNs)));
-    return timeLimit(timeMs, any(clients(script?.load === undefined ? this.#work() : timedOps(script.load, startNs)), ...faults));
+    const faults = [...this.#nemeses].map(([name, nemesis]) =>
+      scripted === undefined
+        ? this.#spaced(name, onNemesis(name, nemesis.generator(this.run.random.fork(`nemesis ${name}`))), startNs)
+        : timedFaults(name, scripted, startNs),
+    );
+    return timeLimit(
+      timeMs,
+      any(clients(script?.load === undefined ? this.#work() : timedOps(script.load, startNs)), ...faults),
+    );
   }
 
   /** The faults of a nemesis, with time between them to see what the service makes of them. */
   #spaced(name: string, faults: Generator, startNs: number): Generator {
     const { timeMs, livenessBoundMs: patienceMs } = this.plan;
     const stopping = this.parts.nemeses.filter(stopsPrograms).map((nemesis) => nemesis.name);
-    return this.run.cluster.nodes.length === 1 && stopping.includes(name) ? inTurn(name, faults, { names: stopping, timeMs, patienceMs, startNs }) : withBreathers(faults, patienceMs, startNs);
+    return this.run.cluster.nodes.length === 1 && stopping.includes(name)
+      ? inTurn(name, faults, { names: stopping, timeMs, patienceMs, startNs })
+      : withBreathers(faults, patienceMs, startNs);
   }
 
   #work(): Generator {
@@ -347,7 +428,9 @@ class TestRun {
 
   #final(): Generator {
     const final = this.plan.script?.final;
-    return final === undefined ? this.parts.workload.final(this.run, [...this.#keys]) : timedOps(final, this.run.clock.now());
+    return final === undefined
+      ? this.parts.workload.final(this.run, [...this.#keys])
+      : timedOps(final, this.run.clock.now());
   }
 
   async #interpret(generator: Generator): Promise<void> {
@@ -356,8 +439,15 @@ class TestRun {
       generator,
       threads: plan.concurrency,
       ...(this.#processes === undefined ? {} : { processes: this.#processes }),
-      nemeses: new Map([...this.#nemeses].map(([name, nemesis]) => [name, (call, signal) => this.#invoke(name, nemesis, { f: call.f === 'start' ? 'start' : 'stop', value: call.value }, signal)])),
-      openClient: ({ thread, process }, signal) => parts.system.client.open({ thread, process, node: this.#nodeOf(thread) }, run, signal),
+      nemeses: new Map(
+        [...this.#nemeses].map(([name, nemesis]) => [
+          name,
+          (call, signal) =>
+            this.#invoke(name, nemesis, { f: call.f === 'start' ? 'start' : 'stop', value: call.value }, signal),
+        ]),
+      ),
+      openClient: ({ thread, process }, signal) =>
+        parts.system.client.open({ thread, process, node: this.#nodeOf(thread) }, run, signal),
       clientName: `the client of ${parts.system.name}`,
       nodeOf: (thread) => this.#nodeOf(thread).name,
       clock: run.clock,
@@ -366,18 +456,34 @@ class TestRun {
       callTimeoutMs: plan.callTimeoutMs,
       nemesisTimeoutMs: CALL_MS + this.#slowStartsMs,
       openTimeoutMs: plan.callTimeoutMs + (parts.system.client.startMs?.(run) ?? 0),
-      signal: AbortSignal.any([this.signal, this.#proven.signal, ...(run.cluster.lost === undefined ? [] : [run.cluster.lost])]),
+      signal: AbortSignal.any([
+        this.signal,
+        this.#proven.signal,
+        ...(run.cluster.lost === undefined ? [] : [run.cluster.lost]),
+      ]),
     });
     this.#processes = stats.processes;
     run.cluster.lost?.throwIfAborted();
   }
 
-  #invoke(name: string, nemesis: RunningNemesis, call: NemesisCall, signal: AbortSignal): Promise<FaultValue | FaultEnd> {
+  #invoke(
+    name: string,
+    nemesis: RunningNemesis,
+    call: NemesisCall,
+    signal: AbortSignal,
+  ): Promise<FaultValue | FaultEnd> {
     const share = this.plan.script?.faults === undefined ? (this.plan.paces?.[name]?.aimed ?? 0) : 0;
     if (share === 0) return nemesis.invoke(call, signal);
     const number = this.#calls.get(name) ?? 0;
     this.#calls.set(name, number + 1);
-    return atMoment(this.run, nemesis, call, aiming(share, this.parts.nemeses.find((each) => each.name === name)?.needs ?? []), this.run.random.fork(`moment ${name} ${number}`), signal);
+    return atMoment(
+      this.run,
+      nemesis,
+      call,
+      aiming(share, this.parts.nemeses.find((each) => each.name === name)?.needs ?? []),
+      this.run.random.fork(`moment ${name} ${number}`),
+      signal,
+    );
   }
 
   /** Clients are pinned to nodes round about, so that every node, on whichever side of a cut, has some. */
@@ -388,14 +494,18 @@ class TestRun {
     return node;
   }
 
-  /** Ends every fault and makes sure that every node is up: each nemesis what it did, then the links, then whatever is still down. */
+  /**
+   * Ends every fault and makes sure that every node is up: each nemesis what it did, then the links, then whatever is
+   * still down.
+   */
   async #heal(): Promise<void> {
     await Promise.all([...this.#nemeses].map(([name, nemesis]) => this.#healOne(name, nemesis)));
     this.run.cluster.lost?.throwIfAborted();
     await this.run.cluster.net.heal();
     // An interrupted run must be left quickly; its nodes are removed anyway.
     if (this.signal.aborted) return;
-    const unhealed = (): readonly [string, RunningNemesis][] => [...this.#nemeses].filter(([name]) => this.#inForce.has(`nemesis/${name}`));
+    const unhealed = (): readonly [string, RunningNemesis][] =>
+      [...this.#nemeses].filter(([name]) => this.#inForce.has(`nemesis/${name}`));
     const open = unhealed();
     let failures = await reviveNodes(this.run, this.signal, { mayEnd: open.length > 0 });
     if (open.length > 0) {
@@ -416,7 +526,14 @@ class TestRun {
       const ends = await nemesis.heal(this.run.clock.within(this.signal.aborted ? 1000 : HEAL_MS + this.#slowStartsMs));
       if (open) this.#recorder.record({ process, type: 'info', f: 'stop', value: ends.at(-1) ?? null });
     } catch (error) {
-      if (open) this.#recorder.record({ process, type: 'info', f: 'stop', value: null, error: { code: 'heal-failed', message: messageOf(error) } });
+      if (open)
+        this.#recorder.record({
+          process,
+          type: 'info',
+          f: 'stop',
+          value: null,
+          error: { code: 'heal-failed', message: messageOf(error) },
+        });
       this.#troubles.push(`nemesis ${name} could not heal: ${messageOf(error)}`);
     }
   }
@@ -426,9 +543,17 @@ class TestRun {
     const exits = this.run.cluster.unexpectedExits();
     const nodes = this.run.cluster.nodes.map(({ name }) => {
       const status = statuses.get(name);
-      const unexpectedExits = exits.filter(({ node }) => node === name).map(({ code, signal, tail }) => `${signal ?? `exit code ${code}`}: ${tail}`);
+      const unexpectedExits = exits
+        .filter(({ node }) => node === name)
+        .map(({ code, signal, tail }) => `${signal ?? `exit code ${code}`}: ${tail}`);
       return { name, ...(status === undefined ? {} : { status }), unexpectedExits };
     });
-    return { nodes, exercised: this.#monitor.exercised(), troubles: [...crashIn(this.signal), ...this.#troubles], interrupted: this.signal.aborted, zeroWallMs: Math.round(this.run.clock.wallMs() - this.run.clock.now() / NS_PER_MS) };
+    return {
+      nodes,
+      exercised: this.#monitor.exercised(),
+      troubles: [...crashIn(this.signal), ...this.#troubles],
+      interrupted: this.signal.aborted,
+      zeroWallMs: Math.round(this.run.clock.wallMs() - this.run.clock.now() / NS_PER_MS),
+    };
   }
 }

@@ -11,10 +11,15 @@ interface Fault {
   readonly to: number;
 }
 
-/** The faults of three nemeses that want to begin one every moment; the service is served again `backS` seconds after the end of each, and never after `deadS`. */
+/**
+ * The faults of three nemeses that want to begin one every moment; the service is served again `backS` seconds after
+ * the end of each, and never after `deadS`.
+ */
 function faultsOf(backS: number, deadS = Infinity): readonly Fault[] {
   const turns = { names: NAMES, timeMs: 30_000, patienceMs: 5000, startNs: 0 };
-  const faults = NAMES.map((name) => inTurn(name, onNemesis(name, stagger(500, flipFlop(repeat({ f: 'start' }), repeat({ f: 'stop' })))), turns));
+  const faults = NAMES.map((name) =>
+    inTurn(name, onNemesis(name, stagger(500, flipFlop(repeat({ f: 'start' }), repeat({ f: 'stop' })))), turns),
+  );
   let backNs = 0;
   const { ops } = simulate(any(clients(stagger(50, repeat({ f: 'read' }))), ...faults), {
     threads: 2,
@@ -27,11 +32,15 @@ function faultsOf(backS: number, deadS = Infinity): readonly Fault[] {
       return { type: f !== 'read' ? 'info' : time > backNs ? 'ok' : 'fail', latencyMs: 1 };
     },
   });
-  const of = (name: string, f: string, type: string): readonly number[] => ops.filter((op) => op.process === `nemesis/${name}` && op.f === f && op.type === type).map(({ time }) => time / S);
-  return NAMES.flatMap((name) => of(name, 'start', 'invoke').map((from, i) => ({ name, from, to: of(name, 'stop', 'info')[i] ?? Infinity }))).sort((a, b) => a.from - b.from);
+  const of = (name: string, f: string, type: string): readonly number[] =>
+    ops.filter((op) => op.process === `nemesis/${name}` && op.f === f && op.type === type).map(({ time }) => time / S);
+  return NAMES.flatMap((name) =>
+    of(name, 'start', 'invoke').map((from, i) => ({ name, from, to: of(name, 'stop', 'info')[i] ?? Infinity })),
+  ).sort((a, b) => a.from - b.from);
 }
 
-const gaps = (faults: readonly Fault[]): readonly number[] => faults.slice(1).map(({ from }, i) => from - (faults[i]?.to ?? Infinity));
+const gaps = (faults: readonly Fault[]): readonly number[] =>
+  faults.slice(1).map(({ from }, i) => from - (faults[i]?.to ?? Infinity));
 
 describe('nemeses that take turns', () => {
   it('have one fault at a time, with time between them, and as many each', () => {
@@ -50,6 +59,8 @@ describe('nemeses that take turns', () => {
   });
 
   it('are those that keep programs from working', () => {
-    expect([['pause'], ['kill', 'disk-damage'], ['clock'], ['links']].map((needs) => stopsPrograms({ needs } as never))).toEqual([true, true, false, false]);
+    expect(
+      [['pause'], ['kill', 'disk-damage'], ['clock'], ['links']].map((needs) => stopsPrograms({ needs } as never)),
+    ).toEqual([true, true, false, false]);
   });
 });

@@ -4,11 +4,16 @@ import { isClientOp, type Op } from '../history/op.js';
 import { NS_PER_MS } from '../time/clock.js';
 import type { Nemesis } from './nemesis.js';
 
-/** Between two faults the service is there for so long; less in runs that are shorter than the usual 30 s. Milliseconds. */
+/**
+ * Between two faults the service is there for so long; less in runs that are shorter than the usual 30 s. Milliseconds.
+ */
 const REST_MS = 1200;
 const USUAL_MS = 30_000;
 const LEAST_REST_MS = 400;
-/** For every fault that a nemesis is ahead of the one with the fewest it lets the others go first for so long, milliseconds. */
+/**
+ * For every fault that a nemesis is ahead of the one with the fewest it lets the others go first for so long,
+ * milliseconds.
+ */
 const COURTESY_MS = 300;
 
 const STOPPING: readonly Capability[] = ['kill', 'pause', 'terminate', 'out-of-memory', 'power-loss'];
@@ -29,8 +34,8 @@ export interface Turns {
 }
 
 /**
- * The faults of a nemesis that stops programs, where there is only one node: one at a time, each when the service has been back for a while. All of them at their own pace would keep the node
- * down, and the run would show nothing.
+ * The faults of a nemesis that stops programs, where there is only one node: one at a time, each when the service has
+ * been back for a while. All of them at their own pace would keep the node down, and the run would show nothing.
  */
 export function inTurn(name: string, faults: Generator, turns: Turns): Generator {
   return new InTurn(name, faults, turns, { begun: new Map(), endedNs: turns.startNs, served: false });
@@ -63,7 +68,10 @@ class InTurn implements Generator {
       const until = this.#fromNs();
       if (until > context.time) return { kind: 'pending', until, rest: this };
     }
-    return { ...next, rest: next.rest === this.faults ? this : new InTurn(this.name, next.rest, this.turns, this.state) };
+    return {
+      ...next,
+      rest: next.rest === this.faults ? this : new InTurn(this.name, next.rest, this.turns, this.state),
+    };
   }
 
   update(context: GeneratorContext, event: Op): Generator {
@@ -77,7 +85,9 @@ class InTurn implements Generator {
     const { names, timeMs, patienceMs } = this.turns;
     if (!served) return endedNs + patienceMs * NS_PER_MS;
     const ahead = (begun.get(this.name) ?? 0) - Math.min(...names.map((name) => begun.get(name) ?? 0));
-    return endedNs + (Math.max(LEAST_REST_MS, Math.min(1, timeMs / USUAL_MS) * REST_MS) + ahead * COURTESY_MS) * NS_PER_MS;
+    return (
+      endedNs + (Math.max(LEAST_REST_MS, Math.min(1, timeMs / USUAL_MS) * REST_MS) + ahead * COURTESY_MS) * NS_PER_MS
+    );
   }
 }
 
@@ -86,7 +96,9 @@ function after(state: State, event: Op, names: readonly string[]): State {
   if (event.type === 'ok' && !state.served && isClientOp(event)) return { ...state, served: true };
   const name = names.find((each) => event.process === `nemesis/${each}`);
   if (name === undefined) return state;
-  if (event.f === 'start' && event.type === 'invoke') return { ...state, whose: name, begun: new Map(state.begun).set(name, (state.begun.get(name) ?? 0) + 1) };
-  if (event.f === 'stop' && event.type !== 'invoke' && state.whose === name) return { ...state, whose: undefined, endedNs: event.time, served: false };
+  if (event.f === 'start' && event.type === 'invoke')
+    return { ...state, whose: name, begun: new Map(state.begun).set(name, (state.begun.get(name) ?? 0) + 1) };
+  if (event.f === 'stop' && event.type !== 'invoke' && state.whose === name)
+    return { ...state, whose: undefined, endedNs: event.time, served: false };
   return state;
 }

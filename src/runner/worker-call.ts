@@ -3,12 +3,15 @@ import type { FaultlineError } from '../errors.js';
 /** How long an aborted call has to end by itself before it is given up, milliseconds. */
 export const GRACE_MS = 500;
 
-/** So many calls in a row get the same signal, if it was not aborted. Fewer than the listeners that Node takes for a leak. */
+/**
+ * So many calls in a row get the same signal, if it was not aborted. Fewer than the listeners that Node takes for a
+ * leak.
+ */
 const CALLS_PER_SIGNAL = 8;
 
 /**
- * Gives the calls of one worker their signals. To make a signal costs more than everything else about an operation, and a
- * worker does one call at a time, so that several in a row can share one: it is aborted in the last of them or never.
+ * Gives the calls of one worker their signals. To make a signal costs more than everything else about an operation, and
+ * a worker does one call at a time, so that several in a row can share one: it is aborted in the last of them or never.
  */
 export class SignalSource {
   #controller = new AbortController();
@@ -24,9 +27,9 @@ export class SignalSource {
 }
 
 /**
- * The deadline of something that was asked of a plug-in: its signal is aborted at the deadline, and after a time of grace
- * it counts as abandoned. The interpreter looks at the deadlines of all workers in turn: a timer for each would cost more
- * than the calls.
+ * The deadline of something that was asked of a plug-in: its signal is aborted at the deadline, and after a time of
+ * grace it counts as abandoned. The interpreter looks at the deadlines of all workers in turn: a timer for each would
+ * cost more than the calls.
  */
 export class Deadline {
   readonly #controller: AbortController;

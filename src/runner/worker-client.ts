@@ -18,7 +18,10 @@ export interface ClientWorkerOptions {
 /** Pause after a client could not be opened, doubled each time in a row up to the maximum, milliseconds. */
 const OPEN_PAUSE_MS = 50;
 const MAX_OPEN_PAUSE_MS = 1000;
-/** So many failures at once in a row are normal (a compare-and-set that misses); then each is followed by a pause that doubles. */
+/**
+ * So many failures at once in a row are normal (a compare-and-set that misses); then each is followed by a pause that
+ * doubles.
+ */
 const FREE_FAILURES = 3;
 const FAIL_PAUSE_MS = 1;
 const MAX_FAIL_PAUSE_MS = 50;
@@ -33,7 +36,10 @@ interface Task {
   readonly startedNs: number;
 }
 
-/** Performs operations of one client thread through one client at a time, opened when first needed and closed after an `info`. */
+/**
+ * Performs operations of one client thread through one client at a time, opened when first needed and closed after an
+ * `info`.
+ */
 export class ClientWorker implements Worker {
   readonly #options: ClientWorkerOptions;
   readonly #host: WorkerHost;
@@ -61,8 +67,10 @@ export class ClientWorker implements Worker {
 
   tick(nowNs: number): void {
     const { callTimeoutMs, openTimeoutMs } = this.#options;
-    if (this.#call?.deadline.abandoned(nowNs) === true) this.#settle(this.#call, { type: 'info', error: { code: 'timeout', message: timeoutMessage(callTimeoutMs) } });
-    if (this.#opening?.deadline.abandoned(nowNs) === true) void this.#openFailed(this.#opening, `no client within ${openTimeoutMs} ms`);
+    if (this.#call?.deadline.abandoned(nowNs) === true)
+      this.#settle(this.#call, { type: 'info', error: { code: 'timeout', message: timeoutMessage(callTimeoutMs) } });
+    if (this.#opening?.deadline.abandoned(nowNs) === true)
+      void this.#openFailed(this.#opening, `no client within ${openTimeoutMs} ms`);
   }
 
   stop(reason: FaultlineError): void {
@@ -73,7 +81,11 @@ export class ClientWorker implements Worker {
     if (call === undefined) return;
     this.#call = undefined;
     call.deadline.abort(reason);
-    this.#host.completed(call.op, call.process, { type: 'info', value: call.op.value, error: { code: reason.code, message: reason.message } });
+    this.#host.completed(call.op, call.process, {
+      type: 'info',
+      value: call.op.value,
+      error: { code: reason.code, message: reason.message },
+    });
     this.#host.released(call.op, true);
   }
 
@@ -101,7 +113,10 @@ export class ClientWorker implements Worker {
     );
   }
 
-  /** The system was not reached, so the operation certainly had no effect. The pause keeps a dead node from filling the history. */
+  /**
+   * The system was not reached, so the operation certainly had no effect. The pause keeps a dead node from filling the
+   * history.
+   */
   async #openFailed(opening: Task, message: string): Promise<void> {
     if (this.#opening !== opening) return;
     this.#opening = undefined;
@@ -166,7 +181,12 @@ export class ClientWorker implements Worker {
   #task(op: AssignedDraft, process: ProcessId, timeoutMs: number): Task {
     const startedNs = this.#host.clock.now();
     const reason = (): FaultlineError => new FaultlineError('timeout', timeoutMessage(timeoutMs));
-    return { op, process, startedNs, deadline: new Deadline(this.#signals.next(), startedNs + timeoutMs * 1e6, reason) };
+    return {
+      op,
+      process,
+      startedNs,
+      deadline: new Deadline(this.#signals.next(), startedNs + timeoutMs * 1e6, reason),
+    };
   }
 }
 
@@ -176,7 +196,14 @@ function isMistake(error: unknown): boolean {
 }
 
 function completionOf(op: AssignedDraft, outcome: Outcome): Completion {
-  return outcome.type === 'ok' ? outcome : { type: outcome.type, value: op.value, error: outcome.error, ...(outcome.node === undefined ? {} : { node: outcome.node }) };
+  return outcome.type === 'ok'
+    ? outcome
+    : {
+        type: outcome.type,
+        value: op.value,
+        error: outcome.error,
+        ...(outcome.node === undefined ? {} : { node: outcome.node }),
+      };
 }
 
 function timeoutMessage(ms: number): string {

@@ -6,7 +6,10 @@ import { Deadline, started } from './worker-call.js';
 import { thrownError } from './worker-outcome.js';
 
 /** Does what a nemesis was told; the result is the completion's value. */
-export type NemesisInvoke = (call: { readonly f: string; readonly value: unknown }, signal: AbortSignal) => Promise<unknown>;
+export type NemesisInvoke = (
+  call: { readonly f: string; readonly value: unknown },
+  signal: AbortSignal,
+) => Promise<unknown>;
 
 interface Task {
   readonly op: AssignedDraft;
@@ -30,7 +33,11 @@ export class NemesisWorker implements Worker {
 
   start(op: AssignedDraft, process: ProcessId): void {
     const timeout = (): FaultlineError => new FaultlineError('timeout', `not done within ${this.#timeoutMs} ms`);
-    const task: Task = { op, process, deadline: new Deadline(new AbortController(), this.#host.clock.now() + this.#timeoutMs * 1e6, timeout) };
+    const task: Task = {
+      op,
+      process,
+      deadline: new Deadline(new AbortController(), this.#host.clock.now() + this.#timeoutMs * 1e6, timeout),
+    };
     const { signal } = task.deadline;
     this.#host.invoked(op, process);
     // The host stops everyone if it cannot record.
@@ -48,7 +55,11 @@ export class NemesisWorker implements Worker {
 
   tick(nowNs: number): void {
     const task = this.#task;
-    if (task?.deadline.abandoned(nowNs) === true) this.#settle(task, task.op.value, { code: 'timeout', message: `not done within ${this.#timeoutMs} ms, and it did not stop` });
+    if (task?.deadline.abandoned(nowNs) === true)
+      this.#settle(task, task.op.value, {
+        code: 'timeout',
+        message: `not done within ${this.#timeoutMs} ms, and it did not stop`,
+      });
   }
 
   stop(reason: FaultlineError): void {
@@ -72,6 +83,10 @@ export class NemesisWorker implements Worker {
   }
 
   #complete(task: Task, value: unknown, error: OpError | undefined): void {
-    this.#host.completed(task.op, task.process, error === undefined ? { type: 'info', value } : { type: 'info', value, error });
+    this.#host.completed(
+      task.op,
+      task.process,
+      error === undefined ? { type: 'info', value } : { type: 'info', value, error },
+    );
   }
 }

@@ -5,7 +5,10 @@ import type { Clock } from '../time/clock.js';
 
 /** What a worker does: one operation at a time, for one thread. */
 export interface Worker {
-  /** Begins an operation. Its invocation and completion are recorded through the host, which is told when the thread is free again. */
+  /**
+   * Begins an operation. Its invocation and completion are recorded through the host, which is told when the thread is
+   * free again.
+   */
   start(op: AssignedDraft, process: ProcessId): void;
   /** When by the host's clock its earliest deadline is, ns; Infinity: it has none. */
   readonly dueNs: number;

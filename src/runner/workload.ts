@@ -17,8 +17,9 @@ export interface Workload {
   /** Client operations for the load phase, endless and without gaps: the runner adds the rate and the time limit. */
   generator(run: Run): Generator;
   /**
-   * After healing, over the keys that the load used: every client shows that it can work again, and reads settle what became of everything. The runner bounds its time. `round` tells such
-   * phases of a run apart, for values that must be unique: 0 if left out, 1 and so on for others.
+   * After healing, over the keys that the load used: every client shows that it can work again, and reads settle what
+   * became of everything. The runner bounds its time. `round` tells such phases of a run apart, for values that must be
+   * unique: 0 if left out, 1 and so on for others.
    */
   final(run: Run, keys: readonly Key[], round?: number): Generator;
   /** What judges the history, besides the checkers of every run (statistics, liveness, coverage). */

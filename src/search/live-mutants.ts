@@ -3,7 +3,10 @@ import { scoreOf, type Attempt, type Mutant, type MutantScore, type ScoreOptions
 import { decisiveAnomaly } from './summarize.js';
 
 /** Looks for a mutant on real nodes, run after run. The seconds are those of the clock. */
-export async function liveScore(mutant: Mutant, { seeds, runs, signal, nowMs }: Pick<ScoreOptions, 'seeds' | 'runs' | 'signal' | 'nowMs'>): Promise<MutantScore> {
+export async function liveScore(
+  mutant: Mutant,
+  { seeds, runs, signal, nowMs }: Pick<ScoreOptions, 'seeds' | 'runs' | 'signal' | 'nowMs'>,
+): Promise<MutantScore> {
   const attempts: Attempt[] = [];
   for (const seed of seeds) {
     const startMs = nowMs();
@@ -12,7 +15,8 @@ export async function liveScore(mutant: Mutant, { seeds, runs, signal, nowMs }: 
     while (number < runs && hit === undefined && !signal.aborted) {
       const results = await liveRun(mutant.planOf(seed, number), `mutant-${seed}-${number}`, signal);
       number++;
-      if (results.verdict === 'invalid') hit = { ...decisiveAnomaly(results), ...(results.kind === undefined ? {} : { kind: results.kind }) };
+      if (results.verdict === 'invalid')
+        hit = { ...decisiveAnomaly(results), ...(results.kind === undefined ? {} : { kind: results.kind }) };
     }
     attempts.push({ hit, runs: number, ms: nowMs() - startMs });
   }

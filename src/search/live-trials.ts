@@ -10,7 +10,9 @@ import { partsOf } from './resolve.js';
 import type { PlanSize } from './shrink/shrink.js';
 
 export interface LiveTrialOptions {
-  /** What the failure is: a broken promise, or no progress. Which operations it shows in is another matter every time. */
+  /**
+   * What the failure is: a broken promise, or no progress. Which operations it shows in is another matter every time.
+   */
   readonly wanted: StoredResults['kind'];
   /** A plan that has not failed after so many runs counts as one that does not. */
   readonly tries: number;
@@ -64,7 +66,12 @@ export async function liveRun(plan: StoredPlan, label: string, signal: AbortSign
   const ops: Op[] = [];
   const runId = `fl-trial-${process.pid.toString(36)}-${label}-${plan.seed.toString(36)}`;
   try {
-    const outcome = await runTest(plan, parts, { runId, runDir, event: (op) => void ops.push(op), phase: () => undefined, log: () => undefined }, signal);
+    const outcome = await runTest(
+      plan,
+      parts,
+      { runId, runDir, event: (op) => void ops.push(op), phase: () => undefined, log: () => undefined },
+      signal,
+    );
     const now = (): number => clock.now() / NS_PER_MS;
     return await judgeRun(plan, parts.workload, ops, { runId, outcome, durationMs: now(), now }, DEFAULT_LIMITS);
   } finally {

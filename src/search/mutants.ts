@@ -31,7 +31,10 @@ export interface MutantScore {
   readonly checker: string | null;
   readonly kind: 'safety' | 'liveness' | null;
   readonly anomaly: string | null;
-  /** Runs until it was found, the median over the seeds with which it was looked for; of one that was not found those that were made. */
+  /**
+   * Runs until it was found, the median over the seeds with which it was looked for; of one that was not found those
+   * that were made.
+   */
   readonly runs: number;
   /** Processor time of these runs, seconds. */
   readonly seconds: number;
@@ -75,10 +78,16 @@ export async function score(mutant: Mutant, options: ScoreOptions): Promise<Muta
   const attempts: (Attempt & { readonly hit: RunSummary | undefined })[] = [];
   for (const seed of options.seeds) if (!options.signal.aborted) attempts.push(await lookTwice(mutant, seed, options));
   const first = attempts.find(({ hit }) => hit !== undefined)?.hit;
-  return { ...scoreOf(mutant, attempts), shrunk: first === undefined || options.shrinkMs === 0 ? null : await smaller(first, options) };
+  return {
+    ...scoreOf(mutant, attempts),
+    shrunk: first === undefined || options.shrinkMs === 0 ? null : await smaller(first, options),
+  };
 }
 
-/** The row of a mutant. Where it was found with some seeds and not with others, the others count with what was spent on them. */
+/**
+ * The row of a mutant. Where it was found with some seeds and not with others, the others count with what was spent on
+ * them.
+ */
 export function scoreOf({ system, bug: { name, part }, survives }: Mutant, attempts: readonly Attempt[]): MutantScore {
   const hits = attempts.flatMap(({ hit }) => hit ?? []);
   const { kind, checker = null, anomaly = null } = hits[0] ?? {};
@@ -102,20 +111,33 @@ export function scoreOf({ system, bug: { name, part }, survives }: Mutant, attem
 }
 
 /** First in runs about anything; then, if that was in vain, in runs about the bug's own matter. */
-async function lookTwice(mutant: Mutant, seed: number, options: ScoreOptions): Promise<Attempt & { readonly hit: RunSummary | undefined }> {
+async function lookTwice(
+  mutant: Mutant,
+  seed: number,
+  options: ScoreOptions,
+): Promise<Attempt & { readonly hit: RunSummary | undefined }> {
   const { spent, ...blind } = await look(mutant, seed, options);
   const { toldPlanOf } = mutant;
-  if (blind.hit?.kind === mutant.bug.kind || toldPlanOf === undefined || options.toldMs === 0 || options.signal.aborted) return blind;
-  const { hit, runs, ms } = await look({ ...mutant, planOf: toldPlanOf }, seed, { ...options, budgetMs: options.toldMs });
+  if (blind.hit?.kind === mutant.bug.kind || toldPlanOf === undefined || options.toldMs === 0 || options.signal.aborted)
+    return blind;
+  const { hit, runs, ms } = await look({ ...mutant, planOf: toldPlanOf }, seed, {
+    ...options,
+    budgetMs: options.toldMs,
+  });
   if (hit?.kind !== mutant.bug.kind && blind.hit !== undefined) return blind;
   return { hit, runs: spent.runs + runs, ms: spent.ms + ms, told: true };
 }
 
 /**
- * An undecided run is no find, and no reason to stop. A failure of another kind than the bug's own (safe but stuck, where it breaks a promise) counts only if nothing better comes before the budget
- * is spent. A control is a setting, which no mutation may leave.
+ * An undecided run is no find, and no reason to stop. A failure of another kind than the bug's own (safe but stuck,
+ * where it breaks a promise) counts only if nothing better comes before the budget is spent. A control is a setting,
+ * which no mutation may leave.
  */
-async function look({ planOf, survives, bug }: Mutant, seed: number, { pool, runs, budgetMs, signal }: ScoreOptions): Promise<Attempt & { readonly hit: RunSummary | undefined; readonly spent: Pick<Attempt, 'runs' | 'ms'> }> {
+async function look(
+  { planOf, survives, bug }: Mutant,
+  seed: number,
+  { pool, runs, budgetMs, signal }: ScoreOptions,
+): Promise<Attempt & { readonly hit: RunSummary | undefined; readonly spent: Pick<Attempt, 'runs' | 'ms'> }> {
   let ms = 0;
   let other: (Attempt & { readonly hit: RunSummary }) | undefined;
   const result = await search({
@@ -138,10 +160,21 @@ async function look({ planOf, survives, bug }: Mutant, seed: number, { pool, run
   return { ...(hit === undefined && other !== undefined ? other : { hit, ...spent }), spent };
 }
 
-async function smaller(failure: RunSummary, { pool, jobs, signal, shrinkMs, nowMs }: ScoreOptions): Promise<MutantScore['shrunk']> {
+async function smaller(
+  failure: RunSummary,
+  { pool, jobs, signal, shrinkMs, nowMs }: ScoreOptions,
+): Promise<MutantScore['shrunk']> {
   const { ops } = await runOnce(failure.plan, signal);
   const startMs = nowMs();
-  const shrunk = await shrinkRun({ plan: failure.plan, ops, failure, pool, jobs, signal, enough: () => nowMs() - startMs > shrinkMs });
+  const shrunk = await shrinkRun({
+    plan: failure.plan,
+    ops,
+    failure,
+    pool,
+    jobs,
+    signal,
+    enough: () => nowMs() - startMs > shrinkMs,
+  });
   return shrunk?.after ?? null;
 }
 

@@ -6,18 +6,27 @@ import { partsOf } from './resolve.js';
 import { swarm } from './swarm.js';
 import { basePlan } from './testing/plans.js';
 
-const plan = swarm(basePlan(1), partsOf(basePlan(1)), { nodes: false, nemeses: false, time: false, rate: false, options: [] });
+const plan = swarm(basePlan(1), partsOf(basePlan(1)), {
+  nodes: false,
+  nemeses: false,
+  time: false,
+  rate: false,
+  options: [],
+});
 
 function changed(mutant: StoredPlan): readonly string[] {
   const before: Readonly<Record<string, unknown>> = plan;
-  return Object.entries(mutant).flatMap(([name, value]) => (JSON.stringify(value) === JSON.stringify(before[name]) ? [] : [name]));
+  return Object.entries(mutant).flatMap(([name, value]) =>
+    JSON.stringify(value) === JSON.stringify(before[name]) ? [] : [name],
+  );
 }
 
 describe('a mutation', () => {
   const mutants = Array.from({ length: 300 }, (_, i) => mutate(plan, Random.fromSeed(i)));
 
   it('differs in one thing, or in nothing, and in each thing some time', () => {
-    for (const mutant of mutants) expect(changed(mutant).filter((name) => name !== 'command').length).toBeLessThanOrEqual(1);
+    for (const mutant of mutants)
+      expect(changed(mutant).filter((name) => name !== 'command').length).toBeLessThanOrEqual(1);
     expect(new Set(mutants.flatMap(changed))).toEqual(new Set(['seed', 'world', 'paces', 'rate']));
   });
 
@@ -37,7 +46,8 @@ describe('a mutation', () => {
   });
 
   it('leaves other fates to the same world, or another world', () => {
-    const network = ({ world }: StoredPlan): Readonly<Record<string, unknown>> => (world as { readonly network: Readonly<Record<string, unknown>> }).network;
+    const network = ({ world }: StoredPlan): Readonly<Record<string, unknown>> =>
+      (world as { readonly network: Readonly<Record<string, unknown>> }).network;
     const { seed: _, ...before } = network(plan);
     const worlds = mutants.filter((mutant) => changed(mutant).includes('world')).map(network);
     const same = worlds.filter(({ seed: _seed, ...rest }) => JSON.stringify(rest) === JSON.stringify(before));

@@ -3,8 +3,8 @@ import { clusters } from '../registry.js';
 import type { StoredPlan } from '../store/schema.js';
 
 /**
- * A plan that differs from another in one thing: its seed, its world, the fate of its messages, the pace of one nemesis, or the rate (unless that is pinned). No command but `faultline replay`
- * repeats it.
+ * A plan that differs from another in one thing: its seed, its world, the fate of its messages, the pace of one
+ * nemesis, or the rate (unless that is pinned). No command but `faultline replay` repeats it.
  */
 export function mutate(plan: StoredPlan, random: Random, pinned: { readonly rate?: boolean } = {}): StoredPlan {
   const virtual = clusters[plan.cluster]?.virtual;
@@ -24,5 +24,8 @@ function repaced(plan: StoredPlan, random: Random): StoredPlan {
   const name = random.pick(plan.nemeses);
   const { quiet = 1, length = 1, ...rest } = plan.paces?.[name] ?? {};
   const factor = (): number => random.pick([0.3, 0.6, 1.7, 3]);
-  return { ...plan, paces: { ...plan.paces, [name]: { ...rest, quiet: quiet * factor(), length: Math.min(4, length * factor()) } } };
+  return {
+    ...plan,
+    paces: { ...plan.paces, [name]: { ...rest, quiet: quiet * factor(), length: Math.min(4, length * factor()) } },
+  };
 }

@@ -7,7 +7,8 @@ import { basePlan, shortPlan } from './testing/plans.js';
 const never = new AbortController().signal;
 
 /** A thread that does what the plan's suite says: `echo` answers with the number of plans that this thread has had. */
-const THREAD = new URL(`data:text/javascript,${encodeURIComponent(`
+const THREAD = new URL(
+  `data:text/javascript,${encodeURIComponent(`
   import { parentPort } from 'node:worker_threads';
   let had = 0;
   parentPort.on('message', (plan) => {
@@ -17,7 +18,8 @@ const THREAD = new URL(`data:text/javascript,${encodeURIComponent(`
     if (plan.suite === 'hangs') return;
     parentPort.postMessage({ plan, operations: had });
     if (plan.suite === 'ends afterwards') setImmediate(() => process.exit(3));
-  });`)}`);
+  });`)}`,
+);
 
 function plan(suite: string, seed = 1): StoredPlan {
   return { ...basePlan(seed), suite };
@@ -37,7 +39,10 @@ describe('a pool of threads', () => {
   ])('names the run of a thread that %s, and replaces it', async (suite, message) => {
     await using pool = new Pool(1, THREAD);
     await pool.run(plan('echo'), never);
-    const [broken, next] = await Promise.allSettled([pool.run(plan(suite, 5), never), pool.run(plan('echo', 6), never)]);
+    const [broken, next] = await Promise.allSettled([
+      pool.run(plan(suite, 5), never),
+      pool.run(plan('echo', 6), never),
+    ]);
     expect(broken).toMatchObject({ status: 'rejected', reason: { code: 'search-worker', message } });
     expect(next).toMatchObject({ status: 'fulfilled', value: { plan: { seed: 6 }, operations: 1 } });
   });
@@ -60,10 +65,15 @@ describe('a pool of threads', () => {
   it('leaves a run that is aborted, whether it is under way or waits, and is ready for others', async () => {
     await using pool = new Pool(1, THREAD);
     const stop = new AbortController();
-    const runs = [pool.run(plan('hangs'), stop.signal), pool.run(plan('hangs'), stop.signal), pool.run(plan('echo', 9), never)];
+    const runs = [
+      pool.run(plan('hangs'), stop.signal),
+      pool.run(plan('hangs'), stop.signal),
+      pool.run(plan('echo', 9), never),
+    ];
     stop.abort(new Error('enough'));
     const [underWay, waiting, other] = await Promise.allSettled(runs);
-    for (const left of [underWay, waiting]) expect(left).toMatchObject({ status: 'rejected', reason: { message: 'enough' } });
+    for (const left of [underWay, waiting])
+      expect(left).toMatchObject({ status: 'rejected', reason: { message: 'enough' } });
     expect(other).toMatchObject({ status: 'fulfilled', value: { plan: { seed: 9 } } });
     await expect(pool.run(plan('echo'), stop.signal)).rejects.toThrow('enough');
   });
@@ -79,8 +89,15 @@ describe('a pool of threads', () => {
 
 describe('a summary', () => {
   it('of what cannot be carried out says why', async () => {
-    expect(await summarize({ ...shortPlan(1), system: 'paxis' }, never)).toMatchObject({ verdict: 'failed', headline: expect.stringContaining('paxis') as unknown, operations: 0 });
-    expect(await summarize({ ...shortPlan(1), systemOptions: { q1: 'many' } }, never)).toMatchObject({ verdict: 'failed', headline: expect.stringContaining('q1') as unknown });
+    expect(await summarize({ ...shortPlan(1), system: 'paxis' }, never)).toMatchObject({
+      verdict: 'failed',
+      headline: expect.stringContaining('paxis') as unknown,
+      operations: 0,
+    });
+    expect(await summarize({ ...shortPlan(1), systemOptions: { q1: 'many' } }, never)).toMatchObject({
+      verdict: 'failed',
+      headline: expect.stringContaining('q1') as unknown,
+    });
   });
 
   it('is not made of an aborted run', async () => {

@@ -25,7 +25,10 @@ export class Pool implements AsyncDisposable {
     for (let i = 0; i < size; i++) this.#start();
   }
 
-  /** Carries out a plan as soon as a worker is free. Rejects only when the signal is aborted, or with what killed the worker. */
+  /**
+   * Carries out a plan as soon as a worker is free. Rejects only when the signal is aborted, or with what killed the
+   * worker.
+   */
   async run(plan: StoredPlan, signal: AbortSignal): Promise<RunSummary> {
     signal.throwIfAborted();
     if (this.#idle.length === 0 && this.#workers.size < this.size) this.#start();
@@ -96,10 +99,19 @@ function ask(worker: Worker, plan: StoredPlan, signal: AbortSignal): Promise<Run
       end();
       resolve(summary);
     };
-    const failed = (error: Error): void => fail(new FaultlineError('search-worker', `a run of seed ${plan.seed} broke its thread: ${error.message}`, { cause: error }));
-    const ended = (): void => fail(new FaultlineError('search-worker', `the thread of a run of seed ${plan.seed} has ended`));
+    const failed = (error: Error): void =>
+      fail(
+        new FaultlineError('search-worker', `a run of seed ${plan.seed} broke its thread: ${error.message}`, {
+          cause: error,
+        }),
+      );
+    const ended = (): void =>
+      fail(new FaultlineError('search-worker', `the thread of a run of seed ${plan.seed} has ended`));
     const aborted = (): void => fail(signal.reason as Error);
-    const timer = setTimeout(() => fail(new FaultlineError('search-worker', `the run of seed ${plan.seed} does not come to an end`)), SILENCE_MS);
+    const timer = setTimeout(
+      () => fail(new FaultlineError('search-worker', `the run of seed ${plan.seed} does not come to an end`)),
+      SILENCE_MS,
+    );
     worker.on('message', answered);
     worker.on('error', failed);
     worker.on('exit', ended);

@@ -9,7 +9,12 @@ import type { StoredPlan } from '../store/schema.js';
 export function partsOf(plan: StoredPlan): TestParts {
   const system = lookUp('system', plan.system, systems);
   const parsed = system.options.safeParse(plan.systemOptions);
-  if (!parsed.success) throw new FaultlineError('stored-plan', `the plan's options of ${plan.system} are not understood: ${messageOf(parsed.error)}`, { kind: 'usage', hint: 'Was it written by another version of faultline?' });
+  if (!parsed.success)
+    throw new FaultlineError(
+      'stored-plan',
+      `the plan's options of ${plan.system} are not understood: ${messageOf(parsed.error)}`,
+      { kind: 'usage', hint: 'Was it written by another version of faultline?' },
+    );
   return {
     system,
     systemOptions: parsed.data,

@@ -22,22 +22,31 @@ export function virtualRunId(plan: StoredPlan): string {
 }
 
 /** Carries out a plan in virtual time and judges it, in memory. Throws what made the run impossible. */
-export async function runOnce(plan: StoredPlan, signal: AbortSignal, options: { readonly trace?: boolean } = {}): Promise<RunOnce> {
+export async function runOnce(
+  plan: StoredPlan,
+  signal: AbortSignal,
+  options: { readonly trace?: boolean } = {},
+): Promise<RunOnce> {
   const parts = partsOf(plan);
   const clock = realClock();
   const ops: Op[] = [];
   const trace: TraceEvent[] = [];
   const states = new Set<number>();
   const runId = virtualRunId(plan);
-  const outcome = await runTest(plan, parts, {
-    runId,
-    runDir: '/run',
-    event: (op) => void ops.push(op),
-    phase: () => undefined,
-    log: () => undefined,
-    state: (fingerprint) => void states.add(fingerprint),
-    ...(options.trace === true ? { trace: (event: TraceEvent) => void trace.push(event) } : {}),
-  }, signal);
+  const outcome = await runTest(
+    plan,
+    parts,
+    {
+      runId,
+      runDir: '/run',
+      event: (op) => void ops.push(op),
+      phase: () => undefined,
+      log: () => undefined,
+      state: (fingerprint) => void states.add(fingerprint),
+      ...(options.trace === true ? { trace: (event: TraceEvent) => void trace.push(event) } : {}),
+    },
+    signal,
+  );
   const now = (): number => clock.now() / NS_PER_MS;
   const results = await judgeRun(plan, parts.workload, ops, { runId, outcome, durationMs: now(), now }, DEFAULT_LIMITS);
   return { ops, results, trace, states: [...states] };

@@ -10,11 +10,17 @@ const never = new AbortController().signal;
 
 const TIME_MS = 2000;
 
-/** What clients did, and were told, under load. What is still open when its time is up waits for healing, which is another matter. */
+/**
+ * What clients did, and were told, under load. What is still open when its time is up waits for healing, which is
+ * another matter.
+ */
 function load(ops: readonly Op[]): readonly unknown[] {
   const begun = ops.find((op) => phaseOf(op) === 'load')?.time ?? 0;
   const end = ops.findIndex((op) => phaseOf(op) === 'heal');
-  return ops.slice(0, end).filter((op) => isClientOp(op) && op.time < begun + TIME_MS * 1e6).map(({ index: _, ...op }) => op);
+  return ops
+    .slice(0, end)
+    .filter((op) => isClientOp(op) && op.time < begun + TIME_MS * 1e6)
+    .map(({ index: _, ...op }) => op);
 }
 
 describe('the script of a run in virtual time', { timeout: 60_000 }, () => {

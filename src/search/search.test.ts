@@ -15,7 +15,12 @@ interface Searched {
 }
 
 /** A search on so many threads that are as quick as `turns` says, and give what `outcome` says. */
-async function searched(outcome: (plan: StoredPlan, number: number) => RunSummary, over: Partial<SearchOptions> = {}, threads = 2, turns: (number: number) => number = () => 1): Promise<Searched> {
+async function searched(
+  outcome: (plan: StoredPlan, number: number) => RunSummary,
+  over: Partial<SearchOptions> = {},
+  threads = 2,
+  turns: (number: number) => number = () => 1,
+): Promise<Searched> {
   const begun: StoredPlan[] = [];
   const progress: SearchProgress[] = [];
   const pool: SearchOptions['pool'] = {
@@ -26,7 +31,16 @@ async function searched(outcome: (plan: StoredPlan, number: number) => RunSummar
       return outcome(plan, number);
     },
   };
-  const { found } = await search({ planOf: (number) => basePlan(1000 + number), runs: 100, goesOn: false, pool, random: Random.fromSeed(1), signal: never, onRun: (_, at) => void progress.push(at), ...over });
+  const { found } = await search({
+    planOf: (number) => basePlan(1000 + number),
+    runs: 100,
+    goesOn: false,
+    pool,
+    random: Random.fromSeed(1),
+    signal: never,
+    onRun: (_, at) => void progress.push(at),
+    ...over,
+  });
   return { begun, progress, found };
 }
 
@@ -53,7 +67,9 @@ describe('a search', () => {
   });
 
   it('searches another way with other random numbers', async () => {
-    expect((await searched(newStates, { random: Random.fromSeed(2) })).begun).not.toEqual((await searched(newStates)).begun);
+    expect((await searched(newStates, { random: Random.fromSeed(2) })).begun).not.toEqual(
+      (await searched(newStates)).begun,
+    );
   });
 
   it('begins no run after one has failed, unless it is to go on', async () => {
@@ -64,7 +80,9 @@ describe('a search', () => {
     const [went, all] = [await searched(third, { goesOn: true }), await searched(failing, { goesOn: true })];
     expect([went.begun.length, went.found.length]).toEqual([100, 1]);
     expect(all.found.length).toBe(100);
-    expect(all.found.map(({ plan }) => plan.seed)).toEqual(all.found.map(({ plan }) => plan.seed).sort((a, b) => a - b));
+    expect(all.found.map(({ plan }) => plan.seed)).toEqual(
+      all.found.map(({ plan }) => plan.seed).sort((a, b) => a - b),
+    );
   });
 
   it.each([
@@ -81,32 +99,49 @@ describe('a search', () => {
 
   it('begins no run when the time is up', async () => {
     let begun = 0;
-    const { begun: plans } = await searched((plan) => {
-      begun++;
-      return valid(plan);
-    }, { enough: () => begun >= 10 });
+    const { begun: plans } = await searched(
+      (plan) => {
+        begun++;
+        return valid(plan);
+      },
+      { enough: () => begun >= 10 },
+    );
     expect(plans.length).toBeLessThanOrEqual(11);
   });
 
   it('ends with what it has when it is aborted', async () => {
     const stop = new AbortController();
-    const { begun, found } = await searched((plan, number) => {
-      if (number === 5) {
-        stop.abort(new Error('enough'));
-        throw stop.signal.reason;
-      }
-      return failing(plan);
-    }, { signal: stop.signal, goesOn: true });
+    const { begun, found } = await searched(
+      (plan, number) => {
+        if (number === 5) {
+          stop.abort(new Error('enough'));
+          throw stop.signal.reason;
+        }
+        return failing(plan);
+      },
+      { signal: stop.signal, goesOn: true },
+    );
     expect(begun.length).toBeLessThanOrEqual(7);
     expect(found.length).toBeGreaterThanOrEqual(5);
   });
 
   it('fails with what broke a thread', async () => {
-    await expect(searched(() => { throw new Error('broken'); })).rejects.toThrow('broken');
+    await expect(
+      searched(() => {
+        throw new Error('broken');
+      }),
+    ).rejects.toThrow('broken');
   });
 
   it('goes on from what saw something new, and from nothing else', async () => {
-    const mutants = ({ begun }: Searched): readonly StoredPlan[] => begun.filter((plan, i) => JSON.stringify(plan) !== JSON.stringify(basePlan(plan.seed)) || begun.findIndex(({ seed }) => seed === plan.seed) < i || plan.seed >= 1100 || plan.seed < 1000);
+    const mutants = ({ begun }: Searched): readonly StoredPlan[] =>
+      begun.filter(
+        (plan, i) =>
+          JSON.stringify(plan) !== JSON.stringify(basePlan(plan.seed)) ||
+          begun.findIndex(({ seed }) => seed === plan.seed) < i ||
+          plan.seed >= 1100 ||
+          plan.seed < 1000,
+      );
     const nothing = await searched((plan) => valid(plan, [7]));
     const much = await searched(newStates);
     expect(nothing.progress.at(-1)).toMatchObject({ states: 1, corpus: 1 });
@@ -115,15 +150,19 @@ describe('a search', () => {
     expect(mutants({ ...much, begun: much.begun.slice(0, 32) })).toEqual([]);
     expect(mutants(much).length).toBeGreaterThan(10);
     expect(mutants(much).length).toBeLessThan(40);
-    expect((await searched((plan) => valid(plan, []))).begun).toEqual(Array.from({ length: 100 }, (_, i) => basePlan(1000 + i)));
+    expect((await searched((plan) => valid(plan, []))).begun).toEqual(
+      Array.from({ length: 100 }, (_, i) => basePlan(1000 + i)),
+    );
   });
 
   it('uses every fresh seed once', async () => {
     const asked: number[] = [];
-    await searched(newStates, { planOf: (number) => {
-      asked.push(number);
-      return basePlan(1000 + number);
-    } });
+    await searched(newStates, {
+      planOf: (number) => {
+        asked.push(number);
+        return basePlan(1000 + number);
+      },
+    });
     expect(asked).toEqual(Array.from({ length: asked.length }, (_, i) => i));
     expect(asked.length).toBeLessThan(100);
   });

@@ -38,7 +38,10 @@ export interface SearchResult extends SearchProgress {
   readonly found: readonly RunSummary[];
 }
 
-/** So many runs are planned together: what they find decides what the next are made of, in the order of the plans, so that the same seed searches the same way however quick the threads are. */
+/**
+ * So many runs are planned together: what they find decides what the next are made of, in the order of the plans, so
+ * that the same seed searches the same way however quick the threads are.
+ */
 const GENERATION = 32;
 /** The part of a generation that is made of earlier plans which saw something new. */
 const MUTATED = 0.2;
@@ -53,12 +56,15 @@ export async function search(options: SearchOptions): Promise<SearchResult> {
   const corpus: StoredPlan[] = [];
   let [runs, fresh] = [0, 0];
   const progress = (): SearchProgress => ({ runs, failures: found.length, states: states.size, corpus: corpus.length });
-  const stop = (): boolean => options.signal.aborted || (found.length > 0 && !options.goesOn) || options.enough?.() === true;
+  const stop = (): boolean =>
+    options.signal.aborted || (found.length > 0 && !options.goesOn) || options.enough?.() === true;
   while (runs < options.runs && !stop()) {
     const size = Math.min(GENERATION, options.runs - runs);
     const plans = Array.from({ length: size }, (_, i) => {
       const random = options.random.fork(`run ${runs + i}`);
-      return vary !== null && corpus.length > 0 && random.float() < MUTATED ? vary(random.pick(corpus), random) : options.planOf(fresh++);
+      return vary !== null && corpus.length > 0 && random.float() < MUTATED
+        ? vary(random.pick(corpus), random)
+        : options.planOf(fresh++);
     });
     const summaries: (RunSummary | undefined)[] = [];
     let next = 0;

@@ -4,7 +4,10 @@ import type { StoredPlan, StoredResults } from '../store/schema.js';
 import { runOnce, type RunOnce } from './run-once.js';
 import type { RunSummary } from './summary.js';
 
-/** Carries out a plan in virtual time and keeps what a search needs. Never rejects but at the signal: a run that cannot be carried out is a finding too. */
+/**
+ * Carries out a plan in virtual time and keeps what a search needs. Never rejects but at the signal: a run that cannot
+ * be carried out is a finding too.
+ */
 export async function summarize(plan: StoredPlan, signal: AbortSignal): Promise<RunSummary> {
   const before = process.cpuUsage();
   const cpuMs = (): number => {
@@ -17,7 +20,17 @@ export async function summarize(plan: StoredPlan, signal: AbortSignal): Promise<
     return { ...summaryOf(plan, run), cpuMs: cpuMs() };
   } catch (error) {
     signal.throwIfAborted();
-    return { plan, verdict: 'failed', headline: messageOf(error), operations: 0, virtualMs: 0, cpuMs: cpuMs(), exercised: {}, faults: 0, states: [] };
+    return {
+      plan,
+      verdict: 'failed',
+      headline: messageOf(error),
+      operations: 0,
+      virtualMs: 0,
+      cpuMs: cpuMs(),
+      exercised: {},
+      faults: 0,
+      states: [],
+    };
   }
 }
 
@@ -38,9 +51,17 @@ function summaryOf(plan: StoredPlan, { ops, results, states }: RunOnce): Omit<Ru
 }
 
 /** The checker that decided the verdict, and the kind of its first anomaly, and its key. */
-export function decisiveAnomaly({ checkers, kind }: Pick<StoredResults, 'checkers' | 'kind'>): { readonly checker?: string; readonly anomaly?: string; readonly key?: Key } {
+export function decisiveAnomaly({ checkers, kind }: Pick<StoredResults, 'checkers' | 'kind'>): {
+  readonly checker?: string;
+  readonly anomaly?: string;
+  readonly key?: Key;
+} {
   const decisive = checkers.find(({ judges, valid }) => judges === kind && valid !== true);
   if (decisive === undefined) return {};
   const anomaly = decisive.anomalies[0];
-  return { checker: decisive.name, ...(anomaly === undefined ? {} : { anomaly: anomaly.kind }), ...(anomaly?.key === undefined ? {} : { key: anomaly.key }) };
+  return {
+    checker: decisive.name,
+    ...(anomaly === undefined ? {} : { anomaly: anomaly.kind }),
+    ...(anomaly?.key === undefined ? {} : { key: anomaly.key }),
+  };
 }

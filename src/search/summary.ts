@@ -1,7 +1,10 @@
 import type { Key } from '../history/op.js';
 import type { StoredPlan } from '../store/schema.js';
 
-/** What is kept of a run in a search: enough to tell what it found and what it reached. Plain data, so that it crosses threads. */
+/**
+ * What is kept of a run in a search: enough to tell what it found and what it reached. Plain data, so that it crosses
+ * threads.
+ */
 export interface RunSummary {
   readonly plan: StoredPlan;
   readonly verdict: 'valid' | 'invalid' | 'unknown' | 'failed';
@@ -23,7 +26,10 @@ export interface RunSummary {
   readonly states: readonly number[];
 }
 
-/** Whether a run found something: a broken promise or no progress, or it could not even be carried out. What shows too little is no failure. */
+/**
+ * Whether a run found something: a broken promise or no progress, or it could not even be carried out. What shows too
+ * little is no failure.
+ */
 export function isFailure({ verdict, kind }: Pick<RunSummary, 'verdict' | 'kind'>): boolean {
   return verdict === 'failed' || verdict === 'invalid' || (verdict === 'unknown' && kind !== 'coverage');
 }

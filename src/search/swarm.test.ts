@@ -56,7 +56,11 @@ describe('what a seed decides', () => {
 
   it('has few nemeses with few kinds each in most of the runs, and in many of these the leader cut off again and again', () => {
     const plans = Array.from({ length: RUNS }, (_, seed) => drawn(seed));
-    const few = plans.filter(({ nemeses: names, paces = {} }) => names.length <= 3 && Object.values(paces).every(({ kinds, quiet }) => kinds !== undefined && kinds.length <= 3 && quiet <= 0.3));
+    const few = plans.filter(
+      ({ nemeses: names, paces = {} }) =>
+        names.length <= 3 &&
+        Object.values(paces).every(({ kinds, quiet }) => kinds !== undefined && kinds.length <= 3 && quiet <= 0.3),
+    );
     expect(few.length / RUNS).toBeGreaterThan(0.7);
     expect(few.length / RUNS).toBeLessThan(0.9);
     const churning = few.filter(({ paces = {} }) => paces['partition']?.kinds?.join() === 'leader-after-leader');
@@ -66,14 +70,23 @@ describe('what a seed decides', () => {
   it('has every kind of every nemesis in some', () => {
     const kept = Object.fromEntries(Object.keys(nemeses).map((name) => [name, new Set<string>()]));
     for (let seed = 0; seed < 3 * RUNS; seed++) {
-      for (const [name, { kinds }] of Object.entries(drawn(seed).paces ?? {})) for (const kind of kinds ?? []) kept[name]?.add(kind);
+      for (const [name, { kinds }] of Object.entries(drawn(seed).paces ?? {}))
+        for (const kind of kinds ?? []) kept[name]?.add(kind);
     }
-    for (const [name, { kinds }] of Object.entries(nemeses)) expect([...(kept[name] ?? [])].sort(), name).toEqual(Object.keys(kinds).sort());
+    for (const [name, { kinds }] of Object.entries(nemeses))
+      expect([...(kept[name] ?? [])].sort(), name).toEqual(Object.keys(kinds).sort());
   });
 });
 
 describe('what was asked for', () => {
-  const asked = { nodes: 7, concurrency: 14, nemeses: ['kill'], timeMs: 1234, rate: 17, systemOptions: { leaseMs: 123 } };
+  const asked = {
+    nodes: 7,
+    concurrency: 14,
+    nemeses: ['kill'],
+    timeMs: 1234,
+    rate: 17,
+    systemOptions: { leaseMs: 123 },
+  };
 
   it('stays as it is', () => {
     for (let seed = 0; seed < 50; seed++) {
@@ -85,7 +98,11 @@ describe('what was asked for', () => {
 
   it('is what the runs are about', () => {
     for (let seed = 0; seed < 30; seed++) {
-      expect(drawn(seed, { about: 'duels' })).toMatchObject({ progress: false, core: false, systemOptions: { stableLeader: false } });
+      expect(drawn(seed, { about: 'duels' })).toMatchObject({
+        progress: false,
+        core: false,
+        systemOptions: { stableLeader: false },
+      });
       const { nemeses: names, keys, progress } = drawn(seed, { about: 'time' });
       expect(names).toContain('partition');
       expect(keys).toBeLessThan(3);
@@ -93,17 +110,20 @@ describe('what was asked for', () => {
     }
   });
 
-  it.each([1, 2, 3, 4, 5])('is a number of nodes, %i, and every nemesis with something to do there has a kind of fault that these are enough for', (nodes) => {
-    const able = Object.keys(nemeses).filter((name) => leastNodes(nemeses[name] as Nemesis) <= nodes);
-    for (let seed = 0; seed < 60; seed++) {
-      const { paces = {} } = drawn(seed, { nodes: true }, { nodes, nemeses: able });
-      for (const [name, { kinds }] of Object.entries(paces)) {
-        if (kinds === undefined) continue;
-        expect(kinds.length, name).toBeGreaterThan(0);
-        expect(kindsOn(nodes, nemeses[name] as Nemesis)).toEqual(expect.arrayContaining([...kinds]));
+  it.each([1, 2, 3, 4, 5])(
+    'is a number of nodes, %i, and every nemesis with something to do there has a kind of fault that these are enough for',
+    (nodes) => {
+      const able = Object.keys(nemeses).filter((name) => leastNodes(nemeses[name] as Nemesis) <= nodes);
+      for (let seed = 0; seed < 60; seed++) {
+        const { paces = {} } = drawn(seed, { nodes: true }, { nodes, nemeses: able });
+        for (const [name, { kinds }] of Object.entries(paces)) {
+          if (kinds === undefined) continue;
+          expect(kinds.length, name).toBeGreaterThan(0);
+          expect(kindsOn(nodes, nemeses[name] as Nemesis)).toEqual(expect.arrayContaining([...kinds]));
+        }
       }
-    }
-  });
+    },
+  );
 
   it('may be no nemesis at all', () => {
     expect(drawn(1, { nemeses: true }, { nemeses: [] })).toMatchObject({ nemeses: [], paces: {} });
@@ -130,7 +150,10 @@ describe('what was asked for', () => {
       if (!('rate' in pinned)) expect(bound.rate).toBe(free.rate);
       if (!('nemeses' in pinned)) expect(bound.nemeses).toEqual(free.nemeses);
       // How many nodes there are says which kinds of fault can be had.
-      const paceOf = ({ paces }: StoredPlan, name: string): unknown => ({ ...paces?.[name], ...('nodes' in pinned ? { kinds: undefined } : {}) });
+      const paceOf = ({ paces }: StoredPlan, name: string): unknown => ({
+        ...paces?.[name],
+        ...('nodes' in pinned ? { kinds: undefined } : {}),
+      });
       for (const name of free.nemeses) expect(paceOf(bound, name)).toEqual(paceOf(free, name));
       const { leaseMs: _free, quorums: _fewer, ...rest } = free.systemOptions;
       expect(bound.systemOptions).toMatchObject(rest);

@@ -28,7 +28,11 @@ export class Totals {
     this.#faults += summary.faults;
     this.#virtualMs += summary.virtualMs;
     this.#cpuMs += summary.cpuMs;
-    const verdict = isFailure(summary) ? (summary.kind === 'liveness' ? 'safe but stuck' : summary.verdict) : summary.verdict;
+    const verdict = isFailure(summary)
+      ? summary.kind === 'liveness'
+        ? 'safe but stuck'
+        : summary.verdict
+      : summary.verdict;
     this.#verdicts.set(verdict, (this.#verdicts.get(verdict) ?? 0) + 1);
     for (const [name, count] of Object.entries(summary.exercised)) {
       const total = this.#exercised.get(name) ?? { runs: 0, sum: 0 };
@@ -51,6 +55,13 @@ export class Totals {
   }
 
   figures(): SearchFigures {
-    return { operations: this.#operations, faults: this.#faults, virtualMs: Math.round(this.#virtualMs), cpuMs: Math.round(this.#cpuMs), verdicts: Object.fromEntries([...this.#verdicts].sort()), exercised: Object.fromEntries([...this.#exercised].sort(([a], [b]) => (a < b ? -1 : 1))) };
+    return {
+      operations: this.#operations,
+      faults: this.#faults,
+      virtualMs: Math.round(this.#virtualMs),
+      cpuMs: Math.round(this.#cpuMs),
+      verdicts: Object.fromEntries([...this.#verdicts].sort()),
+      exercised: Object.fromEntries([...this.#exercised].sort(([a], [b]) => (a < b ? -1 : 1))),
+    };
   }
 }

@@ -14,7 +14,12 @@ let folder: TestResults;
 beforeEach(() => {
   folder = new TestResults();
   writeFileSync(join(folder.around, 'secret'), 'a secret');
-  for (const [name, value] of [['plan.json', plan], ['run.json', run], ['results.json', results]] as const) folder.write(`${RUN}/${name}`, value);
+  for (const [name, value] of [
+    ['plan.json', plan],
+    ['run.json', run],
+    ['results.json', results],
+  ] as const)
+    folder.write(`${RUN}/${name}`, value);
   folder.write(`${RUN}/report.html`, '<!doctype html><title>Report</title>');
   folder.write(`${RUN}/throughput.svg`, '<svg xmlns="http://www.w3.org/2000/svg"/>');
   folder.write(`${RUN}/nodes/n1/log/program.log`, '<script>alert(1)</script>\n');
@@ -26,13 +31,30 @@ beforeEach(() => {
 afterEach(() => folder[Symbol.dispose]());
 
 describe('pages', () => {
-  it.each([['/', 'Runs'], [`/runs/${RUN}`, 'INVALID: a promise was broken'], ['/trends', 'Trends of register'], [`/compare?run=${RUN}&run=${RUN}`, 'Two runs'], ['/compare?run=x', 'tick two'], [`/files/${RUN}/nodes/`, 'n1/']])('%s', async (url, text) => {
+  it.each([
+    ['/', 'Runs'],
+    [`/runs/${RUN}`, 'INVALID: a promise was broken'],
+    ['/trends', 'Trends of register'],
+    [`/compare?run=${RUN}&run=${RUN}`, 'Two runs'],
+    ['/compare?run=x', 'tick two'],
+    [`/files/${RUN}/nodes/`, 'n1/'],
+  ])('%s', async (url, text) => {
     const response = await folder.app().request(url);
     expect([response.status, response.headers.get('content-type')]).toEqual([200, 'text/html; charset=UTF-8']);
     expect(await response.text()).toContain(text);
   });
 
-  it.each(['/nothing', '/runs/nightly/none', '/runs/nightly', '/runs/', '/zip/nightly/none.zip', `/zip/${RUN}`, '/events/none', `/compare?run=${RUN}&run=none`, `/files/${RUN}/none`])('say that there is no %s', async (url) => {
+  it.each([
+    '/nothing',
+    '/runs/nightly/none',
+    '/runs/nightly',
+    '/runs/',
+    '/zip/nightly/none.zip',
+    `/zip/${RUN}`,
+    '/events/none',
+    `/compare?run=${RUN}&run=none`,
+    `/files/${RUN}/none`,
+  ])('say that there is no %s', async (url) => {
     expect((await folder.app().request(url)).status).toBe(404);
   });
 
@@ -67,7 +89,14 @@ describe('pages', () => {
     folder.write(`${dir}-live/history.ndjson`, bad.ops.map((op) => `${JSON.stringify(op)}\n`).join(''));
     const app = folder.app();
     const dirs = [dir, `${dir}-live`];
-    for (const url of ['/', `/?q=${encodeURIComponent(hostile)}&suite=${encodeURIComponent(hostile)}`, ...dirs.map(runUrl), `/trends?suite=${encodeURIComponent(hostile)}`, `/compare?${dirs.map((name) => `run=${encodeURIComponent(name)}`).join('&')}`, `/files/${encodeURI(dir)}`]) {
+    for (const url of [
+      '/',
+      `/?q=${encodeURIComponent(hostile)}&suite=${encodeURIComponent(hostile)}`,
+      ...dirs.map(runUrl),
+      `/trends?suite=${encodeURIComponent(hostile)}`,
+      `/compare?${dirs.map((name) => `run=${encodeURIComponent(name)}`).join('&')}`,
+      `/files/${encodeURI(dir)}`,
+    ]) {
       const response = await app.request(url);
       const text = await response.text();
       expect([url, response.status, /<script>|<img src=x|<b>"/.exec(text)]).toEqual([url, 200, null]);
@@ -85,7 +114,11 @@ describe('stored files', () => {
     ['nodes/n1/data/wal', 'application/octet-stream', 'sandbox;'],
   ])('%s comes as %s, and can do nothing to this server', async (name, type, policy) => {
     const response = await folder.app().request(`/files/${RUN}/${name}`);
-    expect([response.status, response.headers.get('content-type'), response.headers.get('x-content-type-options')]).toEqual([200, type, 'nosniff']);
+    expect([
+      response.status,
+      response.headers.get('content-type'),
+      response.headers.get('x-content-type-options'),
+    ]).toEqual([200, type, 'nosniff']);
     expect(response.headers.get('content-security-policy')).toContain(policy);
     expect(response.headers.get('content-security-policy')).not.toContain('allow-same-origin');
     expect((await response.arrayBuffer()).byteLength).toBe(Number(response.headers.get('content-length')));
@@ -94,12 +127,31 @@ describe('stored files', () => {
   it('are pages only in the folder of a run itself: what a node wrote is text', async () => {
     folder.write(`${RUN}/nodes/n1/data/report.html`, '<script>alert(1)</script>');
     folder.write(`${RUN}/other.html`, '<script>alert(1)</script>');
-    for (const name of ['nodes/n1/data/report.html', 'other.html']) expect((await folder.app().request(`/files/${RUN}/${name}`)).headers.get('content-type')).toBe('text/plain; charset=utf-8');
+    for (const name of ['nodes/n1/data/report.html', 'other.html'])
+      expect((await folder.app().request(`/files/${RUN}/${name}`)).headers.get('content-type')).toBe(
+        'text/plain; charset=utf-8',
+      );
   });
 
   it.each([
-    '/files/../secret', '/files/%2e%2e/secret', '/files/..%2fsecret', '/files/%2e%2e%2fsecret', '/files/..%5csecret', '/files/..\\secret', '/files/%252e%252e/secret', '/files//etc/passwd', '/files/%2fetc%2fpasswd', '/files/nightly/../../secret', '/files/nightly%00/',
-    '/files/%ff', `/files/${RUN}/secret`, `/files/${RUN}/nodes/out/secret`, `/files/${RUN}/nodes/out/`, `/files/${RUN}/nodes/out/..%2f..%2fetc/passwd`, '/runs/%2e%2e/x', '/zip/..%2f..%2fx.zip',
+    '/files/../secret',
+    '/files/%2e%2e/secret',
+    '/files/..%2fsecret',
+    '/files/%2e%2e%2fsecret',
+    '/files/..%5csecret',
+    '/files/..\\secret',
+    '/files/%252e%252e/secret',
+    '/files//etc/passwd',
+    '/files/%2fetc%2fpasswd',
+    '/files/nightly/../../secret',
+    '/files/nightly%00/',
+    '/files/%ff',
+    `/files/${RUN}/secret`,
+    `/files/${RUN}/nodes/out/secret`,
+    `/files/${RUN}/nodes/out/`,
+    `/files/${RUN}/nodes/out/..%2f..%2fetc/passwd`,
+    '/runs/%2e%2e/x',
+    '/zip/..%2f..%2fx.zip',
   ])('are not left by %s', async (url) => {
     const response = await folder.app().request(url);
     expect([400, 404]).toContain(response.status);
@@ -114,13 +166,26 @@ describe('stored files', () => {
     const response = await folder.app().request(`/zip/${RUN}.zip`);
     const files = unzip(Buffer.from(await response.arrayBuffer()));
     const name = RUN.split('/')[1] ?? '';
-    expect([...files.keys()]).toEqual(['nodes/n1/data/wal', 'nodes/n1/log/program.log', 'plan.json', 'report.html', 'results.json', 'run.json', 'throughput.svg'].map((file) => `${name}/${file}`));
+    expect([...files.keys()]).toEqual(
+      [
+        'nodes/n1/data/wal',
+        'nodes/n1/log/program.log',
+        'plan.json',
+        'report.html',
+        'results.json',
+        'run.json',
+        'throughput.svg',
+      ].map((file) => `${name}/${file}`),
+    );
     expect(files.get(`${name}/nodes/n1/data/wal`)).toEqual(Buffer.from([1, 0, 2]));
     expect(JSON.parse(files.get(`${name}/plan.json`)?.toString() ?? '')).toEqual(plan);
   });
 
   it('end with the server, in the middle of a zip too', async () => {
-    folder.write(`${RUN}/history.ndjson`, new Uint8Array(8_000_000).map((_, i) => (i * 7919) >> 3));
+    folder.write(
+      `${RUN}/history.ndjson`,
+      new Uint8Array(8_000_000).map((_, i) => (i * 7919) >> 3),
+    );
     const response = await folder.app().request(`/zip/${RUN}.zip`);
     folder.end();
     await expect(response.arrayBuffer()).rejects.toThrow();
@@ -133,7 +198,11 @@ describe('every response', () => {
     for (const url of ['/', '/none', '/trends', `/files/${RUN}/plan.json`]) {
       const { headers } = await folder.app().request(url);
       expect(headers.get('content-security-policy')).toMatch(/default-src 'none'.*frame-ancestors 'none'/);
-      expect(['x-frame-options', 'x-content-type-options', 'referrer-policy', 'cache-control'].map((name) => headers.get(name))).toEqual(['DENY', 'nosniff', 'no-referrer', 'private, no-cache']);
+      expect(
+        ['x-frame-options', 'x-content-type-options', 'referrer-policy', 'cache-control'].map((name) =>
+          headers.get(name),
+        ),
+      ).toEqual(['DENY', 'nosniff', 'no-referrer', 'private, no-cache']);
     }
   });
 
@@ -142,12 +211,24 @@ describe('every response', () => {
     expect([response.status, response.headers.get('allow')]).toEqual([405, 'GET, HEAD']);
   });
 
-  it.each(['/', `/runs/${RUN}`, `/zip/${RUN}.zip`, `/files/${RUN}/plan.json`, `/events/${RUN}`])('answers HEAD of %s without a body', async (url) => {
-    const response = await folder.app().request(url, { method: 'HEAD' });
-    expect([response.status, await response.text()]).toEqual([200, '']);
-  });
+  it.each(['/', `/runs/${RUN}`, `/zip/${RUN}.zip`, `/files/${RUN}/plan.json`, `/events/${RUN}`])(
+    'answers HEAD of %s without a body',
+    async (url) => {
+      const response = await folder.app().request(url, { method: 'HEAD' });
+      expect([response.status, await response.text()]).toEqual([200, '']);
+    },
+  );
 
-  it.each([['localhost', 200], ['localhost:8420', 200], ['127.0.0.1:9', 200], ['[::1]:8420', 200], ['evil.example', 403], ['localhost.evil.example:8420', 403], ['127.0.0.1.evil.example', 403], ['', 403]])('on loopback answers to the name %j with %i', async (host, status) => {
+  it.each([
+    ['localhost', 200],
+    ['localhost:8420', 200],
+    ['127.0.0.1:9', 200],
+    ['[::1]:8420', 200],
+    ['evil.example', 403],
+    ['localhost.evil.example:8420', 403],
+    ['127.0.0.1.evil.example', 403],
+    ['', 403],
+  ])('on loopback answers to the name %j with %i', async (host, status) => {
     expect((await folder.app().request('/', { headers: { host } })).status).toBe(status);
   });
 

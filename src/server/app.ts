@@ -27,7 +27,14 @@ export function browserApp({ root, local, clock, signal }: BrowserOptions): Hono
   app.use('*', guard(local));
   addPages(app, { root, catalog, live: new LiveRuns(), clock, signal });
   addStored(app, { root, signal });
-  for (const [url, { type, text }] of ASSETS) app.get(url, () => new Response(text, { headers: { 'Content-Type': type, 'Cache-Control': 'private, max-age=31536000, immutable' } }));
+  for (const [url, { type, text }] of ASSETS)
+    app.get(
+      url,
+      () =>
+        new Response(text, {
+          headers: { 'Content-Type': type, 'Cache-Control': 'private, max-age=31536000, immutable' },
+        }),
+    );
   app.notFound((c) => c.html(messagePage('Not found', 'There is nothing here, or it is there no more.'), 404));
   app.onError((error, c) => c.html(messagePage('That did not work', error.message), 500));
   return app;

@@ -11,7 +11,10 @@ const DEADLINE_MS = 60 * 60_000;
 /** A run has fewer files. */
 const MOST_FILES = 100_000;
 
-/** A run's folder as a zip that is made while it is sent. Only files and folders that lie in it: links are left out, and so is what is neither. */
+/**
+ * A run's folder as a zip that is made while it is sent. Only files and folders that lie in it: links are left out, and
+ * so is what is neither.
+ */
 export async function archiveOf(dir: string, name: string, signal: AbortSignal): Promise<ReadableStream<Uint8Array>> {
   const files = await filesBelow(dir);
   const zip = new yazl.ZipFile();
@@ -37,7 +40,9 @@ export async function archiveOf(dir: string, name: string, signal: AbortSignal):
 /** Paths of the files below a folder, with slashes, in order. */
 export async function filesBelow(dir: string, below = ''): Promise<readonly string[]> {
   const files: string[] = [];
-  for (const entry of (await readdir(join(dir, below), { withFileTypes: true })).sort((a, b) => (a.name < b.name ? -1 : 1))) {
+  for (const entry of (await readdir(join(dir, below), { withFileTypes: true })).sort((a, b) =>
+    a.name < b.name ? -1 : 1,
+  )) {
     const path = below === '' ? entry.name : `${below}/${entry.name}`;
     if (entry.isFile()) files.push(path);
     else if (entry.isDirectory()) files.push(...(await filesBelow(dir, path)));

@@ -53,7 +53,11 @@ it('takes in what the index has gained, also when a line comes in two parts', ()
 it('tells a run that goes on from one that was cut short', () => {
   using folder = new TestResults();
   const now = new Date().toISOString();
-  for (const [name, controllerPid, started] of [['1-on', process.pid, now], ['2-gone', 2 ** 22 + 1, now], ['3-another process now', process.pid, '2020-01-01T00:00:00.000Z']] as const) {
+  for (const [name, controllerPid, started] of [
+    ['1-on', process.pid, now],
+    ['2-gone', 2 ** 22 + 1, now],
+    ['3-another process now', process.pid, '2020-01-01T00:00:00.000Z'],
+  ] as const) {
     folder.write(`s/${name}/plan.json`, plan);
     folder.write(`s/${name}/run.json`, { ...run, controllerPid, started });
   }

@@ -13,8 +13,8 @@ export interface Listing {
 }
 
 /**
- * The runs of a results folder, kept in memory. Asked again, it reads what the index has gained, and the files of those runs only that are new or had no results; folders that were removed
- * are forgotten. A finished run never changes.
+ * The runs of a results folder, kept in memory. Asked again, it reads what the index has gained, and the files of those
+ * runs only that are new or had no results; folders that were removed are forgotten. A finished run never changes.
  */
 export class RunCatalog {
   readonly root: string;
@@ -33,7 +33,10 @@ export class RunCatalog {
     const { rows, damaged } = storedRuns(this.root, this.#rows);
     this.#rows.clear();
     for (const row of rows) this.#rows.set(row.dir, row);
-    return { runs: rows.map((row) => ({ ...row, state: stateOf(row, row.verdict === 'unfinished' && this.#goesOn(row.dir)) })), damaged };
+    return {
+      runs: rows.map((row) => ({ ...row, state: stateOf(row, row.verdict === 'unfinished' && this.#goesOn(row.dir)) })),
+      damaged,
+    };
   }
 
   #goesOn(dir: string): boolean {

@@ -22,12 +22,21 @@ const NOT_COMPARED = ['format', 'command', 'origin', 'script'];
 /** What was planned. */
 export function comparePlans(first: StoredPlan | undefined, second: StoredPlan | undefined): readonly ComparedRow[] {
   const [one, other] = [plannedOf(first ?? {}), plannedOf(second ?? {})];
-  return [...new Set([...one.keys(), ...other.keys()])].map((name) => row(name, one.get(name) ?? NONE, other.get(name) ?? NONE));
+  return [...new Set([...one.keys(), ...other.keys()])].map((name) =>
+    row(name, one.get(name) ?? NONE, other.get(name) ?? NONE),
+  );
 }
 
 /** Figures of the runs, with the change from the first to the second. */
-export function compareFigures(first: StoredResults | undefined, second: StoredResults | undefined): readonly ComparedRow[] {
-  const figure = (name: string, show: (value: number) => string, of: (results: StoredResults) => number | null | undefined): ComparedRow => measured(name, show, first && of(first), second && of(second));
+export function compareFigures(
+  first: StoredResults | undefined,
+  second: StoredResults | undefined,
+): readonly ComparedRow[] {
+  const figure = (
+    name: string,
+    show: (value: number) => string,
+    of: (results: StoredResults) => number | null | undefined,
+  ): ComparedRow => measured(name, show, first && of(first), second && of(second));
   const share = (value: number): string => `${(value * 100).toFixed(0)}%`;
   return [
     figure('ok a second', showRate, ({ figures }) => figures?.okPerSecond),
@@ -44,34 +53,62 @@ export function compareFigures(first: StoredResults | undefined, second: StoredR
 }
 
 /** Operations by function: how many ended how. */
-export function compareOperations(first: StoredResults | undefined, second: StoredResults | undefined): readonly ComparedRow[] {
-  const counts = (results: StoredResults | undefined): ReadonlyMap<string, number> => new Map(results?.operations.flatMap(({ f, ok, fail, info }) => [[`${f} ok`, ok], [`${f} fail`, fail], [`${f} unknown`, info]]));
+export function compareOperations(
+  first: StoredResults | undefined,
+  second: StoredResults | undefined,
+): readonly ComparedRow[] {
+  const counts = (results: StoredResults | undefined): ReadonlyMap<string, number> =>
+    new Map(
+      results?.operations.flatMap(({ f, ok, fail, info }) => [
+        [`${f} ok`, ok],
+        [`${f} fail`, fail],
+        [`${f} unknown`, info],
+      ]),
+    );
   return compareCounts(counts(first), counts(second));
 }
 
 /** Faults by nemesis and kind: how many of them, and how many had an effect that was seen. */
-export function compareFaults(first: StoredResults | undefined, second: StoredResults | undefined): readonly ComparedRow[] {
+export function compareFaults(
+  first: StoredResults | undefined,
+  second: StoredResults | undefined,
+): readonly ComparedRow[] {
   const [one, other] = [faultsOf(first), faultsOf(second)];
-  return [...new Set([...one.keys(), ...other.keys()])].sort().map((name) => row(name, one.get(name) ?? NONE, other.get(name) ?? NONE));
+  return [...new Set([...one.keys(), ...other.keys()])]
+    .sort()
+    .map((name) => row(name, one.get(name) ?? NONE, other.get(name) ?? NONE));
 }
 
 /** What the nodes counted. */
-export function compareExercised(first: StoredResults | undefined, second: StoredResults | undefined): readonly ComparedRow[] {
-  return compareCounts(new Map(Object.entries(first?.exercised ?? {})), new Map(Object.entries(second?.exercised ?? {})));
+export function compareExercised(
+  first: StoredResults | undefined,
+  second: StoredResults | undefined,
+): readonly ComparedRow[] {
+  return compareCounts(
+    new Map(Object.entries(first?.exercised ?? {})),
+    new Map(Object.entries(second?.exercised ?? {})),
+  );
 }
 
 /** What each checker said. */
 export function compareCheckers({ results: first }: RunFiles, { results: second }: RunFiles): readonly ComparedRow[] {
   const words = (results: StoredResults | undefined, name: string): string => {
     const found = results?.checkers.find((checker) => checker.name === name);
-    return found === undefined ? NONE : `${found.valid === true ? 'ok' : found.valid === false ? 'failed' : found.valid}: ${found.summary}`;
+    return found === undefined
+      ? NONE
+      : `${found.valid === true ? 'ok' : found.valid === false ? 'failed' : found.valid}: ${found.summary}`;
   };
   const names = new Set([...(first?.checkers ?? []), ...(second?.checkers ?? [])].map(({ name }) => name));
   return [...names].map((name) => row(name, words(first, name), words(second, name)));
 }
 
-function compareCounts(first: ReadonlyMap<string, number>, second: ReadonlyMap<string, number>): readonly ComparedRow[] {
-  return [...new Set([...first.keys(), ...second.keys()])].map((name) => measured(name, showCount, first.get(name), second.get(name)));
+function compareCounts(
+  first: ReadonlyMap<string, number>,
+  second: ReadonlyMap<string, number>,
+): readonly ComparedRow[] {
+  return [...new Set([...first.keys(), ...second.keys()])].map((name) =>
+    measured(name, showCount, first.get(name), second.get(name)),
+  );
 }
 
 function faultsOf(results: StoredResults | undefined): ReadonlyMap<string, string> {
@@ -84,13 +121,21 @@ function faultsOf(results: StoredResults | undefined): ReadonlyMap<string, strin
   return new Map([...counts].map(([name, { all, bit }]) => [name, `${all}, ${bit} with effect`]));
 }
 
-function measured(name: string, show: (value: number) => string, first: number | null | undefined, second: number | null | undefined): ComparedRow {
-  const shown = (value: number | null | undefined): string => (value === null || value === undefined ? NONE : show(value));
+function measured(
+  name: string,
+  show: (value: number) => string,
+  first: number | null | undefined,
+  second: number | null | undefined,
+): ComparedRow {
+  const shown = (value: number | null | undefined): string =>
+    value === null || value === undefined ? NONE : show(value);
   const compared = row(name, shown(first), shown(second));
   if (!compared.differs || !first || second === null || second === undefined) return compared;
   if (second / first >= MANY_TIMES) return { ...compared, change: `×${showCount(second / first)}` };
   const percent = Math.round((second / first - 1) * 100);
-  return percent === 0 ? compared : { ...compared, change: `${percent > 0 ? '+' : '−'}${showCount(Math.abs(percent))}%` };
+  return percent === 0
+    ? compared
+    : { ...compared, change: `${percent > 0 ? '+' : '−'}${showCount(Math.abs(percent))}%` };
 }
 
 function row(name: string, first: string, second: string): ComparedRow {
@@ -100,7 +145,13 @@ function row(name: string, first: string, second: string): ComparedRow {
 /** Everything that a plan says, also what lies deeper in it: `systemOptions.reads`. */
 function plannedOf(plan: object, above = ''): ReadonlyMap<string, string> {
   const entries = Object.entries(plan).filter(([name]) => above !== '' || !NOT_COMPARED.includes(name));
-  return new Map(entries.flatMap(([name, value]: [string, unknown]) => (typeof value === 'object' && value !== null && !Array.isArray(value) ? [...plannedOf(value, `${above}${name}.`)] : [[`${above}${name}`, showPlanned(value)] as const])));
+  return new Map(
+    entries.flatMap(([name, value]: [string, unknown]) =>
+      typeof value === 'object' && value !== null && !Array.isArray(value)
+        ? [...plannedOf(value, `${above}${name}.`)]
+        : [[`${above}${name}`, showPlanned(value)] as const],
+    ),
+  );
 }
 
 function showPlanned(value: unknown): string {

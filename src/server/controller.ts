@@ -26,7 +26,10 @@ export function controllerOf(dir: string): Controller | undefined {
   }
 }
 
-/** Whether a run without results still goes on: its controller lives on this machine, or its history has just grown (a controller elsewhere, a shared folder). */
+/**
+ * Whether a run without results still goes on: its controller lives on this machine, or its history has just grown (a
+ * controller elsewhere, a shared folder).
+ */
 export function goesOn(controller: Controller | undefined, historyPath: string): boolean {
   return (controller !== undefined && isController(controller)) || grewLately(historyPath);
 }

@@ -1,7 +1,9 @@
 import type { MiddlewareHandler } from 'hono';
 
 /** Scripts, styles and pictures come from this server alone, and nobody may put its pages into a frame. */
-const POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; connect-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
+const POLICY =
+  "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; connect-src 'self'; " +
+  "form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
 
 /** On every response, unless it has its own. */
 const HEADERS: Readonly<Record<string, string>> = {
@@ -15,16 +17,22 @@ const HEADERS: Readonly<Record<string, string>> = {
 };
 
 /**
- * Lets reading through and nothing else. `local`: the server is bound to loopback, and answers only to names of this machine: a page from elsewhere may have its own name lead here
- * (DNS rebinding), but cannot have it called localhost.
+ * Lets reading through and nothing else. `local`: the server is bound to loopback, and answers only to names of this
+ * machine: a page from elsewhere may have its own name lead here (DNS rebinding), but cannot have it called localhost.
  */
 export function guard(local: boolean): MiddlewareHandler {
   return async (context, next) => {
     const { method } = context.req.raw;
-    if (method !== 'GET' && method !== 'HEAD') context.res = new Response('Only GET and HEAD.\n', { status: 405, headers: { Allow: 'GET, HEAD' } });
-    else if (local && !isLocalName(context.req.header('host') ?? new URL(context.req.url).host)) context.res = new Response('This server answers only to localhost. To reach it by another name, start it with --host.\n', { status: 403 });
+    if (method !== 'GET' && method !== 'HEAD')
+      context.res = new Response('Only GET and HEAD.\n', { status: 405, headers: { Allow: 'GET, HEAD' } });
+    else if (local && !isLocalName(context.req.header('host') ?? new URL(context.req.url).host))
+      context.res = new Response(
+        'This server answers only to localhost. To reach it by another name, start it with --host.\n',
+        { status: 403 },
+      );
     else await next();
-    for (const [name, value] of Object.entries(HEADERS)) if (!context.res.headers.has(name)) context.res.headers.set(name, value);
+    for (const [name, value] of Object.entries(HEADERS))
+      if (!context.res.headers.has(name)) context.res.headers.set(name, value);
   };
 }
 

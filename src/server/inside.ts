@@ -11,12 +11,16 @@ export interface Inside {
 }
 
 /**
- * The names of a URL's path below a prefix, decoded. Undefined if one of them could mean anything but an entry of a folder: `..`, a slash or a backslash in whatever
- * encoding, a NUL, or an encoding that is none.
+ * The names of a URL's path below a prefix, decoded. Undefined if one of them could mean anything but an entry of a
+ * folder: `..`, a slash or a backslash in whatever encoding, a NUL, or an encoding that is none.
  */
 export function namesOf(pathname: string, prefix: string): readonly string[] | undefined {
   if (!pathname.startsWith(prefix)) return undefined;
-  const names = pathname.slice(prefix.length).split('/').filter((part, i, parts) => part !== '' || i < parts.length - 1).map(decoded);
+  const names = pathname
+    .slice(prefix.length)
+    .split('/')
+    .filter((part, i, parts) => part !== '' || i < parts.length - 1)
+    .map(decoded);
   return names.every((name): name is string => name !== undefined && isName(name)) ? names : undefined;
 }
 
@@ -27,7 +31,13 @@ export function findInside(root: string, names: readonly string[]): Inside | und
     const realRoot = realpathSync(root);
     const path = realpathSync(join(realRoot, ...names));
     if (path !== realRoot && !path.startsWith(realRoot.endsWith(sep) ? realRoot : realRoot + sep)) return undefined;
-    return { path, names: relative(realRoot, path).split(sep).filter((name) => name !== ''), stats: statSync(path) };
+    return {
+      path,
+      names: relative(realRoot, path)
+        .split(sep)
+        .filter((name) => name !== ''),
+      stats: statSync(path),
+    };
   } catch {
     return undefined;
   }

@@ -27,7 +27,16 @@ export function lineChart({ title, show, values, positions = [] }: LineChart): M
   const [least, most] = [known.reduce((a, b) => Math.min(a, b)), known.reduce((a, b) => Math.max(a, b))];
   const x = (i: number): string => (MARGIN + (i / (values.length - 1)) * (WIDTH - 2 * MARGIN)).toFixed(1);
   const y = (value: number): string => (HEIGHT - MARGIN - (value / (most || 1)) * (HEIGHT - 2 * MARGIN)).toFixed(1);
-  const line = values.map((value, i) => (value === null ? '' : `${(values[i - 1] ?? null) === null ? 'M' : 'L'}${x(i)} ${y(value)}`)).join('');
-  const points = values.length > MOST_POINTS ? [] : values.map((value, i) => (value === null ? undefined : html`<circle cx="${x(i)}" cy="${y(value)}" r="2"><title>${[positions[i], show(value)].filter((part) => part !== undefined).join(': ')}</title></circle>`));
+  const line = values
+    .map((value, i) => (value === null ? '' : `${(values[i - 1] ?? null) === null ? 'M' : 'L'}${x(i)} ${y(value)}`))
+    .join('');
+  const points =
+    values.length > MOST_POINTS
+      ? []
+      : values.map((value, i) =>
+          value === null
+            ? undefined
+            : html`<circle cx="${x(i)}" cy="${y(value)}" r="2"><title>${[positions[i], show(value)].filter((part) => part !== undefined).join(': ')}</title></circle>`,
+        );
   return html`<figure class="chart-small"><svg viewBox="0 0 ${WIDTH} ${HEIGHT}" role="img" aria-label="${title}: from ${show(least)} to ${show(most)}, last ${show(last)}"><path class="axis" d="M0 ${y(most)}H${WIDTH}M0 ${y(0)}H${WIDTH}"/><path class="line" d="${line}"/>${points}</svg><figcaption>last <b>${show(last)}</b>, most ${show(most)}</figcaption></figure>`;
 }

@@ -40,11 +40,27 @@ export async function listen({ root, host, port, signal }: ListenOptions): Promi
   if (signal.aborted) end();
   else signal.addEventListener('abort', end, { once: true });
   const address = server.address() as AddressInfo;
-  return { url: `http://${host.includes(':') && !host.startsWith('[') ? `[${host}]` : host}:${address.port}/`, local, ended };
+  return {
+    url: `http://${host.includes(':') && !host.startsWith('[') ? `[${host}]` : host}:${address.port}/`,
+    local,
+    ended,
+  };
 }
 
 function listenError(error: NodeJS.ErrnoException, host: string, port: number): FaultlineError {
-  if (error.code === 'EADDRINUSE') return new FaultlineError('port-in-use', `port ${port} of ${host} is in use`, { kind: 'usage', hint: 'Is faultline serve running already? Otherwise give --port another one; --port 0 takes one that is free.', cause: error });
-  const hint = error.code === 'EACCES' ? 'Ports below 1024 are for root: give --port another one.' : 'Give --host an address of this machine.';
-  return new FaultlineError('listen', `cannot listen on ${host}, port ${port}: ${messageOf(error)}`, { kind: 'usage', hint, cause: error });
+  if (error.code === 'EADDRINUSE')
+    return new FaultlineError('port-in-use', `port ${port} of ${host} is in use`, {
+      kind: 'usage',
+      hint: 'Is faultline serve running already? Otherwise give --port another one; --port 0 takes one that is free.',
+      cause: error,
+    });
+  const hint =
+    error.code === 'EACCES'
+      ? 'Ports below 1024 are for root: give --port another one.'
+      : 'Give --host an address of this machine.';
+  return new FaultlineError('listen', `cannot listen on ${host}, port ${port}: ${messageOf(error)}`, {
+    kind: 'usage',
+    hint,
+    cause: error,
+  });
 }

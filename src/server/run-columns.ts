@@ -17,8 +17,19 @@ export interface RunColumn {
   readonly wraps?: boolean;
 }
 
-const text = (id: string, title: string, value: (run: ListedRun) => string, wraps = false): RunColumn => ({ id, title, value: (run) => value(run) || null, cell: (run) => value(run) || '–', wraps });
-const figure = (id: string, title: string, value: (run: ListedRun) => number | null, show: (figure: number) => string): RunColumn => ({
+const text = (id: string, title: string, value: (run: ListedRun) => string, wraps = false): RunColumn => ({
+  id,
+  title,
+  value: (run) => value(run) || null,
+  cell: (run) => value(run) || '–',
+  wraps,
+});
+const figure = (
+  id: string,
+  title: string,
+  value: (run: ListedRun) => number | null,
+  show: (figure: number) => string,
+): RunColumn => ({
   id,
   title,
   value,
@@ -29,11 +40,25 @@ const figure = (id: string, title: string, value: (run: ListedRun) => number | n
   numeric: true,
 });
 /** What an unfinished run has no figure of yet. */
-const finished = (value: (run: ListedRun) => number) => (run: ListedRun): number | null => (run.verdict === 'unfinished' ? null : value(run));
+const finished =
+  (value: (run: ListedRun) => number) =>
+  (run: ListedRun): number | null =>
+    run.verdict === 'unfinished' ? null : value(run);
 
 export const RUN_COLUMNS: readonly RunColumn[] = [
-  { id: 'verdict', title: 'Verdict', value: ({ state }) => RUN_STATES.indexOf(state), cell: ({ state }) => stateMark(state) },
-  { id: 'started', title: 'Started (UTC)', value: ({ started }) => started || null, cell: (run) => html`<a href="${runUrl(run.dir)}"><time datetime="${run.started}">${showStarted(run.started)}</time></a>` },
+  {
+    id: 'verdict',
+    title: 'Verdict',
+    value: ({ state }) => RUN_STATES.indexOf(state),
+    cell: ({ state }) => stateMark(state),
+  },
+  {
+    id: 'started',
+    title: 'Started (UTC)',
+    value: ({ started }) => started || null,
+    cell: (run) =>
+      html`<a href="${runUrl(run.dir)}"><time datetime="${run.started}">${showStarted(run.started)}</time></a>`,
+  },
   text('suite', 'Suite', ({ suite, entry }) => (entry === undefined ? suite : `${suite} / ${entry}`), true),
   text('system', 'System', ({ system }) => system),
   text('workload', 'Workload', ({ workload }) => workload),
@@ -41,8 +66,18 @@ export const RUN_COLUMNS: readonly RunColumn[] = [
   text('nemeses', 'Faults', ({ nemeses }) => nemeses.join(', '), true),
   text('bugs', 'Bugs', ({ bugs }) => bugs.join(', ')),
   figure('seed', 'Seed', ({ seed }) => seed, String),
-  figure('duration', 'Duration', finished(({ durationMs }) => durationMs), showMs),
-  figure('operations', 'Operations', finished(({ operations }) => operations), showCount),
+  figure(
+    'duration',
+    'Duration',
+    finished(({ durationMs }) => durationMs),
+    showMs,
+  ),
+  figure(
+    'operations',
+    'Operations',
+    finished(({ operations }) => operations),
+    showCount,
+  ),
   figure('ok', 'Ok/s', ({ okPerSecond }) => okPerSecond, showRate),
   figure('p99', 'p99', ({ p99Ms }) => p99Ms, showMs),
   figure('recovery', 'Recovery', ({ recoveryMs }) => recoveryMs, showMs),

@@ -33,7 +33,12 @@ export function readRunFiles(path: string): RunFiles {
   const plan = read((folder) => folder.plan());
   const run = read((folder) => (folder.has(FILES.run) ? folder.run() : undefined));
   const results = read((folder) => (folder.has(FILES.results) ? folder.results() : undefined));
-  return { ...(plan === undefined ? {} : { plan }), ...(run === undefined ? {} : { run }), ...(results === undefined ? {} : { results }), troubles };
+  return {
+    ...(plan === undefined ? {} : { plan }),
+    ...(run === undefined ? {} : { run }),
+    ...(results === undefined ? {} : { results }),
+    troubles,
+  };
 }
 
 /** All files of a run with their sizes. */
@@ -43,7 +48,13 @@ export async function fileEntries(path: string): Promise<readonly FileEntry[]> {
 
 /** The files that lie in a folder itself, in order, with their sizes. */
 export function ownFiles(path: string): readonly FileEntry[] {
-  return withSizes(path, readdirSync(path, { withFileTypes: true }).filter((entry) => entry.isFile()).map(({ name }) => name).sort());
+  return withSizes(
+    path,
+    readdirSync(path, { withFileTypes: true })
+      .filter((entry) => entry.isFile())
+      .map(({ name }) => name)
+      .sort(),
+  );
 }
 
 function withSizes(path: string, names: readonly string[]): readonly FileEntry[] {

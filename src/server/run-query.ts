@@ -38,7 +38,9 @@ export function parseQuery(parameters: URLSearchParams): RunQuery {
   const page = Number(parameters.get('page') ?? 1);
   return {
     text: parameters.get('q')?.trim() ?? '',
-    chosen: Object.fromEntries(CHOICE_NAMES.flatMap((name) => ((parameters.get(name) ?? '') === '' ? [] : [[name, parameters.get(name) ?? '']]))),
+    chosen: Object.fromEntries(
+      CHOICE_NAMES.flatMap((name) => ((parameters.get(name) ?? '') === '' ? [] : [[name, parameters.get(name) ?? '']])),
+    ),
     sort: known ? column : 'started',
     descending: known ? descending : true,
     page: Number.isSafeInteger(page) && page > 0 ? page : 1,
@@ -57,18 +59,37 @@ export function queryUrl({ text, chosen, sort, descending, page }: RunQuery): st
 }
 
 /** The runs that a query asks for, in its order, on all pages together. */
-export function select(runs: readonly ListedRun[], { text, chosen, sort, descending }: Omit<RunQuery, 'page'>): readonly ListedRun[] {
-  const words = text.toLowerCase().split(/\s+/).filter((word) => word !== '');
-  const found = runs.filter((run) => CHOICE_NAMES.every((name) => chosen[name] === undefined || CHOICES[name](run).includes(chosen[name])) && (words.length === 0 || hasWords(run, words)));
+export function select(
+  runs: readonly ListedRun[],
+  { text, chosen, sort, descending }: Omit<RunQuery, 'page'>,
+): readonly ListedRun[] {
+  const words = text
+    .toLowerCase()
+    .split(/\s+/)
+    .filter((word) => word !== '');
+  const found = runs.filter(
+    (run) =>
+      CHOICE_NAMES.every((name) => chosen[name] === undefined || CHOICES[name](run).includes(chosen[name])) &&
+      (words.length === 0 || hasWords(run, words)),
+  );
   const column = RUN_COLUMNS.find(({ id }) => id === sort);
   if (column === undefined) return found;
   const valued = found.map((run) => ({ run, value: column.value(run) }));
-  return valued.sort((a, b) => compare(a.value, b.value, descending) || compare(a.run.started, b.run.started, true) || compare(a.run.dir, b.run.dir, true)).map(({ run }) => run);
+  return valued
+    .sort(
+      (a, b) =>
+        compare(a.value, b.value, descending) ||
+        compare(a.run.started, b.run.started, true) ||
+        compare(a.run.dir, b.run.dir, true),
+    )
+    .map(({ run }) => run);
 }
 
 function hasWords(run: ListedRun, words: readonly string[]): boolean {
   const { dir, state, headline, system, cluster, workload, nemeses, bugs, revision, entry, batch, seed } = run;
-  const known = [dir, state, headline, system, cluster, workload, ...nemeses, ...bugs, revision, entry, batch, seed].join('\n').toLowerCase();
+  const known = [dir, state, headline, system, cluster, workload, ...nemeses, ...bugs, revision, entry, batch, seed]
+    .join('\n')
+    .toLowerCase();
   return words.every((word) => known.includes(word));
 }
 

@@ -3,13 +3,47 @@ import { flakyOf, neighbours, seriesOf, turnOf } from './series.js';
 import { stateOf, type ListedRun } from './state.js';
 
 function run(number: number, given: Partial<ListedRun> = {}): ListedRun {
-  const row = { dir: `nightly/${number}`, suite: 'nightly', started: `2026-01-0${number}T00:00:00.000Z`, verdict: 'valid' as const, headline: '', seed: number, system: 'paxos', cluster: 'local', nodes: 5, workload: 'register', nemeses: ['kill'], bugs: [], operations: 1, faults: 0, bit: 0, durationMs: 1, okPerSecond: 1, p50Ms: 1, p99Ms: 1, recoveryMs: null, ...given };
+  const row = {
+    dir: `nightly/${number}`,
+    suite: 'nightly',
+    started: `2026-01-0${number}T00:00:00.000Z`,
+    verdict: 'valid' as const,
+    headline: '',
+    seed: number,
+    system: 'paxos',
+    cluster: 'local',
+    nodes: 5,
+    workload: 'register',
+    nemeses: ['kill'],
+    bugs: [],
+    operations: 1,
+    faults: 0,
+    bit: 0,
+    durationMs: 1,
+    okPerSecond: 1,
+    p50Ms: 1,
+    p99Ms: 1,
+    recoveryMs: null,
+    ...given,
+  };
   return { ...row, state: stateOf(row) };
 }
 
 it('puts runs of one entry together, and those without an entry by their setting', () => {
-  const runs = [run(1, { entry: 'a' }), run(2), run(3, { entry: 'a', workload: 'set' }), run(4, { nemeses: [] }), run(5), run(6, { suite: 'other', entry: 'a' })];
-  expect(seriesOf(runs).map(({ suite, runs: own }) => [suite, own.map(({ seed }) => seed)])).toEqual([['nightly', [1, 3]], ['nightly', [2, 5]], ['nightly', [4]], ['other', [6]]]);
+  const runs = [
+    run(1, { entry: 'a' }),
+    run(2),
+    run(3, { entry: 'a', workload: 'set' }),
+    run(4, { nemeses: [] }),
+    run(5),
+    run(6, { suite: 'other', entry: 'a' }),
+  ];
+  expect(seriesOf(runs).map(({ suite, runs: own }) => [suite, own.map(({ seed }) => seed)])).toEqual([
+    ['nightly', [1, 3]],
+    ['nightly', [2, 5]],
+    ['nightly', [4]],
+    ['other', [6]],
+  ]);
 });
 
 it('finds the runs before and after in the same series', () => {
@@ -20,16 +54,25 @@ it('finds the runs before and after in the same series', () => {
 
 it('finds where a series broke that is still broken', () => {
   const [valid, unknown, invalid] = [run(1), run(2, { verdict: 'unknown' }), run(3, { verdict: 'invalid' })];
-  expect(turnOf({ runs: [run(4), invalid, valid, unknown, invalid, run(5, { verdict: 'invalid' })] })).toEqual({ valid, broken: invalid });
+  expect(turnOf({ runs: [run(4), invalid, valid, unknown, invalid, run(5, { verdict: 'invalid' })] })).toEqual({
+    valid,
+    broken: invalid,
+  });
   for (const runs of [[], [invalid], [invalid, valid], [valid, unknown]]) expect(turnOf({ runs })).toBeUndefined();
 });
 
 it('calls a revision flaky whose finished runs ended differently, safe but stuck included', () => {
   const runs = [
-    run(1, { revision: 'steady' }), run(2, { revision: 'steady' }),
-    run(3, { revision: 'flaky' }), run(4, { revision: 'flaky', verdict: 'invalid', kind: 'liveness' }),
-    run(5, { revision: 'unfinished' }), run(6, { revision: 'unfinished', verdict: 'unfinished' }),
-    run(7), run(8, { verdict: 'invalid' }),
+    run(1, { revision: 'steady' }),
+    run(2, { revision: 'steady' }),
+    run(3, { revision: 'flaky' }),
+    run(4, { revision: 'flaky', verdict: 'invalid', kind: 'liveness' }),
+    run(5, { revision: 'unfinished' }),
+    run(6, { revision: 'unfinished', verdict: 'unfinished' }),
+    run(7),
+    run(8, { verdict: 'invalid' }),
   ];
-  expect(flakyOf({ runs }).map(({ revision, runs: own }) => [revision, own.map(({ state }) => state)])).toEqual([['flaky', ['valid', 'stuck']]]);
+  expect(flakyOf({ runs }).map(({ revision, runs: own }) => [revision, own.map(({ state }) => state)])).toEqual([
+    ['flaky', ['valid', 'stuck']],
+  ]);
 });

@@ -1,6 +1,9 @@
 import type { ListedRun, RunState } from './state.js';
 
-/** Runs that test the same thing again and again: those of a suite's entry, or, where there is none, of the same setting. */
+/**
+ * Runs that test the same thing again and again: those of a suite's entry, or, where there is none, of the same
+ * setting.
+ */
 export interface Series {
   readonly suite: string;
   /** Unique in its suite. */
@@ -17,7 +20,11 @@ export interface Flaky {
 
 /** What a run's series is called: its entry, or its setting in words. */
 export function seriesName({ entry, system, cluster, workload, nemeses, bugs }: ListedRun): string {
-  return entry ?? `${workload} on ${system}, ${cluster}, faults: ${nemeses.join(', ') || 'none'}${bugs.length === 0 ? '' : `, bugs: ${bugs.join(', ')}`}`;
+  return (
+    entry ??
+    `${workload} on ${system}, ${cluster}, faults: ` +
+      `${nemeses.join(', ') || 'none'}${bugs.length === 0 ? '' : `, bugs: ${bugs.join(', ')}`}`
+  );
 }
 
 /** All series, in order of suite and name. */
@@ -34,7 +41,10 @@ export function seriesOf(runs: readonly ListedRun[]): readonly Series[] {
 }
 
 /** The runs before and after one in its series. */
-export function neighbours(runs: readonly ListedRun[], run: ListedRun): { readonly previous?: ListedRun; readonly next?: ListedRun } {
+export function neighbours(
+  runs: readonly ListedRun[],
+  run: ListedRun,
+): { readonly previous?: ListedRun; readonly next?: ListedRun } {
   const name = seriesName(run);
   const own = runs.filter((other) => other.suite === run.suite && seriesName(other) === name);
   const at = own.findIndex(({ dir }) => dir === run.dir);
@@ -51,11 +61,18 @@ export function flakyOf({ runs }: Pick<Series, 'runs'>): readonly Flaky[] {
     if (own === undefined) byRevision.set(run.revision, [run]);
     else own.push(run);
   }
-  return [...byRevision].filter(([, own]) => new Set(own.map(({ state }) => state)).size > 1).map(([revision, own]) => ({ revision, runs: own }));
+  return [...byRevision]
+    .filter(([, own]) => new Set(own.map(({ state }) => state)).size > 1)
+    .map(([revision, own]) => ({ revision, runs: own }));
 }
 
-/** The last valid run and the one after it, if none was valid since: where to look for what broke it. Runs without a verdict say nothing. */
-export function turnOf({ runs }: Pick<Series, 'runs'>): { readonly valid: ListedRun; readonly broken: ListedRun } | undefined {
+/**
+ * The last valid run and the one after it, if none was valid since: where to look for what broke it. Runs without a
+ * verdict say nothing.
+ */
+export function turnOf({
+  runs,
+}: Pick<Series, 'runs'>): { readonly valid: ListedRun; readonly broken: ListedRun } | undefined {
   const judged = runs.filter(({ verdict }) => verdict === 'valid' || verdict === 'invalid');
   const at = judged.findLastIndex(({ verdict }) => verdict === 'valid');
   const [valid, broken] = [judged[at], judged[at + 1]];
@@ -66,7 +83,10 @@ export function turnOf({ runs }: Pick<Series, 'runs'>): { readonly valid: Listed
 export function countStates(runs: readonly ListedRun[]): string {
   const counts = new Map<RunState, number>();
   for (const { state } of runs) counts.set(state, (counts.get(state) ?? 0) + 1);
-  return [...counts].sort(([, a], [, b]) => b - a).map(([state, count]) => `${count} ${state}`).join(', ');
+  return [...counts]
+    .sort(([, a], [, b]) => b - a)
+    .map(([state, count]) => `${count} ${state}`)
+    .join(', ');
 }
 
 function order(a: string, b: string): number {

@@ -1,7 +1,10 @@
 import { html, type Markup } from '../report/html/escape.js';
 import { verdictWord, type RunRow } from '../store/run-row.js';
 
-/** How a stored run stands: its verdict (`stuck`: safe, but it made no progress), `running`, or `unfinished` if it was cut short. */
+/**
+ * How a stored run stands: its verdict (`stuck`: safe, but it made no progress), `running`, or `unfinished` if it was
+ * cut short.
+ */
 export const RUN_STATES = ['invalid', 'stuck', 'unknown', 'valid', 'running', 'unfinished'] as const;
 export type RunState = (typeof RUN_STATES)[number];
 

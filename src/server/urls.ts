@@ -20,7 +20,10 @@ export function eventsUrl(dir: string): string {
 
 /** Two runs side by side. */
 export function compareUrl(first: string, second: string): string {
-  return `/compare?${new URLSearchParams([['run', first], ['run', second]]).toString()}`;
+  return `/compare?${new URLSearchParams([
+    ['run', first],
+    ['run', second],
+  ]).toString()}`;
 }
 
 /** The trends of a suite, or of one series of its runs. */

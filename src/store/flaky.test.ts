@@ -4,14 +4,41 @@ import type { RunRow } from './run-row.js';
 
 function row(day: number, given: Partial<RunRow> = {}): RunRow {
   return {
-    dir: `nightly/${day}`, suite: 'nightly', started: `2026-12-${String(day).padStart(2, '0')}T02:00:00.000Z`, verdict: 'valid', headline: '', seed: day, system: 'paxos', cluster: 'local', nodes: 5, workload: 'register',
-    nemeses: [], bugs: [], operations: 1, faults: 0, bit: 0, durationMs: 1, okPerSecond: null, p50Ms: null, p99Ms: null, recoveryMs: null, revision: 'abc', entry: 'registers', ...given,
+    dir: `nightly/${day}`,
+    suite: 'nightly',
+    started: `2026-12-${String(day).padStart(2, '0')}T02:00:00.000Z`,
+    verdict: 'valid',
+    headline: '',
+    seed: day,
+    system: 'paxos',
+    cluster: 'local',
+    nodes: 5,
+    workload: 'register',
+    nemeses: [],
+    bugs: [],
+    operations: 1,
+    faults: 0,
+    bit: 0,
+    durationMs: 1,
+    okPerSecond: null,
+    p50Ms: null,
+    p99Ms: null,
+    recoveryMs: null,
+    revision: 'abc',
+    entry: 'registers',
+    ...given,
   };
 }
 
 describe('flaky entries', () => {
   it('are those with other verdicts at one revision, told in the order of time', () => {
-    const rows = [row(3, { verdict: 'invalid', kind: 'liveness' }), row(1), row(2), row(1, { entry: 'steady' }), row(2, { entry: 'steady' })];
+    const rows = [
+      row(3, { verdict: 'invalid', kind: 'liveness' }),
+      row(1),
+      row(2),
+      row(1, { entry: 'steady' }),
+      row(2, { entry: 'steady' }),
+    ];
     const found = flakyEntries(rows, 'nightly', 'abc');
     expect(found).toEqual([{ entry: 'registers', revision: 'abc', verdicts: ['valid', 'valid', 'stuck'] }]);
     expect(found.map(flakyWords)).toEqual(['2 valid, 1 stuck of 3 runs; the last: stuck']);

@@ -12,7 +12,14 @@ export interface FlakyEntry {
 export function flakyEntries(rows: Iterable<RunRow>, suite: string, revision: string): readonly FlakyEntry[] {
   const seen = new Map<string, RunRow[]>();
   for (const row of rows) {
-    if (row.suite !== suite || row.revision !== revision || row.entry === undefined || row.verdict === 'unfinished' || row.interrupted === true) continue;
+    if (
+      row.suite !== suite ||
+      row.revision !== revision ||
+      row.entry === undefined ||
+      row.verdict === 'unfinished' ||
+      row.interrupted === true
+    )
+      continue;
     seen.set(row.entry, [...(seen.get(row.entry) ?? []), row]);
   }
   return [...seen].flatMap(([entry, own]) => {
@@ -25,5 +32,8 @@ export function flakyEntries(rows: Iterable<RunRow>, suite: string, revision: st
 export function flakyWords({ verdicts }: FlakyEntry): string {
   const counts = new Map<string, number>();
   for (const verdict of verdicts) counts.set(verdict, (counts.get(verdict) ?? 0) + 1);
-  return `${[...counts].map(([verdict, count]) => `${count} ${verdict}`).join(', ')} of ${verdicts.length} runs; the last: ${verdicts.at(-1) ?? 'none'}`;
+  return (
+    `${[...counts].map(([verdict, count]) => `${count} ${verdict}`).join(', ')} of ${verdicts.length} runs; ` +
+    `the last: ${verdicts.at(-1) ?? 'none'}`
+  );
 }

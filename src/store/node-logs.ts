@@ -23,7 +23,11 @@ export async function readLogs(folder: RunFolder): Promise<readonly LogFile[]> {
   const nodes = folder.path('nodes');
   const files = (existsSync(nodes) ? readdirSync(nodes).sort() : []).flatMap((node) => {
     const names = filesIn(join(nodes, node, 'log'));
-    return names.map((name) => ({ source: names.length === 1 ? node : `${node} ${name}`, node, path: join(nodes, node, 'log', name) }));
+    return names.map((name) => ({
+      source: names.length === 1 ? node : `${node} ${name}`,
+      node,
+      path: join(nodes, node, 'log', name),
+    }));
   });
   const runner = folder.has(FILES.log) ? [{ source: 'runner', path: folder.path(FILES.log) }] : [];
   const logs: LogFile[] = [];
@@ -35,7 +39,12 @@ export async function readLogs(folder: RunFolder): Promise<readonly LogFile[]> {
 }
 
 function filesIn(path: string): readonly string[] {
-  return existsSync(path) ? readdirSync(path, { withFileTypes: true }).filter((entry) => entry.isFile()).map(({ name }) => name).sort() : [];
+  return existsSync(path)
+    ? readdirSync(path, { withFileTypes: true })
+        .filter((entry) => entry.isFile())
+        .map(({ name }) => name)
+        .sort()
+    : [];
 }
 
 async function readLines(path: string): Promise<Pick<LogFile, 'lines' | 'omitted'> | undefined> {

@@ -1,4 +1,19 @@
-import { appendFileSync, closeSync, existsSync, fsyncSync, lstatSync, mkdirSync, openSync, readdirSync, readFileSync, readlinkSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  closeSync,
+  existsSync,
+  fsyncSync,
+  lstatSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import type { z } from 'zod';
 import { FaultlineError, messageOf } from '../errors.js';
@@ -30,9 +45,15 @@ export class RunFolder {
     this.dir = dir;
   }
 
-  /** Makes `<root>/<suite>/<time>-<seed>/`, with a suffix if it is there already, and points `latest` at it. Throws FaultlineError `results-folder`. */
+  /**
+   * Makes `<root>/<suite>/<time>-<seed>/`, with a suffix if it is there already, and points `latest` at it. Throws
+   * FaultlineError `results-folder`.
+   */
   static create({ root, suite, seed, started }: NewRun): RunFolder {
-    const name = `${started.toISOString().replace(/[-:]/g, '').replace(/\.(\d+)Z$/, '.$1Z')}-${seed}`;
+    const name = `${started
+      .toISOString()
+      .replace(/[-:]/g, '')
+      .replace(/\.(\d+)Z$/, '.$1Z')}-${seed}`;
     try {
       mkdirSync(join(root, suite), { recursive: true });
       const dir = makeFresh(join(root, suite, name));
@@ -40,7 +61,11 @@ export class RunFolder {
       pointLatest(join(root, suite), dir);
       return new RunFolder(dir);
     } catch (error) {
-      throw new FaultlineError('results-folder', `cannot make a folder for the run below ${root}: ${messageOf(error)}`, { kind: 'usage', hint: 'Give --results a folder that can be written.', cause: error });
+      throw new FaultlineError(
+        'results-folder',
+        `cannot make a folder for the run below ${root}: ${messageOf(error)}`,
+        { kind: 'usage', hint: 'Give --results a folder that can be written.', cause: error },
+      );
     }
   }
 
@@ -48,7 +73,10 @@ export class RunFolder {
   static open(path: string): RunFolder {
     const dir = resolve(path);
     if (!existsSync(join(dir, FILES.plan))) {
-      throw new FaultlineError('no-run', `${path} is not the folder of a stored run: it has no ${FILES.plan}`, { kind: 'usage', hint: 'Give a folder below results/, or results/latest.' });
+      throw new FaultlineError('no-run', `${path} is not the folder of a stored run: it has no ${FILES.plan}`, {
+        kind: 'usage',
+        hint: 'Give a folder below results/, or results/latest.',
+      });
     }
     return new RunFolder(dir);
   }
@@ -73,7 +101,10 @@ export class RunFolder {
       closeSync(file);
       renameSync(temporary, path);
     } catch (error) {
-      throw new FaultlineError('store-write', `cannot write ${path}: ${messageOf(error)}`, { cause: error, hint: 'Is the disk full?' });
+      throw new FaultlineError('store-write', `cannot write ${path}: ${messageOf(error)}`, {
+        cause: error,
+        hint: 'Is the disk full?',
+      });
     }
   }
 
@@ -113,12 +144,20 @@ export class RunFolder {
     try {
       json = JSON.parse(readFileSync(path, 'utf8'));
     } catch (error) {
-      throw new FaultlineError('stored-file', `${path} cannot be read: ${messageOf(error)}`, { kind: 'usage', cause: error, hint: 'The run may have been cut short; its history can still be checked with --model.' });
+      throw new FaultlineError('stored-file', `${path} cannot be read: ${messageOf(error)}`, {
+        kind: 'usage',
+        cause: error,
+        hint: 'The run may have been cut short; its history can still be checked with --model.',
+      });
     }
     const parsed = schema.safeParse(json);
     if (parsed.success) return parsed.data;
     const issue = parsed.error.issues[0];
-    throw new FaultlineError('stored-file', `${path}: ${issue?.path.join('.') ?? ''}: ${issue?.message ?? 'not understood'}`, { kind: 'usage', hint: 'Was it written by another version of faultline, or edited?' });
+    throw new FaultlineError(
+      'stored-file',
+      `${path}: ${issue?.path.join('.') ?? ''}: ${issue?.message ?? 'not understood'}`,
+      { kind: 'usage', hint: 'Was it written by another version of faultline, or edited?' },
+    );
   }
 }
 
@@ -134,7 +173,10 @@ function makeFresh(wanted: string): string {
   }
 }
 
-/** Switches a symbolic link in one step, so that a reader finds the old run or the new one. Something else of that name is left alone. */
+/**
+ * Switches a symbolic link in one step, so that a reader finds the old run or the new one. Something else of that name
+ * is left alone.
+ */
 function pointLatest(folder: string, dir: string): void {
   const link = join(folder, 'latest');
   if (existsSync(link) && !lstatSync(link).isSymbolicLink()) return;

@@ -7,10 +7,49 @@ import { addToIndex, INDEX_FILE, storedRuns } from './run-index.js';
 import { rowOf, verdictWord } from './run-row.js';
 import type { StoredPlan, StoredResults, StoredRun } from './schema.js';
 
-const PLAN: StoredPlan = { format: 1, seed: 7, suite: 'nightly', system: 'paxos', systemOptions: {}, bugs: [], cluster: 'local', nodes: 5, workload: 'register', nemeses: ['kill'], timeMs: 1000, concurrency: 10, rate: 100, callTimeoutMs: 2000, livenessBoundMs: 15_000, keepData: false, command: 'faultline test --seed 7' };
-const RUN: StoredRun = { format: 1, id: 'fl-1', version: '0.1.0', started: '2026-12-18T00:00:00.000Z', controllerPid: 1, argv: [], revision: 'abc' };
+const PLAN: StoredPlan = {
+  format: 1,
+  seed: 7,
+  suite: 'nightly',
+  system: 'paxos',
+  systemOptions: {},
+  bugs: [],
+  cluster: 'local',
+  nodes: 5,
+  workload: 'register',
+  nemeses: ['kill'],
+  timeMs: 1000,
+  concurrency: 10,
+  rate: 100,
+  callTimeoutMs: 2000,
+  livenessBoundMs: 15_000,
+  keepData: false,
+  command: 'faultline test --seed 7',
+};
+const RUN: StoredRun = {
+  format: 1,
+  id: 'fl-1',
+  version: '0.1.0',
+  started: '2026-12-18T00:00:00.000Z',
+  controllerPid: 1,
+  argv: [],
+  revision: 'abc',
+};
 const RESULTS: StoredResults = {
-  format: 1, runId: 'fl-1', verdict: 'invalid', kind: 'liveness', headline: 'Safe but stuck.', checkers: [], events: 4, faults: [], leaderChanges: 0, nodes: [], troubles: [], interrupted: false, durationMs: 5, checkMs: 1,
+  format: 1,
+  runId: 'fl-1',
+  verdict: 'invalid',
+  kind: 'liveness',
+  headline: 'Safe but stuck.',
+  checkers: [],
+  events: 4,
+  faults: [],
+  leaderChanges: 0,
+  nodes: [],
+  troubles: [],
+  interrupted: false,
+  durationMs: 5,
+  checkMs: 1,
   operations: [{ f: 'read', ok: 2, fail: 1, info: 1, p50Ms: 1, p99Ms: 2, maxMs: 2 }],
   figures: { okPerSecond: 2, p50Ms: 1, p99Ms: 2, okDuringFaults: 1, okOtherwise: 1, recoveryMs: null },
 };
@@ -24,7 +63,12 @@ afterEach(() => {
 });
 
 function store(second: number, results?: StoredResults): RunFolder {
-  const folder = RunFolder.create({ root, suite: 'nightly', seed: 7, started: new Date(Date.UTC(2026, 11, 18, 0, 0, second)) });
+  const folder = RunFolder.create({
+    root,
+    suite: 'nightly',
+    seed: 7,
+    started: new Date(Date.UTC(2026, 11, 18, 0, 0, second)),
+  });
   folder.writeJson(FILES.plan, PLAN);
   folder.writeJson(FILES.run, { ...RUN, started: new Date(Date.UTC(2026, 11, 18, 0, 0, second)).toISOString() });
   if (results !== undefined) folder.writeJson(FILES.results, results);

@@ -3,7 +3,10 @@ import { join } from 'node:path';
 import { FILES, RunFolder } from './run-folder.js';
 import { rowOf, runRowSchema, type RunRow } from './run-row.js';
 
-/** Name of the index in a results folder: a row a line of each run that has come to its end. It only saves time: what is missing in it is read from the run's own files. */
+/**
+ * Name of the index in a results folder: a row a line of each run that has come to its end. It only saves time: what is
+ * missing in it is read from the run's own files.
+ */
 export const INDEX_FILE = 'index.ndjson';
 
 /** The format number in each row. A row without it has format 1. */
@@ -30,7 +33,10 @@ export interface StoredRuns {
   readonly damaged: readonly DamagedRun[];
 }
 
-/** All stored runs below a results folder: by the index, and those that are not in it (unfinished, or written by an older version) by their files. */
+/**
+ * All stored runs below a results folder: by the index, and those that are not in it (unfinished, or written by an
+ * older version) by their files.
+ */
 export function storedRuns(root: string, known: ReadonlyMap<string, RunRow> = readIndex(root)): StoredRuns {
   const damaged: DamagedRun[] = [];
   const rows = runFolders(root).flatMap((dir): readonly RunRow[] => {
@@ -43,7 +49,10 @@ export function storedRuns(root: string, known: ReadonlyMap<string, RunRow> = re
       return [];
     }
   });
-  return { rows: rows.sort((a, b) => (a.started < b.started ? -1 : a.started > b.started ? 1 : a.dir < b.dir ? -1 : 1)), damaged };
+  return {
+    rows: rows.sort((a, b) => (a.started < b.started ? -1 : a.started > b.started ? 1 : a.dir < b.dir ? -1 : 1)),
+    damaged,
+  };
 }
 
 /** The rows of the index by folder; lines that are torn or of another version are passed over. */
@@ -68,6 +77,11 @@ function parseRow(line: string): RunRow | undefined {
 
 /** `<suite>/<run>` of every folder two levels down; links (`latest`) are passed over. */
 function runFolders(root: string): readonly string[] {
-  const folders = (path: string): readonly string[] => (existsSync(path) ? readdirSync(path, { withFileTypes: true }).filter((entry) => entry.isDirectory()).map(({ name }) => name) : []);
+  const folders = (path: string): readonly string[] =>
+    existsSync(path)
+      ? readdirSync(path, { withFileTypes: true })
+          .filter((entry) => entry.isDirectory())
+          .map(({ name }) => name)
+      : [];
   return folders(root).flatMap((suite) => folders(join(root, suite)).map((name) => `${suite}/${name}`));
 }

@@ -47,11 +47,21 @@ export function verdictWord({ verdict, kind }: Pick<RunRow, 'verdict' | 'kind'>)
 /** The row of a stored run, read from its files. Throws FaultlineError `stored-file` if they are damaged. */
 export function rowOf(folder: RunFolder, root: string): RunRow {
   const run = folder.has(FILES.run) ? folder.run() : undefined;
-  return runRow(relative(root, folder.dir), folder.plan(), run, folder.has(FILES.results) ? folder.results() : undefined);
+  return runRow(
+    relative(root, folder.dir),
+    folder.plan(),
+    run,
+    folder.has(FILES.results) ? folder.results() : undefined,
+  );
 }
 
 /** The row of a run of which everything is known already. */
-export function runRow(dir: string, plan: StoredPlan, run: StoredRun | undefined, results: StoredResults | undefined): RunRow {
+export function runRow(
+  dir: string,
+  plan: StoredPlan,
+  run: StoredRun | undefined,
+  results: StoredResults | undefined,
+): RunRow {
   const { suite, seed, system, cluster, nodes, workload, nemeses, bugs } = plan;
   return {
     dir: dir.replaceAll('\\', '/'),
@@ -85,5 +95,7 @@ export function runRow(dir: string, plan: StoredPlan, run: StoredRun | undefined
 /** The folder's name begins with the time at which it was made: `20261218T004039.123Z-7`. */
 function startedOf(dir: string): string {
   const [, date, hours, minutes, seconds] = /^(\d{8})T(\d\d)(\d\d)(\d\d\.\d+)Z/.exec(basename(dir)) ?? [];
-  return date === undefined ? '' : `${date.slice(0, 4)}-${date.slice(4, 6)}-${date.slice(6)}T${hours}:${minutes}:${seconds}Z`;
+  return date === undefined
+    ? ''
+    : `${date.slice(0, 4)}-${date.slice(4, 6)}-${date.slice(6)}T${hours}:${minutes}:${seconds}Z`;
 }

@@ -1,15 +1,31 @@
 import { z } from 'zod';
 
-/** How a nemesis departs from its usual pace: factors of the quiet between faults and of their length, the kinds of fault that it keeps to, and what part of its faults waits for a message, to begin or to end (where the cluster can tell). */
-export const paceSchema = z.object({ quiet: z.number().positive(), length: z.number().positive(), kinds: z.array(z.string()).exactOptional(), aimed: z.number().min(0).max(1).exactOptional() });
+/**
+ * How a nemesis departs from its usual pace: factors of the quiet between faults and of their length, the kinds of
+ * fault that it keeps to, and what part of its faults waits for a message, to begin or to end (where the cluster can
+ * tell).
+ */
+export const paceSchema = z.object({
+  quiet: z.number().positive(),
+  length: z.number().positive(),
+  kinds: z.array(z.string()).exactOptional(),
+  aimed: z.number().min(0).max(1).exactOptional(),
+});
 export type StoredPace = z.infer<typeof paceSchema>;
 
-const timedOpSchema = z.object({ thread: z.int().min(0), atMs: z.number(), f: z.string(), key: z.union([z.string(), z.number()]).exactOptional(), value: z.unknown() });
+const timedOpSchema = z.object({
+  thread: z.int().min(0),
+  atMs: z.number(),
+  f: z.string(),
+  key: z.union([z.string(), z.number()]).exactOptional(),
+  value: z.unknown(),
+});
 const timedFaultSchema = z.object({ nemesis: z.string(), atMs: z.number(), untilMs: z.number(), value: z.unknown() });
 
 /**
- * What is done when, in place of what the workload and the nemeses would choose: for repeating a run, and for making one smaller. Times in milliseconds from the beginning of the phase; who
- * is not free then does it as soon as it is. What is left out is chosen as ever.
+ * What is done when, in place of what the workload and the nemeses would choose: for repeating a run, and for making
+ * one smaller. Times in milliseconds from the beginning of the phase; who is not free then does it as soon as it is.
+ * What is left out is chosen as ever.
  */
 export const scriptSchema = z.object({
   /** Client operations of the load phase. */
@@ -17,7 +33,10 @@ export const scriptSchema = z.object({
   /** Faults, from their start to their stop. */
   faults: z.array(timedFaultSchema).exactOptional(),
   /** A quorum that is left alone, what ails the others, and what its clients do; null: there is no such phase. */
-  core: z.object({ core: z.array(z.string()), ailments: z.record(z.string(), z.string()), ops: z.array(timedOpSchema) }).nullable().exactOptional(),
+  core: z
+    .object({ core: z.array(z.string()), ailments: z.record(z.string(), z.string()), ops: z.array(timedOpSchema) })
+    .nullable()
+    .exactOptional(),
   /** Client operations of the final phase. */
   final: z.array(timedOpSchema).exactOptional(),
 });
@@ -58,8 +77,18 @@ export const planSchema = z.object({
   damage: z.enum(['minority', 'majority']).exactOptional(),
   /** What the nodes run in, in a cluster of containers. Absent: the system's own image. */
   image: z.string().exactOptional(),
-  /** The machines that are its nodes, and how they are reached: names and paths, no secrets. Absent: the cluster makes its own. */
-  access: z.object({ hosts: z.array(z.string()).min(1), key: z.string().exactOptional(), jump: z.string().exactOptional(), knownHosts: z.string().exactOptional() }).exactOptional(),
+  /**
+   * The machines that are its nodes, and how they are reached: names and paths, no secrets. Absent: the cluster makes
+   * its own.
+   */
+  access: z
+    .object({
+      hosts: z.array(z.string()).min(1),
+      key: z.string().exactOptional(),
+      jump: z.string().exactOptional(),
+      knownHosts: z.string().exactOptional(),
+    })
+    .exactOptional(),
   keepData: z.boolean(),
   /** Whether the run ends at the first violation that is proven while it goes on. Absent: no. */
   failFast: z.boolean().exactOptional(),
@@ -91,7 +120,10 @@ export const runSchema = z.object({
   started: z.string(),
   controllerPid: z.int(),
   argv: z.array(z.string()),
-  /** What was tested, as the tested project names it: a commit, a release. Runs of the same revision whose verdicts differ show what is flaky. */
+  /**
+   * What was tested, as the tested project names it: a commit, a release. Runs of the same revision whose verdicts
+   * differ show what is flaky.
+   */
   revision: z.string().exactOptional(),
   /** Shared by all runs that one command carried out. */
   batch: z.string().exactOptional(),
@@ -181,7 +213,10 @@ export const resultsSchema = z.object({
       unexpectedExits: z.array(z.string()),
     }),
   ),
-  /** What the nodes counted of what happened in them, summed over all nodes and their lives, as far as it was seen: what the run has exercised. */
+  /**
+   * What the nodes counted of what happened in them, summed over all nodes and their lives, as far as it was seen: what
+   * the run has exercised.
+   */
   exercised: z.record(z.string(), z.number()).exactOptional(),
   /** What went wrong around the run without ending it. */
   troubles: z.array(z.string()),

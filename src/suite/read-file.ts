@@ -9,15 +9,23 @@ export interface SuiteSource {
   /** As the user gave it. */
   readonly file: string;
   readonly value: unknown;
-  /** The line, from 1, of what lies at a path, or of the nearest thing around it; undefined for a module, which has none. */
+  /**
+   * The line, from 1, of what lies at a path, or of the nearest thing around it; undefined for a module, which has
+   * none.
+   */
   readonly line: (path: readonly PropertyKey[]) => number | undefined;
 }
 
 const MODULES = ['.js', '.mjs', '.ts', '.mts', '.cts'];
 
-/** Reads a suite file: YAML or JSON, or a module with a default export. Throws FaultlineError (usage) that names the file, the line where there is one, and the remedy. */
+/**
+ * Reads a suite file: YAML or JSON, or a module with a default export. Throws FaultlineError (usage) that names the
+ * file, the line where there is one, and the remedy.
+ */
 export async function readSuiteFile(file: string): Promise<SuiteSource> {
-  return MODULES.includes(extname(file)) ? { file, value: await defaultExport(file), line: () => undefined } : fromText(file, textOf(file));
+  return MODULES.includes(extname(file))
+    ? { file, value: await defaultExport(file), line: () => undefined }
+    : fromText(file, textOf(file));
 }
 
 /** JSON is read as YAML too, which it is: so its lines are known. */
@@ -27,7 +35,12 @@ function fromText(file: string, text: string): SuiteSource {
   const [error] = document.errors;
   if (error !== undefined) {
     const [what = ''] = error.message.split(/ at line \d+|\n/);
-    throw badSuite(`${file}:${error.linePos?.[0].line ?? 1}: ${what}`, extname(file) === '.json' ? 'The file is not JSON there.' : 'The file is not YAML there: look at the indentation, and at quotes and brackets that are not closed.');
+    throw badSuite(
+      `${file}:${error.linePos?.[0].line ?? 1}: ${what}`,
+      extname(file) === '.json'
+        ? 'The file is not JSON there.'
+        : 'The file is not YAML there: look at the indentation, and at quotes and brackets that are not closed.',
+    );
   }
   return { file, value: document.toJS(), line: (path) => lineOf(document, lines, path) };
 }
@@ -36,7 +49,11 @@ function lineOf(document: Document, lines: LineCounter, path: readonly PropertyK
   let node: unknown = document.contents;
   let start = isMap(node) || isSeq(node) ? node.range?.[0] : undefined;
   for (const step of path) {
-    const next: unknown = isSeq(node) ? node.items[Number(step)] : isMap(node) ? node.items.find(({ key }) => (isScalar(key) ? key.value : key) === step) : undefined;
+    const next: unknown = isSeq(node)
+      ? node.items[Number(step)]
+      : isMap(node)
+        ? node.items.find(({ key }) => (isScalar(key) ? key.value : key) === step)
+        : undefined;
     if (next === undefined) break;
     const place = isPair(next) ? next.key : next;
     start = (place as { readonly range?: readonly number[] | null }).range?.[0] ?? start;
@@ -50,7 +67,10 @@ function textOf(file: string): string {
     return readFileSync(file, 'utf8');
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
-    throw badSuite(`--suite ${file}: ${code === 'ENOENT' ? 'there is no such file' : messageOf(error)}`, 'Give the path of a suite file; faultline init writes one. (The folder below results/ is named by --name.)');
+    throw badSuite(
+      `--suite ${file}: ${code === 'ENOENT' ? 'there is no such file' : messageOf(error)}`,
+      'Give the path of a suite file; faultline init writes one. (The folder below results/ is named by --name.)',
+    );
   }
 }
 
@@ -60,9 +80,16 @@ async function defaultExport(file: string): Promise<unknown> {
   try {
     module = await importModule(resolve(file));
   } catch (error) {
-    throw badSuite(`${file} cannot be loaded: ${messageOf(error)}`, 'It has to be a module that Node can import, with the suite as its default export.');
+    throw badSuite(
+      `${file} cannot be loaded: ${messageOf(error)}`,
+      'It has to be a module that Node can import, with the suite as its default export.',
+    );
   }
-  if (module.default === undefined) throw badSuite(`${file} has no default export`, 'Write: export default defineSuite({ name: ..., entries: [...] });');
+  if (module.default === undefined)
+    throw badSuite(
+      `${file} has no default export`,
+      'Write: export default defineSuite({ name: ..., entries: [...] });',
+    );
   return module.default;
 }
 

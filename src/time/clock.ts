@@ -5,7 +5,10 @@ import { within } from './within.js';
 export interface Clock {
   /** Nanoseconds since the clock was made; never goes back. */
   now(): number;
-  /** What the controller's wall clock shows, milliseconds since 1970: what the clocks of nodes are compared with. Never for the times of a history. */
+  /**
+   * What the controller's wall clock shows, milliseconds since 1970: what the clocks of nodes are compared with. Never
+   * for the times of a history.
+   */
   wallMs(): number;
   /** Resolves after `ms` milliseconds; rejects with the signal's reason if it is aborted first. */
   sleep(ms: number, signal?: AbortSignal): Promise<void>;

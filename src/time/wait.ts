@@ -8,13 +8,19 @@ import type { Clock } from './clock.js';
 export async function waitUntil<T>(
   what: string,
   condition: () => Promise<T | undefined | false> | T | undefined | false,
-  options: { readonly clock: Clock; readonly timeoutMs: number; readonly intervalMs?: number; readonly signal?: AbortSignal },
+  options: {
+    readonly clock: Clock;
+    readonly timeoutMs: number;
+    readonly intervalMs?: number;
+    readonly signal?: AbortSignal;
+  },
 ): Promise<T> {
   const deadline = options.clock.now() + options.timeoutMs * 1e6;
   for (;;) {
     const result = await condition();
     if (result !== undefined && result !== false) return result;
-    if (options.clock.now() >= deadline) throw new FaultlineError('wait-timeout', `${what}: not within ${options.timeoutMs} ms`);
+    if (options.clock.now() >= deadline)
+      throw new FaultlineError('wait-timeout', `${what}: not within ${options.timeoutMs} ms`);
     await options.clock.sleep(options.intervalMs ?? 20, options.signal);
   }
 }

@@ -20,7 +20,10 @@ afterEach(() => {
 });
 
 /** A client of a node that does what the script says, and what the node was asked. */
-async function clientOf(script: (asked: Asked, count: number) => Reply, setting: { readonly options?: unknown; readonly workload?: string } = {}): Promise<{ readonly client: Client; readonly asked: readonly Asked[] }> {
+async function clientOf(
+  script: (asked: Asked, count: number) => Reply,
+  setting: { readonly options?: unknown; readonly workload?: string } = {},
+): Promise<{ readonly client: Client; readonly asked: readonly Asked[] }> {
   const asked: Asked[] = [];
   const server = createServer((request, response) => {
     let text = '';
@@ -29,7 +32,8 @@ async function clientOf(script: (asked: Asked, count: number) => Reply, setting:
       asked.push({ path: request.url ?? '', body: JSON.parse(text) as Asked['body'] });
       const reply = script(asked.at(-1) as Asked, asked.length);
       if (reply === 'break') request.socket.destroy();
-      else if (reply !== 'hang') response.writeHead(reply[0], { 'content-type': 'application/json' }).end(JSON.stringify(reply[1]));
+      else if (reply !== 'hang')
+        response.writeHead(reply[0], { 'content-type': 'application/json' }).end(JSON.stringify(reply[1]));
     });
   });
   servers.push(server);
@@ -37,15 +41,29 @@ async function clientOf(script: (asked: Asked, count: number) => Reply, setting:
   return { client: await open((server.address() as AddressInfo).port, setting), asked };
 }
 
-function open(port: number, { options = {}, workload = 'register' }: { readonly options?: unknown; readonly workload?: string } = {}): Promise<Client> {
+function open(
+  port: number,
+  { options = {}, workload = 'register' }: { readonly options?: unknown; readonly workload?: string } = {},
+): Promise<Client> {
   const context = { process: 0, node: { endpoint: () => ({ host: '127.0.0.1', port }) } } as unknown as ClientContext;
-  return etcdClients.open(context, { system: { name: 'etcd' }, cluster: {}, clock: realClock(), systemOptions: options, workload } as unknown as Run, new AbortController().signal);
+  return etcdClients.open(
+    context,
+    { system: { name: 'etcd' }, cluster: {}, clock: realClock(), systemOptions: options, workload } as unknown as Run,
+    new AbortController().signal,
+  );
 }
 
-const done = (more: object = {}, revision = 7): Reply => [200, { header: { revision: String(revision), raft_term: '2', member_id: '9' }, ...more }];
+const done = (more: object = {}, revision = 7): Reply => [
+  200,
+  { header: { revision: String(revision), raft_term: '2', member_id: '9' }, ...more },
+];
 const refused = (message: string, status = 503): Reply => [status, { error: message, message, code: 14 }];
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
-const entry = (value: unknown, modRevision = 5): object => ({ key: '', value: base64(JSON.stringify(value)), mod_revision: String(modRevision) });
+const entry = (value: unknown, modRevision = 5): object => ({
+  key: '',
+  value: base64(JSON.stringify(value)),
+  mod_revision: String(modRevision),
+});
 
 function invoke(client: Client, f: string, value: unknown = null, ms = 2000): Promise<Outcome> {
   return client.invoke({ f, key: 'k', value } satisfies Call, realClock().within(ms));
@@ -54,8 +72,18 @@ function invoke(client: Client, f: string, value: unknown = null, ms = 2000): Pr
 describe('what becomes of a write', () => {
   it.each<[string, Reply, Outcome['type'], string]>([
     ['a time-out of etcd', refused('etcdserver: request timed out'), 'info', 'etcd-error'],
-    ['a time-out that it explains', refused('etcdserver: request timed out, possibly due to previous leader failure'), 'info', 'etcd-error'],
-    ['a full disk, which it says also after the write', refused('etcdserver: mvcc: database space exceeded', 429), 'info', 'etcd-error'],
+    [
+      'a time-out that it explains',
+      refused('etcdserver: request timed out, possibly due to previous leader failure'),
+      'info',
+      'etcd-error',
+    ],
+    [
+      'a full disk, which it says also after the write',
+      refused('etcdserver: mvcc: database space exceeded', 429),
+      'info',
+      'etcd-error',
+    ],
     ['a connection that breaks', 'break', 'info', 'connection-lost'],
     ['an answer of somebody else', [200, { hello: 1 }], 'info', 'bad-answer'],
     ['a proposal that Raft did not take', refused('raft proposal dropped', 500), 'fail', 'proposal-dropped'],
@@ -80,14 +108,22 @@ describe('an operation', () => {
     expect(await invoke(client, 'cas', [1, 2])).toMatchObject({ type: 'fail', error: { code: 'cas-mismatch' } });
     expect(asked[0]).toEqual({
       path: '/v3/kv/txn',
-      body: { compare: [{ key: base64('faultline/k'), result: 'EQUAL', target: 'VALUE', value: base64('1') }], success: [{ request_put: { key: base64('faultline/k'), value: base64('2') } }] },
+      body: {
+        compare: [{ key: base64('faultline/k'), result: 'EQUAL', target: 'VALUE', value: base64('1') }],
+        success: [{ request_put: { key: base64('faultline/k'), value: base64('2') } }],
+      },
     });
   });
 
   it('append changes what it has read, unless somebody was quicker', async () => {
-    const { client, asked } = await clientOf(({ path }, count) => done(path === '/v3/kv/range' ? { kvs: [entry([3], 5)] } : { succeeded: count === 2 }));
+    const { client, asked } = await clientOf(({ path }, count) =>
+      done(path === '/v3/kv/range' ? { kvs: [entry([3], 5)] } : { succeeded: count === 2 }),
+    );
     expect(await invoke(client, 'append', 4)).toEqual({ type: 'ok', value: 2 });
-    expect(asked[1]?.body).toMatchObject({ compare: [{ target: 'MOD', mod_revision: '5' }], success: [{ request_put: { value: base64('[3,4]') } }] });
+    expect(asked[1]?.body).toMatchObject({
+      compare: [{ target: 'MOD', mod_revision: '5' }],
+      success: [{ request_put: { value: base64('[3,4]') } }],
+    });
     expect(await invoke(client, 'append', 4)).toMatchObject({ type: 'fail', error: { code: 'conflict' } });
   });
 
@@ -97,22 +133,32 @@ describe('an operation', () => {
   });
 
   it('add is an element for a set and an amount for a counter', async () => {
-    const set = await clientOf(({ path }) => done(path === '/v3/kv/range' ? { kvs: [entry(4), entry('x')] } : {}), { workload: 'set' });
+    const set = await clientOf(({ path }) => done(path === '/v3/kv/range' ? { kvs: [entry(4), entry('x')] } : {}), {
+      workload: 'set',
+    });
     expect(await invoke(set.client, 'add', 4)).toEqual({ type: 'ok', value: 4 });
     expect(await invoke(set.client, 'read')).toEqual({ type: 'ok', value: [4, 'x'] });
     expect(set.asked[1]?.body).toMatchObject({ key: base64('faultline/k/'), range_end: base64('faultline/k0') });
-    const counter = await clientOf(({ path }) => done(path === '/v3/kv/range' ? { kvs: [entry(3)] } : { succeeded: true }), { workload: 'counter' });
+    const counter = await clientOf(
+      ({ path }) => done(path === '/v3/kv/range' ? { kvs: [entry(3)] } : { succeeded: true }),
+      { workload: 'counter' },
+    );
     expect(await invoke(counter.client, 'add', 4)).toEqual({ type: 'ok', value: 7 });
   });
 
   it('acquire and release need a free lock and its own grant', async () => {
-    const { client, asked } = await clientOf((_, count) => done({ succeeded: count % 2 === 1 }, 12), { workload: 'lock' });
+    const { client, asked } = await clientOf((_, count) => done({ succeeded: count % 2 === 1 }, 12), {
+      workload: 'lock',
+    });
     expect(await invoke(client, 'acquire', 1)).toEqual({ type: 'ok', value: 12 });
     expect(await invoke(client, 'acquire', 2)).toMatchObject({ type: 'fail', error: { code: 'held' } });
     expect(await invoke(client, 'release', 1)).toMatchObject({ type: 'ok' });
     expect(await invoke(client, 'release', 1)).toMatchObject({ type: 'fail', error: { code: 'not-held' } });
     expect(asked[0]?.body).toMatchObject({ compare: [{ target: 'VERSION', version: '0' }] });
-    expect(asked[2]?.body).toMatchObject({ compare: [{ target: 'VALUE', value: base64('1') }], success: [{ request_delete_range: { key: base64('faultline/k') } }] });
+    expect(asked[2]?.body).toMatchObject({
+      compare: [{ target: 'VALUE', value: base64('1') }],
+      success: [{ request_delete_range: { key: base64('faultline/k') } }],
+    });
   });
 });
 
@@ -138,6 +184,9 @@ describe('a read', () => {
 
   it('never leaves anything in doubt', async () => {
     const { client } = await clientOf(() => refused('etcdserver: request timed out'));
-    expect(await invoke(client, 'read')).toMatchObject({ type: 'fail', error: { message: 'etcdserver: request timed out' } });
+    expect(await invoke(client, 'read')).toMatchObject({
+      type: 'fail',
+      error: { message: 'etcdserver: request timed out' },
+    });
   });
 });

@@ -1,4 +1,13 @@
-import { defineClient, exchangerFor, failed, messageOf, type Call, type ClientAdapter, type Exchanger, type Key } from '../../src/index.js';
+import {
+  defineClient,
+  exchangerFor,
+  failed,
+  messageOf,
+  type Call,
+  type ClientAdapter,
+  type Exchanger,
+  type Key,
+} from '../../src/index.js';
 import { Gateway } from './gateway.js';
 import { LeaseKeeper } from './lease.js';
 import { etcdOptions } from './options.js';
@@ -20,10 +29,12 @@ interface Connection {
 }
 
 /**
- * Clients that stay with their node and try nothing twice: a transaction whose condition does not hold had no effect and fails.
+ * Clients that stay with their node and try nothing twice: a transaction whose condition does not hold had no effect
+ * and fails.
  *
- * A list or a counter is one value, read and then changed unless somebody else was quicker. A set is a key for each element, read as one range. A lock is a key with the name of the grant, made
- * if there is none and removed by that name; it never expires, so that it is a lock also for a client that is slow or cut off.
+ * A list or a counter is one value, read and then changed unless somebody else was quicker. A set is a key for each
+ * element, read as one range. A lock is a key with the name of the grant, made if there is none and removed by that
+ * name; it never expires, so that it is a lock also for a client that is slow or cut off.
  */
 export const etcdClients: ClientAdapter = defineClient({
   connect: async ({ node, process }, run): Promise<Connection> => {
@@ -31,26 +42,46 @@ export const etcdClients: ClientAdapter = defineClient({
     const http = exchangerFor(run.cluster, String(process));
     const gateway = new Gateway(http, node.endpoint('client'));
     const leases = bugs.includes('lease-lock') ? new LeaseKeeper(gateway, leaseSeconds, run.clock) : undefined;
-    return { http, gateway, sets: run.workload === 'set', serializable: reads === 'serializable' || bugs.includes('serializable-reads'), session: reads === 'serializable', leases, seen: 0 };
+    return {
+      http,
+      gateway,
+      sets: run.workload === 'set',
+      serializable: reads === 'serializable' || bugs.includes('serializable-reads'),
+      session: reads === 'serializable',
+      leases,
+      seen: 0,
+    };
   },
   operations: {
     read,
-    write: async (connection, { key, value }, signal) => saw(connection, await put(connection.gateway, place(key), value, signal)),
+    write: async (connection, { key, value }, signal) =>
+      saw(connection, await put(connection.gateway, place(key), value, signal)),
     cas: async (connection, { key, value }, signal) => {
       const [from, to] = value as readonly [unknown, unknown];
-      const { done, revision } = await changeIf(connection.gateway, { key: place(key), is: 'value', value: from }, { put: place(key), value: to }, signal);
+      const { done, revision } = await changeIf(
+        connection.gateway,
+        { key: place(key), is: 'value', value: from },
+        { put: place(key), value: to },
+        signal,
+      );
       saw(connection, revision);
       if (!done) throw failed('cas-mismatch');
     },
-    append: async ({ gateway }, { key, value }, signal) => (await modify(gateway, key, (list) => [...((list ?? []) as readonly unknown[]), value], signal)).length,
+    append: async ({ gateway }, { key, value }, signal) =>
+      (await modify(gateway, key, (list) => [...((list ?? []) as readonly unknown[]), value], signal)).length,
     add: async ({ gateway, sets }, { key, value }, signal) => {
-      if (!sets) return modify(gateway, key, (total) => ((total ?? 0) as number) + (value), signal);
+      if (!sets) return modify(gateway, key, (total) => ((total ?? 0) as number) + value, signal);
       await put(gateway, `${place(key)}/${JSON.stringify(value)}`, value, signal);
       return undefined;
     },
     acquire: async ({ gateway, leases }, { key, value }, signal) => {
       const lease = await leases?.grant(signal);
-      const { done, revision } = await changeIf(gateway, { key: place(key), is: 'absent' }, { put: place(key), value, ...(lease === undefined ? {} : { lease }) }, signal);
+      const { done, revision } = await changeIf(
+        gateway,
+        { key: place(key), is: 'absent' },
+        { put: place(key), value, ...(lease === undefined ? {} : { lease }) },
+        signal,
+      );
       if (!done) throw failed('held', 'somebody else holds the lock');
       if (lease !== undefined) leases?.keep(lease);
       return revision;
@@ -79,9 +110,13 @@ async function read(connection: Connection, { key }: Call, signal: AbortSignal):
   return entry?.value ?? null;
 }
 
-/** A node that was killed may come back with an older copy. Where reads are served from that a session does not go on with less than it has seen; where they must be the latest, an older one is to be shown. */
+/**
+ * A node that was killed may come back with an older copy. Where reads are served from that a session does not go on
+ * with less than it has seen; where they must be the latest, an older one is to be shown.
+ */
 function refuseOlder(connection: Connection, revision: number): void {
-  if (connection.session && revision < connection.seen) throw failed('behind', `the node is at revision ${revision}, and the client has seen ${connection.seen}`);
+  if (connection.session && revision < connection.seen)
+    throw failed('behind', `the node is at revision ${revision}, and the client has seen ${connection.seen}`);
   saw(connection, revision);
 }
 
@@ -90,12 +125,20 @@ function saw(connection: Connection, revision: number): void {
 }
 
 /** Reads a value and puts another in its place, if it is still there. Gives the new one. */
-async function modify<T>(gateway: Gateway, key: Key | undefined, change: (value: unknown) => T, signal: AbortSignal): Promise<T> {
+async function modify<T>(
+  gateway: Gateway,
+  key: Key | undefined,
+  change: (value: unknown) => T,
+  signal: AbortSignal,
+): Promise<T> {
   const { entry } = await get(gateway, place(key), false, signal).catch((error: unknown) => {
     throw failed('not-read', messageOf(error));
   });
   const value = change(entry?.value);
-  const condition = entry === undefined ? ({ key: place(key), is: 'absent' } as const) : ({ key: place(key), is: 'unchanged', since: entry.modRevision } as const);
+  const condition =
+    entry === undefined
+      ? ({ key: place(key), is: 'absent' } as const)
+      : ({ key: place(key), is: 'unchanged', since: entry.modRevision } as const);
   const { done } = await changeIf(gateway, condition, { put: place(key), value }, signal);
   if (!done) throw failed('conflict', 'somebody else changed it first');
   return value;

@@ -8,7 +8,8 @@ export interface MemberAddress {
 }
 
 /**
- * The one address under which all members know a node. Where every node dials another address to reach it, which is how links are cut without root, it is the node's alias.
+ * The one address under which all members know a node. Where every node dials another address to reach it, which is how
+ * links are cut without root, it is the node's alias.
  */
 export function addressOf(node: Node, run: Run): MemberAddress {
   const { port } = node.listen('peer');
@@ -18,9 +19,19 @@ export function addressOf(node: Node, run: Run): MemberAddress {
 }
 
 /** How etcd is started on a node. `members`: all first ones; or those that it joins, itself among them. */
-export function etcdProgram(node: Node, run: Run, members: readonly MemberAddress[], state: 'new' | 'existing'): ProgramSpec {
+export function etcdProgram(
+  node: Node,
+  run: Run,
+  members: readonly MemberAddress[],
+  state: 'new' | 'existing',
+): ProgramSpec {
   const { heartbeatMs, electionTimeoutMs, snapshotCount } = etcdOptions.parse(run.systemOptions);
-  if (electionTimeoutMs < 5 * heartbeatMs) throw new FaultlineError('bad-option', `electionTimeoutMs=${electionTimeoutMs} is less than five heartbeats of ${heartbeatMs} ms, which etcd refuses`, { kind: 'usage' });
+  if (electionTimeoutMs < 5 * heartbeatMs)
+    throw new FaultlineError(
+      'bad-option',
+      `electionTimeoutMs=${electionTimeoutMs} is less than five heartbeats of ${heartbeatMs} ms, which etcd refuses`,
+      { kind: 'usage' },
+    );
   const client = node.listen('client');
   const reached = node.endpoint('client');
   const peer = node.listen('peer');
@@ -42,6 +53,11 @@ export function etcdProgram(node: Node, run: Run, members: readonly MemberAddres
     logger: 'zap',
     'log-outputs': 'stderr',
   };
-  const proxy = node.alias === undefined ? {} : { HTTP_PROXY: `socks5://${node.alias.proxy.host}:${node.alias.proxy.port}` };
-  return { argv: ['etcd', ...Object.entries(flags).map(([name, value]) => `--${name}=${value}`)], env: proxy, logFile: 'etcd.log' };
+  const proxy =
+    node.alias === undefined ? {} : { HTTP_PROXY: `socks5://${node.alias.proxy.host}:${node.alias.proxy.port}` };
+  return {
+    argv: ['etcd', ...Object.entries(flags).map(([name, value]) => `--${name}=${value}`)],
+    env: proxy,
+    logFile: 'etcd.log',
+  };
 }

@@ -1,8 +1,10 @@
 import { failed, FaultlineError, isRecord, type Endpoint, type Exchanger } from '../../src/index.js';
 
 /**
- * Refusals that come before a request is proposed, or from Raft when it does not take the proposal: it had no effect and never will. By etcd's sources (etcdserver/v3_server.go, raft/raft.go in 3.4).
- * Not among them: "request timed out" in all its forms, "server stopped", and "database space exceeded", which etcd also says of a write that it has carried out.
+ * Refusals that come before a request is proposed, or from Raft when it does not take the proposal: it had no effect
+ * and never will. By etcd's sources (etcdserver/v3_server.go, raft/raft.go in 3.4). Not among them: "request timed out"
+ * in all its forms, "server stopped", and "database space exceeded", which etcd also says of a write that it has
+ * carried out.
  */
 const REFUSALS: ReadonlyMap<string, string> = new Map([
   ['etcdserver: too many requests', 'too-many-requests'],
@@ -38,7 +40,10 @@ export class Gateway {
     this.#endpoint = endpoint;
   }
 
-  /** Asks once. Throws what `failed` makes if the request certainly had no effect, and FaultlineError (`timeout`, `connection-lost`, `bad-answer`, `etcd-error`) if nobody knows. */
+  /**
+   * Asks once. Throws what `failed` makes if the request certainly had no effect, and FaultlineError (`timeout`,
+   * `connection-lost`, `bad-answer`, `etcd-error`) if nobody knows.
+   */
   async ask(path: string, body: unknown, signal: AbortSignal): Promise<Answer> {
     const exchange = await this.#http.exchange('POST', this.#endpoint, path, body, { timeoutMs: LONGEST_MS, signal });
     if (exchange.kind === 'not-sent') throw failed('not-connected', exchange.message);
@@ -51,14 +56,23 @@ export class Gateway {
 }
 
 function refusal(status: number, answer: Readonly<Record<string, unknown>>): Error {
-  const message = typeof answer['error'] === 'string' ? answer['error'] : typeof answer['message'] === 'string' ? answer['message'] : `status ${status}`;
+  const message =
+    typeof answer['error'] === 'string'
+      ? answer['error']
+      : typeof answer['message'] === 'string'
+        ? answer['message']
+        : `status ${status}`;
   const code = REFUSALS.get(message);
   return code === undefined ? new FaultlineError('etcd-error', message) : failed(code, message);
 }
 
 function headerOf(header: unknown): Header {
   if (!isRecord(header)) throw new FaultlineError('bad-answer', 'an answer without a header');
-  return { revision: Number(header['revision'] ?? 0), term: Number(header['raft_term'] ?? 0), member: textOf(header['member_id']) };
+  return {
+    revision: Number(header['revision'] ?? 0),
+    term: Number(header['raft_term'] ?? 0),
+    member: textOf(header['member_id']),
+  };
 }
 
 /** A number of 64 bits as JSON has it: a text. */

@@ -18,14 +18,25 @@ export const etcdSystem = defineSystem({
   workloads: ['register', 'append', 'set', 'counter', 'lock'],
   packages: ['etcd-server'],
   capabilities: ['membership', 'transfer'],
-  // One that finds an empty disk, and nobody to ask, begins anew under its old name: what it had acknowledged is gone, and no majority may count on it.
+  // One that finds an empty disk, and nobody to ask, begins anew under its old name: what it had acknowledged is gone,
+  // and no majority may count on it.
   unbearable: { 'disk lost-directory': 'a member of etcd that has lost its data must be replaced' },
   members: etcdMembers,
   transfer: transferLeadership,
-  start: async (node, run) => node.start(etcdProgram(node, run, run.cluster.nodes.map((each) => addressOf(each, run)), 'new')),
+  start: async (node, run) =>
+    node.start(
+      etcdProgram(
+        node,
+        run,
+        run.cluster.nodes.map((each) => addressOf(each, run)),
+        'new',
+      ),
+    ),
   ready: async (node, run, signal) => {
     using http = exchangerFor(run.cluster);
-    const answers = async (): Promise<boolean> => (await http.exchange('GET', node.endpoint('metrics'), '/health', undefined, { timeoutMs: 3000, signal })).kind === 'answer';
+    const answers = async (): Promise<boolean> =>
+      (await http.exchange('GET', node.endpoint('metrics'), '/health', undefined, { timeoutMs: 3000, signal })).kind ===
+      'answer';
     await waitUntil(`${node.name} to answer`, answers, { clock: run.clock, timeoutMs: 30_000, intervalMs: 50, signal });
   },
   status: async (node, run, signal) => {

@@ -1,7 +1,10 @@
 import { FaultlineError, type Clock } from '../../src/index.js';
 import { textOf, type Gateway } from './gateway.js';
 
-/** Keeps one lease alive at a time, as etcd's client library does: it asks again every third of its life, and goes on doing so when that fails. */
+/**
+ * Keeps one lease alive at a time, as etcd's client library does: it asks again every third of its life, and goes on
+ * doing so when that fails.
+ */
 export class LeaseKeeper {
   readonly #gateway: Gateway;
   readonly #seconds: number;
@@ -39,7 +42,9 @@ export class LeaseKeeper {
     const pauseMs = (this.#seconds * 1000) / 3;
     while (!signal.aborted) {
       // Whoever cannot renew it is not told that the lock is lost: that is the bug.
-      await this.#gateway.ask('/v3/lease/keepalive', { ID: id }, this.#clock.within(pauseMs, signal)).catch(() => undefined);
+      await this.#gateway
+        .ask('/v3/lease/keepalive', { ID: id }, this.#clock.within(pauseMs, signal))
+        .catch(() => undefined);
       await this.#clock.sleep(pauseMs, signal).catch(() => undefined);
     }
   }

@@ -5,7 +5,9 @@ import type { BugInfo } from '../../src/index.js';
 export const ETCD_BUGS = [
   {
     name: 'serializable-reads',
-    meaning: 'Clients read with serializable=true and take what they get for the latest state: the node answers from its own copy, which may be behind.',
+    meaning:
+      'Clients read with serializable=true and take what they get for the latest state: ' +
+      'the node answers from its own copy, which may be behind.',
     part: 'reads',
     faults: ['partition', 'pause'],
     workloads: ['register', 'append', 'counter', 'set'],
@@ -14,7 +16,9 @@ export const ETCD_BUGS = [
   },
   {
     name: 'lease-lock',
-    meaning: 'Locks hang on leases, and nothing but the lock protects what they guard: a client that cannot renew its lease goes on as the holder, while another gets the lock.',
+    meaning:
+      'Locks hang on leases, and nothing but the lock protects what they guard: ' +
+      'a client that cannot renew its lease goes on as the holder, while another gets the lock.',
     part: 'locks',
     faults: ['partition'],
     workloads: ['lock'],
@@ -26,12 +30,34 @@ export const ETCD_BUGS = [
 
 /** The options of etcd, as `faultline test -o name=value` gives them. */
 export const etcdOptions = z.strictObject({
-  reads: z.enum(['linearizable', 'serializable']).default('linearizable').describe('serializable: nodes answer reads from their own copy; sequential consistency is promised then, and judged'),
+  reads: z
+    .enum(['linearizable', 'serializable'])
+    .default('linearizable')
+    .describe(
+      'serializable: nodes answer reads from their own copy; sequential consistency is promised then, and judged',
+    ),
   heartbeatMs: z.int().min(10).default(100).describe('pause between heartbeats (--heartbeat-interval)'),
-  electionTimeoutMs: z.int().min(50).default(1000).describe('silence after which a node stands for election (--election-timeout); at least five heartbeats'),
-  snapshotCount: z.int().min(10).default(1000).describe('entries from one snapshot to the next (--snapshot-count); few, so that nodes that were away are sent snapshots'),
-  leaseSeconds: z.int().min(1).default(2).describe('life of a lock\'s lease with the bug lease-lock; etcd grants no less than 1.5 election timeouts'),
-  bugs: z.array(z.enum(ETCD_BUGS.map(({ name }) => name))).default([]).describe('switched on with --bug'),
+  electionTimeoutMs: z
+    .int()
+    .min(50)
+    .default(1000)
+    .describe('silence after which a node stands for election (--election-timeout); at least five heartbeats'),
+  snapshotCount: z
+    .int()
+    .min(10)
+    .default(1000)
+    .describe(
+      'entries from one snapshot to the next (--snapshot-count); few, so that nodes that were away are sent snapshots',
+    ),
+  leaseSeconds: z
+    .int()
+    .min(1)
+    .default(2)
+    .describe("life of a lock's lease with the bug lease-lock; etcd grants no less than 1.5 election timeouts"),
+  bugs: z
+    .array(z.enum(ETCD_BUGS.map(({ name }) => name)))
+    .default([])
+    .describe('switched on with --bug'),
 });
 
 export type EtcdOptions = z.infer<typeof etcdOptions>;

@@ -37,7 +37,15 @@ export async function askStatus(node: Node, run: Run, signal: AbortSignal): Prom
   return withGateway(node, run, async (gateway) => {
     const { header, body } = await gateway.ask('/v3/maintenance/status', {}, bounded);
     const members = await membersAt(gateway, run, bounded);
-    return { member: header.member, leader: textOf(body['leader']), term: Number(body['raftTerm'] ?? header.term), revision: header.revision, raftIndex: Number(body['raftIndex'] ?? 0), appliedIndex: Number(body['raftAppliedIndex'] ?? 0), members };
+    return {
+      member: header.member,
+      leader: textOf(body['leader']),
+      term: Number(body['raftTerm'] ?? header.term),
+      revision: header.revision,
+      raftIndex: Number(body['raftIndex'] ?? 0),
+      appliedIndex: Number(body['raftAppliedIndex'] ?? 0),
+      members,
+    };
   }).catch(() => undefined);
 }
 
@@ -48,12 +56,24 @@ export async function membersAt(gateway: Gateway, run: Run, signal: AbortSignal)
   const list: readonly unknown[] = Array.isArray(body['members']) ? body['members'] : [];
   return list.filter(isRecord).map((member) => {
     const [url] = Array.isArray(member['peerURLs']) ? (member['peerURLs'] as readonly unknown[]) : [];
-    return { id: textOf(member['ID']), node: nodes.get(String(url)), started: typeof member['name'] === 'string' && member['name'] !== '' };
+    return {
+      id: textOf(member['ID']),
+      node: nodes.get(String(url)),
+      started: typeof member['name'] === 'string' && member['name'] !== '',
+    };
   });
 }
 
 /** For the monitor. */
-export function nodeStatusOf({ member, leader, term, revision, raftIndex, appliedIndex, members }: EtcdStatus): NodeStatus {
+export function nodeStatusOf({
+  member,
+  leader,
+  term,
+  revision,
+  raftIndex,
+  appliedIndex,
+  members,
+}: EtcdStatus): NodeStatus {
   const believed = members.find(({ id }) => id === leader)?.node;
   return {
     role: leader === member ? 'leader' : members.some(({ id }) => id === member) ? 'follower' : 'no member',
@@ -65,9 +85,16 @@ export function nodeStatusOf({ member, leader, term, revision, raftIndex, applie
 
 /** Names of the nodes that lead, newest term first. */
 export async function leadersOf(run: Run, signal: AbortSignal): Promise<readonly string[]> {
-  const answers = await Promise.all(run.cluster.nodes.map(async ({ name }, i) => ({ name, status: await askStatus(run.cluster.nodes[i] as Node, run, signal) })));
+  const answers = await Promise.all(
+    run.cluster.nodes.map(async ({ name }, i) => ({
+      name,
+      status: await askStatus(run.cluster.nodes[i] as Node, run, signal),
+    })),
+  );
   return answers
-    .flatMap(({ name, status }) => (status !== undefined && status.leader === status.member ? [{ name, term: status.term }] : []))
+    .flatMap(({ name, status }) =>
+      status !== undefined && status.leader === status.member ? [{ name, term: status.term }] : [],
+    )
     .sort((a, b) => b.term - a.term)
     .map(({ name }) => name);
 }

@@ -15,17 +15,33 @@ export type Condition =
   | { readonly key: string; readonly is: 'value'; readonly value: unknown };
 
 /** A change of a transaction. */
-export type Change = { readonly put: string; readonly value: unknown; readonly lease?: string } | { readonly remove: string };
+export type Change =
+  | { readonly put: string; readonly value: unknown; readonly lease?: string }
+  | { readonly remove: string };
 
 /** The key's entry, or undefined if there is none. */
-export async function get(gateway: Gateway, key: string, serializable: boolean, signal: AbortSignal): Promise<{ readonly entry: Entry | undefined; readonly revision: number }> {
+export async function get(
+  gateway: Gateway,
+  key: string,
+  serializable: boolean,
+  signal: AbortSignal,
+): Promise<{ readonly entry: Entry | undefined; readonly revision: number }> {
   const answer = await gateway.ask('/v3/kv/range', { key: encoded(key), serializable }, signal);
   return { entry: entriesOf(answer)[0], revision: answer.header.revision };
 }
 
 /** All entries whose key begins so, as they were at one moment. */
-export async function getAll(gateway: Gateway, prefix: string, serializable: boolean, signal: AbortSignal): Promise<{ readonly entries: readonly Entry[]; readonly revision: number }> {
-  const answer = await gateway.ask('/v3/kv/range', { key: encoded(prefix), range_end: encoded(after(prefix)), serializable }, signal);
+export async function getAll(
+  gateway: Gateway,
+  prefix: string,
+  serializable: boolean,
+  signal: AbortSignal,
+): Promise<{ readonly entries: readonly Entry[]; readonly revision: number }> {
+  const answer = await gateway.ask(
+    '/v3/kv/range',
+    { key: encoded(prefix), range_end: encoded(after(prefix)), serializable },
+    signal,
+  );
   return { entries: entriesOf(answer), revision: answer.header.revision };
 }
 
@@ -35,8 +51,17 @@ export async function put(gateway: Gateway, key: string, value: unknown, signal:
 }
 
 /** Makes the change if the condition holds, in one transaction. Gives whether it did, and the revision of that. */
-export async function changeIf(gateway: Gateway, condition: Condition, change: Change, signal: AbortSignal): Promise<{ readonly done: boolean; readonly revision: number }> {
-  const { body, header } = await gateway.ask('/v3/kv/txn', { compare: [comparison(condition)], success: [request(change)] }, signal);
+export async function changeIf(
+  gateway: Gateway,
+  condition: Condition,
+  change: Change,
+  signal: AbortSignal,
+): Promise<{ readonly done: boolean; readonly revision: number }> {
+  const { body, header } = await gateway.ask(
+    '/v3/kv/txn',
+    { compare: [comparison(condition)], success: [request(change)] },
+    signal,
+  );
   return { done: body['succeeded'] === true, revision: header.revision };
 }
 
@@ -49,15 +74,25 @@ function comparison(condition: Condition): unknown {
 
 function request(change: Change): unknown {
   if ('remove' in change) return { request_delete_range: { key: encoded(change.remove) } };
-  return { request_put: { key: encoded(change.put), value: encodedValue(change.value), ...(change.lease === undefined ? {} : { lease: change.lease }) } };
+  return {
+    request_put: {
+      key: encoded(change.put),
+      value: encodedValue(change.value),
+      ...(change.lease === undefined ? {} : { lease: change.lease }),
+    },
+  };
 }
 
 function entriesOf({ body }: Answer): readonly Entry[] {
   const entries: unknown = body['kvs'] ?? [];
   if (!Array.isArray(entries)) throw new FaultlineError('bad-answer', 'a range that is no list');
   return entries.map((entry: unknown) => {
-    if (!isRecord(entry) || typeof entry['value'] !== 'string') throw new FaultlineError('bad-answer', 'an entry without a value');
-    return { value: JSON.parse(Buffer.from(entry['value'], 'base64').toString('utf8')) as unknown, modRevision: Number(entry['mod_revision']) };
+    if (!isRecord(entry) || typeof entry['value'] !== 'string')
+      throw new FaultlineError('bad-answer', 'an entry without a value');
+    return {
+      value: JSON.parse(Buffer.from(entry['value'], 'base64').toString('utf8')) as unknown,
+      modRevision: Number(entry['mod_revision']),
+    };
   });
 }
 

@@ -13,7 +13,11 @@ afterEach(() => server[Symbol.asyncDispose]());
 function open({ workload = 'register', options = {} } = {}): Promise<Client> {
   const node = { endpoint: () => ({ host: '127.0.0.1', port: server.port }) };
   const context = { process: 0, thread: 0, node } as unknown as ClientContext;
-  return natsClients.open(context, { id: 'r', clock: realClock(), workload, system: { name: 'nats' }, systemOptions: options } as unknown as Run, new AbortController().signal);
+  return natsClients.open(
+    context,
+    { id: 'r', clock: realClock(), workload, system: { name: 'nats' }, systemOptions: options } as unknown as Run,
+    new AbortController().signal,
+  );
 }
 
 function invoke(client: Client, f: string, value: unknown = null, ms = 5000): Promise<Outcome> {
@@ -21,8 +25,10 @@ function invoke(client: Client, f: string, value: unknown = null, ms = 5000): Pr
 }
 
 const ack = (sequence: number): string => JSON.stringify({ stream: 'faultline', seq: sequence });
-const refusal = (code: number, description: string): string => JSON.stringify({ error: { code: 400, err_code: code, description } });
-const message = (sequence: number, value: unknown): string => JSON.stringify({ message: { seq: sequence, data: Buffer.from(JSON.stringify(value)).toString('base64') } });
+const refusal = (code: number, description: string): string =>
+  JSON.stringify({ error: { code: 400, err_code: code, description } });
+const message = (sequence: number, value: unknown): string =>
+  JSON.stringify({ message: { seq: sequence, data: Buffer.from(JSON.stringify(value)).toString('base64') } });
 const isRead = ({ subject }: Published): boolean => subject.startsWith('$JS.API.STREAM.MSG.GET.');
 
 describe('a message', () => {
@@ -53,7 +59,11 @@ describe('a client', () => {
     server.behaviour = (asked) => (isRead(asked) ? message(7, [3]) : ack(8));
     await using client = await open();
     expect(await invoke(client, 'read')).toEqual({ type: 'ok', value: [3] });
-    expect(server.asked[1]).toMatchObject({ subject: 'faultline.k', body: '[3]', head: 'NATS/1.0\r\nNats-Expected-Last-Subject-Sequence: 7\r\n\r\n' });
+    expect(server.asked[1]).toMatchObject({
+      subject: 'faultline.k',
+      body: '[3]',
+      head: 'NATS/1.0\r\nNats-Expected-Last-Subject-Sequence: 7\r\n\r\n',
+    });
   });
 
   it('fails where somebody else was quicker, and where the value is another one', async () => {
@@ -79,11 +89,14 @@ describe('a client', () => {
   });
 
   it('reads a set up to a mark of its own, and leaves out the marks', async () => {
-    const delivered = (sequence: number, body: string): string => `MSG faultline.k s2 $JS.ACK.faultline.c.1.${sequence}.1.0.0 ${body.length}\r\n${body}\r\n`;
+    const delivered = (sequence: number, body: string): string =>
+      `MSG faultline.k s2 $JS.ACK.faultline.c.1.${sequence}.1.0.0 ${body.length}\r\n${body}\r\n`;
     server.behaviour = ({ subject }) => {
       if (subject === 'faultline.k') return ack(6);
       if (subject.includes('CONSUMER.CREATE')) return JSON.stringify({ name: 'c' });
-      return subject.includes('MSG.NEXT') ? { raw: delivered(2, '4') + delivered(4, '') + delivered(5, '"x"') + delivered(6, '') + delivered(7, '9') } : SILENCE;
+      return subject.includes('MSG.NEXT')
+        ? { raw: delivered(2, '4') + delivered(4, '') + delivered(5, '"x"') + delivered(6, '') + delivered(7, '9') }
+        : SILENCE;
     };
     await using client = await open({ workload: 'set' });
     expect(await invoke(client, 'read')).toEqual({ type: 'ok', value: [4, 'x'] });

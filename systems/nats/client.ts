@@ -1,9 +1,22 @@
-import { defineClient, failed, FaultlineError, isRecord, messageOf, waitUntil, type ClientAdapter, type Key, type Run } from '../../src/index.js';
+import {
+  defineClient,
+  failed,
+  FaultlineError,
+  isRecord,
+  messageOf,
+  waitUntil,
+  type ClientAdapter,
+  type Key,
+  type Run,
+} from '../../src/index.js';
 import { NatsConnection } from './connection.js';
 import { natsOptions, replicasOf, type NatsOptions } from './options.js';
 import { ask, lastAnywhere, lastAtLeader, messagesUpTo, publish, STREAM, subjectOf, type Entry } from './stream.js';
 
-/** The stream is there, and all its replicas are up to date, within so long after the start, milliseconds. Elections take up to nine seconds. */
+/**
+ * The stream is there, and all its replicas are up to date, within so long after the start, milliseconds. Elections
+ * take up to nine seconds.
+ */
 const SETUP_MS = 60_000;
 const ATTEMPT_MS = 5000;
 
@@ -18,13 +31,18 @@ interface Connection {
 const LOGS: ReadonlySet<string> = new Set(['set', 'append']);
 
 /**
- * Clients that stay with their node and publish nothing twice. A register, a counter or a lock is the last message of a subject, changed by publishing on condition that it is still the last; an element
- * of a set or a list is a message of its own.
+ * Clients that stay with their node and publish nothing twice. A register, a counter or a lock is the last message of a
+ * subject, changed by publishing on condition that it is still the last; an element of a set or a list is a message of
+ * its own.
  */
 export const natsClients: ClientAdapter = defineClient({
   connect: ({ node, process }, run): Connection => {
     const { reads, bugs } = natsOptions.parse(run.systemOptions);
-    return { nats: new NatsConnection(node.endpoint('client'), `${run.id}-${process}`, run.clock), reads: bugs.includes('direct-reads') ? 'direct' : reads, workload: run.workload };
+    return {
+      nats: new NatsConnection(node.endpoint('client'), `${run.id}-${process}`, run.clock),
+      reads: bugs.includes('direct-reads') ? 'direct' : reads,
+      workload: run.workload,
+    };
   },
   setup: createStream,
   operations: {
@@ -64,7 +82,9 @@ export const natsClients: ClientAdapter = defineClient({
   close: ({ nats }) => nats[Symbol.dispose](),
 });
 
-/** The last message at one moment between question and answer: the same is published once more, if it is still the last. */
+/**
+ * The last message at one moment between question and answer: the same is published once more, if it is still the last.
+ */
 async function confirmed(nats: NatsConnection, key: Key | undefined, signal: AbortSignal): Promise<Entry> {
   const { sequence, value } = await lastAtLeader(nats, key, signal);
   return { sequence: await publish(nats, key, value, signal, sequence), value };
@@ -93,15 +113,25 @@ async function createStream(run: Run, signal: AbortSignal): Promise<void> {
   };
   using nats = new NatsConnection((nodes[0] ?? missing()).endpoint('client'), `${run.id}-setup`, run.clock);
   const current = async (): Promise<boolean> => {
-    const { cluster } = await ask(nats, `STREAM.CREATE.${STREAM}`, config, run.clock.within(ATTEMPT_MS, signal)).catch((error: unknown) => {
-      run.log(`the stream is not there yet: ${messageOf(error)}`);
-      return { cluster: undefined };
-    });
+    const { cluster } = await ask(nats, `STREAM.CREATE.${STREAM}`, config, run.clock.within(ATTEMPT_MS, signal)).catch(
+      (error: unknown) => {
+        run.log(`the stream is not there yet: ${messageOf(error)}`);
+        return { cluster: undefined };
+      },
+    );
     if (!isRecord(cluster) || typeof cluster['leader'] !== 'string') return false;
     const replicas = Array.isArray(cluster['replicas']) ? (cluster['replicas'] as readonly unknown[]) : [];
-    return replicas.length === config.num_replicas - 1 && replicas.every((replica) => isRecord(replica) && replica['current'] === true);
+    return (
+      replicas.length === config.num_replicas - 1 &&
+      replicas.every((replica) => isRecord(replica) && replica['current'] === true)
+    );
   };
-  await waitUntil('a stream whose replicas are all up to date', current, { clock: run.clock, timeoutMs: SETUP_MS, intervalMs: 200, signal });
+  await waitUntil('a stream whose replicas are all up to date', current, {
+    clock: run.clock,
+    timeoutMs: SETUP_MS,
+    intervalMs: 200,
+    signal,
+  });
 }
 
 function missing(): never {

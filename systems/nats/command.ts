@@ -1,6 +1,9 @@
 import { announcedBy, type CommandLine, type Node, type Run } from '../../src/index.js';
 
-/** How a server is started: it dials all others, and tells everybody the one address at which it is reached, so that no way between two nodes goes round their link. */
+/**
+ * How a server is started: it dials all others, and tells everybody the one address at which it is reached, so that no
+ * way between two nodes goes round their link.
+ */
 export function natsProgram(node: Node, run: Run): CommandLine {
   const { nodes } = run.cluster;
   const client = node.listen('client');

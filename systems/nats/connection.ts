@@ -3,12 +3,23 @@ import { failed, FaultlineError, messageOf, type Clock, type Endpoint } from '..
 import { encodeMessage, LineParser, type Message, type ServerLine } from './wire.js';
 
 /** Who we are, and what we know of the protocol. */
-const HELLO = { verbose: false, pedantic: false, headers: true, no_responders: true, protocol: 1, lang: 'faultline', version: '1' };
+const HELLO = {
+  verbose: false,
+  pedantic: false,
+  headers: true,
+  no_responders: true,
+  protocol: 1,
+  lang: 'faultline',
+  version: '1',
+};
 
 /** Name of the subscription for all answers. */
 const ANSWERS = 'answers';
 
-/** While a stream has no leader, which may take ten seconds, every request is answered at once that nobody listens. Whoever asks is held back for so long, so as not to ask without a pause, milliseconds. */
+/**
+ * While a stream has no leader, which may take ten seconds, every request is answered at once that nobody listens.
+ * Whoever asks is held back for so long, so as not to ask without a pause, milliseconds.
+ */
 const NOBODY_MS = 100;
 const NOBODY = failed('no-responders', 'nobody listens to that subject');
 
@@ -19,8 +30,8 @@ interface Listener {
 }
 
 /**
- * A connection of a client to its server. It dials when it is first needed, and again after it broke, but never sends anything twice. Every request is answered at a subject of its own, so that an
- * answer that comes late is nobody's.
+ * A connection of a client to its server. It dials when it is first needed, and again after it broke, but never sends
+ * anything twice. Every request is answered at a subject of its own, so that an answer that comes late is nobody's.
  */
 export class NatsConnection implements Disposable {
   readonly #endpoint: Endpoint;
@@ -39,18 +50,36 @@ export class NatsConnection implements Disposable {
   }
 
   /**
-   * Publishes a message and gives the body of the one answer. Throws what `failed` makes if it reached nobody (`not-connected`, `no-responders`), and FaultlineError `connection-lost` or the signal's
-   * reason if nobody knows.
+   * Publishes a message and gives the body of the one answer. Throws what `failed` makes if it reached nobody
+   * (`not-connected`, `no-responders`), and FaultlineError `connection-lost` or the signal's reason if nobody knows.
    */
-  async request(subject: string, body: string, signal: AbortSignal, headers: Readonly<Record<string, string>> = {}): Promise<string> {
+  async request(
+    subject: string,
+    body: string,
+    signal: AbortSignal,
+    headers: Readonly<Record<string, string>> = {},
+  ): Promise<string> {
     const socket = this.#socket ?? (await this.#dial(signal));
     const inbox = `${this.#inbox}.${this.#asked++}`;
-    const [answer] = await this.#listen(inbox, () => socket.write(encodeMessage(subject, inbox, body, headers)), () => true, signal);
+    const [answer] = await this.#listen(
+      inbox,
+      () => socket.write(encodeMessage(subject, inbox, body, headers)),
+      () => true,
+      signal,
+    );
     return answer?.body ?? '';
   }
 
-  /** Publishes a request for messages of a stream, and gives those that come, up to the first that is `last`. Throws like `request`. */
-  async gather(subject: string, body: string, last: (message: Message) => boolean, signal: AbortSignal): Promise<readonly Message[]> {
+  /**
+   * Publishes a request for messages of a stream, and gives those that come, up to the first that is `last`. Throws
+   * like `request`.
+   */
+  async gather(
+    subject: string,
+    body: string,
+    last: (message: Message) => boolean,
+    signal: AbortSignal,
+  ): Promise<readonly Message[]> {
     const socket = this.#socket ?? (await this.#dial(signal));
     // They come with their own subjects: only the subscription tells whose they are.
     const [inbox, subscription] = [`${this.#inbox}.messages.${this.#asked}`, `s${this.#asked++}`];
@@ -67,7 +96,12 @@ export class NatsConnection implements Disposable {
   }
 
   /** Asks, and gives the messages that come for a subject or subscription of ours. */
-  async #listen(name: string, ask: () => unknown, last: (message: Message) => boolean, signal: AbortSignal): Promise<readonly Message[]> {
+  async #listen(
+    name: string,
+    ask: () => unknown,
+    last: (message: Message) => boolean,
+    signal: AbortSignal,
+  ): Promise<readonly Message[]> {
     const settled = new AbortController();
     try {
       return await new Promise((resolve, reject) => {
@@ -94,7 +128,10 @@ export class NatsConnection implements Disposable {
     }
   }
 
-  /** A socket whose subscription the server knows. Nothing has been asked of it before, so that whatever goes wrong is a failure. */
+  /**
+   * A socket whose subscription the server knows. Nothing has been asked of it before, so that whatever goes wrong is a
+   * failure.
+   */
   async #dial(signal: AbortSignal): Promise<Socket> {
     const socket = connect({ ...this.#endpoint, noDelay: true });
     const parser = new LineParser();

@@ -8,14 +8,22 @@ export interface Published {
   readonly body: string;
 }
 
-/** What becomes of a request: the body of the answer, or bytes as they are; nobody listens; no answer; the connection breaks. */
-export type Behaviour = (published: Published) => string | { readonly raw: string } | typeof NO_RESPONDERS | typeof SILENCE | typeof BREAK;
+/**
+ * What becomes of a request: the body of the answer, or bytes as they are; nobody listens; no answer; the connection
+ * breaks.
+ */
+export type Behaviour = (
+  published: Published,
+) => string | { readonly raw: string } | typeof NO_RESPONDERS | typeof SILENCE | typeof BREAK;
 
 export const NO_RESPONDERS = Symbol('no responders');
 export const SILENCE = Symbol('silence');
 export const BREAK = Symbol('break');
 
-/** For tests: speaks as much of the protocol of NATS as clients need, answers as it is told, and notes what it was asked. */
+/**
+ * For tests: speaks as much of the protocol of NATS as clients need, answers as it is told, and notes what it was
+ * asked.
+ */
 export class FakeNats implements AsyncDisposable {
   readonly asked: Published[] = [];
   behaviour: Behaviour = () => SILENCE;
@@ -32,7 +40,13 @@ export class FakeNats implements AsyncDisposable {
         const length = word === 'HPUB' ? Number(total) + 2 : 0;
         if (text.length < end + 2 + length) return;
         if (word === 'PING') socket.write('PONG\r\n');
-        if (word === 'HPUB') this.#answer(socket, { subject, inbox, head: text.slice(end + 2, end + 2 + Number(head)), body: text.slice(end + 2 + Number(head), end + length) });
+        if (word === 'HPUB')
+          this.#answer(socket, {
+            subject,
+            inbox,
+            head: text.slice(end + 2, end + 2 + Number(head)),
+            body: text.slice(end + 2 + Number(head), end + length),
+          });
         text = text.slice(end + 2 + length);
       }
     });
@@ -60,7 +74,8 @@ export class FakeNats implements AsyncDisposable {
     this.asked.push(published);
     const answer = this.behaviour(published);
     if (answer === BREAK) socket.resetAndDestroy();
-    else if (answer === NO_RESPONDERS) socket.write(`HMSG ${published.inbox} answers 16 16\r\nNATS/1.0 503\r\n\r\n\r\n`);
+    else if (answer === NO_RESPONDERS)
+      socket.write(`HMSG ${published.inbox} answers 16 16\r\nNATS/1.0 503\r\n\r\n\r\n`);
     else if (typeof answer === 'object') socket.write(answer.raw);
     else if (answer !== SILENCE) socket.write(`MSG ${published.inbox} answers ${answer.length}\r\n${answer}\r\n`);
   }

@@ -5,7 +5,9 @@ import type { BugInfo } from '../../src/index.js';
 export const NATS_BUGS = [
   {
     name: 'direct-reads',
-    meaning: 'Clients read by direct get, as buckets of NATS do by default, and take what they get for the latest state: any replica answers from its own copy, which may be behind.',
+    meaning:
+      'Clients read by direct get, as buckets of NATS do by default, and take what they get for the latest state: ' +
+      'any replica answers from its own copy, which may be behind.',
     part: 'reads',
     faults: ['partition', 'pause'],
     workloads: ['register'],
@@ -21,8 +23,14 @@ export const natsOptions = z.strictObject({
   reads: z
     .enum(['confirmed', 'leader', 'direct'])
     .default('confirmed')
-    .describe('confirmed: a read is a compare-and-publish that changes nothing; leader: the node that leads the stream answers; direct: any replica does. Of the last two NATS promises monotonic reads, which are judged then'),
-  bugs: z.array(z.enum(NATS_BUGS.map(({ name }) => name))).default([]).describe('switched on with --bug'),
+    .describe(
+      'confirmed: a read is a compare-and-publish that changes nothing; leader: the node that leads the stream ' +
+        'answers; direct: any replica does. Of the last two NATS promises monotonic reads, which are judged then',
+    ),
+  bugs: z
+    .array(z.enum(NATS_BUGS.map(({ name }) => name)))
+    .default([])
+    .describe('switched on with --bug'),
 });
 
 export type NatsOptions = z.infer<typeof natsOptions>;

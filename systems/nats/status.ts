@@ -9,24 +9,40 @@ type Fields = Readonly<Record<string, unknown>>;
 /** How a node sees the stream, by its monitoring port; undefined if it does not answer. */
 export async function statusOf(node: Node, run: Run, signal: AbortSignal): Promise<NodeStatus | undefined> {
   using http = exchangerFor(run.cluster);
-  const exchange = await http.exchange('GET', node.endpoint('monitor'), '/jsz?accounts=true&streams=true', undefined, { timeoutMs: STATUS_MS, signal });
+  const exchange = await http.exchange('GET', node.endpoint('monitor'), '/jsz?accounts=true&streams=true', undefined, {
+    timeoutMs: STATUS_MS,
+    signal,
+  });
   if (exchange.kind !== 'answer' || !isRecord(exchange.body)) return undefined;
   const meta = recordAt(exchange.body, 'meta_cluster');
-  const stream = listAt(exchange.body, 'account_details').flatMap((account) => listAt(account, 'stream_detail')).find(({ name }) => name === STREAM);
+  const stream = listAt(exchange.body, 'account_details')
+    .flatMap((account) => listAt(account, 'stream_detail'))
+    .find(({ name }) => name === STREAM);
   const leader = recordAt(stream, 'cluster')['leader'];
   const { messages = 0, last_seq: lastSequence = 0 } = recordAt(stream, 'state');
   return {
     role: leader === node.name ? 'leader' : stream === undefined ? 'no replica' : 'replica',
-    gauges: { messages: Number(messages), lastSequence: Number(lastSequence), leadsMeta: meta['leader'] === node.name ? 1 : 0 },
+    gauges: {
+      messages: Number(messages),
+      lastSequence: Number(lastSequence),
+      leadsMeta: meta['leader'] === node.name ? 1 : 0,
+    },
     ...(typeof leader === 'string' && leader !== '' ? { leader } : {}),
   };
 }
 
-/** Nodes that take themselves to lead the stream, the one with the latest message first: one that was cut off may not know yet that another was elected. */
+/**
+ * Nodes that take themselves to lead the stream, the one with the latest message first: one that was cut off may not
+ * know yet that another was elected.
+ */
 export async function leadersOf(run: Run, signal: AbortSignal): Promise<readonly string[]> {
-  const answers = await Promise.all(run.cluster.nodes.map(async (node) => ({ name: node.name, status: await statusOf(node, run, signal) })));
+  const answers = await Promise.all(
+    run.cluster.nodes.map(async (node) => ({ name: node.name, status: await statusOf(node, run, signal) })),
+  );
   return answers
-    .flatMap(({ name, status }) => (status?.role === 'leader' ? [{ name, at: status.gauges?.['lastSequence'] ?? 0 }] : []))
+    .flatMap(({ name, status }) =>
+      status?.role === 'leader' ? [{ name, at: status.gauges?.['lastSequence'] ?? 0 }] : [],
+    )
     .sort((a, b) => b.at - a.at)
     .map(({ name }) => name);
 }

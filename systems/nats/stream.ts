@@ -7,7 +7,10 @@ export const STREAM = 'faultline';
 
 /** An error code of JetStream's API: there is no message like that. */
 const NO_MESSAGE = 10037;
-/** Refusals that come before a message is proposed to the other replicas, or that all of them agree on: it is not in the stream and never will be. The second is of 2.11 and later, where another one is on its way. */
+/**
+ * Refusals that come before a message is proposed to the other replicas, or that all of them agree on: it is not in the
+ * stream and never will be. The second is of 2.11 and later, where another one is on its way.
+ */
 const WRONG_LAST_SEQUENCE = [10071, 10164];
 const NOT_LEADER = 'raft: not leader';
 
@@ -30,7 +33,12 @@ export function subjectOf(key: Key | undefined): string {
 }
 
 /** Asks JetStream's API, and gives its answer. Throws FaultlineError `nats-error` with what it says is wrong. */
-export async function ask(connection: NatsConnection, request: string, body: unknown, signal: AbortSignal): Promise<Readonly<Record<string, unknown>>> {
+export async function ask(
+  connection: NatsConnection,
+  request: string,
+  body: unknown,
+  signal: AbortSignal,
+): Promise<Readonly<Record<string, unknown>>> {
   const answer = recordIn(await connection.request(`$JS.API.${request}`, JSON.stringify(body), signal));
   const { error } = answer;
   if (isRecord(error) && error['err_code'] !== NO_MESSAGE) throw new FaultlineError('nats-error', wordsOf(error));
@@ -38,12 +46,21 @@ export async function ask(connection: NatsConnection, request: string, body: unk
 }
 
 /**
- * Adds a message and gives its number, once the replicas have agreed on it. `after`: only if the last one of the subject has that number (0: if there is none); throws `failed('conflict')` otherwise.
- * `value` undefined: an empty message.
+ * Adds a message and gives its number, once the replicas have agreed on it. `after`: only if the last one of the
+ * subject has that number (0: if there is none); throws `failed('conflict')` otherwise. `value` undefined: an empty
+ * message.
  */
-export async function publish(connection: NatsConnection, key: Key | undefined, value: unknown, signal: AbortSignal, after?: number): Promise<number> {
+export async function publish(
+  connection: NatsConnection,
+  key: Key | undefined,
+  value: unknown,
+  signal: AbortSignal,
+  after?: number,
+): Promise<number> {
   const headers = after === undefined ? {} : { 'Nats-Expected-Last-Subject-Sequence': String(after) };
-  const { error, seq } = recordIn(await connection.request(subjectOf(key), value === undefined ? '' : JSON.stringify(value), signal, headers));
+  const { error, seq } = recordIn(
+    await connection.request(subjectOf(key), value === undefined ? '' : JSON.stringify(value), signal, headers),
+  );
   if (isRecord(error)) {
     if (WRONG_LAST_SEQUENCE.includes(Number(error['err_code']))) throw failed('conflict', wordsOf(error));
     if (error['description'] === NOT_LEADER) throw failed('not-leader', wordsOf(error));
@@ -54,24 +71,54 @@ export async function publish(connection: NatsConnection, key: Key | undefined, 
 }
 
 /** The last message of a key, as the node that leads the stream has it, or takes itself to. */
-export async function lastAtLeader(connection: NatsConnection, key: Key | undefined, signal: AbortSignal): Promise<Entry> {
+export async function lastAtLeader(
+  connection: NatsConnection,
+  key: Key | undefined,
+  signal: AbortSignal,
+): Promise<Entry> {
   const { message } = await ask(connection, `STREAM.MSG.GET.${STREAM}`, { last_by_subj: subjectOf(key) }, signal);
   if (!isRecord(message)) return { sequence: 0, value: null };
   const { seq, data = '' } = message;
-  if (typeof seq !== 'number' || typeof data !== 'string') throw new FaultlineError('bad-answer', 'a message without a number');
+  if (typeof seq !== 'number' || typeof data !== 'string')
+    throw new FaultlineError('bad-answer', 'a message without a number');
   return { sequence: seq, value: valueIn(Buffer.from(data, 'base64').toString('utf8')) };
 }
 
 /** The last message of a key, as any replica has it. */
-export async function lastAnywhere(connection: NatsConnection, key: Key | undefined, signal: AbortSignal): Promise<unknown> {
+export async function lastAnywhere(
+  connection: NatsConnection,
+  key: Key | undefined,
+  signal: AbortSignal,
+): Promise<unknown> {
   return valueIn(await connection.request(`$JS.API.DIRECT.GET.${STREAM}.${subjectOf(key)}`, '', signal));
 }
 
-/** The messages of a key in their order, up to the one with that number: by a consumer, which a replica serves from its own copy as soon as it has them all. */
-export async function messagesUpTo(connection: NatsConnection, key: Key | undefined, sequence: number, signal: AbortSignal): Promise<readonly unknown[]> {
-  const config = { deliver_policy: 'all', ack_policy: 'none', replay_policy: 'instant', filter_subject: subjectOf(key), num_replicas: 1, mem_storage: true, inactive_threshold: FORGOTTEN_NS };
+/**
+ * The messages of a key in their order, up to the one with that number: by a consumer, which a replica serves from its
+ * own copy as soon as it has them all.
+ */
+export async function messagesUpTo(
+  connection: NatsConnection,
+  key: Key | undefined,
+  sequence: number,
+  signal: AbortSignal,
+): Promise<readonly unknown[]> {
+  const config = {
+    deliver_policy: 'all',
+    ack_policy: 'none',
+    replay_policy: 'instant',
+    filter_subject: subjectOf(key),
+    num_replicas: 1,
+    mem_storage: true,
+    inactive_threshold: FORGOTTEN_NS,
+  };
   const { name } = await ask(connection, `CONSUMER.CREATE.${STREAM}`, { stream_name: STREAM, config }, signal);
-  const messages = await connection.gather(`$JS.API.CONSUMER.MSG.NEXT.${STREAM}.${String(name)}`, JSON.stringify(EVERYTHING), (message) => message.status !== undefined || sequenceOf(message) >= sequence, signal);
+  const messages = await connection.gather(
+    `$JS.API.CONSUMER.MSG.NEXT.${STREAM}.${String(name)}`,
+    JSON.stringify(EVERYTHING),
+    (message) => message.status !== undefined || sequenceOf(message) >= sequence,
+    signal,
+  );
   ask(connection, `CONSUMER.DELETE.${STREAM}.${String(name)}`, {}, signal).catch(() => undefined);
   const status = messages.at(-1)?.status;
   if (status !== undefined) throw new FaultlineError('nats-error', `the consumer ended with status ${status}`);

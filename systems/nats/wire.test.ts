@@ -4,14 +4,19 @@ import { LineParser, type ServerLine } from './wire.js';
 
 describe('LineParser', () => {
   it('makes the same of a text wherever it is cut', () => {
-    const text = 'INFO {"a":1}\r\nMSG a.b s1 5\r\nh\r\nlo\r\nPING\r\nHMSG a s2 re.ply 16 17\r\nNATS/1.0 503\r\n\r\n7\r\nMSG ä s 0\r\n\r\n-ERR \'Stale Connection\'\r\nPONG\r\n';
+    const text =
+      'INFO {"a":1}\r\nMSG a.b s1 5\r\nh\r\nlo\r\nPING\r\nHMSG a s2 re.ply 16 17\r\nNATS/1.0 503\r\n\r\n7\r\n' +
+      "MSG ä s 0\r\n\r\n-ERR 'Stale Connection'\r\nPONG\r\n";
     const expected: readonly ServerLine[] = [
       { kind: 'other' },
-      { kind: 'message', message: { subject: 'a.b', subscription: 's1', reply: undefined, status: undefined, body: 'h\r\nlo' } },
+      {
+        kind: 'message',
+        message: { subject: 'a.b', subscription: 's1', reply: undefined, status: undefined, body: 'h\r\nlo' },
+      },
       { kind: 'ping' },
       { kind: 'message', message: { subject: 'a', subscription: 's2', reply: 're.ply', status: 503, body: '7' } },
       { kind: 'message', message: { subject: 'ä', subscription: 's', reply: undefined, status: undefined, body: '' } },
-      { kind: 'error', text: '\'Stale Connection\'' },
+      { kind: 'error', text: "'Stale Connection'" },
       { kind: 'pong' },
     ];
     const bytes = Buffer.from(text);

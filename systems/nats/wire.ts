@@ -1,5 +1,10 @@
 /** What a server sends. */
-export type ServerLine = { readonly kind: 'message'; readonly message: Message } | { readonly kind: 'ping' } | { readonly kind: 'pong' } | { readonly kind: 'error'; readonly text: string } | { readonly kind: 'other' };
+export type ServerLine =
+  | { readonly kind: 'message'; readonly message: Message }
+  | { readonly kind: 'ping' }
+  | { readonly kind: 'pong' }
+  | { readonly kind: 'error'; readonly text: string }
+  | { readonly kind: 'other' };
 
 /** A message that was published. */
 export interface Message {
@@ -18,13 +23,23 @@ export interface Message {
 type Read = { readonly line: ServerLine; readonly end: number } | undefined;
 
 /** A message as a client publishes it, with headers. */
-export function encodeMessage(subject: string, reply: string, body: string, headers: Readonly<Record<string, string>> = {}): string {
-  const head = `NATS/1.0\r\n${Object.entries(headers).map(([name, value]) => `${name}: ${value}\r\n`).join('')}\r\n`;
+export function encodeMessage(
+  subject: string,
+  reply: string,
+  body: string,
+  headers: Readonly<Record<string, string>> = {},
+): string {
+  const head = `NATS/1.0\r\n${Object.entries(headers)
+    .map(([name, value]) => `${name}: ${value}\r\n`)
+    .join('')}\r\n`;
   const length = Buffer.byteLength(head);
   return `HPUB ${subject} ${reply} ${length} ${length + Buffer.byteLength(body)}\r\n${head}${body}\r\n`;
 }
 
-/** Makes lines and messages of the bytes of a connection, wherever these are cut. Throws TypeError for what is not the protocol of NATS. */
+/**
+ * Makes lines and messages of the bytes of a connection, wherever these are cut. Throws TypeError for what is not the
+ * protocol of NATS.
+ */
 export class LineParser {
   #bytes = Buffer.alloc(0);
 
@@ -68,12 +83,24 @@ function lineAt(bytes: Buffer, start: number): Read {
 }
 
 /** `words`: subject, name of the subscription, perhaps where to answer, and a length. */
-function messageAt(bytes: Buffer, start: number, words: readonly string[], headLength: number, total: string | undefined): Read {
+function messageAt(
+  bytes: Buffer,
+  start: number,
+  words: readonly string[],
+  headLength: number,
+  total: string | undefined,
+): Read {
   const end = start + lengthIn(total);
   if (bytes.length < end + 2) return undefined;
   const status = /^NATS\/1\.0 +(\d+)/.exec(bytes.toString('latin1', start, start + headLength))?.[1];
   const [subject = '', subscription = ''] = words;
-  const message = { subject, subscription, reply: words.length > 3 ? words[2] : undefined, status: status === undefined ? undefined : Number(status), body: bytes.toString('utf8', start + headLength, end) };
+  const message = {
+    subject,
+    subscription,
+    reply: words.length > 3 ? words[2] : undefined,
+    status: status === undefined ? undefined : Number(status),
+    body: bytes.toString('utf8', start + headLength, end),
+  };
   return { line: { kind: 'message', message }, end: end + 2 };
 }
 

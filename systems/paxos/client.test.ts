@@ -19,7 +19,9 @@ afterEach(() => {
 });
 
 /** A node that answers what the script says, and remembers what it was asked. */
-async function fakeNode(script: (request: Seen, count: number) => Reply): Promise<{ readonly endpoint: Endpoint; readonly seen: Seen[] }> {
+async function fakeNode(
+  script: (request: Seen, count: number) => Reply,
+): Promise<{ readonly endpoint: Endpoint; readonly seen: Seen[] }> {
   const seen: Seen[] = [];
   const server = createServer((request, response) => {
     let text = '';
@@ -43,12 +45,26 @@ async function fakeNode(script: (request: Seen, count: number) => Reply): Promis
 }
 
 const ok = (value: unknown): Reply => ({ status: 200, body: { value } });
-const refused = (code: string, definite: boolean, status = 503): Reply => ({ status, body: { error: { code, message: code, definite } } });
+const refused = (code: string, definite: boolean, status = 503): Reply => ({
+  status,
+  body: { error: { code, message: code, definite } },
+});
 /** Opens the session at once, and then follows the script; counts from 1 for operations. */
-const afterSession = (script: (count: number) => Reply) => ({ path }: Seen, count: number): Reply => (path === '/session' ? ok(9) : script(count - 1));
+const afterSession =
+  (script: (count: number) => Reply) =>
+  ({ path }: Seen, count: number): Reply =>
+    path === '/session' ? ok(9) : script(count - 1);
 
 function clientOf(endpoints: readonly Endpoint[], roams = false): SessionClient {
-  return new SessionClient({ endpoints, names: endpoints.map((_, i) => `n${i + 1}`), indexOf: (node) => node - 1, roams, options: { reads: 'mixed', attemptTimeoutMs: 150 }, clock: realClock(), http: new HttpClient() });
+  return new SessionClient({
+    endpoints,
+    names: endpoints.map((_, i) => `n${i + 1}`),
+    indexOf: (node) => node - 1,
+    roams,
+    options: { reads: 'mixed', attemptTimeoutMs: 150 },
+    clock: realClock(),
+    http: new HttpClient(),
+  });
 }
 
 const WRITE = { f: 'write', key: 'k', value: 5 };
@@ -59,9 +75,18 @@ describe('an attempt', () => {
     [{ kind: 'not-sent', message: '' } as const, 'not-taken'],
     [{ kind: 'lost', code: 'timeout', message: '' } as const, 'doubtful'],
     [{ kind: 'answer', status: 200, body: { value: 1 } } as const, 'done'],
-    [{ kind: 'answer', status: 409, body: { error: { code: 'cas-mismatch', message: '', definite: true } } } as const, 'refused'],
-    [{ kind: 'answer', status: 503, body: { error: { code: 'not-leader', message: '', definite: true } } } as const, 'not-taken'],
-    [{ kind: 'answer', status: 504, body: { error: { code: 'unknown', message: '', definite: false } } } as const, 'doubtful'],
+    [
+      { kind: 'answer', status: 409, body: { error: { code: 'cas-mismatch', message: '', definite: true } } } as const,
+      'refused',
+    ],
+    [
+      { kind: 'answer', status: 503, body: { error: { code: 'not-leader', message: '', definite: true } } } as const,
+      'not-taken',
+    ],
+    [
+      { kind: 'answer', status: 504, body: { error: { code: 'unknown', message: '', definite: false } } } as const,
+      'doubtful',
+    ],
     [{ kind: 'answer', status: 500, body: 'what?' } as const, 'doubtful'],
   ])('that gave %j is %s', (exchange, kind) => {
     expect(attemptOf(exchange).kind).toBe(kind);
@@ -70,7 +95,9 @@ describe('an attempt', () => {
 
 describe('a client', () => {
   it('retries with the same session and number, and takes the answer', async () => {
-    const { endpoint, seen } = await fakeNode(afterSession((count) => (count === 1 ? 'break' : count === 2 ? 'hang' : ok(5))));
+    const { endpoint, seen } = await fakeNode(
+      afterSession((count) => (count === 1 ? 'break' : count === 2 ? 'hang' : ok(5))),
+    );
     using client = clientOf([endpoint]);
     expect(await client.invoke(WRITE, deadline())).toEqual({ type: 'ok', value: 5 });
     const operations = seen.filter(({ path }) => path === '/op').map(({ body }) => body);
@@ -96,7 +123,10 @@ describe('a client', () => {
   it('fails for good where the comparison failed', async () => {
     const { endpoint } = await fakeNode(afterSession(() => refused('cas-mismatch', true, 409)));
     using client = clientOf([endpoint]);
-    expect(await client.invoke({ f: 'cas', key: 'k', value: [1, 2] }, deadline())).toMatchObject({ type: 'fail', error: { code: 'cas-mismatch' } });
+    expect(await client.invoke({ f: 'cas', key: 'k', value: [1, 2] }, deadline())).toMatchObject({
+      type: 'fail',
+      error: { code: 'cas-mismatch' },
+    });
   });
 
   it('is not sure about an answer "unknown" that never clears up', async () => {
@@ -107,19 +137,28 @@ describe('a client', () => {
 
   it('is not sure about an operation whose session is closed, and asks no more', async () => {
     const { endpoint, seen } = await fakeNode(afterSession(() => refused('session-expired', false, 410)));
-    expect(await clientOf([endpoint]).invoke(WRITE, deadline())).toMatchObject({ type: 'info', error: { code: 'session-expired' } });
+    expect(await clientOf([endpoint]).invoke(WRITE, deadline())).toMatchObject({
+      type: 'info',
+      error: { code: 'session-expired' },
+    });
     expect(seen.length).toBe(2);
   });
 
   it('never ends a read as info: it has no effect', async () => {
     const { endpoint } = await fakeNode(() => 'hang');
     using client = clientOf([endpoint]);
-    expect(await client.invoke({ f: 'read', key: 'k', value: null }, deadline(200))).toMatchObject({ type: 'fail', error: { code: 'timeout' } });
+    expect(await client.invoke({ f: 'read', key: 'k', value: null }, deadline(200))).toMatchObject({
+      type: 'fail',
+      error: { code: 'timeout' },
+    });
   });
 
   it('that is pinned fails at once when nobody listens', async () => {
     using client = clientOf([{ host: '127.0.0.1', port: 1 }]);
-    expect(await client.invoke(WRITE, deadline())).toMatchObject({ type: 'fail', error: { code: 'session-connection-refused' } });
+    expect(await client.invoke(WRITE, deadline())).toMatchObject({
+      type: 'fail',
+      error: { code: 'session-connection-refused' },
+    });
   });
 
   it('that roams turns to the next node, and says so', async () => {

@@ -1,5 +1,18 @@
 import { z } from 'zod';
-import { exchangerFor, type Call, type Client, type ClientAdapter, type ClientContext, type Clock, type Endpoint, type Exchange, type Exchanger, type OpError, type Outcome, type Run } from '../../src/index.js';
+import {
+  exchangerFor,
+  type Call,
+  type Client,
+  type ClientAdapter,
+  type ClientContext,
+  type Clock,
+  type Endpoint,
+  type Exchange,
+  type Exchanger,
+  type OpError,
+  type Outcome,
+  type Run,
+} from '../../src/index.js';
 import { paxosOptions, type PaxosOptions } from './options.js';
 
 /** All that promise linearizability. */
@@ -13,7 +26,10 @@ const sessionId = z.int();
 /** What a single attempt tells about the operation. */
 export type Attempt =
   | { readonly kind: 'done'; readonly value: unknown; readonly at?: number }
-  /** It was carried out, or never will be, and this is the answer for good: also for a retry, which gets the answer of the first execution. */
+  /**
+   * It was carried out, or never will be, and this is the answer for good: also for a retry, which gets the answer of
+   * the first execution.
+   */
   | { readonly kind: 'refused'; readonly error: OpError }
   /** This attempt had no effect; earlier ones may have had. */
   | { readonly kind: 'not-taken'; readonly error: OpError; readonly leader?: number }
@@ -25,11 +41,14 @@ const EXECUTED: ReadonlySet<string> = new Set(['cas-mismatch', 'wrong-type']);
 
 /** What an exchange says about an operation. */
 export function attemptOf(exchange: Exchange): Attempt {
-  if (exchange.kind === 'not-sent') return { kind: 'not-taken', error: { code: 'connection-refused', message: exchange.message } };
+  if (exchange.kind === 'not-sent')
+    return { kind: 'not-taken', error: { code: 'connection-refused', message: exchange.message } };
   if (exchange.kind === 'lost') return { kind: 'doubtful', error: { code: exchange.code, message: exchange.message } };
   const { status, body } = exchange;
-  if (status === 200 && isSuccess(body)) return { kind: 'done', value: body.value ?? null, ...(body.at === undefined ? {} : { at: body.at }) };
-  if (!isRefusal(body)) return { kind: 'doubtful', error: { code: 'bad-answer', message: `status ${status} with an unknown body` } };
+  if (status === 200 && isSuccess(body))
+    return { kind: 'done', value: body.value ?? null, ...(body.at === undefined ? {} : { at: body.at }) };
+  if (!isRefusal(body))
+    return { kind: 'doubtful', error: { code: 'bad-answer', message: `status ${status} with an unknown body` } };
   const { code, message, definite, leader } = body.error;
   const error = { code, message };
   if (!definite) return { kind: 'doubtful', error };
@@ -43,10 +62,22 @@ function isSuccess(body: unknown): body is { readonly value?: unknown; readonly 
   return isObject(body) && isMissingOrNumber(body['at']);
 }
 
-function isRefusal(body: unknown): body is { readonly error: { readonly code: string; readonly message: string; readonly definite: boolean; readonly leader?: number } } {
+function isRefusal(body: unknown): body is {
+  readonly error: {
+    readonly code: string;
+    readonly message: string;
+    readonly definite: boolean;
+    readonly leader?: number;
+  };
+} {
   if (!isObject(body) || !isObject(body['error'])) return false;
   const { code, message, definite, leader } = body['error'];
-  return typeof code === 'string' && typeof message === 'string' && typeof definite === 'boolean' && isMissingOrNumber(leader);
+  return (
+    typeof code === 'string' &&
+    typeof message === 'string' &&
+    typeof definite === 'boolean' &&
+    isMissingOrNumber(leader)
+  );
 }
 
 function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
@@ -78,8 +109,8 @@ export interface PaxosClientSetting {
 }
 
 /**
- * Half of the clients stay with their node whatever happens, so that what a cut-off node answers is seen; the other half
- * roam, as the library of a real service would.
+ * Half of the clients stay with their node whatever happens, so that what a cut-off node answers is seen; the other
+ * half roam, as the library of a real service would.
  */
 function settingOf({ node, thread, process }: ClientContext, run: Run, options: PaxosOptions): PaxosClientSetting {
   const { nodes } = run.cluster;
@@ -131,7 +162,8 @@ export class SessionClient implements Disposable {
     if (this.#session === undefined) {
       const opened = await this.#attempts('/session', {}, signal);
       // A session that was opened without our knowing it does no harm.
-      if (opened.type !== 'ok') return { type: 'fail', error: { code: `session-${opened.error.code}`, message: opened.error.message ?? '' } };
+      if (opened.type !== 'ok')
+        return { type: 'fail', error: { code: `session-${opened.error.code}`, message: opened.error.message ?? '' } };
       this.#session = sessionId.parse(opened.value);
       this.#seq = 0;
     }
@@ -147,7 +179,11 @@ export class SessionClient implements Disposable {
   async #read(call: Call, signal: AbortSignal): Promise<Outcome> {
     const { reads } = this.#setting.options;
     const via = reads === 'mixed' ? MIXED_READS[this.#reads++ % MIXED_READS.length] : reads;
-    const outcome = await this.#attempts('/op', { f: 'read', key: String(call.key), via, ...(via === 'stale' ? { after: this.#seen } : {}) }, signal);
+    const outcome = await this.#attempts(
+      '/op',
+      { f: 'read', key: String(call.key), via, ...(via === 'stale' ? { after: this.#seen } : {}) },
+      signal,
+    );
     // A read has no effect: whatever is not an answer is a failure.
     return outcome.type === 'info' ? { type: 'fail', error: outcome.error } : outcome;
   }
@@ -163,13 +199,17 @@ export class SessionClient implements Disposable {
       }
       if (result.kind === 'refused') return { type: 'fail', error: result.error, ...this.#elsewhere() };
       // What a node said of it tells more than that the time was up in the middle of a later attempt.
-      if (result.kind === 'doubtful' && result.error.code === 'session-expired') return { type: 'info', error: result.error };
+      if (result.kind === 'doubtful' && result.error.code === 'session-expired')
+        return { type: 'info', error: result.error };
       if (result.kind === 'doubtful' && (doubt === undefined || !signal.aborted)) doubt = result.error;
       const choices = this.#setting.roams ? this.#setting.endpoints.length : 1;
       // Nothing was taken anywhere: that is an answer. A doubt can only be settled by trying on.
       if (doubt === undefined && attempt + 1 >= choices) return { type: 'fail', error: result.error };
       this.#turn(result);
-      const paused = await this.#setting.clock.sleep(PAUSE_MS, signal).then(() => true, () => false);
+      const paused = await this.#setting.clock.sleep(PAUSE_MS, signal).then(
+        () => true,
+        () => false,
+      );
       if (!paused) return doubt === undefined ? { type: 'fail', error: result.error } : { type: 'info', error: doubt };
     }
   }
@@ -182,8 +222,14 @@ export class SessionClient implements Disposable {
 
   async #attempt(path: string, body: unknown, signal: AbortSignal): Promise<Attempt> {
     const endpoint = this.#setting.endpoints[this.#at] ?? this.#setting.endpoints[0];
-    if (endpoint === undefined) return { kind: 'not-taken', error: { code: 'no-node', message: 'there is no node to talk to' } };
-    return attemptOf(await this.#setting.http.exchange('POST', endpoint, path, body, { timeoutMs: this.#setting.options.attemptTimeoutMs, signal }));
+    if (endpoint === undefined)
+      return { kind: 'not-taken', error: { code: 'no-node', message: 'there is no node to talk to' } };
+    return attemptOf(
+      await this.#setting.http.exchange('POST', endpoint, path, body, {
+        timeoutMs: this.#setting.options.attemptTimeoutMs,
+        signal,
+      }),
+    );
   }
 
   #turn(result: Attempt): void {
@@ -196,7 +242,8 @@ export class SessionClient implements Disposable {
 /** The request of an update in a session, of which every earlier one has been answered. */
 function operationOf({ f, key, value }: Call, session: number, seq: number): Readonly<Record<string, unknown>> {
   if (f !== 'cas') return { f, key: String(key), value, session, seq, firstUnacked: seq };
-  if (!Array.isArray(value) || value.length !== 2) throw new TypeError(`a cas is given what it is to find and what it is to write, not ${JSON.stringify(value)}`);
+  if (!Array.isArray(value) || value.length !== 2)
+    throw new TypeError(`a cas is given what it is to find and what it is to write, not ${JSON.stringify(value)}`);
   const [from, to] = value as readonly unknown[];
   return { f, key: String(key), from, to, session, seq, firstUnacked: seq };
 }

@@ -9,7 +9,11 @@ function program(node: Node): readonly [string, ...string[]] {
 /** Makes a node's disk, under a number that no node has had before. Throws FaultlineError. */
 export async function initNode(node: Node, run: Run, id: number): Promise<void> {
   const { exitCode, stderr } = await node.exec([...program(node), 'init', '--id', String(id), ...owner(node, run)]);
-  if (exitCode !== 0) throw new FaultlineError('node-init', `${node.name} cannot be initialised (exit code ${exitCode}): ${stderr.trim()}`);
+  if (exitCode !== 0)
+    throw new FaultlineError(
+      'node-init',
+      `${node.name} cannot be initialised (exit code ${exitCode}): ${stderr.trim()}`,
+    );
 }
 
 /** Starts the program on its disk, which knows the node's number. */
@@ -32,7 +36,9 @@ function commandOf(node: Node, run: Run): [string, ...string[]] {
     ...owner(node, run),
     // Only a node that does not go by its disk has to be told.
     ...(options.bugs.includes('wiped-disk-rejoins') ? ['--id', String(node.index + 1)] : []),
-    ...(run.needs.includes('power-loss') && run.cluster.powerCut === undefined ? ['--durable-copy', `${node.dataDir}/${COPY}`] : []),
+    ...(run.needs.includes('power-loss') && run.cluster.powerCut === undefined
+      ? ['--durable-copy', `${node.dataDir}/${COPY}`]
+      : []),
     ...['--client', address(node.listen('client')), '--peer', address(node.listen('peer'))],
     ...['--places', others.map((other) => `${other.name}=${address(node.peer(other.name, 'peer'))}`).join(',')],
     ...['--peers', others.map((other) => `${other.index + 1}=${other.name}`).join(',')],
@@ -41,21 +47,44 @@ function commandOf(node: Node, run: Run): [string, ...string[]] {
     ...['--reads', options.reads === 'mixed' ? 'log' : options.reads],
     ...(options.stableLeader ? [] : ['--no-stable-leader']),
     ...['--lease-ms', String(options.leaseMs), '--clock-error', String(options.clockError)],
-    ...['--heartbeat-ms', String(options.heartbeatMs), '--election-timeout-ms', String(options.electionTimeoutMs), '--request-timeout-ms', String(options.requestTimeoutMs)],
+    ...[
+      '--heartbeat-ms',
+      String(options.heartbeatMs),
+      '--election-timeout-ms',
+      String(options.electionTimeoutMs),
+      '--request-timeout-ms',
+      String(options.requestTimeoutMs),
+    ],
     ...['--snapshot-every', String(options.snapshotEvery)],
     ...['--log-level', options.logLevel, '--exit-with-stdin'],
     ...options.bugs.flatMap((bug) => ['--bug', bug]),
   ];
 }
 
-/** The sizes of both quorums. Throws FaultlineError for such as need not meet: the server refuses them as well, but here the message names the option as it was given. */
-export function quorumsOf({ quorums, q1: given1, q2: given2 }: Pick<PaxosOptions, 'quorums' | 'q1' | 'q2'>, nodes: number): { readonly q1: number; readonly q2: number } {
+/**
+ * The sizes of both quorums. Throws FaultlineError for such as need not meet: the server refuses them as well, but here
+ * the message names the option as it was given.
+ */
+export function quorumsOf(
+  { quorums, q1: given1, q2: given2 }: Pick<PaxosOptions, 'quorums' | 'q1' | 'q2'>,
+  nodes: number,
+): { readonly q1: number; readonly q2: number } {
   const majority = Math.floor(nodes / 2) + 1;
   const flexible = quorums === 'flexible';
-  const [q1, q2] = [given1 ?? (flexible ? Math.max(1, nodes - 1) : majority), given2 ?? (flexible ? Math.min(2, nodes) : majority)];
+  const [q1, q2] = [
+    given1 ?? (flexible ? Math.max(1, nodes - 1) : majority),
+    given2 ?? (flexible ? Math.min(2, nodes) : majority),
+  ];
   if (q1 <= nodes && q2 <= nodes && q1 + q2 > nodes) return { q1, q2 };
-  throw new FaultlineError('bad-option', `-o q1=${q1}, q2=${q2} with ${nodes} nodes: each must be at most ${nodes}, and q1 + q2 more than ${nodes}, or two leaders could choose different values`, {
-    kind: 'usage',
-    hint: `For example -o quorums=flexible, or -o q1=${Math.max(majority, nodes - 1)} -o q2=${Math.max(2, nodes - Math.max(majority, nodes - 1) + 1)}.`,
-  });
+  throw new FaultlineError(
+    'bad-option',
+    `-o q1=${q1}, q2=${q2} with ${nodes} nodes: each must be at most ${nodes}, and q1 + q2 more than ${nodes}, ` +
+      'or two leaders could choose different values',
+    {
+      kind: 'usage',
+      hint:
+        `For example -o quorums=flexible, or -o q1=${Math.max(majority, nodes - 1)} -o ` +
+        `q2=${Math.max(2, nodes - Math.max(majority, nodes - 1) + 1)}.`,
+    },
+  );
 }

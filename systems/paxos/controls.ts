@@ -9,12 +9,16 @@ export const PAXOS_CONTROLS: readonly ControlInfo[] = [
     name: 'ack-before-fsync-without-an-end',
     bug: 'ack-before-fsync',
     faults: NOBODY_ENDS,
-    survives: 'What was told too early becomes true: as long as no program ends and no power fails, all that was written is synced in the end.',
+    survives:
+      'What was told too early becomes true: as long as no program ends and no power fails, ' +
+      'all that was written is synced in the end.',
   },
   {
     name: 'no-pre-vote-without-faults',
     bug: 'no-pre-vote',
     faults: [],
-    survives: 'In a network that delivers, a node hears its leader: nobody stands for election but where there is none, and then the answer of a pre-vote would be yes.',
+    survives:
+      'In a network that delivers, a node hears its leader: nobody stands for election but where there is none, ' +
+      'and then the answer of a pre-vote would be yes.',
   },
 ];

@@ -38,14 +38,24 @@ export const paxosSystem: System = {
   simulate: paxosSimulation,
   start: async (node, run) => startNode(node, run),
   ready: async (node, run, signal) => {
-    await waitUntil(`${node.name} to answer`, () => askStatus(node, run, { timeoutMs: 1000, signal }), { clock: run.clock, timeoutMs: 30_000, intervalMs: 25, signal });
+    await waitUntil(`${node.name} to answer`, () => askStatus(node, run, { timeoutMs: 1000, signal }), {
+      clock: run.clock,
+      timeoutMs: 30_000,
+      intervalMs: 25,
+      signal,
+    });
   },
   status: async (node, run, signal) => {
     const status = await askStatus(node, run, { timeoutMs: STATUS_MS, signal });
     return status === undefined ? undefined : nodeStatusOf(status);
   },
   primaries: async (run, signal) => {
-    const answers = await Promise.all(run.cluster.nodes.map(async (node) => ({ node, status: await askStatus(node, run, { timeoutMs: STATUS_MS, signal }) })));
+    const answers = await Promise.all(
+      run.cluster.nodes.map(async (node) => ({
+        node,
+        status: await askStatus(node, run, { timeoutMs: STATUS_MS, signal }),
+      })),
+    );
     return answers
       .flatMap(({ node, status }) => (status?.role === 'leader' ? [{ name: node.name, ballot: status.ballot }] : []))
       .sort((a, b) => roundOf(b.ballot) - roundOf(a.ballot))
@@ -55,9 +65,32 @@ export const paxosSystem: System = {
 };
 
 /** A node that has won an election counts as leading once its first command is chosen: before, nobody depends on it. */
-function nodeStatusOf({ role, ballot, leader, established, commit, applied, leaseMs, snapshot, incarnation, counters, wallMs, member, membership }: PaxosStatus): NodeStatus {
-  const believed = (role === 'leader' && !established) || leader === undefined ? undefined : placeOf(membership, leader);
-  return { role: member ? role : 'no member', term: ballot, life: String(incarnation), gauges: { commit, applied, leaseMs, snapshot, epoch: membership.epoch, members: membership.voters.length }, counters, ...(wallMs === undefined ? {} : { wallMs }), ...(believed === undefined ? {} : { leader: believed }) };
+function nodeStatusOf({
+  role,
+  ballot,
+  leader,
+  established,
+  commit,
+  applied,
+  leaseMs,
+  snapshot,
+  incarnation,
+  counters,
+  wallMs,
+  member,
+  membership,
+}: PaxosStatus): NodeStatus {
+  const believed =
+    (role === 'leader' && !established) || leader === undefined ? undefined : placeOf(membership, leader);
+  return {
+    role: member ? role : 'no member',
+    term: ballot,
+    life: String(incarnation),
+    gauges: { commit, applied, leaseMs, snapshot, epoch: membership.epoch, members: membership.voters.length },
+    counters,
+    ...(wallMs === undefined ? {} : { wallMs }),
+    ...(believed === undefined ? {} : { leader: believed }),
+  };
 }
 
 /** For order: by epoch, then by round. */

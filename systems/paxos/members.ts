@@ -16,20 +16,36 @@ export const paxosMembers: Members = {
     const names = nodes.map(({ name }) => name);
     const epoch = await change(run, signal, (membership) => ({ add: [], remove: idsAt(membership, names) }));
     // Until a leader of the new epoch is established, what was chosen may be on the disks of those that go alone.
-    await waitUntil('a leader of the new members', async () => (await statusesOf(run, signal)).some((status) => leadsIn(status, epoch)), { clock: run.clock, timeoutMs: 60_000, intervalMs: PAUSE_MS, signal });
+    await waitUntil(
+      'a leader of the new members',
+      async () => (await statusesOf(run, signal)).some((status) => leadsIn(status, epoch)),
+      { clock: run.clock, timeoutMs: 60_000, intervalMs: PAUSE_MS, signal },
+    );
   },
   add: async (node, run, signal) => {
     await node.wipe();
     const id = nextId(run, (await knownMembership(run, signal)).highestId);
     await initNode(node, run, id);
     await startNode(node, run);
-    const epoch = await change(run, signal, (membership) => ({ add: membership.voters.some((voter) => voter.id === id) ? [] : [{ id, at: node.name }], remove: idsAt(membership, [node.name]).filter((other) => other !== id) }));
-    // And until the new one knows all that was chosen before it became a member: it may be asked to make up for the next that loses its disk.
+    const epoch = await change(run, signal, (membership) => ({
+      add: membership.voters.some((voter) => voter.id === id) ? [] : [{ id, at: node.name }],
+      remove: idsAt(membership, [node.name]).filter((other) => other !== id),
+    }));
+    // And until the new one knows all that was chosen before it became a member: it may be asked to make up for the
+    // next that loses its disk.
     const arrived = async (): Promise<boolean> => {
-      const [own, statuses] = await Promise.all([askStatus(node, run, { timeoutMs: ANSWER_MS, signal }), statusesOf(run, signal)]);
+      const [own, statuses] = await Promise.all([
+        askStatus(node, run, { timeoutMs: ANSWER_MS, signal }),
+        statusesOf(run, signal),
+      ]);
       return own?.member === true && own.membership.epoch >= epoch && statuses.some((status) => leadsIn(status, epoch));
     };
-    await waitUntil(`${node.name} among the members, and a leader of theirs`, arrived, { clock: run.clock, timeoutMs: 60_000, intervalMs: PAUSE_MS, signal });
+    await waitUntil(`${node.name} among the members, and a leader of theirs`, arrived, {
+      clock: run.clock,
+      timeoutMs: 60_000,
+      intervalMs: PAUSE_MS,
+      signal,
+    });
   },
   bearableLosses: (run) => {
     const nodes = run.cluster.nodes.length;
@@ -40,9 +56,17 @@ export const paxosMembers: Members = {
     const agreed = async (): Promise<boolean> => {
       const statuses = await statusesOf(run, signal);
       const newest = Math.max(...statuses.map(({ membership }) => membership.epoch));
-      return statuses.length === run.cluster.nodes.length && statuses.every(({ membership, member }) => member && membership.epoch === newest);
+      return (
+        statuses.length === run.cluster.nodes.length &&
+        statuses.every(({ membership, member }) => member && membership.epoch === newest)
+      );
     };
-    await waitUntil('nodes that agree on their members', agreed, { clock: run.clock, timeoutMs: 60_000, intervalMs: PAUSE_MS, signal });
+    await waitUntil('nodes that agree on their members', agreed, {
+      clock: run.clock,
+      timeoutMs: 60_000,
+      intervalMs: PAUSE_MS,
+      signal,
+    });
   },
   list: async (run, signal) => {
     const membership = await knownMembership(run, signal);
@@ -64,17 +88,31 @@ interface Change {
   readonly remove: readonly number[];
 }
 
-/** Asks the nodes in turn for what is still to be changed, until nothing is; gives the epoch that it is done in. Throws FaultlineError for what will never do. */
-async function change(run: Run, signal: AbortSignal, wanted: (membership: PaxosStatus['membership']) => Change): Promise<number> {
+/**
+ * Asks the nodes in turn for what is still to be changed, until nothing is; gives the epoch that it is done in. Throws
+ * FaultlineError for what will never do.
+ */
+async function change(
+  run: Run,
+  signal: AbortSignal,
+  wanted: (membership: PaxosStatus['membership']) => Change,
+): Promise<number> {
   using http = exchangerFor(run.cluster);
   let words = 'nobody was asked';
   for (let turn = 0; ; turn++) {
-    if (signal.aborted) throw new FaultlineError('members-unchanged', `the members could not be changed in time: ${words}`);
+    if (signal.aborted)
+      throw new FaultlineError('members-unchanged', `the members could not be changed in time: ${words}`);
     const membership = await knownMembership(run, signal);
     const { add, remove } = wanted(membership);
     if (add.length + remove.length === 0) return membership.epoch;
     const node = run.cluster.nodes[turn % run.cluster.nodes.length] as Node;
-    const exchange = await http.exchange('POST', node.endpoint('client'), '/members', { add, remove }, { timeoutMs: ANSWER_MS, signal });
+    const exchange = await http.exchange(
+      'POST',
+      node.endpoint('client'),
+      '/members',
+      { add, remove },
+      { timeoutMs: ANSWER_MS, signal },
+    );
     const refusal = exchange.kind === 'answer' ? refusalSchema.safeParse(exchange.body) : undefined;
     words = `${node.name}: ${refusal?.success === true ? refusal.data.error.message : exchange.kind === 'answer' ? `status ${exchange.status}` : exchange.message}`;
     if (exchange.kind !== 'answer' || exchange.status !== 200) await run.clock.sleep(PAUSE_MS);
@@ -92,9 +130,16 @@ function idsAt(membership: PaxosStatus['membership'], names: readonly string[]):
 
 /** What the node says that knows most. Throws when nobody says anything before the signal. */
 async function knownMembership(run: Run, signal: AbortSignal): Promise<PaxosStatus['membership']> {
-  return waitUntil('a node that says who the members are', async () => (await statusesOf(run, signal)).map(({ membership }) => membership).sort((a, b) => b.epoch - a.epoch)[0], { clock: run.clock, timeoutMs: 60_000, intervalMs: PAUSE_MS, signal });
+  return waitUntil(
+    'a node that says who the members are',
+    async () =>
+      (await statusesOf(run, signal)).map(({ membership }) => membership).sort((a, b) => b.epoch - a.epoch)[0],
+    { clock: run.clock, timeoutMs: 60_000, intervalMs: PAUSE_MS, signal },
+  );
 }
 
 async function statusesOf(run: Run, signal: AbortSignal): Promise<readonly PaxosStatus[]> {
-  return (await Promise.all(run.cluster.nodes.map((node) => askStatus(node, run, { timeoutMs: ANSWER_MS, signal })))).filter((status) => status !== undefined);
+  return (
+    await Promise.all(run.cluster.nodes.map((node) => askStatus(node, run, { timeoutMs: ANSWER_MS, signal })))
+  ).filter((status) => status !== undefined);
 }

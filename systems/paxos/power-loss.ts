@@ -8,12 +8,14 @@ export const COPY = '.durable';
 const TORN = 0.5;
 
 /**
- * What a power failure leaves of a stopped node: its data folder becomes the durable copy. Of the bytes of the log that were not durable a prefix may have reached the
- * disk all the same; it ends anywhere. Says what was lost.
+ * What a power failure leaves of a stopped node: its data folder becomes the durable copy. Of the bytes of the log that
+ * were not durable a prefix may have reached the disk all the same; it ends anywhere. Says what was lost.
  */
 export async function powerLoss({ name, disk }: Node, run: Run): Promise<string> {
   const sizes = new Map((await disk.list()).map(({ path, bytes }) => [path, bytes]));
-  const copied = piecesAmong([...sizes.keys()].flatMap((path) => (path.startsWith(`${COPY}/`) ? [path.slice(COPY.length + 1)] : [])));
+  const copied = piecesAmong(
+    [...sizes.keys()].flatMap((path) => (path.startsWith(`${COPY}/`) ? [path.slice(COPY.length + 1)] : [])),
+  );
   const last = copied.at(-1);
   if (last === undefined || !sizes.has(`${COPY}/${FILES.identity}`)) return 'lost nothing: it had written nothing yet';
   const durableOf = (piece: number): number => sizes.get(`${COPY}/${pieceName(piece)}`) ?? 0;
@@ -28,5 +30,8 @@ export async function powerLoss({ name, disk }: Node, run: Run): Promise<string>
   await disk.replace(COPY, '.', [COPY]);
   if (tail !== undefined) await disk.patch(pieceName(last), durable, tail);
   if (lost === 0) return 'lost nothing: its whole log was durable';
-  return `lost ${lost - left} of the ${durable + lost} bytes of the end of its log, which were not durable${left > 0 ? `; a torn write of ${left} bytes is left` : ''}`;
+  return (
+    `lost ${lost - left} of the ${durable + lost} bytes of the end of its log, ` +
+    `which were not durable${left > 0 ? `; a torn write of ${left} bytes is left` : ''}`
+  );
 }

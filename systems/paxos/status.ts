@@ -13,7 +13,11 @@ const statusSchema = z.object({
   snapshot: z.number(),
   incarnation: z.number(),
   member: z.boolean(),
-  membership: z.object({ epoch: z.number(), voters: z.array(z.object({ id: z.number(), at: z.string() })), highestId: z.number() }),
+  membership: z.object({
+    epoch: z.number(),
+    voters: z.array(z.object({ id: z.number(), at: z.string() })),
+    highestId: z.number(),
+  }),
   // Half of a run's statuses would be the copying of these.
   counters: z.custom<Readonly<Record<string, number>>>(areNumbers),
   wallMs: z.number().optional(),
@@ -36,7 +40,10 @@ export async function askStatus(node: Node, run: Run, limit: ExchangeLimit): Pro
   return parsed?.data;
 }
 
-/** The node of the run that a member lives on, by the member's number. The first members were given the nodes' own numbers, those who came later say where they are. */
+/**
+ * The node of the run that a member lives on, by the member's number. The first members were given the nodes' own
+ * numbers, those who came later say where they are.
+ */
 export function placeOf({ voters }: PaxosStatus['membership'], id: number): string {
   const at = voters.find((voter) => voter.id === id)?.at ?? '';
   return at === '' ? `n${id}` : at;

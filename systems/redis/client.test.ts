@@ -1,7 +1,15 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import type { AddressInfo } from 'node:net';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { realClock, type Call, type Client, type ClientContext, type Node, type Outcome, type Run } from '../../src/index.js';
+import {
+  realClock,
+  type Call,
+  type Client,
+  type ClientContext,
+  type Node,
+  type Outcome,
+  type Run,
+} from '../../src/index.js';
 import { redisClients } from './client.js';
 import { ReplyParser } from './resp.js';
 
@@ -68,14 +76,30 @@ function master(node: number, epoch: number): string {
 
 async function open(thread: number, options: Readonly<Record<string, unknown>> = {}): Promise<Client> {
   const nodes = [0, 1].map((index) => {
-    const endpoint = (port: string): { readonly host: string; readonly port: number } => ({ host: '127.0.0.1', port: port === 'redis' ? (ports[index] ?? 1) : (sentinels[index]?.port ?? 1) });
+    const endpoint = (port: string): { readonly host: string; readonly port: number } => ({
+      host: '127.0.0.1',
+      port: port === 'redis' ? (ports[index] ?? 1) : (sentinels[index]?.port ?? 1),
+    });
     return { name: `n${index + 1}`, index, endpoint, announced: endpoint } as unknown as Node;
   });
-  const run = { cluster: { nodes }, clock: realClock(), workload: 'register', systemOptions: options } as unknown as Run;
-  return redisClients.open({ thread, process: thread, node: nodes[thread % 2] } as ClientContext, run, new AbortController().signal);
+  const run = {
+    cluster: { nodes },
+    clock: realClock(),
+    workload: 'register',
+    systemOptions: options,
+  } as unknown as Run;
+  return redisClients.open(
+    { thread, process: thread, node: nodes[thread % 2] } as ClientContext,
+    run,
+    new AbortController().signal,
+  );
 }
 
-async function invoke(f: string, value: unknown, { thread = 0, options = {}, timeoutMs = 5000 } = {}): Promise<Outcome> {
+async function invoke(
+  f: string,
+  value: unknown,
+  { thread = 0, options = {}, timeoutMs = 5000 } = {},
+): Promise<Outcome> {
   await using client = await open(thread, options);
   const call: Call = { f, key: 'k0', value };
   return client.invoke(call, AbortSignal.timeout(timeoutMs));
@@ -91,7 +115,10 @@ describe('a client', () => {
   it('that asks all sentinels keeps to the newest configuration, and one that asks its own does not hear of it', async () => {
     sentinels[1].behaviour = () => master(1, 2);
     const call: Call = { f: 'write', key: 'k0', value: 1 };
-    for (const [thread, expected] of [[2, ['n1', 'n2', 'n2']], [0, ['n1', 'n1', 'n1']]] as const) {
+    for (const [thread, expected] of [
+      [2, ['n1', 'n2', 'n2']],
+      [0, ['n1', 'n1', 'n1']],
+    ] as const) {
       await using client = await open(thread);
       const seen: string[] = [];
       for (const _ of expected) seen.push((await client.invoke(call, AbortSignal.timeout(5000))).node ?? 'n1');
@@ -100,7 +127,7 @@ describe('a client', () => {
   });
 
   it.each([
-    ['write', '-READONLY You can\'t write against a read only replica.\r\n', 'fail', 'readonly'],
+    ['write', "-READONLY You can't write against a read only replica.\r\n", 'fail', 'readonly'],
     ['write', '-NOREPLICAS Not enough good replicas to write.\r\n', 'fail', 'noreplicas'],
     ['read', '-LOADING Redis is loading the dataset in memory\r\n', 'fail', 'loading'],
     ['cas', ':0\r\n', 'fail', 'cas-mismatch'],
@@ -113,13 +140,22 @@ describe('a client', () => {
     expect(servers[0].asked.filter((command) => command !== 'ROLE')).toHaveLength(1);
   });
 
-  it.each([['master', {}, 'ok'], ['slave', {}, 'fail'], ['slave', { reads: 'own' }, 'ok']])('takes what a %s says it has, with the options %j, for %s', async (role, options, type) => {
+  it.each([
+    ['master', {}, 'ok'],
+    ['slave', {}, 'fail'],
+    ['slave', { reads: 'own' }, 'ok'],
+  ])('takes what a %s says it has, with the options %j, for %s', async (role, options, type) => {
     servers[0].behaviour = ([name]) => (name === 'ROLE' ? `*1\r\n+${role}\r\n` : '$1\r\n5\r\n');
-    expect(await invoke('read', null, { options })).toMatchObject(type === 'ok' ? { type, value: 5 } : { type, error: { code: 'not-master' } });
+    expect(await invoke('read', null, { options })).toMatchObject(
+      type === 'ok' ? { type, value: 5 } : { type, error: { code: 'not-master' } },
+    );
   });
 
   it('does not know what became of a change that is not answered in time', async () => {
-    for (const [f, type] of [['write', 'info'], ['read', 'fail']] as const) {
+    for (const [f, type] of [
+      ['write', 'info'],
+      ['read', 'fail'],
+    ] as const) {
       await using client = await open(0);
       const patience = new AbortController();
       servers[0].behaviour = () => {
@@ -135,7 +171,10 @@ describe('a client', () => {
     expect(await invoke('write', 1)).toMatchObject({ type: 'fail', error: { code: 'econnrefused' } });
   });
 
-  it.each([[1, 'ok'], [0, 'info']])('that waits for a replica and hears of %i ends with %s', async (replicas, type) => {
+  it.each([
+    [1, 'ok'],
+    [0, 'info'],
+  ])('that waits for a replica and hears of %i ends with %s', async (replicas, type) => {
     servers[0].behaviour = ([name]) => (name === 'WAIT' ? `:${replicas}\r\n` : '+OK\r\n');
     expect((await invoke('write', 1, { options: { wait: 1 } })).type).toBe(type);
     expect(servers[0].asked).toEqual(['SET k0 1', 'WAIT 1 500']);

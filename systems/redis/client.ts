@@ -1,4 +1,14 @@
-import { waitUntil, type Call, type Client, type ClientAdapter, type ClientContext, type Endpoint, type Node, type Outcome, type Run } from '../../src/index.js';
+import {
+  waitUntil,
+  type Call,
+  type Client,
+  type ClientAdapter,
+  type ClientContext,
+  type Endpoint,
+  type Node,
+  type Outcome,
+  type Run,
+} from '../../src/index.js';
 import { RedisConnection } from './connection.js';
 import { operationOf, outcomeOf } from './operations.js';
 import { redisOptions, type RedisOptions } from './options.js';
@@ -12,17 +22,26 @@ const SENTINEL_MS = 500;
 const FOLLOWING_MS = 15_000;
 
 /**
- * Clients that ask a sentinel before each operation who is the master, and talk to that. Half of them believe the sentinel of their own node, as an application beside it would; the other half go round
- * all sentinels and keep to the newest configuration they have heard of. What a server answers that is no master is not taken for a read. Nothing is ever sent twice.
+ * Clients that ask a sentinel before each operation who is the master, and talk to that. Half of them believe the
+ * sentinel of their own node, as an application beside it would; the other half go round all sentinels and keep to the
+ * newest configuration they have heard of. What a server answers that is no master is not taken for a read. Nothing is
+ * ever sent twice.
  */
 export const redisClients: ClientAdapter = {
   open: async (context, run) => new RedisClient(context, run, redisOptions.parse(run.systemOptions)),
   setup: async (run, signal) => {
     const followed = async (): Promise<boolean> => {
       const views = await Promise.all(run.cluster.nodes.map((node) => viewOf(node, run, signal)));
-      return views.every((view) => view !== undefined && view.belief !== undefined && (view.role === 'master' || view.following));
+      return views.every(
+        (view) => view !== undefined && view.belief !== undefined && (view.role === 'master' || view.following),
+      );
     };
-    await waitUntil('all replicas to follow the master', followed, { clock: run.clock, timeoutMs: FOLLOWING_MS, intervalMs: 50, signal });
+    await waitUntil('all replicas to follow the master', followed, {
+      clock: run.clock,
+      timeoutMs: FOLLOWING_MS,
+      intervalMs: 50,
+      signal,
+    });
   },
 };
 
@@ -46,23 +65,41 @@ class RedisClient implements Client {
     this.#run = run;
     this.#own = node;
     this.#options = options;
-    this.#advisers = Math.floor(thread / nodes.length) % 2 === 1 ? nodes.map((_, i) => nodes[(node.index + i) % nodes.length] ?? node) : [node];
+    this.#advisers =
+      Math.floor(thread / nodes.length) % 2 === 1
+        ? nodes.map((_, i) => nodes[(node.index + i) % nodes.length] ?? node)
+        : [node];
   }
 
   async invoke(call: Call, signal: AbortSignal): Promise<Outcome> {
     const operation = operationOf(this.#run.workload, call);
     const atOwn = operation.readOnly && this.#options.reads === 'own';
     const server = atOwn ? this.#own : await this.#master(signal);
-    if (server === undefined) return { type: 'fail', error: { code: 'no-master', message: 'no sentinel said who is the master' } };
+    if (server === undefined)
+      return { type: 'fail', error: { code: 'no-master', message: 'no sentinel said who is the master' } };
     const { wait, waitMs } = this.#options;
     // A replica refuses changes by itself; whether it is one that a read went to, a client has to ask.
-    const more = operation.readOnly ? (atOwn ? [] : [['ROLE']]) : wait === 0 ? [] : [['WAIT', String(wait), String(waitMs)]];
+    const more = operation.readOnly
+      ? atOwn
+        ? []
+        : [['ROLE']]
+      : wait === 0
+        ? []
+        : [['WAIT', String(wait), String(waitMs)]];
     const exchange = await this.#connection(server.endpoint('redis')).exchange([operation.command, ...more], signal);
     const at = server === this.#own ? {} : { node: server.name };
     if (exchange.kind === 'answered') {
       const outcome = outcomeOf(operation, exchange.replies, this.#options);
-      if (outcome.type !== 'ok' || !operation.readOnly || atOwn || isMaster(exchange.replies[1])) return { ...outcome, ...at };
-      return { type: 'fail', error: { code: 'not-master', message: `${server.name} is a replica, though a sentinel said that it is the master` }, ...at };
+      if (outcome.type !== 'ok' || !operation.readOnly || atOwn || isMaster(exchange.replies[1]))
+        return { ...outcome, ...at };
+      return {
+        type: 'fail',
+        error: {
+          code: 'not-master',
+          message: `${server.name} is a replica, though a sentinel said that it is the master`,
+        },
+        ...at,
+      };
     }
     const { kind, code, message } = exchange;
     return { type: kind === 'not-sent' || operation.readOnly ? 'fail' : 'info', error: { code, message }, ...at };
@@ -75,7 +112,10 @@ class RedisClient implements Client {
   /** The master by what the next sentinel says, or by what an earlier one said of a newer configuration. */
   async #master(signal: AbortSignal): Promise<Node | undefined> {
     const adviser = this.#advisers[this.#asked++ % this.#advisers.length] ?? this.#own;
-    const exchange = await this.#connection(adviser.endpoint('sentinel')).exchange([ASK_MASTER], this.#run.clock.within(SENTINEL_MS, signal));
+    const exchange = await this.#connection(adviser.endpoint('sentinel')).exchange(
+      [ASK_MASTER],
+      this.#run.clock.within(SENTINEL_MS, signal),
+    );
     const heard = exchange.kind === 'answered' ? beliefIn(exchange.replies[0], this.#run) : undefined;
     if (heard !== undefined && heard.epoch >= (this.#belief?.epoch ?? 0)) this.#belief = heard;
     return this.#belief?.master;

@@ -50,8 +50,21 @@ export function sentinelConfig(node: Node, run: Run): string {
     ['sentinel', 'down-after-milliseconds', GROUP, options.downAfterMs],
     ['sentinel', 'failover-timeout', GROUP, options.failoverTimeoutMs],
     ['sentinel', 'parallel-syncs', GROUP, nodes.length],
-    ...replicas.map((replica) => ['sentinel', 'known-replica', GROUP, ...placeOf(announcedBy(replica, 'redis', nodes))]),
-    ...nodes.filter((other) => other !== node).map((other) => ['sentinel', 'known-sentinel', GROUP, ...placeOf(announcedBy(other, 'sentinel', nodes)), idOf(other, run)]),
+    ...replicas.map((replica) => [
+      'sentinel',
+      'known-replica',
+      GROUP,
+      ...placeOf(announcedBy(replica, 'redis', nodes)),
+    ]),
+    ...nodes
+      .filter((other) => other !== node)
+      .map((other) => [
+        'sentinel',
+        'known-sentinel',
+        GROUP,
+        ...placeOf(announcedBy(other, 'sentinel', nodes)),
+        idOf(other, run),
+      ]),
   ]);
 }
 

@@ -2,7 +2,10 @@ import { connect, type Socket } from 'node:net';
 import { FaultlineError, messageOf, type Endpoint } from '../../src/index.js';
 import { encodeCommand, ReplyParser, type Reply } from './resp.js';
 
-/** What became of commands that were sent together. `not-sent`: no byte left us. `lost`: they may have been carried out, all, some or none. */
+/**
+ * What became of commands that were sent together. `not-sent`: no byte left us. `lost`: they may have been carried out,
+ * all, some or none.
+ */
 export type Exchange =
   | { readonly kind: 'answered'; readonly replies: readonly Reply[] }
   | { readonly kind: 'not-sent' | 'lost'; readonly code: string; readonly message: string };
@@ -13,7 +16,10 @@ interface Waiting {
   readonly settle: (exchange: Exchange) => void;
 }
 
-/** A connection to a Redis server or sentinel. One exchange at a time; it dials when it is first needed, and again after it broke, but never sends anything twice. */
+/**
+ * A connection to a Redis server or sentinel. One exchange at a time; it dials when it is first needed, and again after
+ * it broke, but never sends anything twice.
+ */
 export class RedisConnection implements Disposable {
   readonly #endpoint: Endpoint;
   #socket: Socket | undefined;
@@ -25,7 +31,8 @@ export class RedisConnection implements Disposable {
 
   /** Sends the commands in one piece and waits for all their replies, until the signal. Never rejects. */
   async exchange(commands: readonly (readonly string[])[], signal: AbortSignal): Promise<Exchange> {
-    if (this.#waiting !== undefined) return { kind: 'not-sent', code: 'busy', message: 'the connection is waiting for another answer' };
+    if (this.#waiting !== undefined)
+      return { kind: 'not-sent', code: 'busy', message: 'the connection is waiting for another answer' };
     const socket = this.#socket ?? (await this.#dial(signal));
     if (!('write' in socket)) return socket;
     return new Promise((resolve) => {
@@ -37,7 +44,8 @@ export class RedisConnection implements Disposable {
       };
       this.#waiting = { count: commands.length, replies: [], settle };
       signal.addEventListener('abort', late, { once: true });
-      if (signal.aborted) return settle({ kind: 'not-sent', code: codeOf(signal.reason), message: messageOf(signal.reason) });
+      if (signal.aborted)
+        return settle({ kind: 'not-sent', code: codeOf(signal.reason), message: messageOf(signal.reason) });
       socket.write(commands.map(encodeCommand).join(''));
     });
   }
@@ -53,7 +61,10 @@ export class RedisConnection implements Disposable {
       const late = (): void => resolve(signal.reason as Error);
       if (signal.aborted) return late();
       signal.addEventListener('abort', late, { once: true });
-      socket.once('connect', () => resolve(undefined)).on('error', resolve).once('close', () => signal.removeEventListener('abort', late));
+      socket
+        .once('connect', () => resolve(undefined))
+        .on('error', resolve)
+        .once('close', () => signal.removeEventListener('abort', late));
       socket.once('connect', () => signal.removeEventListener('abort', late));
     });
     if (failure !== undefined) {
@@ -94,7 +105,11 @@ export class RedisConnection implements Disposable {
 }
 
 /** Asks one thing on a connection of its own; undefined if there is no answer. */
-export async function askOnce(endpoint: Endpoint, commands: readonly (readonly string[])[], signal: AbortSignal): Promise<readonly Reply[] | undefined> {
+export async function askOnce(
+  endpoint: Endpoint,
+  commands: readonly (readonly string[])[],
+  signal: AbortSignal,
+): Promise<readonly Reply[] | undefined> {
   using connection = new RedisConnection(endpoint);
   const exchange = await connection.exchange(commands, signal);
   return exchange.kind === 'answered' ? exchange.replies : undefined;

@@ -6,8 +6,19 @@ import { redisOptions } from './options.js';
 import { primariesOf, statusOf, viewOf } from './status.js';
 import type { Supervised } from './supervisor/main.js';
 
-/** Times of a sentinel, milliseconds, that suit faults of seconds. It takes them from Redis 7 on, and older ones do without. */
-const SENTINEL_TIMES = { 'INFO-PERIOD': 200, 'PING-PERIOD': 100, 'ASK-PERIOD': 100, 'PUBLISH-PERIOD': 200, 'MIN-LINK-RECONNECT-PERIOD': 200, 'TILT-PERIOD': 1000, 'ELECTION-TIMEOUT': 1000 };
+/**
+ * Times of a sentinel, milliseconds, that suit faults of seconds. It takes them from Redis 7 on, and older ones do
+ * without.
+ */
+const SENTINEL_TIMES = {
+  'INFO-PERIOD': 200,
+  'PING-PERIOD': 100,
+  'ASK-PERIOD': 100,
+  'PUBLISH-PERIOD': 200,
+  'MIN-LINK-RECONNECT-PERIOD': 200,
+  'TILT-PERIOD': 1000,
+  'ELECTION-TIMEOUT': 1000,
+};
 
 /** How long a node is given to answer each time it is asked whether it is ready. */
 const ANSWER_MS = 2000;
@@ -15,7 +26,8 @@ const ANSWER_MS = 2000;
 /** Redis with asynchronous replication, and a sentinel on every node that takes part in its failover. */
 export const redisSystem: System = {
   name: 'redis',
-  description: 'Redis with asynchronous replication and Sentinel failover. It does not promise to keep what it acknowledged.',
+  description:
+    'Redis with asynchronous replication and Sentinel failover. It does not promise to keep what it acknowledged.',
   ports: ['redis', 'sentinel'],
   peerPorts: ['redis', 'sentinel'],
   options: redisOptions,
@@ -23,7 +35,12 @@ export const redisSystem: System = {
   packages: ['redis-server', 'redis-sentinel'],
   start: startNode,
   ready: async (node, run, signal) => {
-    await waitUntil(`${node.name} to answer`, () => answers(node, run.clock.within(ANSWER_MS, signal)), { clock: run.clock, timeoutMs: 15_000, intervalMs: 25, signal });
+    await waitUntil(`${node.name} to answer`, () => answers(node, run.clock.within(ANSWER_MS, signal)), {
+      clock: run.clock,
+      timeoutMs: 15_000,
+      intervalMs: 25,
+      signal,
+    });
   },
   status: async (node, run, signal) => {
     const view = await viewOf(node, run, signal);
@@ -33,21 +50,39 @@ export const redisSystem: System = {
   client: redisClients,
 };
 
-/** Both programs under one, so that a fault meets them together. The files that the sentinels rewrite are written where they are missing. */
+/**
+ * Both programs under one, so that a fault meets them together. The files that the sentinels rewrite are written where
+ * they are missing.
+ */
 async function startNode(node: Node, run: Run): Promise<void> {
   const supervised: Supervised = {
     files: { 'redis.conf': serverConfig(node, run), 'sentinel.conf': sentinelConfig(node, run) },
-    programs: [['redis-server', 'redis.conf'], ['redis-server', 'sentinel.conf', '--sentinel']],
+    programs: [
+      ['redis-server', 'redis.conf'],
+      ['redis-server', 'sentinel.conf', '--sentinel'],
+    ],
   };
-  const why = await node.exec(['redis-server', '--version']).then(({ exitCode, stderr }) => (exitCode === 0 ? undefined : stderr.trim() || `exit code ${exitCode}`), messageOf);
+  const why = await node
+    .exec(['redis-server', '--version'])
+    .then(({ exitCode, stderr }) => (exitCode === 0 ? undefined : stderr.trim() || `exit code ${exitCode}`), messageOf);
   if (why !== undefined) {
-    throw new FaultlineError('no-redis', `redis-server does not run on ${node.name}: ${why}`, { kind: 'usage', hint: 'On Debian: apt-get install redis-server redis-sentinel, and keep them from starting by themselves.' });
+    throw new FaultlineError('no-redis', `redis-server does not run on ${node.name}: ${why}`, {
+      kind: 'usage',
+      hint: 'On Debian: apt-get install redis-server redis-sentinel, and keep them from starting by themselves.',
+    });
   }
-  await node.start({ argv: [...node.javascript(new URL('./supervisor/main.js', import.meta.url)), JSON.stringify(supervised)], cwd: node.dataDir, logFile: 'redis.log' });
+  await node.start({
+    argv: [...node.javascript(new URL('./supervisor/main.js', import.meta.url)), JSON.stringify(supervised)],
+    cwd: node.dataDir,
+    logFile: 'redis.log',
+  });
 }
 
 async function answers(node: Node, signal: AbortSignal): Promise<boolean> {
   const times = Object.entries(SENTINEL_TIMES).flatMap(([name, ms]) => [name, String(ms)]);
-  const replies = await Promise.all([askOnce(node.endpoint('redis'), [['PING']], signal), askOnce(node.endpoint('sentinel'), [['SENTINEL', 'DEBUG', ...times]], signal)]);
+  const replies = await Promise.all([
+    askOnce(node.endpoint('redis'), [['PING']], signal),
+    askOnce(node.endpoint('sentinel'), [['SENTINEL', 'DEBUG', ...times]], signal),
+  ]);
   return replies.every((reply) => reply !== undefined);
 }

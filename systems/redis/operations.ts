@@ -17,8 +17,15 @@ const CAS = "if redis.call('GET', KEYS[1]) == ARGV[1] then redis.call('SET', KEY
 /** What the calls of a workload are to Redis. Throws TypeError for one that it does not know. */
 export function operationOf(workload: string, { f, key, value }: Call): RedisOperation {
   const place = String(key);
-  const change = (command: readonly string[], result: RedisOperation['result'] = () => ({ value })): RedisOperation => ({ command, readOnly: false, result });
-  const read = (command: readonly string[], result: RedisOperation['result']): RedisOperation => ({ command, readOnly: true, result });
+  const change = (
+    command: readonly string[],
+    result: RedisOperation['result'] = () => ({ value }),
+  ): RedisOperation => ({ command, readOnly: false, result });
+  const read = (command: readonly string[], result: RedisOperation['result']): RedisOperation => ({
+    command,
+    readOnly: true,
+    result,
+  });
   switch (`${workload} ${f}`) {
     case 'set read':
       return read(['SMEMBERS', place], (reply) => ({ value: listIn(reply) }));
@@ -37,22 +44,36 @@ export function operationOf(workload: string, { f, key, value }: Call): RedisOpe
       return change(['SET', place, JSON.stringify(value)]);
     case 'register cas': {
       const [from, to] = value as readonly [unknown, unknown];
-      return change(['EVAL', CAS, '1', place, JSON.stringify(from), JSON.stringify(to)], (reply) => (reply === 0 ? { code: 'cas-mismatch' } : { value }));
+      return change(['EVAL', CAS, '1', place, JSON.stringify(from), JSON.stringify(to)], (reply) =>
+        reply === 0 ? { code: 'cas-mismatch' } : { value },
+      );
     }
     default:
       throw new TypeError(`there is no ${f} in the workload ${workload} for Redis`);
   }
 }
 
-/** What was answered says of an operation. `wait` is how many replicas must have confirmed a change; WAIT's answer is the second. */
-export function outcomeOf(operation: RedisOperation, [reply, confirmed]: readonly Reply[], { wait, waitMs }: Pick<RedisOptions, 'wait' | 'waitMs'>): Outcome {
-  // Redis checks before it begins: a command that is refused has done nothing (READONLY, NOREPLICAS, LOADING, MISCONF ...).
-  if (reply === undefined || reply instanceof ReplyError) return { type: 'fail', error: { code: reply?.code ?? 'no-answer', message: reply?.message ?? 'no answer' } };
+/**
+ * What was answered says of an operation. `wait` is how many replicas must have confirmed a change; WAIT's answer is
+ * the second.
+ */
+export function outcomeOf(
+  operation: RedisOperation,
+  [reply, confirmed]: readonly Reply[],
+  { wait, waitMs }: Pick<RedisOptions, 'wait' | 'waitMs'>,
+): Outcome {
+  // Redis checks before it begins: a command that is refused has done nothing (READONLY, NOREPLICAS, LOADING, MISCONF
+  // ...).
+  if (reply === undefined || reply instanceof ReplyError)
+    return { type: 'fail', error: { code: reply?.code ?? 'no-answer', message: reply?.message ?? 'no answer' } };
   const result = operation.result(reply);
   if ('code' in result) return { type: 'fail', error: result };
   if (operation.readOnly || wait === 0) return { type: 'ok', ...result };
   if (typeof confirmed === 'number' && confirmed >= wait) return { type: 'ok', ...result };
-  const message = confirmed instanceof ReplyError ? confirmed.message : `done at the master, but within ${waitMs} ms only ${Number(confirmed)} of ${wait} replicas had it`;
+  const message =
+    confirmed instanceof ReplyError
+      ? confirmed.message
+      : `done at the master, but within ${waitMs} ms only ${Number(confirmed)} of ${wait} replicas had it`;
   return { type: 'info', error: { code: 'not-replicated', message } };
 }
 

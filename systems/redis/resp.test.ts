@@ -21,7 +21,10 @@ function written(reply: Reply): string {
   if (reply === null) return '$-1\r\n';
   if (typeof reply === 'number') return `:${reply}\r\n`;
   if (reply instanceof ReplyError) return `-${reply.message}\r\n`;
-  if (typeof reply === 'string') return /[\r\n]/.test(reply) || reply.length % 2 === 0 ? `$${Buffer.byteLength(reply)}\r\n${reply}\r\n` : `+${reply}\r\n`;
+  if (typeof reply === 'string')
+    return /[\r\n]/.test(reply) || reply.length % 2 === 0
+      ? `$${Buffer.byteLength(reply)}\r\n${reply}\r\n`
+      : `+${reply}\r\n`;
   return `*${reply.length}\r\n${reply.map(written).join('')}`;
 }
 
@@ -50,7 +53,11 @@ describe('replies', () => {
   });
 
   it('that are errors have a code', () => {
-    expect([new ReplyError('READONLY no').code, new ReplyError('ERR no').code, new ReplyError('odd').code]).toEqual(['readonly', 'err', 'err']);
+    expect([new ReplyError('READONLY no').code, new ReplyError('ERR no').code, new ReplyError('odd').code]).toEqual([
+      'readonly',
+      'err',
+      'err',
+    ]);
   });
 });
 

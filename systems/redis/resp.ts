@@ -44,7 +44,11 @@ export class ReplyParser {
 function replyAt(bytes: Buffer, start: number): Read {
   const lineEnd = bytes.indexOf('\r\n', start);
   if (lineEnd < 0) return undefined;
-  const [kind, line, end] = [String.fromCharCode(bytes[start] ?? 0), bytes.toString('utf8', start + 1, lineEnd), lineEnd + 2];
+  const [kind, line, end] = [
+    String.fromCharCode(bytes[start] ?? 0),
+    bytes.toString('utf8', start + 1, lineEnd),
+    lineEnd + 2,
+  ];
   switch (kind) {
     case '+':
       return { reply: line, end };

@@ -21,13 +21,22 @@ export interface RedisView {
 /** Asks both programs of a node; undefined if its server does not answer in time. */
 export async function viewOf(node: Node, run: Run, signal: AbortSignal): Promise<RedisView | undefined> {
   const bounded = run.clock.within(ANSWER_MS, signal);
-  const [server, sentinel] = await Promise.all([askOnce(node.endpoint('redis'), [['INFO', 'replication'], ['INFO', 'server'], ['TIME']], bounded), askOnce(node.endpoint('sentinel'), [ASK_MASTER], bounded)]);
+  const [server, sentinel] = await Promise.all([
+    askOnce(node.endpoint('redis'), [['INFO', 'replication'], ['INFO', 'server'], ['TIME']], bounded),
+    askOnce(node.endpoint('sentinel'), [ASK_MASTER], bounded),
+  ]);
   if (server === undefined) return undefined;
   const time = server[2];
   const [seconds, micros] = Array.isArray(time) ? (time as readonly Reply[]).map(Number) : [];
   const info = infoIn(server.slice(0, 2).map(String).join('\n'));
   const belief = beliefIn(sentinel?.[0], run);
-  return { role: info.get('role') === 'master' ? 'master' : 'replica', following: info.get('master_link_status') === 'up', info, wallMs: (seconds ?? NaN) * 1000 + (micros ?? NaN) / 1000, ...(belief === undefined ? {} : { belief }) };
+  return {
+    role: info.get('role') === 'master' ? 'master' : 'replica',
+    following: info.get('master_link_status') === 'up',
+    info,
+    wallMs: (seconds ?? NaN) * 1000 + (micros ?? NaN) / 1000,
+    ...(belief === undefined ? {} : { belief }),
+  };
 }
 
 /** What the monitor gets: a master leads if its own sentinel knows it as such. */
@@ -43,18 +52,29 @@ export function statusOf({ role, following, info, belief, wallMs }: RedisView): 
   };
 }
 
-/** Nodes whose server is a master, the one of the newest configuration first: after a failover that was not heard of everywhere there are two. */
+/**
+ * Nodes whose server is a master, the one of the newest configuration first: after a failover that was not heard of
+ * everywhere there are two.
+ */
 export async function primariesOf(run: Run, signal: AbortSignal): Promise<readonly string[]> {
-  const views = await Promise.all(run.cluster.nodes.map(async (node) => ({ node, view: await viewOf(node, run, signal) })));
+  const views = await Promise.all(
+    run.cluster.nodes.map(async (node) => ({ node, view: await viewOf(node, run, signal) })),
+  );
   return views
-    .flatMap(({ node, view }) => (view?.role === 'master' ? [{ name: node.name, rank: (view.belief?.epoch ?? 0) + (view.belief?.master === node ? 0.5 : 0) }] : []))
+    .flatMap(({ node, view }) =>
+      view?.role === 'master'
+        ? [{ name: node.name, rank: (view.belief?.epoch ?? 0) + (view.belief?.master === node ? 0.5 : 0) }]
+        : [],
+    )
     .sort((a, b) => b.rank - a.rank)
     .map(({ name }) => name);
 }
 
 function infoIn(text: string): ReadonlyMap<string, string> {
-  return new Map(text.split(/\r?\n/).flatMap((line) => {
-    const colon = line.indexOf(':');
-    return colon < 0 ? [] : [[line.slice(0, colon), line.slice(colon + 1)] as const];
-  }));
+  return new Map(
+    text.split(/\r?\n/).flatMap((line) => {
+      const colon = line.indexOf(':');
+      return colon < 0 ? [] : [[line.slice(0, colon), line.slice(colon + 1)] as const];
+    }),
+  );
 }

@@ -7,22 +7,46 @@ import { chromium, type Browser, type Page } from 'playwright-core';
 
 const SCREENSHOTS = fileURLToPath(new URL('../../results/screenshots/', import.meta.url));
 
-/** The browser of the tests: FAULTLINE_CHROMIUM, or a chromium on PATH. Undefined: there is none, and what needs one is skipped. */
+/**
+ * The browser of the tests: FAULTLINE_CHROMIUM, or a chromium on PATH. Undefined: there is none, and what needs one is
+ * skipped.
+ */
 export const chromiumPath: string | undefined = findChromium();
 
 /** Starts the browser, without a window. It speaks to nobody but the pages that are opened. */
 export function launch(): Promise<Browser> {
-  if (chromiumPath === undefined) return Promise.reject(new Error('no chromium: install one, or name it in FAULTLINE_CHROMIUM'));
-  return chromium.launch({ executablePath: chromiumPath, args: ['--disable-gpu', '--disable-quic', '--disable-background-networking', '--disable-component-update', '--disable-sync'] });
+  if (chromiumPath === undefined)
+    return Promise.reject(new Error('no chromium: install one, or name it in FAULTLINE_CHROMIUM'));
+  return chromium.launch({
+    executablePath: chromiumPath,
+    args: [
+      '--disable-gpu',
+      '--disable-quic',
+      '--disable-background-networking',
+      '--disable-component-update',
+      '--disable-sync',
+    ],
+  });
 }
 
 /** What goes wrong in a page from now on, as it comes: errors on the console, errors of scripts, requests that fail. */
 export function watchErrors(page: Page): readonly string[] {
   const errors: string[] = [];
-  page.on('console', (message) => void (message.type() === 'error' && errors.push(`console: ${message.text()} (${message.location().url})`)));
+  page.on(
+    'console',
+    (message) =>
+      void (message.type() === 'error' && errors.push(`console: ${message.text()} (${message.location().url})`)),
+  );
   page.on('pageerror', (error) => void errors.push(`script: ${error.message}`));
   // A page that is left ends its own requests.
-  page.on('requestfailed', (request) => void (request.failure()?.errorText !== 'net::ERR_ABORTED' && errors.push(`request: ${request.url()}: ${request.failure()?.errorText ?? ''}`)));
+  page.on(
+    'requestfailed',
+    (request) =>
+      void (
+        request.failure()?.errorText !== 'net::ERR_ABORTED' &&
+        errors.push(`request: ${request.url()}: ${request.failure()?.errorText ?? ''}`)
+      ),
+  );
   return errors;
 }
 
@@ -32,7 +56,10 @@ export async function axeSerious(page: Page): Promise<readonly string[]> {
   const { violations } = await page.evaluate<AxeResults>('axe.run()');
   return violations
     .filter(({ impact }) => impact === 'serious' || impact === 'critical')
-    .map(({ id, help, nodes }) => `${id}: ${help}: ${nodes.map(({ target, failureSummary }) => `${target.join(' ')} (${failureSummary ?? ''})`).join('; ')}`);
+    .map(
+      ({ id, help, nodes }) =>
+        `${id}: ${help}: ${nodes.map(({ target, failureSummary }) => `${target.join(' ')} (${failureSummary ?? ''})`).join('; ')}`,
+    );
 }
 
 /** Keeps a picture of the whole page in results/screenshots/<name>.png, which git ignores. */
@@ -45,7 +72,9 @@ function findChromium(): string | undefined {
   const named = process.env['FAULTLINE_CHROMIUM'];
   if (named !== undefined && named !== '') return named;
   const folders = (process.env['PATH'] ?? '').split(delimiter).filter((folder) => folder !== '');
-  return folders.flatMap((folder) => ['chromium', 'chromium-browser', 'google-chrome'].map((name) => join(folder, name))).find(isExecutable);
+  return folders
+    .flatMap((folder) => ['chromium', 'chromium-browser', 'google-chrome'].map((name) => join(folder, name)))
+    .find(isExecutable);
 }
 
 function isExecutable(path: string): boolean {

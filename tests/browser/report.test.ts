@@ -38,7 +38,11 @@ describe.skipIf(chromiumPath === undefined)(`the report in a browser${reason}`, 
   });
 
   /** Opens a report and waits for its charts; nothing may go wrong on it until the test ends. */
-  async function open(url: string, colorScheme: 'light' | 'dark' = 'light', width = 1400): Promise<{ readonly page: Page; readonly errors: readonly string[] }> {
+  async function open(
+    url: string,
+    colorScheme: 'light' | 'dark' = 'light',
+    width = 1400,
+  ): Promise<{ readonly page: Page; readonly errors: readonly string[] }> {
     const page = await browser.newPage({ viewport: { width, height: 1000 }, colorScheme });
     const errors = watchErrors(page);
     await page.goto(url);
@@ -51,102 +55,164 @@ describe.skipIf(chromiumPath === undefined)(`the report in a browser${reason}`, 
     ['valid', renderHtml(syntheticRun({ seed: 1, operations: 3000, clocks: true })), 'VALID'],
     ['invalid', renderHtml(syntheticRun({ seed: 2, operations: 3000, verdict: 'invalid' })), 'INVALID'],
     ['unknown', renderHtml(syntheticRun({ seed: 3, operations: 500, verdict: 'unknown' })), 'UNKNOWN'],
-    ['empty', renderHtml({ ...empty, results: { ...empty.results, operations: [], faults: [], events: 0 } }), 'UNKNOWN'],
-  ])('of a run that is %s has no error and no barrier, light and dark, wide and narrow', async (name, html, words) => {
-    for (const [scheme, width] of [['light', 1400], ['dark', 420]] as const) {
-      const { page, errors } = await open(pageOf(folder, name, html), scheme, width);
-      expect(await page.locator('h1').textContent()).toContain(words);
-      expect(await axeSerious(page)).toEqual([]);
-      expect(await page.evaluate('document.documentElement.scrollWidth - innerWidth')).toBeLessThanOrEqual(0);
-      await screenshot(page, `report-${name}-${scheme}`);
+    [
+      'empty',
+      renderHtml({ ...empty, results: { ...empty.results, operations: [], faults: [], events: 0 } }),
+      'UNKNOWN',
+    ],
+  ])(
+    'of a run that is %s has no error and no barrier, light and dark, wide and narrow',
+    async (name, html, words) => {
+      for (const [scheme, width] of [
+        ['light', 1400],
+        ['dark', 420],
+      ] as const) {
+        const { page, errors } = await open(pageOf(folder, name, html), scheme, width);
+        expect(await page.locator('h1').textContent()).toContain(words);
+        expect(await axeSerious(page)).toEqual([]);
+        expect(await page.evaluate('document.documentElement.scrollWidth - innerWidth')).toBeLessThanOrEqual(0);
+        await screenshot(page, `report-${name}-${scheme}`);
+        expect(errors).toEqual([]);
+        await page.close();
+      }
+    },
+    TIMEOUT_MS,
+  );
+
+  it(
+    'keeps text from outside as text',
+    async () => {
+      const { page, errors } = await open(
+        pageOf(
+          folder,
+          'hostile',
+          renderHtml(syntheticRun({ seed: 4, operations: 300, verdict: 'invalid', hostile: HOSTILE, clocks: true })),
+        ),
+      );
+      expect(await page.title()).toContain('INVALID');
+      expect(await page.locator('img').count()).toBe(0);
+      await page.locator('#events [data-operation]').first().click();
+      await expect.poll(() => page.locator('#said').textContent()).toContain('</script><img');
       expect(errors).toEqual([]);
       await page.close();
-    }
-  }, TIMEOUT_MS);
+    },
+    TIMEOUT_MS,
+  );
 
-  it('keeps text from outside as text', async () => {
-    const { page, errors } = await open(pageOf(folder, 'hostile', renderHtml(syntheticRun({ seed: 4, operations: 300, verdict: 'invalid', hostile: HOSTILE, clocks: true }))));
-    expect(await page.title()).toContain('INVALID');
-    expect(await page.locator('img').count()).toBe(0);
-    await page.locator('#events [data-operation]').first().click();
-    await expect.poll(() => page.locator('#said').textContent()).toContain('</script><img');
-    expect(errors).toEqual([]);
-    await page.close();
-  }, TIMEOUT_MS);
+  it(
+    'takes a click on an event although its line is drawn anew while the button is down',
+    async () => {
+      const { page, errors } = await open(
+        pageOf(folder, 'click', renderHtml(syntheticRun({ seed: 4, operations: 300 }))),
+      );
+      await page.locator('#events .event[data-operation]').nth(3).hover();
+      await page.mouse.down();
+      await page.locator('#events').dispatchEvent('scroll');
+      await page.mouse.up();
+      await expect.poll(() => page.locator('#said').textContent()).not.toBe('');
+      expect(errors).toEqual([]);
+      await page.close();
+    },
+    TIMEOUT_MS,
+  );
 
-  it('takes a click on an event although its line is drawn anew while the button is down', async () => {
-    const { page, errors } = await open(pageOf(folder, 'click', renderHtml(syntheticRun({ seed: 4, operations: 300 }))));
-    await page.locator('#events .event[data-operation]').nth(3).hover();
-    await page.mouse.down();
-    await page.locator('#events').dispatchEvent('scroll');
-    await page.mouse.up();
-    await expect.poll(() => page.locator('#said').textContent()).not.toBe('');
-    expect(errors).toEqual([]);
-    await page.close();
-  }, TIMEOUT_MS);
+  it(
+    'leads from a finding of a real run to its place, and lets one look around there',
+    async () => {
+      const results = join(folder, 'results');
+      // Exit code 1: a violation was found.
+      await expect(
+        promisify(execFile)(process.execPath, [
+          FAULTLINE,
+          'test',
+          '--cluster',
+          'sim',
+          '--seed',
+          '6',
+          '--bug',
+          'local-read',
+          '--workload',
+          'register',
+          '--results',
+          results,
+        ]),
+      ).rejects.toMatchObject({ code: 1 });
+      const report = pathToFileURL(join(results, 'latest', 'report.html')).href;
+      const { page, errors } = await open(report);
+      const said = page.locator('#said');
+      const matched = page.locator('#matched');
 
-  it('leads from a finding of a real run to its place, and lets one look around there', async () => {
-    const results = join(folder, 'results');
-    // Exit code 1: a violation was found.
-    await expect(promisify(execFile)(process.execPath, [FAULTLINE, 'test', '--cluster', 'sim', '--seed', '6', '--bug', 'local-read', '--workload', 'register', '--results', results])).rejects.toMatchObject({ code: 1 });
-    const report = pathToFileURL(join(results, 'latest', 'report.html')).href;
-    const { page, errors } = await open(report);
-    const said = page.locator('#said');
-    const matched = page.locator('#matched');
+      // What was wrong, and what went on meanwhile, can be read without any script or click.
+      expect(await page.locator('.verdict').textContent()).toMatch(/(read|cas) \d+ .* (had replaced|had overwritten)/);
+      expect(await page.locator('.meanwhile').first().textContent()).toMatch(
+        /Meanwhile \([\d.]+ s – [\d.]+ s\): .+ lead/,
+      );
 
-    // What was wrong, and what went on meanwhile, can be read without any script or click.
-    expect(await page.locator('.verdict').textContent()).toMatch(/(read|cas) \d+ .* (had replaced|had overwritten)/);
-    expect(await page.locator('.meanwhile').first().textContent()).toMatch(/Meanwhile \([\d.]+ s – [\d.]+ s\): .+ lead/);
+      await page.locator('.jump').first().click();
+      await expect.poll(() => said.textContent()).toMatch(/Finding 1, given away by: read → \d+/);
+      const all = await page.locator('#events-count').textContent();
+      await page.keyboard.press('n');
+      await expect.poll(() => said.textContent()).toMatch(/process \d+ \(client \d+\), key k\d, node n\d/);
+      await expect.poll(() => page.locator('.event.chosen').count()).toBeGreaterThan(0);
+      await expect.poll(() => page.url()).toMatch(/#at=[\d.]+-[\d.]+&op=\d+/);
+      const address = page.url();
+      const words = await said.textContent();
 
-    await page.locator('.jump').first().click();
-    await expect.poll(() => said.textContent()).toMatch(/Finding 1, given away by: read → \d+/);
-    const all = await page.locator('#events-count').textContent();
-    await page.keyboard.press('n');
-    await expect.poll(() => said.textContent()).toMatch(/process \d+ \(client \d+\), key k\d, node n\d/);
-    await expect.poll(() => page.locator('.event.chosen').count()).toBeGreaterThan(0);
-    await expect.poll(() => page.url()).toMatch(/#at=[\d.]+-[\d.]+&op=\d+/);
-    const address = page.url();
-    const words = await said.textContent();
+      await page.getByRole('button', { name: 'Whole run' }).click();
+      await expect.poll(() => page.locator('#events-count').textContent()).not.toBe(all);
+      await expect.poll(() => page.locator('#filter-key').inputValue()).toMatch(/^k\d$/);
+      await page.locator('#filter-key').fill('');
+      await page.locator('#filter-f').selectOption('write');
+      await expect.poll(() => matched.textContent()).toMatch(/^[\d,]+ of [\d,]+ operations match/);
+      await page.locator('#filter-words').fill('timeout');
+      await expect.poll(() => page.locator('.event.unknown, .event.fail').count()).toBeGreaterThan(0);
+      await page.locator('#group-by').selectOption('key');
+      await page.locator('#timeline-canvas').focus();
+      for (const key of ['+', 'ArrowRight', '-', '0', 'Escape']) await page.keyboard.press(key);
+      await expect.poll(() => said.textContent()).toBe('');
 
-    await page.getByRole('button', { name: 'Whole run' }).click();
-    await expect.poll(() => page.locator('#events-count').textContent()).not.toBe(all);
-    await expect.poll(() => page.locator('#filter-key').inputValue()).toMatch(/^k\d$/);
-    await page.locator('#filter-key').fill('');
-    await page.locator('#filter-f').selectOption('write');
-    await expect.poll(() => matched.textContent()).toMatch(/^[\d,]+ of [\d,]+ operations match/);
-    await page.locator('#filter-words').fill('timeout');
-    await expect.poll(() => page.locator('.event.unknown, .event.fail').count()).toBeGreaterThan(0);
-    await page.locator('#group-by').selectOption('key');
-    await page.locator('#timeline-canvas').focus();
-    for (const key of ['+', 'ArrowRight', '-', '0', 'Escape']) await page.keyboard.press(key);
-    await expect.poll(() => said.textContent()).toBe('');
+      // The address that the page had shows the same to somebody else.
+      const other = await open(address);
+      await expect.poll(() => other.page.locator('#said').textContent()).toBe(words);
+      expect([...errors, ...other.errors]).toEqual([]);
+      await screenshot(page, 'report-real');
+      await other.page.close();
+      await page.close();
+    },
+    TIMEOUT_MS,
+  );
 
-    // The address that the page had shows the same to somebody else.
-    const other = await open(address);
-    await expect.poll(() => other.page.locator('#said').textContent()).toBe(words);
-    expect([...errors, ...other.errors]).toEqual([]);
-    await screenshot(page, 'report-real');
-    await other.page.close();
-    await page.close();
-  }, TIMEOUT_MS);
+  it(
+    'has links only to files that are there',
+    async () => {
+      const latest = join(folder, 'results', 'latest');
+      const { page } = await open(pathToFileURL(join(latest, 'report.html')).href);
+      const links = await page.evaluate<readonly string[]>(
+        "[...document.querySelectorAll('a[href]')].map((anchor) => anchor.getAttribute('href'))",
+      );
+      expect(links.length).toBeGreaterThan(10);
+      for (const link of links)
+        expect(
+          link.startsWith('#')
+            ? await page.locator(link).count()
+            : Number(existsSync(join(latest, link.replace(/#.*/, '')))),
+          link,
+        ).toBe(1);
+      await page.close();
+    },
+    TIMEOUT_MS,
+  );
 
-  it('has links only to files that are there', async () => {
-    const latest = join(folder, 'results', 'latest');
-    const { page } = await open(pathToFileURL(join(latest, 'report.html')).href);
-    const links = await page.evaluate<readonly string[]>("[...document.querySelectorAll('a[href]')].map((anchor) => anchor.getAttribute('href'))");
-    expect(links.length).toBeGreaterThan(10);
-    for (const link of links) expect(link.startsWith('#') ? await page.locator(link).count() : Number(existsSync(join(latest, link.replace(/#.*/, '')))), link).toBe(1);
-    await page.close();
-  }, TIMEOUT_MS);
-
-  it(`opens a run of ${HUGE} operations, and scrolls through it`, async () => {
-    const html = renderHtml(syntheticRun({ seed: 5, operations: HUGE, verdict: 'invalid' }));
-    const url = pageOf(folder, 'huge', html);
-    const { page, errors } = await open(url);
-    // Since the navigation began: making a window for it is not the report's doing.
-    const ready = await page.evaluate<number>('performance.now()');
-    expect(await page.locator('#matched').textContent()).toContain('200,000 operations');
-    const frames = await page.evaluate<readonly number[]>(`(async () => {
+  it(
+    `opens a run of ${HUGE} operations, and scrolls through it`,
+    async () => {
+      const html = renderHtml(syntheticRun({ seed: 5, operations: HUGE, verdict: 'invalid' }));
+      const url = pageOf(folder, 'huge', html);
+      const { page, errors } = await open(url);
+      // Since the navigation began: making a window for it is not the report's doing.
+      const ready = await page.evaluate<number>('performance.now()');
+      expect(await page.locator('#matched').textContent()).toContain('200,000 operations');
+      const frames = await page.evaluate<readonly number[]>(`(async () => {
       const canvas = document.getElementById('timeline-canvas');
       const frames = [];
       for (let n = 0; n < 40; n++) {
@@ -157,9 +223,15 @@ describe.skipIf(chromiumPath === undefined)(`the report in a browser${reason}`, 
       }
       return frames.sort((a, b) => a - b);
     })()`);
-    process.stdout.write(`report of ${HUGE} operations: ${(html.length / 1e6).toFixed(1)} MB, ready after ${Math.round(ready)} ms; a frame while scrolling: median ${Math.round(frames[20] ?? 0)} ms, slowest ${Math.round(frames.at(-1) ?? 0)} ms\n`);
-    await screenshot(page, 'report-huge');
-    expect(errors).toEqual([]);
-    await page.close();
-  }, TIMEOUT_MS);
+      process.stdout.write(
+        `report of ${HUGE} operations: ${(html.length / 1e6).toFixed(1)} MB, ready after ${Math.round(ready)} ms; ` +
+          `a frame while scrolling: median ${Math.round(frames[20] ?? 0)} ms, ` +
+          `slowest ${Math.round(frames.at(-1) ?? 0)} ms\n`,
+      );
+      await screenshot(page, 'report-huge');
+      expect(errors).toEqual([]);
+      await page.close();
+    },
+    TIMEOUT_MS,
+  );
 });

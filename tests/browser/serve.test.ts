@@ -20,7 +20,16 @@ describe.skipIf(chromiumPath === undefined)(NAME, { timeout: 120_000 }, () => {
 
   beforeAll(async () => {
     storeRuns(root, { count: 240 });
-    for (const bug of [[], ['--bug', 'local-read']]) await main(['test', '--cluster', 'sim', '--seed', '5', '--results', root, ...bug], { out: () => undefined, err: () => undefined, environment: {}, signal: end.signal, terminal: false, columns: 100, stdin: Readable.from([]) });
+    for (const bug of [[], ['--bug', 'local-read']])
+      await main(['test', '--cluster', 'sim', '--seed', '5', '--results', root, ...bug], {
+        out: () => undefined,
+        err: () => undefined,
+        environment: {},
+        signal: end.signal,
+        terminal: false,
+        columns: 100,
+        stdin: Readable.from([]),
+      });
     ({ url } = await listen({ root, host: '127.0.0.1', port: 0, signal: end.signal }));
     browser = await launch();
   }, 120_000);
@@ -30,8 +39,15 @@ describe.skipIf(chromiumPath === undefined)(NAME, { timeout: 120_000 }, () => {
     rmSync(root, { recursive: true, force: true });
   });
 
-  async function withPage(look: (page: Page) => Promise<void>, options: { readonly width?: number; readonly colorScheme?: 'light' | 'dark' } = {}): Promise<void> {
-    const context = await browser.newContext({ baseURL: url, viewport: { width: options.width ?? 1400, height: 900 }, colorScheme: options.colorScheme ?? 'light' });
+  async function withPage(
+    look: (page: Page) => Promise<void>,
+    options: { readonly width?: number; readonly colorScheme?: 'light' | 'dark' } = {},
+  ): Promise<void> {
+    const context = await browser.newContext({
+      baseURL: url,
+      viewport: { width: options.width ?? 1400, height: 900 },
+      colorScheme: options.colorScheme ?? 'light',
+    });
     try {
       const page = await context.newPage();
       const errors = watchErrors(page);
@@ -51,7 +67,9 @@ describe.skipIf(chromiumPath === undefined)(NAME, { timeout: 120_000 }, () => {
       await page.keyboard.type('nightly replaced');
       await page.getByLabel('Verdict').selectOption('invalid');
       await expect.poll(() => page.url()).toContain('q=nightly+replaced&verdict=invalid');
-      await expect.poll(async () => new Set(await page.locator('.runs .state').allInnerTexts())).toEqual(new Set(['invalid']));
+      await expect
+        .poll(async () => new Set(await page.locator('.runs .state').allInnerTexts()))
+        .toEqual(new Set(['invalid']));
       await rows.first().getByRole('checkbox').check();
 
       await page.goto('/?page=2');
@@ -77,18 +95,25 @@ describe.skipIf(chromiumPath === undefined)(NAME, { timeout: 120_000 }, () => {
       const first = performance.now();
       expect(await page.locator('main').innerText()).toContain('10,000 runs');
       await page.goto(`${server.url}?q=partition&sort=-p99`);
-      process.stdout.write(`list of 10,000 runs: server up after ${Math.round(up)} ms, the page after ${Math.round(first - asked)} ms more, filtered and sorted after ${Math.round(performance.now() - first)} ms\n`);
+      process.stdout.write(
+        `list of 10,000 runs: server up after ${Math.round(up)} ms, the page after ${Math.round(first - asked)} ms ` +
+          `more, filtered and sorted after ${Math.round(performance.now() - first)} ms\n`,
+      );
     });
     rmSync(many, { recursive: true, force: true });
   });
 
   it('follows a run in progress without being loaded again', async () => {
     const dir = join(root, 'live', '20990101T000000.000Z-1');
-    const event = (op: object): void => appendFileSync(join(dir, 'history.ndjson'), `${JSON.stringify({ time: 3e9, ...op })}\n`);
+    const event = (op: object): void =>
+      appendFileSync(join(dir, 'history.ndjson'), `${JSON.stringify({ time: 3e9, ...op })}\n`);
     const stored = RunFolder.open(join(root, 'latest'));
     mkdirSync(dir, { recursive: true });
     writeFileSync(join(dir, 'plan.json'), JSON.stringify(stored.plan()));
-    writeFileSync(join(dir, 'run.json'), JSON.stringify({ ...stored.run(), controllerPid: process.pid, started: new Date().toISOString() }));
+    writeFileSync(
+      join(dir, 'run.json'),
+      JSON.stringify({ ...stored.run(), controllerPid: process.pid, started: new Date().toISOString() }),
+    );
     await withPage(async (page) => {
       await page.goto('/runs/live/20990101T000000.000Z-1');
       const live = page.locator('#live');
@@ -116,19 +141,34 @@ describe.skipIf(chromiumPath === undefined)(NAME, { timeout: 120_000 }, () => {
     });
   });
 
-  it.each([['light', 1400], ['dark', 420]] as const)('has no serious fault of accessibility, %s and %i wide', async (colorScheme, width) => {
-    await withPage(async (page) => {
-      await page.goto('/runs/latest');
-      const invalid = new URL(page.url()).pathname.slice('/runs/'.length);
-      await page.goto('/?suite=nightly');
-      const other = await page.locator('.runs input').first().getAttribute('value');
-      const pages = { runs: '/', run: `/runs/${invalid}`, trends: '/trends?suite=nightly', compare: `/compare?run=${invalid}&run=${other ?? ''}`, files: `/files/${invalid}` };
-      for (const [name, path] of Object.entries(pages)) {
-        await page.goto(path);
-        expect([name, await axeSerious(page)]).toEqual([name, []]);
-        expect([name, await page.evaluate('document.documentElement.scrollWidth <= innerWidth')]).toEqual([name, true]);
-        await screenshot(page, `serve-${name}-${colorScheme}-${width}`);
-      }
-    }, { colorScheme, width });
+  it.each([
+    ['light', 1400],
+    ['dark', 420],
+  ] as const)('has no serious fault of accessibility, %s and %i wide', async (colorScheme, width) => {
+    await withPage(
+      async (page) => {
+        await page.goto('/runs/latest');
+        const invalid = new URL(page.url()).pathname.slice('/runs/'.length);
+        await page.goto('/?suite=nightly');
+        const other = await page.locator('.runs input').first().getAttribute('value');
+        const pages = {
+          runs: '/',
+          run: `/runs/${invalid}`,
+          trends: '/trends?suite=nightly',
+          compare: `/compare?run=${invalid}&run=${other ?? ''}`,
+          files: `/files/${invalid}`,
+        };
+        for (const [name, path] of Object.entries(pages)) {
+          await page.goto(path);
+          expect([name, await axeSerious(page)]).toEqual([name, []]);
+          expect([name, await page.evaluate('document.documentElement.scrollWidth <= innerWidth')]).toEqual([
+            name,
+            true,
+          ]);
+          await screenshot(page, `serve-${name}-${colorScheme}-${width}`);
+        }
+      },
+      { colorScheme, width },
+    );
   });
 });

@@ -8,7 +8,9 @@ import { ONE_READS, rotatingKeys, writersOf } from '../shared/rotating-keys.js';
  */
 export const counterWorkload: Workload = {
   name: 'counter',
-  description: `Additions and reads of counters on several keys: a retry that is executed twice, or an addition that is lost, shows in the total. ${ONE_READS}`,
+  description:
+    'Additions and reads of counters on several keys: a retry that is executed twice, or an addition that is lost, ' +
+    `shows in the total. ${ONE_READS}`,
   operations: {
     read: 'null -> the total, null if never written',
     add: 'an amount -> the new total',
@@ -19,7 +21,8 @@ export const counterWorkload: Workload = {
       opsPerKey: 120,
       memory: 1,
       writers: writersOf(run),
-      choose: ({ draw }) => (draw(0) < 0.4 ? { f: 'read', value: null } : { f: 'add', value: 1 + Math.floor(draw(1) * 5) }),
+      choose: ({ draw }) =>
+        draw(0) < 0.4 ? { f: 'read', value: null } : { f: 'add', value: 1 + Math.floor(draw(1) * 5) },
       observe: () => undefined,
     }),
   final: (run, keys, round) => finalPhase(run, keys, { probe: () => ({ f: 'add', value: 1 }) }, round),

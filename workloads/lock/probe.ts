@@ -12,8 +12,9 @@ interface State {
 }
 
 /**
- * Shows that a client can work again, for one thread and on a lock of its own: it tries to acquire the lock until it is granted, and then to release it until that succeeds. Every attempt has a
- * grant of its own, `grantOf(0)` and so on; what an earlier one may have left behind is released between them.
+ * Shows that a client can work again, for one thread and on a lock of its own: it tries to acquire the lock until it is
+ * granted, and then to release it until that succeeds. Every attempt has a grant of its own, `grantOf(0)` and so on;
+ * what an earlier one may have left behind is released between them.
  */
 export function lockProbe(key: Key, grantOf: (attempt: number) => number): Generator {
   const start: State = { f: 'acquire', attempt: 0, holds: false, doubted: [], done: false };

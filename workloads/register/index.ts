@@ -7,11 +7,14 @@ const WRITES = 0.3;
 
 /**
  * Registers: reads, writes of values that are never used twice, and compare-and-set from a value that was seen lately.
- * Unique values make every stale read decisive and the check near-linear (Gibbons & Korach 1997). Each key must be linearizable.
+ * Unique values make every stale read decisive and the check near-linear (Gibbons & Korach 1997). Each key must be
+ * linearizable.
  */
 export const registerWorkload: Workload = {
   name: 'register',
-  description: `Reads, writes and compare-and-set of unique values on several keys; every key must be a linearizable register. ${ONE_READS}`,
+  description:
+    'Reads, writes and compare-and-set of unique values on several keys; ' +
+    `every key must be a linearizable register. ${ONE_READS}`,
   operations: {
     read: 'null -> the value, null if never written',
     write: 'a value, a whole number of 32 bits that is used once -> the same value',
@@ -33,7 +36,8 @@ export const registerWorkload: Workload = {
         return { f: 'cas', value: [seen[Math.floor(draw(1) * seen.length)], serial] };
       },
       observe: (event) => {
-        if (event.f === 'cas') return Array.isArray(event.value) ? { value: (event.value as readonly unknown[])[1] } : undefined;
+        if (event.f === 'cas')
+          return Array.isArray(event.value) ? { value: (event.value as readonly unknown[])[1] } : undefined;
         return event.value === null ? undefined : { value: event.value };
       },
     });

@@ -3,12 +3,15 @@ import { finalPhase } from '../shared/final-phase.js';
 import { ONE_READS, rotatingKeys, writersOf } from '../shared/rotating-keys.js';
 
 /**
- * Sets: elements that are never used twice are added, and whole sets are read. An addition that was acknowledged must be in every read that begins afterwards; an element that
- * nobody added, or that is there twice, must not. Each key must be a linearizable set.
+ * Sets: elements that are never used twice are added, and whole sets are read. An addition that was acknowledged must
+ * be in every read that begins afterwards; an element that nobody added, or that is there twice, must not. Each key
+ * must be a linearizable set.
  */
 export const setWorkload: Workload = {
   name: 'set',
-  description: `Additions of unique elements and reads of whole sets on several keys: elements that are lost, were never added, or are there twice show. ${ONE_READS}`,
+  description:
+    'Additions of unique elements and reads of whole sets on several keys: elements that are lost, were never added, ' +
+    `or are there twice show. ${ONE_READS}`,
   operations: {
     read: 'null -> a list of all elements in any order, null or [] if nothing was added',
     add: 'an element, a whole number of 32 bits -> anything',

@@ -7,17 +7,28 @@ const RUN = { concurrency: 3, cluster: { nodes: [{}, {}, {}] } } as unknown as R
 describe('the final phase', () => {
   it('tries on until a service that refuses at once serves again, however long that takes, and not thousands of times', () => {
     const plan = { probe: (value: number) => ({ f: 'write', value }) };
-    const model = ({ time }: gen.SimulatedCall): gen.SimulatedOutcome => ({ type: time < 90e9 ? 'fail' : 'ok', latencyMs: 1 });
+    const model = ({ time }: gen.SimulatedCall): gen.SimulatedOutcome => ({
+      type: time < 90e9 ? 'fail' : 'ok',
+      latencyMs: 1,
+    });
     const { ops, end } = gen.simulate(gen.clients(finalPhase(RUN, ['k0'], plan)), { threads: 3, seed: 1, model });
     expect(end).toBe('done');
-    expect(new Set(ops.flatMap(({ f, type, process }) => (f === 'write' && type === 'ok' ? [Number(process) % 3] : [])))).toEqual(new Set([0, 1, 2]));
+    expect(
+      new Set(ops.flatMap(({ f, type, process }) => (f === 'write' && type === 'ok' ? [Number(process) % 3] : []))),
+    ).toEqual(new Set([0, 1, 2]));
     expect(ops.filter(({ type }) => type === 'invoke').length).toBeLessThan(3 * 1000);
   });
 
   it('writes what is written nowhere else: below zero, and something else in each round', () => {
     const written = [0, 1].flatMap((round) => {
-      const model = ({ time }: gen.SimulatedCall): gen.SimulatedOutcome => ({ type: time < 1e9 ? 'info' : 'ok', latencyMs: 1 });
-      const { ops } = gen.simulate(gen.clients(finalPhase(RUN, ['k0'], { probe: (value) => ({ f: 'write', value }) }, round)), { threads: 3, seed: 1, model });
+      const model = ({ time }: gen.SimulatedCall): gen.SimulatedOutcome => ({
+        type: time < 1e9 ? 'info' : 'ok',
+        latencyMs: 1,
+      });
+      const { ops } = gen.simulate(
+        gen.clients(finalPhase(RUN, ['k0'], { probe: (value) => ({ f: 'write', value }) }, round)),
+        { threads: 3, seed: 1, model },
+      );
       return ops.flatMap(({ f, type, value }) => (f === 'write' && type === 'invoke' ? [Number(value)] : []));
     });
     expect(written.length).toBeGreaterThan(100);

@@ -5,7 +5,9 @@ import { registerWorkload } from '../register/index.js';
 const NODES = 3;
 const CUT_OFF = 1;
 
-/** Six clients, of which two belong to a node that is cut off: what it is asked to change hangs, and it reads at once. */
+/**
+ * Six clients, of which two belong to a node that is cut off: what it is asked to change hangs, and it reads at once.
+ */
 function load(concurrency: number, nodes = NODES): readonly gen.SimulatedCall[] {
   const calls: gen.SimulatedCall[] = [];
   const model = (call: gen.SimulatedCall): gen.SimulatedOutcome => {
@@ -13,8 +15,16 @@ function load(concurrency: number, nodes = NODES): readonly gen.SimulatedCall[] 
     const hangs = call.f !== 'read' && Number(call.process) % nodes === CUT_OFF;
     return hangs ? { type: 'info', latencyMs: 5000 } : { type: 'ok', value: call.value, latencyMs: 1 };
   };
-  const run = { concurrency, cluster: { nodes: Array.from({ length: nodes }, () => ({})) }, system: { client: {} } } as unknown as Run;
-  gen.simulate(gen.clients(gen.timeLimit(3000, gen.stagger(10, registerWorkload.generator(run)))), { threads: concurrency, seed: 1, model });
+  const run = {
+    concurrency,
+    cluster: { nodes: Array.from({ length: nodes }, () => ({})) },
+    system: { client: {} },
+  } as unknown as Run;
+  gen.simulate(gen.clients(gen.timeLimit(3000, gen.stagger(10, registerWorkload.generator(run)))), {
+    threads: concurrency,
+    seed: 1,
+    model,
+  });
   return calls;
 }
 
@@ -26,11 +36,21 @@ describe('a load on rotating keys', () => {
   });
 
   it('changes things also where a node has one client only', () => {
-    const changed = new Set(load(NODES).filter(({ f }) => f !== 'read').map(({ process }) => Number(process) % NODES));
+    const changed = new Set(
+      load(NODES)
+        .filter(({ f }) => f !== 'read')
+        .map(({ process }) => Number(process) % NODES),
+    );
     expect(changed).toEqual(new Set([0, 1, 2]));
   });
 
   it('lets all clients change things where there is one node', () => {
-    expect(new Set(load(2, 1).filter(({ f }) => f !== 'read').map(({ process }) => process))).toEqual(new Set([0, 1]));
+    expect(
+      new Set(
+        load(2, 1)
+          .filter(({ f }) => f !== 'read')
+          .map(({ process }) => process),
+      ),
+    ).toEqual(new Set([0, 1]));
   });
 });

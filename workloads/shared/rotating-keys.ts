@@ -1,9 +1,9 @@
 import type { Generator, GeneratorContext, Key, Next, Op, OpDraft, Run, ThreadPredicate } from '../../src/index.js';
 
 /**
- * Operations over a window of keys that rotates: a few keys are in use at a time, so that clients meet on them, and each
- * is replaced by a fresh one after `opsPerKey` operations, so that a key's history stays short enough to be read by a
- * person, while the window goes on for as long as the run lasts.
+ * Operations over a window of keys that rotates: a few keys are in use at a time, so that clients meet on them, and
+ * each is replaced by a fresh one after `opsPerKey` operations, so that a key's history stays short enough to be read
+ * by a person, while the window goes on for as long as the run lasts.
  */
 export interface RotatingKeys {
   /** Keys in use at a time. */
@@ -13,9 +13,14 @@ export interface RotatingKeys {
   readonly memory: number;
   /**
    * Makes the next operation on a key. `serial` is a whole number from 1 that no other operation of the run gets: the
-   * source of unique values. `seen` are the latest values that completions showed, newest first. `draw` is uniform in [0, 1).
+   * source of unique values. `seen` are the latest values that completions showed, newest first. `draw` is uniform in
+   * [0, 1).
    */
-  readonly choose: (input: { readonly serial: number; readonly seen: readonly unknown[]; readonly draw: (i: number) => number }) => Pick<OpDraft, 'f' | 'value'>;
+  readonly choose: (input: {
+    readonly serial: number;
+    readonly seen: readonly unknown[];
+    readonly draw: (i: number) => number;
+  }) => Pick<OpDraft, 'f' | 'value'>;
   /** The current value of the key that a completion shows, or undefined. */
   readonly observe: (event: Op) => { readonly value: unknown } | undefined;
   /** Threads that change things; the others only read. Left out: all. */
@@ -26,8 +31,10 @@ export interface RotatingKeys {
 export const ONE_READS = 'Of two clients of a node one only reads, unless there is no other node.';
 
 /**
- * Of two clients of a node one only reads. On a node that is cut off a change waits until its time is up, and soon every client that may try one hangs in it: nobody is left to see that
- * the node still answers reads, with what is stale. A node that is alone cannot be cut off, and changes that get in each other's way need two clients: there all make them.
+ * Of two clients of a node one only reads. On a node that is cut off a change waits until its time is up, and soon
+ * every client that may try one hangs in it: nobody is left to see that the node still answers reads, with what is
+ * stale. A node that is alone cannot be cut off, and changes that get in each other's way need two clients: there all
+ * make them.
  */
 export function writersOf({ cluster }: Pick<Run, 'cluster'>): ThreadPredicate {
   const { length } = cluster.nodes;
@@ -57,7 +64,10 @@ function freshKey(i: number): KeyState {
 }
 
 class RotatingKeysGenerator implements Generator {
-  /** It is asked again and again before its operation is due, and all that it goes by is its place in the tree and whether somebody is free who may change things. */
+  /**
+   * It is asked again and again before its operation is due, and all that it goes by is its place in the tree and
+   * whether somebody is free who may change things.
+   */
   #answer: { readonly path: number; readonly mayChange: boolean; readonly next: OpNext } | undefined;
 
   constructor(
@@ -71,9 +81,13 @@ class RotatingKeysGenerator implements Generator {
     const { writers } = this.plan;
     const free = writers === undefined ? undefined : context.on(writers).free;
     const mayChange = free === undefined || free.length > 0;
-    if (this.#answer?.path !== context.path || this.#answer.mayChange !== mayChange) this.#answer = { path: context.path, mayChange, next: this.#next(context, mayChange) };
+    if (this.#answer?.path !== context.path || this.#answer.mayChange !== mayChange)
+      this.#answer = { path: context.path, mayChange, next: this.#next(context, mayChange) };
     const { kind, op, rest } = this.#answer.next;
-    const thread = free === undefined || op.f === READ ? undefined : free[Math.floor(context.draw(this.serial * DRAWS_PER_OP + DRAWS_PER_OP - 1) * free.length)];
+    const thread =
+      free === undefined || op.f === READ
+        ? undefined
+        : free[Math.floor(context.draw(this.serial * DRAWS_PER_OP + DRAWS_PER_OP - 1) * free.length)];
     return thread === undefined ? this.#answer.next : { kind, op: { ...op, thread }, rest };
   }
 
@@ -81,9 +95,14 @@ class RotatingKeysGenerator implements Generator {
     const base = this.serial * DRAWS_PER_OP;
     const at = Math.floor(context.draw(base) * this.window.length);
     const state = this.window[at] ?? freshKey(0);
-    const chosen = !mayChange ? { f: READ, value: null } : this.plan.choose({ serial: this.serial, seen: state.seen, draw: (i) => context.draw(base + 1 + i) });
+    const chosen = !mayChange
+      ? { f: READ, value: null }
+      : this.plan.choose({ serial: this.serial, seen: state.seen, draw: (i) => context.draw(base + 1 + i) });
     const spent = state.used + 1 >= this.plan.opsPerKey;
-    const window = this.window.with(at, spent ? freshKey(this.nextKey) : { key: state.key, used: state.used + 1, seen: state.seen });
+    const window = this.window.with(
+      at,
+      spent ? freshKey(this.nextKey) : { key: state.key, used: state.used + 1, seen: state.seen },
+    );
     return {
       kind: 'op',
       op: { f: chosen.f, value: chosen.value, key: state.key },

@@ -41,8 +41,12 @@ interface Setup {
 
 /** Histories of replicated registers, in which sessions see a log of writes late; one result may be changed. */
 export function weakHistories(setup: Setup): fc.Arbitrary<readonly Op[]> {
-  const flag = (name: keyof Weakness): fc.Arbitrary<boolean> => (setup.weakness?.[name] === undefined ? fc.boolean() : fc.constant(setup.weakness[name]));
-  const fate = setup.faults === false ? fc.constant<Call['fate']>('ok') : fc.constantFrom<Call['fate']>('ok', 'ok', 'ok', 'ok', 'ok', 'ok', 'ok', 'info', 'lost', 'fail', 'none');
+  const flag = (name: keyof Weakness): fc.Arbitrary<boolean> =>
+    setup.weakness?.[name] === undefined ? fc.boolean() : fc.constant(setup.weakness[name]);
+  const fate =
+    setup.faults === false
+      ? fc.constant<Call['fate']>('ok')
+      : fc.constantFrom<Call['fate']>('ok', 'ok', 'ok', 'ok', 'ok', 'ok', 'ok', 'info', 'lost', 'fail', 'none');
   const call = fc.record<Call>({
     process: fc.nat({ max: setup.processes - 1 }),
     f: fc.constantFrom('read', 'read', 'read', 'write', 'write', 'cas'),
@@ -55,7 +59,12 @@ export function weakHistories(setup: Setup): fc.Arbitrary<readonly Op[]> {
   });
   return fc
     .record({
-      weakness: fc.record({ oneLog: flag('oneLog'), catchesUp: flag('catchesUp'), fallsBack: flag('fallsBack'), buffers: flag('buffers') }),
+      weakness: fc.record({
+        oneLog: flag('oneLog'),
+        catchesUp: flag('catchesUp'),
+        fallsBack: flag('fallsBack'),
+        buffers: flag('buffers'),
+      }),
       calls: fc.array(call, { minLength: setup.minOps ?? 1, maxLength: setup.maxOps }),
       edit: fc.option(fc.record({ at: fc.nat(), value: fc.nat() })),
     })
@@ -111,7 +120,10 @@ class Machine {
     if (flush) for (const entry of buffer.splice(0, Math.max(1, by))) this.#commit(lane, entry);
     const { name, log } = this.#place(lane, key);
     const at = this.#positions.get(name) ?? 0;
-    this.#positions.set(name, Math.min(log.length, Math.max(0, at + (this.#weakness.fallsBack ? by : Math.max(0, by)))));
+    this.#positions.set(
+      name,
+      Math.min(log.length, Math.max(0, at + (this.#weakness.fallsBack ? by : Math.max(0, by)))),
+    );
   }
 
   see(lane: number, key: number): unknown {
@@ -148,16 +160,39 @@ class Machine {
 function changed(ops: readonly Op[], at: number, salt: number): readonly Op[] {
   const reads = ops.filter(({ type, f }) => type === 'ok' && f === 'read');
   const chosen = reads[at % Math.max(1, reads.length)];
-  const written = ops.flatMap(({ type, f, key, value }) => (type === 'invoke' && f !== 'read' && key === chosen?.key ? [f === 'cas' ? (value as readonly unknown[])[1] : value] : []));
+  const written = ops.flatMap(({ type, f, key, value }) =>
+    type === 'invoke' && f !== 'read' && key === chosen?.key
+      ? [f === 'cas' ? (value as readonly unknown[])[1] : value]
+      : [],
+  );
   const values = [null, ...written, ...written, ...written, 9];
   return ops.map((op) => (op === chosen ? { ...op, value: values[salt % values.length] } : op));
 }
 
-/** Histories without any machine behind them: every read sees some value of its key, so that contradictions go through many sessions. */
-export function litmusHistories({ maxOps, minOps, processes, keys }: { readonly maxOps: number; readonly minOps: number; readonly processes: number; readonly keys: number }): fc.Arbitrary<readonly Op[]> {
-  const call = fc.record({ process: fc.nat({ max: processes - 1 }), key: fc.nat({ max: keys - 1 }), writes: fc.boolean(), salt: fc.nat({ max: 1000 }) });
+/**
+ * Histories without any machine behind them: every read sees some value of its key, so that contradictions go through
+ * many sessions.
+ */
+export function litmusHistories({
+  maxOps,
+  minOps,
+  processes,
+  keys,
+}: {
+  readonly maxOps: number;
+  readonly minOps: number;
+  readonly processes: number;
+  readonly keys: number;
+}): fc.Arbitrary<readonly Op[]> {
+  const call = fc.record({
+    process: fc.nat({ max: processes - 1 }),
+    key: fc.nat({ max: keys - 1 }),
+    writes: fc.boolean(),
+    salt: fc.nat({ max: 1000 }),
+  });
   return fc.array(call, { minLength: minOps, maxLength: maxOps }).map((calls) => {
-    const written = (key: number): readonly unknown[] => calls.flatMap((other, i) => (other.writes && other.key === key ? i + 1 : []));
+    const written = (key: number): readonly unknown[] =>
+      calls.flatMap((other, i) => (other.writes && other.key === key ? i + 1 : []));
     return calls.flatMap(({ process, key, writes, salt }, i): readonly Op[] => {
       const values = [null, ...written(key)];
       const common = { time: 0, process, f: writes ? 'write' : 'read', key: `k${key}` };

@@ -5,9 +5,19 @@ import type { Guarantee, Level } from '../levels.js';
 export function oracle(level: Level, operations: readonly Operation[], initial: unknown = null): boolean {
   const counted = operations.filter((op) => op.completion?.type !== 'fail' && (known(op) || op.invoke.f !== 'read'));
   if (level === 'sequential') return possible(counted, initial);
-  const keys = [...new Set(counted.map((op) => op.invoke.key))].map((key) => counted.filter((op) => op.invoke.key === key));
+  const keys = [...new Set(counted.map((op) => op.invoke.key))].map((key) =>
+    counted.filter((op) => op.invoke.key === key),
+  );
   if (level === 'cache') return keys.every((own) => possible(own, initial));
-  return keys.every((own) => subsets(own.filter((op) => !known(op))).some((happened) => ordered(level, own.filter((op) => known(op) || happened.includes(op)), initial)));
+  return keys.every((own) =>
+    subsets(own.filter((op) => !known(op))).some((happened) =>
+      ordered(
+        level,
+        own.filter((op) => known(op) || happened.includes(op)),
+        initial,
+      ),
+    ),
+  );
 }
 
 const known = (op: Operation): boolean => op.completion?.type === 'ok';
@@ -30,7 +40,10 @@ function possible(operations: readonly Operation[], initial: unknown): boolean {
       const now = state[key] ?? canonical(initial);
       const needs = read(op);
       if (needs !== undefined && needs !== now) return false;
-      return extend(left.filter((other) => other !== op), { ...state, [key]: written(op) ?? now });
+      return extend(
+        left.filter((other) => other !== op),
+        { ...state, [key]: written(op) ?? now },
+      );
     });
     if (!found) hopeless.add(situation);
     return found;
@@ -52,7 +65,9 @@ function ordered(guarantee: Guarantee, happened: readonly Operation[], initial: 
   const root = canonical(initial);
   const versions = new Set([root, ...happened.flatMap((op) => written(op) ?? [])]);
   if (happened.some((op) => read(op) !== undefined && !versions.has(read(op) ?? ''))) return false;
-  const demands: (readonly [string, string])[] = [...versions].filter((version) => version !== root).map((version) => [root, version]);
+  const demands: (readonly [string, string])[] = [...versions]
+    .filter((version) => version !== root)
+    .map((version) => [root, version]);
   const demand = (older: string | undefined, younger: string | undefined, same: boolean): void => {
     if (older !== undefined && younger !== undefined && !(same && older === younger)) demands.push([older, younger]);
   };
@@ -60,7 +75,8 @@ function ordered(guarantee: Guarantee, happened: readonly Operation[], initial: 
     demand(read(a), a.invoke.f === 'cas' ? written(a) : undefined, false);
     for (const b of happened.filter((other) => inSession(a, other))) {
       if (guarantee === 'read-your-writes') demand(written(a), read(b), true);
-      if (guarantee === 'monotonic-reads' && !(a.invoke.f === 'cas' && b.invoke.f === 'read')) demand(read(a), read(b), true);
+      if (guarantee === 'monotonic-reads' && !(a.invoke.f === 'cas' && b.invoke.f === 'read'))
+        demand(read(a), read(b), true);
       if (guarantee === 'monotonic-writes') demand(written(a), written(b), true);
       if (guarantee === 'writes-follow-reads') demand(read(a), written(b), false);
     }
@@ -70,7 +86,14 @@ function ordered(guarantee: Guarantee, happened: readonly Operation[], initial: 
 
 function arrange(left: readonly string[], demands: readonly (readonly [string, string])[]): boolean {
   if (left.length === 0) return true;
-  return left.some((next) => !demands.some(([older, younger]) => younger === next && left.includes(older)) && arrange(left.filter((version) => version !== next), demands));
+  return left.some(
+    (next) =>
+      !demands.some(([older, younger]) => younger === next && left.includes(older)) &&
+      arrange(
+        left.filter((version) => version !== next),
+        demands,
+      ),
+  );
 }
 
 function subsets<T>(items: readonly T[]): readonly (readonly T[])[] {

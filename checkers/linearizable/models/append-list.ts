@@ -2,8 +2,8 @@ import { canonical } from '../../shared/canonical.js';
 import type { Model } from '../model.js';
 
 /**
- * A list as a node of the tree of all lists that were built from one initial list: an append costs the same for lists of
- * any length, and equal lists of one tree are the same node.
+ * A list as a node of the tree of all lists that were built from one initial list: an append costs the same for lists
+ * of any length, and equal lists of one tree are the same node.
  */
 export interface ListNode {
   readonly id: number;
@@ -24,9 +24,13 @@ export const appendList: Model<ListNode> = {
     append: 'an element -> the new length, or anything else; not judged if every append only repeats its element',
   },
   init: (initial) => {
-    return (Array.isArray(initial) ? (initial as readonly unknown[]) : []).reduce<ListNode>((list, element) => child(list, canonical(element)), emptyList());
+    return (Array.isArray(initial) ? (initial as readonly unknown[]) : []).reduce<ListNode>(
+      (list, element) => child(list, canonical(element)),
+      emptyList(),
+    );
   },
-  complaint: (op) => (op.f === 'read' && op.known && !Array.isArray(op.result ?? []) ? 'a read of a list gives an array' : undefined),
+  complaint: (op) =>
+    op.f === 'read' && op.known && !Array.isArray(op.result ?? []) ? 'a read of a list gives an array' : undefined,
   step: (state, op) => {
     if (op.f === 'read') return holds(state, (op.result ?? []) as readonly unknown[]) ? state : undefined;
     if (typeof op.result === 'number' && op.result !== state.length + 1) return undefined;
@@ -47,7 +51,14 @@ export const appendList: Model<ListNode> = {
 export function child(list: ListNode, element: string): ListNode {
   const known = list.children.get(element);
   if (known !== undefined) return known;
-  const made: ListNode = { id: list.tree.nodes++, parent: list, element, length: list.length + 1, children: new Map(), tree: list.tree };
+  const made: ListNode = {
+    id: list.tree.nodes++,
+    parent: list,
+    element,
+    length: list.length + 1,
+    children: new Map(),
+    tree: list.tree,
+  };
   list.children.set(element, made);
   return made;
 }
@@ -60,7 +71,8 @@ export function emptyList(): ListNode {
 /** Whether the result begins with the list: lists only grow, and at their end. */
 export function beginsWith(result: readonly unknown[], list: ListNode): boolean {
   if (list.length > result.length) return false;
-  for (let node: ListNode | undefined = list; node?.parent !== undefined; node = node.parent) if (node.element !== canonical(result[node.length - 1])) return false;
+  for (let node: ListNode | undefined = list; node?.parent !== undefined; node = node.parent)
+    if (node.element !== canonical(result[node.length - 1])) return false;
   return true;
 }
 

@@ -1,6 +1,9 @@
 import type { Model, ModelOp } from '../model.js';
 
-/** A string that is replaced, grown at its end and read: a value of the key-value service of MIT's 6.824 labs, as in Porcupine's corpus. */
+/**
+ * A string that is replaced, grown at its end and read: a value of the key-value service of MIT's 6.824 labs, as in
+ * Porcupine's corpus.
+ */
 export const appendString: Model<string> = {
   name: 'append-string',
   description: 'A string: put replaces it, append grows it at its end, get reads it.',
@@ -35,7 +38,10 @@ function textOf(get: ModelOp): string {
   return typeof get.result === 'string' ? get.result : '';
 }
 
-/** Texts of which every other one is a beginning, or nearly: only neighbours are compared, as texts grow in about the order in which they were read. */
+/**
+ * Texts of which every other one is a beginning, or nearly: only neighbours are compared, as texts grow in about the
+ * order in which they were read.
+ */
 function longestOf(texts: readonly string[]): readonly string[] {
   const longest: string[] = [];
   for (const text of texts) {

@@ -8,8 +8,13 @@ export const growOnlyCounter: Model<Total> = {
   description: 'A counter that only grows: additions of numbers that are not negative, reads of the total.',
   operations: {
     read: 'null -> the total; null counts as 0',
-    add: 'a number that is not negative -> the new total, or anything else; not judged if every add only repeats its number',
+    add:
+      'a number that is not negative -> the new total, or anything else; ' +
+      'not judged if every add only repeats its number',
   },
   complaint: (op) =>
-    counterModel.complaint?.(op) ?? (op.f === 'add' && (op.argument as number) < 0 ? 'a counter that only grows takes no negative numbers; the model counter does' : undefined),
+    counterModel.complaint?.(op) ??
+    (op.f === 'add' && (op.argument as number) < 0
+      ? 'a counter that only grows takes no negative numbers; the model counter does'
+      : undefined),
 };

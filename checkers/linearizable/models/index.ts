@@ -13,7 +13,16 @@ export type AnyModel = Model<unknown>;
 
 /** The models by name: what `--model` takes. */
 export const models: Readonly<Record<string, AnyModel>> = Object.fromEntries(
-  [register, casRegister, opaque(appendString), opaque(appendList), opaque(counterModel), ...moreModels, opaque(stack), opaque(priorityQueue)].map((model) => [model.name, model]),
+  [
+    register,
+    casRegister,
+    opaque(appendString),
+    opaque(appendList),
+    opaque(counterModel),
+    ...moreModels,
+    opaque(stack),
+    opaque(priorityQueue),
+  ].map((model) => [model.name, model]),
 );
 
 /** The model of a name, or a model itself. Throws FaultlineError `unknown-model` (usage) that lists the names. */
@@ -21,7 +30,10 @@ export function modelOf(model: string | AnyModel): AnyModel {
   if (typeof model !== 'string') return model;
   const found = models[model];
   if (found !== undefined) return found;
-  throw new FaultlineError('unknown-model', `there is no model "${model}"`, { kind: 'usage', hint: `Known are: ${Object.keys(models).join(', ')}.` });
+  throw new FaultlineError('unknown-model', `there is no model "${model}"`, {
+    kind: 'usage',
+    hint: `Known are: ${Object.keys(models).join(', ')}.`,
+  });
 }
 
 /** Which models know all operations of a history, given their names, in a sentence. */

@@ -14,17 +14,28 @@ export interface Lists {
   readonly roots: Map<string, ListNode>;
 }
 
-/** Many lists, read and appended to by transactions that take effect at once (strict serializability): Elle's list-append workload. */
+/**
+ * Many lists, read and appended to by transactions that take effect at once (strict serializability): Elle's
+ * list-append workload.
+ */
 export const listAppend: Model<Lists> = {
   name: 'list-append',
   description: 'Many lists: a transaction reads some of them and appends to some, at once.',
-  operations: { txn: 'a list of ["r", key, null] and ["append", key, element] -> the same with the lists read; null counts as the empty list' },
+  operations: {
+    txn:
+      'a list of ["r", key, null] and ["append", key, element] -> the same with the lists read; ' +
+      'null counts as the empty list',
+  },
   init: () => ({ lists: {}, roots: new Map() }),
   complaint: ({ argument, result }) => {
-    if (microOpsOf(argument, CHANGES) === undefined) return 'the value of a txn is a list of ["r", key, null] and ["append", key, element]';
+    if (microOpsOf(argument, CHANGES) === undefined)
+      return 'the value of a txn is a list of ["r", key, null] and ["append", key, element]';
     if (result === undefined) return undefined;
-    if (!answersWhatWasAsked(argument, result, CHANGES)) return 'a txn answers the list that it was given, with the lists read';
-    return readsOf(result as readonly MicroOp[]).every(([, , list]) => Array.isArray(list ?? [])) ? undefined : 'a read of a list gives an array';
+    if (!answersWhatWasAsked(argument, result, CHANGES))
+      return 'a txn answers the list that it was given, with the lists read';
+    return readsOf(result as readonly MicroOp[]).every(([, , list]) => Array.isArray(list ?? []))
+      ? undefined
+      : 'a read of a list gives an array';
   },
   step: (state, op) => {
     const known = op.result !== undefined;
@@ -37,9 +48,21 @@ export const listAppend: Model<Lists> = {
     }
     return lists === state.lists ? state : { ...state, lists };
   },
-  key: ({ lists }) => Object.keys(lists).sort().map((key) => `${key}:${(lists[key] as ListNode).id}`).join(' '),
-  show: ({ lists }) => `{${Object.keys(lists).sort().map((key) => `${key}: [${elements(lists[key] as ListNode).join(',')}]`).join(', ')}}`,
-  leadsTo: ({ lists, roots }, op) => op.result === undefined || readsOf(microsOf(op)).every(([, name, list]) => beginsWith((list ?? []) as readonly unknown[], listOf(lists, roots, canonical(name)))),
+  key: ({ lists }) =>
+    Object.keys(lists)
+      .sort()
+      .map((key) => `${key}:${(lists[key] as ListNode).id}`)
+      .join(' '),
+  show: ({ lists }) =>
+    `{${Object.keys(lists)
+      .sort()
+      .map((key) => `${key}: [${elements(lists[key] as ListNode).join(',')}]`)
+      .join(', ')}}`,
+  leadsTo: ({ lists, roots }, op) =>
+    op.result === undefined ||
+    readsOf(microsOf(op)).every(([, name, list]) =>
+      beginsWith((list ?? []) as readonly unknown[], listOf(lists, roots, canonical(name))),
+    ),
   blind: (op) => !(microOpsOf(op.argument, CHANGES) ?? []).some(([f]) => isRead(f)),
   observes: (op) => (microOpsOf(op.argument, CHANGES) ?? []).every(([f]) => isRead(f)),
   quick: listAppendQuick,

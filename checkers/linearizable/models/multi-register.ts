@@ -10,22 +10,33 @@ export interface Registers {
   readonly values: Readonly<Record<string, string>>;
 }
 
-/** Many registers, read and written by transactions that take effect at once (strict serializability). Initial state: an object by key, or one value for all. */
+/**
+ * Many registers, read and written by transactions that take effect at once (strict serializability). Initial state: an
+ * object by key, or one value for all.
+ */
 export const multiRegister: Model<Registers> = {
   name: 'multi-register',
   description: 'Many registers: a transaction reads and writes some of them at once.',
-  operations: { txn: 'a list of ["read" or "r", key, null] and ["write" or "w", key, value] -> the same with the values read' },
+  operations: {
+    txn: 'a list of ["read" or "r", key, null] and ["write" or "w", key, value] -> the same with the values read',
+  },
   init: (initial) => {
     const byKey = initial !== null && typeof initial === 'object' && !Array.isArray(initial);
     const first = canonical(byKey ? null : initial);
     // Fields of objects are strings; a register may be named by a number.
-    const names = (key: string): readonly string[] => (canonical(Number(key)) === key ? [canonical(key), key] : [canonical(key)]);
-    const values = byKey ? Object.entries(initial).flatMap(([key, value]) => names(key).map((name) => [name, canonical(value)] as const)) : [];
+    const names = (key: string): readonly string[] =>
+      canonical(Number(key)) === key ? [canonical(key), key] : [canonical(key)];
+    const values = byKey
+      ? Object.entries(initial).flatMap(([key, value]) => names(key).map((name) => [name, canonical(value)] as const))
+      : [];
     return { first, values: Object.fromEntries(values.filter(([, value]) => value !== first)) };
   },
   complaint: ({ argument, result }) => {
-    if (microOpsOf(argument) === undefined) return 'the value of a txn is a list of ["read", key, null] and ["write", key, value]';
-    return result === undefined || answersWhatWasAsked(argument, result) ? undefined : 'a txn answers the list that it was given, with the values read';
+    if (microOpsOf(argument) === undefined)
+      return 'the value of a txn is a list of ["read", key, null] and ["write", key, value]';
+    return result === undefined || answersWhatWasAsked(argument, result)
+      ? undefined
+      : 'a txn answers the list that it was given, with the values read';
   },
   step: ({ first, values }, op) => {
     const known = op.result !== undefined;
@@ -35,10 +46,17 @@ export const multiRegister: Model<Registers> = {
       if (!isRead(f)) next = { ...next, [key]: canonical(value) };
       else if (known && (next[key] ?? first) !== canonical(value)) return undefined;
     }
-    return { first, values: next === values ? values : Object.fromEntries(Object.entries(next).filter(([, value]) => value !== first)) };
+    return {
+      first,
+      values:
+        next === values ? values : Object.fromEntries(Object.entries(next).filter(([, value]) => value !== first)),
+    };
   },
   key: ({ values }) => canonical(values),
-  show: ({ values }) => `{${Object.entries(values).map(([key, value]) => `${key}: ${value}`).join(', ')}}`,
+  show: ({ values }) =>
+    `{${Object.entries(values)
+      .map(([key, value]) => `${key}: ${value}`)
+      .join(', ')}}`,
   observes: (op) => (microOpsOf(op.argument) ?? []).every(([f]) => isRead(f)),
   blind: (op) => !(microOpsOf(op.argument) ?? []).some(([f]) => isRead(f)),
   quick: multiRegisterQuick,

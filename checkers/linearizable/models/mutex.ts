@@ -5,7 +5,10 @@ import { mutexQuick } from '../quick/mutex.js';
 import { ownerMutexQuick } from '../quick/owner-mutex.js';
 import { sumOf } from './counter.js';
 
-/** A lock without owners, as Knossos has it: nobody acquires it while it is held, nobody releases it while it is free. Initial state: `true` is held. */
+/**
+ * A lock without owners, as Knossos has it: nobody acquires it while it is held, nobody releases it while it is free.
+ * Initial state: `true` is held.
+ */
 export const mutex: Model<boolean> = {
   name: 'mutex',
   description: 'A lock: grants and releases alternate.',
@@ -21,7 +24,10 @@ export const mutex: Model<boolean> = {
   quick: mutexQuick,
 };
 
-/** A lock that knows its holder: only the owner that acquired it can release it, and it is not reentrant. Initial state: its holder. */
+/**
+ * A lock that knows its holder: only the owner that acquired it can release it, and it is not reentrant. Initial state:
+ * its holder.
+ */
 export const ownerMutex: Model<string> = {
   name: 'owner-mutex',
   description: 'A lock with owners: only the holder releases it.',
@@ -52,8 +58,9 @@ export interface Fenced {
 }
 
 /**
- * A lock whose grants carry strictly increasing tokens. A grant whose token is not known gets the least one possible: every later demand on
- * it is "greater than", so no other choice allows more, until a release says which it was. Initial state: a token already used.
+ * A lock whose grants carry strictly increasing tokens. A grant whose token is not known gets the least one possible:
+ * every later demand on it is "greater than", so no other choice allows more, until a release says which it was.
+ * Initial state: a token already used.
  */
 export const fencedMutex: Model<Fenced> = {
   name: 'fenced-mutex',

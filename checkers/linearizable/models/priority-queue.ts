@@ -8,11 +8,12 @@ import { priorityOf, quickPriorityQueue } from '../quick/priority-queue.js';
 type Content = readonly string[];
 
 /**
- * A priority queue: the element with the least number comes first; among equal priorities any may. An element is its own priority, or a pair
- * [priority, value]. `initial`: a list of elements.
+ * A priority queue: the element with the least number comes first; among equal priorities any may. An element is its
+ * own priority, or a pair [priority, value]. `initial`: a list of elements.
  *
- * An extract-min whose answer is not known may take any of the first elements. The state therefore is the list of all contents that are
- * possible, which makes one sequential specification of a choice: an answer is possible if it is possible in one of them.
+ * An extract-min whose answer is not known may take any of the first elements. The state therefore is the list of all
+ * contents that are possible, which makes one sequential specification of a choice: an answer is possible if it is
+ * possible in one of them.
  */
 export const priorityQueue: Model<readonly Content[]> = {
   name: 'priority-queue',
@@ -51,7 +52,9 @@ function extract(content: Content, result: unknown): readonly Content[] {
   if (result === null) return [];
   const least = content.map(priority).reduce((a, b) => (b < a ? b : a));
   const firsts = content.filter((element, i) => priority(element) === least && element !== content[i - 1]);
-  return firsts.filter((element) => result === undefined || element === canonical(result)).map((element) => content.toSpliced(content.indexOf(element), 1));
+  return firsts
+    .filter((element) => result === undefined || element === canonical(result))
+    .map((element) => content.toSpliced(content.indexOf(element), 1));
 }
 
 function priority(element: string): number | bigint {
@@ -60,5 +63,7 @@ function priority(element: string): number | bigint {
 
 function distinct(contents: readonly Content[]): readonly Content[] {
   if (contents.length < 2) return contents;
-  return [...new Map(contents.map((content): [string, Content] => [canonical(content), content])).values()].sort((a, b) => (canonical(a) < canonical(b) ? -1 : 1));
+  return [...new Map(contents.map((content): [string, Content] => [canonical(content), content])).values()].sort(
+    (a, b) => (canonical(a) < canonical(b) ? -1 : 1),
+  );
 }

@@ -32,9 +32,10 @@ export const fifoQueue: Model<readonly string[]> = {
 };
 
 /**
- * A bag: groups of texts, sorted; between one group and the next a dequeue took an element of one of the groups before it, and nobody knows which.
- * Which one is left open until it matters, for only a dequeue that finds nothing ever needs an element to be gone: then each element that is left must be
- * one that such a dequeue after it took. Equal elements in several groups: a dequeue that is known takes the latest, as the earlier ones can be accounted for more easily.
+ * A bag: groups of texts, sorted; between one group and the next a dequeue took an element of one of the groups before
+ * it, and nobody knows which. Which one is left open until it matters, for only a dequeue that finds nothing ever needs
+ * an element to be gone: then each element that is left must be one that such a dequeue after it took. Equal elements
+ * in several groups: a dequeue that is known takes the latest, as the earlier ones can be accounted for more easily.
  */
 export type Bag = readonly (readonly string[])[];
 
@@ -61,7 +62,10 @@ export const unorderedQueue: Model<Bag> = {
     replayEqual(history, initial, { insert: 'enqueue', discipline: leastFirst }, budget),
 };
 
-/** Whether the dequeues of unknown result can have taken all that is left: from the end, never more elements than dequeues after them. */
+/**
+ * Whether the dequeues of unknown result can have taken all that is left: from the end, never more elements than
+ * dequeues after them.
+ */
 function allTaken(bag: Bag): boolean {
   let spare = 0;
   for (let group = bag.length - 1; group >= 0; group--) {
@@ -85,7 +89,9 @@ function elementsOf(initial: unknown): readonly string[] {
 }
 
 function complaint(op: ModelOp): string | undefined {
-  return op.f === 'enqueue' && (op.argument ?? null) === null ? 'null cannot be enqueued: it stands for an empty queue' : undefined;
+  return op.f === 'enqueue' && (op.argument ?? null) === null
+    ? 'null cannot be enqueued: it stands for an empty queue'
+    : undefined;
 }
 
 function isEmpty(op: ModelOp): boolean {

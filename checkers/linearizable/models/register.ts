@@ -9,18 +9,30 @@ const OPERATIONS = {
 const CAS = { cas: '[from, to] -> anything; ok only if the value was `from`' };
 
 /** A register: the last value written is read. */
-export const register: Model<unknown> = registerModel('register', 'A register: reads give the last value written.', OPERATIONS);
+export const register: Model<unknown> = registerModel(
+  'register',
+  'A register: reads give the last value written.',
+  OPERATIONS,
+);
 
 /** A register with compare-and-set. A cas that failed constrains nothing. */
-export const casRegister: Model<unknown> = registerModel('cas-register', 'A register with compare-and-set.', { ...OPERATIONS, ...CAS });
+export const casRegister: Model<unknown> = registerModel('cas-register', 'A register with compare-and-set.', {
+  ...OPERATIONS,
+  ...CAS,
+});
 
-function registerModel(name: string, description: string, operations: Readonly<Record<string, string>>): Model<unknown> {
+function registerModel(
+  name: string,
+  description: string,
+  operations: Readonly<Record<string, string>>,
+): Model<unknown> {
   return {
     name,
     description,
     operations,
     init: (initial = null) => initial,
-    complaint: (op) => (op.f === 'cas' && pairOf(op) === undefined ? 'the value of a cas is a pair [from, to]' : undefined),
+    complaint: (op) =>
+      op.f === 'cas' && pairOf(op) === undefined ? 'the value of a cas is a pair [from, to]' : undefined,
     step: (state, op) => {
       if (op.f === 'write') return op.argument;
       const [expected, next] = op.f === 'read' ? [op.result ?? null, state] : (pairOf(op) ?? []);
@@ -32,7 +44,10 @@ function registerModel(name: string, description: string, operations: Readonly<R
     blind: (op) => op.f === 'write',
     silent: ['write', 'cas'],
     register: { read: 'read', write: 'write', cas: 'cas' },
-    representatives: (ops) => [...new Map(ops.flatMap((op) => needed(op)).map((value) => [canonical(value), value])).values(), OTHER],
+    representatives: (ops) => [
+      ...new Map(ops.flatMap((op) => needed(op)).map((value) => [canonical(value), value])).values(),
+      OTHER,
+    ],
   };
 }
 

@@ -3,7 +3,10 @@ import type { Model, ModelOp } from '../model.js';
 import { eachElement } from '../quick/each-element.js';
 import { setQuick } from '../quick/set.js';
 
-/** A set, as the sorted texts of its elements. Initial state: a list. An answer of add or remove that is not true or false says nothing. */
+/**
+ * A set, as the sorted texts of its elements. Initial state: a list. An answer of add or remove that is not true or
+ * false says nothing.
+ */
 export const setModel: Model<readonly string[]> = {
   name: 'set',
   description: 'A set: additions and removals of elements, questions for one of them, reads of the whole.',
@@ -20,7 +23,8 @@ export const setModel: Model<readonly string[]> = {
     return op.f === 'read' && !Array.isArray(op.result ?? []) ? 'a read of a set gives a list' : undefined;
   },
   step: (set, op) => {
-    if (op.f === 'read') return op.result === undefined || sameElements(set, (op.result ?? []) as readonly unknown[]) ? set : undefined;
+    if (op.f === 'read')
+      return op.result === undefined || sameElements(set, (op.result ?? []) as readonly unknown[]) ? set : undefined;
     const element = canonical(op.argument);
     const there = set.includes(element);
     if (typeof op.result === 'boolean' && op.result !== (op.f === 'add' ? !there : there)) return undefined;

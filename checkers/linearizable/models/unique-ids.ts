@@ -2,7 +2,10 @@ import { canonical } from '../../shared/canonical.js';
 import type { Model } from '../model.js';
 import { uniqueIdsQuick } from '../quick/unique-ids.js';
 
-/** A generator of identifiers, no two alike; the state is those it gave. Initial state: a list of identifiers already given. */
+/**
+ * A generator of identifiers, no two alike; the state is those it gave. Initial state: a list of identifiers already
+ * given.
+ */
 export const uniqueIds: Model<readonly string[]> = {
   name: 'unique-ids',
   description: 'A generator of identifiers: no two are alike.',

@@ -3,8 +3,9 @@ import { PENDING, type ObjectHistory, type Quick } from '../object-history.js';
 import { argumentId, invalid, NONE, notApplicable, resultId, told } from './shared.js';
 
 /**
- * An object that is decided once, exactly, in linear time. Valid if and only if nobody was told two decisions d, and a proposal of d was invoked before any proposal ended: that one can
- * be the first, and all others follow in the order in which they ended. If nobody was told anything, whichever was invoked first may have decided.
+ * An object that is decided once, exactly, in linear time. Valid if and only if nobody was told two decisions d, and a
+ * proposal of d was invoked before any proposal ended: that one can be the first, and all others follow in the order in
+ * which they ended. If nobody was told anything, whichever was invoked first may have decided.
  */
 export function consensusQuick(history: ObjectHistory, initial: unknown): Quick {
   if (initial !== undefined && initial !== null) return notApplicable('it was decided before');
@@ -16,7 +17,8 @@ export function consensusQuick(history: ObjectHistory, initial: unknown): Quick 
     const told1 = resultId(history, op);
     if (told1 === NONE) continue;
     if (first === NONE) first = op;
-    else if (resultId(history, first) !== told1) return invalid('two-decisions', `Two decisions: ${told(history, first)}, and ${told(history, op)}.`, [first, op]);
+    else if (resultId(history, first) !== told1)
+      return invalid('two-decisions', `Two decisions: ${told(history, first)}, and ${told(history, op)}.`, [first, op]);
   }
   if (first === NONE) return { kind: 'valid' };
   const decision = resultId(history, first);
@@ -29,7 +31,8 @@ export function consensusQuick(history: ObjectHistory, initial: unknown): Quick 
   if ((inv[proposer] as number) > (ret[ended] as number))
     return invalid(
       'decided-before',
-      `${words} was decided, and not proposed before another proposal had ended: ${told(history, ended)}; first proposed by ${told(history, proposer)}.`,
+      `${words} was decided, and not proposed before another proposal had ended: ${told(history, ended)}; ` +
+        `first proposed by ${told(history, proposer)}.`,
       [ended, proposer, first],
     );
   return { kind: 'valid' };

@@ -18,7 +18,10 @@ export interface CounterEvents {
   readonly amount: number | undefined;
 }
 
-/** Numbers of a history, or why the quick algorithms do not apply: they need integers, none of them negative, so that sums do not depend on their order. */
+/**
+ * Numbers of a history, or why the quick algorithms do not apply: they need integers, none of them negative, so that
+ * sums do not depend on their order.
+ */
 export function counterEvents(history: ObjectHistory, initial: number): CounterEvents | string {
   const { size, values, ret } = history;
   const add = nameOf(history, 'add');

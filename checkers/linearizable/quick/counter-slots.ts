@@ -3,7 +3,10 @@ import { PENDING, type ObjectHistory, type Quick } from '../object-history.js';
 import type { CounterEvents } from './counter-events.js';
 import { againstTime, invalid, NONE, OpHeap, told } from './shared.js';
 
-/** What is known of the totals that were seen. Step k of the counter is the addition that makes the total `initial + (k + 1) * amount`. */
+/**
+ * What is known of the totals that were seen. Step k of the counter is the addition that makes the total
+ * `initial + (k + 1) * amount`.
+ */
 interface Steps {
   /** How many there are up to the greatest total seen. */
   readonly count: number;
@@ -15,15 +18,18 @@ interface Steps {
 }
 
 /**
- * Additions of one amount, exactly, in O(n log n). The totals seen put reads, and additions that answered their total, into layers:
- * total v, the step to the next total, that total ..., in the same order in every linearization. The other additions are alike but for their times: each step that
- * is not taken gets one of them, and those that are left over, of the acknowledged ones, come after the greatest total seen.
+ * Additions of one amount, exactly, in O(n log n). The totals seen put reads, and additions that answered their total,
+ * into layers: total v, the step to the next total, that total ..., in the same order in every linearization. The other
+ * additions are alike but for their times: each step that is not taken gets one of them, and those that are left over,
+ * of the acknowledged ones, come after the greatest total seen.
  *
- * An addition a can be at step k if no layer behind k holds an operation that ended before a began, and no layer before k one that began after a ended. So its steps are
- * an interval; its first step grows with its beginning and its last one with its end. Steps are filled in order, each by that addition which is possible and ends first
- * (indeterminate ones last). If any choice fills all steps and places all acknowledged additions, then so does this one: exchange the first addition that differs with the chosen one,
- * which ends sooner and so fits there, while the other fits where that was. Two additions a and b of which a ended before b began keep their order: wherever b is
- * possible, a is or was, and is preferred. Order within layers is free, so with layers in order (no operation ended before one of an earlier layer
+ * An addition a can be at step k if no layer behind k holds an operation that ended before a began, and no layer before
+ * k one that began after a ended. So its steps are an interval; its first step grows with its beginning and its last
+ * one with its end. Steps are filled in order, each by that addition which is possible and ends first (indeterminate
+ * ones last). If any choice fills all steps and places all acknowledged additions, then so does this one: exchange the
+ * first addition that differs with the chosen one, which ends sooner and so fits there, while the other fits where that
+ * was. Two additions a and b of which a ended before b began keep their order: wherever b is possible, a is or was, and
+ * is preferred. Order within layers is free, so with layers in order (no operation ended before one of an earlier layer
  * began) the operations can be put in one order that real time allows.
  */
 export function fillSlots(history: ObjectHistory, events: CounterEvents, amount: number): Quick {
@@ -45,7 +51,8 @@ export function fillSlots(history: ObjectHistory, events: CounterEvents, amount:
       ready.pop();
     }
     const left = ready.first;
-    if (left !== NONE && history.ret[left] !== PENDING && (steps.last[left] as number) <= step) return noPlace(history, left);
+    if (left !== NONE && history.ret[left] !== PENDING && (steps.last[left] as number) <= step)
+      return noPlace(history, left);
   }
   return { kind: 'valid' };
 }
@@ -64,7 +71,12 @@ function layOut(history: ObjectHistory, events: CounterEvents, amount: number): 
     const total = seen[op] as number;
     if (Number.isNaN(total)) continue;
     const k = (total - (own[op] as number) - initial) / amount;
-    if (!Number.isInteger(k) || k < 0) return invalid('wrong-total', `${told(history, op)}: no number of additions of ${amount} to ${initial} makes that total.`, [op]);
+    if (!Number.isInteger(k) || k < 0)
+      return invalid(
+        'wrong-total',
+        `${told(history, op)}: no number of additions of ${amount} to ${initial} makes that total.`,
+        [op],
+      );
     const adds = (amounts[op] as number) > 0;
     layer[op] = 2 * k + (adds ? 1 : 0);
     greatest = Math.max(greatest, adds ? k + 1 : k);
@@ -74,7 +86,12 @@ function layOut(history: ObjectHistory, events: CounterEvents, amount: number): 
     const at = layer[op] as number;
     if (at < 0 || at % 2 === 0) continue;
     const other = taken[at >> 1] as number;
-    if (other !== NONE) return invalid('repeated-total', `Two additions answered the same total: ${told(history, other)} and ${told(history, op)}.`, [other, op]);
+    if (other !== NONE)
+      return invalid(
+        'repeated-total',
+        `Two additions answered the same total: ${told(history, other)} and ${told(history, op)}.`,
+        [other, op],
+      );
     taken[at >> 1] = op;
   }
   return outOfOrder(history, layer) ?? { count: greatest, taken, ...possible(history, layer, greatest) };
@@ -83,10 +100,18 @@ function layOut(history: ObjectHistory, events: CounterEvents, amount: number): 
 function outOfOrder(history: ObjectHistory, layer: Int32Array): Quick | undefined {
   const [ended, begun] = againstTime(history, layer) ?? [];
   if (ended === undefined || begun === undefined) return undefined;
-  return invalid('stale-read', `${told(history, begun)} goes back: ${told(history, ended)} had ended before it began, and nothing is ever subtracted.`, [ended, begun]);
+  return invalid(
+    'stale-read',
+    `${told(history, begun)} goes back: ${told(history, ended)} had ended before it began, ` +
+      'and nothing is ever subtracted.',
+    [ended, begun],
+  );
 }
 
-/** For every addition its first step, behind the layers that ended before it began, and its last, before the layers that began after it ended. */
+/**
+ * For every addition its first step, behind the layers that ended before it began, and its last, before the layers that
+ * began after it ended.
+ */
 function possible(history: ObjectHistory, layer: Int32Array, count: number): Pick<Steps, 'first' | 'last'> {
   const { events, size } = history;
   const first = new Int32Array(size);
@@ -111,11 +136,26 @@ function possible(history: ObjectHistory, layer: Int32Array, count: number): Pic
 }
 
 function noPlace(history: ObjectHistory, op: number): Quick {
-  return invalid('lost-add', `${told(history, op)} is lost: the totals seen before it began and after it ended leave no place for it among the other additions.`, [op]);
+  return invalid(
+    'lost-add',
+    `${told(history, op)} is lost: the totals seen before it began and after it ended leave no place for it among ` +
+      'the other additions.',
+    [op],
+  );
 }
 
 function nothingFor(history: ObjectHistory, { seen }: CounterEvents, total: number): Quick {
   let witness = NONE;
-  for (let op = 0; op < history.size; op++) if ((seen[op] as number) >= total && (witness === NONE || (history.ret[op] as number) < (history.ret[witness] as number))) witness = op;
-  return invalid('over-count', `${told(history, witness)}: too much. No addition can have made the total ${showValue(total)}: those that began in time are needed for others, or for later totals.`, [witness]);
+  for (let op = 0; op < history.size; op++)
+    if (
+      (seen[op] as number) >= total &&
+      (witness === NONE || (history.ret[op] as number) < (history.ret[witness] as number))
+    )
+      witness = op;
+  return invalid(
+    'over-count',
+    `${told(history, witness)}: too much. No addition can have made the total ${showValue(total)}: ` +
+      'those that began in time are needed for others, or for later totals.',
+    [witness],
+  );
 }

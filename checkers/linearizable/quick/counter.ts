@@ -8,19 +8,25 @@ import { invalid, notApplicable, told } from './shared.js';
 const TOLD = 20;
 
 /**
- * Counters to which nothing negative is added, in O(n log n). Totals must not go down, and must lie between what is acknowledged and what may have been added: what breaks that is
- * invalid, whatever the amounts (but that does not make a history valid). If all amounts are equal, the verdict is exact: see fillSlots. Additions of 0 matter to nobody
- * and are dropped: they take effect anywhere.
+ * Counters to which nothing negative is added, in O(n log n). Totals must not go down, and must lie between what is
+ * acknowledged and what may have been added: what breaks that is invalid, whatever the amounts (but that does not make
+ * a history valid). If all amounts are equal, the verdict is exact: see fillSlots. Additions of 0 matter to nobody and
+ * are dropped: they take effect anywhere.
  */
 export function counterQuick(history: ObjectHistory, initial: unknown): Quick {
   const events = counterEvents(history, typeof initial === 'number' ? initial : 0);
   if (typeof events === 'string') return notApplicable(events);
   const wrong = goingDown(history, events) ?? outOfBounds(history, events);
   if (wrong !== undefined) return wrong;
-  return events.amount === undefined ? notApplicable('additions of different amounts') : fillSlots(history, events, events.amount);
+  return events.amount === undefined
+    ? notApplicable('additions of different amounts')
+    : fillSlots(history, events, events.amount);
 }
 
-/** A total below one that had been seen before: one pass in order of time. What is seen by an addition holds before it, less its amount, and after it. */
+/**
+ * A total below one that had been seen before: one pass in order of time. What is seen by an addition holds before it,
+ * less its amount, and after it.
+ */
 function goingDown(history: ObjectHistory, { seen, own }: CounterEvents): Quick | undefined {
   let greatest = -1;
   const before = new Int32Array(history.size);
@@ -31,7 +37,12 @@ function goingDown(history: ObjectHistory, { seen, own }: CounterEvents): Quick 
     else if (!Number.isNaN(total)) {
       const earlier = before[op] as number;
       if (earlier >= 0 && total - (own[op] as number) < (seen[earlier] as number)) {
-        return invalid('stale-read', `${told(history, op)} goes back: ${told(history, earlier)} had ended before it began, and nothing is ever subtracted.`, [earlier, op]);
+        return invalid(
+          'stale-read',
+          `${told(history, op)} goes back: ${told(history, earlier)} had ended before it began, ` +
+            'and nothing is ever subtracted.',
+          [earlier, op],
+        );
       }
       if (greatest < 0 || total > (seen[greatest] as number)) greatest = op;
     }
@@ -56,14 +67,24 @@ function outOfBounds(history: ObjectHistory, { seen, amounts, own, initial }: Co
     const certain = (least[op] as number) + (own[op] as number);
     if (total < certain) return lost(history, op, certain, { amounts, seen, own, initial });
     if (total > begun) {
-      return invalid('over-count', `${told(history, op)}: too much. All additions that began before it ended make ${begun}: ${showValue(total - begun)} was never added, or was added twice.`, [op]);
+      return invalid(
+        'over-count',
+        `${told(history, op)}: too much. All additions that began before it ended make ${begun}: ` +
+          `${showValue(total - begun)} was never added, or was added twice.`,
+        [op],
+      );
     }
   }
   return undefined;
 }
 
 /** Names the latest additions that are too much by themselves, or as many of them as anybody reads. */
-function lost(history: ObjectHistory, sight: number, certain: number, { amounts, seen, own, initial }: Pick<CounterEvents, 'amounts' | 'seen' | 'own' | 'initial'>): Quick {
+function lost(
+  history: ObjectHistory,
+  sight: number,
+  certain: number,
+  { amounts, seen, own, initial }: Pick<CounterEvents, 'amounts' | 'seen' | 'own' | 'initial'>,
+): Quick {
   const total = seen[sight] as number;
   const missing: number[] = [];
   let sum = initial + (own[sight] as number);
@@ -72,6 +93,8 @@ function lost(history: ObjectHistory, sight: number, certain: number, { amounts,
     sum += amounts[op] as number;
     missing.push(op);
   }
-  const message = `${told(history, sight)}: too little. What had been acknowledged before it began makes ${certain}: ${showValue(certain - total)} is lost.`;
+  const message =
+    `${told(history, sight)}: too little. What had been acknowledged before it began makes ${certain}: ` +
+    `${showValue(certain - total)} is lost.`;
   return invalid('lost-add', message, [...missing.reverse(), sight]);
 }

@@ -22,7 +22,7 @@ export class Covering {
     const next = this.#next;
     let bare = from;
     while (next[bare] !== bare) bare = next[bare] as number;
-    for (let gap = from; gap !== bare; ) {
+    for (let gap = from; gap !== bare;) {
       const following = next[gap] as number;
       next[gap] = bare;
       gap = following;
@@ -31,14 +31,25 @@ export class Covering {
   }
 }
 
-/** Of the elements, the least number whose zones (from cameBy to goesFrom) cover everything from one position to another; they do together. In order of time. */
-export function coverOf({ cameBy, goesFrom }: { readonly cameBy: Int32Array; readonly goesFrom: Int32Array }, elements: ArrayLike<number>, from: number, to: number): readonly number[] {
+/**
+ * Of the elements, the least number whose zones (from cameBy to goesFrom) cover everything from one position to
+ * another; they do together. In order of time.
+ */
+export function coverOf(
+  { cameBy, goesFrom }: { readonly cameBy: Int32Array; readonly goesFrom: Int32Array },
+  elements: ArrayLike<number>,
+  from: number,
+  to: number,
+): readonly number[] {
   const sorted = Array.from(elements)
-    .filter((element) => (cameBy[element] as number) < to && (goesFrom[element] as number) > Math.max(from, cameBy[element] as number))
+    .filter(
+      (element) =>
+        (cameBy[element] as number) < to && (goesFrom[element] as number) > Math.max(from, cameBy[element] as number),
+    )
     .sort((a, b) => (cameBy[a] as number) - (cameBy[b] as number));
   const chosen: number[] = [];
   let reached = from;
-  for (let i = 0; reached < to && i < sorted.length; ) {
+  for (let i = 0; reached < to && i < sorted.length;) {
     let best = sorted[i] as number;
     for (; i < sorted.length && (cameBy[sorted[i] as number] as number) <= reached; i++) {
       const element = sorted[i] as number;

@@ -20,8 +20,8 @@ const MOST_STEPS = 1_000_000;
 
 /**
  * Decides a container whose elements may be equal, see Replay. First every value by itself: an order of all operations
- * would still be one without the others, and few operations are refuted where many are too hard. Not applicable: the answer of a removal is not known,
- * or the budget was not enough.
+ * would still be one without the others, and few operations are refuted where many are too hard. Not applicable: the
+ * answer of a removal is not known, or the budget was not enough.
  */
 export function replayEqual(history: ObjectHistory, initial: unknown, container: Container, budget: Budget): Quick {
   const contents = contentsOf(history, initial, container);
@@ -52,8 +52,7 @@ function explain(
 ): Quick {
   const { element, wants, value: values } = contents;
   const last = (history.events[at] as number) >> 1;
-  const valueOf = (op: number): number =>
-    (element[op] === NONE ? wants[op] : values[element[op] as number]) as number;
+  const valueOf = (op: number): number => (element[op] === NONE ? wants[op] : values[element[op] as number]) as number;
   const begun = Array.from(element.keys()).filter((op) => (history.inv[op] as number) < at);
   const kept = new Set(only ?? begun.map(valueOf).filter((value) => value >= 0));
   const effort = atMost(budget, EXPLAIN_MS);

@@ -12,9 +12,11 @@ interface Grant {
 }
 
 /**
- * A lock with fencing tokens where every grant tells its token and every release names one: exact, in O(n log n). Tokens increase, so every linearization has the grants in the order of
- * their tokens, each but the last followed by its one release: layers of one operation each, and real time allows the order if and only if no operation ended before one of an earlier layer began.
- * Of several indeterminate releases of a token, the one that began first does wherever another does; all indeterminate ones are dropped that are not needed. An indeterminate acquire is dropped:
+ * A lock with fencing tokens where every grant tells its token and every release names one: exact, in O(n log n).
+ * Tokens increase, so every linearization has the grants in the order of their tokens, each but the last followed by
+ * its one release: layers of one operation each, and real time allows the order if and only if no operation ended
+ * before one of an earlier layer began. Of several indeterminate releases of a token, the one that began first does
+ * wherever another does; all indeterminate ones are dropped that are not needed. An indeterminate acquire is dropped:
  * its token would be another one, which no release names, so it could only come last.
  */
 export function fencedQuick(history: ObjectHistory, initial: unknown): Quick {
@@ -26,7 +28,11 @@ export function fencedQuick(history: ObjectHistory, initial: unknown): Quick {
   for (const [i, { acquire, release }] of grants.entries()) {
     const next = grants[i + 1];
     if (release === NONE && next !== undefined) {
-      return invalid('double-grant', `${told(history, acquire)} was never released, but ${told(history, next.acquire)} was granted after it.`, [acquire, next.acquire]);
+      return invalid(
+        'double-grant',
+        `${told(history, acquire)} was never released, but ${told(history, next.acquire)} was granted after it.`,
+        [acquire, next.acquire],
+      );
     }
     layer[acquire] = 2 * i;
     if (release !== NONE) layer[release] = 2 * i + 1;
@@ -34,7 +40,11 @@ export function fencedQuick(history: ObjectHistory, initial: unknown): Quick {
   const pair = againstTime(history, layer);
   if (pair === undefined) return { kind: 'valid' };
   const [ended, begun] = pair;
-  return invalid('tokens-against-time', `By their tokens ${told(history, begun)} comes before ${told(history, ended)}, but that had ended before it began.`, involved(grants, pair));
+  return invalid(
+    'tokens-against-time',
+    `By their tokens ${told(history, begun)} comes before ${told(history, ended)}, but that had ended before it began.`,
+    involved(grants, pair),
+  );
 }
 
 /** Grants in the order of their tokens. */
@@ -46,14 +56,19 @@ function grantsOf(history: ObjectHistory, last: number | bigint): Grant[] | Quic
     const result = history.values.value(resultId(history, op));
     const token = isNumber(result) ? wholeNumber(result) : undefined;
     if (token === undefined) return notApplicable('a grant without a token');
-    if (token <= last) return invalid('stale-token', `${told(history, op)}: the token ${last} had been granted before all.`, [op]);
+    if (token <= last)
+      return invalid('stale-token', `${told(history, op)}: the token ${last} had been granted before all.`, [op]);
     grants.push({ acquire: op, token, release: NONE, released: false });
   }
   grants.sort((a, b) => Number(a.token > b.token) - Number(a.token < b.token));
   const twice = grants.findIndex(({ token }, i) => token === grants[i + 1]?.token);
   const [first, second] = [grants[twice], grants[twice + 1]];
   if (twice < 0 || first === undefined || second === undefined) return grants;
-  return invalid('duplicate-token', `Two grants have one token: ${told(history, first.acquire)} and ${told(history, second.acquire)}.`, [first.acquire, second.acquire]);
+  return invalid(
+    'duplicate-token',
+    `Two grants have one token: ${told(history, first.acquire)} and ${told(history, second.acquire)}.`,
+    [first.acquire, second.acquire],
+  );
 }
 
 function addReleases(history: ObjectHistory, grants: readonly Grant[]): Quick | undefined {
@@ -67,11 +82,16 @@ function addReleases(history: ObjectHistory, grants: readonly Grant[]): Quick | 
     const value: unknown = Array.isArray(argument) ? argument[0] : argument;
     const grant = isNumber(value) ? byToken.get(wholeNumber(value) ?? NaN) : undefined;
     const certain = ret[op] !== PENDING;
-    if ((value ?? null) === null || (grant === undefined && unknown)) return notApplicable('a release of a token that is not known');
+    if ((value ?? null) === null || (grant === undefined && unknown))
+      return notApplicable('a release of a token that is not known');
     if (grant === undefined) {
       if (certain) return invalid('never-granted', `${told(history, op)}: that token was never granted.`, [op]);
     } else if (certain && grant.released) {
-      return invalid('double-release', `${told(history, grant.release)} and ${told(history, op)} both succeeded.`, [grant.acquire, grant.release, op]);
+      return invalid('double-release', `${told(history, grant.release)} and ${told(history, op)} both succeeded.`, [
+        grant.acquire,
+        grant.release,
+        op,
+      ]);
     } else if (certain || grant.release === NONE) {
       grant.release = op;
       grant.released = certain;

@@ -224,7 +224,8 @@ class Lists {
   }
 
   /**
-   * Puts the appends of a list one after the other, and those that were never read behind all of them and their readers.
+   * Puts the appends of a list one after the other, and those that were never read behind all of them and their
+   * readers.
    */
   #placeAppends({ order, readers, appends }: List, label: number, graph: Digraph): void {
     for (let i = 1; i < order.length; i++) {

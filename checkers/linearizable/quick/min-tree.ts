@@ -1,7 +1,10 @@
 /** The value of a key that was taken, and more than any other value may be. */
 const TAKEN = 2 ** 30;
 
-/** An array of integers below 2^30 of which ranges can be raised, and the small ones taken out: each for a logarithm of its length. */
+/**
+ * An array of integers below 2^30 of which ranges can be raised, and the small ones taken out: each for a logarithm of
+ * its length.
+ */
 export class MinTree {
   readonly #leaves: number;
   /** By node: the least value below it, without what its ancestors add. */
@@ -14,7 +17,8 @@ export class MinTree {
     const least = (this.#least = new Int32Array(2 * leaves).fill(TAKEN));
     this.#plus = new Int32Array(leaves);
     least.set(values, leaves);
-    for (let node = leaves - 1; node > 0; node--) least[node] = Math.min(least[2 * node] as number, least[2 * node + 1] as number);
+    for (let node = leaves - 1; node > 0; node--)
+      least[node] = Math.min(least[2 * node] as number, least[2 * node + 1] as number);
   }
 
   /** Adds to the values of the keys from `from` to `to`, both included. */
@@ -57,6 +61,7 @@ export class MinTree {
   }
 
   #update(node: number): void {
-    this.#least[node] = Math.min(this.#least[2 * node] as number, this.#least[2 * node + 1] as number) + (this.#plus[node] as number);
+    this.#least[node] =
+      Math.min(this.#least[2 * node] as number, this.#least[2 * node + 1] as number) + (this.#plus[node] as number);
   }
 }

@@ -15,23 +15,29 @@ export interface Bounds {
 /**
  * Whether the elements can come and go like those of a stack: undefined if so, else elements that cannot together.
  *
- * An element that is in the stack from p to q is an interval; a history is linearizable if instants within the bounds can be chosen such that any
- * two intervals are disjoint or one contains the other. Elements are taken out one by one so that the answer stays the same ("decrease and conquer" as in
- * Lee and Mathur, OOPSLA 2025, with a choice of elements of our own). That an element less cannot spoil a linearization is plain; the rest:
+ * An element that is in the stack from p to q is an interval; a history is linearizable if instants within the bounds
+ * can be chosen such that any two intervals are disjoint or one contains the other. Elements are taken out one by one
+ * so that the answer stays the same ("decrease and conquer" as in Lee and Mathur, OOPSLA 2025, with a choice of
+ * elements of our own). That an element less cannot spoil a linearization is plain; the rest:
  *
- * 1. If goesFrom < cameBy, both p and q can be at one instant between, with nothing between them: such elements can be taken out.
- *    Every other is there for certain in its zone, from cameBy to goesFrom, which is not empty.
- * 2. If no zone covers an instant t, each element can lie on one side: cameBy > t or goesFrom < t. Given a linearization of those left of t and one of
- *    those right of t, moving instants beyond t to t, in the same order, keeps them within their bounds (on the left goesFrom < t and comesFrom < cameBy < t).
- *    So the elements on the two sides are judged apart, and in the order put together the stack is empty at t, for all such t at once.
- * 3. Let the zones of a piece cover everything from B, its least cameBy, to C, its greatest goesFrom, so the stack is never empty between. What is at its
- *    bottom after B came before B, as the element that has cameBy = B was there at B already, and stays until after C. So some element has comesFrom < B and
- *    goneBy > C; if none has, the piece is impossible. If one has, it can be taken out: given a linearization of the others, let it come just after
- *    its comesFrom, and what comes earlier than that just after; bounds allow it, as comesFrom < B <= every cameBy, and goesFrom > B. Likewise at the end.
+ * 1. If goesFrom < cameBy, both p and q can be at one instant between, with nothing between them: such elements can be
+ *    taken out. Every other is there for certain in its zone, from cameBy to goesFrom, which is not empty.
+ * 2. If no zone covers an instant t, each element can lie on one side: cameBy > t or goesFrom < t. Given a
+ *    linearization of those left of t and one of those right of t, moving instants beyond t to t, in the same order,
+ *    keeps them within their bounds (on the left goesFrom < t and comesFrom < cameBy < t). So the elements on the two
+ *    sides are judged apart, and in the order put together the stack is empty at t, for all such t at once.
+ * 3. Let the zones of a piece cover everything from B, its least cameBy, to C, its greatest goesFrom, so the stack is
+ *    never empty between. What is at its bottom after B came before B, as the element that has cameBy = B was there at
+ *    B already, and stays until after C. So some element has comesFrom < B and goneBy > C; if none has, the piece is
+ *    impossible. If one has, it can be taken out: given a linearization of the others, let it come just after its
+ *    comesFrom, and what comes earlier than that just after; bounds allow it, as comesFrom < B <= every cameBy, and
+ *    goesFrom > B. Likewise at the end.
  *
- * Taking elements out splits pieces and moves B up and C down, so each element once passes "comesFrom < B" and once "goneBy > C", and goes when it passed
- * both. What is returned is a chain of zones that cover an impossible piece: it is impossible by itself, for the same reason. A tree over the elements by cameBy gives those that pass; another over the gaps between ends of zones, with the number of zones that
- * cover each, gives those that became bare. Each is taken out of its tree once: O(n log n) in all.
+ * Taking elements out splits pieces and moves B up and C down, so each element once passes "comesFrom < B" and once
+ * "goneBy > C", and goes when it passed both. What is returned is a chain of zones that cover an impossible piece: it
+ * is impossible by itself, for the same reason. A tree over the elements by cameBy gives those that pass; another over
+ * the gaps between ends of zones, with the number of zones that cover each, gives those that became bare. Each is taken
+ * out of its tree once: O(n log n) in all.
  */
 export function impossibleNesting(bounds: Bounds): readonly number[] | undefined {
   const { comesFrom, cameBy, goneBy } = bounds;
@@ -58,7 +64,13 @@ export function impossibleNesting(bounds: Bounds): readonly number[] | undefined
       elementAt[at] = -1;
       covers.add(at, (gapAfter[element] as number) - 1, -1);
     }
-    if (!removed) return coverOf(bounds, elementAt.subarray(from, to + 1).filter((element) => element >= 0), ends[from] as number, ends[to + 1] as number);
+    if (!removed)
+      return coverOf(
+        bounds,
+        elementAt.subarray(from, to + 1).filter((element) => element >= 0),
+        ends[from] as number,
+        ends[to + 1] as number,
+      );
     split(covers, from, to, pieces);
   }
   return undefined;
@@ -84,7 +96,8 @@ function zonesOf({ cameBy, goesFrom }: Bounds): Zones {
   let count = 0;
   for (let position = 0; position <= last; position++) if (index[position] === 0) index[position] = count++;
   const ends = new Int32Array(count);
-  for (let position = 0; position <= last; position++) if ((index[position] as number) >= 0) ends[index[position] as number] = position;
+  for (let position = 0; position <= last; position++)
+    if ((index[position] as number) >= 0) ends[index[position] as number] = position;
   const elementAt = new Int32Array(Math.max(0, count - 1)).fill(-1);
   const gapAfter = new Int32Array(cameBy.length);
   for (let element = 0; element < cameBy.length; element++) {

@@ -4,16 +4,20 @@ import { operationOf, PENDING, type ObjectHistory, type Quick } from '../object-
 import { argumentId, invalid, nameOf, NONE, notApplicable } from './shared.js';
 
 /**
- * Finds the first time that a lock with owners was held twice at once, in O(n), and says so in the words of locks. Everything else is for a search.
+ * Finds the first time that a lock with owners was held twice at once, in O(n), and says so in the words of locks.
+ * Everything else is for a search.
  *
- * From the end of an acquire that succeeded the lock is certainly held by its owner until a release of that owner begins which did not end before the acquire began: nothing else can take it
- * away. Whatever is granted or released by somebody else within such a time took effect while the lock was held, and two such times that overlap have a moment at which it was held twice.
+ * From the end of an acquire that succeeded the lock is certainly held by its owner until a release of that owner
+ * begins which did not end before the acquire began: nothing else can take it away. Whatever is granted or released by
+ * somebody else within such a time took effect while the lock was held, and two such times that overlap have a moment
+ * at which it was held twice.
  */
 export function ownerMutexQuick(history: ObjectHistory): Quick {
   const { events, f, ret } = history;
   const acquire = nameOf(history, 'acquire');
   const ends = certainEnds(history);
-  // By operation: of the acquires that had ended when it began, the one whose owner certainly holds the lock for longest.
+  // By operation: of the acquires that had ended when it began, the one whose owner certainly holds the lock for
+  // longest.
   const before = new Int32Array(history.size).fill(NONE);
   let longest = NONE;
   for (const event of events) {
@@ -25,7 +29,8 @@ export function ownerMutexQuick(history: ObjectHistory): Quick {
     const now = ret[op] as number;
     const holds = f[op] === acquire && (ends[op] as number) > now;
     const holder = holds ? longest : (before[op] as number);
-    if (holder !== NONE && (ends[holder] as number) > now) return heldTwice(history, holder, op, ends[holder] as number);
+    if (holder !== NONE && (ends[holder] as number) > now)
+      return heldTwice(history, holder, op, ends[holder] as number);
     if (holds) longest = op;
   }
   return notApplicable('the lock was not certainly held twice at once');
@@ -47,7 +52,8 @@ function certainEnds(history: ObjectHistory): Int32Array {
   const ends = new Int32Array(size).fill(PENDING);
   for (let op = 0; op < size; op++) {
     const own = f[op] === release ? undefined : releases.get(argumentId(history, op));
-    while (own !== undefined && own.length > 0 && (ret[own.at(-1) as number] as number) < (inv[op] as number)) own.pop();
+    while (own !== undefined && own.length > 0 && (ret[own.at(-1) as number] as number) < (inv[op] as number))
+      own.pop();
     const next = own?.at(-1);
     if (next !== undefined) ends[op] = inv[next] as number;
   }
@@ -57,16 +63,27 @@ function certainEnds(history: ObjectHistory): Int32Array {
 function heldTwice(history: ObjectHistory, holder: number, other: number, end: number): Quick {
   const [first, second] = [operationOf(history, holder), operationOf(history, other)];
   const released = end === PENDING ? undefined : operationOf(history, (history.events[end] as number) >> 1);
-  const until = released === undefined ? `never released it${refusal(history, holder)}` : `did not begin to release it before ${at(released.invoke)}`;
-  const head = first.invoke.process === second.invoke.process ? `${history.key ?? 'The lock'} was granted twice with no release between` : `Two clients held ${history.key ?? 'the lock'} at once`;
+  const until =
+    released === undefined
+      ? `never released it${refusal(history, holder)}`
+      : `did not begin to release it before ${at(released.invoke)}`;
+  const head =
+    first.invoke.process === second.invoke.process
+      ? `${history.key ?? 'The lock'} was granted twice with no release between`
+      : `Two clients held ${history.key ?? 'the lock'} at once`;
   return invalid('double-grant', `${head}: ${gotIt(first)} and ${until}; ${gotIt(second)}.`, [holder, other]);
 }
 
-/** That the owner tried to release the lock after all, and was told that it has it no more; nothing if it did not try. */
+/**
+ * That the owner tried to release the lock after all, and was told that it has it no more; nothing if it did not try.
+ */
 function refusal({ table, key, argument, row }: ObjectHistory, holder: number): string {
   const own = row[holder] as number;
   for (let other = own + 1; other < table.size; other++) {
-    const isOwn = table.outcome[other] === OUTCOME.fail && table.argument[other] === argument[holder] && table.keys[table.key[other] as number] === key;
+    const isOwn =
+      table.outcome[other] === OUTCOME.fail &&
+      table.argument[other] === argument[holder] &&
+      table.keys[table.key[other] as number] === key;
     if (!isOwn || table.names[table.f[other] as number] !== 'release') continue;
     const { completion } = table.operation(other);
     if (completion?.error?.code === 'not-held') return `: its release was refused at ${at(completion)}`;
@@ -77,7 +94,10 @@ function refusal({ table, key, argument, row }: ObjectHistory, holder: number): 
 /** `process 2 at n1 acquired it as 7 at #11 (1.203 s)`. */
 function gotIt({ invoke, completion = invoke }: Operation): string {
   const node = completion.node ?? invoke.node;
-  return `process ${invoke.process}${node === undefined ? '' : ` at ${node}`} ${invoke.f}d it as ${showValue(invoke.value)} at ${at(completion)}`;
+  return (
+    `process ${invoke.process}${node === undefined ? '' : ` at ${node}`} ${invoke.f}d it as ` +
+    `${showValue(invoke.value)} at ${at(completion)}`
+  );
 }
 
 function at({ index, time }: Op): string {

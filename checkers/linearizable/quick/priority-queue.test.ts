@@ -8,15 +8,35 @@ import { priorityQueue } from '../models/priority-queue.js';
 import { quickPriorityQueue } from './priority-queue.js';
 
 const NUMBERS = [5, 2, 4, 1, 3, 8, 0, 6, 9, 7];
-const PAIRS = [[1, 'a'], [0, 'b'], [2, 'c'], [1, 'd'], [0, 'e'], [2, 'f'], [1, 'g'], [0, 'h'], [1, 'i'], [2, 'j']];
+const PAIRS = [
+  [1, 'a'],
+  [0, 'b'],
+  [2, 'c'],
+  [1, 'd'],
+  [0, 'e'],
+  [2, 'f'],
+  [1, 'g'],
+  [0, 'h'],
+  [1, 'i'],
+  [2, 'j'],
+];
 const ARBITRARIES = [
   ['edited, of numbers', historyOf(priorityQueueMachine('numbers'), { maxOps: 10, processes: 5, edited: true })],
-  ['edited, wide, of pairs', historyOf(priorityQueueMachine('pairs', 2), { maxOps: 12, processes: 8, edited: true, spread: 6 })],
+  [
+    'edited, wide, of pairs',
+    historyOf(priorityQueueMachine('pairs', 2), { maxOps: 12, processes: 8, edited: true, spread: 6 }),
+  ],
   ['unedited', historyOf(priorityQueueMachine('pairs'), { maxOps: 8, processes: 5, edited: false, spread: 5 })],
   ['drawn without a queue, of numbers', anyHistory('insert', 'extract-min', NUMBERS, { maxOps: 10, open: false })],
   ['drawn without a queue, of pairs', anyHistory('insert', 'extract-min', PAIRS, { maxOps: 10, open: false })],
-  ['drawn without a queue, of numbers, with unknown outcomes', anyHistory('insert', 'extract-min', NUMBERS, { maxOps: 10, open: true })],
-  ['drawn without a queue, of pairs, with unknown outcomes', anyHistory('insert', 'extract-min', PAIRS, { maxOps: 10, open: true })],
+  [
+    'drawn without a queue, of numbers, with unknown outcomes',
+    anyHistory('insert', 'extract-min', NUMBERS, { maxOps: 10, open: true }),
+  ],
+  [
+    'drawn without a queue, of pairs, with unknown outcomes',
+    anyHistory('insert', 'extract-min', PAIRS, { maxOps: 10, open: true }),
+  ],
 ] as const;
 
 /** Histories of each kind; set from outside for a long run, which prints what was decided. */
@@ -26,12 +46,16 @@ describe.each(ARBITRARIES)('a priority queue, histories %s', (name, arbitrary) =
   it('is decided as brute force does, mostly without a search', () => {
     const counts = { valid: 0, invalid: 0, 'not-applicable': 0 };
     fc.assert(
-      fc.property(arbitrary, name === 'unedited' ? fc.constant(undefined) : fc.constantFrom(undefined, undefined, [3.5], [4.5, [1, 'x']]), (ops, initial) => {
-        const history = historyColumns(ops);
-        const quick = quickPriorityQueue(history, initial);
-        counts[quick.kind]++;
-        expect(agrees(history, priorityQueue, quick, initial)).not.toBe(false);
-      }),
+      fc.property(
+        arbitrary,
+        name === 'unedited' ? fc.constant(undefined) : fc.constantFrom(undefined, undefined, [3.5], [4.5, [1, 'x']]),
+        (ops, initial) => {
+          const history = historyColumns(ops);
+          const quick = quickPriorityQueue(history, initial);
+          counts[quick.kind]++;
+          expect(agrees(history, priorityQueue, quick, initial)).not.toBe(false);
+        },
+      ),
       { numRuns: RUNS },
     );
     if (RUNS > 3000) process.stdout.write(`priority-queue, ${name}: ${JSON.stringify(counts)}\n`);
@@ -45,9 +69,12 @@ describe.each(ARBITRARIES)('a priority queue, histories %s', (name, arbitrary) =
 describe('a long history of a priority queue', () => {
   it.each(['numbers', 'pairs'] as const)('is never blamed if it is right: %s', (elements) => {
     fc.assert(
-      fc.property(historyOf(priorityQueueMachine(elements), { maxOps: 150, processes: 12, edited: false, spread: 12 }), (ops) => {
-        expect(quickPriorityQueue(historyColumns(ops), undefined).kind).not.toBe('invalid');
-      }),
+      fc.property(
+        historyOf(priorityQueueMachine(elements), { maxOps: 150, processes: 12, edited: false, spread: 12 }),
+        (ops) => {
+          expect(quickPriorityQueue(historyColumns(ops), undefined).kind).not.toBe('invalid');
+        },
+      ),
       { numRuns: 300 },
     );
   });
@@ -55,13 +82,16 @@ describe('a long history of a priority queue', () => {
   it('is blamed for operations that are impossible by themselves', () => {
     let few = 0;
     fc.assert(
-      fc.property(historyOf(priorityQueueMachine('pairs'), { maxOps: 60, processes: 6, edited: true, spread: 4 }), (ops) => {
-        const history = historyColumns(ops);
-        const quick = quickPriorityQueue(history, undefined);
-        if (quick.kind !== 'invalid' || quick.violation.operations.length > 12) return;
-        few++;
-        expect(isImpossible(history, quick.violation.operations, priorityQueue)).toBe(true);
-      }),
+      fc.property(
+        historyOf(priorityQueueMachine('pairs'), { maxOps: 60, processes: 6, edited: true, spread: 4 }),
+        (ops) => {
+          const history = historyColumns(ops);
+          const quick = quickPriorityQueue(history, undefined);
+          if (quick.kind !== 'invalid' || quick.violation.operations.length > 12) return;
+          few++;
+          expect(isImpossible(history, quick.violation.operations, priorityQueue)).toBe(true);
+        },
+      ),
       { numRuns: 1000 },
     );
     expect(few).toBeGreaterThan(300);
@@ -78,7 +108,24 @@ describe('what is impossible of a priority queue', () => {
     ['not-least', 4, [one, '0 ok', two, '0 ok', '0 extract-min', '0 ok [2,"b"]', '0 extract-min', '0 ok [1,"a"]']],
     ['lost-element', 3, [one, '0 ok', two, '0 ok', '0 extract-min', '0 ok [2,"b"]']],
     // One after the other two smaller elements are there all the time.
-    ['not-least', 6, ['0 insert 3', '0 ok', '0 insert 1', '0 ok', '1 extract-min', '0 insert 2', '0 ok', '0 extract-min', '0 ok 1', '1 ok 3', '0 extract-min', '0 ok 2']],
+    [
+      'not-least',
+      6,
+      [
+        '0 insert 3',
+        '0 ok',
+        '0 insert 1',
+        '0 ok',
+        '1 extract-min',
+        '0 insert 2',
+        '0 ok',
+        '0 extract-min',
+        '0 ok 1',
+        '1 ok 3',
+        '0 extract-min',
+        '0 ok 2',
+      ],
+    ],
   ])('is %s, by %d operations', (kind, size, lines) => {
     const quick = quickPriorityQueue(historyColumns(script(...lines)), undefined);
     if (quick.kind !== 'invalid') expect.fail(quick.kind);
@@ -94,6 +141,22 @@ describe('what is impossible of a priority queue', () => {
   });
 
   it('is no order of equal priorities', () => {
-    expect(quickPriorityQueue(historyColumns(script('0 insert [1,"a"]', '0 ok', '0 insert [1,"b"]', '0 ok', '0 extract-min', '0 ok [1,"b"]', '0 extract-min', '0 ok [1,"a"]')), undefined).kind).toBe('valid');
+    expect(
+      quickPriorityQueue(
+        historyColumns(
+          script(
+            '0 insert [1,"a"]',
+            '0 ok',
+            '0 insert [1,"b"]',
+            '0 ok',
+            '0 extract-min',
+            '0 ok [1,"b"]',
+            '0 extract-min',
+            '0 ok [1,"a"]',
+          ),
+        ),
+        undefined,
+      ).kind,
+    ).toBe('valid');
   });
 });

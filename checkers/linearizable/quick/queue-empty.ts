@@ -4,21 +4,27 @@ import type { Elements } from './queue-elements.js';
 import { argumentId, invalid, NONE, told } from './shared.js';
 
 /**
- * Finds a dequeue that answered "empty" though at no moment between its ends everything can have been out. At a moment g
+ * Finds a dequeue that answered "empty" though at no moment between its ends everything can have been out. At a moment
+ * g
  *
  *   - no element that somebody is known to have taken may be in for certain: inTo < g < outFrom;
- *   - of the others, those with inTo < g must have been taken by dequeues of unknown result that began before g: there must be as many of these.
+ *   - of the others, those with inTo < g must have been taken by dequeues of unknown result that began before g: there
+ *     must be as many of these.
  *
- * That suffices, for any number of such moments at once. Put each element with inTo < g wholly before g (its outFrom is before g as well, if its dequeue is one that began before g) and all
- * others wholly behind. It agrees with any order demanded of elements: if a is put behind g and b before, inFrom(b) <= inTo(b) < g < inTo(a) <= outTo(a) and outFrom(b) < g < outTo(a), so that a need
- * not go in first, nor come out first. As elements are split by one number, inTo, splits at several moments agree. And at each moment as many dequeues as elements are enough,
- * since those who must be gone by an earlier moment are among those who must be gone by a later one, and the same holds of the dequeues that can have taken them (Hall).
+ * That suffices, for any number of such moments at once. Put each element with inTo < g wholly before g (its outFrom is
+ * before g as well, if its dequeue is one that began before g) and all others wholly behind. It agrees with any order
+ * demanded of elements: if a is put behind g and b before, inFrom(b) <= inTo(b) < g < inTo(a) <= outTo(a) and
+ * outFrom(b) < g < outTo(a), so that a need not go in first, nor come out first. As elements are split by one number,
+ * inTo, splits at several moments agree. And at each moment as many dequeues as elements are enough, since those who
+ * must be gone by an earlier moment are among those who must be gone by a later one, and the same holds of the dequeues
+ * that can have taken them (Hall).
  */
 export function emptyWhileFilled(history: ObjectHistory, elements: Elements): Quick | undefined {
   if (elements.empties.length === 0) return undefined;
   const { positions, inv, ret } = history;
   const { inTo, outFrom, outTo, size, unknown } = elements;
-  // Moment m lies between positions m and m + 1. Changes of how many are in for certain, and of how many need a dequeue of unknown result.
+  // Moment m lies between positions m and m + 1. Changes of how many are in for certain, and of how many need a dequeue
+  // of unknown result.
   const inside = new Int32Array(positions + 1);
   const owed = new Int32Array(positions + 1);
   for (let element = 0; element < size; element++) {
@@ -40,10 +46,15 @@ export function emptyWhileFilled(history: ObjectHistory, elements: Elements): Qu
   return wrong === undefined ? undefined : explain(history, elements, wrong);
 }
 
-/** Names few elements that keep it filled for the whole of an operation: at each moment one that is in for certain and stays longest, or more than can have been taken. */
+/**
+ * Names few elements that keep it filled for the whole of an operation: at each moment one that is in for certain and
+ * stays longest, or more than can have been taken.
+ */
 function explain(history: ObjectHistory, elements: Elements, empty: number): Quick {
   const { inTo, outFrom, outTo, enqueue, dequeue, unknown } = elements;
-  const byStart = Array.from({ length: elements.size }, (_, element) => element).sort((a, b) => (inTo[a] as number) - (inTo[b] as number));
+  const byStart = Array.from({ length: elements.size }, (_, element) => element).sort(
+    (a, b) => (inTo[a] as number) - (inTo[b] as number),
+  );
   const taken = byStart.filter((element) => outTo[element] !== PENDING);
   const left = byStart.filter((element) => outTo[element] === PENDING);
   const chosen: number[] = [];
@@ -65,7 +76,9 @@ function explain(history: ObjectHistory, elements: Elements, empty: number): Qui
     } else stays = begun + 1;
   }
   const named = [...left.slice(0, stays), ...chosen];
-  const names = listOf(named.map((element) => showValue(history.values.value(argumentId(history, enqueue[element] as number)))));
+  const names = listOf(
+    named.map((element) => showValue(history.values.value(argumentId(history, enqueue[element] as number)))),
+  );
   const takers = stays > 1 ? ', more than dequeues of unknown result can have taken' : '';
   const operations = named.flatMap((element) => [enqueue[element] as number, dequeue[element] as number]);
   return invalid(

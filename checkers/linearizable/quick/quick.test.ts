@@ -92,13 +92,52 @@ const CASES: readonly Case[] = [
   { name: 'set with whole reads', model: model('set'), machine: machine(readSetMachine), decides: 100, core: true },
   { name: 'set with questions', model: model('set'), machine: machine(memberSetMachine), decides: 100, core: true },
   { name: 'mutex', model: model('mutex'), machine: machine(mutexMachine), decides: 100, core: false },
-  { name: 'owner-mutex, held twice', model: model('owner-mutex'), machine: machine(ownerMachine), decides: 2, core: true },
-  { name: 'fenced-mutex', model: model('fenced-mutex'), machine: machine(fencedMachine('named')), decides: 50, core: false },
+  {
+    name: 'owner-mutex, held twice',
+    model: model('owner-mutex'),
+    machine: machine(ownerMachine),
+    decides: 2,
+    core: true,
+  },
+  {
+    name: 'fenced-mutex',
+    model: model('fenced-mutex'),
+    machine: machine(fencedMachine('named')),
+    decides: 50,
+    core: false,
+  },
   { name: 'unique-ids', model: model('unique-ids'), machine: machine(idMachine), decides: 100, core: true },
-  { name: 'counter of ones with totals', model: ADDS, machine: machine(counterMachine(fc.constant(1))), decides: 100, core: false },
-  { name: 'counter of ones', model: ADDS, machine: machine(counterMachine(fc.constant(1))), silent: ['add'], decides: 100, core: false },
-  { name: 'counter of zeros and twos', model: ADDS, machine: machine(counterMachine(fc.constantFrom(0, 2))), silent: ['add'], decides: 100, core: false },
-  { name: 'counter of several amounts', model: model('grow-only-counter'), machine: machine(counterMachine(fc.nat({ max: 3 }))), silent: ['add'], decides: 55, core: false },
+  {
+    name: 'counter of ones with totals',
+    model: ADDS,
+    machine: machine(counterMachine(fc.constant(1))),
+    decides: 100,
+    core: false,
+  },
+  {
+    name: 'counter of ones',
+    model: ADDS,
+    machine: machine(counterMachine(fc.constant(1))),
+    silent: ['add'],
+    decides: 100,
+    core: false,
+  },
+  {
+    name: 'counter of zeros and twos',
+    model: ADDS,
+    machine: machine(counterMachine(fc.constantFrom(0, 2))),
+    silent: ['add'],
+    decides: 100,
+    core: false,
+  },
+  {
+    name: 'counter of several amounts',
+    model: model('grow-only-counter'),
+    machine: machine(counterMachine(fc.nat({ max: 3 }))),
+    silent: ['add'],
+    decides: 55,
+    core: false,
+  },
   { name: 'multi-register', model: model('multi-register'), machine: machine(txnMachine), decides: 100, core: true },
   { name: 'list-append', model: model('list-append'), machine: machine(listTxnMachine), decides: 100, core: true },
 ];
@@ -106,7 +145,8 @@ const CASES: readonly Case[] = [
 describe.each(CASES)('the quick algorithm for a $name', ({ model, machine, silent, decides, core }) => {
   const edited = fc.oneof(historyOf(machine, SIZE), wildHistoryOf(machine, SIZE));
   const valid = historyOf(machine, { maxOps: 60, processes: 10, edited: false, spread: 10 });
-  const objectOf = (ops: readonly Op[]): ObjectHistory | undefined => objectsOf(tableOf(operationsOf(ops)), 'judge', [...(model.silent ?? []), ...(silent ?? [])])[0];
+  const objectOf = (ops: readonly Op[]): ObjectHistory | undefined =>
+    objectsOf(tableOf(operationsOf(ops)), 'judge', [...(model.silent ?? []), ...(silent ?? [])])[0];
 
   const decide = (history: ObjectHistory | undefined): Quick | undefined => {
     const quick = history === undefined ? undefined : model.quick?.(history, undefined);

@@ -17,22 +17,28 @@ interface Member {
 }
 
 /**
- * A set without whole reads is a product of its elements, each with its own operations, so it is linearizable if each element is (Herlihy & Wing). An element that is added and
- * removed at most once each is decided exactly, in linear time. It starts absent, so with A its addition, R its removal, and questions that found it (F) or missed it (M), an order is one of
+ * A set without whole reads is a product of its elements, each with its own operations, so it is linearizable if each
+ * element is (Herlihy & Wing). An element that is added and removed at most once each is decided exactly, in linear
+ * time. It starts absent, so with A its addition, R its removal, and questions that found it (F) or missed it (M), an
+ * order is one of
  *
  *   1. no A: nothing found it, and R did not;
  *   2. A, but no R behind it: M and R in any order, then A, then F;
  *   3. A before R: some of M, A, F, R, the rest of M.
  *
- * Within the parts of one line any order will do, and order of parts agrees with real time if no operation ended before one of an earlier part began. In 3, put an m of M in front if
- * nothing of A, F, R ended before it began, else behind. A pair of M at odds with that, m2 behind and ended before m1 in front began, cannot be: m1 began before anything of A, F, R had ended,
- * so m2 did too and would be in front. What is indeterminate ends never, and may be left out: A in 1, R in 2. An addition answers true in 2 and 3, as it was absent;
- * R answers true in 3 only, false in 1 and 2 only. An element with more additions or removals is left to a search; but any element for which there is no order makes the set invalid.
+ * Within the parts of one line any order will do, and order of parts agrees with real time if no operation ended before
+ * one of an earlier part began. In 3, put an m of M in front if nothing of A, F, R ended before it began, else behind.
+ * A pair of M at odds with that, m2 behind and ended before m1 in front began, cannot be: m1 began before anything of
+ * A, F, R had ended, so m2 did too and would be in front. What is indeterminate ends never, and may be left out: A in
+ * 1, R in 2. An addition answers true in 2 and 3, as it was absent; R answers true in 3 only, false in 1 and 2 only. An
+ * element with more additions or removals is left to a search; but any element for which there is no order makes the
+ * set invalid.
  */
 export function membersQuick(history: ObjectHistory): Quick {
   let skipped: string | undefined;
   for (const member of membersOf(history)) {
-    if (member.adds > 1 || member.removes > 1) skipped ??= `${showValue(history.values.value(member.value))} is added or removed more than once`;
+    if (member.adds > 1 || member.removes > 1)
+      skipped ??= `${showValue(history.values.value(member.value))} is added or removed more than once`;
     else if (!possible(history, member)) return explain(history, member);
   }
   return skipped === undefined ? { kind: 'valid' } : notApplicable(skipped);
@@ -45,7 +51,16 @@ function membersOf(history: ObjectHistory): readonly Member[] {
   const members: Member[] = [];
   for (let op = 0; op < history.size; op++) {
     const value = argumentId(history, op);
-    const member = (members[ids.of(value)] ??= { value, adds: 0, removes: 0, add: NONE, remove: NONE, firstFound: NONE, lastFound: NONE, missed: [] });
+    const member = (members[ids.of(value)] ??= {
+      value,
+      adds: 0,
+      removes: 0,
+      add: NONE,
+      remove: NONE,
+      firstFound: NONE,
+      lastFound: NONE,
+      missed: [],
+    });
     if (history.f[op] === add) {
       member.adds++;
       member.add = op;
@@ -71,11 +86,18 @@ function possible(history: ObjectHistory, member: Member): boolean {
   const optional = (op: number): boolean => op === NONE || history.ret[op] === PENDING;
   if (optional(member.add) && member.firstFound === NONE && removed !== true) return true;
   if (member.add === NONE || added === false) return false;
-  return (removed !== true && staysIn(history, member, optional(member.remove))) || (member.remove !== NONE && removed !== false && comesAndGoes(history, member));
+  return (
+    (removed !== true && staysIn(history, member, optional(member.remove))) ||
+    (member.remove !== NONE && removed !== false && comesAndGoes(history, member))
+  );
 }
 
 /** Line 2: misses and the removal, unless it may be left out, then the addition, then the finds. */
-function staysIn({ inv, ret }: ObjectHistory, { add, remove, firstFound, missed }: Member, withoutRemoval: boolean): boolean {
+function staysIn(
+  { inv, ret }: ObjectHistory,
+  { add, remove, firstFound, missed }: Member,
+  withoutRemoval: boolean,
+): boolean {
   const lastMissed = Math.max(inv[missed.at(-1) ?? NONE] ?? -1, withoutRemoval ? -1 : (inv[remove] as number));
   const firstFoundEnd = ret[firstFound] ?? PENDING;
   return lastMissed < Math.min(ret[add] as number, firstFoundEnd) && (inv[add] as number) < firstFoundEnd;
@@ -85,7 +107,8 @@ function staysIn({ inv, ret }: ObjectHistory, { add, remove, firstFound, missed 
 function comesAndGoes({ inv, ret }: ObjectHistory, { add, remove, firstFound, lastFound, missed }: Member): boolean {
   const firstFoundEnd = ret[firstFound] ?? PENDING;
   const lastFoundBegin = inv[lastFound] ?? -1;
-  if ((inv[add] as number) > Math.min(firstFoundEnd, ret[remove] as number) || lastFoundBegin > (ret[remove] as number)) return false;
+  if ((inv[add] as number) > Math.min(firstFoundEnd, ret[remove] as number) || lastFoundBegin > (ret[remove] as number))
+    return false;
   const firstEnd = Math.min(ret[add] as number, firstFoundEnd, ret[remove] as number);
   const lastBegin = Math.max(inv[add] as number, lastFoundBegin, inv[remove] as number);
   return missed.every((op) => (inv[op] as number) < firstEnd || (ret[op] as number) > lastBegin);
@@ -98,19 +121,37 @@ function answer(history: ObjectHistory, op: number): unknown {
   return typeof value === 'boolean' ? value : undefined;
 }
 
-/** Names the fewest operations of the element that are impossible, trying them in turn; questions that missed it are tried one by one and in pairs. */
+/**
+ * Names the fewest operations of the element that are impossible, trying them in turn; questions that missed it are
+ * tried one by one and in pairs.
+ */
 function explain(history: ObjectHistory, member: Member): Quick {
   const { add, remove, firstFound, lastFound, missed } = member;
   const name = showValue(history.values.value(member.value));
-  const kind = add === NONE && (firstFound !== NONE || remove !== NONE) ? 'never-added' : firstFound === NONE && missed.length === 0 ? 'wrong-answer' : missed.length > 0 ? 'lost-element' : 'stale-read';
+  const kind =
+    add === NONE && (firstFound !== NONE || remove !== NONE)
+      ? 'never-added'
+      : firstFound === NONE && missed.length === 0
+        ? 'wrong-answer'
+        : missed.length > 0
+          ? 'lost-element'
+          : 'stale-read';
   const culprits = missed.length <= 2 ? missed : fewestMissed(history, member);
-  const operations = [add, remove, firstFound, lastFound, ...culprits].filter((op, i, all) => op !== NONE && all.indexOf(op) === i);
+  const operations = [add, remove, firstFound, lastFound, ...culprits].filter(
+    (op, i, all) => op !== NONE && all.indexOf(op) === i,
+  );
   const words = operations.map((op) => told(history, op)).join('; ');
-  const why = kind === 'never-added' ? 'it was never added' : 'there is no order of its addition, its removal and the questions for it that real time allows';
+  const why =
+    kind === 'never-added'
+      ? 'it was never added'
+      : 'there is no order of its addition, its removal and the questions for it that real time allows';
   return invalid(kind, `Element ${name}: ${why}: ${words}.`, operations);
 }
 
-/** Of the questions that missed the element, at most two that are impossible with the rest: the one that began last, one that must be in the middle, and so on. */
+/**
+ * Of the questions that missed the element, at most two that are impossible with the rest: the one that began last, one
+ * that must be in the middle, and so on.
+ */
 function fewestMissed(history: ObjectHistory, member: Member): readonly number[] {
   const impossible = (missed: number[]): boolean => !possible(history, { ...member, missed });
   const last = member.missed.at(-1) as number;

@@ -19,14 +19,16 @@ interface Additions {
 
 /**
  * A set that only grows, read as a whole: exact, in time linear in the operations and the sizes of the reads. In every
- * linearization what is read is ordered by inclusion, so the reads must be a chain, and the layers are the same: the elements of the smallest read, the reads
- * of it, the elements that the next greater read has more, its reads ..., and last the additions that no read has. An indeterminate one of
- * these may as well happen: it never ends, and nobody looks behind it. Within a layer any order will do. So an order that real time allows exists if and only if no operation
- * ended before one of an earlier layer began: one pass over the layers with the latest beginning so far.
+ * linearization what is read is ordered by inclusion, so the reads must be a chain, and the layers are the same: the
+ * elements of the smallest read, the reads of it, the elements that the next greater read has more, its reads ..., and
+ * last the additions that no read has. An indeterminate one of these may as well happen: it never ends, and nobody
+ * looks behind it. Within a layer any order will do. So an order that real time allows exists if and only if no
+ * operation ended before one of an earlier layer began: one pass over the layers with the latest beginning so far.
  *
- * Of several additions of an element the first is the one that answered true; if none did, the one that began first of those that did not answer false, as all of them must end after the
- * earlier layers began, and nothing else bounds it from below. The others must not end before the first began, and are in its layer or any later one: the layer of what ended
- * before them, if that is later, which adds no bound.
+ * Of several additions of an element the first is the one that answered true; if none did, the one that began first of
+ * those that did not answer false, as all of them must end after the earlier layers began, and nothing else bounds it
+ * from below. The others must not end before the first began, and are in its layer or any later one: the layer of what
+ * ended before them, if that is later, which adds no bound.
  */
 export function readsQuick(history: ObjectHistory): Quick {
   const additions = additionsOf(history);
@@ -59,7 +61,12 @@ function additionsOf(history: ObjectHistory): Additions | Quick {
     if (answer === NONE || answer !== yes) {
       if (first === NONE && (answer === NONE || answer !== no)) ops[id] = op;
     } else if (news.has(id)) {
-      return invalid('wrong-answer', `${told(history, first)} and ${told(history, op)} both found that the element was new, and nothing is ever removed.`, [first, op]);
+      return invalid(
+        'wrong-answer',
+        `${told(history, first)} and ${told(history, op)} both found that the element was new, ` +
+          'and nothing is ever removed.',
+        [first, op],
+      );
     } else {
       news.add(id);
       ops[id] = op;
@@ -73,7 +80,10 @@ function additionsOf(history: ObjectHistory): Additions | Quick {
     const refused = `${told(history, op)}: the element was there already, it says,`;
     if (first === NONE) return invalid('wrong-answer', `${refused} but no other operation added it.`, [op]);
     if ((history.ret[op] as number) > (history.inv[first] as number)) continue;
-    const why = resultId(history, op) === no ? `${refused} but had ended before the first that can have added it began: ${told(history, first)}.` : `${told(history, first)} found that the element was new, but ${told(history, op)} had ended before it began.`;
+    const why =
+      resultId(history, op) === no
+        ? `${refused} but had ended before the first that can have added it began: ${told(history, first)}.`
+        : `${told(history, first)} found that the element was new, but ${told(history, op)} had ended before it began.`;
     return invalid('wrong-answer', why, [op, first]);
   }
   return { ids, ops, again };
@@ -84,7 +94,8 @@ function readOf(history: ObjectHistory, op: number, ids: LocalIds): WholeRead | 
   const [first, second] = [result[op] as number, result2[op] as number];
   const whole = second < 0 ? ((values.value(first) ?? []) as readonly unknown[]) : undefined;
   const elements = new Int32Array(whole?.length ?? 2);
-  for (let i = 0; i < elements.length; i++) elements[i] = ids.find(whole === undefined ? (i === 0 ? first : second) : values.find(whole[i]));
+  for (let i = 0; i < elements.length; i++)
+    elements[i] = ids.find(whole === undefined ? (i === 0 ? first : second) : values.find(whole[i]));
   const stranger = elements.indexOf(NONE);
   if (stranger < 0) return { op, elements };
   const name = showValue(whole === undefined ? values.value(stranger === 0 ? first : second) : whole[stranger]);
@@ -103,46 +114,82 @@ function inLayers(history: ObjectHistory, additions: Additions, reads: readonly 
     let common = 0;
     if (elements.length > (smaller?.elements.length ?? 0)) top += 2;
     for (const element of elements) {
-      if (lastIn[element] === at) return invalid('duplicate-element', `${told(history, op)} has an element twice.`, [op]);
+      if (lastIn[element] === at)
+        return invalid('duplicate-element', `${told(history, op)} has an element twice.`, [op]);
       if (lastIn[element] !== NONE) common++;
       else layer[ops[element] as number] = top;
       lastIn[element] = at;
     }
-    if (smaller !== undefined && common < smaller.elements.length) return noChain(history, ops, smaller, { op, elements });
+    if (smaller !== undefined && common < smaller.elements.length)
+      return noChain(history, ops, smaller, { op, elements });
     layer[op] = top + 1;
   }
   for (const [element, op] of ops.entries()) if (lastIn[element] === NONE) layer[op] = top + 2;
-  for (const [op, repeated] of again.entries()) if (repeated === 1) layer[op] = layer[ops[ids.find(argumentId(history, op))] as number] as number;
+  for (const [op, repeated] of again.entries())
+    if (repeated === 1) layer[op] = layer[ops[ids.find(argumentId(history, op))] as number] as number;
   const pair = againstTime(history, layer, again);
   return pair === undefined ? { kind: 'valid' } : explain(history, additions, lastIn, layer, pair);
 }
 
 function noChain(history: ObjectHistory, ops: readonly number[], a: WholeRead, b: WholeRead): Quick {
   const [inA, inB] = [new Set(a.elements), new Set(b.elements)];
-  const [onlyA, onlyB] = [a.elements.find((element) => !inB.has(element)) ?? NONE, b.elements.find((element) => !inA.has(element)) ?? NONE];
+  const [onlyA, onlyB] = [
+    a.elements.find((element) => !inB.has(element)) ?? NONE,
+    b.elements.find((element) => !inA.has(element)) ?? NONE,
+  ];
   const [addA, addB] = [ops[onlyA] ?? NONE, ops[onlyB] ?? NONE];
   return invalid(
     'incomparable-reads',
-    `${told(history, a.op)} has ${element(history, addA)} and not ${element(history, addB)}; ${told(history, b.op)} has ${element(history, addB)} and not ${element(history, addA)}. One of them was added first.`,
+    `${told(history, a.op)} has ${element(history, addA)} and not ${element(history, addB)}; ` +
+      `${told(history, b.op)} has ${element(history, addB)} and not ${element(history, addA)}. ` +
+      'One of them was added first.',
     [addA, addB, a.op, b.op],
   );
 }
 
 /** `ended` is in a layer behind that of `begun`, but had ended before that began. */
-function explain(history: ObjectHistory, { ids }: Additions, lastIn: Int32Array, layer: Int32Array, [ended, begun]: readonly [number, number]): Quick {
+function explain(
+  history: ObjectHistory,
+  { ids }: Additions,
+  lastIn: Int32Array,
+  layer: Int32Array,
+  [ended, begun]: readonly [number, number],
+): Quick {
   const add = nameOf(history, 'add');
   const [x, y] = [told(history, ended), told(history, begun)];
   if (history.f[begun] === add) {
-    if (history.f[ended] !== add) return invalid('future-read', `${x} has ${element(history, begun)}, but had ended before ${y} began.`, [begun, ended]);
-    const witness = history.f.findIndex((f, op) => f !== add && (layer[op] as number) > (layer[begun] as number) && (layer[op] as number) < (layer[ended] as number));
-    return invalid('reordered', `${x} had ended before ${y} began, but ${told(history, witness)} has ${element(history, begun)} and not ${element(history, ended)}.`, [ended, begun, witness]);
+    if (history.f[ended] !== add)
+      return invalid('future-read', `${x} has ${element(history, begun)}, but had ended before ${y} began.`, [
+        begun,
+        ended,
+      ]);
+    const witness = history.f.findIndex(
+      (f, op) =>
+        f !== add &&
+        (layer[op] as number) > (layer[begun] as number) &&
+        (layer[op] as number) < (layer[ended] as number),
+    );
+    return invalid(
+      'reordered',
+      `${x} had ended before ${y} began, but ${told(history, witness)} has ${element(history, begun)} and not ` +
+        `${element(history, ended)}.`,
+      [ended, begun, witness],
+    );
   }
   if (history.f[ended] === add) {
     const lost = lastIn[ids.find(argumentId(history, ended))] === NONE;
     const nor = lost ? '; nor does any other' : '';
-    return invalid(lost ? 'lost-element' : 'stale-read', `${y} lacks ${element(history, ended)}, though ${x} had ended before it began${nor}.`, [ended, begun]);
+    return invalid(
+      lost ? 'lost-element' : 'stale-read',
+      `${y} lacks ${element(history, ended)}, though ${x} had ended before it began${nor}.`,
+      [ended, begun],
+    );
   }
-  return invalid('stale-read', `${y} shows less than ${x}, which had ended before it began, and nothing is ever removed.`, [ended, begun]);
+  return invalid(
+    'stale-read',
+    `${y} shows less than ${x}, which had ended before it began, and nothing is ever removed.`,
+    [ended, begun],
+  );
 }
 
 function element(history: ObjectHistory, add: number): string {

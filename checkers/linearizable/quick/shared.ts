@@ -30,7 +30,10 @@ export function told(history: ObjectHistory, op: number): string {
 
 /** A verdict of invalid. Operations that are NONE are left out. */
 export function invalid(kind: string, message: string, operations: readonly number[]): Quick {
-  return { kind: 'invalid', violation: { kind, message, operations: [...new Set(operations)].filter((op) => op >= 0) } };
+  return {
+    kind: 'invalid',
+    violation: { kind, message, operations: [...new Set(operations)].filter((op) => op >= 0) },
+  };
 }
 
 /** That the algorithm does not apply, and why not. */
@@ -81,7 +84,11 @@ export class OpHeap {
     if (op === undefined || heap.length === 0) return top;
     let at = 0;
     for (let child = 1; child < heap.length; child = 2 * at + 1) {
-      if (child + 1 < heap.length && (rank[heap[child + 1] as number] as number) < (rank[heap[child] as number] as number)) child++;
+      if (
+        child + 1 < heap.length &&
+        (rank[heap[child + 1] as number] as number) < (rank[heap[child] as number] as number)
+      )
+        child++;
       if ((rank[heap[child] as number] as number) >= (rank[op] as number)) break;
       heap[at] = heap[child] as number;
       at = child;
@@ -91,7 +98,10 @@ export class OpHeap {
   }
 }
 
-/** Small numbers for the values of one object, counted from 0; `values` of one history serve many objects, so that an array by value would cost too much for a small one. */
+/**
+ * Small numbers for the values of one object, counted from 0; `values` of one history serve many objects, so that an
+ * array by value would cost too much for a small one.
+ */
 export class LocalIds {
   readonly #dense: Int32Array | undefined;
   readonly #sparse = new Map<number, number>();
@@ -125,9 +135,10 @@ export class LocalIds {
 }
 
 /**
- * Operations in layers (NONE: in none) whose order is forced, while any order will do within one: a linear order that real time allows exists if and only if no operation ended
- * before one of an earlier layer began. Gives such a pair, first the one that ended. One pass in order of time: the last layer of what has ended.
- * By operation, `later` is 1 if it may as well be in a later layer than its own.
+ * Operations in layers (NONE: in none) whose order is forced, while any order will do within one: a linear order that
+ * real time allows exists if and only if no operation ended before one of an earlier layer began. Gives such a pair,
+ * first the one that ended. One pass in order of time: the last layer of what has ended. By operation, `later` is 1 if
+ * it may as well be in a later layer than its own.
  */
 export function againstTime(
   history: ObjectHistory,

@@ -23,12 +23,16 @@ describe.each(ARBITRARIES)('a stack, histories %s', (name, arbitrary) => {
   it('is decided as brute force does, mostly without a search', () => {
     const counts = { valid: 0, invalid: 0, 'not-applicable': 0 };
     fc.assert(
-      fc.property(arbitrary, name === 'unedited' ? fc.constant(undefined) : fc.constantFrom(undefined, undefined, [20], [21, 22]), (ops, initial) => {
-        const history = historyColumns(ops);
-        const quick = quickStack(history, initial);
-        counts[quick.kind]++;
-        expect(agrees(history, stack, quick, initial)).not.toBe(false);
-      }),
+      fc.property(
+        arbitrary,
+        name === 'unedited' ? fc.constant(undefined) : fc.constantFrom(undefined, undefined, [20], [21, 22]),
+        (ops, initial) => {
+          const history = historyColumns(ops);
+          const quick = quickStack(history, initial);
+          counts[quick.kind]++;
+          expect(agrees(history, stack, quick, initial)).not.toBe(false);
+        },
+      ),
       { numRuns: RUNS },
     );
     if (RUNS > 3000) process.stdout.write(`stack, ${name}: ${JSON.stringify(counts)}\n`);
@@ -40,7 +44,10 @@ describe.each(ARBITRARIES)('a stack, histories %s', (name, arbitrary) => {
 });
 
 describe('a long history of a stack', () => {
-  it.each([['push', 1], ['push and pop twice as often', 2]])('is never blamed if it is right, and decided: %s', (_, pops) => {
+  it.each([
+    ['push', 1],
+    ['push and pop twice as often', 2],
+  ])('is never blamed if it is right, and decided: %s', (_, pops) => {
     fc.assert(
       fc.property(historyOf(stackMachine(pops), { maxOps: 150, processes: 12, edited: false, spread: 12 }), (ops) => {
         expect(quickStack(historyColumns(ops), undefined).kind).not.toBe('invalid');
@@ -71,12 +78,46 @@ describe('what is impossible of a stack', () => {
     ['popped-too-early', 2, ['0 pop', '0 ok 7', '0 push 7', '0 ok 7']],
     ['popped-twice', 3, ['0 push 7', '0 ok 7', '0 pop', '1 pop', '0 ok 7', '1 ok 7']],
     ['not-empty', 3, ['0 push 7', '0 ok 7', '1 pop', '1 ok', '0 pop', '0 ok 7']],
-    ['out-of-order', 4, ['0 push 1', '0 ok', '0 push 2', '0 ok', '0 push 3', '0 ok', '0 pop', '0 ok 3', '0 pop', '0 ok 1', '0 pop', '0 ok 2']],
+    [
+      'out-of-order',
+      4,
+      [
+        '0 push 1',
+        '0 ok',
+        '0 push 2',
+        '0 ok',
+        '0 push 3',
+        '0 ok',
+        '0 pop',
+        '0 ok 3',
+        '0 pop',
+        '0 ok 1',
+        '0 pop',
+        '0 ok 2',
+      ],
+    ],
     ['lost-element', 3, ['0 push 1', '0 ok', '0 push 2', '0 ok', '0 pop', '0 ok 1']],
     // One pop of unknown outcome may have taken one of them.
     ['lost-element', 5, ['0 push 1', '0 ok', '0 push 2', '0 ok', '1 pop', '0 push 3', '0 ok', '0 pop', '0 ok 1']],
     // Three of which any two are possible: 1 and 3 are both below 2, and 1 is below 3, but is popped first.
-    ['out-of-order', 6, ['0 push 1', '0 ok', '3 push 3', '2 push 2', '2 ok', '0 pop', '3 ok', '2 pop', '0 ok 1', '2 ok 2', '3 pop', '3 ok 3']],
+    [
+      'out-of-order',
+      6,
+      [
+        '0 push 1',
+        '0 ok',
+        '3 push 3',
+        '2 push 2',
+        '2 ok',
+        '0 pop',
+        '3 ok',
+        '2 pop',
+        '0 ok 1',
+        '2 ok 2',
+        '3 pop',
+        '3 ok 3',
+      ],
+    ],
   ])('is %s, by %d operations', (kind, size, lines) => {
     const quick = quickStack(historyColumns(script(...lines)), undefined);
     if (quick.kind !== 'invalid') expect.fail(quick.kind);
@@ -92,7 +133,14 @@ describe('what is impossible of a stack', () => {
   });
 
   it('does not count what may not have happened', () => {
-    expect(quickStack(historyColumns(script('0 push 1', '0 info', '1 pop', '1 ok', '2 push 2', '2 ok', '3 pop', '1 pop', '1 ok')), undefined).kind).toBe('valid');
-    expect(quickStack(historyColumns(script('0 push 1', '0 info', '1 pop', '1 ok', '1 pop', '1 ok 1')), undefined).kind).toBe('valid');
+    expect(
+      quickStack(
+        historyColumns(script('0 push 1', '0 info', '1 pop', '1 ok', '2 push 2', '2 ok', '3 pop', '1 pop', '1 ok')),
+        undefined,
+      ).kind,
+    ).toBe('valid');
+    expect(
+      quickStack(historyColumns(script('0 push 1', '0 info', '1 pop', '1 ok', '1 pop', '1 ok 1')), undefined).kind,
+    ).toBe('valid');
   });
 });

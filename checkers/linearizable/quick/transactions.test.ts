@@ -39,12 +39,10 @@ function machineOf(change: 'append' | 'w', values: 'unique' | 'repeated'): Machi
   return {
     init: {},
     draw: (serial) =>
-      fc
-        .array(micro, { minLength: 1, maxLength: 3 })
-        .map((micros) => ({
-          f: 'txn',
-          value: micros.map(({ reads, key }, i) => (reads ? ['r', key, null] : [change, key, fresh(serial, i)])),
-        })),
+      fc.array(micro, { minLength: 1, maxLength: 3 }).map((micros) => ({
+        f: 'txn',
+        value: micros.map(({ reads, key }, i) => (reads ? ['r', key, null] : [change, key, fresh(serial, i)])),
+      })),
     apply: (state, _, value) => carryOut(state, value),
     edit: ({ result }, salt) => {
       const seen = fresh(1 + (salt % 5), salt % 3);

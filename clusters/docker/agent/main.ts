@@ -7,8 +7,9 @@ import { copyFaketime, findFaketime } from '../../shared/faketime-library.js';
 import { tryPackets } from '../../shared/agent/trial.js';
 
 /**
- * The program in a node's holder. Standard input is its lease: when that ends, or nothing comes for a while, it opens every link, says so, and stays until somebody
- * removes the container or it has lingered long enough. Exit code 1: not everything could be opened.
+ * The program in a node's holder. Standard input is its lease: when that ends, or nothing comes for a while, it opens
+ * every link, says so, and stays until somebody removes the container or it has lingered long enough. Exit code 1: not
+ * everything could be opened.
  */
 async function main(): Promise<void> {
   const config = configSchema.parse(JSON.parse(process.argv[2] ?? '{}'));
@@ -30,8 +31,10 @@ async function main(): Promise<void> {
     silence = setTimeout(() => void end(`nothing was heard for ${config.silenceMs} ms`), config.silenceMs);
   };
   heard();
-  // A container takes its links with it, and its first process gets no default reaction to signals; a host stays, with what is in force there.
-  for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP'] as const) process.on(signal, () => (config.lingerMs > 0 ? process.exit(0) : void end(signal)));
+  // A container takes its links with it, and its first process gets no default reaction to signals; a host stays, with
+  // what is in force there.
+  for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP'] as const)
+    process.on(signal, () => (config.lingerMs > 0 ? process.exit(0) : void end(signal)));
   const lines = createInterface({ input: process.stdin });
   const intake = new Intake();
   lines.on('line', (line) => {

@@ -23,8 +23,9 @@ export interface ProgramClocksSpec {
 }
 
 /**
- * The clocks of a node's program that libfaketime does not reach. They are moved from a container that joins the program's processes, as long as those live; it is started when a clock is to be
- * wrong, and goes again if there is nothing for it to do.
+ * The clocks of a node's program that libfaketime does not reach. They are moved from a container that joins the
+ * program's processes, as long as those live; it is started when a clock is to be wrong, and goes again if there is
+ * nothing for it to do.
  */
 export class ProgramClocks {
   readonly #spec: ProgramClocksSpec;
@@ -51,17 +52,26 @@ export class ProgramClocks {
     await this.#ask({ op: 'set', offsetMs });
   }
 
-  /** What the program is told that the time is, milliseconds since 1970; undefined if libfaketime tells it, or nobody has looked yet. */
+  /**
+   * What the program is told that the time is, milliseconds since 1970; undefined if libfaketime tells it, or nobody
+   * has looked yet.
+   */
   async wallMs(): Promise<number | undefined> {
     if (this.#state === 'reached' || this.#state === 'starting') return undefined;
     // Without a helper nobody has touched the clock of this life.
     if (this.#helper === undefined) return this.#spec.clock.wallMs();
-    return z.number().nullable().parse(await this.#helper.agent.ask({ op: 'read' })) ?? undefined;
+    return (
+      z
+        .number()
+        .nullable()
+        .parse(await this.#helper.agent.ask({ op: 'read' })) ?? undefined
+    );
   }
 
   /**
-   * Replaces those that are missing, with an offset that is asked for at that moment. The program is frozen meanwhile, for some ten milliseconds; one that `hasJustBegun` from the start on, so that
-   * it never sees the right time. Nobody else may signal it meanwhile. Throws FaultlineError `unsupported` or `no-clock`.
+   * Replaces those that are missing, with an offset that is asked for at that moment. The program is frozen meanwhile,
+   * for some ten milliseconds; one that `hasJustBegun` from the start on, so that it never sees the right time. Nobody
+   * else may signal it meanwhile. Throws FaultlineError `unsupported` or `no-clock`.
    */
   async replace(program: ProgramContainer, offsetMs: () => number, hasJustBegun: boolean): Promise<void> {
     const wasPaused = (await program.state()) === 'paused';
@@ -87,7 +97,8 @@ export class ProgramClocks {
           if (hasJustBegun) this.#state = 'starting';
           return;
         }
-        if (tries === TRIES) throw new FaultlineError('no-clock', 'its program does not stand still: its clock cannot be replaced');
+        if (tries === TRIES)
+          throw new FaultlineError('no-clock', 'its program does not stand still: its clock cannot be replaced');
         await freeze(false);
         await this.#spec.clock.sleep(PAUSE_MS);
       }
@@ -108,26 +119,31 @@ export class ProgramClocks {
   async #start(program: string): Promise<void> {
     if (this.#helper !== undefined) return;
     const { docker, runId, node, image, log } = this.#spec;
-    const container = await withDeadline(`${node}: making the helper for its clock`, docker.createContainer({
-      ...ATTACHED,
-      Image: image,
-      Entrypoint: [],
-      Cmd: ['node', '/opt/faultline/docker-clocks.js'],
-      Labels: labelsOf(runId, 'exec', node),
-      HostConfig: {
-        PidMode: `container:${program}`,
-        NetworkMode: 'none',
-        CpuShares: 8192,
-        // The second: what a program of another user has in /proc is that user's.
-        CapDrop: ['ALL'],
-        CapAdd: ['SYS_PTRACE', 'DAC_OVERRIDE'],
-        RestartPolicy: { Name: 'no' },
-        // It ends with the program.
-        AutoRemove: true,
-        LogConfig: { Type: 'none', Config: {} },
-      },
-    }));
-    const ends = await startAttached(docker, container, `${node}: the helper for its clock`, (said) => log(`clock of ${node}: ${said}`));
+    const container = await withDeadline(
+      `${node}: making the helper for its clock`,
+      docker.createContainer({
+        ...ATTACHED,
+        Image: image,
+        Entrypoint: [],
+        Cmd: ['node', '/opt/faultline/docker-clocks.js'],
+        Labels: labelsOf(runId, 'exec', node),
+        HostConfig: {
+          PidMode: `container:${program}`,
+          NetworkMode: 'none',
+          CpuShares: 8192,
+          // The second: what a program of another user has in /proc is that user's.
+          CapDrop: ['ALL'],
+          CapAdd: ['SYS_PTRACE', 'DAC_OVERRIDE'],
+          RestartPolicy: { Name: 'no' },
+          // It ends with the program.
+          AutoRemove: true,
+          LogConfig: { Type: 'none', Config: {} },
+        },
+      }),
+    );
+    const ends = await startAttached(docker, container, `${node}: the helper for its clock`, (said) =>
+      log(`clock of ${node}: ${said}`),
+    );
     const agent = new AgentClient({
       ...ends,
       name: node,

@@ -10,77 +10,106 @@ import { provisioned, type Provisioned } from '../testing/provisioned.js';
 
 const obstacle = await engineObstacle();
 
-describe.skipIf(obstacle !== undefined)(`the clock of a program in a container${obstacle === undefined ? '' : ` (skipped: ${obstacle})`}`, () => {
-  let engine: Engine;
-  let made: Provisioned;
-  let node: Node;
+describe.skipIf(obstacle !== undefined)(
+  `the clock of a program in a container${obstacle === undefined ? '' : ` (skipped: ${obstacle})`}`,
+  () => {
+    let engine: Engine;
+    let made: Provisioned;
+    let node: Node;
 
-  beforeAll(async () => {
-    engine = await connectEngine();
-    made = await provisioned({ needs: ['clock'], packages: ['etcd-server'] });
-    const [first] = made.cluster.nodes;
-    if (first === undefined) throw new Error('no node');
-    node = first;
-  }, 600_000);
+    beforeAll(async () => {
+      engine = await connectEngine();
+      made = await provisioned({ needs: ['clock'], packages: ['etcd-server'] });
+      const [first] = made.cluster.nodes;
+      if (first === undefined) throw new Error('no node');
+      node = first;
+    }, 600_000);
 
-  afterAll(async () => {
-    await made[Symbol.asyncDispose]();
-  }, 60_000);
+    afterAll(async () => {
+      await made[Symbol.asyncDispose]();
+    }, 60_000);
 
-  const helpers = async (): Promise<number> => (await everythingLabelled(engine.docker)).filter(({ labels }) => labels[LABEL.run] === made.runId && labels[LABEL.role] === 'exec').length;
-  const url = (): string => `http://${node.endpoint('client').host}:${node.endpoint('client').port}`;
+    const helpers = async (): Promise<number> =>
+      (await everythingLabelled(engine.docker)).filter(
+        ({ labels }) => labels[LABEL.run] === made.runId && labels[LABEL.role] === 'exec',
+      ).length;
+    const url = (): string => `http://${node.endpoint('client').host}:${node.endpoint('client').port}`;
 
-  async function serves(): Promise<boolean> {
-    const response = await fetch(`${url()}/v3/kv/put`, { method: 'POST', body: JSON.stringify({ key: 'aw==', value: 'dg==' }) }).catch(() => undefined);
-    return response?.ok === true;
-  }
-
-  const untilItServes = async (): Promise<boolean> => waitUntil('etcd', serves, { clock: realClock(), timeoutMs: 60_000, intervalMs: 50 });
-
-  /** What etcd says at the head of an answer, and what the node reads from it. */
-  async function expectAhead(seconds: number): Promise<void> {
-    const response = await fetch(`${url()}/version`);
-    await response.text();
-    for (const shown of [Date.parse(response.headers.get('date') ?? ''), await node.programWallMs?.()]) expect(Math.abs(((shown ?? NaN) - wallClock().getTime()) / 1000 - seconds)).toBeLessThan(30);
-    expect(await serves()).toBe(true);
-  }
-
-  it('moves also if that is written in Go, while it serves and over a restart', async () => {
-    const [peer, client] = [node.listen('peer').port, node.listen('client').port];
-    await node.start({ argv: ['etcd', '--name=n1', `--data-dir=${node.dataDir}/etcd`, `--listen-client-urls=http://0.0.0.0:${client}`, `--advertise-client-urls=http://127.0.0.1:${client}`, `--listen-peer-urls=http://0.0.0.0:${peer}`, `--initial-advertise-peer-urls=http://127.0.0.1:${peer}`, `--initial-cluster=n1=http://127.0.0.1:${peer}`], logFile: 'node.log' });
-    await untilItServes();
-    expect(await helpers()).toBe(0);
-    for (const seconds of [3600, -3600, 0, 3600]) {
-      await node.setClock({ offsetMs: seconds * 1000 });
-      await expectAhead(seconds);
+    async function serves(): Promise<boolean> {
+      const response = await fetch(`${url()}/v3/kv/put`, {
+        method: 'POST',
+        body: JSON.stringify({ key: 'aw==', value: 'dg==' }),
+      }).catch(() => undefined);
+      return response?.ok === true;
     }
-    await node.signal('SIGKILL');
-    await node.restart();
-    await untilItServes();
-    await expectAhead(3600);
-    await node.setClock({ offsetMs: 0 });
-    await expectAhead(0);
-    expect(made.cluster.unexpectedExits()).toEqual([]);
-  }, 180_000);
 
-  it('needs no helper if libfaketime reaches it', async () => {
-    await node.signal('SIGKILL');
-    await node.start({ argv: ['sleep', '600'], logFile: 'sleep.log' });
-    await node.setClock({ offsetMs: 3_600_000 });
-    expect(await node.programWallMs?.()).toBe(undefined);
-    await expect.poll(helpers).toBe(0);
-    expect(Math.abs(Number((await node.exec(['date', '+%s'])).stdout) - wallClock().getTime() / 1000 - 3600)).toBeLessThan(30);
-  }, 120_000);
+    const untilItServes = async (): Promise<boolean> =>
+      waitUntil('etcd', serves, { clock: realClock(), timeoutMs: 60_000, intervalMs: 50 });
 
-  it('lets a program sleep until a moment of the monotonic clock, as Python does', async () => {
-    await node.signal('SIGKILL');
-    await node.start({ argv: ['python3', '-c', 'import time\nwhile True:\n  time.sleep(0.01)\n  print("slept", flush=True)'], logFile: 'python.log' });
-    for (const offsetMs of [0, 300_000, -300_000]) {
-      await node.setClock({ offsetMs });
-      const slept = async (): Promise<number> => (await readFile(join(node.logDir, 'python.log'), 'utf8').catch(() => '')).split('slept').length;
-      const before = await slept();
-      await expect.poll(slept, { timeout: 60_000 }).toBeGreaterThan(before + 3);
+    /** What etcd says at the head of an answer, and what the node reads from it. */
+    async function expectAhead(seconds: number): Promise<void> {
+      const response = await fetch(`${url()}/version`);
+      await response.text();
+      for (const shown of [Date.parse(response.headers.get('date') ?? ''), await node.programWallMs?.()])
+        expect(Math.abs(((shown ?? NaN) - wallClock().getTime()) / 1000 - seconds)).toBeLessThan(30);
+      expect(await serves()).toBe(true);
     }
-    expect(made.cluster.unexpectedExits()).toEqual([]);
-  }, 200_000);
-});
+
+    it('moves also if that is written in Go, while it serves and over a restart', async () => {
+      const [peer, client] = [node.listen('peer').port, node.listen('client').port];
+      await node.start({
+        argv: [
+          'etcd',
+          '--name=n1',
+          `--data-dir=${node.dataDir}/etcd`,
+          `--listen-client-urls=http://0.0.0.0:${client}`,
+          `--advertise-client-urls=http://127.0.0.1:${client}`,
+          `--listen-peer-urls=http://0.0.0.0:${peer}`,
+          `--initial-advertise-peer-urls=http://127.0.0.1:${peer}`,
+          `--initial-cluster=n1=http://127.0.0.1:${peer}`,
+        ],
+        logFile: 'node.log',
+      });
+      await untilItServes();
+      expect(await helpers()).toBe(0);
+      for (const seconds of [3600, -3600, 0, 3600]) {
+        await node.setClock({ offsetMs: seconds * 1000 });
+        await expectAhead(seconds);
+      }
+      await node.signal('SIGKILL');
+      await node.restart();
+      await untilItServes();
+      await expectAhead(3600);
+      await node.setClock({ offsetMs: 0 });
+      await expectAhead(0);
+      expect(made.cluster.unexpectedExits()).toEqual([]);
+    }, 180_000);
+
+    it('needs no helper if libfaketime reaches it', async () => {
+      await node.signal('SIGKILL');
+      await node.start({ argv: ['sleep', '600'], logFile: 'sleep.log' });
+      await node.setClock({ offsetMs: 3_600_000 });
+      expect(await node.programWallMs?.()).toBe(undefined);
+      await expect.poll(helpers).toBe(0);
+      expect(
+        Math.abs(Number((await node.exec(['date', '+%s'])).stdout) - wallClock().getTime() / 1000 - 3600),
+      ).toBeLessThan(30);
+    }, 120_000);
+
+    it('lets a program sleep until a moment of the monotonic clock, as Python does', async () => {
+      await node.signal('SIGKILL');
+      await node.start({
+        argv: ['python3', '-c', 'import time\nwhile True:\n  time.sleep(0.01)\n  print("slept", flush=True)'],
+        logFile: 'python.log',
+      });
+      for (const offsetMs of [0, 300_000, -300_000]) {
+        await node.setClock({ offsetMs });
+        const slept = async (): Promise<number> =>
+          (await readFile(join(node.logDir, 'python.log'), 'utf8').catch(() => '')).split('slept').length;
+        const before = await slept();
+        await expect.poll(slept, { timeout: 60_000 }).toBeGreaterThan(before + 3);
+      }
+      expect(made.cluster.unexpectedExits()).toEqual([]);
+    }, 200_000);
+  },
+);

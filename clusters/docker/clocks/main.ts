@@ -6,8 +6,9 @@ import { Intake } from '../../shared/agent/intake.js';
 import { clocksRequestSchema, type ClocksRequest, type ClocksState } from './protocol.js';
 
 /**
- * The program in a container that joins the process namespace of a node's program, to move the clocks there that libfaketime does not reach. It ends with its standard input, and with the program:
- * the kernel ends everything in a namespace whose first process is gone.
+ * The program in a container that joins the process namespace of a node's program, to move the clocks there that
+ * libfaketime does not reach. It ends with its standard input, and with the program: the kernel ends everything in a
+ * namespace whose first process is gone.
  */
 function main(): void {
   const clocks = new ProcessClocks();
@@ -27,7 +28,11 @@ function answer(clocks: ProcessClocks, line: string): unknown {
     id = message.id;
     return { id, ok: true, result: perform(clocks, clocksRequestSchema.parse(message)) };
   } catch (error) {
-    return { id, ok: false, error: { code: error instanceof FaultlineError ? error.code : 'clocks', message: messageOf(error), ours: true } };
+    return {
+      id,
+      ok: false,
+      error: { code: error instanceof FaultlineError ? error.code : 'clocks', message: messageOf(error), ours: true },
+    };
   }
 }
 
@@ -59,7 +64,9 @@ function look(clocks: ProcessClocks): ClocksState {
 /** The processes of the first one's container: others have joined it, like this one. */
 function programs(): readonly number[] {
   const container = read('/proc/1/cgroup');
-  return readdirSync('/proc').map(Number).filter((pid) => pid > 0 && read(`/proc/${pid}/cgroup`) === container);
+  return readdirSync('/proc')
+    .map(Number)
+    .filter((pid) => pid > 0 && read(`/proc/${pid}/cgroup`) === container);
 }
 
 /** Nothing of a process that is gone. */

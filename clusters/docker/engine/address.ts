@@ -15,15 +15,31 @@ export interface TlsFiles {
 /** Where an engine listens. */
 export type EngineAddress =
   | { readonly kind: 'socket'; readonly path: string; readonly source: string }
-  | { readonly kind: 'tcp'; readonly host: string; readonly port: number; readonly tls: TlsFiles | undefined; readonly source: string }
-  | { readonly kind: 'ssh'; readonly user: string | undefined; readonly host: string; readonly port: number | undefined; readonly source: string };
+  | {
+      readonly kind: 'tcp';
+      readonly host: string;
+      readonly port: number;
+      readonly tls: TlsFiles | undefined;
+      readonly source: string;
+    }
+  | {
+      readonly kind: 'ssh';
+      readonly user: string | undefined;
+      readonly host: string;
+      readonly port: number | undefined;
+      readonly source: string;
+    };
 
 const LOCAL_SOCKET = '/var/run/docker.sock';
-const EXAMPLES = 'Examples: unix:///var/run/docker.sock, tcp://10.0.0.5:2375, ssh://me@host:22. Unset it for the engine of this machine.';
+const EXAMPLES =
+  'Examples: unix:///var/run/docker.sock, tcp://10.0.0.5:2375, ssh://me@host:22. ' +
+  'Unset it for the engine of this machine.';
 
 /**
- * Where the engine is, as the variables of the docker command say: DOCKER_HOST (unix://, tcp://, ssh://) with DOCKER_TLS_VERIFY and DOCKER_CERT_PATH, or else the socket of
- * this machine. The current context of the docker command (`docker context use`) is ignored: only variables are read. Usage error `bad-docker-host` or `bad-docker-tls` that names the variable.
+ * Where the engine is, as the variables of the docker command say: DOCKER_HOST (unix://, tcp://, ssh://) with
+ * DOCKER_TLS_VERIFY and DOCKER_CERT_PATH, or else the socket of this machine. The current context of the docker command
+ * (`docker context use`) is ignored: only variables are read. Usage error `bad-docker-host` or `bad-docker-tls` that
+ * names the variable.
  */
 export function engineAddress(environment: Environment): EngineAddress {
   const text = environment['DOCKER_HOST']?.trim() ?? '';
@@ -40,13 +56,20 @@ export function engineAddress(environment: Environment): EngineAddress {
   const host = url.hostname.replace(/^\[|\]$/g, '');
   if (host === '' || host.startsWith('-')) throw badHost(text, 'it names no host');
   if (url.protocol === 'ssh:') {
-    if (url.password !== '') throw badHost(text.replace(`:${url.password}@`, ':***@'), 'passwords are not taken here; use a key');
+    if (url.password !== '')
+      throw badHost(text.replace(`:${url.password}@`, ':***@'), 'passwords are not taken here; use a key');
     const user = decodeURIComponent(url.username);
     if (/^-|[\s'"\\;&|$`]/.test(user)) throw badHost(text, 'this is no user name');
     return { kind: 'ssh', user: user === '' ? undefined : user, host, port, source };
   }
   const verified = (environment['DOCKER_TLS_VERIFY'] ?? '') !== '';
-  return { kind: 'tcp', host, port: port ?? (verified ? 2376 : 2375), tls: verified ? tlsFiles(environment) : undefined, source };
+  return {
+    kind: 'tcp',
+    host,
+    port: port ?? (verified ? 2376 : 2375),
+    tls: verified ? tlsFiles(environment) : undefined,
+    source,
+  };
 }
 
 /** An address as people write it. */
@@ -54,7 +77,10 @@ export function describeAddress(address: EngineAddress): string {
   if (address.kind === 'socket') return `unix://${address.path}`;
   const host = address.host.includes(':') ? `[${address.host}]` : address.host;
   if (address.kind === 'tcp') return `tcp://${host}:${address.port}${address.tls === undefined ? '' : ' with TLS'}`;
-  return `ssh://${address.user === undefined ? '' : `${address.user}@`}${host}${address.port === undefined ? '' : `:${address.port}`}`;
+  return (
+    `ssh://${address.user === undefined ? '' : `${address.user}@`}${host}` +
+    `${address.port === undefined ? '' : `:${address.port}`}`
+  );
 }
 
 /** The host where published ports of the engine's containers are reached; undefined: this machine. */
@@ -77,7 +103,8 @@ function parseUrl(text: string): URL {
   } catch (error) {
     throw badHost(text, messageOf(error));
   }
-  if ((url.pathname !== '' && url.pathname !== '/') || url.search !== '' || url.hash !== '') throw badHost(text, 'there is something behind host and port');
+  if ((url.pathname !== '' && url.pathname !== '/') || url.search !== '' || url.hash !== '')
+    throw badHost(text, 'there is something behind host and port');
   if (url.protocol === 'tcp:' && url.username !== '') throw badHost(text, 'tcp:// takes no user');
   return url;
 }
@@ -91,7 +118,9 @@ function tlsFiles(environment: Environment): TlsFiles {
     } catch (error) {
       throw new FaultlineError('bad-docker-tls', `DOCKER_CERT_PATH: ${name} cannot be read: ${messageOf(error)}`, {
         kind: 'usage',
-        hint: 'DOCKER_TLS_VERIFY is set, so ca.pem, cert.pem and key.pem are needed in the folder that DOCKER_CERT_PATH names (without it: ~/.docker).',
+        hint:
+          'DOCKER_TLS_VERIFY is set, so ca.pem, cert.pem and key.pem are needed in the folder that DOCKER_CERT_PATH ' +
+          'names (without it: ~/.docker).',
       });
     }
   };
@@ -99,5 +128,8 @@ function tlsFiles(environment: Environment): TlsFiles {
 }
 
 function badHost(text: string, why: string): FaultlineError {
-  return new FaultlineError('bad-docker-host', `DOCKER_HOST: "${text}" is no address of an engine: ${why}`, { kind: 'usage', hint: EXAMPLES });
+  return new FaultlineError('bad-docker-host', `DOCKER_HOST: "${text}" is no address of an engine: ${why}`, {
+    kind: 'usage',
+    hint: EXAMPLES,
+  });
 }

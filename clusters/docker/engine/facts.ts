@@ -19,7 +19,10 @@ export interface EngineFacts {
 }
 
 /** Reads the answers of GET /version and GET /info. What is missing is shown as `?` or 0, never an error. */
-export function factsOf(version: Readonly<Record<string, unknown>>, info: Readonly<Record<string, unknown>>): EngineFacts {
+export function factsOf(
+  version: Readonly<Record<string, unknown>>,
+  info: Readonly<Record<string, unknown>>,
+): EngineFacts {
   const security = Array.isArray(info['SecurityOptions']) ? info['SecurityOptions'] : [];
   return {
     version: text(version['Version']),
@@ -31,7 +34,9 @@ export function factsOf(version: Readonly<Record<string, unknown>>, info: Readon
     cpus: number(info['NCPU']),
     memoryBytes: number(info['MemTotal']),
     cgroupVersion: text(info['CgroupVersion']),
-    security: security.filter((option) => typeof option === 'string').map((option) => /name=([^,]+)/.exec(option)?.[1] ?? option),
+    security: security
+      .filter((option) => typeof option === 'string')
+      .map((option) => /name=([^,]+)/.exec(option)?.[1] ?? option),
   };
 }
 

@@ -13,13 +13,28 @@ const PERSIST_SECONDS = 15;
 const KEPT_CHARACTERS = 2000;
 
 /**
- * An HTTP agent whose connections go through `ssh <host> docker system dial-stdio`, as those of the docker command do: the keys, the known hosts and the configuration
- * are those of the ssh command. One request after the other uses a session, and sessions share a connection as far as the server takes so many. Nothing is asked (BatchMode): who needs a passphrase uses an ssh agent. A connection that ends early fails with what ssh said.
+ * An HTTP agent whose connections go through `ssh <host> docker system dial-stdio`, as those of the docker command do:
+ * the keys, the known hosts and the configuration are those of the ssh command. One request after the other uses a
+ * session, and sessions share a connection as far as the server takes so many. Nothing is asked (BatchMode): who needs
+ * a passphrase uses an ssh agent. A connection that ends early fails with what ssh said.
  */
 export function sshAgent(address: Extract<EngineAddress, { kind: 'ssh' }>): Agent {
   const agent = new Agent({ keepAlive: true, maxFreeSockets: 8 });
   const target = address.user === undefined ? address.host : `${address.user}@${address.host}`;
-  const args = ['-o', 'BatchMode=yes', '-o', `ConnectTimeout=${CONNECT_SECONDS}`, ...sharing(), '-T', ...(address.port === undefined ? [] : ['-p', String(address.port)]), '--', target, 'docker', 'system', 'dial-stdio'];
+  const args = [
+    '-o',
+    'BatchMode=yes',
+    '-o',
+    `ConnectTimeout=${CONNECT_SECONDS}`,
+    ...sharing(),
+    '-T',
+    ...(address.port === undefined ? [] : ['-p', String(address.port)]),
+    '--',
+    target,
+    'docker',
+    'system',
+    'dial-stdio',
+  ];
   return Object.assign(agent, { createConnection: () => connectionOf(args) });
 }
 
@@ -27,7 +42,14 @@ export function sshAgent(address: Extract<EngineAddress, { kind: 'ssh' }>): Agen
 function sharing(): readonly string[] {
   const folder = mkdtempSync(join(tmpdir(), 'fl-ssh-'));
   process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
-  return ['-o', 'ControlMaster=auto', '-o', `ControlPath=${join(folder, '%C')}`, '-o', `ControlPersist=${PERSIST_SECONDS}`];
+  return [
+    '-o',
+    'ControlMaster=auto',
+    '-o',
+    `ControlPath=${join(folder, '%C')}`,
+    '-o',
+    `ControlPersist=${PERSIST_SECONDS}`,
+  ];
 }
 
 /** What an HTTP agent asks of a socket beyond a stream: to keep the process alive only while it is used. */
@@ -37,7 +59,10 @@ class SshStream extends Duplex {
 
   constructor(child: ChildProcessWithoutNullStreams, options: DuplexOptions) {
     super(options);
-    this.#handles = [child, child.stdin, child.stdout, child.stderr] as unknown as readonly { ref(): void; unref(): void }[];
+    this.#handles = [child, child.stdin, child.stdout, child.stderr] as unknown as readonly {
+      ref(): void;
+      unref(): void;
+    }[];
   }
 
   ref(): this {
@@ -66,7 +91,8 @@ class SshStream extends Duplex {
 }
 
 function connectionOf(args: readonly string[]): Duplex {
-  // In a session of its own: Ctrl-C in the terminal is for us, who need the engine to clean up. It ends with its standard input.
+  // In a session of its own: Ctrl-C in the terminal is for us, who need the engine to clean up. It ends with its
+  // standard input.
   const child = spawn('ssh', args, { stdio: ['pipe', 'pipe', 'pipe'], detached: true });
   let said = '';
   child.stderr.setEncoding('utf8').on('data', (text: string) => {
@@ -88,7 +114,13 @@ function connectionOf(args: readonly string[]): Duplex {
   child.on('error', (error) => stream.destroy(error));
   child.on('close', (code) => {
     if (code === 0) stream.push(null);
-    else stream.destroy(new FaultlineError('ssh-failed', `ssh ended with ${code ?? 'a signal'}: ${said.trim() === '' ? 'it said nothing' : said.trim()}`));
+    else
+      stream.destroy(
+        new FaultlineError(
+          'ssh-failed',
+          `ssh ended with ${code ?? 'a signal'}: ${said.trim() === '' ? 'it said nothing' : said.trim()}`,
+        ),
+      );
   });
   return stream;
 }

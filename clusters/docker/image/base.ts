@@ -8,32 +8,65 @@ import { buildImage } from './build.js';
 import { binaryObstacle, debianObstacle, hostNode, makeDebian } from './debian.js';
 import { followTransfer } from './engine-output.js';
 import { hashOfFile } from '../../shared/bundle-files.js';
-import { BASE_REPOSITORY, isAsGood, labelLine, offlineBase, ONLINE_FROM, onlineBase, packagesIn, PLAIN_LABEL, type BaseRecipe } from './recipe.js';
+import {
+  BASE_REPOSITORY,
+  isAsGood,
+  labelLine,
+  offlineBase,
+  ONLINE_FROM,
+  onlineBase,
+  packagesIn,
+  PLAIN_LABEL,
+  type BaseRecipe,
+} from './recipe.js';
 import { imageId, tagImage, throwIfInterrupted, type ImageMode, type ImageRequest } from './request.js';
 
 const PULL_MS = 10 * 60_000;
 const IMPORT_MS = 5 * 60_000;
 
-/** The bases that a mode allows, the preferred one first. That of the offline way has a name only where this machine's node binary could be in it. */
-export async function basesOf(mode: ImageMode, architecture: string, packages: readonly string[] = []): Promise<readonly BaseRecipe[]> {
+/**
+ * The bases that a mode allows, the preferred one first. That of the offline way has a name only where this machine's
+ * node binary could be in it.
+ */
+export async function basesOf(
+  mode: ImageMode,
+  architecture: string,
+  packages: readonly string[] = [],
+): Promise<readonly BaseRecipe[]> {
   const online = mode === 'offline' ? [] : [onlineBase(architecture, packages)];
   if (mode === 'online' || binaryObstacle(hostNode(), architecture) !== undefined) return online;
   return [...online, offlineBase(architecture, await hashOfFile(hostNode()), packages)];
 }
 
-/** Tags of bases on the engine that have all that one of the recipes wants, and packages of other systems besides: the fewest of them first. They serve as well, and save a build. */
-export async function richerBases(docker: ImageRequest['engine']['docker'], recipes: readonly BaseRecipe[]): Promise<readonly string[]> {
+/**
+ * Tags of bases on the engine that have all that one of the recipes wants, and packages of other systems besides: the
+ * fewest of them first. They serve as well, and save a build.
+ */
+export async function richerBases(
+  docker: ImageRequest['engine']['docker'],
+  recipes: readonly BaseRecipe[],
+): Promise<readonly string[]> {
   const images = await withDeadline('looking for images', docker.listImages({ filters: { label: [PLAIN_LABEL] } }));
   const found = images.flatMap(({ RepoTags, Labels: labels }) => {
     const tag = RepoTags?.find((name) => name.startsWith(`${BASE_REPOSITORY}:`));
-    return tag !== undefined && recipes.some((recipe) => recipe.tag !== tag && isAsGood(labels, recipe)) ? [{ tag, extra: packagesIn(labels).length }] : [];
+    return tag !== undefined && recipes.some((recipe) => recipe.tag !== tag && isAsGood(labels, recipe))
+      ? [{ tag, extra: packagesIn(labels).length }]
+      : [];
   });
   return found.sort((a, b) => a.extra - b.extra || (a.tag < b.tag ? -1 : 1)).map(({ tag }) => tag);
 }
 
-/** Gives the first of the tags that is on the engine, or else makes a base by one of the recipes. FaultlineError `no-image` that names what stood in the way of each. */
-export async function ensureBase(request: ImageRequest, recipes: readonly BaseRecipe[], tags: readonly string[]): Promise<string> {
-  if (request.force !== true) for (const tag of tags) if ((await imageId(request.engine.docker, tag)) !== undefined) return tag;
+/**
+ * Gives the first of the tags that is on the engine, or else makes a base by one of the recipes. FaultlineError
+ * `no-image` that names what stood in the way of each.
+ */
+export async function ensureBase(
+  request: ImageRequest,
+  recipes: readonly BaseRecipe[],
+  tags: readonly string[],
+): Promise<string> {
+  if (request.force !== true)
+    for (const tag of tags) if ((await imageId(request.engine.docker, tag)) !== undefined) return tag;
   const reasons: string[] = [];
   if (request.mode !== 'offline') {
     try {
@@ -57,9 +90,15 @@ export async function ensureBase(request: ImageRequest, recipes: readonly BaseRe
       }
     } else reasons.push(`Without a registry: ${obstacle}`);
   }
-  throw new FaultlineError('no-image', `There is no node image at ${request.engine.describe}, and none can be made.\n${reasons.join('\n')}`, {
-    hint: `Run \`faultline image build --offline\` as root on a Debian machine with mmdebstrap, or \`faultline image build\` where the engine can pull ${ONLINE_FROM}.`,
-  });
+  throw new FaultlineError(
+    'no-image',
+    `There is no node image at ${request.engine.describe}, and none can be made.\n${reasons.join('\n')}`,
+    {
+      hint:
+        `Run \`faultline image build --offline\` as root on a Debian machine with mmdebstrap, ` +
+        `or \`faultline image build\` where the engine can pull ${ONLINE_FROM}.`,
+    },
+  );
 }
 
 async function makeOnline(request: ImageRequest, base: BaseRecipe): Promise<string> {
@@ -67,7 +106,11 @@ async function makeOnline(request: ImageRequest, base: BaseRecipe): Promise<stri
   if ((await imageId(docker, ONLINE_FROM)) === undefined) {
     request.log(`pulling ${ONLINE_FROM}`);
     const abortSignal = within(PULL_MS, request.signal);
-    await followTransfer('pull-failed', `${ONLINE_FROM} cannot be pulled`, (await docker.pull(ONLINE_FROM, { abortSignal })) as AsyncIterable<unknown>);
+    await followTransfer(
+      'pull-failed',
+      `${ONLINE_FROM} cannot be pulled`,
+      (await docker.pull(ONLINE_FROM, { abortSignal })) as AsyncIterable<unknown>,
+    );
   }
   request.log(`building ${base.tag} from ${ONLINE_FROM}`);
   await buildImage(request, base.tag, `${base.text}${labelLine(base.labels)}\n`, []);
@@ -81,7 +124,14 @@ async function makeOffline(request: ImageRequest, base: BaseRecipe): Promise<str
   const tempDir = await mkdtemp(join(tmpdir(), 'faultline-image-'));
   try {
     const tar = join(tempDir, 'base.tar');
-    await makeDebian({ tar, node: hostNode(), packages: request.packages ?? [], tempDir, log: request.log, signal: request.signal });
+    await makeDebian({
+      tar,
+      node: hostNode(),
+      packages: request.packages ?? [],
+      tempDir,
+      log: request.log,
+      signal: request.signal,
+    });
     request.log('importing it into the engine');
     const abortSignal = within(IMPORT_MS, request.signal);
     const output = await docker.importImage(createReadStream(tar), { changes: [labelLine(base.labels)], abortSignal });

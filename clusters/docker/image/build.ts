@@ -8,10 +8,16 @@ import { packFiles, type PackedFile } from '../../shared/bundle-files.js';
 const BUILD_MS = 15 * 60_000;
 
 /**
- * Builds an image from a Dockerfile and files and tags it. The containers of the steps are removed whatever happens (`forcerm`), and what the steps of a build that failed
- * had made so far; the engine ends a build whose client goes away. FaultlineError `image-build` with all that the failed step said, `interrupted`.
+ * Builds an image from a Dockerfile and files and tags it. The containers of the steps are removed whatever happens
+ * (`forcerm`), and what the steps of a build that failed had made so far; the engine ends a build whose client goes
+ * away. FaultlineError `image-build` with all that the failed step said, `interrupted`.
  */
-export async function buildImage(request: ImageRequest, tag: string, dockerfile: string, files: readonly PackedFile[]): Promise<string> {
+export async function buildImage(
+  request: ImageRequest,
+  tag: string,
+  dockerfile: string,
+  files: readonly PackedFile[],
+): Promise<string> {
   const { docker } = request.engine;
   throwIfInterrupted(request.signal);
   const context = await packFiles([...files, { name: 'Dockerfile', bytes: Buffer.from(dockerfile) }]);
@@ -19,7 +25,12 @@ export async function buildImage(request: ImageRequest, tag: string, dockerfile:
   let id: string;
   let layer: string | undefined;
   try {
-    const output = await docker.buildImage(context, { rm: true, forcerm: true, nocache: request.force === true, abortSignal });
+    const output = await docker.buildImage(context, {
+      rm: true,
+      forcerm: true,
+      nocache: request.force === true,
+      abortSignal,
+    });
     id = await followBuild(tag, output, request.log, (made) => (layer = made));
   } catch (error) {
     if (layer !== undefined) await removeUntagged(docker, layer);

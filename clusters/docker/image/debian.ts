@@ -5,7 +5,15 @@ import { FaultlineError, within } from '../../../src/index.js';
 import { debianArguments, SUITE } from './recipe.js';
 
 /** `e_machine` of ELF files, by the engine's names of architectures. */
-const ELF_MACHINES: Readonly<Record<string, number>> = { amd64: 62, arm64: 183, arm: 40, '386': 3, ppc64le: 21, s390x: 22, riscv64: 243 };
+const ELF_MACHINES: Readonly<Record<string, number>> = {
+  amd64: 62,
+  arm64: 183,
+  arm: 40,
+  '386': 3,
+  ppc64le: 21,
+  s390x: 22,
+  riscv64: 243,
+};
 /** mmdebstrap takes half a minute where the mirror is near. */
 const DEBIAN_MS = 15 * 60_000;
 /** How long mmdebstrap may take to put things in order when it is told to end. */
@@ -36,7 +44,8 @@ export function binaryObstacle(path: string, architecture: string): string | und
 /** Why this machine cannot make a Debian of its own; undefined: it can. */
 export function debianObstacle(path = process.env['PATH'] ?? '', uid = process.getuid?.()): string | undefined {
   if (process.platform !== 'linux') return 'that takes a Linux machine';
-  if (!path.split(delimiter).some((folder) => folder !== '' && isExecutable(join(folder, 'mmdebstrap')))) return 'there is no mmdebstrap on this machine (on Debian: `apt-get install mmdebstrap`)';
+  if (!path.split(delimiter).some((folder) => folder !== '' && isExecutable(join(folder, 'mmdebstrap'))))
+    return 'there is no mmdebstrap on this machine (on Debian: `apt-get install mmdebstrap`)';
   if (uid !== 0) return 'mmdebstrap needs root here';
   return undefined;
 }
@@ -50,20 +59,44 @@ function isExecutable(path: string): boolean {
   }
 }
 
-/** Writes a Debian with the packages and a node binary as a tar archive. FaultlineError `debian-failed` with all that mmdebstrap said. */
-export async function makeDebian(options: { readonly tar: string; readonly node: string; readonly packages: readonly string[]; readonly tempDir: string; readonly log: (line: string) => void; readonly signal: AbortSignal }): Promise<void> {
-  const hooks = [`--customize-hook=upload ${quoted(options.node)} /usr/local/bin/node`, '--customize-hook=chmod 0755 "$1/usr/local/bin/node"'];
+/**
+ * Writes a Debian with the packages and a node binary as a tar archive. FaultlineError `debian-failed` with all that
+ * mmdebstrap said.
+ */
+export async function makeDebian(options: {
+  readonly tar: string;
+  readonly node: string;
+  readonly packages: readonly string[];
+  readonly tempDir: string;
+  readonly log: (line: string) => void;
+  readonly signal: AbortSignal;
+}): Promise<void> {
+  const hooks = [
+    `--customize-hook=upload ${quoted(options.node)} /usr/local/bin/node`,
+    '--customize-hook=chmod 0755 "$1/usr/local/bin/node"',
+  ];
   const args = [...debianArguments(options.packages), ...hooks, SUITE, options.tar];
-  const child = spawn('mmdebstrap', args, { stdio: ['ignore', 'ignore', 'pipe'], env: { ...process.env, TMPDIR: options.tempDir, LC_ALL: 'C.UTF-8' }, detached: true });
+  const child = spawn('mmdebstrap', args, {
+    stdio: ['ignore', 'ignore', 'pipe'],
+    env: { ...process.env, TMPDIR: options.tempDir, LC_ALL: 'C.UTF-8' },
+    detached: true,
+  });
   let said = '';
   child.stderr.setEncoding('utf8').on('data', (text: string) => {
     said = (said + text).slice(-OUTPUT_LIMIT);
-    for (const line of text.split('\n')) if (/^I: (?!using|removing|success|done|automatically|chroot|finding|running (--|special))/.test(line)) options.log(line.slice(3));
+    for (const line of text.split('\n'))
+      if (/^I: (?!using|removing|success|done|automatically|chroot|finding|running (--|special))/.test(line))
+        options.log(line.slice(3));
   });
   const deadline = within(DEBIAN_MS, options.signal);
   const code = await endOf(child, deadline);
   if (options.signal.aborted) throw new FaultlineError('interrupted', 'The making of the base image was interrupted');
-  if (code !== 0) throw new FaultlineError('debian-failed', `mmdebstrap ${deadline.aborted ? `did not end within ${DEBIAN_MS / 60_000} min` : `ended with ${code}`}:\n${said.trim()}`, { hint: 'It needs a Debian mirror; its own configuration is that of apt (see mmdebstrap(1)).' });
+  if (code !== 0)
+    throw new FaultlineError(
+      'debian-failed',
+      `mmdebstrap ${deadline.aborted ? `did not end within ${DEBIAN_MS / 60_000} min` : `ended with ${code}`}:\n${said.trim()}`,
+      { hint: 'It needs a Debian mirror; its own configuration is that of apt (see mmdebstrap(1)).' },
+    );
 }
 
 /** The end of a child in a group of its own, which is told to end at the signal and killed if it does not. */

@@ -34,29 +34,44 @@ function itemOf(line: string): EngineItem {
 }
 
 /**
- * Follows a build to its end: a line to `log` for every step, the id of what every step made to `layer`. Gives the id of the image. An engine reports a failed build as the last item of a
- * good answer: FaultlineError `image-build` with all that the failed step said.
+ * Follows a build to its end: a line to `log` for every step, the id of what every step made to `layer`. Gives the id
+ * of the image. An engine reports a failed build as the last item of a good answer: FaultlineError `image-build` with
+ * all that the failed step said.
  */
-export async function followBuild(what: string, stream: AsyncIterable<unknown>, log: (line: string) => void, layer: (id: string) => void = () => undefined): Promise<string> {
+export async function followBuild(
+  what: string,
+  stream: AsyncIterable<unknown>,
+  log: (line: string) => void,
+  layer: (id: string) => void = () => undefined,
+): Promise<string> {
   let step = 'the start';
   let output = '';
   let id: string | undefined;
   for await (const item of itemsOf(stream)) {
     if (item.error !== undefined) {
-      throw new FaultlineError('image-build', `The build of ${what} failed at ${step}: ${item.error.trim()}\n${output.trimEnd()}`.trimEnd(), { hint: 'Above is all that the failed step said.' });
+      throw new FaultlineError(
+        'image-build',
+        `The build of ${what} failed at ${step}: ${item.error.trim()}\n${output.trimEnd()}`.trimEnd(),
+        { hint: 'Above is all that the failed step said.' },
+      );
     }
     id = item.aux?.ID ?? id;
     const made = /^ ---> ([0-9a-f]{12,})\s*$/.exec(item.stream ?? '')?.[1];
     if (made !== undefined) layer(made);
     const started = item.stream === undefined ? null : /^(Step \d+\/\d+) : ([^\n]*)/.exec(item.stream);
-    if (started === null) output += item.stream === undefined ? (item.status === undefined ? '' : `${item.status}\n`) : plain(item.stream);
+    if (started === null)
+      output += item.stream === undefined ? (item.status === undefined ? '' : `${item.status}\n`) : plain(item.stream);
     else {
       step = `"${started[1]} : ${started[2]}"`;
       output = '';
       log(`${started[1]?.toLowerCase()}: ${shortened(started[2] ?? '')}`);
     }
   }
-  if (id === undefined) throw new FaultlineError('image-build', `The build of ${what} ended at ${step} without an image\n${output.trimEnd()}`.trimEnd());
+  if (id === undefined)
+    throw new FaultlineError(
+      'image-build',
+      `The build of ${what} ended at ${step} without an image\n${output.trimEnd()}`.trimEnd(),
+    );
   return id;
 }
 

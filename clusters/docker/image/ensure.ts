@@ -7,18 +7,29 @@ import { nodeDockerfile, nodeTag } from './recipe.js';
 import { imageId, throwIfInterrupted, type ImageRequest, type ReadyImage } from './request.js';
 
 /**
- * Sees to it that the node image (a Debian with network tools and node, and faultline's compiled programs at /opt/faultline) is on the engine. It is built only if there is
- * none with the same content. Calls of one process for one engine wait for each other; of builds by several processes the first to end counts. An interrupted or failed
- * build leaves no container and no file. FaultlineError `no-image`, `image-build`, `debian-failed`, `not-built`, `interrupted`.
+ * Sees to it that the node image (a Debian with network tools and node, and faultline's compiled programs at
+ * /opt/faultline) is on the engine. It is built only if there is none with the same content. Calls of one process for
+ * one engine wait for each other; of builds by several processes the first to end counts. An interrupted or failed
+ * build leaves no container and no file. FaultlineError `no-image`, `image-build`, `debian-failed`, `not-built`,
+ * `interrupted`.
  */
 export function ensureImage(request: ImageRequest): Promise<ReadyImage> {
   return oneAtATime(request, () => ensure(request));
 }
 
 /** The tag of the node image with the contents of now, if it is on the engine. */
-export async function findImage(engine: ImageRequest['engine'], bundleDir = bundleFolder()): Promise<string | undefined> {
+export async function findImage(
+  engine: ImageRequest['engine'],
+  bundleDir = bundleFolder(),
+): Promise<string | undefined> {
   const recipes = await basesOf('auto', engine.facts.architecture);
-  return (await firstImage(engine.docker, [...recipes.map(({ tag }) => tag), ...(await richerBases(engine.docker, recipes))], hashOfFiles(programFiles(bundleDir))))?.tag;
+  return (
+    await firstImage(
+      engine.docker,
+      [...recipes.map(({ tag }) => tag), ...(await richerBases(engine.docker, recipes))],
+      hashOfFiles(programFiles(bundleDir)),
+    )
+  )?.tag;
 }
 
 async function ensure(request: ImageRequest): Promise<ReadyImage> {
@@ -26,7 +37,12 @@ async function ensure(request: ImageRequest): Promise<ReadyImage> {
   const files = programFiles(request.bundleDir ?? bundleFolder());
   const filesHash = hashOfFiles(files);
   const recipes = await basesOf(request.mode, facts.architecture, request.packages);
-  if (recipes.length === 0) throw new FaultlineError('no-image', `The node image cannot be made: ${binaryObstacle(hostNode(), facts.architecture)}`, { hint: 'Run `faultline image build` where the engine reaches a registry.' });
+  if (recipes.length === 0)
+    throw new FaultlineError(
+      'no-image',
+      `The node image cannot be made: ${binaryObstacle(hostNode(), facts.architecture)}`,
+      { hint: 'Run `faultline image build` where the engine reaches a registry.' },
+    );
   const bases = [...recipes.map(({ tag }) => tag), ...(await richerBases(docker, recipes))];
   const found = request.force === true ? undefined : await firstImage(docker, bases, filesHash);
   if (found !== undefined) return { ...found, built: false };
@@ -42,7 +58,11 @@ function programFiles(bundleDir: string): readonly PackedFile[] {
 }
 
 /** The first node image, in the order of the bases, that has files with this hash and is on the engine. */
-async function firstImage(docker: ImageRequest['engine']['docker'], bases: readonly string[], filesHash: string): Promise<Omit<ReadyImage, 'built'> | undefined> {
+async function firstImage(
+  docker: ImageRequest['engine']['docker'],
+  bases: readonly string[],
+  filesHash: string,
+): Promise<Omit<ReadyImage, 'built'> | undefined> {
   for (const base of bases) {
     const tag = nodeTag(base, filesHash);
     const id = await imageId(docker, tag);

@@ -28,10 +28,16 @@ describe('recipe', () => {
       expect(offlineBase('amd64', 'x').text).toContain(name);
     }
     expect(online.text).toMatch(/^FROM node:22-bookworm-slim\nRUN apt-get update/);
-    expect(labelLine(online.labels)).toBe(`LABEL faultline.image="base" faultline.plain="${online.tag}" faultline.packages=""`);
+    expect(labelLine(online.labels)).toBe(
+      `LABEL faultline.image="base" faultline.plain="${online.tag}" faultline.packages=""`,
+    );
     expect(online.tag).toMatch(/^faultline\/base:[0-9a-f]{16}$/);
-    expect(nodeDockerfile('faultline/base:1')).toMatch(/^FROM faultline\/base:1\n[^]*COPY faultline\/ \/opt\/faultline\/\nLABEL faultline\.image=node\n/);
-    const tags = [online, onlineBase('arm64'), offlineBase('amd64', 'x'), offlineBase('amd64', 'y')].flatMap(({ tag }) => [tag, nodeTag(tag, 'f'), nodeTag(tag, 'g')]);
+    expect(nodeDockerfile('faultline/base:1')).toMatch(
+      /^FROM faultline\/base:1\n[^]*COPY faultline\/ \/opt\/faultline\/\nLABEL faultline\.image=node\n/,
+    );
+    const tags = [online, onlineBase('arm64'), offlineBase('amd64', 'x'), offlineBase('amd64', 'y')].flatMap(
+      ({ tag }) => [tag, nodeTag(tag, 'f'), nodeTag(tag, 'g')],
+    );
     expect(new Set(tags).size).toBe(tags.length);
   });
 
@@ -51,27 +57,43 @@ describe('files', () => {
     expect(() => bundleFolder('/nonexistent/a/b/c')).toThrow(expect.objectContaining({ code: 'not-built' }) as Error);
   });
 
-  it('of systems are found by their place, and nobody else\'s by the same name', () => {
+  it("of systems are found by their place, and nobody else's by the same name", () => {
     const root = join(folder, 'package');
     const bundle = join(root, 'dist/bundle');
     mkdirSync(join(bundle, 'supervisor'), { recursive: true });
     writeFileSync(join(bundle, 'supervisor/main.js'), '');
     const places = ['dist/bundle/supervisor', 'dist/systems/redis/supervisor', 'systems/redis/supervisor'];
-    expect(places.map((place) => systemProgramAt(join(root, place, 'main.js'), bundle))).toEqual(places.map(() => 'supervisor/main.js'));
-    const others = ['../mydb/supervisor/main.js', 'examples/supervisor/main.js', 'systems/redis/server/main.js', 'systems/redis/supervisor/other.js'];
+    expect(places.map((place) => systemProgramAt(join(root, place, 'main.js'), bundle))).toEqual(
+      places.map(() => 'supervisor/main.js'),
+    );
+    const others = [
+      '../mydb/supervisor/main.js',
+      'examples/supervisor/main.js',
+      'systems/redis/server/main.js',
+      'systems/redis/supervisor/other.js',
+    ];
     expect(others.map((place) => systemProgramAt(join(root, place), bundle))).toEqual(others.map(() => undefined));
   });
 
   it('give the same archive and hash in any order, and another for other content', async () => {
-    const file = fc.record({ name: fc.stringMatching(/^[a-z]{1,8}$/), bytes: fc.uint8Array({ maxLength: 700 }).map((bytes) => Buffer.from(bytes)) });
+    const file = fc.record({
+      name: fc.stringMatching(/^[a-z]{1,8}$/),
+      bytes: fc.uint8Array({ maxLength: 700 }).map((bytes) => Buffer.from(bytes)),
+    });
     await fc.assert(
-      fc.asyncProperty(fc.uniqueArray(file, { selector: ({ name }) => name, minLength: 1, maxLength: 5 }), async (files) => {
-        const reversed = [...files].reverse();
-        expect(hashOfFiles(reversed)).toBe(hashOfFiles(files));
-        expect((await buffer(await packFiles(reversed))).equals(await buffer(await packFiles(files)))).toBe(true);
-        const [first, ...rest] = files;
-        if (first !== undefined) expect(hashOfFiles([{ ...first, bytes: Buffer.concat([first.bytes, Buffer.from('x')]) }, ...rest])).not.toBe(hashOfFiles(files));
-      }),
+      fc.asyncProperty(
+        fc.uniqueArray(file, { selector: ({ name }) => name, minLength: 1, maxLength: 5 }),
+        async (files) => {
+          const reversed = [...files].reverse();
+          expect(hashOfFiles(reversed)).toBe(hashOfFiles(files));
+          expect((await buffer(await packFiles(reversed))).equals(await buffer(await packFiles(files)))).toBe(true);
+          const [first, ...rest] = files;
+          if (first !== undefined)
+            expect(
+              hashOfFiles([{ ...first, bytes: Buffer.concat([first.bytes, Buffer.from('x')]) }, ...rest]),
+            ).not.toBe(hashOfFiles(files));
+        },
+      ),
       { numRuns: 50 },
     );
   });
@@ -80,22 +102,46 @@ describe('files', () => {
 describe('what an engine says', () => {
   it('is read whatever the pieces it comes in', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(fc.string({ unit: 'grapheme' }), { maxLength: 6 }), fc.integer({ min: 1, max: 9 }), async (texts, size) => {
-        const bytes = Buffer.from(texts.map((stream) => `${JSON.stringify({ stream })}\r\n`).join(''));
-        const pieces = Array.from({ length: Math.ceil(bytes.length / size) }, (_, i) => bytes.subarray(i * size, (i + 1) * size));
-        const items = [];
-        for await (const item of itemsOf(Readable.from(pieces))) items.push(item.stream);
-        expect(items).toEqual(texts);
-      }),
+      fc.asyncProperty(
+        fc.array(fc.string({ unit: 'grapheme' }), { maxLength: 6 }),
+        fc.integer({ min: 1, max: 9 }),
+        async (texts, size) => {
+          const bytes = Buffer.from(texts.map((stream) => `${JSON.stringify({ stream })}\r\n`).join(''));
+          const pieces = Array.from({ length: Math.ceil(bytes.length / size) }, (_, i) =>
+            bytes.subarray(i * size, (i + 1) * size),
+          );
+          const items = [];
+          for await (const item of itemsOf(Readable.from(pieces))) items.push(item.stream);
+          expect(items).toEqual(texts);
+        },
+      ),
     );
   });
 
   it('fails with the last step and all its output, even if no image comes of it', async () => {
-    const items = [{ stream: 'Step 1/2 : FROM x\n' }, { stream: ' ---> 0123456789ab\n' }, { stream: 'Step 2/2 : RUN y' }, { stream: '\n' }, { stream: 'one\n' }, { stream: 'two\n' }];
-    const said = (more: readonly unknown[]): Readable => Readable.from([...items, ...more].map((item) => Buffer.from(`${JSON.stringify(item)}\n`)));
+    const items = [
+      { stream: 'Step 1/2 : FROM x\n' },
+      { stream: ' ---> 0123456789ab\n' },
+      { stream: 'Step 2/2 : RUN y' },
+      { stream: '\n' },
+      { stream: 'one\n' },
+      { stream: 'two\n' },
+    ];
+    const said = (more: readonly unknown[]): Readable =>
+      Readable.from([...items, ...more].map((item) => Buffer.from(`${JSON.stringify(item)}\n`)));
     const steps: string[] = [];
     const layers: string[] = [];
-    await expect(followBuild('t', said([{ error: 'code: 1' }]), (line) => steps.push(line), (id) => layers.push(id))).rejects.toMatchObject({ code: 'image-build', message: 'The build of t failed at "Step 2/2 : RUN y": code: 1\n\none\ntwo' });
+    await expect(
+      followBuild(
+        't',
+        said([{ error: 'code: 1' }]),
+        (line) => steps.push(line),
+        (id) => layers.push(id),
+      ),
+    ).rejects.toMatchObject({
+      code: 'image-build',
+      message: 'The build of t failed at "Step 2/2 : RUN y": code: 1\n\none\ntwo',
+    });
     expect([steps, layers]).toEqual([['step 1/2: FROM x', 'step 2/2: RUN y'], ['0123456789ab']]);
     await expect(followBuild('t', said([]), () => undefined)).rejects.toMatchObject({ code: 'image-build' });
     expect(await followBuild('t', said([{ aux: { ID: 'sha256:1' } }]), () => undefined)).toBe('sha256:1');
@@ -105,8 +151,13 @@ describe('what an engine says', () => {
 describe('a base with the packages of other systems', () => {
   it('serves too, that with the fewest first; one without what is wanted, or of other making, does not', async () => {
     const images = [['a', 'b', 'c'], ['a', 'b'], ['b'], ['a']].map((packages) => offlineBase('amd64', 'x', packages));
-    const listed = [...images, offlineBase('amd64', 'other node', ['a', 'b'])].map(({ tag, labels }) => ({ RepoTags: [tag], Labels: labels }));
-    const docker = { listImages: async () => [...listed, { RepoTags: null, Labels: images[0]?.labels }] } as unknown as ImageRequest['engine']['docker'];
+    const listed = [...images, offlineBase('amd64', 'other node', ['a', 'b'])].map(({ tag, labels }) => ({
+      RepoTags: [tag],
+      Labels: labels,
+    }));
+    const docker = {
+      listImages: async () => [...listed, { RepoTags: null, Labels: images[0]?.labels }],
+    } as unknown as ImageRequest['engine']['docker'];
     expect(await richerBases(docker, [offlineBase('amd64', 'x', ['a'])])).toEqual([images[1]?.tag, images[0]?.tag]);
     expect(await richerBases(docker, [offlineBase('amd64', 'x')])).toHaveLength(4);
     expect(await richerBases(docker, [onlineBase('amd64')])).toEqual([]);
@@ -125,13 +176,25 @@ describe('ensureImage with an engine that does nothing', () => {
         return Readable.from([Buffer.from('{"status":"Pulling"}\n{"error":"no such host"}\n')]);
       },
     };
-    return { engine: { docker: docker as unknown as ImageRequest['engine']['docker'], describe: `stub ${architecture}`, facts: { architecture } }, mode, log: () => undefined, signal, bundleDir: folder };
+    return {
+      engine: {
+        docker: docker as unknown as ImageRequest['engine']['docker'],
+        describe: `stub ${architecture}`,
+        facts: { architecture },
+      },
+      mode,
+      log: () => undefined,
+      signal,
+      bundleDir: folder,
+    };
   };
 
   it('names both reasons and the command', async () => {
     await expect(ensureImage(request('auto', 'no-such-cpu'))).rejects.toMatchObject({
       code: 'no-image',
-      message: expect.stringMatching(/From a registry: node:22-bookworm-slim cannot be pulled: no such host\nWithout a registry: .*no-such-cpu/) as string,
+      message: expect.stringMatching(
+        /From a registry: node:22-bookworm-slim cannot be pulled: no such host\nWithout a registry: .*no-such-cpu/,
+      ) as string,
       hint: expect.stringContaining('faultline image build --offline') as string,
     });
     expect(pulls).toEqual(['node:22-bookworm-slim']);
@@ -141,11 +204,16 @@ describe('ensureImage with an engine that does nothing', () => {
     pulls.length = 0;
     await expect(ensureImage(request('offline', 'no-such-cpu'))).rejects.toMatchObject({ code: 'no-image' });
     expect(pulls).toEqual([]);
-    await expect(ensureImage(request('online', 'amd64'))).rejects.toMatchObject({ code: 'no-image', message: expect.not.stringContaining('Without a registry') as string });
+    await expect(ensureImage(request('online', 'amd64'))).rejects.toMatchObject({
+      code: 'no-image',
+      message: expect.not.stringContaining('Without a registry') as string,
+    });
   });
 
   it('does not start when it is interrupted', async () => {
-    await expect(ensureImage(request('auto', 'amd64', AbortSignal.abort()))).rejects.toMatchObject({ code: 'interrupted' });
+    await expect(ensureImage(request('auto', 'amd64', AbortSignal.abort()))).rejects.toMatchObject({
+      code: 'interrupted',
+    });
   });
 });
 

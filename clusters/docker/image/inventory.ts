@@ -26,7 +26,9 @@ export async function listImages(docker: Docker): Promise<readonly OwnImage[]> {
       tags: (image.RepoTags ?? []).filter((tag) => tag !== '<none>:<none>'),
       bytes: image.Size,
       createdMs: image.Created * 1000,
-      usedBy: containers.filter(({ ImageID }) => ImageID === image.Id).map(({ Names, Id }) => Names[0]?.replace(/^\//, '') ?? Id.slice(0, 12)),
+      usedBy: containers
+        .filter(({ ImageID }) => ImageID === image.Id)
+        .map(({ Names, Id }) => Names[0]?.replace(/^\//, '') ?? Id.slice(0, 12)),
     }))
     .sort((a, b) => (a.kind === b.kind ? b.createdMs - a.createdMs : a.kind === 'node' ? -1 : 1));
 }
@@ -42,8 +44,10 @@ async function removeImage(docker: Docker, image: OwnImage): Promise<string> {
   const what = `${image.tags.join(', ') || image.id.slice(0, 19)} (${image.kind})`;
   if (image.usedBy.length > 0) return `kept ${what}: used by ${image.usedBy.join(', ')}`;
   try {
-    // By its tags, so that an image with tags of other people keeps those: without them the last tag takes the image with it.
-    for (const name of image.tags.length === 0 ? [image.id] : image.tags.filter((tag) => tag.startsWith('faultline/'))) await docker.getImage(name).remove();
+    // By its tags, so that an image with tags of other people keeps those: without them the last tag takes the image
+    // with it.
+    for (const name of image.tags.length === 0 ? [image.id] : image.tags.filter((tag) => tag.startsWith('faultline/')))
+      await docker.getImage(name).remove();
     return `removed ${what}`;
   } catch (error) {
     if (statusOf(error) === 404) return `removed ${what}: it was gone already`;

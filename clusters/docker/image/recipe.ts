@@ -1,7 +1,19 @@
 import { createHash } from 'node:crypto';
 
-/** What helpers need on a node: packet rules, queues, processes, the faked clock, system calls that fail, the packet queue's program, what the node binary links to. */
-export const PACKAGES: readonly string[] = ['iproute2', 'iptables', 'libfaketime', 'libstdc++6', 'nftables', 'procps', 'python3-minimal', 'strace'];
+/**
+ * What helpers need on a node: packet rules, queues, processes, the faked clock, system calls that fail, the packet
+ * queue's program, what the node binary links to.
+ */
+export const PACKAGES: readonly string[] = [
+  'iproute2',
+  'iptables',
+  'libfaketime',
+  'libstdc++6',
+  'nftables',
+  'procps',
+  'python3-minimal',
+  'strace',
+];
 
 /** The Debian release of both ways. */
 export const SUITE = 'bookworm';
@@ -12,7 +24,10 @@ export const ONLINE_FROM = 'node:22-bookworm-slim';
 /** Every image that faultline makes carries this label: `base` or `node`. */
 export const IMAGE_LABEL = 'faultline.image';
 
-/** Every base says what packages it has for systems, separated by spaces, and by the tag of the same base without any what it is besides. */
+/**
+ * Every base says what packages it has for systems, separated by spaces, and by the tag of the same base without any
+ * what it is besides.
+ */
 const PACKAGES_LABEL = 'faultline.packages';
 export const PLAIN_LABEL = 'faultline.plain';
 
@@ -30,13 +45,14 @@ export interface BaseRecipe {
 
 /** Debian's packages on top of the official image of node; `extra`: those of systems under test. */
 export function onlineBase(architecture: string, extra: readonly string[] = []): BaseRecipe {
-  const textWith = (packages: readonly string[]): string => [
-    `FROM ${ONLINE_FROM}`,
-    `RUN apt-get update \\`,
-    ` && apt-get install -y --no-install-recommends ${[...PACKAGES, ...packages].join(' ')} \\`,
-    ' && rm -rf /var/lib/apt/lists/* /var/cache/apt/*.bin',
-    '',
-  ].join('\n');
+  const textWith = (packages: readonly string[]): string =>
+    [
+      `FROM ${ONLINE_FROM}`,
+      `RUN apt-get update \\`,
+      ` && apt-get install -y --no-install-recommends ${[...PACKAGES, ...packages].join(' ')} \\`,
+      ' && rm -rf /var/lib/apt/lists/* /var/cache/apt/*.bin',
+      '',
+    ].join('\n');
   return recipeOf('online', extra, textWith, architecture);
 }
 
@@ -45,21 +61,41 @@ export function offlineBase(architecture: string, nodeHash: string, extra: reado
   return recipeOf('offline', extra, (packages) => debianArguments(packages).join('\n'), architecture, nodeHash);
 }
 
-function recipeOf(way: BaseRecipe['way'], extra: readonly string[], textWith: (packages: readonly string[]) => string, architecture: string, ...rest: readonly string[]): BaseRecipe {
+function recipeOf(
+  way: BaseRecipe['way'],
+  extra: readonly string[],
+  textWith: (packages: readonly string[]) => string,
+  architecture: string,
+  ...rest: readonly string[]
+): BaseRecipe {
   const packages = [...new Set(extra)].sort();
-  const tagWith = (some: readonly string[]): string => `${BASE_REPOSITORY}:${shortHash([way, architecture, textWith(some), ...rest])}`;
-  return { way, tag: tagWith(packages), text: textWith(packages), labels: { [IMAGE_LABEL]: 'base', [PLAIN_LABEL]: tagWith([]), [PACKAGES_LABEL]: packages.join(' ') } };
+  const tagWith = (some: readonly string[]): string =>
+    `${BASE_REPOSITORY}:${shortHash([way, architecture, textWith(some), ...rest])}`;
+  return {
+    way,
+    tag: tagWith(packages),
+    text: textWith(packages),
+    labels: { [IMAGE_LABEL]: 'base', [PLAIN_LABEL]: tagWith([]), [PACKAGES_LABEL]: packages.join(' ') },
+  };
 }
 
 /** The line of a Dockerfile that gives an image labels. */
 export function labelLine(labels: Readonly<Record<string, string>>): string {
-  return `LABEL ${Object.entries(labels).map(([name, value]) => `${name}=${JSON.stringify(value)}`).join(' ')}`;
+  return `LABEL ${Object.entries(labels)
+    .map(([name, value]) => `${name}=${JSON.stringify(value)}`)
+    .join(' ')}`;
 }
 
 /** Whether an image with these labels has everything that a base of this recipe has. */
-export function isAsGood(labels: Readonly<Record<string, string>>, { labels: wanted }: Pick<BaseRecipe, 'labels'>): boolean {
+export function isAsGood(
+  labels: Readonly<Record<string, string>>,
+  { labels: wanted }: Pick<BaseRecipe, 'labels'>,
+): boolean {
   const has = packagesIn(labels);
-  return [IMAGE_LABEL, PLAIN_LABEL].every((name) => labels[name] === wanted[name]) && packagesIn(wanted).every((name) => has.includes(name));
+  return (
+    [IMAGE_LABEL, PLAIN_LABEL].every((name) => labels[name] === wanted[name]) &&
+    packagesIn(wanted).every((name) => has.includes(name))
+  );
 }
 
 /** The packages for systems that an image has by its labels. */
@@ -67,7 +103,10 @@ export function packagesIn(labels: Readonly<Record<string, string>>): readonly s
   return (labels[PACKAGES_LABEL] ?? '').split(' ').filter((name) => name !== '');
 }
 
-/** The arguments of mmdebstrap, without the hooks and the file to write. Manuals and translations are left out, copyrights are kept. */
+/**
+ * The arguments of mmdebstrap, without the hooks and the file to write. Manuals and translations are left out,
+ * copyrights are kept.
+ */
 export function debianArguments(extra: readonly string[] = []): readonly string[] {
   return [
     '--variant=minbase',
@@ -80,11 +119,14 @@ export function debianArguments(extra: readonly string[] = []): readonly string[
   ];
 }
 
-/** The node image: the base, tried out, and what we compiled. A tool that does not start fails the build, not the run. */
+/**
+ * The node image: the base, tried out, and what we compiled. A tool that does not start fails the build, not the run.
+ */
 export function nodeDockerfile(baseTag: string): string {
   return [
     `FROM ${baseTag}`,
-    'RUN node --version && nft --version && iptables --version && ip -Version && ps --version && python3 --version && strace --version && ls /usr/lib/*/faketime/libfaketime.so.1',
+    'RUN node --version && nft --version && iptables --version && ip -Version && ps --version && python3 --version ' +
+      '&& strace --version && ls /usr/lib/*/faketime/libfaketime.so.1',
     'COPY faultline/ /opt/faultline/',
     `LABEL ${IMAGE_LABEL}=node`,
     'CMD ["node"]',

@@ -42,8 +42,8 @@ export async function imageId(docker: Engine['docker'], name: string): Promise<s
 }
 
 /**
- * Gives a tag to a new image and gives the id that the tag has then. If someone else was quicker, theirs stays and ours is removed, unless it is `forced`: then the
- * older one is removed, if no container uses it.
+ * Gives a tag to a new image and gives the id that the tag has then. If someone else was quicker, theirs stays and ours
+ * is removed, unless it is `forced`: then the older one is removed, if no container uses it.
  */
 export async function tagImage(docker: Engine['docker'], id: string, tag: string, forced: boolean): Promise<string> {
   const older = await imageId(docker, tag);
@@ -71,7 +71,8 @@ async function removeUnused(docker: Engine['docker'], id: string): Promise<void>
 /** Removes what a build left, with what it stands on, unless somebody gave it a tag or builds on it. */
 export async function removeUntagged(docker: Engine['docker'], id: string): Promise<void> {
   try {
-    if ((await withDeadline('looking for an image', docker.getImage(id).inspect())).RepoTags.length === 0) await removeUnused(docker, id);
+    if ((await withDeadline('looking for an image', docker.getImage(id).inspect())).RepoTags.length === 0)
+      await removeUnused(docker, id);
   } catch (error) {
     if (statusOf(error) !== 404) throw error;
   }

@@ -26,8 +26,14 @@ export interface RunNetwork {
   address(index: number): string;
 }
 
-/** Makes the run's own network on a subnet that nothing on the engine (nor, if it is this machine, any route) uses. Throws FaultlineError `no-subnet` or `network`. */
-export async function createNetwork(docker: Docker, request: { readonly runId: string; readonly random: Random; readonly local: boolean }): Promise<RunNetwork> {
+/**
+ * Makes the run's own network on a subnet that nothing on the engine (nor, if it is this machine, any route) uses.
+ * Throws FaultlineError `no-subnet` or `network`.
+ */
+export async function createNetwork(
+  docker: Docker,
+  request: { readonly runId: string; readonly random: Random; readonly local: boolean },
+): Promise<RunNetwork> {
   const taken = [...(await subnetsOf(docker)), ...(request.local ? ownRoutes() : [])];
   const name = `faultline-${request.runId}`;
   let tried = 0;
@@ -35,24 +41,42 @@ export async function createNetwork(docker: Docker, request: { readonly runId: s
     if (taken.some((other) => overlap(other, subnet))) continue;
     if (++tried > ATTEMPTS) break;
     try {
-      const network = await withDeadline('making the network', docker.createNetwork({
-        Name: name,
-        CheckDuplicate: true,
-        Driver: 'bridge',
-        IPAM: { Driver: 'default', Config: [{ Subnet: formatSubnet(subnet), Gateway: addressIn(subnet, 1) }] },
-        Labels: labelsOf(request.runId, 'network'),
-      }));
-      return { id: network.id, name, subnet: formatSubnet(subnet), address: (index) => addressIn(subnet, FIRST_HOST + index) };
+      const network = await withDeadline(
+        'making the network',
+        docker.createNetwork({
+          Name: name,
+          CheckDuplicate: true,
+          Driver: 'bridge',
+          IPAM: { Driver: 'default', Config: [{ Subnet: formatSubnet(subnet), Gateway: addressIn(subnet, 1) }] },
+          Labels: labelsOf(request.runId, 'network'),
+        }),
+      );
+      return {
+        id: network.id,
+        name,
+        subnet: formatSubnet(subnet),
+        address: (index) => addressIn(subnet, FIRST_HOST + index),
+      };
     } catch (cause) {
       // Somebody else took it in between.
       if (/overlap|conflict/i.test(reasonOf(cause)) && !/already exists/.test(reasonOf(cause))) continue;
-      throw new FaultlineError('network', `the engine cannot make a network: ${reasonOf(cause)}`, { cause, hint: statusOf(cause) === 403 ? 'It may have run out of address pools: docker network prune removes those that nobody uses.' : 'Look at the engine\'s log.' });
+      throw new FaultlineError('network', `the engine cannot make a network: ${reasonOf(cause)}`, {
+        cause,
+        hint:
+          statusOf(cause) === 403
+            ? 'It may have run out of address pools: docker network prune removes those that nobody uses.'
+            : "Look at the engine's log.",
+      });
     }
   }
-  throw new FaultlineError('no-subnet', `found no free network in 10.200.0.0 to 10.254.255.0 after ${tried} attempts`, { hint: 'docker network ls shows what is there; faultline clean removes what killed runs left.' });
+  throw new FaultlineError('no-subnet', `found no free network in 10.200.0.0 to 10.254.255.0 after ${tried} attempts`, {
+    hint: 'docker network ls shows what is there; faultline clean removes what killed runs left.',
+  });
 }
 
 async function subnetsOf(docker: Docker): Promise<readonly Subnet[]> {
   const networks = await withDeadline('listing networks', docker.listNetworks());
-  return networks.flatMap(({ IPAM }) => (IPAM?.Config ?? []).flatMap(({ Subnet: text }) => parseSubnet(text ?? '') ?? []));
+  return networks.flatMap(({ IPAM }) =>
+    (IPAM?.Config ?? []).flatMap(({ Subnet: text }) => parseSubnet(text ?? '') ?? []),
+  );
 }

@@ -17,7 +17,14 @@ const refused = (statusCode: number, message: string): Error => Object.assign(ne
 class FakeContainer {
   readonly id = 'c1';
   readonly modem = { demuxStream: () => undefined };
-  readonly state = { Running: false, Paused: false, StartedAt: NEVER, FinishedAt: NEVER, ExitCode: 0, OOMKilled: false };
+  readonly state = {
+    Running: false,
+    Paused: false,
+    StartedAt: NEVER,
+    FinishedAt: NEVER,
+    ExitCode: 0,
+    OOMKilled: false,
+  };
   /** What the next waits do, in turn; then they wait for the end. */
   readonly waits: (() => Promise<{ StatusCode: number }>)[] = [];
   start = async (): Promise<void> => {
@@ -74,7 +81,10 @@ beforeEach(() => {
 
 describe('a broken connection to the engine', () => {
   it('while it waits for the end is not the end', async () => {
-    fake.waits.push(() => Promise.reject(new Error('read ECONNRESET')), () => Promise.reject(new Error('socket hang up')));
+    fake.waits.push(
+      () => Promise.reject(new Error('read ECONNRESET')),
+      () => Promise.reject(new Error('socket hang up')),
+    );
     await program.start(false);
     await expect.poll(() => fake.waits.length).toBe(0);
     expect([program.alive, await program.state()]).toEqual([true, 'running']);
@@ -117,7 +127,10 @@ describe('a start', () => {
 
   it('that fails is told with the reason', async () => {
     fake.start = () => Promise.reject(refused(400, 'exec: "nix": executable file not found'));
-    await expect(program.start(false)).rejects.toMatchObject({ code: 'program-start', message: expect.stringContaining('"nix"') as unknown });
+    await expect(program.start(false)).rejects.toMatchObject({
+      code: 'program-start',
+      message: expect.stringContaining('"nix"') as unknown,
+    });
     expect(program.alive).toBe(false);
   });
 });
@@ -169,23 +182,32 @@ describe('a program whose memory was taken', () => {
     [137, true, []],
     [137, false, []],
     [1, false, ['1']],
-  ])('may be killed by the kernel for that, also later, whether the engine says so or not; it may not end by itself (status %i, out of memory: %s)', async (status, OOMKilled, unexpected) => {
-    await program.start(false);
-    program.starve();
-    program.expectEnd(false);
-    fake.state.OOMKilled = OOMKilled;
-    fake.end(status);
-    await program.over();
-    expect(ends).toEqual(unexpected);
-  });
+  ])(
+    'may be killed by the kernel for that, also later, whether the engine says so or not; it may not end by itself (status %i, out of memory: %s)',
+    async (status, OOMKilled, unexpected) => {
+      await program.start(false);
+      program.starve();
+      program.expectEnd(false);
+      fake.state.OOMKilled = OOMKilled;
+      fake.end(status);
+      await program.over();
+      expect(ends).toEqual(unexpected);
+    },
+  );
 
-  it.each([[true, []], [false, ['SIGKILL']]])('may be killed late, when it seemed to have outlived that, if the engine says why (out of memory: %s)', async (OOMKilled, unexpected) => {
-    await program.start(false);
-    program.starve();
-    program.outliveStarving();
-    fake.state.OOMKilled = OOMKilled;
-    fake.end(137);
-    await program.over();
-    expect(ends).toEqual(unexpected);
-  });
+  it.each([
+    [true, []],
+    [false, ['SIGKILL']],
+  ])(
+    'may be killed late, when it seemed to have outlived that, if the engine says why (out of memory: %s)',
+    async (OOMKilled, unexpected) => {
+      await program.start(false);
+      program.starve();
+      program.outliveStarving();
+      fake.state.OOMKilled = OOMKilled;
+      fake.end(137);
+      await program.over();
+      expect(ends).toEqual(unexpected);
+    },
+  );
 });

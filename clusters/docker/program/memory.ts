@@ -10,9 +10,10 @@ const MARGIN_BYTES = 64 * 1024;
 const ROUND_MS = 400;
 
 /**
- * Lowers the memory limit below (cgroup v2) or just above (v1, whose kernel refuses less and says what is in use) what the container uses, again
- * and again until the kernel has killed the program for it. A paused program goes on first: a frozen one asks for no memory and cannot be killed. Returns
- * what the last limit was. Throws FaultlineError `still-alive` at the signal.
+ * Lowers the memory limit below (cgroup v2) or just above (v1, whose kernel refuses less and says what is in use) what
+ * the container uses, again and again until the kernel has killed the program for it. A paused program goes on first: a
+ * frozen one asks for no memory and cannot be killed. Returns what the last limit was. Throws FaultlineError
+ * `still-alive` at the signal.
  */
 export async function exhaustMemory(container: ProgramContainer, clock: Clock, signal: AbortSignal): Promise<number> {
   await container.signal('SIGCONT');
@@ -23,7 +24,10 @@ export async function exhaustMemory(container: ProgramContainer, clock: Clock, s
     if (used !== undefined) limit = Math.max(LEAST_BYTES, used + margin);
     const set = used === undefined || (await tryLimit(container, limit, clock)) === undefined;
     if (set && (await diesWithin(container, clock))) return limit;
-    if (signal.aborted) throw new FaultlineError('still-alive', `with a limit of ${Math.round(limit / MIB)} MiB the program lives on`, { hint: 'It may allocate nothing, or the machine may have swap.' });
+    if (signal.aborted)
+      throw new FaultlineError('still-alive', `with a limit of ${Math.round(limit / MIB)} MiB the program lives on`, {
+        hint: 'It may allocate nothing, or the machine may have swap.',
+      });
     if (!set) continue;
     limit = LEAST_BYTES;
     margin = Math.floor(margin / 16);
@@ -31,7 +35,9 @@ export async function exhaustMemory(container: ProgramContainer, clock: Clock, s
 }
 
 async function diesWithin(container: ProgramContainer, clock: Clock): Promise<boolean> {
-  return waitUntil('the end', () => !container.alive, { clock, timeoutMs: ROUND_MS, intervalMs: 10 }).catch(() => false);
+  return waitUntil('the end', () => !container.alive, { clock, timeoutMs: ROUND_MS, intervalMs: 10 }).catch(
+    () => false,
+  );
 }
 
 /** Undefined: the limit is set. Otherwise the bytes in use, which are too many for it. */
@@ -43,7 +49,10 @@ async function tryLimit(container: ProgramContainer, bytes: number, clock: Clock
     const used = /current usage: (\d+)/.exec(reasonOf(error))?.[1];
     // It may be dead, and the engine has not told us yet.
     if (used === undefined && (await diesWithin(container, clock))) return undefined;
-    if (used === undefined) throw new FaultlineError('memory-limit', `the memory limit cannot be changed: ${reasonOf(error)}`, { cause: error });
+    if (used === undefined)
+      throw new FaultlineError('memory-limit', `the memory limit cannot be changed: ${reasonOf(error)}`, {
+        cause: error,
+      });
     return Number(used);
   }
 }

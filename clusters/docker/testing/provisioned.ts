@@ -19,7 +19,19 @@ export async function provisioned(more: Partial<ProvisionRequest> = {}): Promise
   const runDir = await mkdtemp(join(tmpdir(), 'fl-cluster-'));
   const removeFolder = (): Promise<void> => rm(runDir, { recursive: true, force: true });
   try {
-    const cluster = await provisionDocker({ runId, runDir, nodeCount: 1, ports: ['client', 'peer'], peerPorts: ['peer'], needs: [], clock: realClock(), random: Random.fromSeed(runId), log: () => undefined, signal: new AbortController().signal, ...more });
+    const cluster = await provisionDocker({
+      runId,
+      runDir,
+      nodeCount: 1,
+      ports: ['client', 'peer'],
+      peerPorts: ['peer'],
+      needs: [],
+      clock: realClock(),
+      random: Random.fromSeed(runId),
+      log: () => undefined,
+      signal: new AbortController().signal,
+      ...more,
+    });
     return { runId, cluster, [Symbol.asyncDispose]: () => cluster[Symbol.asyncDispose]().finally(removeFolder) };
   } catch (error) {
     await removeFolder();

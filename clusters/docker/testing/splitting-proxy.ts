@@ -1,6 +1,9 @@
 import { createServer, connect, type AddressInfo, type Socket } from 'node:net';
 
-/** A way to an engine's socket that hands on the head of a request at once and its body a little later, in a packet of its own: as proxies may. */
+/**
+ * A way to an engine's socket that hands on the head of a request at once and its body a little later, in a packet of
+ * its own: as proxies may.
+ */
 export interface SplittingProxy extends AsyncDisposable {
   /** For DOCKER_HOST. */
   readonly address: string;

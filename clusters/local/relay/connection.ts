@@ -4,9 +4,10 @@ import type { Carrier, Link } from './link.js';
 import { Pipe } from './pipe.js';
 
 /**
- * A connection that node i dialled to node j, relayed: bytes i -> j are governed by the link (i, j), bytes j -> i by (j, i).
- * It is accepted at once, as a kernel's backlog would, but j sees nothing of it while (i, j) is cut; what becomes of the
- * dialling (a refusal) comes back over (j, i). What one side does with its socket the other side learns only over the link.
+ * A connection that node i dialled to node j, relayed: bytes i -> j are governed by the link (i, j), bytes j -> i by
+ * (j, i). It is accepted at once, as a kernel's backlog would, but j sees nothing of it while (i, j) is cut; what
+ * becomes of the dialling (a refusal) comes back over (j, i). What one side does with its socket the other side learns
+ * only over the link.
  */
 export class Connection implements Carrier {
   /** Its pipes are carriers of their own and count what waits. */
@@ -21,7 +22,12 @@ export class Connection implements Carrier {
   #acceptor: Socket | undefined;
   #closed = false;
 
-  constructor(dialler: Socket, links: { readonly forth: Link; readonly back: Link }, target: Endpoint, onClose: () => void) {
+  constructor(
+    dialler: Socket,
+    links: { readonly forth: Link; readonly back: Link },
+    target: Endpoint,
+    onClose: () => void,
+  ) {
     this.#dialler = dialler;
     this.#forth = links.forth;
     this.#backLink = links.back;
@@ -64,8 +70,8 @@ export class Connection implements Carrier {
   }
 
   /**
-   * A socket that ends in an error says so to the other side, through the pipe that reads from it. A dialler that gives up
-   * before the other side has seen anything leaves no trace.
+   * A socket that ends in an error says so to the other side, through the pipe that reads from it. A dialler that gives
+   * up before the other side has seen anything leaves no trace.
    */
   #watch(socket: Socket, pipe: Pipe): void {
     let broken = false;

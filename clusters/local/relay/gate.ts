@@ -3,8 +3,8 @@ import { FaultlineError, type Endpoint } from '../../../src/index.js';
 import type { Relay } from './relay.js';
 
 /**
- * One port of a node at one address for everybody: what a system announces that tells all its nodes the same. Each connection is given to the relay of the node that dialled it, so that the link between
- * those two governs it.
+ * One port of a node at one address for everybody: what a system announces that tells all its nodes the same. Each
+ * connection is given to the relay of the node that dialled it, so that the link between those two governs it.
  */
 export class Gate {
   readonly #relayFor: (socket: Socket) => Promise<Relay | undefined>;
@@ -20,7 +20,15 @@ export class Gate {
   static async open(host: string, relayFor: (socket: Socket) => Promise<Relay | undefined>): Promise<Gate> {
     const gate = new Gate(relayFor);
     await new Promise<void>((resolve, reject) => {
-      gate.#server.once('error', (cause) => reject(new FaultlineError('relay-listen', `no port on ${host} for an address that a node announces: ${cause.message}`, { cause })));
+      gate.#server.once('error', (cause) =>
+        reject(
+          new FaultlineError(
+            'relay-listen',
+            `no port on ${host} for an address that a node announces: ${cause.message}`,
+            { cause },
+          ),
+        ),
+      );
       gate.#server.listen({ host, port: 0 }, resolve);
     });
     // As for a relay: an accept that fails costs the dialler its connection only.
@@ -30,7 +38,8 @@ export class Gate {
 
   get endpoint(): Endpoint {
     const address = this.#server.address();
-    if (address === null || typeof address === 'string') throw new FaultlineError('relay-closed', 'the relay is closed');
+    if (address === null || typeof address === 'string')
+      throw new FaultlineError('relay-closed', 'the relay is closed');
     return { host: address.address, port: address.port };
   }
 

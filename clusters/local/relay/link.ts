@@ -13,7 +13,9 @@ export interface Carrier {
   linkChanged(): void;
 }
 
-/** A directed link: its faults by owner, its counters, and the carriers of its bytes (one a connection and direction). */
+/**
+ * A directed link: its faults by owner, its counters, and the carriers of its bytes (one a connection and direction).
+ */
 export class Link {
   readonly from: string;
   readonly to: string;
@@ -49,7 +51,10 @@ export class Link {
     return this.#faults.size > 0;
   }
 
-  /** Replaces the faults of one owner (none: removes them) without telling the carriers: see `settle`. Says whether anything changed. */
+  /**
+   * Replaces the faults of one owner (none: removes them) without telling the carriers: see `settle`. Says whether
+   * anything changed.
+   */
   setFaults(owner: string, faults: readonly LinkFault[]): boolean {
     if (faults.length === 0 && !this.#faults.has(owner)) return false;
     if (faults.length === 0) this.#faults.delete(owner);
@@ -92,8 +97,8 @@ export class Link {
   }
 
   /**
-   * Asks the bandwidth limit, which all connections of the link share, for up to `bytes`. Gives how many may go now, and
-   * takes them from the budget; 0 and the time to ask again if none may.
+   * Asks the bandwidth limit, which all connections of the link share, for up to `bytes`. Gives how many may go now,
+   * and takes them from the budget; 0 and the time to ask again if none may.
    */
   reserve(bytes: number): { readonly bytes: number; readonly retryAtNs: number } {
     const rate = this.#state.bytesPerSecond;

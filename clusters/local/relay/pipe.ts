@@ -2,12 +2,25 @@ import type { Socket } from 'node:net';
 import { NS_PER_MS } from '../../../src/index.js';
 import type { Carrier, Link } from './link.js';
 
-/** Above so many waiting bytes a pipe stops reading: the sender feels back-pressure. Enough for 2.5 MB/s over a delay of 200 ms. */
+/**
+ * Above so many waiting bytes a pipe stops reading: the sender feels back-pressure. Enough for 2.5 MB/s over a delay of
+ * 200 ms.
+ */
 const LIMIT_BYTES = 512 * 1024;
 
-/** What travels: bytes, the end of the stream (FIN), or its violent end (RST). Each waits its turn, so that a cut holds all three. */
+/**
+ * What travels: bytes, the end of the stream (FIN), or its violent end (RST). Each waits its turn, so that a cut holds
+ * all three.
+ */
 type Item =
-  | { readonly kind: 'bytes'; bytes: Buffer; readonly arrivedNs: number; readonly luck: number; stalled: boolean; delayed: boolean }
+  | {
+      readonly kind: 'bytes';
+      bytes: Buffer;
+      readonly arrivedNs: number;
+      readonly luck: number;
+      stalled: boolean;
+      delayed: boolean;
+    }
   | { readonly kind: 'end' | 'reset'; readonly arrivedNs: number; readonly luck: number };
 
 /**
@@ -69,7 +82,14 @@ export class Pipe implements Carrier {
 
   #arrive(bytes: Buffer): void {
     if (this.#closed) return;
-    const item: Item = { kind: 'bytes', bytes, arrivedNs: this.#link.now(), luck: this.#link.drawLuck(), stalled: false, delayed: false };
+    const item: Item = {
+      kind: 'bytes',
+      bytes,
+      arrivedNs: this.#link.now(),
+      luck: this.#link.drawLuck(),
+      stalled: false,
+      delayed: false,
+    };
     this.#queue.push(item);
     this.#waitingBytes += bytes.length;
     if (this.#link.cut) this.#noteStall(item);

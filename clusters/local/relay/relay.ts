@@ -6,7 +6,10 @@ import type { Link } from './link.js';
 /** Connections that one relay carries at a time; more are refused. */
 const MAX_CONNECTIONS = 1024;
 
-/** Where node i dials to reach one port of node j: a listener of ours on loopback, whose connections go through the links between the two. */
+/**
+ * Where node i dials to reach one port of node j: a listener of ours on loopback, whose connections go through the
+ * links between the two.
+ */
 export class Relay {
   readonly #links: { readonly forth: Link; readonly back: Link };
   readonly #target: Endpoint;
@@ -25,10 +28,22 @@ export class Relay {
   }
 
   /** Listens on a free port of the loopback address. Throws FaultlineError `relay-listen`. */
-  static async open(links: { readonly forth: Link; readonly back: Link }, target: Endpoint, host: string): Promise<Relay> {
+  static async open(
+    links: { readonly forth: Link; readonly back: Link },
+    target: Endpoint,
+    host: string,
+  ): Promise<Relay> {
     const relay = new Relay(links, target);
     await new Promise<void>((resolve, reject) => {
-      relay.#server.once('error', (cause) => reject(new FaultlineError('relay-listen', `no port on ${host} for the relay from ${links.forth.from} to ${links.forth.to}: ${cause.message}`, { cause })));
+      relay.#server.once('error', (cause) =>
+        reject(
+          new FaultlineError(
+            'relay-listen',
+            `no port on ${host} for the relay from ${links.forth.from} to ${links.forth.to}: ${cause.message}`,
+            { cause },
+          ),
+        ),
+      );
       relay.#server.listen({ host, port: 0 }, resolve);
     });
     // An accept that fails (out of file descriptors) costs the dialler its connection, not us the relay.
@@ -39,7 +54,8 @@ export class Relay {
   /** Where to dial. */
   get endpoint(): Endpoint {
     const address = this.#server.address();
-    if (address === null || typeof address === 'string') throw new FaultlineError('relay-closed', 'the relay is closed');
+    if (address === null || typeof address === 'string')
+      throw new FaultlineError('relay-closed', 'the relay is closed');
     return { host: address.address, port: address.port };
   }
 

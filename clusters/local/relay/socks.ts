@@ -14,8 +14,9 @@ const BY_NAME = 3;
 const REPLY = { succeeded: 0, unreachable: 4, unsupported: 7 } as const;
 
 /**
- * A SOCKS5 proxy (RFC 1928) of one node: whoever dials a peer by its alias comes to the relay of that way. For programs that know one address of each member, so that a relay for every pair cannot be
- * told to them. It says that a connection is made at once, as the relay does.
+ * A SOCKS5 proxy (RFC 1928) of one node: whoever dials a peer by its alias comes to the relay of that way. For programs
+ * that know one address of each member, so that a relay for every pair cannot be told to them. It says that a
+ * connection is made at once, as the relay does.
  */
 export class Socks {
   readonly #find: (host: string, port: number) => Relay | undefined;
@@ -31,7 +32,9 @@ export class Socks {
   static async open(find: (host: string, port: number) => Relay | undefined, host: string): Promise<Socks> {
     const socks = new Socks(find);
     await new Promise<void>((resolve, reject) => {
-      socks.#server.once('error', (cause) => reject(new FaultlineError('relay-listen', `no port on ${host} for a proxy: ${cause.message}`, { cause })));
+      socks.#server.once('error', (cause) =>
+        reject(new FaultlineError('relay-listen', `no port on ${host} for a proxy: ${cause.message}`, { cause })),
+      );
       socks.#server.listen({ host, port: 0 }, resolve);
     });
     socks.#server.removeAllListeners('error').on('error', () => undefined);
@@ -40,7 +43,8 @@ export class Socks {
 
   get endpoint(): Endpoint {
     const address = this.#server.address();
-    if (address === null || typeof address === 'string') throw new FaultlineError('relay-closed', 'the proxy is closed');
+    if (address === null || typeof address === 'string')
+      throw new FaultlineError('relay-closed', 'the proxy is closed');
     return { host: address.address, port: address.port };
   }
 
@@ -110,6 +114,11 @@ function requestIn(said: Buffer): Request | undefined {
   const address = kind === BY_NAME ? 1 + first : kind === BY_ADDRESS ? 4 : 16;
   const length = 4 + address + 2;
   if (said.length < length) return undefined;
-  const host = kind === BY_NAME ? said.toString('latin1', 5, 5 + first) : kind === BY_ADDRESS ? [...said.subarray(4, 8)].join('.') : undefined;
+  const host =
+    kind === BY_NAME
+      ? said.toString('latin1', 5, 5 + first)
+      : kind === BY_ADDRESS
+        ? [...said.subarray(4, 8)].join('.')
+        : undefined;
   return { command, port: said.readUInt16BE(length - 2), length, ...(host === undefined ? {} : { host }) };
 }

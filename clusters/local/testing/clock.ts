@@ -1,7 +1,9 @@
 import { wallClock, type Node } from '../../../src/index.js';
 import { dial, eventually } from './sockets.js';
 
-/** What a program's clocks show, and how much that may be wrong: half of the round trip, and the rounding. Milliseconds. */
+/**
+ * What a program's clocks show, and how much that may be wrong: half of the round trip, and the rounding. Milliseconds.
+ */
 export interface ClockReading {
   readonly offsetMs: number;
   readonly monotonicMs: number;
@@ -14,7 +16,9 @@ export async function readClocks(node: Node): Promise<ClockReading> {
   const peer = await dial(node.listen('peer'));
   const [asked, wall] = [performance.now(), wallClock().getTime()];
   peer.socket.write('?');
-  const [shown = 0, monotonicMs = 0] = (await eventually('an answer', () => peer.text.endsWith('\n') && peer.text)).split(' ').map(Number);
+  const [shown = 0, monotonicMs = 0] = (await eventually('an answer', () => peer.text.endsWith('\n') && peer.text))
+    .split(' ')
+    .map(Number);
   const took = performance.now() - asked;
   peer.socket.destroy();
   return { offsetMs: shown - (wall + took / 2), monotonicMs, errorMs: took / 2 + 2, atMs: asked + took / 2 };

@@ -29,7 +29,11 @@ export function freshRunId(): string {
   return `test-${process.pid}-${++runs}`;
 }
 
-export async function provisionTest(runDir: string, nodeCount: number, more: { readonly basePort?: number; readonly runId?: string; readonly needs?: readonly Capability[] } = {}): Promise<Cluster> {
+export async function provisionTest(
+  runDir: string,
+  nodeCount: number,
+  more: { readonly basePort?: number; readonly runId?: string; readonly needs?: readonly Capability[] } = {},
+): Promise<Cluster> {
   const runId = more.runId ?? freshRunId();
   return localProvider.provision({
     nodeCount,
@@ -53,8 +57,16 @@ export function nodeAt(cluster: Cluster, i: number): Node {
 }
 
 /** Starts the test program in one of its modes and, if it serves, waits until it does. */
-export async function startProgram(node: Node, mode: 'serve' | 'family' | 'strays' | 'breed' | 'deaf' | 'sync', extra: Readonly<Record<string, string>> = {}): Promise<void> {
-  await node.start({ argv: [process.execPath, PROGRAM, mode, String(node.listen('peer').port)], env: extra, logFile: 'node.log' });
+export async function startProgram(
+  node: Node,
+  mode: 'serve' | 'family' | 'strays' | 'breed' | 'deaf' | 'sync',
+  extra: Readonly<Record<string, string>> = {},
+): Promise<void> {
+  await node.start({
+    argv: [process.execPath, PROGRAM, mode, String(node.listen('peer').port)],
+    env: extra,
+    logFile: 'node.log',
+  });
   await answers(node);
 }
 
@@ -66,7 +78,10 @@ export async function answers(node: Node): Promise<void> {
 async function asks(node: Node): Promise<boolean> {
   const peer = await dial(node.listen('peer'));
   peer.socket.write('ping');
-  const answered = await eventually('an answer or an error', () => peer.text === 'pong' || peer.error !== undefined).catch(() => false);
+  const answered = await eventually(
+    'an answer or an error',
+    () => peer.text === 'pong' || peer.error !== undefined,
+  ).catch(() => false);
   peer.socket.destroy();
   return answered && peer.text === 'pong';
 }
@@ -85,5 +100,8 @@ export async function strayPids(node: Node): Promise<readonly number[]> {
 
 /** The process id of the child of a program in mode `family`, once it has one. */
 export async function childPid(node: Node): Promise<number> {
-  return eventually(`the child of ${node.name}`, async () => Number(/child (\d+)/.exec(await logOf(node))?.[1] ?? 0) || undefined);
+  return eventually(
+    `the child of ${node.name}`,
+    async () => Number(/child (\d+)/.exec(await logOf(node))?.[1] ?? 0) || undefined,
+  );
 }

@@ -3,8 +3,8 @@ import { localProvider } from '../index.js';
 import { childPid, strayPids } from './cluster.js';
 
 /**
- * A controller of its own for the tests of how one may end: starts two nodes, pauses the second, says `started`, and then
- * does as it is told: waits to be killed, exits, or throws.
+ * A controller of its own for the tests of how one may end: starts two nodes, pauses the second, says `started`, and
+ * then does as it is told: waits to be killed, exits, or throws.
  */
 const [runDir = '', runId = '', program = '', end = 'wait', mode = 'family'] = process.argv.slice(2);
 

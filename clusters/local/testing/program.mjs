@@ -32,14 +32,22 @@ if (what === 'strays') {
   // Known by its parent alone.
   say(spawn(process.execPath, ['-e', idle], { stdio: 'ignore', detached: true, env: {} }));
   // Known by its environment alone: its parent is gone.
-  const daemon = `const { spawn } = require('node:child_process'); console.log('child ' + spawn(process.execPath, ['-e', '${idle}'], { stdio: 'ignore', detached: true }).pid); process.exit()`;
+  const daemon =
+    `const { spawn } = require('node:child_process'); console.log('child ' + spawn(process.execPath, ['-e', ` +
+    `'${idle}'], { stdio: 'ignore', detached: true }).pid); process.exit()`;
   spawn(process.execPath, ['-e', daemon], { stdio: ['ignore', 'inherit', 'inherit'], detached: true });
 }
-if (what === 'breed') spawn('sh', ['-c', 'while :; do setsid sh -c "sleep 0.01 & sleep 0.02 & sleep 0.02"; done'], { stdio: 'ignore', detached: true });
+if (what === 'breed')
+  spawn('sh', ['-c', 'while :; do setsid sh -c "sleep 0.01 & sleep 0.02 & sleep 0.02"; done'], {
+    stdio: 'ignore',
+    detached: true,
+  });
 if (what === 'clock') {
   const environment = { ...process.env };
   delete environment.FAKETIME_SHARED;
-  console.log(`child ${spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)'], { stdio: 'ignore', env: environment }).pid}`);
+  console.log(
+    `child ${spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)'], { stdio: 'ignore', env: environment }).pid}`,
+  );
 }
 if (what === 'sync') {
   const file = openSync('synced', 'a');
@@ -55,7 +63,10 @@ if (what === 'sync') {
   again();
 }
 if (what === 'deaf') process.on('SIGTERM', () => console.log('what?'));
-console.log(`run ${process.env.FAULTLINE_RUN} node ${process.env.FAULTLINE_NODE} extra ${process.env.EXTRA} home ${process.env.HOME} secret ${process.env.SECRET}`);
+console.log(
+  `run ${process.env.FAULTLINE_RUN} node ${process.env.FAULTLINE_NODE} extra ${process.env.EXTRA} home ` +
+    `${process.env.HOME} secret ${process.env.SECRET}`,
+);
 createServer((socket) => {
   socket.on('error', () => {});
   socket.on('data', () => socket.write(what === 'clock' ? `${Date.now()} ${performance.now()}\n` : 'pong'));

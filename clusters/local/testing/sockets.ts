@@ -5,7 +5,10 @@ import { realClock, waitUntil, type Endpoint } from '../../../src/index.js';
 const clock = realClock();
 
 /** Polls until the condition holds; 5 s at most. */
-export async function eventually<T>(what: string, condition: () => Promise<T | undefined | false> | T | undefined | false): Promise<T> {
+export async function eventually<T>(
+  what: string,
+  condition: () => Promise<T | undefined | false> | T | undefined | false,
+): Promise<T> {
   return waitUntil(what, condition, { clock, timeoutMs: 5000, intervalMs: 5 });
 }
 

@@ -21,7 +21,9 @@ export class Agent {
   readonly #netem: Netem;
   readonly #nft: Nft;
   /** What is in force, by peer; undefined: a change failed midway, and nobody knows. */
-  #inForce: { readonly incoming: ReadonlyMap<string, Incoming>; readonly outgoing: ReadonlyMap<string, Outgoing> } | undefined = OPEN;
+  #inForce:
+    | { readonly incoming: ReadonlyMap<string, Incoming>; readonly outgoing: ReadonlyMap<string, Outgoing> }
+    | undefined = OPEN;
   #packets: 'netem' | 'nfqueue' | undefined;
   /** Rules of ours may be there. Without them nothing is run that needs rights: a run without link faults has none. */
   #linked = false;
@@ -84,7 +86,9 @@ export class Agent {
     await this.#inTurn(async () => {
       this.#inForce = undefined;
       await undoAll([
-        this.#linked ? [{ what: 'tables', undo: async () => void (await run(['nft', '-f', '-'], removeRules(this.#names))) }] : [],
+        this.#linked
+          ? [{ what: 'tables', undo: async () => void (await run(['nft', '-f', '-'], removeRules(this.#names))) }]
+          : [],
         [{ what: 'queues', undo: () => this.#queues.remove() }],
         [{ what: 'netem', undo: () => this.#netem.remove() }],
       ]);
@@ -113,14 +117,24 @@ export class Agent {
     this.#refuseIfNotLinked();
     this.#inForce = undefined;
     const cuts = incoming.filter((link) => known === undefined || link.drop !== known.incoming.get(link.from)?.drop);
-    const doubled = known === undefined || outgoing.some((link) => link.duplicateRate !== (known.outgoing.get(link.to)?.duplicateRate ?? 0));
-    const rules = linkRules(this.#names, { incoming: cuts, outgoing: doubled ? outgoing : undefined, peers: this.#peers, peerPorts: this.#peerPorts });
+    const doubled =
+      known === undefined ||
+      outgoing.some((link) => link.duplicateRate !== (known.outgoing.get(link.to)?.duplicateRate ?? 0));
+    const rules = linkRules(this.#names, {
+      incoming: cuts,
+      outgoing: doubled ? outgoing : undefined,
+      peers: this.#peers,
+      peerPorts: this.#peerPorts,
+    });
     if (rules.length > 0) await this.#nft.change(rules);
     const held = known === undefined || disturbed(incoming) !== disturbed([...known.incoming.values()]);
     const delayed = known === undefined || disturbed(outgoing) !== disturbed([...known.outgoing.values()]);
     if (this.#packets === 'nfqueue' && held) await this.#queues.apply(incoming, this.#peers);
     if (this.#packets === 'netem' && delayed) await this.#netem.apply(outgoing, this.#peers);
-    this.#inForce = { incoming: new Map(incoming.map((link) => [link.from, link])), outgoing: new Map(outgoing.map((link) => [link.to, link])) };
+    this.#inForce = {
+      incoming: new Map(incoming.map((link) => [link.from, link])),
+      outgoing: new Map(outgoing.map((link) => [link.to, link])),
+    };
   }
 
   async #stats(): Promise<readonly LinkCounts[]> {
@@ -141,13 +155,17 @@ export class Agent {
         resets: links.get(`reset_${name}`)?.packets ?? 0,
         delayedPackets: queue?.delayed ?? 0,
         disturbedPackets: queue?.disturbed ?? 0,
-        outgoing: { delayedPackets: sent?.delayed ?? 0, disturbedPackets: (sent?.disturbed ?? 0) + (duplicates.get(`duplicated_${name}`)?.packets ?? 0) },
+        outgoing: {
+          delayedPackets: sent?.delayed ?? 0,
+          disturbedPackets: (sent?.disturbed ?? 0) + (duplicates.get(`duplicated_${name}`)?.packets ?? 0),
+        },
       };
     });
   }
 
   #refuseIfNotLinked(): void {
-    if (!this.#linked) throw new AgentError('no-links', 'this run has no need of link faults, and its links were not prepared for any');
+    if (!this.#linked)
+      throw new AgentError('no-links', 'this run has no need of link faults, and its links were not prepared for any');
   }
 
   async #inTurn<T>(work: () => Promise<T>): Promise<T> {
@@ -163,5 +181,13 @@ function isOpen(link: Incoming | Outgoing): boolean {
 
 /** What the links do besides passing and dropping, as a text to compare. */
 function disturbed(links: readonly (Incoming | Outgoing)[]): string {
-  return links.filter(needsQueue).map((link) => `${'from' in link ? link.from : link.to} ${link.delayMs} ${link.jitterMs} ${link.lossRate} ${link.reorderRate} ${link.bytesPerSecond ?? ''}`).sort().join('\n');
+  return links
+    .filter(needsQueue)
+    .map(
+      (link) =>
+        `${'from' in link ? link.from : link.to} ${link.delayMs} ${link.jitterMs} ${link.lossRate} ` +
+        `${link.reorderRate} ${link.bytesPerSecond ?? ''}`,
+    )
+    .sort()
+    .join('\n');
 }

@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { AgentClient } from './client.js';
 import { requestSchema } from './protocol.js';
 
-describe('the controller\'s end of the conversation', () => {
+describe("the controller's end of the conversation", () => {
   let [input, output, events]: [PassThrough, PassThrough, unknown[]] = [new PassThrough(), new PassThrough(), []];
   let client: AgentClient;
   let gone: string[] = [];
@@ -11,12 +11,21 @@ describe('the controller\'s end of the conversation', () => {
   beforeEach(() => {
     [input, output, events] = [new PassThrough(), new PassThrough(), []];
     gone = [];
-    client = new AgentClient({ name: 'n1', input, output, onEvent: (event) => events.push(event), onGone: ({ message }) => gone.push(message) });
+    client = new AgentClient({
+      name: 'n1',
+      input,
+      output,
+      onEvent: (event) => events.push(event),
+      onGone: ({ message }) => gone.push(message),
+    });
   });
   afterEach(() => client[Symbol.asyncDispose]());
   beforeEach(() => expect(String(input.read())).toBe('\n'));
 
-  const request = (): Promise<Record<string, unknown>> => new Promise((resolve) => input.once('data', (chunk: Buffer) => resolve(JSON.parse(chunk.toString()) as Record<string, unknown>)));
+  const request = (): Promise<Record<string, unknown>> =>
+    new Promise((resolve) =>
+      input.once('data', (chunk: Buffer) => resolve(JSON.parse(chunk.toString()) as Record<string, unknown>)),
+    );
   const say = (value: unknown): void => void output.write(`${JSON.stringify(value)}\n`);
 
   test('a request is what the agent accepts, and its reply is the result', async () => {
@@ -28,7 +37,11 @@ describe('the controller\'s end of the conversation', () => {
     expect((await reply).toString()).toBe('x');
   });
 
-  test.each([['bad-path', 'bad-path'], ['ENOSPC', 'disk'], ['command', 'agent-command']])('the agent\'s error %s is %s', async (theirs, ours) => {
+  test.each([
+    ['bad-path', 'bad-path'],
+    ['ENOSPC', 'disk'],
+    ['command', 'agent-command'],
+  ])("the agent's error %s is %s", async (theirs, ours) => {
     const heard = request();
     const reply = client.truncate('x', 1);
     say({ id: (await heard)['id'], ok: false, error: { code: theirs, message: 'no' } });
@@ -54,7 +67,9 @@ describe('the controller\'s end of the conversation', () => {
     const reply = client.heal();
     say({ event: 'healed', why: 'nothing was heard for 20000 ms' });
     await expect(reply).rejects.toMatchObject({ code: 'agent-gone' });
-    expect(gone).toEqual(['n1: the agent in its holder is gone: it has given up its lease: nothing was heard for 20000 ms']);
+    expect(gone).toEqual([
+      'n1: the agent in its holder is gone: it has given up its lease: nothing was heard for 20000 ms',
+    ]);
   });
 
   test('one that ends with the run is missed by nobody', async () => {

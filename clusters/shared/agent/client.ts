@@ -3,7 +3,18 @@ import type { Readable, Writable } from 'node:stream';
 import { z } from 'zod';
 import { FaultlineError, type ClockSetting, type DiskFile } from '../../../src/index.js';
 import { faketimeText } from '../faketime.js';
-import { linkCountsSchema, probeResultSchema, packetTrialSchema, type AgentRequest, type Incoming, type LinkCounts, type Outgoing, type PacketTrial, type Peer, type ProbeResult } from './protocol.js';
+import {
+  linkCountsSchema,
+  probeResultSchema,
+  packetTrialSchema,
+  type AgentRequest,
+  type Incoming,
+  type LinkCounts,
+  type Outgoing,
+  type PacketTrial,
+  type Peer,
+  type ProbeResult,
+} from './protocol.js';
 
 /** The longest that an agent may take: for a disk that is filled. */
 const REPLY_MS = 15_000;
@@ -11,7 +22,16 @@ const HEARTBEAT_MS = 2000;
 
 const replySchema = z.union([
   z.object({ id: z.int(), ok: z.literal(true), result: z.unknown() }),
-  z.object({ id: z.int(), ok: z.literal(false), error: z.object({ code: z.string(), message: z.string(), hint: z.string().exactOptional(), ours: z.boolean().exactOptional() }) }),
+  z.object({
+    id: z.int(),
+    ok: z.literal(false),
+    error: z.object({
+      code: z.string(),
+      message: z.string(),
+      hint: z.string().exactOptional(),
+      ours: z.boolean().exactOptional(),
+    }),
+  }),
   z.looseObject({ event: z.string() }),
 ]);
 
@@ -34,7 +54,10 @@ interface Pending {
   readonly reject: (error: FaultlineError) => void;
 }
 
-/** The controller's end of the conversation with an agent. Its requests are a heartbeat; without any it sends one of its own. */
+/**
+ * The controller's end of the conversation with an agent. Its requests are a heartbeat; without any it sends one of its
+ * own.
+ */
 export class AgentClient implements AsyncDisposable {
   readonly #options: AgentClientOptions;
   readonly #pending = new Map<number, Pending>();
@@ -58,12 +81,29 @@ export class AgentClient implements AsyncDisposable {
     await this.ask({ op: 'prepare' });
   }
 
-  /** Makes rules and counters for these peers: before anything is asked of links. Gives by what packets can be disturbed here. */
-  async setup(request: { readonly peers: readonly Peer[]; readonly peerPorts: readonly number[]; readonly spared?: readonly number[] }): Promise<PacketTrial> {
-    return packetTrialSchema.parse(await this.ask({ op: 'setup', peers: [...request.peers], peerPorts: [...request.peerPorts], spared: [...(request.spared ?? [])] }));
+  /**
+   * Makes rules and counters for these peers: before anything is asked of links. Gives by what packets can be disturbed
+   * here.
+   */
+  async setup(request: {
+    readonly peers: readonly Peer[];
+    readonly peerPorts: readonly number[];
+    readonly spared?: readonly number[];
+  }): Promise<PacketTrial> {
+    return packetTrialSchema.parse(
+      await this.ask({
+        op: 'setup',
+        peers: [...request.peers],
+        peerPorts: [...request.peerPorts],
+        spared: [...(request.spared ?? [])],
+      }),
+    );
   }
 
-  async applyLinks(request: { readonly incoming: readonly Incoming[]; readonly outgoing: readonly Outgoing[] }): Promise<void> {
+  async applyLinks(request: {
+    readonly incoming: readonly Incoming[];
+    readonly outgoing: readonly Outgoing[];
+  }): Promise<void> {
     await this.ask({ op: 'applyLinks', incoming: [...request.incoming], outgoing: [...request.outgoing] });
   }
 
@@ -72,7 +112,12 @@ export class AgentClient implements AsyncDisposable {
   }
 
   /** Sends datagrams; returns when they are sent. */
-  async probeSend(request: { readonly to: readonly { readonly name: string; readonly address: string }[]; readonly nonce: string; readonly count: number; readonly gapMs: number }): Promise<void> {
+  async probeSend(request: {
+    readonly to: readonly { readonly name: string; readonly address: string }[];
+    readonly nonce: string;
+    readonly count: number;
+    readonly gapMs: number;
+  }): Promise<void> {
     await this.ask({ op: 'probeSend', ...request, to: [...request.to] });
   }
 
@@ -94,7 +139,17 @@ export class AgentClient implements AsyncDisposable {
   }
 
   async read(path: string, at?: number, length?: number): Promise<Buffer> {
-    return Buffer.from(z.string().parse(await this.ask({ op: 'read', path, ...(at === undefined ? {} : { at }), ...(length === undefined ? {} : { length }) })), 'base64');
+    return Buffer.from(
+      z.string().parse(
+        await this.ask({
+          op: 'read',
+          path,
+          ...(at === undefined ? {} : { at }),
+          ...(length === undefined ? {} : { length }),
+        }),
+      ),
+      'base64',
+    );
   }
 
   async patch(path: string, at: number, bytes: Buffer): Promise<void> {
@@ -131,7 +186,10 @@ export class AgentClient implements AsyncDisposable {
     this.#options.input.end();
   }
 
-  /** Sends a request and gives what it comes to. Throws FaultlineError: `agent-timeout`, `agent-gone`, or what the agent says. */
+  /**
+   * Sends a request and gives what it comes to. Throws FaultlineError: `agent-timeout`, `agent-gone`, or what the agent
+   * says.
+   */
   ask(request: AgentRequest | { readonly op: string }, timeoutMs = REPLY_MS): Promise<unknown> {
     if (this.#gone !== undefined) return Promise.reject(this.#gone);
     const id = ++this.#number;
@@ -139,12 +197,20 @@ export class AgentClient implements AsyncDisposable {
     return new Promise((resolve, reject) => {
       const timer = setTimeout(() => {
         this.#pending.delete(id);
-        reject(new FaultlineError('agent-timeout', `${name}: the agent did not answer "${request.op}" within ${timeoutMs / 1000} s`, { hint: `Is the ${home?.name ?? 'engine'} overloaded?` }));
+        reject(
+          new FaultlineError(
+            'agent-timeout',
+            `${name}: the agent did not answer "${request.op}" within ${timeoutMs / 1000} s`,
+            { hint: `Is the ${home?.name ?? 'engine'} overloaded?` },
+          ),
+        );
       }, timeoutMs);
-      const settle = <T>(done: (value: T) => void) => (value: T): void => {
-        clearTimeout(timer);
-        done(value);
-      };
+      const settle =
+        <T>(done: (value: T) => void) =>
+        (value: T): void => {
+          clearTimeout(timer);
+          done(value);
+        };
       this.#pending.set(id, { resolve: settle(resolve), reject: settle(reject) });
       input.write(`${JSON.stringify({ id, ...request })}\n`);
     });
@@ -155,16 +221,38 @@ export class AgentClient implements AsyncDisposable {
     if (!parsed.success) return this.#options.onEvent({ event: 'unreadable', line: line.slice(0, 500) });
     const message = parsed.data;
     // Links are open again behind our back: what it answers from now on is worth nothing.
-    if ('event' in message && message['event'] === 'healed') this.#end(`it has given up its lease: ${String(message['why'])}`);
-    if (!('id' in message) || typeof message.id !== 'number') return 'event' in message ? this.#options.onEvent(message) : undefined;
+    if ('event' in message && message['event'] === 'healed')
+      this.#end(`it has given up its lease: ${String(message['why'])}`);
+    if (!('id' in message) || typeof message.id !== 'number')
+      return 'event' in message ? this.#options.onEvent(message) : undefined;
     const pending = this.#pending.get(message.id);
     this.#pending.delete(message.id);
     if ('ok' in message && message.ok === true) pending?.resolve((message as { readonly result: unknown }).result);
     else {
-      const { code, message: text, hint, ours } = (message as { readonly error: { readonly code: string; readonly message: string; readonly hint?: string; readonly ours?: boolean } }).error;
+      const {
+        code,
+        message: text,
+        hint,
+        ours,
+      } = (
+        message as {
+          readonly error: {
+            readonly code: string;
+            readonly message: string;
+            readonly hint?: string;
+            readonly ours?: boolean;
+          };
+        }
+      ).error;
       // A FaultlineError that was thrown at the other end, as it was.
       if (ours === true) pending?.reject(new FaultlineError(code, text, hint === undefined ? {} : { hint }));
-      else pending?.reject(new FaultlineError(code === 'bad-path' ? code : /^E[A-Z]+$/.test(code) ? 'disk' : `agent-${code}`, `${this.#options.name}: ${text}`));
+      else
+        pending?.reject(
+          new FaultlineError(
+            code === 'bad-path' ? code : /^E[A-Z]+$/.test(code) ? 'disk' : `agent-${code}`,
+            `${this.#options.name}: ${text}`,
+          ),
+        );
     }
   }
 
@@ -172,7 +260,9 @@ export class AgentClient implements AsyncDisposable {
     if (this.#gone !== undefined) return;
     clearInterval(this.#heartbeat);
     const { name, home = HOLDER } = this.#options;
-    const gone = new FaultlineError('agent-gone', `${name}: the agent in its ${home.name} is gone: ${why}`, { hint: home.hint });
+    const gone = new FaultlineError('agent-gone', `${name}: the agent in its ${home.name} is gone: ${why}`, {
+      hint: home.hint,
+    });
     this.#gone = gone;
     for (const { reject } of this.#pending.values()) reject(gone);
     this.#pending.clear();

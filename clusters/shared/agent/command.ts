@@ -23,7 +23,10 @@ export function run(argv: readonly [string, ...string[]], input = ''): Promise<s
     child.on('error', (error) => reject(new AgentError('command', `${argv.join(' ')}: ${error.message}`)));
     child.on('close', (code, signal) => {
       if (code === 0) resolve(out);
-      else reject(new AgentError('command', `${argv.join(' ')}: ${signal ?? `exit code ${code}`}: ${err.trim() || out.trim()}`));
+      else
+        reject(
+          new AgentError('command', `${argv.join(' ')}: ${signal ?? `exit code ${code}`}: ${err.trim() || out.trim()}`),
+        );
     });
     child.stdin.on('error', () => undefined);
     child.stdin.end(input);

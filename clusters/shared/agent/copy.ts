@@ -2,8 +2,9 @@ import { chmod, copyFile, lchown, lstat, mkdir, readdir, readlink, rm, stat, sym
 import { dirname, join } from 'node:path';
 
 /**
- * Copies a file or folder with all below it, and each as it is: owner, mode, and the time of its last change. A copy that belongs to root is another state than the one that was
- * saved: a program with a user of its own cannot open it, and its refusal would look like a loss of data. Sockets and pipes hold no data and are left out. What the target
+ * Copies a file or folder with all below it, and each as it is: owner, mode, and the time of its last change. A copy
+ * that belongs to root is another state than the one that was saved: a program with a user of its own cannot open it,
+ * and its refusal would look like a loss of data. Sockets and pipes hold no data and are left out. What the target
  * folder holds besides stays.
  */
 export async function copyAsIs(from: string, to: string): Promise<void> {

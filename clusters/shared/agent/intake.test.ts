@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { Intake } from './intake.js';
 
-describe('the agent\'s intake', () => {
+describe("the agent's intake", () => {
   const taken = (...lines: readonly string[]): readonly string[] => {
     const intake = new Intake();
     return lines.filter((line) => intake.takes(line));
@@ -14,6 +14,10 @@ describe('the agent\'s intake', () => {
   });
 
   test('takes every line from then on, so that what is wrong with it is said', () => {
-    expect(taken('{"id":1,"op":"ping"}', '', 'nonsense', '{"op":"ping"}')).toEqual(['{"id":1,"op":"ping"}', 'nonsense', '{"op":"ping"}']);
+    expect(taken('{"id":1,"op":"ping"}', '', 'nonsense', '{"op":"ping"}')).toEqual([
+      '{"id":1,"op":"ping"}',
+      'nonsense',
+      '{"op":"ping"}',
+    ]);
   });
 });

@@ -1,7 +1,8 @@
 /**
- * The lines of an agent's input that are requests. What comes before the first one may be none: a proxy that hands on the head of the attach call before its body leaves the body, an
- * object of options, in what becomes our input; the client begins with an empty line to part it from the first request. Later lines all count: what is wrong
- * with them is answered.
+ * The lines of an agent's input that are requests. What comes before the first one may be none: a proxy that hands on
+ * the head of the attach call before its body leaves the body, an object of options, in what becomes our input; the
+ * client begins with an empty line to part it from the first request. Later lines all count: what is wrong with them is
+ * answered.
  */
 export class Intake {
   #begun = false;

@@ -17,7 +17,9 @@ describe.skipIf(obstacle !== undefined)(titled('the lease and the disk of an age
   });
   afterEach(() => network?.[Symbol.asyncDispose]());
 
-  const rules = async (): Promise<string> => `${await inside(network.node('n2'), 'nft', 'list', 'tables')}${await inside(network.node('n2'), 'iptables', '-S', 'INPUT')}`;
+  const rules = async (): Promise<string> =>
+    `${await inside(network.node('n2'), 'nft', 'list', 'tables')}` +
+    `${await inside(network.node('n2'), 'iptables', '-S', 'INPUT')}`;
   const healed = async (): Promise<number> => {
     const began = performance.now();
     while (/faultline/i.test(await rules())) {
@@ -66,7 +68,9 @@ describe.skipIf(obstacle !== undefined)(titled('the lease and the disk of an age
       const exited = once(node.process, 'exit');
       node.process.kill(signal);
       expect(await exited).toEqual([0, null]);
-      expect(`${await inside(node, 'nft', 'list', 'tables')}${await inside(node, 'iptables', '-S', 'INPUT')}`).not.toMatch(/faultline/i);
+      expect(
+        `${await inside(node, 'nft', 'list', 'tables')}${await inside(node, 'iptables', '-S', 'INPUT')}`,
+      ).not.toMatch(/faultline/i);
     });
     await Promise.all(ends);
   });
@@ -74,7 +78,11 @@ describe.skipIf(obstacle !== undefined)(titled('the lease and the disk of an age
   test('what cannot be opened keeps nothing else closed, and is told by the exit code', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'faultline-nft-'));
     try {
-      await writeFile(join(folder, 'nft'), `#!/bin/sh\n[ "$1" = -f ] && [ -e ${folder}/broken ] && exit 1\nexec /usr/sbin/nft "$@"\n`, { mode: 0o755 });
+      await writeFile(
+        join(folder, 'nft'),
+        `#!/bin/sh\n[ "$1" = -f ] && [ -e ${folder}/broken ] && exit 1\nexec /usr/sbin/nft "$@"\n`,
+        { mode: 0o755 },
+      );
       await using broken = await TestNetwork.start({ path: folder, config: { lingerMs: 0 } });
       const node = broken.node('n2');
       await broken.apply({ 'n1>n2': { drop: 'stall', delayMs: 50 } });

@@ -17,7 +17,8 @@ describe.skipIf(obstacle !== undefined)(titled('cuts and duplicates between netw
   afterEach(() => network.apply({}));
   afterAll(() => network?.[Symbol.asyncDispose]());
 
-  const counts = async (to: string, from: string) => (await network.node(to).agent.stats()).find((link) => link.from === from);
+  const counts = async (to: string, from: string) =>
+    (await network.node(to).agent.stats()).find((link) => link.from === from);
 
   test('a cut stops one direction of one link, and healing opens it', async () => {
     await network.apply({ 'n1>n2': { drop: 'stall' } });
@@ -45,7 +46,9 @@ describe.skipIf(obstacle !== undefined)(titled('cuts and duplicates between netw
     expect(received).toBe(400);
     // Five standard deviations of a binomial distribution.
     expect(Math.abs(duplicates - 200)).toBeLessThan(50);
-    expect((await dial(network.node('n1'), network.node('n2'), 7001, { bytes: 2_000_000, patienceMs: 5000 })).end).toBe('echoed');
+    expect((await dial(network.node('n1'), network.node('n2'), 7001, { bytes: 2_000_000, patienceMs: 5000 })).end).toBe(
+      'echoed',
+    );
     expect((await counts('n1', 'n2'))?.outgoing.disturbedPackets).toBeGreaterThan(0);
     expect((await counts('n2', 'n1'))?.outgoing.disturbedPackets).toBe(0);
     expect(await probe(network, 'n2', 'n1')).toMatchObject({ received: 20, duplicates: 0 });
@@ -73,7 +76,9 @@ describe.skipIf(obstacle !== undefined)(titled('cuts and duplicates between netw
     await agent.heal();
     await expect(agent.stats()).rejects.toThrow(/No such file or directory/);
     await expect(agent.applyLinks({ incoming: [], outgoing: [] })).resolves.toBeUndefined();
-    const peers = network.nodes.filter(({ name }) => name !== 'n3').map(({ name, address, mac }) => ({ name, address, mac }));
+    const peers = network.nodes
+      .filter(({ name }) => name !== 'n3')
+      .map(({ name, address, mac }) => ({ name, address, mac }));
     await agent.setup({ peers, peerPorts: [7001] });
     expect((await agent.stats()).map(({ from }) => from)).toEqual(['n1', 'n2']);
   });

@@ -1,8 +1,10 @@
 /**
- * The program that holds packets back: user space's end of netfilter queues, in Python's standard library, because Node.js cannot open netlink sockets. One queue for
- * each sender. It takes lines of words: `set` and for each queue its number, delay and jitter (ms), chances of loss and of being overtaken, bytes a second (0: any), and the
- * port of probes, answered by `ready`; `stats`, answered by `stats` and for each queue its number, the packets held back, and those lost or overtaken on purpose. It ends with
- * its input; the rules bypass a queue without listener. (Debian's smallest Python has no JSON.)
+ * The program that holds packets back: user space's end of netfilter queues, in Python's standard library, because
+ * Node.js cannot open netlink sockets. One queue for each sender. It takes lines of words: `set` and for each queue its
+ * number, delay and jitter (ms), chances of loss and of being overtaken, bytes a second (0: any), and the port of
+ * probes, answered by `ready`; `stats`, answered by `stats` and for each queue its number, the packets held back, and
+ * those lost or overtaken on purpose. It ends with its input; the rules bypass a queue without listener. (Debian's
+ * smallest Python has no JSON.)
  */
 export const NFQUEUE_SOURCE = String.raw`
 import heapq, os, random, select, socket, struct, sys, time

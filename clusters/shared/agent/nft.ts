@@ -12,8 +12,9 @@ interface Conversation {
 }
 
 /**
- * One nft that is kept open in its interactive mode, for what must be quick: a change takes it about a millisecond, of which a process of its own needs 20 to start.
- * One request after the other. A change that succeeds it does not answer: after each request it is asked for the only counter of a table that serves as end mark.
+ * One nft that is kept open in its interactive mode, for what must be quick: a change takes it about a millisecond, of
+ * which a process of its own needs 20 to start. One request after the other. A change that succeeds it does not answer:
+ * after each request it is asked for the only counter of a table that serves as end mark.
  */
 export class Nft {
   readonly #mark: string;
@@ -29,7 +30,9 @@ export class Nft {
     this.#end = new RegExp(`^(?:\\{.*"table": "${table}".*|Error: .*\n${this.#mark}\n.*)\n`, 'm');
   }
 
-  /** Carries out commands in one transaction. Throws AgentError `command` with what nft said; then nothing has changed. */
+  /**
+   * Carries out commands in one transaction. Throws AgentError `command` with what nft said; then nothing has changed.
+   */
   async change(commands: readonly string[]): Promise<void> {
     await this.#ask(commands.join('; '));
   }
@@ -61,7 +64,10 @@ export class Nft {
     clearTimeout(timer);
     this.#waiting = undefined;
     if (answer instanceof AgentError) throw answer;
-    const lines = answer.split('\n').map((text) => text.trim()).filter((text) => text !== '');
+    const lines = answer
+      .split('\n')
+      .map((text) => text.trim())
+      .filter((text) => text !== '');
     const complaint = lines.filter((text) => !text.startsWith('{'));
     if (complaint.length > 0) throw new AgentError('command', `nft: ${complaint.join('\n')}`);
     return lines.join('\n');

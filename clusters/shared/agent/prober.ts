@@ -16,8 +16,8 @@ interface Arrivals {
 }
 
 /**
- * Sends and counts numbered datagrams. The monotonic clock is one for all containers of an engine, so the time on the way is measured in one direction. No message
- * of a probe is ever answered: each tells of its own link alone.
+ * Sends and counts numbered datagrams. The monotonic clock is one for all containers of an engine, so the time on the
+ * way is measured in one direction. No message of a probe is ever answered: each tells of its own link alone.
  */
 export class Prober {
   readonly #self: string;
@@ -39,7 +39,12 @@ export class Prober {
       if (sequence > 0) await sleep(gapMs);
       for (const { address } of to) {
         // A send that the network refuses is a datagram that did not arrive.
-        socket.send(`${this.#self} ${nonce} ${sequence} ${process.hrtime.bigint()}`, PROBE_PORT, address, () => undefined);
+        socket.send(
+          `${this.#self} ${nonce} ${sequence} ${process.hrtime.bigint()}`,
+          PROBE_PORT,
+          address,
+          () => undefined,
+        );
       }
     }
   }
@@ -91,7 +96,15 @@ export class Prober {
     const probe = this.#probes.get(nonce) ?? new Map<string, Arrivals>();
     this.#probes.set(nonce, probe);
     if (this.#probes.size > KEPT_PROBES) this.#probes.delete([...this.#probes.keys()][0] ?? '');
-    const arrivals = probe.get(from) ?? { received: 0, duplicates: 0, reordered: 0, highest: -1, seen: new Set<number>(), sumMs: 0, maxMs: -Infinity };
+    const arrivals = probe.get(from) ?? {
+      received: 0,
+      duplicates: 0,
+      reordered: 0,
+      highest: -1,
+      seen: new Set<number>(),
+      sumMs: 0,
+      maxMs: -Infinity,
+    };
     probe.set(from, arrivals);
     return arrivals;
   }

@@ -23,8 +23,12 @@ describe.skipIf(obstacle !== undefined)(titled('packets held back between networ
   /** The process of the queue program in n2's namespace. */
   const program = async (): Promise<number | undefined> => {
     const lines = (await inside(network.node('n2'), 'ps', '-eo', 'pid,args')).split('\n');
-    const mine = new Set((await inside(network.node('n2'), 'ip', 'netns', 'pids', network.node('n2').namespace)).split('\n').map(Number));
-    const found = lines.map((line) => line.trim()).find((line) => /^\d+ python3 -c/.test(line) && mine.has(Number.parseInt(line, 10)));
+    const mine = new Set(
+      (await inside(network.node('n2'), 'ip', 'netns', 'pids', network.node('n2').namespace)).split('\n').map(Number),
+    );
+    const found = lines
+      .map((line) => line.trim())
+      .find((line) => /^\d+ python3 -c/.test(line) && mine.has(Number.parseInt(line, 10)));
     return found === undefined ? undefined : Number.parseInt(found, 10);
   };
   const until = async <T>(get: () => Promise<T> | T, good: (value: T) => boolean): Promise<T> => {
@@ -49,7 +53,11 @@ describe.skipIf(obstacle !== undefined)(titled('packets held back between networ
 
   test('jitter is uniform above the delay and keeps the order', async () => {
     await network.apply({ 'n1>n2': { delayMs: 20, jitterMs: 40 } });
-    const { received, meanMs, maxMs, reordered } = await probe(network, 'n1', 'n2', { count: 80, gapMs: 50, settleMs: 200 });
+    const { received, meanMs, maxMs, reordered } = await probe(network, 'n1', 'n2', {
+      count: 80,
+      gapMs: 50,
+      settleMs: 200,
+    });
     expect([received, reordered]).toEqual([80, 0]);
     expect(meanMs).toBeGreaterThan(32);
     expect(meanMs).toBeLessThan(55);
@@ -71,12 +79,17 @@ describe.skipIf(obstacle !== undefined)(titled('packets held back between networ
     expect(received).toBe(300);
     expect(reordered).toBeGreaterThan(45);
     expect(reordered).toBeLessThan(140);
-    expect((await dial(network.node('n1'), network.node('n2'), 7001, { bytes: 200_000, patienceMs: 10_000 })).end).toBe('echoed');
+    expect((await dial(network.node('n1'), network.node('n2'), 7001, { bytes: 200_000, patienceMs: 10_000 })).end).toBe(
+      'echoed',
+    );
   });
 
   test('a narrow link passes so many bytes a second', async () => {
     await network.apply({ 'n1>n2': { bytesPerSecond: 250_000 } });
-    const { end, ms } = await dial(network.node('n1'), network.node('n2'), 7001, { bytes: 500_000, patienceMs: 12_000 });
+    const { end, ms } = await dial(network.node('n1'), network.node('n2'), 7001, {
+      bytes: 500_000,
+      patienceMs: 12_000,
+    });
     expect(end).toBe('echoed');
     expect(ms).toBeGreaterThan(1700);
     expect(ms).toBeLessThan(5000);
@@ -84,7 +97,10 @@ describe.skipIf(obstacle !== undefined)(titled('packets held back between networ
 
   test('big segments pass at speed', async () => {
     await network.apply({ 'n1>n2': { delayMs: 5 } });
-    const { end, ms } = await dial(network.node('n1'), network.node('n2'), 7001, { bytes: 20_000_000, patienceMs: 15_000 });
+    const { end, ms } = await dial(network.node('n1'), network.node('n2'), 7001, {
+      bytes: 20_000_000,
+      patienceMs: 15_000,
+    });
     expect(end).toBe('echoed');
     process.stderr.write(`20 MB there and back through a queue of 5 ms: ${ms.toFixed(0)} ms\n`);
   });
@@ -127,10 +143,14 @@ describe.skipIf(obstacle !== undefined)(titled('packets held back between networ
   test('where the kernel takes no rule for queues, that is said at once', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'faultline-iptables-'));
     try {
-      await writeFile(join(folder, 'iptables'), '#!/bin/sh\necho "Extension NFQUEUE is not supported" >&2\nexit 2\n', { mode: 0o755 });
+      await writeFile(join(folder, 'iptables'), '#!/bin/sh\necho "Extension NFQUEUE is not supported" >&2\nexit 2\n', {
+        mode: 0o755,
+      });
       await using broken = await TestNetwork.start({ path: folder });
       const trial = await broken.node('n1').agent.setup({ peers: [], peerPorts: [] });
-      expect('by' in trial ? trial.by : trial.why).toMatch(/^netem$|^nfqueue: iptables .*NFQUEUE is not supported; netem: /);
+      expect('by' in trial ? trial.by : trial.why).toMatch(
+        /^netem$|^nfqueue: iptables .*NFQUEUE is not supported; netem: /,
+      );
     } finally {
       await rm(folder, { recursive: true, force: true });
     }
@@ -139,7 +159,11 @@ describe.skipIf(obstacle !== undefined)(titled('packets held back between networ
   test('a program that dies at once is not started over and over', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'faultline-python-'));
     try {
-      await writeFile(join(folder, 'python3'), '#!/bin/sh\ncase "$2" in *heapq*) exit 3;; esac\nexec /usr/bin/python3 "$@"\n', { mode: 0o755 });
+      await writeFile(
+        join(folder, 'python3'),
+        '#!/bin/sh\ncase "$2" in *heapq*) exit 3;; esac\nexec /usr/bin/python3 "$@"\n',
+        { mode: 0o755 },
+      );
       await using broken = await TestNetwork.start({ path: folder });
       await expect(broken.apply({ 'n1>n2': { delayMs: 20 } })).rejects.toMatchObject({ code: 'agent-nfqueue' });
       await sleep(1000);

@@ -17,8 +17,9 @@ export interface QueueCounts {
 export type Iptables = 'iptables' | 'ip6tables';
 
 /**
- * Holds back, loses and reorders incoming packets in a helper program, by netfilter queues. The program runs, and rules send packets to it, only while a link needs
- * it. If it dies, packets pass unhindered (bypass), it is said, and it is started again.
+ * Holds back, loses and reorders incoming packets in a helper program, by netfilter queues. The program runs, and rules
+ * send packets to it, only while a link needs it. If it dies, packets pass unhindered (bypass), it is said, and it is
+ * started again.
  */
 export class Queues {
   readonly #chain: string;
@@ -39,7 +40,10 @@ export class Queues {
     this.#onDeath = onDeath;
   }
 
-  /** Sees which families there are, beforehand: the first fault is not to wait for that. TCP connections to or from the `spared` ports are left alone. */
+  /**
+   * Sees which families there are, beforehand: the first fault is not to wait for that. TCP connections to or from the
+   * `spared` ports are left alone.
+   */
   async prepare(spared: readonly number[] = []): Promise<void> {
     this.#spared = spared;
     this.#families = await familiesWithQueues();
@@ -53,25 +57,57 @@ export class Queues {
     this.#numbers = new Map(peers.map(({ name }) => [name, Number(name.slice(1))]));
     if (needy.length > 0) {
       this.#start();
-      await this.#ask(['set', ...needy.flatMap(({ from, delayMs, jitterMs, lossRate, reorderRate, bytesPerSecond = 0 }) => [this.#numbers.get(from) ?? 0, delayMs, jitterMs, lossRate, reorderRate, bytesPerSecond, PROBE_PORT])].join(' '));
+      await this.#ask(
+        [
+          'set',
+          ...needy.flatMap(({ from, delayMs, jitterMs, lossRate, reorderRate, bytesPerSecond = 0 }) => [
+            this.#numbers.get(from) ?? 0,
+            delayMs,
+            jitterMs,
+            lossRate,
+            reorderRate,
+            bytesPerSecond,
+            PROBE_PORT,
+          ]),
+        ].join(' '),
+      );
     }
     await this.#chainUp();
-    const passing = this.#spared.flatMap((port) => ['dport', 'sport'].map((end) => `-A ${this.#chain} -p tcp --${end} ${port} -j RETURN`));
-    const rulesOf = (iptables: Iptables): readonly string[] => needy.flatMap(({ from }) => {
-      const source = sourceOf(peers.find(({ name }) => name === from), iptables);
-      return source === undefined ? [] : [`-A ${this.#chain} ${source} -j NFQUEUE --queue-num ${this.#numbers.get(from) ?? 0} --queue-bypass`];
-    });
+    const passing = this.#spared.flatMap((port) =>
+      ['dport', 'sport'].map((end) => `-A ${this.#chain} -p tcp --${end} ${port} -j RETURN`),
+    );
+    const rulesOf = (iptables: Iptables): readonly string[] =>
+      needy.flatMap(({ from }) => {
+        const source = sourceOf(
+          peers.find(({ name }) => name === from),
+          iptables,
+        );
+        return source === undefined
+          ? []
+          : [`-A ${this.#chain} ${source} -j NFQUEUE --queue-num ${this.#numbers.get(from) ?? 0} --queue-bypass`];
+      });
     // A chain that is declared is flushed: the whole state in one transaction for each family.
-    const textOf = (iptables: Iptables): string => ['*filter', `:${this.#chain} - [0:0]`, ...passing, ...rulesOf(iptables), 'COMMIT', ''].join('\n');
-    await Promise.all(this.#families.map((iptables) => run([`${iptables}-restore`, '--noflush', '-w', '5'], textOf(iptables))));
+    const textOf = (iptables: Iptables): string =>
+      ['*filter', `:${this.#chain} - [0:0]`, ...passing, ...rulesOf(iptables), 'COMMIT', ''].join('\n');
+    await Promise.all(
+      this.#families.map((iptables) => run([`${iptables}-restore`, '--noflush', '-w', '5'], textOf(iptables))),
+    );
   }
 
   async counts(): Promise<ReadonlyMap<string, QueueCounts>> {
     const now = this.#child === undefined ? new Map<number, QueueCounts>() : readCounts(await this.#ask('stats'));
-    this.#latest = new Map([...this.#numbers].map(([name, number]) => {
-      const [old, own] = [this.#before.get(name), now.get(number)];
-      return [name, { delayed: (old?.delayed ?? 0) + (own?.delayed ?? 0), disturbed: (old?.disturbed ?? 0) + (own?.disturbed ?? 0) }];
-    }));
+    this.#latest = new Map(
+      [...this.#numbers].map(([name, number]) => {
+        const [old, own] = [this.#before.get(name), now.get(number)];
+        return [
+          name,
+          {
+            delayed: (old?.delayed ?? 0) + (own?.delayed ?? 0),
+            disturbed: (old?.disturbed ?? 0) + (own?.disturbed ?? 0),
+          },
+        ];
+      }),
+    );
     return this.#latest;
   }
 
@@ -104,7 +140,10 @@ export class Queues {
   }
 
   async #unchain(iptables: Iptables): Promise<void> {
-    await run([`${iptables}-restore`, '--noflush', '-w', '5'], ['*filter', `:${this.#chain} - [0:0]`, 'COMMIT', ''].join('\n')).catch(() => undefined);
+    await run(
+      [`${iptables}-restore`, '--noflush', '-w', '5'],
+      ['*filter', `:${this.#chain} - [0:0]`, 'COMMIT', ''].join('\n'),
+    ).catch(() => undefined);
     await run([iptables, '-w', '5', '-D', 'INPUT', '-j', this.#chain]).catch(() => undefined);
     await run([iptables, '-w', '5', '-X', this.#chain]).catch(() => undefined);
   }
@@ -134,7 +173,8 @@ export class Queues {
     const wanted = this.#wanted;
     if (wanted === undefined) return;
     setTimeout(() => {
-      if (this.#wanted === wanted && this.#child === undefined) void this.apply(wanted.links, wanted.peers).catch(() => undefined);
+      if (this.#wanted === wanted && this.#child === undefined)
+        void this.apply(wanted.links, wanted.peers).catch(() => undefined);
     }, RESTART_MS).unref();
   }
 
@@ -159,24 +199,52 @@ function sourceOf(peer: Peer | undefined, iptables: Iptables): string | undefine
 
 /** Whether the kernel can send the packets of a family into queues. Throws AgentError with why not. */
 export async function tryQueueRule(iptables: Iptables): Promise<void> {
-  const rule = ['-m', 'mac', '--mac-source', '02:00:00:00:00:01', '-j', 'NFQUEUE', '--queue-num', '999', '--queue-bypass'];
+  const rule = [
+    '-m',
+    'mac',
+    '--mac-source',
+    '02:00:00:00:00:01',
+    '-j',
+    'NFQUEUE',
+    '--queue-num',
+    '999',
+    '--queue-bypass',
+  ];
   await run([iptables, '-w', '5', '-A', 'INPUT', ...rule]);
   await run([iptables, '-w', '5', '-D', 'INPUT', ...rule]);
 }
 
 /** IPv6 too where it can be had: without it there is none to hold back. */
 async function familiesWithQueues(): Promise<readonly Iptables[]> {
-  const six = await tryQueueRule('ip6tables').then(() => true, () => false);
+  const six = await tryQueueRule('ip6tables').then(
+    () => true,
+    () => false,
+  );
   return six ? ['iptables', 'ip6tables'] : ['iptables'];
 }
 
 /** `stats 1 10 2 3 0 0` -> the counts of queues 1 and 3. */
 function readCounts(line: string): ReadonlyMap<number, QueueCounts> {
-  const numbers = line.split(' ').slice(1).filter((word) => word !== '').map(Number);
-  return new Map(Array.from({ length: Math.floor(numbers.length / 3) }, (_, i) => [numbers[3 * i] ?? 0, { delayed: numbers[3 * i + 1] ?? 0, disturbed: numbers[3 * i + 2] ?? 0 }]));
+  const numbers = line
+    .split(' ')
+    .slice(1)
+    .filter((word) => word !== '')
+    .map(Number);
+  return new Map(
+    Array.from({ length: Math.floor(numbers.length / 3) }, (_, i) => [
+      numbers[3 * i] ?? 0,
+      { delayed: numbers[3 * i + 1] ?? 0, disturbed: numbers[3 * i + 2] ?? 0 },
+    ]),
+  );
 }
 
 /** Whether a link does more than pass or drop. */
-export function needsQueue({ delayMs, jitterMs, lossRate, reorderRate, bytesPerSecond }: Omit<Incoming, 'from'>): boolean {
+export function needsQueue({
+  delayMs,
+  jitterMs,
+  lossRate,
+  reorderRate,
+  bytesPerSecond,
+}: Omit<Incoming, 'from'>): boolean {
   return delayMs > 0 || jitterMs > 0 || lossRate > 0 || reorderRate > 0 || bytesPerSecond !== undefined;
 }

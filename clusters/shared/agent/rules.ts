@@ -17,8 +17,9 @@ export function tableNames(runId: string): TableNames {
 }
 
 /**
- * The tables with everything open: at the receiver, before every other filter, a chain for each peer, told by its hardware address (which covers IPv4 and
- * IPv6) or, without one, by its IPv4 address. Probes are judged and not counted. TCP connections to or from the `spared` ports pass whatever is cut.
+ * The tables with everything open: at the receiver, before every other filter, a chain for each peer, told by its
+ * hardware address (which covers IPv4 and IPv6) or, without one, by its IPv4 address. Probes are judged and not
+ * counted. TCP connections to or from the `spared` ports pass whatever is cut.
  */
 export function setupRules(names: TableNames, peers: readonly Peer[], spared: readonly number[] = []): string {
   const { links, duplicates, mark } = names;
@@ -27,12 +28,21 @@ export function setupRules(names: TableNames, peers: readonly Peer[], spared: re
     `  counter ${END_MARK} { }`,
     '}',
     `table inet ${links} {`,
-    ...peers.flatMap(({ name }) => ['delivered', 'stalled', 'reset'].map((counter) => `  counter ${counter}_${name} { }`)),
-    ...peers.flatMap((peer) => [`  chain from_${peer.name} {`, ...openRules(peer.name).map((rule) => `    ${rule}`), '  }']),
+    ...peers.flatMap(({ name }) =>
+      ['delivered', 'stalled', 'reset'].map((counter) => `  counter ${counter}_${name} { }`),
+    ),
+    ...peers.flatMap((peer) => [
+      `  chain from_${peer.name} {`,
+      ...openRules(peer.name).map((rule) => `    ${rule}`),
+      '  }',
+    ]),
     '  chain in {',
     '    type filter hook input priority -300; policy accept;',
     ...(spared.length === 0 ? [] : ['dport', 'sport'].map((end) => `    tcp ${end} { ${spared.join(', ')} } accept`)),
-    ...peers.map(({ name, mac, address }) => `    ${mac === undefined ? `ip saddr ${address}` : `ether saddr ${mac}`} jump from_${name}`),
+    ...peers.map(
+      ({ name, mac, address }) =>
+        `    ${mac === undefined ? `ip saddr ${address}` : `ether saddr ${mac}`} jump from_${name}`,
+    ),
     '  }',
     '}',
     `table ip ${duplicates} {`,
@@ -45,12 +55,26 @@ export function setupRules(names: TableNames, peers: readonly Peer[], spared: re
   ].join('\n');
 }
 
-/** The commands that bring some links from peers, and the duplicates to peers (undefined: they stay), into the state that is asked for. Counters go on. */
-export function linkRules(names: TableNames, state: { readonly incoming: readonly Incoming[]; readonly outgoing: readonly Outgoing[] | undefined; readonly peers: readonly Peer[]; readonly peerPorts: readonly number[] }): readonly string[] {
+/**
+ * The commands that bring some links from peers, and the duplicates to peers (undefined: they stay), into the state
+ * that is asked for. Counters go on.
+ */
+export function linkRules(
+  names: TableNames,
+  state: {
+    readonly incoming: readonly Incoming[];
+    readonly outgoing: readonly Outgoing[] | undefined;
+    readonly peers: readonly Peer[];
+    readonly peerPorts: readonly number[];
+  },
+): readonly string[] {
   const { links, duplicates } = names;
   const addresses = new Map(state.peers.map(({ name, address }) => [name, address]));
   return [
-    ...state.incoming.flatMap(({ from, drop }) => [`flush chain inet ${links} from_${from}`, ...rulesFrom(from, drop, state.peerPorts).map((rule) => `add rule inet ${links} from_${from} ${rule}`)]),
+    ...state.incoming.flatMap(({ from, drop }) => [
+      `flush chain inet ${links} from_${from}`,
+      ...rulesFrom(from, drop, state.peerPorts).map((rule) => `add rule inet ${links} from_${from} ${rule}`),
+    ]),
     ...(state.outgoing === undefined ? [] : [`flush chain ip ${duplicates} out`]),
     ...(state.outgoing ?? []).flatMap(({ to, duplicateRate }) => {
       const address = addresses.get(to);
@@ -60,7 +84,8 @@ export function linkRules(names: TableNames, state: { readonly incoming: readonl
       const chance = perMillion === 1e6 ? '' : `numgen random mod 1000000 < ${perMillion}`;
       return [
         `add rule ip ${duplicates} out ip daddr ${address} udp dport ${PROBE_PORT} ${chance} dup to ${address}`,
-        `add rule ip ${duplicates} out ip daddr ${address} meta l4proto tcp ${chance} counter name "duplicated_${to}" dup to ${address}`,
+        `add rule ip ${duplicates} out ip daddr ${address} meta l4proto tcp ${chance} counter name ` +
+          `"duplicated_${to}" dup to ${address}`,
       ];
     }),
   ];
@@ -68,7 +93,9 @@ export function linkRules(names: TableNames, state: { readonly incoming: readonl
 
 export function removeRules({ links, duplicates, mark }: TableNames): string {
   // Adding first makes the deletion succeed also where there is no such table.
-  return [`inet ${links}`, `ip ${duplicates}`, `inet ${mark}`].flatMap((table) => [`add table ${table}\n`, `delete table ${table}\n`]).join('');
+  return [`inet ${links}`, `ip ${duplicates}`, `inet ${mark}`]
+    .flatMap((table) => [`add table ${table}\n`, `delete table ${table}\n`])
+    .join('');
 }
 
 function rulesFrom(peer: string, drop: 'stall' | 'reset' | undefined, peerPorts: readonly number[]): readonly string[] {
@@ -86,6 +113,10 @@ function openRules(peer: string): readonly string[] {
 
 /** The named counters in nft's JSON listing: name -> packets and bytes. */
 export function readCounters(json: string): ReadonlyMap<string, { readonly packets: number; readonly bytes: number }> {
-  const { nftables = [] } = JSON.parse(json) as { readonly nftables?: readonly { readonly counter?: { readonly name: string; readonly packets: number; readonly bytes: number } }[] };
+  const { nftables = [] } = JSON.parse(json) as {
+    readonly nftables?: readonly {
+      readonly counter?: { readonly name: string; readonly packets: number; readonly bytes: number };
+    }[];
+  };
   return new Map(nftables.flatMap(({ counter }) => (counter === undefined ? [] : [[counter.name, counter] as const])));
 }

@@ -4,8 +4,8 @@ import type { PacketTrial } from './protocol.js';
 import { tryQueueRule } from './queues.js';
 
 /**
- * Tries how packets can be held back, lost and overtaken here. The one trial of the doctor (who has it run in a container of the node image) and of the agent: what the one
- * promises the other can keep, and by the same means.
+ * Tries how packets can be held back, lost and overtaken here. The one trial of the doctor (who has it run in a
+ * container of the node image) and of the agent: what the one promises the other can keep, and by the same means.
  */
 export async function tryPackets(): Promise<PacketTrial> {
   // Queues first: they act at the receiver, keep the order under jitter, and count; see queues.ts.
@@ -26,6 +26,8 @@ async function whyNot(attempt: () => Promise<void>): Promise<string | undefined>
     await attempt();
     return undefined;
   } catch (error) {
-    return String(error instanceof Error ? error.message : error).replace(/\s+/g, ' ').trim();
+    return String(error instanceof Error ? error.message : error)
+      .replace(/\s+/g, ' ')
+      .trim();
   }
 }

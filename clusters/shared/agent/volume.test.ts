@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { Volume } from './volume.js';
 
-describe('a node\'s volume', () => {
+describe("a node's volume", () => {
   let root: string;
   let volume: Volume;
 
@@ -22,7 +22,10 @@ describe('a node\'s volume', () => {
   const text = async (path: string): Promise<string> => Buffer.from(await volume.read(path), 'base64').toString();
 
   test('lists regular files by path', async () => {
-    expect(await volume.list()).toEqual([{ path: 'log/1', bytes: 11 }, { path: 'vote', bytes: 1 }]);
+    expect(await volume.list()).toEqual([
+      { path: 'log/1', bytes: 11 },
+      { path: 'vote', bytes: 1 },
+    ]);
   });
 
   test('patches in place and beyond the end, and truncates', async () => {
@@ -55,22 +58,33 @@ describe('a node\'s volume', () => {
   };
   const stranger = process.getuid?.() === 0 ? test : test.skip;
 
-  stranger(`gives back to its owner what it restores, moves aside and makes on the way${process.getuid?.() === 0 ? '' : ' (skipped: not root)'}`, async () => {
-    await symlink('1', join(root, 'data/log/newest'));
-    for (const [path, mode] of [['log', 0o2750], ['log/1', 0o600]] as const) {
-      await lchown(join(root, 'data', path), 1234, 1235);
-      await chmod(join(root, 'data', path), mode);
-    }
-    await lchown(join(root, 'data/log/newest'), 1234, 1235);
-    await volume.rename('log', '.lost/deep/log');
-    expect([await owned('.lost'), await owned('.lost/deep')]).toEqual(['1234:1235 755', '1234:1235 755']);
-    await volume.replace('.lost/deep', '.', ['.lost']);
-    expect([await owned('log'), await owned('log/1'), await readlink(join(root, 'data/log/newest'))]).toEqual(['1234:1235 2750', '1234:1235 600', '1']);
-    expect((await lstat(join(root, 'data/log/newest'))).uid).toBe(1234);
-    // What is copied into a folder that is kept, too.
-    await volume.replace('log', '.lost/deep/log', ['1']);
-    expect(await owned('.lost/deep/log/1')).toBe('1234:1235 600');
-  });
+  stranger(
+    'gives back to its owner what it restores, moves aside and makes on the ' +
+      `way${process.getuid?.() === 0 ? '' : ' (skipped: not root)'}`,
+    async () => {
+      await symlink('1', join(root, 'data/log/newest'));
+      for (const [path, mode] of [
+        ['log', 0o2750],
+        ['log/1', 0o600],
+      ] as const) {
+        await lchown(join(root, 'data', path), 1234, 1235);
+        await chmod(join(root, 'data', path), mode);
+      }
+      await lchown(join(root, 'data/log/newest'), 1234, 1235);
+      await volume.rename('log', '.lost/deep/log');
+      expect([await owned('.lost'), await owned('.lost/deep')]).toEqual(['1234:1235 755', '1234:1235 755']);
+      await volume.replace('.lost/deep', '.', ['.lost']);
+      expect([await owned('log'), await owned('log/1'), await readlink(join(root, 'data/log/newest'))]).toEqual([
+        '1234:1235 2750',
+        '1234:1235 600',
+        '1',
+      ]);
+      expect((await lstat(join(root, 'data/log/newest'))).uid).toBe(1234);
+      // What is copied into a folder that is kept, too.
+      await volume.replace('log', '.lost/deep/log', ['1']);
+      expect(await owned('.lost/deep/log/1')).toBe('1234:1235 600');
+    },
+  );
 
   test('leaves out what holds no data', async () => {
     execFileSync('mkfifo', [join(root, 'data/log/pipe')]);
@@ -89,7 +103,7 @@ describe('a node\'s volume', () => {
     await expect(volume.read('out/hostname')).rejects.toMatchObject({ code: 'bad-path' });
   });
 
-  test('replaces the clock\'s file in one step', async () => {
+  test("replaces the clock's file in one step", async () => {
     for (const text of ['+0.250000', '-12345.678901', '+0', '+0.000000 x1.000001', '+0.5']) {
       await volume.setClock(text);
       expect(await readFile(join(root, 'clock/rc'), 'utf8')).toBe(text);

@@ -1,5 +1,18 @@
 import { closeSync, openSync, writeSync } from 'node:fs';
-import { chmod, link, mkdir, open, readdir, realpath, rename, rm, stat, truncate, unlink, writeFile } from 'node:fs/promises';
+import {
+  chmod,
+  link,
+  mkdir,
+  open,
+  readdir,
+  realpath,
+  rename,
+  rm,
+  stat,
+  truncate,
+  unlink,
+  writeFile,
+} from 'node:fs/promises';
 import { dirname, join, posix, relative, resolve, sep } from 'node:path';
 import { readPart } from '../read-part.js';
 import { AgentError } from './command.js';
@@ -28,10 +41,14 @@ export class Volume {
 
   async list(): Promise<readonly { readonly path: string; readonly bytes: number }[]> {
     const entries = await readdir(this.#data, { recursive: true, withFileTypes: true });
-    const files = await Promise.all(entries.filter((entry) => entry.isFile()).map(async (entry) => {
-      const path = join(entry.parentPath, entry.name);
-      return { path: relative(this.#data, path).split(sep).join(posix.sep), bytes: (await stat(path)).size };
-    }));
+    const files = await Promise.all(
+      entries
+        .filter((entry) => entry.isFile())
+        .map(async (entry) => {
+          const path = join(entry.parentPath, entry.name);
+          return { path: relative(this.#data, path).split(sep).join(posix.sep), bytes: (await stat(path)).size };
+        }),
+    );
     return files.sort((a, b) => (a.path < b.path ? -1 : 1));
   }
 
@@ -63,7 +80,8 @@ export class Volume {
     const [source, target] = [await this.#inside(from), await this.#inside(to)];
     const names = await readdir(source);
     await makeFolderLike(target, source);
-    for (const name of await readdir(target)) if (!keep.includes(name)) await rm(join(target, name), { recursive: true, force: true });
+    for (const name of await readdir(target))
+      if (!keep.includes(name)) await rm(join(target, name), { recursive: true, force: true });
     for (const name of names) await copyAsIs(join(source, name), join(target, name));
   }
 
@@ -77,7 +95,7 @@ export class Volume {
     const file = openSync(this.#ballast(), 'w');
     let bytes = 0;
     try {
-      for (let size = CHUNK.length; size >= 1; ) {
+      for (let size = CHUNK.length; size >= 1;) {
         try {
           const written = writeSync(file, CHUNK, 0, size);
           bytes += written;
@@ -100,15 +118,18 @@ export class Volume {
   /** Gives the space back; says whether there was none until now. */
   async free(): Promise<boolean> {
     const probe = join(this.#root, 'probe');
-    const wasFull = await writeFile(probe, CHUNK.subarray(0, 4096)).then(() => false, (error: NodeJS.ErrnoException) => error.code === 'ENOSPC');
+    const wasFull = await writeFile(probe, CHUNK.subarray(0, 4096)).then(
+      () => false,
+      (error: NodeJS.ErrnoException) => error.code === 'ENOSPC',
+    );
     await rm(probe, { force: true });
     await this.#discard();
     return wasFull;
   }
 
   /**
-   * Replaces the file that libfaketime reads, in one step: a half-written one would be another time. The two files take turns, so that none is made and a full disk
-   * has room for it.
+   * Replaces the file that libfaketime reads, in one step: a half-written one would be another time. The two files take
+   * turns, so that none is made and a full disk has room for it.
    */
   async setClock(text: string): Promise<void> {
     const [rc, spare, was] = [this.#clock('rc'), this.#clock('spare'), this.#clock('was')];
@@ -137,11 +158,15 @@ export class Volume {
     await unlink(this.#ballast()).catch(() => undefined);
   }
 
-  /** The path's place in the file system. Throws AgentError `bad-path` if it leaves the data folder, also through a symbolic link. */
+  /**
+   * The path's place in the file system. Throws AgentError `bad-path` if it leaves the data folder, also through a
+   * symbolic link.
+   */
   async #inside(path: string): Promise<string> {
     const full = resolve(this.#data, path);
     const real = await realpath(this.#data);
-    if (!within(this.#data, full) || !within(real, await nearestReal(full))) throw new AgentError('bad-path', `${path} leaves the data folder`);
+    if (!within(this.#data, full) || !within(real, await nearestReal(full)))
+      throw new AgentError('bad-path', `${path} leaves the data folder`);
     return full;
   }
 }

@@ -17,11 +17,15 @@ export function clockSupport(): Support {
   const library = findFaketime();
   if (library !== undefined) return { ok: true, by: `libfaketime at ${library}` };
   // Also glibc's systems may have musl, for somebody's builds.
-  if (existsSync('/lib') && readdirSync('/lib').some((name) => name.startsWith('ld-musl'))) return { ok: false, why: 'libfaketime does not work with musl' };
+  if (existsSync('/lib') && readdirSync('/lib').some((name) => name.startsWith('ld-musl')))
+    return { ok: false, why: 'libfaketime does not work with musl' };
   return { ok: false, why: 'libfaketime is not installed', remedy: 'apt-get install libfaketime' };
 }
 
-/** The wall clock that a node's programs see; it holds over restarts. Most read it by libfaketime, from a file; the clocks of others have to be found and replaced: `direct`. */
+/**
+ * The wall clock that a node's programs see; it holds over restarts. Most read it by libfaketime, from a file; the
+ * clocks of others have to be found and replaced: `direct`.
+ */
 export class NodeClock extends SteppedClock {
   readonly environment: Readonly<Record<string, string>>;
   readonly direct: DirectClocks;
@@ -61,9 +65,14 @@ function writeOffset(file: string, offsetMs: number): void {
 /** Where shared memory is seen as files (shm_overview(7)). */
 const SHARED_MEMORY = '/dev/shm';
 
-/** What libfaketime has in shared memory for a process, and for those that it started and that have its environment; of one that was killed it stays. */
+/**
+ * What libfaketime has in shared memory for a process, and for those that it started and that have its environment; of
+ * one that was killed it stays.
+ */
 export function faketimeLeftovers(pid: number): readonly string[] {
-  return [`faketime_shm_${pid}`, `sem.faketime_sem_${pid}`].map((name) => join(SHARED_MEMORY, name)).filter((path) => existsSync(path));
+  return [`faketime_shm_${pid}`, `sem.faketime_sem_${pid}`]
+    .map((name) => join(SHARED_MEMORY, name))
+    .filter((path) => existsSync(path));
 }
 
 /** Removes that of a process that is gone. */

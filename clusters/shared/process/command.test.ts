@@ -11,7 +11,8 @@ afterAll(() => rmSync(cwd, { recursive: true, force: true }));
 
 describe.skipIf(process.platform !== 'linux')('a command', () => {
   it('is over when it has ended, though a daemon that it started holds its output', async () => {
-    const script = 'setsid sh -c \'echo $$ > daemon; exec sleep 60\' & until [ -s daemon ]; do sleep 0.01; done; echo started; exit 3';
+    const script =
+      "setsid sh -c 'echo $$ > daemon; exec sleep 60' & until [ -s daemon ]; do sleep 0.01; done; echo started; exit 3";
     try {
       expect(await runCommand(['sh', '-c', script], options)).toEqual({ exitCode: 3, stdout: 'started', stderr: '' });
     } finally {
@@ -25,6 +26,8 @@ describe.skipIf(process.platform !== 'linux')('a command', () => {
   });
 
   it('is ended when its time is up', async () => {
-    await expect(runCommand(['sleep', '60'], { ...options, timeoutMs: 50 })).rejects.toMatchObject({ code: 'exec-timeout' });
+    await expect(runCommand(['sleep', '60'], { ...options, timeoutMs: 50 })).rejects.toMatchObject({
+      code: 'exec-timeout',
+    });
   });
 });

@@ -33,21 +33,30 @@ export class DirectClocks extends ProcessClocks {
     const now = this.#clock.now();
     if (this.#looked?.pgid === pgid && now - this.#looked.atNs < LOOK_MS * NS_PER_MS) return;
     this.#looked = { pgid, atNs: now };
-    const all = readdirSync('/proc').map(Number).filter((pid) => pid > 0);
+    const all = readdirSync('/proc')
+      .map(Number)
+      .filter((pid) => pid > 0);
     const members = all.filter((pid) => (pid === pgid || !this.#strangers.has(pid)) && findProcess(pid)?.pgid === pgid);
     this.#strangers = new Set(all.filter((pid) => !members.includes(pid)));
     this.look(members);
   }
 
   /**
-   * Replaces those that are missing, with an offset that is asked for at that moment. Each process is stopped for a moment, unless it is paused: nobody else may signal it meanwhile. Throws
-   * FaultlineError `unsupported` or `no-clock`.
+   * Replaces those that are missing, with an offset that is asked for at that moment. Each process is stopped for a
+   * moment, unless it is paused: nobody else may signal it meanwhile. Throws FaultlineError `unsupported` or
+   * `no-clock`.
    */
   async replace(offsetMs: () => number, paused: boolean): Promise<void> {
     for (let tries = 1; ; tries++) {
-      const missing = [...this.missing()].filter(([pid, clock]) => (paused ? clock.replace(offsetMs()) !== 'done' : !replaceStopped(pid, clock, offsetMs())));
+      const missing = [...this.missing()].filter(([pid, clock]) =>
+        paused ? clock.replace(offsetMs()) !== 'done' : !replaceStopped(pid, clock, offsetMs()),
+      );
       if (missing.length === 0) return;
-      if (tries === TRIES) throw new FaultlineError('no-clock', `process ${missing.map(([pid]) => pid).join(', ')} does not stand still: its clock cannot be replaced`);
+      if (tries === TRIES)
+        throw new FaultlineError(
+          'no-clock',
+          `process ${missing.map(([pid]) => pid).join(', ')} does not stand still: its clock cannot be replaced`,
+        );
       await this.#clock.sleep(PAUSE_MS);
     }
   }

@@ -7,7 +7,9 @@ import { attachTracer, type TracerSpec } from './tracer.js';
 /** What a tracer needs of the node; undefined while its program does not run. */
 export type TracedProgram = () => TracerSpec | undefined;
 
-/** A node's data folder, which is a folder of this machine; slow and failing fsync by strace on the program's processes. */
+/**
+ * A node's data folder, which is a folder of this machine; slow and failing fsync by strace on the program's processes.
+ */
 export class LocalDisk implements Disk {
   readonly #node: string;
   readonly #folder: string;
@@ -21,7 +23,9 @@ export class LocalDisk implements Disk {
 
   async list(): Promise<readonly DiskFile[]> {
     return this.#tried('list', async () => {
-      const entries = (await readdir(this.#folder, { recursive: true, withFileTypes: true })).filter((entry) => entry.isFile());
+      const entries = (await readdir(this.#folder, { recursive: true, withFileTypes: true })).filter((entry) =>
+        entry.isFile(),
+      );
       const files = await Promise.all(entries.map(async (entry) => this.#sized(join(entry.parentPath, entry.name))));
       return files.flatMap((file) => file ?? []).sort((a, b) => (a.path < b.path ? -1 : 1));
     });
@@ -35,7 +39,8 @@ export class LocalDisk implements Disk {
     await this.#tried(`write to ${path}`, async () => {
       const file = await open(this.#inside(path), 'r+');
       try {
-        for (let from = 0; from < bytes.length; ) from += (await file.write(bytes, from, bytes.length - from, at + from)).bytesWritten;
+        for (let from = 0; from < bytes.length;)
+          from += (await file.write(bytes, from, bytes.length - from, at + from)).bytesWritten;
       } finally {
         await file.close();
       }
@@ -60,13 +65,19 @@ export class LocalDisk implements Disk {
       // Before anything is removed: what cannot be read must not cost what there is.
       const names = await readdir(source);
       await mkdir(target, { recursive: true });
-      for (const name of await readdir(target)) if (!keep.includes(name)) await rm(join(target, name), { recursive: true, force: true });
-      for (const name of names) await cp(join(source, name), join(target, name), { recursive: true, force: true, verbatimSymlinks: true });
+      for (const name of await readdir(target))
+        if (!keep.includes(name)) await rm(join(target, name), { recursive: true, force: true });
+      for (const name of names)
+        await cp(join(source, name), join(target, name), { recursive: true, force: true, verbatimSymlinks: true });
     });
   }
 
   async fill(): Promise<DiskFault> {
-    throw new FaultlineError('unsupported', `${this.#node}: the nodes of the local cluster share the disk of this machine`, { hint: 'Use --cluster docker.' });
+    throw new FaultlineError(
+      'unsupported',
+      `${this.#node}: the nodes of the local cluster share the disk of this machine`,
+      { hint: 'Use --cluster docker.' },
+    );
   }
 
   async slow(delayMs: number): Promise<DiskFault> {
@@ -88,12 +99,15 @@ export class LocalDisk implements Disk {
   /** A file that has gone since it was listed is left out. */
   async #sized(full: string): Promise<DiskFile | undefined> {
     const found = await stat(full).catch(() => undefined);
-    return found === undefined ? undefined : { path: relative(this.#folder, full).split(sep).join('/'), bytes: found.size };
+    return found === undefined
+      ? undefined
+      : { path: relative(this.#folder, full).split(sep).join('/'), bytes: found.size };
   }
 
   #inside(path: string): string {
     const full = resolve(this.#folder, path);
-    if (full !== resolve(this.#folder) && !full.startsWith(resolve(this.#folder) + sep)) throw new FaultlineError('bad-path', `${this.#node}: ${path} leaves the data folder`);
+    if (full !== resolve(this.#folder) && !full.startsWith(resolve(this.#folder) + sep))
+      throw new FaultlineError('bad-path', `${this.#node}: ${path} leaves the data folder`);
     return full;
   }
 

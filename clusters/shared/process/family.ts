@@ -1,5 +1,12 @@
 import { formatName, selfName, type ProcessName } from './ledger.js';
-import { groupMembers, listProcesses, signalGroup, signalProcess, wholeEnvironmentOf, type ProcessInfo } from './process-table.js';
+import {
+  groupMembers,
+  listProcesses,
+  signalGroup,
+  signalProcess,
+  wholeEnvironmentOf,
+  type ProcessInfo,
+} from './process-table.js';
 
 /** Variable that every process of a program inherits, and no other has. */
 const PROGRAM_VARIABLE = 'FAULTLINE_PROGRAM';
@@ -14,8 +21,10 @@ export function familyMark(): Readonly<Record<string, string>> {
 }
 
 /**
- * All processes of a program that was started in a session of its own: also those that have left its process group, as PostgreSQL's do. They are known by their parents, by their sessions, by the mark in
- * their environment (which some overwrite, to be listed by another name), and by having been seen before. Where there is no /proc it has the members of the group, and no others.
+ * All processes of a program that was started in a session of its own: also those that have left its process group, as
+ * PostgreSQL's do. They are known by their parents, by their sessions, by the mark in their environment (which some
+ * overwrite, to be listed by another name), and by having been seen before. Where there is no /proc it has the members
+ * of the group, and no others.
  */
 export class Family {
   readonly #first: ProcessName;
@@ -90,7 +99,9 @@ export class Family {
   }
 
   #related(): readonly ProcessInfo[] {
-    const young = listProcesses().filter(({ state, startTicks }) => state !== 'dead' && Number(startTicks) >= Number(this.#first.startTicks));
+    const young = listProcesses().filter(
+      ({ state, startTicks }) => state !== 'dead' && Number(startTicks) >= Number(this.#first.startTicks),
+    );
     const found = new Map<number, ProcessInfo>();
     const sessions = new Set([this.#first.pid]);
     const take = (isOurs: (info: ProcessInfo) => boolean): boolean => {

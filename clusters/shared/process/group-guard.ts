@@ -3,9 +3,10 @@ import { signalGroup } from './process-table.js';
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 /**
- * The process groups of this controller that are alive, and what comes of them: none outlives it. However the controller ends, short of SIGKILL
- * (see clean.ts), its groups are killed: on `exit` (which process.exit and an uncaught exception also raise) and on a
- * signal that nobody else handles, since the default action of those raises no `exit`.
+ * The process groups of this controller that are alive, and what comes of them: none outlives it. However the
+ * controller ends, short of SIGKILL (see clean.ts), its groups are killed: on `exit` (which process.exit and an
+ * uncaught exception also raise) and on a signal that nobody else handles, since the default action of those raises no
+ * `exit`.
  */
 class GroupGuard {
   readonly #groups = new Map<number, () => void>();

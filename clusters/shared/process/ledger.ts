@@ -17,7 +17,14 @@ const processName = { pid: z.int().positive(), startTicks: z.string() };
 
 const resourceSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('controller'), runId: z.string(), ...processName }),
-  z.object({ kind: z.literal('process'), runId: z.string(), node: z.string(), pgid: z.int().positive(), argv: z.array(z.string()), ...processName }),
+  z.object({
+    kind: z.literal('process'),
+    runId: z.string(),
+    node: z.string(),
+    pgid: z.int().positive(),
+    argv: z.array(z.string()),
+    ...processName,
+  }),
 ]);
 
 /** Something that was made for a run: its controller's own process, or a process group of a node. */
@@ -56,7 +63,10 @@ export function noteResource(runDir: string, resource: Resource): void {
   try {
     appendFileSync(path, `${JSON.stringify(resource)}\n`);
   } catch (cause) {
-    throw new FaultlineError('ledger', `cannot write ${path}: ${(cause as Error).message}`, { hint: 'Free some space, or give --results a folder that can be written to.', cause });
+    throw new FaultlineError('ledger', `cannot write ${path}: ${(cause as Error).message}`, {
+      hint: 'Free some space, or give --results a folder that can be written to.',
+      cause,
+    });
   }
 }
 

@@ -1,7 +1,22 @@
 import { cp, mkdir, readdir, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { FaultlineError, messageOf, type Clock, type Alias, type ClockSetting, type Disk, type Endpoint, type ExecResult, type Node, type NodeSignal, type ProgramEnd, type ProgramSpec, type ProgramState, type UnexpectedExit } from '../../../src/index.js';
+import {
+  FaultlineError,
+  messageOf,
+  type Clock,
+  type Alias,
+  type ClockSetting,
+  type Disk,
+  type Endpoint,
+  type ExecResult,
+  type Node,
+  type NodeSignal,
+  type ProgramEnd,
+  type ProgramSpec,
+  type ProgramState,
+  type UnexpectedExit,
+} from '../../../src/index.js';
 import { forgetFaketime, type NodeClock } from './clock.js';
 import { runCommand } from './command.js';
 import type { DirectClocks } from './direct-clocks.js';
@@ -42,7 +57,10 @@ export interface LocalNodeSpec {
   readonly onUnexpectedExit: (exit: UnexpectedExit) => void;
 }
 
-/** A node of the local cluster, or what a host that is reached over ssh has of one: two folders, ports on the loopback address, and at most one program. */
+/**
+ * A node of the local cluster, or what a host that is reached over ssh has of one: two folders, ports on the loopback
+ * address, and at most one program.
+ */
 export class LocalNode implements Node, AsyncDisposable {
   readonly name: string;
   readonly index: number;
@@ -79,7 +97,10 @@ export class LocalNode implements Node, AsyncDisposable {
 
   listen(port: string): Endpoint {
     const number = this.#spec.ports.get(port);
-    if (number === undefined) throw new FaultlineError('no-such-port', `${this.name} has no port "${port}"`, { hint: `It has: ${[...this.#spec.ports.keys()].join(', ')}.` });
+    if (number === undefined)
+      throw new FaultlineError('no-such-port', `${this.name} has no port "${port}"`, {
+        hint: `It has: ${[...this.#spec.ports.keys()].join(', ')}.`,
+      });
     return { host: LOOPBACK, port: number };
   }
 
@@ -123,8 +144,14 @@ export class LocalNode implements Node, AsyncDisposable {
     return [process.execPath, fileURLToPath(file)];
   }
 
-  /** Runs a command to its end; what it leaves in the background ends with it. Throws FaultlineError `exec-failed` or `exec-timeout`. */
-  async exec(argv: readonly [string, ...string[]], options: { readonly timeoutMs?: number; readonly input?: string } = {}): Promise<ExecResult> {
+  /**
+   * Runs a command to its end; what it leaves in the background ends with it. Throws FaultlineError `exec-failed` or
+   * `exec-timeout`.
+   */
+  async exec(
+    argv: readonly [string, ...string[]],
+    options: { readonly timeoutMs?: number; readonly input?: string } = {},
+  ): Promise<ExecResult> {
     this.#refuseIfClosed();
     const env = { ...this.#spec.environment, ...this.#spec.marks, ...this.#spec.wallClock?.environment };
     let group: number | undefined;
@@ -134,7 +161,9 @@ export class LocalNode implements Node, AsyncDisposable {
         this.#commands.add(pid);
       });
     } catch (error) {
-      throw error instanceof FaultlineError ? new FaultlineError(error.code, `${this.name}: ${error.message}`, { cause: error }) : error;
+      throw error instanceof FaultlineError
+        ? new FaultlineError(error.code, `${this.name}: ${error.message}`, { cause: error })
+        : error;
     } finally {
       if (group !== undefined) {
         this.#commands.delete(group);
@@ -162,7 +191,8 @@ export class LocalNode implements Node, AsyncDisposable {
   async restart(options: { readonly mayEnd?: boolean } = {}): Promise<void> {
     await this.#inTurn(async () => {
       if (await this.#running()) return;
-      if (this.#lastStart === undefined) throw new FaultlineError('never-started', `${this.name} has no program to start again`);
+      if (this.#lastStart === undefined)
+        throw new FaultlineError('never-started', `${this.name} has no program to start again`);
       await this.#launch(this.#lastStart, options.mayEnd);
     });
   }
@@ -183,11 +213,13 @@ export class LocalNode implements Node, AsyncDisposable {
   }
 
   async setClock(setting: ClockSetting): Promise<void> {
-    if (this.#spec.wallClock === undefined) throw new FaultlineError('no-clock', `${this.name}: its programs were not started with a clock of their own`);
+    if (this.#spec.wallClock === undefined)
+      throw new FaultlineError('no-clock', `${this.name}: its programs were not started with a clock of their own`);
     this.#refuseIfClosed();
     await this.#spec.wallClock.set(setting);
     clearInterval(this.#minder);
-    if (this.#spec.wallClock.isWrong) this.#minder = setInterval(() => void this.#reachProgram().catch(() => undefined), MIND_MS).unref();
+    if (this.#spec.wallClock.isWrong)
+      this.#minder = setInterval(() => void this.#reachProgram().catch(() => undefined), MIND_MS).unref();
     await this.#reachProgram();
   }
 
@@ -200,7 +232,10 @@ export class LocalNode implements Node, AsyncDisposable {
   }
 
   async exhaustMemory(): Promise<void> {
-    throw new FaultlineError('unsupported', `${this.name}: a process of the local cluster has no memory limit of its own`);
+    throw new FaultlineError(
+      'unsupported',
+      `${this.name}: a process of the local cluster has no memory limit of its own`,
+    );
   }
 
   async signal(signal: NodeSignal): Promise<void> {
@@ -218,8 +253,10 @@ export class LocalNode implements Node, AsyncDisposable {
 
   async wipe(): Promise<void> {
     await this.#inTurn(async () => {
-      if (await this.#running()) throw new FaultlineError('still-running', `${this.name}: its data cannot be wiped while its program runs`);
-      for (const name of await readdir(this.dataDir)) await rm(join(this.dataDir, name), { recursive: true, force: true });
+      if (await this.#running())
+        throw new FaultlineError('still-running', `${this.name}: its data cannot be wiped while its program runs`);
+      for (const name of await readdir(this.dataDir))
+        await rm(join(this.dataDir, name), { recursive: true, force: true });
     });
   }
 
@@ -246,7 +283,8 @@ export class LocalNode implements Node, AsyncDisposable {
   /** Those of its running program, as they are now. */
   #directClocks(): DirectClocks | undefined {
     const [direct, program] = [this.#spec.wallClock?.direct, this.#program];
-    if (direct === undefined || this.#closed || program === undefined || program.state() === 'stopped') return undefined;
+    if (direct === undefined || this.#closed || program === undefined || program.state() === 'stopped')
+      return undefined;
     direct.lookInto(program.pid);
     return direct;
   }
@@ -254,7 +292,8 @@ export class LocalNode implements Node, AsyncDisposable {
   /** Has the wrong clock seen by those processes too that libfaketime does not reach. */
   async #reachProgram(): Promise<void> {
     const clock = this.#spec.wallClock;
-    if (clock?.isWrong === true && this.#directClocks()?.isComplete === false) await this.#inTurn(() => this.#replaceClocks(clock));
+    if (clock?.isWrong === true && this.#directClocks()?.isComplete === false)
+      await this.#inTurn(() => this.#replaceClocks(clock));
   }
 
   /** In turn: a signal that came between would be taken back. */
@@ -263,7 +302,12 @@ export class LocalNode implements Node, AsyncDisposable {
     try {
       await this.#directClocks()?.replace(() => clock.offsetMs, paused);
     } catch (error) {
-      throw error instanceof FaultlineError ? new FaultlineError(error.code, `${this.name}: ${error.message}`, { cause: error, ...(error.hint === undefined ? {} : { hint: error.hint }) }) : error;
+      throw error instanceof FaultlineError
+        ? new FaultlineError(error.code, `${this.name}: ${error.message}`, {
+            cause: error,
+            ...(error.hint === undefined ? {} : { hint: error.hint }),
+          })
+        : error;
     }
   }
 
@@ -276,8 +320,16 @@ export class LocalNode implements Node, AsyncDisposable {
     const program = this.#program;
     if (this.#closed || program === undefined || program.state() === 'stopped') return undefined;
     const { runId, runDir, environment, marks, clock } = this.#spec;
-    const note = ({ pid, startTicks, argv }: Parameters<TracerSpec['note']>[0]): void => noteResource(runDir, { kind: 'process', runId, node: this.name, pid, pgid: pid, startTicks, argv: [...argv] });
-    return { node: this.name, pids: program.living().map(({ pid }) => pid), env: { ...environment, ...marks }, tracePath: join(this.logDir, `strace-${++this.#traces}.txt`), clock, note };
+    const note = ({ pid, startTicks, argv }: Parameters<TracerSpec['note']>[0]): void =>
+      noteResource(runDir, { kind: 'process', runId, node: this.name, pid, pgid: pid, startTicks, argv: [...argv] });
+    return {
+      node: this.name,
+      pids: program.living().map(({ pid }) => pid),
+      env: { ...environment, ...marks },
+      tracePath: join(this.logDir, `strace-${++this.#traces}.txt`),
+      clock,
+      note,
+    };
   }
 
   /** Starts, restarts and signals take turns: none sees another's half-done work. Each is bounded in time. */
@@ -306,10 +358,23 @@ export class LocalNode implements Node, AsyncDisposable {
       onUnexpectedEnd: (end) => onUnexpectedExit({ node: this.name, ...end }),
     });
     this.#program = program;
-    noteResource(runDir, { kind: 'process', runId, node: this.name, pid: program.pid, pgid: program.pid, startTicks: program.startTicks, argv: [...spec.argv] });
-    // What goes wrong here the clock shows, and the next who sets it is told: it does not keep the program from starting.
+    noteResource(runDir, {
+      kind: 'process',
+      runId,
+      node: this.name,
+      pid: program.pid,
+      pgid: program.pid,
+      startTicks: program.startTicks,
+      argv: [...spec.argv],
+    });
+    // What goes wrong here the clock shows, and the next who sets it is told: it does not keep the program from
+    // starting.
     if (wallClock?.isWrong === true) await this.#replaceClocks(wallClock).catch(() => undefined);
-    if (program.ended && !mayEnd) throw new FaultlineError('program-start', `${this.name}: ${spec.argv[0]} ended at once; see ${join(this.logDir, spec.logFile)}`);
+    if (program.ended && !mayEnd)
+      throw new FaultlineError(
+        'program-start',
+        `${this.name}: ${spec.argv[0]} ended at once; see ${join(this.logDir, spec.logFile)}`,
+      );
   }
 
   #refuseIfClosed(): void {
@@ -321,7 +386,9 @@ export class LocalNode implements Node, AsyncDisposable {
       await mkdir(dirname(to), { recursive: true });
       await cp(from, to, { recursive: true, force: true });
     } catch (cause) {
-      throw new FaultlineError('copy-failed', `${this.name}: cannot copy ${from} to ${to}: ${messageOf(cause)}`, { cause });
+      throw new FaultlineError('copy-failed', `${this.name}: cannot copy ${from} to ${to}: ${messageOf(cause)}`, {
+        cause,
+      });
     }
   }
 }

@@ -7,11 +7,17 @@ export interface ProcessInfo {
   /** Process group. */
   readonly pgid: number;
   readonly parent: number;
-  /** The session, which only a process that makes one of its own ever leaves; where there is no /proc, the process group. */
+  /**
+   * The session, which only a process that makes one of its own ever leaves; where there is no /proc, the process
+   * group.
+   */
   readonly session: number;
   /** `stopped` by a signal; `dead` and not yet reaped by its parent. */
   readonly state: 'alive' | 'stopped' | 'dead';
-  /** In a call that no signal but SIGKILL interrupts: for a slow disk, or until a child of vfork(2) has become another program. */
+  /**
+   * In a call that no signal but SIGKILL interrupts: for a slow disk, or until a child of vfork(2) has become another
+   * program.
+   */
   readonly isHeld: boolean;
   /** When it was started, in the machine's own terms: with the pid it names a process for ever. */
   readonly startTicks: string;
@@ -38,7 +44,9 @@ export function groupMembers(pgid: number): readonly ProcessInfo[] {
   return listProcesses().filter((info) => info.pgid === pgid && info.state !== 'dead');
 }
 
-/** A variable of a process's environment as it was started; undefined if it has none, is gone, or is not ours to read. */
+/**
+ * A variable of a process's environment as it was started; undefined if it has none, is gone, or is not ours to read.
+ */
 export function environmentOf(pid: number, name: string): string | undefined {
   const prefix = `${name}=`;
   return wholeEnvironmentOf(pid)
@@ -46,16 +54,26 @@ export function environmentOf(pid: number, name: string): string | undefined {
     ?.slice(prefix.length);
 }
 
-/** All of them, `NAME=value`; none if it is gone or not ours to read, and for an instant while it becomes another program. */
+/**
+ * All of them, `NAME=value`; none if it is gone or not ours to read, and for an instant while it becomes another
+ * program.
+ */
 export function wholeEnvironmentOf(pid: number): readonly string[] {
   try {
-    return onLinux ? readFileSync(`/proc/${pid}/environ`, 'utf8').split('\0').filter((entry) => entry !== '') : ps(['-E', '-ww', '-o', 'command=', '-p', String(pid)]).split(/\s+/);
+    return onLinux
+      ? readFileSync(`/proc/${pid}/environ`, 'utf8')
+          .split('\0')
+          .filter((entry) => entry !== '')
+      : ps(['-E', '-ww', '-o', 'command=', '-p', String(pid)]).split(/\s+/);
   } catch {
     return [];
   }
 }
 
-/** Kills all processes whose environment has these variables. Only where there is a /proc: elsewhere it would take seconds. */
+/**
+ * Kills all processes whose environment has these variables. Only where there is a /proc: elsewhere it would take
+ * seconds.
+ */
 export function killMarked(marks: Readonly<Record<string, string>>): void {
   if (!onLinux) return;
   const wanted = Object.entries(marks).map(([name, value]) => `${name}=${value}`);
@@ -68,7 +86,9 @@ export function killMarked(marks: Readonly<Record<string, string>>): void {
 /** What a process was started as, for messages. */
 export function commandOf(pid: number): string {
   try {
-    return onLinux ? readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0').join(' ').trim() : ps(['-o', 'command=', '-p', String(pid)]).trim();
+    return onLinux
+      ? readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0').join(' ').trim()
+      : ps(['-o', 'command=', '-p', String(pid)]).trim();
   } catch {
     return '';
   }
@@ -95,12 +115,23 @@ function send(target: number, signal: NodeJS.Signals): boolean {
   }
 }
 
-/** Fields of /proc/<pid>/stat (proc(5)): after the command in parentheses, which may hold anything, the state is the third. */
+/**
+ * Fields of /proc/<pid>/stat (proc(5)): after the command in parentheses, which may hold anything, the state is the
+ * third.
+ */
 function readStat(pid: number): ProcessInfo | undefined {
   const stat = readLine(`/proc/${pid}/stat`);
   if (stat === undefined) return undefined;
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-  return { pid, parent: Number(fields[1]), pgid: Number(fields[2]), session: Number(fields[3]), state: stateOf(fields[0] ?? ''), isHeld: fields[0] === 'D', startTicks: fields[19] ?? '' };
+  return {
+    pid,
+    parent: Number(fields[1]),
+    pgid: Number(fields[2]),
+    session: Number(fields[3]),
+    state: stateOf(fields[0] ?? ''),
+    isHeld: fields[0] === 'D',
+    startTicks: fields[19] ?? '',
+  };
 }
 
 const lineBytes = Buffer.alloc(4096);
@@ -130,7 +161,19 @@ function listWithPs(selection: readonly string[]): readonly ProcessInfo[] {
     .split('\n')
     .flatMap((text) => {
       const [, pid, parent, pgid, state = '', started = ''] = line.exec(text) ?? [];
-      return pid === undefined ? [] : [{ pid: Number(pid), parent: Number(parent), pgid: Number(pgid), session: Number(pgid), state: stateOf(state), isHeld: /^[DU]/.test(state), startTicks: started.replaceAll(/\s+/g, '-') }];
+      return pid === undefined
+        ? []
+        : [
+            {
+              pid: Number(pid),
+              parent: Number(parent),
+              pgid: Number(pgid),
+              session: Number(pgid),
+              state: stateOf(state),
+              isHeld: /^[DU]/.test(state),
+              startTicks: started.replaceAll(/\s+/g, '-'),
+            },
+          ];
     });
 }
 

@@ -1,6 +1,15 @@
 import { spawn } from 'node:child_process';
 import { closeSync, openSync, readFileSync, statSync } from 'node:fs';
-import { FaultlineError, messageOf, waitUntil, type Clock, type NodeSignal, type ProgramEnd, type ProgramState, type StopSignal } from '../../../src/index.js';
+import {
+  FaultlineError,
+  messageOf,
+  waitUntil,
+  type Clock,
+  type NodeSignal,
+  type ProgramEnd,
+  type ProgramState,
+  type StopSignal,
+} from '../../../src/index.js';
 import { Family, familyMark } from './family.js';
 import { groupGuard } from './group-guard.js';
 import type { ProcessName } from './ledger.js';
@@ -30,8 +39,9 @@ export interface LaunchRequest {
 }
 
 /**
- * A running program: the process that was started, in a session of its own, and all that come of it. Its standard input is a pipe that stays open as long as
- * the controller lives; its output goes to a file by descriptor, so that nothing of it passes through the controller.
+ * A running program: the process that was started, in a session of its own, and all that come of it. Its standard input
+ * is a pipe that stays open as long as the controller lives; its output goes to a file by descriptor, so that nothing
+ * of it passes through the controller.
  */
 export class Program implements ProcessName {
   readonly pid: number;
@@ -45,7 +55,12 @@ export class Program implements ProcessName {
   #mayEnd: boolean;
   #end: ProgramEnd | undefined;
 
-  private constructor(pid: number, mark: Readonly<Record<string, string>>, { mayEnd, stopSignal, clock }: LaunchRequest, gone: Promise<void>) {
+  private constructor(
+    pid: number,
+    mark: Readonly<Record<string, string>>,
+    { mayEnd, stopSignal, clock }: LaunchRequest,
+    gone: Promise<void>,
+  ) {
     this.#stopSignal = stopSignal;
     this.pid = pid;
     this.#mayEnd = mayEnd;
@@ -63,21 +78,34 @@ export class Program implements ProcessName {
     const log = openLog(request.logPath);
     const logStart = statSync(request.logPath).size;
     const mark = familyMark();
-    const subprocess = spawn(file, args, { cwd: request.cwd, env: { ...request.env, ...mark }, stdio: ['pipe', log, log], detached: true });
+    const subprocess = spawn(file, args, {
+      cwd: request.cwd,
+      env: { ...request.env, ...mark },
+      stdio: ['pipe', log, log],
+      detached: true,
+    });
     const failure = new Promise<Error>((resolve) => subprocess.once('error', resolve));
     // The program has its own copies of the descriptor.
     closeSync(log);
     const { pid } = subprocess;
-    if (pid === undefined) throw new FaultlineError('program-start', `cannot start ${file}: ${messageOf(await failure)}`, { hint: 'Is the program installed, executable, and on the PATH?' });
+    if (pid === undefined)
+      throw new FaultlineError('program-start', `cannot start ${file}: ${messageOf(await failure)}`, {
+        hint: 'Is the program installed, executable, and on the PATH?',
+      });
     subprocess.stdin?.on('error', () => undefined);
     const exited = new Promise<{ code: number | null; signal: string | null }>((resolve) => {
       subprocess.once('exit', (code, signal) => resolve({ code, signal }));
     });
-    const program: Program = new Program(pid, mark, request, exited.then(async (end) => {
-      program.#end = { ...end, tail: readTail(request.logPath, logStart) };
-      if (!program.#asked && !program.#mayEnd) request.onUnexpectedEnd(program.#end);
-      await program.#endRest();
-    }));
+    const program: Program = new Program(
+      pid,
+      mark,
+      request,
+      exited.then(async (end) => {
+        program.#end = { ...end, tail: readTail(request.logPath, logStart) };
+        if (!program.#asked && !program.#mayEnd) request.onUnexpectedEnd(program.#end);
+        await program.#endRest();
+      }),
+    );
     groupGuard.add(pid, () => program.#family.kill());
     return program;
   }
@@ -119,7 +147,9 @@ export class Program implements ProcessName {
     const info = findProcess(this.pid);
     if (info === undefined || info.state === 'dead' || info.startTicks !== this.startTicks) return 'stopped';
     // Most ask while it runs: then one process says it all.
-    return info.state === 'stopped' && this.#family.living().every(({ state }) => state === 'stopped') ? 'paused' : 'running';
+    return info.state === 'stopped' && this.#family.living().every(({ state }) => state === 'stopped')
+      ? 'paused'
+      : 'running';
   }
 
   /** See Node.signal. */
@@ -180,7 +210,11 @@ export class Program implements ProcessName {
   }
 
   async #reached(condition: () => boolean): Promise<void> {
-    await waitUntil('its processes', () => this.#ended || condition(), { clock: this.#clock, timeoutMs: SIGNAL_MS, intervalMs: POLL_MS });
+    await waitUntil('its processes', () => this.#ended || condition(), {
+      clock: this.#clock,
+      timeoutMs: SIGNAL_MS,
+      intervalMs: POLL_MS,
+    });
   }
 
   /** What its first process left ends with it. Bounded: what cannot be killed is left to `clean`. */
@@ -201,7 +235,11 @@ export class Program implements ProcessName {
   }
 
   #failure(signal: NodeSignal): FaultlineError {
-    return new FaultlineError('signal-failed', `the processes of ${this.pid} did not all react to ${signal} within ${SIGNAL_MS} ms`, { hint: 'It may hang in the kernel (state D, a slow disk?); see ps -o pid,stat,wchan.' });
+    return new FaultlineError(
+      'signal-failed',
+      `the processes of ${this.pid} did not all react to ${signal} within ${SIGNAL_MS} ms`,
+      { hint: 'It may hang in the kernel (state D, a slow disk?); see ps -o pid,stat,wchan.' },
+    );
   }
 }
 
@@ -216,7 +254,13 @@ function openLog(path: string): number {
 function readTail(path: string, from: number): string {
   try {
     const bytes = readFileSync(path).subarray(from);
-    return bytes.subarray(Math.max(0, bytes.length - TAIL_BYTES)).toString('utf8').trimEnd().split('\n').slice(-TAIL_LINES).join('\n');
+    return bytes
+      .subarray(Math.max(0, bytes.length - TAIL_BYTES))
+      .toString('utf8')
+      .trimEnd()
+      .split('\n')
+      .slice(-TAIL_LINES)
+      .join('\n');
   } catch {
     return '';
   }

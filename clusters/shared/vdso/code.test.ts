@@ -1,6 +1,16 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { CHOICE_AT, CODE, CODE_BYTES, ENTRIES, jump, JUMP_BYTES, OFFSETS_AT, packOffset, unpackOffset } from './code.js';
+import {
+  CHOICE_AT,
+  CODE,
+  CODE_BYTES,
+  ENTRIES,
+  jump,
+  JUMP_BYTES,
+  OFFSETS_AT,
+  packOffset,
+  unpackOffset,
+} from './code.js';
 
 /** A month either way: that many nanoseconds are still exact. */
 const MOST_MS = 30 * 86_400_000;

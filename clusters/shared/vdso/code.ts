@@ -1,6 +1,7 @@
 /**
- * Three functions in place of a vDSO's, for x86-64, with the C calling convention: they ask the kernel for the time and add an offset to what the wall clock shows (CLOCK_REALTIME and its coarse
- * sister); all other clocks stay. Place, bytes, and what the bytes mean.
+ * Three functions in place of a vDSO's, for x86-64, with the C calling convention: they ask the kernel for the time and
+ * add an offset to what the wall clock shows (CLOCK_REALTIME and its coarse sister); all other clocks stay. Place,
+ * bytes, and what the bytes mean.
  */
 const LISTING = `
 00: b8 e4 00 00 00         mov   eax, 228            clock_gettime(edi: clock, rsi: struct timespec *)
@@ -65,9 +66,16 @@ d4: c3                     ret
 `;
 
 /** Where they begin, by the names of those that they replace. */
-export const ENTRIES: ReadonlyMap<string, number> = new Map([['__vdso_clock_gettime', 0x00], ['__vdso_gettimeofday', 0x60], ['__vdso_time', 0xb0]]);
+export const ENTRIES: ReadonlyMap<string, number> = new Map([
+  ['__vdso_clock_gettime', 0x00],
+  ['__vdso_gettimeofday', 0x60],
+  ['__vdso_time', 0xb0],
+]);
 
-/** After the code lie two offsets, and a byte that says which of them holds: another one is written where nobody reads, and is in force with that byte. */
+/**
+ * After the code lie two offsets, and a byte that says which of them holds: another one is written where nobody reads,
+ * and is in force with that byte.
+ */
 export const OFFSETS_AT = 0xe0;
 export const CHOICE_AT = 0xf0;
 export const CODE_BYTES = 0xf1;
@@ -77,7 +85,8 @@ export const CODE: Buffer = assembled();
 
 function assembled(): Buffer {
   const code = Buffer.alloc(CODE_BYTES);
-  for (const [, place = '', bytes = ''] of LISTING.matchAll(/^([0-9a-f]{2}): ((?:[0-9a-f]{2} )+)/gm)) Buffer.from(bytes.replaceAll(' ', ''), 'hex').copy(code, Number.parseInt(place, 16));
+  for (const [, place = '', bytes = ''] of LISTING.matchAll(/^([0-9a-f]{2}): ((?:[0-9a-f]{2} )+)/gm))
+    Buffer.from(bytes.replaceAll(' ', ''), 'hex').copy(code, Number.parseInt(place, 16));
   return code;
 }
 

@@ -16,15 +16,21 @@ const SYMBOL_BYTES = 24;
 const ROOM_BYTES = 512;
 
 /**
- * Reads the ELF file that a vDSO is, as it lies in memory: by its program headers and its dynamic section, as a program does that looks for a function there. Throws FaultlineError `unsupported`
- * for another processor's.
+ * Reads the ELF file that a vDSO is, as it lies in memory: by its program headers and its dynamic section, as a program
+ * does that looks for a function there. Throws FaultlineError `unsupported` for another processor's.
  */
 export function readVdso(image: Buffer): VdsoImage {
   if (image.length < 64 || image.readUInt32BE(0) !== 0x7f454c46) throw unsupported('is no ELF file');
-  if (image[4] !== 2 || image[5] !== 1 || image.readUInt16LE(18) !== X86_64) throw unsupported('is not that of a 64-bit program on x86-64');
+  if (image[4] !== 2 || image[5] !== 1 || image.readUInt16LE(18) !== X86_64)
+    throw unsupported('is not that of a 64-bit program on x86-64');
   const segments = Array.from({ length: image.readUInt16LE(56) }, (_, i) => {
     const at = Number(image.readBigUInt64LE(32)) + i * image.readUInt16LE(54);
-    return { type: image.readUInt32LE(at), from: Number(image.readBigUInt64LE(at + 8)), address: image.readBigUInt64LE(at + 16), bytes: Number(image.readBigUInt64LE(at + 32)) };
+    return {
+      type: image.readUInt32LE(at),
+      from: Number(image.readBigUInt64LE(at + 8)),
+      address: image.readBigUInt64LE(at + 16),
+      bytes: Number(image.readBigUInt64LE(at + 32)),
+    };
   });
   const load = segments.find(({ type }) => type === SEGMENT.load);
   const dynamic = segments.find(({ type }) => type === SEGMENT.dynamic);
@@ -39,20 +45,32 @@ export function readVdso(image: Buffer): VdsoImage {
   }
   const [symbols, strings] = [entries.get(ENTRY.symbols), entries.get(ENTRY.strings)];
   if (symbols === undefined || strings === undefined) throw unsupported('has no symbols');
-  return { functions: functionsOf(image, placeOf(symbols), placeOf(strings), placeOf), freeFrom: freeFrom(image, load.from + load.bytes) };
+  return {
+    functions: functionsOf(image, placeOf(symbols), placeOf(strings), placeOf),
+    freeFrom: freeFrom(image, load.from + load.bytes),
+  };
 }
 
 /** The table of names follows that of symbols, whose length stands nowhere. */
-function functionsOf(image: Buffer, symbols: number, strings: number, placeOf: (address: bigint) => number): ReadonlyMap<string, number> {
+function functionsOf(
+  image: Buffer,
+  symbols: number,
+  strings: number,
+  placeOf: (address: bigint) => number,
+): ReadonlyMap<string, number> {
   const functions = new Map<string, number>();
   for (let at = symbols; at + SYMBOL_BYTES <= strings; at += SYMBOL_BYTES) {
     const [name, isFunction] = [strings + image.readUInt32LE(at), ((image[at + 4] ?? 0) & 15) === 2];
-    if (isFunction) functions.set(image.toString('latin1', name, image.indexOf(0, name)), placeOf(image.readBigUInt64LE(at + 8)));
+    if (isFunction)
+      functions.set(image.toString('latin1', name, image.indexOf(0, name)), placeOf(image.readBigUInt64LE(at + 8)));
   }
   return functions;
 }
 
-/** After what is loaded come names and headers of sections, which only debuggers read: they are spared where they leave enough. */
+/**
+ * After what is loaded come names and headers of sections, which only debuggers read: they are spared where they leave
+ * enough.
+ */
 function freeFrom(image: Buffer, loadedTo: number): number {
   const headersTo = Number(image.readBigUInt64LE(40)) + image.readUInt16LE(58) * image.readUInt16LE(60);
   return headersTo > loadedTo && headersTo + ROOM_BYTES <= image.length ? headersTo : loadedTo;

@@ -1,6 +1,16 @@
 import { closeSync, openSync, readFileSync, readSync, writeSync } from 'node:fs';
 import { FaultlineError, messageOf } from '../../../src/index.js';
-import { CHOICE_AT, CODE, CODE_BYTES, ENTRIES, jump, JUMP_BYTES, OFFSETS_AT, packOffset, unpackOffset } from './code.js';
+import {
+  CHOICE_AT,
+  CODE,
+  CODE_BYTES,
+  ENTRIES,
+  jump,
+  JUMP_BYTES,
+  OFFSETS_AT,
+  packOffset,
+  unpackOffset,
+} from './code.js';
 import { readVdso } from './image.js';
 import { standsOf, type Stand } from './threads.js';
 
@@ -8,8 +18,9 @@ import { standsOf, type Stand } from './threads.js';
 const STACK_BYTES = 8192;
 
 /**
- * The wall clock of one process that asks its vDSO for the time: Linux maps these functions into every process, and a process has its own copy as soon as that is written to. It is reached through
- * `/proc/<pid>/mem`, for which one must be allowed to trace the process.
+ * The wall clock of one process that asks its vDSO for the time: Linux maps these functions into every process, and a
+ * process has its own copy as soon as that is written to. It is reached through `/proc/<pid>/mem`, for which one must
+ * be allowed to trace the process.
  */
 export class ProcessClock implements Disposable {
   readonly #pid: number;
@@ -33,7 +44,10 @@ export class ProcessClock implements Disposable {
     });
   }
 
-  /** Undefined if the process is gone. Throws FaultlineError: `unsupported` where there is no such clock, `no-clock` if it cannot be reached. */
+  /**
+   * Undefined if the process is gone. Throws FaultlineError: `unsupported` where there is no such clock, `no-clock` if
+   * it cannot be reached.
+   */
   static of(pid: number): ProcessClock | undefined {
     let memory: number | undefined;
     try {
@@ -42,12 +56,21 @@ export class ProcessClock implements Disposable {
       return new ProcessClock(pid, memory, mapping);
     } catch (cause) {
       if (memory !== undefined) closeSync(memory);
-      if (cause instanceof Gone || ['ENOENT', 'ESRCH'].includes((cause as NodeJS.ErrnoException).code ?? '')) return undefined;
-      throw cause instanceof FaultlineError ? cause : new FaultlineError('no-clock', `the memory of process ${pid} cannot be reached: ${messageOf(cause)}`, { cause, hint: 'Allow programs to trace their children (sysctl kernel.yama.ptrace_scope=1), or run as root.' });
+      if (cause instanceof Gone || ['ENOENT', 'ESRCH'].includes((cause as NodeJS.ErrnoException).code ?? ''))
+        return undefined;
+      throw cause instanceof FaultlineError
+        ? cause
+        : new FaultlineError('no-clock', `the memory of process ${pid} cannot be reached: ${messageOf(cause)}`, {
+            cause,
+            hint: 'Allow programs to trace their children (sysctl kernel.yama.ptrace_scope=1), or run as root.',
+          });
     }
   }
 
-  /** How far the process is told to be ahead of its machine, milliseconds, as it stands in its memory: 0 as long as its functions are the kernel's. Undefined: it is gone, or runs another program. */
+  /**
+   * How far the process is told to be ahead of its machine, milliseconds, as it stands in its memory: 0 as long as its
+   * functions are the kernel's. Undefined: it is gone, or runs another program.
+   */
   offsetMs(): number | undefined {
     try {
       if (!this.#areReplaced()) return 0;
@@ -80,8 +103,9 @@ export class ProcessClock implements Disposable {
   }
 
   /**
-   * Replaces the functions, with an offset that holds at once. The process must have been told to stop, or be frozen: it is not done while a thread is `running`, or stands `in-the-way` of a jump and
-   * has to go on first. Throws FaultlineError `no-clock` if the kernel does not let us.
+   * Replaces the functions, with an offset that holds at once. The process must have been told to stop, or be frozen:
+   * it is not done while a thread is `running`, or stands `in-the-way` of a jump and has to go on first. Throws
+   * FaultlineError `no-clock` if the kernel does not let us.
    */
   replace(offsetMs: number): 'done' | 'running' | 'in-the-way' {
     try {
@@ -99,7 +123,11 @@ export class ProcessClock implements Disposable {
       return 'done';
     } catch (cause) {
       if (cause instanceof Gone) return 'done';
-      throw new FaultlineError('no-clock', `the clock of process ${this.#pid} cannot be replaced: ${messageOf(cause)}`, { cause });
+      throw new FaultlineError(
+        'no-clock',
+        `the clock of process ${this.#pid} cannot be replaced: ${messageOf(cause)}`,
+        { cause },
+      );
     }
   }
 
@@ -113,7 +141,10 @@ export class ProcessClock implements Disposable {
     return this.#functions.every(([from, to]) => this.#read(from, JUMP_BYTES).equals(jump(from, to)));
   }
 
-  /** Whether no thread is, or will be when its signal handler returns, behind the first and before the last byte of a jump. */
+  /**
+   * Whether no thread is, or will be when its signal handler returns, behind the first and before the last byte of a
+   * jump.
+   */
   #areFree(stands: readonly Stand[]): boolean {
     const taken = this.#functions.flatMap(([from]) => Array.from({ length: JUMP_BYTES - 1 }, (_, i) => from + 1 + i));
     const asBytes = taken.map((address) => {
@@ -142,7 +173,8 @@ export class ProcessClock implements Disposable {
   }
 
   #write(at: number, bytes: Buffer): void {
-    if (this.#memory === undefined || writeSync(this.#memory, bytes, 0, bytes.length, at) < bytes.length) throw new Gone();
+    if (this.#memory === undefined || writeSync(this.#memory, bytes, 0, bytes.length, at) < bytes.length)
+      throw new Gone();
   }
 }
 
@@ -158,6 +190,7 @@ interface Mapping {
 
 function findVdso(pid: number): Mapping {
   const [, start, end] = /^([0-9a-f]+)-([0-9a-f]+) .*\[vdso\]$/m.exec(readFileSync(`/proc/${pid}/maps`, 'utf8')) ?? [];
-  if (start === undefined || end === undefined) throw new FaultlineError('unsupported', 'the kernel gives the process no vDSO');
+  if (start === undefined || end === undefined)
+    throw new FaultlineError('unsupported', 'the kernel gives the process no vDSO');
   return { start: Number.parseInt(start, 16), bytes: Number.parseInt(end, 16) - Number.parseInt(start, 16) };
 }

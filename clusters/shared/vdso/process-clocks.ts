@@ -2,14 +2,18 @@ import { FaultlineError, messageOf } from '../../../src/index.js';
 import { ProcessClock } from './process-clock.js';
 import { asksItself } from './reach.js';
 
-/** The wall clocks of those of a program's processes that ask for the time themselves, and are not reached by libfaketime: each has its own, in its memory. */
+/**
+ * The wall clocks of those of a program's processes that ask for the time themselves, and are not reached by
+ * libfaketime: each has its own, in its memory.
+ */
 export class ProcessClocks {
   /** By process; why there is none where it cannot be moved. */
   readonly #clocks = new Map<number, ProcessClock | FaultlineError>();
 
   /** Finds out which of the program's processes these are; those that were found before and are gone are forgotten. */
   look(pids: readonly number[]): void {
-    for (const [pid, clock] of this.#clocks) if (!pids.includes(pid) || offsetOf(clock) === undefined) this.#forget(pid);
+    for (const [pid, clock] of this.#clocks)
+      if (!pids.includes(pid) || offsetOf(clock) === undefined) this.#forget(pid);
     for (const pid of pids) {
       const found = this.#clocks.has(pid) ? undefined : clockOf(pid);
       if (found !== undefined) this.#clocks.set(pid, found);
@@ -18,7 +22,8 @@ export class ProcessClocks {
 
   /** Sets those that are replaced, which stops nobody. */
   set(offsetMs: number): void {
-    for (const clock of this.#clocks.values()) if (clock instanceof ProcessClock && clock.isReplaced) clock.set(offsetMs);
+    for (const clock of this.#clocks.values())
+      if (clock instanceof ProcessClock && clock.isReplaced) clock.set(offsetMs);
   }
 
   /** Whether all of them can be set. */
@@ -26,11 +31,19 @@ export class ProcessClocks {
     return [...this.#clocks.values()].every((clock) => clock instanceof ProcessClock && clock.isReplaced);
   }
 
-  /** Those that have to be replaced before they can be set, by process. Throws FaultlineError `unsupported` or `no-clock` if that cannot be. */
+  /**
+   * Those that have to be replaced before they can be set, by process. Throws FaultlineError `unsupported` or
+   * `no-clock` if that cannot be.
+   */
   missing(): ReadonlyMap<number, ProcessClock> {
     const missing = new Map<number, ProcessClock>();
     for (const [pid, clock] of this.#clocks) {
-      if (clock instanceof FaultlineError) throw new FaultlineError(clock.code, `process ${pid} asks the kernel for the time, where libfaketime does not reach it, and ${clock.message}`, { cause: clock, ...(clock.hint === undefined ? {} : { hint: clock.hint }) });
+      if (clock instanceof FaultlineError)
+        throw new FaultlineError(
+          clock.code,
+          `process ${pid} asks the kernel for the time, where libfaketime does not reach it, and ${clock.message}`,
+          { cause: clock, ...(clock.hint === undefined ? {} : { hint: clock.hint }) },
+        );
       if (!clock.isReplaced && clock.offsetMs() !== undefined) missing.set(pid, clock);
     }
     return missing;

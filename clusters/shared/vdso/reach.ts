@@ -4,8 +4,9 @@ import { closeSync, openSync, readFileSync, readSync, statSync } from 'node:fs';
 const known = new Map<string, boolean>();
 
 /**
- * Whether a process asks the vDSO itself for the time, so that libfaketime, which stands before the C library, does not reach it: a program in Go, a static one, or one that was started without
- * libfaketime. Throws what the file system does if the process is gone.
+ * Whether a process asks the vDSO itself for the time, so that libfaketime, which stands before the C library, does not
+ * reach it: a program in Go, a static one, or one that was started without libfaketime. Throws what the file system
+ * does if the process is gone.
  */
 export function asksItself(pid: number): boolean {
   const file = `/proc/${pid}/exe`;
@@ -33,9 +34,14 @@ export function isGoOrStatic(path: string): boolean {
   try {
     const header = read(0, 64);
     if (header.length < 64 || header.readUInt32BE(0) !== 0x7f454c46 || header[4] !== 2) return false;
-    const [segmentBytes, segments, sectionBytes, sections, names] = [54, 56, 58, 60, 62].map((at) => header.readUInt16LE(at)) as [number, number, number, number, number];
+    const [segmentBytes, segments, sectionBytes, sections, names] = [54, 56, 58, 60, 62].map((at) =>
+      header.readUInt16LE(at),
+    ) as [number, number, number, number, number];
     const programHeaders = read(Number(header.readBigUInt64LE(32)), segmentBytes * segments);
-    if (!Array.from({ length: segments }, (_, i) => programHeaders.readUInt32LE(i * segmentBytes)).includes(INTERPRETER)) return true;
+    if (
+      !Array.from({ length: segments }, (_, i) => programHeaders.readUInt32LE(i * segmentBytes)).includes(INTERPRETER)
+    )
+      return true;
     if (names >= sections) return false;
     const section = read(Number(header.readBigUInt64LE(40)) + names * sectionBytes, sectionBytes);
     return read(Number(section.readBigUInt64LE(24)), Number(section.readBigUInt64LE(32))).includes(GO_SECTION);

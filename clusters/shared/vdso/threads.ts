@@ -7,8 +7,9 @@ export interface Stand {
 }
 
 /**
- * Where the threads of a process stand that has been stopped or frozen, of which the kernel is told by `/proc/<pid>/task/<tid>/syscall` (proc(5)); undefined while one of them is still running. Throws
- * what the file system does if they are not ours to look at.
+ * Where the threads of a process stand that has been stopped or frozen, of which the kernel is told by
+ * `/proc/<pid>/task/<tid>/syscall` (proc(5)); undefined while one of them is still running. Throws what the file system
+ * does if they are not ours to look at.
  */
 export function standsOf(pid: number): readonly Stand[] | undefined {
   const stands: Stand[] = [];
@@ -23,7 +24,8 @@ export function standsOf(pid: number): readonly Stand[] | undefined {
 }
 
 /**
- * Whether a stop of the process has begun: a thread is stopped. Then the others that are in the kernel, even if they wait for a disk there, stop before they come back from it.
+ * Whether a stop of the process has begun: a thread is stopped. Then the others that are in the kernel, even if they
+ * wait for a disk there, stop before they come back from it.
  */
 export function stopHasBegun(pid: number): boolean {
   return threadsOf(pid).some((thread) => {

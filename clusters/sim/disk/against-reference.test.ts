@@ -10,7 +10,15 @@ const bytes = fc.uint8Array({ minLength: 1, maxLength: 20 }).map((each) => Buffe
 /** On the spot, later but waited for, or later while more is done. */
 const how = fc.constantFrom('now', 'later', 'meanwhile');
 const step = fc.oneof(
-  { weight: 6, arbitrary: fc.record({ do: fc.constant('append' as const), name, bytes, how: fc.constantFrom('now', 'later', 'durably') }) },
+  {
+    weight: 6,
+    arbitrary: fc.record({
+      do: fc.constant('append' as const),
+      name,
+      bytes,
+      how: fc.constantFrom('now', 'later', 'durably'),
+    }),
+  },
   { weight: 2, arbitrary: fc.record({ do: fc.constant('patch' as const), name, bytes, at: fc.nat(30) }) },
   { weight: 1, arbitrary: fc.record({ do: fc.constant('truncate' as const), name, length: fc.nat(30) }) },
   { weight: 1, arbitrary: fc.record({ do: fc.constant('empty' as const), name }) },
@@ -42,7 +50,9 @@ async function perform(computer: Computer, reference: ReferenceDisk, todo: Step)
         if (todo.how === 'now') return file.write(todo.bytes);
         if (todo.how === 'later') return file.writeLater(Buffer.concat([Buffer.from('x'), todo.bytes]), 1);
         const done = reference.beginSync(todo.name);
-        return new Promise<void>((resolve, reject) => file.appendDurably(todo.bytes, (error) => (error === undefined ? resolve() : reject(error)))).then(done);
+        return new Promise<void>((resolve, reject) =>
+          file.appendDurably(todo.bytes, (error) => (error === undefined ? resolve() : reject(error))),
+        ).then(done);
       });
     case 'patch': {
       if (before === undefined) return expect(() => files.open(path, 'r+')).toThrow(/ENOENT/);
@@ -53,7 +63,10 @@ async function perform(computer: Computer, reference: ReferenceDisk, todo: Step)
     }
     case 'truncate':
       if (before === undefined) return;
-      reference.set(todo.name, Buffer.concat([before.subarray(0, todo.length), Buffer.alloc(Math.max(0, todo.length - before.length))]));
+      reference.set(
+        todo.name,
+        Buffer.concat([before.subarray(0, todo.length), Buffer.alloc(Math.max(0, todo.length - before.length))]),
+      );
       return opened('r+', (file) => file.truncate(todo.length));
     case 'empty':
       reference.make(todo.name);
@@ -71,7 +84,9 @@ async function perform(computer: Computer, reference: ReferenceDisk, todo: Step)
     case 'rename':
       if (before === undefined) return expect(() => files.rename(path, `${FOLDER}/${todo.to}`)).toThrow(/ENOENT/);
       reference.rename(todo.name, todo.to);
-      return todo.later ? machine.outcome(files.renameLater(path, `${FOLDER}/${todo.to}`)) : files.rename(path, `${FOLDER}/${todo.to}`);
+      return todo.later
+        ? machine.outcome(files.renameLater(path, `${FOLDER}/${todo.to}`))
+        : files.rename(path, `${FOLDER}/${todo.to}`);
     case 'remove':
       reference.remove(todo.name);
       return todo.later ? machine.outcome(files.removeLater(path)) : files.remove(path);
@@ -92,11 +107,21 @@ async function perform(computer: Computer, reference: ReferenceDisk, todo: Step)
 it('a simulated disk reads what was written, also after a kill; a power cut leaves what was synced, and of the rest what a disk may', async () => {
   await fc.assert(
     fc.asyncProperty(fc.nat(), fc.array(step, { minLength: 1, maxLength: 60, size: 'max' }), async (seed, steps) => {
-      const computer = new Computer(seed, { zeros: 0.3, writeBack: 0.5, writeMs: [1, 20], nameMs: [1, 20], syncMs: [1, 20] });
+      const computer = new Computer(seed, {
+        zeros: 0.3,
+        writeBack: 0.5,
+        writeMs: [1, 20],
+        nameMs: [1, 20],
+        syncMs: [1, 20],
+      });
       const reference = new ReferenceDisk();
       for (const todo of steps) {
         await perform(computer, reference, todo);
-        expect(computer.content()).toEqual(new Map(NAMES.flatMap((each) => (reference.names.has(each) ? [[each, reference.content(each) as Buffer]] : []))));
+        expect(computer.content()).toEqual(
+          new Map(
+            NAMES.flatMap((each) => (reference.names.has(each) ? [[each, reference.content(each) as Buffer]] : [])),
+          ),
+        );
       }
     }),
     { numRuns: 600 },

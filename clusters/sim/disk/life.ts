@@ -4,7 +4,10 @@ import type { Random } from '../../../src/index.js';
 export interface DiskHost {
   /** Virtual milliseconds since the start. */
   readonly nowMs: number;
-  /** Runs something when so many milliseconds of virtual time have passed, whether the program stands still meanwhile or not. `plain`: it lets no promise go on. */
+  /**
+   * Runs something when so many milliseconds of virtual time have passed, whether the program stands still meanwhile or
+   * not. `plain`: it lets no promise go on.
+   */
   after(ms: number, run: () => void, plain?: 'plain'): void;
   /** Runs what is the program's own: at once, or when it goes on after a pause; never when its life is over. */
   deliver(run: () => void): void;
@@ -24,11 +27,17 @@ interface Task extends Operation {
   readonly done: (error: Error | undefined) => void;
 }
 
-/** One life of a program, and what it has under way on its disk. When it is over, nothing of that is done any more, and nobody is told. */
+/**
+ * One life of a program, and what it has under way on its disk. When it is over, nothing of that is done any more, and
+ * nobody is told.
+ */
 export class Life {
   readonly #host: DiskHost;
   readonly #random: Random;
-  /** In the order in which it was begun. There is rarely more than one, and a Set that is always changed is always made anew. */
+  /**
+   * In the order in which it was begun. There is rarely more than one, and a Set that is always changed is always made
+   * anew.
+   */
   readonly #underWay: Operation[] = [];
   #over = false;
 
@@ -49,20 +58,32 @@ export class Life {
   call(task: Task): void {
     if (this.#over) return;
     this.#underWay.push(task);
-    this.#host.after(task.ms, () => {
-      if (!this.#ends(task)) return;
-      let failed: Error | undefined;
-      try {
-        task.work();
-      } catch (error) {
-        failed = error as Error;
-      }
-      this.#host.deliver(() => task.done(failed));
-    }, 'plain');
+    this.#host.after(
+      task.ms,
+      () => {
+        if (!this.#ends(task)) return;
+        let failed: Error | undefined;
+        try {
+          task.work();
+        } catch (error) {
+          failed = error as Error;
+        }
+        this.#host.deliver(() => task.done(failed));
+      },
+      'plain',
+    );
   }
 
-  /** Does something after a while, and tells the program by a promise. `flow`: gets what starts the while, and calls it at once or later; left out: it starts at once. */
-  later<T>(ms: number, work: () => T, cutShort: (random: Random) => void, flow?: (run: () => void) => void): Promise<T> {
+  /**
+   * Does something after a while, and tells the program by a promise. `flow`: gets what starts the while, and calls it
+   * at once or later; left out: it starts at once.
+   */
+  later<T>(
+    ms: number,
+    work: () => T,
+    cutShort: (random: Random) => void,
+    flow?: (run: () => void) => void,
+  ): Promise<T> {
     return new Promise((resolve, reject) => {
       if (this.#over) return;
       const operation: Operation = { cutShort };

@@ -15,12 +15,22 @@ export interface DiskModel {
   readonly torn: number;
   /** How often it leaves the length of what was appended, and zeros for the content. */
   readonly zeros: number;
-  /** How often what was overwritten had reached the platter by itself before, so that a power cut leaves something between the durable and the last. */
+  /**
+   * How often what was overwritten had reached the platter by itself before, so that a power cut leaves something
+   * between the durable and the last.
+   */
   readonly writeBack: number;
 }
 
 /** A disk of middling quality. */
-export const DISK_MODEL: DiskModel = { writeMs: [0.01, 1], syncMs: [0.1, 10], nameMs: [0.01, 2], torn: 0.4, zeros: 0.05, writeBack: 0.1 };
+export const DISK_MODEL: DiskModel = {
+  writeMs: [0.01, 1],
+  syncMs: [0.1, 10],
+  nameMs: [0.01, 2],
+  torn: 0.4,
+  zeros: 0.05,
+  writeBack: 0.1,
+};
 
 /** A duration of a span, short ones likelier. */
 export function drawMs([least, most]: Span, random: Random): number {

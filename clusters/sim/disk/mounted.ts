@@ -7,7 +7,10 @@ import { SimFile } from './sim-file.js';
 import { SimFolder } from './sim-folder.js';
 import type { Strain } from './strain.js';
 
-/** What matters to a program whose life may end at any moment: bytes on their way to the disk, and names that have changed. */
+/**
+ * What matters to a program whose life may end at any moment: bytes on their way to the disk, and names that have
+ * changed.
+ */
 export type DiskAct = 'write' | 'rename' | 'remove';
 
 export interface MountedOptions {
@@ -23,8 +26,9 @@ export interface MountedOptions {
 }
 
 /**
- * The files as one life of a program has them. Blocking calls take no time. What the others do is done at the end of their time, unless the life is over by then; from then on nothing
- * is changed any more. Names are changed within one folder only (EXDEV).
+ * The files as one life of a program has them. Blocking calls take no time. What the others do is done at the end of
+ * their time, unless the life is over by then; from then on nothing is changed any more. Names are changed within one
+ * folder only (EXDEV).
  */
 export class Mounted implements FileSystem {
   readonly life: Life;
@@ -85,13 +89,20 @@ export class Mounted implements FileSystem {
     if (source.folder !== target.folder) throw systemError('EXDEV', 'rename', from);
     if (replaced instanceof SimFolder) throw systemError('EISDIR', 'rename', to);
     if (replaced === moved) return;
-    source.folder.change([[source.name, undefined], [target.name, moved]]);
+    source.folder.change([
+      [source.name, undefined],
+      [target.name, moved],
+    ]);
     this.#options.onAct('rename');
     this.strain.giveBack(replaced?.length ?? 0);
   }
 
   renameLater(from: string, to: string): Promise<void> {
-    return this.later('nameMs', () => this.rename(from, to), (random) => happened(random, () => this.rename(from, to)));
+    return this.later(
+      'nameMs',
+      () => this.rename(from, to),
+      (random) => happened(random, () => this.rename(from, to)),
+    );
   }
 
   remove(path: string): void {
@@ -106,7 +117,11 @@ export class Mounted implements FileSystem {
   }
 
   removeLater(path: string): Promise<void> {
-    return this.later('nameMs', () => this.remove(path), (random) => happened(random, () => this.remove(path)));
+    return this.later(
+      'nameMs',
+      () => this.remove(path),
+      (random) => happened(random, () => this.remove(path)),
+    );
   }
 
   syncFolder(path: string): void {
@@ -128,18 +143,26 @@ export class Mounted implements FileSystem {
     const begun = what.beginSync();
     const slowerMs = this.strain.slowerMs();
     const end = (): void => this.#endSync(what, begun, call);
-    return slowerMs === Infinity ? this.later('syncMs', end, undefined, 0, (run) => this.strain.hold(run)) : this.later('syncMs', end, undefined, slowerMs);
+    return slowerMs === Infinity
+      ? this.later('syncMs', end, undefined, 0, (run) => this.strain.hold(run))
+      : this.later('syncMs', end, undefined, slowerMs);
   }
 
   /** Does something in time, as long as that is on this disk and `moreMs` longer. The rest as `Life.later`. */
-  later<T>(kind: 'writeMs' | 'syncMs' | 'nameMs', work: () => T, cutShort: (random: Random) => void = nothing, moreMs = 0, flow?: (run: () => void) => void): Promise<T> {
+  later<T>(
+    kind: 'writeMs' | 'syncMs' | 'nameMs',
+    work: () => T,
+    cutShort: (random: Random) => void = nothing,
+    moreMs = 0,
+    flow?: (run: () => void) => void,
+  ): Promise<T> {
     const { model, random } = this.#options;
     return this.life.later(drawMs(model[kind], random) + moreMs, work, cutShort, flow);
   }
 
   /**
-   * Appends to a file and syncs it, on a disk that is in no trouble: the times of both, as one action. That the bytes are in the cache before they are durable shows only where the life of the
-   * program ends in between.
+   * Appends to a file and syncs it, on a disk that is in no trouble: the times of both, as one action. That the bytes
+   * are in the cache before they are durable shows only where the life of the program ends in between.
    */
   appendLater(file: SimFile, bytes: Buffer, done: (error: Error | undefined, written: number) => void): void {
     const { life } = this;
@@ -153,7 +176,8 @@ export class Mounted implements FileSystem {
         file.write(bytes, file.length);
         this.#endSync(file, file.beginSync(), 'fdatasync');
       },
-      cutShort: (end) => file.write(life.nowMs < writtenMs ? bytes.subarray(0, end.int(bytes.length + 1)) : bytes, file.length),
+      cutShort: (end) =>
+        file.write(life.nowMs < writtenMs ? bytes.subarray(0, end.int(bytes.length + 1)) : bytes, file.length),
       done: (error) => done(error, bytes.length),
     });
   }

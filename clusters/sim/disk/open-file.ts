@@ -29,7 +29,11 @@ export class SimOpenFile implements OpenFile {
       if (written === 0 && rest.length > 0) throw systemError('ENOSPC', 'write');
       return written;
     };
-    return this.#disk.later('writeMs', work, (random) => void this.#append(rest.subarray(0, random.int(rest.length + 1))));
+    return this.#disk.later(
+      'writeMs',
+      work,
+      (random) => void this.#append(rest.subarray(0, random.int(rest.length + 1))),
+    );
   }
 
   appendDurably(bytes: Buffer, done: (error: Error | undefined, written: number) => void): void {

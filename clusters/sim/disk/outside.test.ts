@@ -3,11 +3,15 @@ import { Random, type DiskFault } from '../../../src/index.js';
 import { Computer, FOLDER } from './testing/computer.js';
 
 async function content({ disk: { outside } }: Computer): Promise<Readonly<Record<string, string>>> {
-  return Object.fromEntries(await Promise.all((await outside.list()).map(async ({ path, bytes }) => {
-    const text = (await outside.read(path)).toString();
-    expect(text.length).toBe(bytes);
-    return [path, text] as const;
-  })));
+  return Object.fromEntries(
+    await Promise.all(
+      (await outside.list()).map(async ({ path, bytes }) => {
+        const text = (await outside.read(path)).toString();
+        expect(text.length).toBe(bytes);
+        return [path, text] as const;
+      }),
+    ),
+  );
 }
 
 function withFiles(files: Readonly<Record<string, string>>, seed = 1): Computer {
@@ -29,7 +33,10 @@ describe('the data folder of a simulated disk', () => {
     await outside.truncate('b/c', 3);
     await outside.rename('a', '.lost/deep/a');
     expect(await content(computer)).toEqual({ '.copy/a': 'old', '.lost/deep/a': 'xyz', 'b/c': 'hEl' });
-    await expect(outside.rename('.lost/deep', 'b')).rejects.toMatchObject({ code: 'disk', message: "n1: cannot move .lost/deep: ENOTEMPTY: directory not empty, rename 'b'" });
+    await expect(outside.rename('.lost/deep', 'b')).rejects.toMatchObject({
+      code: 'disk',
+      message: "n1: cannot move .lost/deep: ENOTEMPTY: directory not empty, rename 'b'",
+    });
     computer.cut(1);
     expect(await content(computer)).toMatchObject({ '.lost/deep/a': 'xyz' });
   });
@@ -49,8 +56,16 @@ describe('the data folder of a simulated disk', () => {
   it('is left as it is by what cannot be done', async () => {
     const computer = withFiles({ a: 'x', 'b/c': 'y' });
     const { outside } = computer.disk;
-    for (const path of ['..', '../x', 'b/../../x', '/data/a']) await expect(outside.read(path)).rejects.toMatchObject({ code: 'bad-path' });
-    for (const wrong of [outside.read('none'), outside.patch('none', 0, Buffer.from('x')), outside.truncate('b', 0), outside.rename('none', 'd'), outside.rename('b', 'b/d'), outside.replace('none', '.', [])]) {
+    for (const path of ['..', '../x', 'b/../../x', '/data/a'])
+      await expect(outside.read(path)).rejects.toMatchObject({ code: 'bad-path' });
+    for (const wrong of [
+      outside.read('none'),
+      outside.patch('none', 0, Buffer.from('x')),
+      outside.truncate('b', 0),
+      outside.rename('none', 'd'),
+      outside.rename('b', 'b/d'),
+      outside.replace('none', '.', []),
+    ]) {
       await expect(wrong).rejects.toMatchObject({ code: 'disk' });
     }
     expect(await content(computer)).toEqual({ a: 'x', 'b/c': 'y' });
@@ -88,7 +103,10 @@ describe('a full disk', () => {
     expect(() => file.write(large)).toThrow(/ENOSPC/);
     // What is written over needs none.
     files.open('/data/a', 'r+').write(Buffer.from('z'), 0);
-    expect(await ended(fault)).toEqual({ observed: true, evidence: '4 times there was no space for what was to be written' });
+    expect(await ended(fault)).toEqual({
+      observed: true,
+      evidence: '4 times there was no space for what was to be written',
+    });
     expect(await machine.outcome(file.writeLater(large, written))).toBe(10_000 - written);
     expect(computer.text('a')).toBe(`z${'y'.repeat(10_000)}`);
   });

@@ -14,7 +14,10 @@ export interface OutsideOptions {
   readonly newFile: () => SimFile;
 }
 
-/** A simulated data folder seen from outside. What is done is durable at once, and so is what it is done to: whoever does it comes when the program has been dead for a while. */
+/**
+ * A simulated data folder seen from outside. What is done is durable at once, and so is what it is done to: whoever
+ * does it comes when the program has been dead for a while.
+ */
 export class OutsideDisk implements Disk {
   readonly #options: OutsideOptions;
 
@@ -31,7 +34,11 @@ export class OutsideDisk implements Disk {
   }
 
   async read(path: string, at = 0, length = Infinity): Promise<Buffer> {
-    return this.#tried(`read ${path}`, () => this.#fileAt(path).read().subarray(at, at + length));
+    return this.#tried(`read ${path}`, () =>
+      this.#fileAt(path)
+        .read()
+        .subarray(at, at + length),
+    );
   }
 
   async patch(path: string, at: number, bytes: Buffer): Promise<void> {

@@ -2,7 +2,11 @@ import { SimFolder, type Entry } from './sim-folder.js';
 
 /** An error as Node gives for a system call that failed. */
 export function systemError(code: keyof typeof MEANING, call: string, path?: string): NodeJS.ErrnoException {
-  return Object.assign(new Error(`${code}: ${MEANING[code]}, ${call}${path === undefined ? '' : ` '${path}'`}`), { code, syscall: call, ...(path === undefined ? {} : { path }) });
+  return Object.assign(new Error(`${code}: ${MEANING[code]}, ${call}${path === undefined ? '' : ` '${path}'`}`), {
+    code,
+    syscall: call,
+    ...(path === undefined ? {} : { path }),
+  });
 }
 
 const MEANING = {
@@ -33,8 +37,15 @@ export function find(root: SimFolder, path: string): Entry | undefined {
   return at;
 }
 
-/** The folder that a path's last part is a name in. Throws ENOENT: there is no such folder; EISDIR: the path is the root. */
-export function place(root: SimFolder, path: string, call: string): { readonly folder: SimFolder; readonly name: string } {
+/**
+ * The folder that a path's last part is a name in. Throws ENOENT: there is no such folder; EISDIR: the path is the
+ * root.
+ */
+export function place(
+  root: SimFolder,
+  path: string,
+  call: string,
+): { readonly folder: SimFolder; readonly name: string } {
   const parts = partsOf(path);
   const name = parts.at(-1);
   if (name === undefined) throw systemError('EISDIR', call, path);

@@ -3,13 +3,19 @@ import type { DiskModel } from './index.js';
 import { Computer, FOLDER } from './testing/computer.js';
 
 /** What a power cut leaves, by many seeds. */
-function outcomes(prepare: (computer: Computer) => void, seen: (computer: Computer) => string, model: Partial<DiskModel> = {}): ReadonlySet<string> {
-  return new Set(Array.from({ length: 200 }, (_, seed) => {
-    const computer = new Computer(seed, model);
-    prepare(computer);
-    computer.cut(seed);
-    return seen(computer);
-  }));
+function outcomes(
+  prepare: (computer: Computer) => void,
+  seen: (computer: Computer) => string,
+  model: Partial<DiskModel> = {},
+): ReadonlySet<string> {
+  return new Set(
+    Array.from({ length: 200 }, (_, seed) => {
+      const computer = new Computer(seed, model);
+      prepare(computer);
+      computer.cut(seed);
+      return seen(computer);
+    }),
+  );
 }
 
 describe('a power cut', () => {
@@ -21,7 +27,11 @@ describe('a power cut', () => {
       computer.files.open('/data/a', 'a').write(Buffer.from('34'));
     };
     expect([...outcomes(append, (computer) => computer.text('a'), { zeros: 0 })].sort()).toEqual(['12', '123', '1234']);
-    expect([...outcomes(append, (computer) => computer.text('a'), { torn: 0, zeros: 1 })].sort()).toEqual(['12\0', '12\0\0', '1234']);
+    expect([...outcomes(append, (computer) => computer.text('a'), { torn: 0, zeros: 1 })].sort()).toEqual([
+      '12\0',
+      '12\0\0',
+      '1234',
+    ]);
   });
 
   it('leaves what was overwritten within a sector old or new, and something between if that got there by itself', () => {
@@ -31,7 +41,11 @@ describe('a power cut', () => {
       for (const text of ['two', 'six']) file.write(Buffer.from(text), 0);
     };
     expect([...outcomes(overwrite, (computer) => computer.text('a'), { writeBack: 0 })].sort()).toEqual(['one', 'six']);
-    expect([...outcomes(overwrite, (computer) => computer.text('a'), { writeBack: 0.5 })].sort()).toEqual(['one', 'six', 'two']);
+    expect([...outcomes(overwrite, (computer) => computer.text('a'), { writeBack: 0.5 })].sort()).toEqual([
+      'one',
+      'six',
+      'two',
+    ]);
   });
 
   it('tears what is longer than a sector between sectors', () => {
@@ -50,7 +64,12 @@ describe('a power cut', () => {
       computer.files.rename('/data/new', '/data/a');
       computer.files.remove('/data/b');
     };
-    expect([...outcomes(prepare, (computer) => `${names(computer)}: ${computer.text('a')}`)].sort()).toEqual(['a,b,new: old', 'a,b: content', 'a,b: old', 'a: content']);
+    expect([...outcomes(prepare, (computer) => `${names(computer)}: ${computer.text('a')}`)].sort()).toEqual([
+      'a,b,new: old',
+      'a,b: content',
+      'a,b: old',
+      'a: content',
+    ]);
   });
 
   it('leaves a file that was renamed before its content was synced without it, or with a part', () => {
@@ -84,7 +103,11 @@ describe('a power cut', () => {
   });
 
   it('in the middle of a durable append leaves a part of it that was written, and all of it when it was done', async () => {
-    const left = new Map<string, Set<string>>([['killed', new Set()], ['cut', new Set()], ['done', new Set()]]);
+    const left = new Map<string, Set<string>>([
+      ['killed', new Set()],
+      ['cut', new Set()],
+      ['done', new Set()],
+    ]);
     for (let seed = 0; seed < 300; seed++) {
       const computer = new Computer(seed, { zeros: 0, writeMs: [4, 4], syncMs: [4, 4] });
       const { machine } = computer;
@@ -98,24 +121,31 @@ describe('a power cut', () => {
       await machine.run();
       expect(done).toBe(seed % 5 === 4);
       const text = computer.text('a');
-      left.get(done ? 'done' : seed % 3 === 0 ? 'killed' : 'cut')?.add(`${seed % 5 < 2 ? 'while it was written' : 'afterwards'}: ${text}`);
+      left
+        .get(done ? 'done' : seed % 3 === 0 ? 'killed' : 'cut')
+        ?.add(`${seed % 5 < 2 ? 'while it was written' : 'afterwards'}: ${text}`);
     }
     const parts = ['1', '12', '123', '1234'].map((text) => `while it was written: ${text}`);
     expect([...(left.get('done') ?? [])]).toEqual(['afterwards: 1234']);
     expect([...(left.get('killed') ?? [])].sort()).toEqual(['afterwards: 1234', ...parts]);
-    expect([...(left.get('cut') ?? [])].sort()).toEqual([...parts.map((each) => each.replace('while it was written', 'afterwards')), ...parts]);
+    expect([...(left.get('cut') ?? [])].sort()).toEqual([
+      ...parts.map((each) => each.replace('while it was written', 'afterwards')),
+      ...parts,
+    ]);
   });
 
   it('says what was lost', () => {
     const computer = new Computer(1, { torn: 0, zeros: 0 });
     expect(computer.cut(1)).toBe('lost nothing: all of it was durable');
-    const words = new Set(Array.from({ length: 50 }, (_, seed) => {
-      computer.files.remove('/data/c');
-      computer.durable({ a: '', b: '' });
-      for (const each of ['a', 'b']) computer.files.open(`/data/${each}`, 'a').write(Buffer.from('12345'));
-      computer.put('c', '').close();
-      return computer.cut(seed);
-    }));
+    const words = new Set(
+      Array.from({ length: 50 }, (_, seed) => {
+        computer.files.remove('/data/c');
+        computer.durable({ a: '', b: '' });
+        for (const each of ['a', 'b']) computer.files.open(`/data/${each}`, 'a').write(Buffer.from('12345'));
+        computer.put('c', '').close();
+        return computer.cut(seed);
+      }),
+    );
     expect([...words].sort()).toEqual([
       'lost 10 of the 10 bytes that were not durable (a, b)',
       'lost 10 of the 10 bytes that were not durable (a, b), and what had been done to names (c)',
@@ -129,12 +159,13 @@ describe('a power cut', () => {
   });
 
   it('gives the same for the same seed', () => {
-    const left = (): readonly string[] => Array.from({ length: 30 }, (_, seed) => {
-      const computer = new Computer(seed);
-      computer.durable({ a: '' });
-      computer.files.open('/data/a', 'a').write(Buffer.alloc(1000, 'x'));
-      return `${computer.cut(seed)} ${computer.text('a').length}`;
-    });
+    const left = (): readonly string[] =>
+      Array.from({ length: 30 }, (_, seed) => {
+        const computer = new Computer(seed);
+        computer.durable({ a: '' });
+        computer.files.open('/data/a', 'a').write(Buffer.alloc(1000, 'x'));
+        return `${computer.cut(seed)} ${computer.text('a').length}`;
+      });
     expect(left()).toEqual(left());
     expect(new Set(left()).size).toBeGreaterThan(10);
   });
@@ -151,8 +182,20 @@ describe('a life of a program', () => {
       return machine.now - began;
     };
     for (let i = 0; i < 20; i++) {
-      const spans = [await took(file.writeLater(Buffer.from('x'), 0)), await took(file.syncLater()), await took(files.syncFolderLater(FOLDER)), await took(files.renameLater('/data/a', '/data/b')), await took(files.removeLater('/data/c'))];
-      for (const [at, [least, most]] of [[2, 3], [10, 20], [10, 20], [4, 5], [4, 5]].entries()) {
+      const spans = [
+        await took(file.writeLater(Buffer.from('x'), 0)),
+        await took(file.syncLater()),
+        await took(files.syncFolderLater(FOLDER)),
+        await took(files.renameLater('/data/a', '/data/b')),
+        await took(files.removeLater('/data/c')),
+      ];
+      for (const [at, [least, most]] of [
+        [2, 3],
+        [10, 20],
+        [10, 20],
+        [4, 5],
+        [4, 5],
+      ].entries()) {
         expect(spans[at]).toBeGreaterThanOrEqual(least as number);
         expect(spans[at]).toBeLessThanOrEqual(most as number);
       }
@@ -200,7 +243,10 @@ describe('a life of a program', () => {
     const computer = new Computer(1);
     computer.durable({ a: '' });
     let told = false;
-    void computer.files.open('/data/a', 'a').writeLater(Buffer.from('x'), 0).then(() => (told = true));
+    void computer.files
+      .open('/data/a', 'a')
+      .writeLater(Buffer.from('x'), 0)
+      .then(() => (told = true));
     computer.life.pause();
     await computer.machine.run();
     expect([computer.text('a'), told]).toEqual(['x', false]);

@@ -19,12 +19,16 @@ export interface SimDiskOptions {
 }
 
 /**
- * A disk in memory, with a page cache. What was written survives the end of the program; a power cut leaves what was synced, a file by a sync of it and its name by one of its folder,
- * and a random part of the rest: of names the first changes, of what was appended a beginning, of what was overwritten in place whole sectors. It has all that a program writes anywhere,
- * over all its lives.
+ * A disk in memory, with a page cache. What was written survives the end of the program; a power cut leaves what was
+ * synced, a file by a sync of it and its name by one of its folder, and a random part of the rest: of names the first
+ * changes, of what was appended a beginning, of what was overwritten in place whole sectors. It has all that a program
+ * writes anywhere, over all its lives.
  */
 export class SimDisk {
-  /** The data folder from outside. A fault holds over the lives of the program. `slow(Infinity)`: no sync returns before it ends. */
+  /**
+   * The data folder from outside. A fault holds over the lives of the program. `slow(Infinity)`: no sync returns before
+   * it ends.
+   */
   readonly outside: Disk;
   readonly #options: SimDiskOptions;
   readonly #root = new SimFolder();
@@ -48,10 +52,21 @@ export class SimDisk {
     const { model, random } = this.#options;
     const life = new Life(host, random.fork(`end ${++this.#lives}`));
     this.#life = life;
-    return new Mounted({ root: this.#root, life, strain: this.#strain, model, random: random.fork(`life ${this.#lives}`), newFile: this.#newFile, onAct: this.#options.onAct ?? (() => undefined) });
+    return new Mounted({
+      root: this.#root,
+      life,
+      strain: this.#strain,
+      model,
+      random: random.fork(`life ${this.#lives}`),
+      newFile: this.#newFile,
+      onAct: this.#options.onAct ?? (() => undefined),
+    });
   }
 
-  /** The program has ended, in whatever way: what it had under way is done in part or not at all. To be called at once, before anybody looks at the disk. */
+  /**
+   * The program has ended, in whatever way: what it had under way is done in part or not at all. To be called at once,
+   * before anybody looks at the disk.
+   */
   unmount(): void {
     this.#life?.end();
     this.#life = undefined;
@@ -73,13 +88,21 @@ export class SimDisk {
 
 function wordsOf({ files, undone, changes }: FolderLoss, dataFolder: string): string {
   const prefix = `${partsOf(dataFolder).join('/')}/`;
-  const listed = (names: readonly string[]): string => [...new Set(names.map((name) => (name.startsWith(prefix) ? name.slice(prefix.length) : name)))].join(', ');
+  const listed = (names: readonly string[]): string =>
+    [...new Set(names.map((name) => (name.startsWith(prefix) ? name.slice(prefix.length) : name)))].join(', ');
   const hit = files.filter(({ lost }) => lost > 0);
-  const [lost, unsynced] = [hit.reduce((sum, file) => sum + file.lost, 0), files.reduce((sum, file) => sum + file.unsynced, 0)];
+  const [lost, unsynced] = [
+    hit.reduce((sum, file) => sum + file.lost, 0),
+    files.reduce((sum, file) => sum + file.unsynced, 0),
+  ];
   const parts = [
-    ...(lost > 0 ? [`${lost} of the ${unsynced} bytes that were not durable (${listed(hit.map(({ name }) => name))})`] : []),
+    ...(lost > 0
+      ? [`${lost} of the ${unsynced} bytes that were not durable (${listed(hit.map(({ name }) => name))})`]
+      : []),
     ...(undone.length > 0 ? [`what had been done to names (${listed(undone)})`] : []),
   ];
   if (parts.length > 0) return `lost ${parts.join(', and ')}`;
-  return unsynced + changes === 0 ? 'lost nothing: all of it was durable' : 'lost nothing: what was not durable had got there all the same';
+  return unsynced + changes === 0
+    ? 'lost nothing: all of it was durable'
+    : 'lost nothing: what was not durable had got there all the same';
 }

@@ -17,8 +17,8 @@ export interface Loss {
 }
 
 /**
- * A file: what programs read of it (the page cache), and what is durable (the platter). What is dirty is noted in order. A sync makes durable what was dirty when it began; what is
- * written meanwhile may go with it.
+ * A file: what programs read of it (the page cache), and what is durable (the platter). What is dirty is noted in
+ * order. A sync makes durable what was dirty when it began; what is written meanwhile may go with it.
  */
 export class SimFile {
   readonly #cache = new Bytes();
@@ -72,8 +72,9 @@ export class SimFile {
   }
 
   /**
-   * A sync failed: a part of what was dirty is durable, nobody knows which; the rest is read as if it were, and no later sync tries it again ("fsyncgate", 2018). That holds for content; a
-   * length that was cut is in the file system's journal, which goes on.
+   * A sync failed: a part of what was dirty is durable, nobody knows which; the rest is read as if it were, and no
+   * later sync tries it again ("fsyncgate", 2018). That holds for content; a length that was cut is in the file
+   * system's journal, which goes on.
    */
   failSync(begun: number, random: Random): void {
     this.#leave(begun - this.#done, random, 0);
@@ -81,7 +82,10 @@ export class SimFile {
 
   /** The power fails: of what was dirty a random part is durable, and that is what is read. */
   cut(random: Random): Loss {
-    const unsynced = this.#dirty.reduce((sum, change) => sum + (change.kind === 'bytes' ? change.end - change.at : 0), 0);
+    const unsynced = this.#dirty.reduce(
+      (sum, change) => sum + (change.kind === 'bytes' ? change.end - change.at : 0),
+      0,
+    );
     const lost = this.#leave(this.#dirty.length, random, UNDONE);
     this.#cache.resize(0);
     this.#cache.write(this.#platter.view(), 0);
@@ -110,7 +114,13 @@ export class SimFile {
     const open = this.#dirty.length > this.#frozen && last?.kind === 'bytes' && at >= last.at && at <= last.end;
     if (!open) return void this.#dirty.push({ kind: 'bytes', at, end });
     // It was dirty before, and in place; the first change, so that nothing comes out of order.
-    if (end <= last.end && this.#dirty.length === 1 && last.end <= this.#platter.length && this.#random.float() < this.#model.writeBack) this.#platter.writePart(this.#cache, last.at, last.end);
+    if (
+      end <= last.end &&
+      this.#dirty.length === 1 &&
+      last.end <= this.#platter.length &&
+      this.#random.float() < this.#model.writeBack
+    )
+      this.#platter.writePart(this.#cache, last.at, last.end);
     last.end = Math.max(last.end, end);
   }
 
@@ -122,7 +132,10 @@ export class SimFile {
     }
   }
 
-  /** Of the first so many changes a random part becomes durable; `undone`: how often it is not that the file was cut. Gives how many bytes do not. */
+  /**
+   * Of the first so many changes a random part becomes durable; `undone`: how often it is not that the file was cut.
+   * Gives how many bytes do not.
+   */
   #leave(count: number, random: Random, undone: number): number {
     let lost = 0;
     // A file does not grow at its end before what lies below has come.
@@ -155,7 +168,8 @@ export class SimFile {
     const kept = this.#part(end - at, random);
     if (kept > 0) this.#platter.writePart(this.#cache, at, at + kept);
     else if (at > this.#platter.length) return 0;
-    if (at + kept < end && random.float() < this.#model.zeros) this.#platter.resize(at + kept + 1 + random.int(end - at - kept));
+    if (at + kept < end && random.float() < this.#model.zeros)
+      this.#platter.resize(at + kept + 1 + random.int(end - at - kept));
     return kept;
   }
 

@@ -15,7 +15,10 @@ export interface FolderLoss {
   readonly changes: number;
 }
 
-/** A folder: the names that programs find, and those that are durable. Changes become durable in their order, at the latest by a sync that began after them. */
+/**
+ * A folder: the names that programs find, and those that are durable. Changes become durable in their order, at the
+ * latest by a sync that began after them.
+ */
 export class SimFolder {
   readonly #names = new Map<string, Entry>();
   readonly #durable = new Map<string, Entry>();
@@ -53,7 +56,10 @@ export class SimFolder {
     this.endSync(this.beginSync());
   }
 
-  /** The power fails: of what was not durable a random number of changes is, the first ones; and so in the folders in it, and with the content of the files. */
+  /**
+   * The power fails: of what was not durable a random number of changes is, the first ones; and so in the folders in
+   * it, and with the content of the files.
+   */
   cut(random: Random): FolderLoss {
     const changes = this.#changes.length;
     const kept = random.int(changes + 1);

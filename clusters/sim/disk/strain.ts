@@ -30,7 +30,11 @@ export class Strain {
     if (this.#full.size === 0) this.#spare = this.#random.int(SPARE_BYTES);
     const fault = { calls: 0 };
     this.#full.add(fault);
-    return ended(() => this.#full.delete(fault), fault, (times) => `${times === 1 ? '1 time' : `${times} times`} there was no space for what was to be written`);
+    return ended(
+      () => this.#full.delete(fault),
+      fault,
+      (times) => `${times === 1 ? '1 time' : `${times} times`} there was no space for what was to be written`,
+    );
   }
 
   slow(delayMs: number): DiskFault {
@@ -40,13 +44,22 @@ export class Strain {
       this.#slow.delete(fault);
       this.#release();
     };
-    return ended(end, fault, (calls) => `${callsText(calls)} of fsync ${delayMs === Infinity ? 'did not return' : `took ${Math.round(delayMs)} ms longer`}`);
+    return ended(
+      end,
+      fault,
+      (calls) =>
+        `${callsText(calls)} of fsync ${delayMs === Infinity ? 'did not return' : `took ${Math.round(delayMs)} ms longer`}`,
+    );
   }
 
   failSync(): DiskFault {
     const fault = { calls: 0 };
     this.#failing.add(fault);
-    return ended(() => this.#failing.delete(fault), fault, (calls) => `${callsText(calls)} of fsync failed with EIO`);
+    return ended(
+      () => this.#failing.delete(fault),
+      fault,
+      (calls) => `${callsText(calls)} of fsync failed with EIO`,
+    );
   }
 
   /** Takes space for so many bytes more. Gives how many there is space for. */

@@ -22,17 +22,36 @@ export class Links {
 
   constructor(setting: Partial<SimSetting['network']> = {}, seed = 1) {
     const { clock, lives, arrivals } = this;
-    const receivers = new Map(Object.keys(lives).map((to): [string, Receiver] => [to, {
-      get life() {
-        return lives[to];
-      },
-      deliver: (from, message) => void arrivals.push({ from, to, message, atMs: clock.nowMs }),
-    }]));
-    this.net = new SimNetwork({ nodes: Object.keys(lives), clock, seed, setting: { ...CALM.network, ...setting }, receivers, describe: () => ({ sort: 'test' }), sortOf: (message) => (typeof message === 'string' ? message : 'test'), trace: (event) => void this.trace.push(event) });
+    const receivers = new Map(
+      Object.keys(lives).map((to): [string, Receiver] => [
+        to,
+        {
+          get life() {
+            return lives[to];
+          },
+          deliver: (from, message) => void arrivals.push({ from, to, message, atMs: clock.nowMs }),
+        },
+      ]),
+    );
+    this.net = new SimNetwork({
+      nodes: Object.keys(lives),
+      clock,
+      seed,
+      setting: { ...CALM.network, ...setting },
+      receivers,
+      describe: () => ({ sort: 'test' }),
+      sortOf: (message) => (typeof message === 'string' ? message : 'test'),
+      trace: (event) => void this.trace.push(event),
+    });
   }
 
   /** Sends the numbers from `first` on along a link, one every `everyMs`. */
-  async send(from: string, to: string, count: number, { everyMs = 1, first = 0 }: { readonly everyMs?: number; readonly first?: number } = {}): Promise<void> {
+  async send(
+    from: string,
+    to: string,
+    count: number,
+    { everyMs = 1, first = 0 }: { readonly everyMs?: number; readonly first?: number } = {},
+  ): Promise<void> {
     for (let i = 0; i < count; i++) {
       this.net.send(from, to, first + i);
       await this.clock.sleep(everyMs);
@@ -46,7 +65,9 @@ export class Links {
 
   /** Why what was lost was lost. */
   lost(): readonly (string | undefined)[] {
-    return this.trace.flatMap((event) => (event.kind === 'message' && event.arrivedNs === undefined ? [event.lost] : []));
+    return this.trace.flatMap((event) =>
+      event.kind === 'message' && event.arrivedNs === undefined ? [event.lost] : [],
+    );
   }
 
   /** Long enough for everything to have arrived that is on its way. */

@@ -12,11 +12,21 @@ describe('a host as the user names it', () => {
     expect(parseAddress(text)).toEqual(expected);
   });
 
-  it.each(['', 'a b', 'h1:0', 'h1:70000', 'h1:x', '@h1', 'root@', 'h1=h2', 'fe80::1'])('refuses %j, and says how to write it', (text) => {
-    expect(() => parseAddress(text)).toThrow(expect.objectContaining({ code: 'bad-host', exitCode: 254, hint: expect.stringContaining('user@host:port') as string }));
-  });
+  it.each(['', 'a b', 'h1:0', 'h1:70000', 'h1:x', '@h1', 'root@', 'h1=h2', 'fe80::1'])(
+    'refuses %j, and says how to write it',
+    (text) => {
+      expect(() => parseAddress(text)).toThrow(
+        expect.objectContaining({
+          code: 'bad-host',
+          exitCode: 254,
+          hint: expect.stringContaining('user@host:port') as string,
+        }),
+      );
+    },
+  );
 
   it('is described as it is written', () => {
-    for (const text of ['root@h1', 'root@h1:2222', 'root@[::1]:23']) expect(describeAddress(parseAddress(text))).toBe(text);
+    for (const text of ['root@h1', 'root@h1:2222', 'root@[::1]:23'])
+      expect(describeAddress(parseAddress(text))).toBe(text);
   });
 });

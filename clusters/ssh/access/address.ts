@@ -12,16 +12,28 @@ export interface HostAddress {
   readonly peerAddress: string | undefined;
 }
 
-const FORM = 'Write host, user@host, user@host:port, or user@host=address with the IPv4 address at which the other hosts reach it.';
+const FORM =
+  'Write host, user@host, user@host:port, or user@host=address with the IPv4 address at which the ' +
+  'other hosts reach it.';
 
-/** Reads `user@host:port=address`; all but the host may be left out, IPv6 addresses stand in brackets. Throws FaultlineError `bad-host` (usage). */
+/**
+ * Reads `user@host:port=address`; all but the host may be left out, IPv6 addresses stand in brackets. Throws
+ * FaultlineError `bad-host` (usage).
+ */
 export function parseAddress(text: string): HostAddress {
-  const match = /^(?:([^@\s]+)@)?(?:\[([0-9a-fA-F:.%\w]+)\]|([^@\s:=[\]]+))(?::(\d{1,5}))?(?:=(\S+))?$/.exec(text.trim());
+  const match = /^(?:([^@\s]+)@)?(?:\[([0-9a-fA-F:.%\w]+)\]|([^@\s:=[\]]+))(?::(\d{1,5}))?(?:=(\S+))?$/.exec(
+    text.trim(),
+  );
   const [, user, bracketed, plain, port, peerAddress] = match ?? [];
   const host = bracketed ?? plain;
   const number = Number(port ?? 22);
-  if (host === undefined || number < 1 || number > 65_535) throw new FaultlineError('bad-host', `${JSON.stringify(text)} names no host`, { kind: 'usage', hint: FORM });
-  if (peerAddress !== undefined && !isIPv4(peerAddress)) throw new FaultlineError('bad-host', `${JSON.stringify(text)}: "${peerAddress}" is not an IPv4 address`, { kind: 'usage', hint: FORM });
+  if (host === undefined || number < 1 || number > 65_535)
+    throw new FaultlineError('bad-host', `${JSON.stringify(text)} names no host`, { kind: 'usage', hint: FORM });
+  if (peerAddress !== undefined && !isIPv4(peerAddress))
+    throw new FaultlineError('bad-host', `${JSON.stringify(text)}: "${peerAddress}" is not an IPv4 address`, {
+      kind: 'usage',
+      hint: FORM,
+    });
   return { user: user ?? userInfo().username, host, port: number, peerAddress };
 }
 

@@ -5,9 +5,20 @@ import { FaultlineError, messageOf, type HostAccess } from '../../../src/index.j
 import { describeAddress, parseAddress, type HostAddress } from './address.js';
 import { inTime } from './deadline.js';
 import { identities, type Identity } from './identities.js';
-import { fingerprint, judgeKey, knownName, knownTypes, readKnownHosts, usualKnownHosts, type KeyVerdict, type KnownKey } from './known-hosts.js';
+import {
+  fingerprint,
+  judgeKey,
+  knownName,
+  knownTypes,
+  readKnownHosts,
+  usualKnownHosts,
+  type KeyVerdict,
+  type KnownKey,
+} from './known-hosts.js';
 
-/** A connection has to stand within so long; a peer that says nothing for three of the intervals is gone. Milliseconds. */
+/**
+ * A connection has to stand within so long; a peer that says nothing for three of the intervals is gone. Milliseconds.
+ */
 const READY_MS = 15_000;
 const KEEPALIVE_MS = 2000;
 const KEEPALIVES = 3;
@@ -39,10 +50,16 @@ export async function connect(address: HostAddress, credentials: Credentials): P
   const jump = await connectTo(credentials.jump, credentials);
   try {
     const forwarded = new Promise<Readable>((resolve, reject) => {
-      jump.forwardOut('127.0.0.1', 0, address.host, address.port, (error, stream) => (error === undefined ? resolve(stream) : reject(error)));
+      jump.forwardOut('127.0.0.1', 0, address.host, address.port, (error, stream) =>
+        error === undefined ? resolve(stream) : reject(error),
+      );
     });
     const way = await inTime('the way there', forwarded, READY_MS).catch((cause: unknown) => {
-      throw new FaultlineError('ssh-connect', `${describeAddress(address)}: ${describeAddress(parseJump(credentials))} cannot reach it: ${messageOf(cause)}`, { cause });
+      throw new FaultlineError(
+        'ssh-connect',
+        `${describeAddress(address)}: ${describeAddress(parseJump(credentials))} cannot reach it: ${messageOf(cause)}`,
+        { cause },
+      );
     });
     const client = await connectTo(address, credentials, way);
     client.once('close', () => jump.end());
@@ -92,42 +109,87 @@ async function connectTo(address: HostAddress, credentials: Credentials, sock?: 
   });
 }
 
-function failureOf(address: HostAddress, credentials: Credentials, { verdict, key }: { readonly verdict?: KeyVerdict; readonly key?: Buffer }, cause: Error & { readonly level?: string }): FaultlineError {
+function failureOf(
+  address: HostAddress,
+  credentials: Credentials,
+  { verdict, key }: { readonly verdict?: KeyVerdict; readonly key?: Buffer },
+  cause: Error & { readonly level?: string },
+): FaultlineError {
   const where = describeAddress(address);
-  if (verdict !== undefined && verdict.kind !== 'known' && key !== undefined) return keyRefusal(address, credentials, verdict, key);
+  if (verdict !== undefined && verdict.kind !== 'known' && key !== undefined)
+    return keyRefusal(address, credentials, verdict, key);
   if (cause.level === 'client-authentication') {
     const tried = credentials.identities.map(({ name }) => name).join(', ');
-    return new FaultlineError('ssh-login', `${where}: no key was accepted; tried: ${tried}`, { cause, hint: `Put the public key into the host's ~/.ssh/authorized_keys (ssh-copy-id), or name another user (user@${address.host}) or key (--ssh-key).` });
+    return new FaultlineError('ssh-login', `${where}: no key was accepted; tried: ${tried}`, {
+      cause,
+      hint:
+        `Put the public key into the host's ~/.ssh/authorized_keys (ssh-copy-id), ` +
+        `or name another user (user@${address.host}) or key (--ssh-key).`,
+    });
   }
   if (/no matching host key format/i.test(cause.message)) {
-    return new FaultlineError('host-key', `${where}: it has no key of the types that are known of it`, { cause, hint: `If it was set up anew: ssh-keygen -R ${hintWord(knownName(address.host, address.port))}, and add its new key.` });
+    return new FaultlineError('host-key', `${where}: it has no key of the types that are known of it`, {
+      cause,
+      hint:
+        `If it was set up anew: ssh-keygen -R ${hintWord(knownName(address.host, address.port))}, ` +
+        'and add its new key.',
+    });
   }
-  return new FaultlineError('ssh-connect', `${where}: no ssh connection: ${cause.message}`, { cause, hint: 'Does `ssh` with the same host, port and key connect from here?' });
+  return new FaultlineError('ssh-connect', `${where}: no ssh connection: ${cause.message}`, {
+    cause,
+    hint: 'Does `ssh` with the same host, port and key connect from here?',
+  });
 }
 
-function keyRefusal(address: HostAddress, { knownFile }: Credentials, verdict: KeyVerdict, key: Buffer): FaultlineError {
+function keyRefusal(
+  address: HostAddress,
+  { knownFile }: Credentials,
+  verdict: KeyVerdict,
+  key: Buffer,
+): FaultlineError {
   const where = describeAddress(address);
   const print = fingerprint(key);
   const add = `ssh-keyscan -p ${address.port} ${hintWord(address.host)} >> ${knownFile}`;
   switch (verdict.kind) {
     case 'changed':
-      return new FaultlineError('host-key', `${where}: it shows another key (${print}) than the one in ${verdict.at}: it was set up anew, or somebody stands between`, { hint: `If it was set up anew: ssh-keygen -R ${hintWord(knownName(address.host, address.port))} -f ${knownFile}, then ${add}` });
+      return new FaultlineError(
+        'host-key',
+        `${where}: it shows another key (${print}) than the one in ${verdict.at}: ` +
+          'it was set up anew, or somebody stands between',
+        {
+          hint:
+            `If it was set up anew: ssh-keygen -R ${hintWord(knownName(address.host, address.port))} -f ` +
+            `${knownFile}, then ${add}`,
+        },
+      );
     case 'revoked':
       return new FaultlineError('host-key', `${where}: its key (${print}) is revoked in ${verdict.at}`);
     default:
-      return new FaultlineError('host-key', `${where}: its key (${print}) is not known`, { hint: `If that is the fingerprint which the host itself tells (ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub), add it: ${add}` });
+      return new FaultlineError('host-key', `${where}: its key (${print}) is not known`, {
+        hint:
+          'If that is the fingerprint which the host itself tells (ssh-keygen -lf ' +
+          `/etc/ssh/ssh_host_ed25519_key.pub), add it: ${add}`,
+      });
   }
 }
 
 /** A word that may be pasted into a shell. */
 function hintWord(word: string): string {
-  return /^[\w.:-]+$/.test(word) && !word.startsWith('-') ? word : `'${word.replaceAll('\'', '\'\\\'\'')}'`;
+  return /^[\w.:-]+$/.test(word) && !word.startsWith('-') ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }
 
 /** The signature algorithms that go with types of keys. */
 function algorithmsOf(types: readonly string[]): readonly ServerHostKeyAlgorithm[] {
-  const known: readonly ServerHostKeyAlgorithm[] = ['ssh-ed25519', 'ecdsa-sha2-nistp256', 'ecdsa-sha2-nistp384', 'ecdsa-sha2-nistp521'];
-  return [...known.filter((type) => types.includes(type)), ...(types.includes('ssh-rsa') ? (['rsa-sha2-512', 'rsa-sha2-256'] as const) : [])];
+  const known: readonly ServerHostKeyAlgorithm[] = [
+    'ssh-ed25519',
+    'ecdsa-sha2-nistp256',
+    'ecdsa-sha2-nistp384',
+    'ecdsa-sha2-nistp521',
+  ];
+  return [
+    ...known.filter((type) => types.includes(type)),
+    ...(types.includes('ssh-rsa') ? (['rsa-sha2-512', 'rsa-sha2-256'] as const) : []),
+  ];
 }
 
 /** Loaded when it is needed: most commands make no connection. */

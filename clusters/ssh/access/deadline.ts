@@ -4,7 +4,15 @@ import { FaultlineError } from '../../../src/index.js';
 export async function inTime<T>(what: string, work: Promise<T>, ms: number): Promise<T> {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(new FaultlineError('ssh-timeout', `${what}: not done within ${ms / 1000} s`, { hint: 'Is the host, or the way to it, overloaded?' })), ms);
+    timer = setTimeout(
+      () =>
+        reject(
+          new FaultlineError('ssh-timeout', `${what}: not done within ${ms / 1000} s`, {
+            hint: 'Is the host, or the way to it, overloaded?',
+          }),
+        ),
+      ms,
+    );
   });
   work.catch(() => undefined);
   try {

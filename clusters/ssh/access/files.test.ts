@@ -38,19 +38,23 @@ describe('files that go to a host and come back', () => {
     mkdirSync(join(own, 'deep', 'er'), { recursive: true });
     writeFileSync(join(own, 'run'), '#!/bin/sh\n');
     chmodSync(join(own, 'run'), 0o755);
-    const bytes = Buffer.concat([Buffer.alloc(3_000_000), Buffer.from('it\'s $HOME'), Buffer.alloc(100_000)]);
-    writeFileSync(join(own, 'deep', 'er', '-a b\''), bytes);
+    const bytes = Buffer.concat([Buffer.alloc(3_000_000), Buffer.from("it's $HOME"), Buffer.alloc(100_000)]);
+    writeFileSync(join(own, 'deep', 'er', "-a b'"), bytes);
     await upload(host, own, join(folder, 'new', 'there'));
     await upload(host, join(own, 'run'), join(folder, 'new', 'one'));
     expect(statSync(join(folder, 'new', 'one')).mode & 0o777).toBe(0o755);
     await download(host, join(folder, 'new', 'there'), join(folder, 'back'));
-    expect(readFileSync(join(folder, 'back', 'deep', 'er', '-a b\'')).equals(bytes)).toBe(true);
+    expect(readFileSync(join(folder, 'back', 'deep', 'er', "-a b'")).equals(bytes)).toBe(true);
     expect(readFileSync(join(folder, 'back', 'run'), 'utf8')).toBe('#!/bin/sh\n');
   });
 
   it('are missed by name', async () => {
-    await expect(download(host, join(folder, 'none'), join(folder, 'back'))).rejects.toThrow(/^ann@h1: cannot copy .*none: .*No such file/);
-    await expect(upload(host, join(folder, 'none'), join(folder, 'new'))).rejects.toThrow(/^ann@h1: cannot copy .*none: .*no such file/);
+    await expect(download(host, join(folder, 'none'), join(folder, 'back'))).rejects.toThrow(
+      /^ann@h1: cannot copy .*none: .*No such file/,
+    );
+    await expect(upload(host, join(folder, 'none'), join(folder, 'new'))).rejects.toThrow(
+      /^ann@h1: cannot copy .*none: .*no such file/,
+    );
     expect(existsSync(join(folder, 'back'))).toBe(false);
   });
 });

@@ -11,8 +11,9 @@ import { inTime } from './deadline.js';
 import type { Host } from './host.js';
 
 /**
- * Files go as compressed archives through tar, which every host has: one command for many files, and what a database has put aside in zeros takes no time. SFTP would need a line in the
- * configuration of sshd, and a login shell that says nothing.
+ * Files go as compressed archives through tar, which every host has: one command for many files, and what a database
+ * has put aside in zeros takes no time. SFTP would need a line in the configuration of sshd, and a login shell that
+ * says nothing.
  */
 const COPY_MS = 180_000;
 const CHUNK_BYTES = 1 << 20;
@@ -28,10 +29,15 @@ const SEND = `echo "${MARK}"; exec tar -czf - -C "$1" -- "$2"`;
 /** Copies a file or a folder to the host, and makes the folders above it. */
 export async function upload(host: Host, localPath: string, remotePath: string): Promise<void> {
   const archive = pack();
-  void addTo(archive, localPath, posix.basename(remotePath)).then(() => archive.finalize(), (error: Error) => archive.destroy(error));
-  const result = await host.run(['sh', '-c', RECEIVE, 'sh', posix.dirname(remotePath)], { input: compressed(archive), timeoutMs: COPY_MS }).catch((cause: unknown) => {
-    throw new FaultlineError('copy-failed', `${host.name}: cannot copy ${localPath}: ${messageOf(cause)}`, { cause });
-  });
+  void addTo(archive, localPath, posix.basename(remotePath)).then(
+    () => archive.finalize(),
+    (error: Error) => archive.destroy(error),
+  );
+  const result = await host
+    .run(['sh', '-c', RECEIVE, 'sh', posix.dirname(remotePath)], { input: compressed(archive), timeoutMs: COPY_MS })
+    .catch((cause: unknown) => {
+      throw new FaultlineError('copy-failed', `${host.name}: cannot copy ${localPath}: ${messageOf(cause)}`, { cause });
+    });
   succeeded(host, `copy ${localPath} to ${remotePath}`, result);
 }
 
@@ -50,7 +56,11 @@ export async function download(host: Host, remotePath: string, localPath: string
     const [status = LOST] = await inTime(`${host.name}: copying ${remotePath}`, copied, COPY_MS);
     if (status > CHANGED) throw new Error(`exit code ${status}`);
   } catch (cause) {
-    throw new FaultlineError('copy-failed', `${host.name}: cannot copy ${remotePath}: ${said.trim() || messageOf(cause)}`, { cause });
+    throw new FaultlineError(
+      'copy-failed',
+      `${host.name}: cannot copy ${remotePath}: ${said.trim() || messageOf(cause)}`,
+      { cause },
+    );
   } finally {
     channel.destroy();
   }
@@ -62,7 +72,11 @@ async function addTo(archive: Pack, path: string, name: string): Promise<void> {
   if (found.isDirectory()) {
     archive.entry({ name, type: 'directory', mode });
     for (const child of await readdir(path)) await addTo(archive, join(path, child), `${name}/${child}`);
-  } else if (found.isFile()) await pipeline(createReadStream(path), archive.entry({ name, size: found.size, mode }) as unknown as NodeJS.WritableStream);
+  } else if (found.isFile())
+    await pipeline(
+      createReadStream(path),
+      archive.entry({ name, size: found.size, mode }) as unknown as NodeJS.WritableStream,
+    );
 }
 
 function compressed(archive: Pack): Readable {
@@ -89,5 +103,9 @@ async function* afterMark(channel: AsyncIterable<Buffer>): AsyncGenerator<Buffer
 }
 
 function succeeded(host: Host, what: string, { exitCode, stderr }: ExecResult): void {
-  if (exitCode !== 0) throw new FaultlineError('copy-failed', `${host.name}: cannot ${what}: ${stderr.trim() || `exit code ${exitCode}`}`);
+  if (exitCode !== 0)
+    throw new FaultlineError(
+      'copy-failed',
+      `${host.name}: cannot ${what}: ${stderr.trim() || `exit code ${exitCode}`}`,
+    );
 }

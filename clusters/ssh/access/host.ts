@@ -39,14 +39,24 @@ export class Host implements AsyncDisposable {
   /** A channel to a command that goes on. The words get past the shell as they are. */
   async open(argv: readonly [string, ...string[]]): Promise<ClientChannel> {
     const client = await this.client();
-    const opened = new Promise<ClientChannel>((resolve, reject) => client.exec(commandLine(argv), (error, channel) => (error === undefined ? resolve(channel) : reject(error))));
+    const opened = new Promise<ClientChannel>((resolve, reject) =>
+      client.exec(commandLine(argv), (error, channel) => (error === undefined ? resolve(channel) : reject(error))),
+    );
     return inTime(`${this.name}: opening a channel`, opened, OPEN_MS).catch((cause: unknown) => {
-      throw cause instanceof FaultlineError ? cause : new FaultlineError('ssh-exec', `${this.name}: cannot run a command: ${messageOf(cause)}`, { cause });
+      throw cause instanceof FaultlineError
+        ? cause
+        : new FaultlineError('ssh-exec', `${this.name}: cannot run a command: ${messageOf(cause)}`, { cause });
     });
   }
 
-  /** Runs a command to its end. Throws FaultlineError `ssh-exec` also if the connection was lost before that: what became of the command is not known then. */
-  async run(argv: readonly [string, ...string[]], options: { readonly input?: string | Buffer | Readable; readonly timeoutMs?: number } = {}): Promise<ExecResult> {
+  /**
+   * Runs a command to its end. Throws FaultlineError `ssh-exec` also if the connection was lost before that: what
+   * became of the command is not known then.
+   */
+  async run(
+    argv: readonly [string, ...string[]],
+    options: { readonly input?: string | Buffer | Readable; readonly timeoutMs?: number } = {},
+  ): Promise<ExecResult> {
     const channel = await this.open(argv);
     const texts = [channel, channel.stderr].map((stream) => {
       const chunks: Buffer[] = [];
@@ -57,11 +67,19 @@ export class Host implements AsyncDisposable {
       let status: number | undefined;
       channel.on('exit', (code: number | null) => (status = code ?? 128));
       channel.on('error', reject);
-      channel.on('close', () => (status === undefined ? reject(new FaultlineError('ssh-exec', `${this.name}: the connection was lost while ${argv[0]} ran`)) : resolve(status)));
+      channel.on('close', () =>
+        status === undefined
+          ? reject(new FaultlineError('ssh-exec', `${this.name}: the connection was lost while ${argv[0]} ran`))
+          : resolve(status),
+      );
     });
     const { input = '' } = options;
     const fed = input instanceof Readable ? feed(input, channel) : void channel.end(input);
-    const exitCode = await inTime(`${this.name}: ${argv[0]}`, Promise.all([ended, fed]).then(([status]) => status), options.timeoutMs ?? COMMAND_MS).finally(() => channel.destroy());
+    const exitCode = await inTime(
+      `${this.name}: ${argv[0]}`,
+      Promise.all([ended, fed]).then(([status]) => status),
+      options.timeoutMs ?? COMMAND_MS,
+    ).finally(() => channel.destroy());
     return { exitCode, stdout: texts[0]?.() ?? '', stderr: texts[1]?.() ?? '' };
   }
 
@@ -75,7 +93,10 @@ export class Host implements AsyncDisposable {
   }
 }
 
-/** Hands a command its input. Resolves also when the command ends before it has read everything: its exit code tells more. */
+/**
+ * Hands a command its input. Resolves also when the command ends before it has read everything: its exit code tells
+ * more.
+ */
 function feed(input: Readable, channel: ClientChannel): Promise<void> {
   return new Promise((resolve, reject) => {
     input.once('error', reject).once('end', resolve);

@@ -18,25 +18,48 @@ function hashed(name: string): string {
 describe('the keys of known hosts', () => {
   it('are those of the host and port that they stand beside', () => {
     const text = `# a comment\n\nh1,10.0.0.1 ssh-ed25519 ${ownText} user@somewhere\n[h2]:2222 ssh-ed25519 ${ownText}\n`;
-    expect([judge(text, 'h1'), judge(text, 'H1'), judge(text, '10.0.0.1'), judge(text, 'h2', 2222)]).toEqual(['known', 'known', 'known', 'known']);
-    expect([judge(text, 'h1', 2222), judge(text, 'h2'), judge(text, 'h11'), judge(text, '10.0.0.12')]).toEqual(['unknown', 'unknown', 'unknown', 'unknown']);
+    expect([judge(text, 'h1'), judge(text, 'H1'), judge(text, '10.0.0.1'), judge(text, 'h2', 2222)]).toEqual([
+      'known',
+      'known',
+      'known',
+      'known',
+    ]);
+    expect([judge(text, 'h1', 2222), judge(text, 'h2'), judge(text, 'h11'), judge(text, '10.0.0.12')]).toEqual([
+      'unknown',
+      'unknown',
+      'unknown',
+      'unknown',
+    ]);
   });
 
   it('may stand beside hashed names', () => {
-    fc.assert(fc.property(fc.domain(), fc.integer({ min: 1, max: 65_535 }), (host, port) => {
-      const text = `${hashed(knownName('elsewhere', 22))} ssh-ed25519 ${otherText}\n${hashed(knownName(host, port))} ssh-ed25519 ${ownText}`;
-      expect(judge(text, host, port)).toBe('known');
-      expect(judge(text, `x${host}`, port)).toBe('unknown');
-    }));
+    fc.assert(
+      fc.property(fc.domain(), fc.integer({ min: 1, max: 65_535 }), (host, port) => {
+        const text =
+          `${hashed(knownName('elsewhere', 22))} ssh-ed25519 ${otherText}\n` +
+          `${hashed(knownName(host, port))} ssh-ed25519 ${ownText}`;
+        expect(judge(text, host, port)).toBe('known');
+        expect(judge(text, `x${host}`, port)).toBe('unknown');
+      }),
+    );
   });
 
   it('may stand beside patterns, with exceptions', () => {
     const text = `*.lab,!bad.lab,db-? ssh-ed25519 ${ownText}`;
-    expect([judge(text, 'a.lab'), judge(text, 'bad.lab'), judge(text, 'db-1'), judge(text, 'db-12'), judge(text, 'alab')]).toEqual(['known', 'unknown', 'known', 'unknown', 'unknown']);
+    expect([
+      judge(text, 'a.lab'),
+      judge(text, 'bad.lab'),
+      judge(text, 'db-1'),
+      judge(text, 'db-12'),
+      judge(text, 'alab'),
+    ]).toEqual(['known', 'unknown', 'known', 'unknown', 'unknown']);
   });
 
   it('that are others are a changed key, and the line is named', () => {
-    expect(judgeKey(parseKnownHosts(`\nh1 ssh-ed25519 ${otherText}`, 'known'), 'h1', own)).toEqual({ kind: 'changed', at: 'known:2' });
+    expect(judgeKey(parseKnownHosts(`\nh1 ssh-ed25519 ${otherText}`, 'known'), 'h1', own)).toEqual({
+      kind: 'changed',
+      at: 'known:2',
+    });
   });
 
   it('that are revoked are refused, also where another line knows them', () => {
@@ -45,7 +68,10 @@ describe('the keys of known hosts', () => {
   });
 
   it('tell the types that a host is asked for; authorities of certificates are not followed', () => {
-    const known = parseKnownHosts(`h1 ssh-rsa ${ownText}\nh1 ecdsa-sha2-nistp256 ${otherText}\n@cert-authority * ssh-ed25519 ${ownText}`, 'known');
+    const known = parseKnownHosts(
+      `h1 ssh-rsa ${ownText}\nh1 ecdsa-sha2-nistp256 ${otherText}\n@cert-authority * ssh-ed25519 ${ownText}`,
+      'known',
+    );
     expect(knownTypes(known, 'h1')).toEqual(['ssh-rsa', 'ecdsa-sha2-nistp256']);
     expect(judgeKey(known, 'h2', own).kind).toBe('unknown');
   });

@@ -16,7 +16,10 @@ export interface KnownKey {
 }
 
 /** What is known of a key that a host shows. */
-export type KeyVerdict = { readonly kind: 'known' } | { readonly kind: 'unknown' } | { readonly kind: 'changed' | 'revoked'; readonly at: string };
+export type KeyVerdict =
+  | { readonly kind: 'known' }
+  | { readonly kind: 'unknown' }
+  | { readonly kind: 'changed' | 'revoked'; readonly at: string };
 
 /** The files that ssh reads, those that there are. */
 export function usualKnownHosts(): readonly string[] {
@@ -29,7 +32,10 @@ export function readKnownHosts(files: readonly string[]): readonly KnownKey[] {
     try {
       return parseKnownHosts(readFileSync(file, 'utf8'), file);
     } catch (cause) {
-      throw new FaultlineError('known-hosts', `cannot read the known hosts in ${file}: ${messageOf(cause)}`, { cause, kind: 'usage' });
+      throw new FaultlineError('known-hosts', `cannot read the known hosts in ${file}: ${messageOf(cause)}`, {
+        cause,
+        kind: 'usage',
+      });
     }
   });
 }
@@ -40,7 +46,14 @@ export function parseKnownHosts(text: string, file: string): readonly KnownKey[]
     const words = line.trim().split(/\s+/);
     const marker = words[0]?.startsWith('@') === true ? words.shift() : undefined;
     const [hosts = '', type, key] = words;
-    if (hosts === '' || hosts.startsWith('#') || type === undefined || key === undefined || marker === '@cert-authority') return [];
+    if (
+      hosts === '' ||
+      hosts.startsWith('#') ||
+      type === undefined ||
+      key === undefined ||
+      marker === '@cert-authority'
+    )
+      return [];
     return [{ at: `${file}:${i + 1}`, hosts, type, key: Buffer.from(key, 'base64'), revoked: marker === '@revoked' }];
   });
 }
@@ -61,7 +74,10 @@ export function judgeKey(known: readonly KnownKey[], name: string, shown: Buffer
   return other === undefined ? { kind: 'unknown' } : { kind: 'changed', at: other.at };
 }
 
-/** Types of the keys that are known of a host: it is to show one of these, or a key that is known would look like a changed one. */
+/**
+ * Types of the keys that are known of a host: it is to show one of these, or a key that is known would look like a
+ * changed one.
+ */
 export function knownTypes(known: readonly KnownKey[], name: string): readonly string[] {
   return [...new Set(known.filter(({ hosts, revoked }) => !revoked && namesHost(hosts, name)).map(({ type }) => type))];
 }
@@ -71,7 +87,10 @@ export function fingerprint(key: Buffer): string {
   return `SHA256:${createHash('sha256').update(key).digest('base64').replace(/=+$/, '')}`;
 }
 
-/** Whether the first field of a line stands for a name: patterns with `*` and `?`, `!` for what is excepted, or `|1|salt|hash`. */
+/**
+ * Whether the first field of a line stands for a name: patterns with `*` and `?`, `!` for what is excepted, or
+ * `|1|salt|hash`.
+ */
 function namesHost(hosts: string, name: string): boolean {
   if (hosts.startsWith('|1|')) {
     const [, , salt = '', hash = ''] = hosts.split('|');
@@ -85,6 +104,8 @@ function namesHost(hosts: string, name: string): boolean {
 }
 
 function matches(pattern: string, name: string): boolean {
-  const source = [...pattern].map((letter) => (letter === '*' ? '.*' : letter === '?' ? '.' : letter.replace(/[\\^$.*+?()[\]{}|/-]/g, '\\$&'))).join('');
+  const source = [...pattern]
+    .map((letter) => (letter === '*' ? '.*' : letter === '?' ? '.' : letter.replace(/[\\^$.*+?()[\]{}|/-]/g, '\\$&')))
+    .join('');
   return new RegExp(`^${source}$`).test(name);
 }

@@ -4,7 +4,9 @@ import { describe, expect, it } from 'vitest';
 import { commandLine } from './shell.js';
 
 /** Shells that people log in with; those that are not installed here are left out. */
-const installed = ['sh', 'bash', 'dash', 'zsh', 'fish', 'csh', 'tcsh'].filter((shell) => spawnSync(shell, ['-c', 'true']).status === 0);
+const installed = ['sh', 'bash', 'dash', 'zsh', 'fish', 'csh', 'tcsh'].filter(
+  (shell) => spawnSync(shell, ['-c', 'true']).status === 0,
+);
 
 /** What a program gets as its words when a shell is given the line, as sshd does it. */
 function wordsThrough(shell: string, words: readonly string[]): readonly string[] {
@@ -14,16 +16,47 @@ function wordsThrough(shell: string, words: readonly string[]): readonly string[
 
 describe('a command line for a shell', () => {
   it.each(installed)('hands hostile words on as they are: %s', (shell) => {
-    const hostile = ['', ' ', 'a b', '\'', '"', '\'\\\'\'', '$(touch /tmp/no)', '`id`', '$HOME', '-rf', '--', ';exit 1', '*', '~', '\\', '\\\\', 'a\\', '!!', '!a', '#', '&', '|', 'ü', '\t', '{a,b}', '(', '%1'];
+    const hostile = [
+      '',
+      ' ',
+      'a b',
+      "'",
+      '"',
+      "'\\''",
+      '$(touch /tmp/no)',
+      '`id`',
+      '$HOME',
+      '-rf',
+      '--',
+      ';exit 1',
+      '*',
+      '~',
+      '\\',
+      '\\\\',
+      'a\\',
+      '!!',
+      '!a',
+      '#',
+      '&',
+      '|',
+      'ü',
+      '\t',
+      '{a,b}',
+      '(',
+      '%1',
+    ];
     expect(wordsThrough(shell, hostile)).toEqual(hostile);
     if (!shell.endsWith('csh')) expect(wordsThrough(shell, ['a\nb', '\n'])).toEqual(['a\nb', '\n']);
   });
 
   it('hands any word on as it is', () => {
     const word = fc.string({ unit: fc.constantFrom(...'\'"\\$`!*?[]{}()<>|&;~# \t-=a0'), maxLength: 30 });
-    fc.assert(fc.property(fc.array(word, { minLength: 20, maxLength: 40 }), fc.constantFrom(...installed), (words, shell) => {
-      expect(wordsThrough(shell, words)).toEqual(words);
-    }), { numRuns: 15 });
+    fc.assert(
+      fc.property(fc.array(word, { minLength: 20, maxLength: 40 }), fc.constantFrom(...installed), (words, shell) => {
+        expect(wordsThrough(shell, words)).toEqual(words);
+      }),
+      { numRuns: 15 },
+    );
   });
 
   it('takes no NUL, which would cut it short', () => {

@@ -7,8 +7,10 @@ const START_MS = 15_000;
 const AGAIN_MS = 20;
 
 /**
- * Joins standard input and output, which are a channel of an ssh connection, to the keeper; the first time it starts that, as a process that does not go with the connection. If there is no
- * keeper any more it says so: an event `keeper-gone` with what that wrote last. The working directory is the run's folder; `config` is a KeeperConfig as JSON.
+ * Joins standard input and output, which are a channel of an ssh connection, to the keeper; the first time it starts
+ * that, as a process that does not go with the connection. If there is no keeper any more it says so: an event
+ * `keeper-gone` with what that wrote last. The working directory is the run's folder; `config` is a KeeperConfig as
+ * JSON.
  */
 export async function attach(config: string): Promise<void> {
   // Parts our first line from what the login shell has said before.

@@ -6,8 +6,8 @@ import { FaultlineError, messageOf } from '../../../src/index.js';
 const KEPT = 500;
 
 /**
- * The keeper's end of the conversation with the controller, over all connections that this takes. A request that comes again, as its answer was lost, is answered and not carried out again;
- * events are told again, with their numbers.
+ * The keeper's end of the conversation with the controller, over all connections that this takes. A request that comes
+ * again, as its answer was lost, is answered and not carried out again; events are told again, with their numbers.
  */
 export class Conversation {
   readonly #perform: (request: { readonly op?: unknown }) => Promise<unknown>;
@@ -22,7 +22,10 @@ export class Conversation {
     this.#perform = perform;
   }
 
-  /** Takes a new connection in place of the old one. `heard` is called for every line, `closed` when nobody is connected any more. */
+  /**
+   * Takes a new connection in place of the old one. `heard` is called for every line, `closed` when nobody is connected
+   * any more.
+   */
   attach(socket: Socket, heard: () => void, closed: () => void): void {
     this.#socket?.destroy();
     this.#socket = socket;
@@ -33,10 +36,12 @@ export class Conversation {
       closed();
     });
     for (const event of this.#events) socket.write(`${event}\n`);
-    createInterface({ input: socket }).on('error', () => undefined).on('line', (line) => {
-      heard();
-      if (line.trim() !== '') void this.#answerTo(line).then((answer) => this.#write(answer));
-    });
+    createInterface({ input: socket })
+      .on('error', () => undefined)
+      .on('line', (line) => {
+        heard();
+        if (line.trim() !== '') void this.#answerTo(line).then((answer) => this.#write(answer));
+      });
   }
 
   /** Tells an event, now or when somebody is connected again. */
@@ -63,7 +68,8 @@ export class Conversation {
 
   #answerTo(line: string): Promise<string> {
     const message = parseMessage(line);
-    if (message === undefined) return Promise.resolve(JSON.stringify({ event: 'unreadable', line: line.slice(0, 200) }));
+    if (message === undefined)
+      return Promise.resolve(JSON.stringify({ event: 'unreadable', line: line.slice(0, 200) }));
     const known = this.#underWay.get(message.id) ?? this.#answers.get(message.id);
     if (known !== undefined) return known;
     const answer = this.#carryOut(message);
@@ -83,7 +89,10 @@ export class Conversation {
     try {
       return JSON.stringify({ id, ok: true, result: (await this.#perform(request)) ?? null });
     } catch (error) {
-      const own = error instanceof FaultlineError ? { code: error.code, ...(error.hint === undefined ? {} : { hint: error.hint }) } : { code: 'keeper' };
+      const own =
+        error instanceof FaultlineError
+          ? { code: error.code, ...(error.hint === undefined ? {} : { hint: error.hint }) }
+          : { code: 'keeper' };
       return JSON.stringify({ id, ok: false, error: { ...own, message: messageOf(error), ours: true } });
     }
   }

@@ -10,18 +10,26 @@ import { firstFree, portsRequestSchema } from './ports.js';
 import type { HostFacts } from './protocol.js';
 import { findRoot, type Root } from './root.js';
 
-const ROOT_REMEDY = 'Log in as root, or let the user run node, nft, iptables, ip6tables and tc by sudo without a password (NOPASSWD).';
+const ROOT_REMEDY =
+  'Log in as root, or let the user run node, nft, iptables, ip6tables and tc by sudo without a password (NOPASSWD).';
 
-/** `ports`: those that a node would need; null: none is looked for. `packets`: whether it is tried how packets can be disturbed, which the agent for links does too when it begins. */
+/**
+ * `ports`: those that a node would need; null: none is looked for. `packets`: whether it is tried how packets can be
+ * disturbed, which the agent for links does too when it begins.
+ */
 export const examineRequestSchema = z.object({ ports: portsRequestSchema.nullable(), packets: z.boolean() });
 export type ExamineRequest = z.infer<typeof examineRequestSchema>;
 
-/** Tries what this host lets a run do, with rules about an address that nobody has (TEST-NET-1, RFC 5737); they are gone when it returns. */
+/**
+ * Tries what this host lets a run do, with rules about an address that nobody has (TEST-NET-1, RFC 5737); they are gone
+ * when it returns.
+ */
 export async function examine({ ports, packets }: ExamineRequest): Promise<HostFacts> {
   const root = await findRoot();
   const { nft, duplicate } = await tryRules(root);
   return {
-    system: `${type()} ${release()}, ${machine()}, Node ${process.versions.node}, ${'by' in root ? root.by : 'no root'}`,
+    system:
+      `${type()} ${release()}, ${machine()}, Node ${process.versions.node}, ` + `${'by' in root ? root.by : 'no root'}`,
     memoryBytes: totalmem(),
     processors: cpus().length,
     nft,
@@ -41,14 +49,36 @@ async function tryRules(root: Root): Promise<{ readonly nft: Support; readonly d
   const names = tableNames(`probe_${process.pid}`);
   const peers = [{ name: 'n1', address: '192.0.2.1' }];
   const whole = { delayMs: 0, jitterMs: 0, lossRate: 0, duplicateRate: 0, reorderRate: 0 };
-  const nft = (text: string): Promise<string> => run([...root.prefix, 'nft', '-f', '-'] as unknown as [string, ...string[]], text);
-  const tried = async (by: string, remedy: string, text: string): Promise<Support> => nft(text).then(() => ({ ok: true, by }), (error: unknown) => ({ ok: false, why: messageOf(error).replace(/\s+/g, ' '), remedy }));
+  const nft = (text: string): Promise<string> =>
+    run([...root.prefix, 'nft', '-f', '-'] as unknown as [string, ...string[]], text);
+  const tried = async (by: string, remedy: string, text: string): Promise<Support> =>
+    nft(text).then(
+      () => ({ ok: true, by }),
+      (error: unknown) => ({ ok: false, why: messageOf(error).replace(/\s+/g, ' '), remedy }),
+    );
   try {
-    const cut = linkRules(names, { incoming: [{ from: 'n1', drop: 'reset', ...whole }], outgoing: undefined, peers, peerPorts: [1] });
-    const links = await tried('nftables', 'Install nftables (apt-get install nftables); the kernel needs nf_tables.', `${setupRules(names, peers, [22])}\n${cut.join('\n')}\n`);
+    const cut = linkRules(names, {
+      incoming: [{ from: 'n1', drop: 'reset', ...whole }],
+      outgoing: undefined,
+      peers,
+      peerPorts: [1],
+    });
+    const links = await tried(
+      'nftables',
+      'Install nftables (apt-get install nftables); the kernel needs nf_tables.',
+      `${setupRules(names, peers, [22])}\n${cut.join('\n')}\n`,
+    );
     if (!links.ok) return { nft: links, duplicate: links };
-    const double = linkRules(names, { incoming: [], outgoing: [{ to: 'n1', ...whole, duplicateRate: 0.5 }], peers, peerPorts: [] });
-    return { nft: links, duplicate: await tried('nftables dup', 'The kernel needs nft_dup_ipv4.', `${double.join('\n')}\n`) };
+    const double = linkRules(names, {
+      incoming: [],
+      outgoing: [{ to: 'n1', ...whole, duplicateRate: 0.5 }],
+      peers,
+      peerPorts: [],
+    });
+    return {
+      nft: links,
+      duplicate: await tried('nftables dup', 'The kernel needs nft_dup_ipv4.', `${double.join('\n')}\n`),
+    };
   } finally {
     await nft(removeRules(names)).catch(() => undefined);
   }
@@ -57,9 +87,15 @@ async function tryRules(root: Root): Promise<{ readonly nft: Support; readonly d
 /** The link agent tries the very thing that it would do. */
 async function tryPackets(prefix: readonly string[]): Promise<HostFacts['packets']> {
   try {
-    const by = (await run([...prefix, process.execPath, LINK_AGENT, '--try'] as unknown as [string, ...string[]])).trim();
+    const by = (
+      await run([...prefix, process.execPath, LINK_AGENT, '--try'] as unknown as [string, ...string[]])
+    ).trim();
     return by === 'netem' || by === 'nfqueue' ? { by } : { why: by };
   } catch (error) {
-    return { why: messageOf(error).replace(/^.*?exit code 1: /s, '').replace(/\s+/g, ' ') };
+    return {
+      why: messageOf(error)
+        .replace(/^.*?exit code 1: /s, '')
+        .replace(/\s+/g, ' '),
+    };
   }
 }

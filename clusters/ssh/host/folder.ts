@@ -26,7 +26,10 @@ export function readConfig(folder: string): KeeperConfig | undefined {
   }
 }
 
-/** Adds a line to the keeper's log in a folder. Never throws: what is left on a full disk, or of a folder that somebody has removed, has to be undone all the same. */
+/**
+ * Adds a line to the keeper's log in a folder. Never throws: what is left on a full disk, or of a folder that somebody
+ * has removed, has to be undone all the same.
+ */
 export function note(folder: string, line: string): void {
   try {
     appendFileSync(join(folder, FOLDER.log), `${line}\n`);

@@ -13,8 +13,9 @@ const AGAIN_MS = 1000;
 const TRIES = 5;
 
 /**
- * The program that stays on a host for the length of a run, whatever becomes of the connection to the controller. When it has heard nothing for too long it opens every link, ends every
- * program, removes the run's folder and ends: nothing of a run outlives its controller for longer. The working directory is the folder.
+ * The program that stays on a host for the length of a run, whatever becomes of the connection to the controller. When
+ * it has heard nothing for too long it opens every link, ends every program, removes the run's folder and ends: nothing
+ * of a run outlives its controller for longer. The working directory is the folder.
  */
 export async function keep(config: KeeperConfig): Promise<void> {
   // Whole or not at all: who reads half a name takes us for dead.

@@ -21,14 +21,20 @@ function noWay(): never {
   throw new FaultlineError('no-such-way', 'peers are reached at their hosts');
 }
 
-/** What a host does for a run: a node like one of the local cluster, and the agent for its links, which alone has root. */
+/**
+ * What a host does for a run: a node like one of the local cluster, and the agent for its links, which alone has root.
+ */
 export class Keeper {
   readonly #node: LocalNode;
   readonly #links: LinkAgent | undefined;
   readonly #strains = new Map<number, DiskFault>();
 
   /** `rootPrefix` is what a command that needs root begins with; `tell` gets events for the controller. */
-  constructor(config: KeeperConfig, rootPrefix: readonly string[], tell: (event: Readonly<Record<string, unknown>>) => void) {
+  constructor(
+    config: KeeperConfig,
+    rootPrefix: readonly string[],
+    tell: (event: Readonly<Record<string, unknown>>) => void,
+  ) {
     const { runId, node: name, index, folder, ports } = config;
     const clock = realClock();
     const library = config.clock ? findFaketime() : undefined;
@@ -42,10 +48,16 @@ export class Keeper {
       alias: noWay,
       wayForAll: noWay,
       source: undefined,
-      environment: Object.fromEntries(INHERITED.flatMap((variable) => (process.env[variable] === undefined ? [] : [[variable, process.env[variable]]]))),
+      environment: Object.fromEntries(
+        INHERITED.flatMap((variable) =>
+          process.env[variable] === undefined ? [] : [[variable, process.env[variable]]],
+        ),
+      ),
       marks: { [RUN_VARIABLE]: runId, [NODE_VARIABLE]: name, [CONTROLLER_VARIABLE]: formatName(selfName()) },
       clock,
-      ...(library === undefined ? {} : { wallClock: new NodeClock(join(folder, 'nodes', name, 'clock', 'rc'), library, clock) }),
+      ...(library === undefined
+        ? {}
+        : { wallClock: new NodeClock(join(folder, 'nodes', name, 'clock', 'rc'), library, clock) }),
       onUnexpectedExit: (exit) => tell({ event: 'unexpected-exit', exit }),
     });
     this.#links = config.links ? new LinkAgent(config, rootPrefix, tell) : undefined;
@@ -58,8 +70,13 @@ export class Keeper {
   /** Throws FaultlineError, and what zod says of a request that is none. */
   async perform(request: { readonly op?: unknown }): Promise<unknown> {
     if (request.op === 'ping') return {};
-    if (typeof request.op === 'string' && NODE_OPS.has(request.op)) return this.#perform(nodeRequestSchema.parse(request));
-    if (this.#links === undefined) throw new FaultlineError('no-links', `${this.#node.name}: this run has no need of link faults, and its links were not prepared for any`);
+    if (typeof request.op === 'string' && NODE_OPS.has(request.op))
+      return this.#perform(nodeRequestSchema.parse(request));
+    if (this.#links === undefined)
+      throw new FaultlineError(
+        'no-links',
+        `${this.#node.name}: this run has no need of link faults, and its links were not prepared for any`,
+      );
     const { op, ...rest } = request;
     return this.#links.ask({ op: String(op), ...rest });
   }
@@ -108,7 +125,10 @@ export class Keeper {
         return node.disk.replace(request.from, request.to, request.keep);
       case 'strainSync': {
         const strain = this.#strains.size + 1;
-        this.#strains.set(strain, await (request.delayMs === null ? node.disk.failSync() : node.disk.slow(request.delayMs)));
+        this.#strains.set(
+          strain,
+          await (request.delayMs === null ? node.disk.failSync() : node.disk.slow(request.delayMs)),
+        );
         return strain;
       }
       case 'endSync':

@@ -5,7 +5,17 @@ import { LinkAgent } from './link-agent.js';
 import type { KeeperConfig } from './protocol.js';
 
 const runId = `fl-agent-${process.pid}`;
-const config: KeeperConfig = { runId, node: 'n1', index: 0, folder: `/var/tmp/faultline-${runId}`, ports: {}, links: true, clock: false, silenceMs: 20_000, address: '192.0.2.1' };
+const config: KeeperConfig = {
+  runId,
+  node: 'n1',
+  index: 0,
+  folder: `/var/tmp/faultline-${runId}`,
+  ports: {},
+  links: true,
+  clock: false,
+  silenceMs: 20_000,
+  address: '192.0.2.1',
+};
 
 /** Its program is only in the bundle: here it ends at once, as one that somebody has killed. */
 describe.skipIf(spawnSync('nft', ['list', 'tables']).status !== 0)('an agent for links that was killed', () => {

@@ -7,7 +7,10 @@ import { removeRules, tableNames } from '../../shared/agent/rules.js';
 import { deviceOf, LINK_AGENT, removeLeft } from './links-left.js';
 import type { KeeperConfig } from './protocol.js';
 
-/** The program that puts faults on links. It alone has root. Its standard input is its lease: it opens every link when this process ends, however that happens. */
+/**
+ * The program that puts faults on links. It alone has root. Its standard input is its lease: it opens every link when
+ * this process ends, however that happens.
+ */
 export class LinkAgent implements AsyncDisposable {
   readonly #config: KeeperConfig;
   readonly #rootPrefix: readonly string[];
@@ -16,16 +19,30 @@ export class LinkAgent implements AsyncDisposable {
   readonly #over: Promise<number | null>;
 
   /** `rootPrefix` is what a command that needs root begins with; `tell` gets events for the controller. */
-  constructor(config: KeeperConfig, rootPrefix: readonly string[], tell: (event: Readonly<Record<string, unknown>>) => void) {
+  constructor(
+    config: KeeperConfig,
+    rootPrefix: readonly string[],
+    tell: (event: Readonly<Record<string, unknown>>) => void,
+  ) {
     const { runId, node, folder, address } = config;
     this.#config = config;
     this.#rootPrefix = rootPrefix;
-    const argv = [...rootPrefix, process.execPath, LINK_AGENT, JSON.stringify({ runId, self: node, root: join(folder, 'links'), device: deviceOf(address), lingerMs: 0 })];
+    const argv = [
+      ...rootPrefix,
+      process.execPath,
+      LINK_AGENT,
+      JSON.stringify({ runId, self: node, root: join(folder, 'links'), device: deviceOf(address), lingerMs: 0 }),
+    ];
     // Whoever ends our process group means us: this one has to heal first.
     const child = spawn(argv[0] ?? '', argv.slice(1), { stdio: ['pipe', 'pipe', 'pipe'], detached: true });
-    child.stderr.setEncoding('utf8').on('data', (text: string) => tell({ event: 'links', said: text.trim().slice(0, 2000) }));
+    child.stderr
+      .setEncoding('utf8')
+      .on('data', (text: string) => tell({ event: 'links', said: text.trim().slice(0, 2000) }));
     child.on('error', (error) => tell({ event: 'links', said: error.message }));
-    this.#over = once(child, 'close').then(([code]) => code as number | null, () => null);
+    this.#over = once(child, 'close').then(
+      ([code]) => code as number | null,
+      () => null,
+    );
     this.#client = new AgentClient({
       name: node,
       input: child.stdin,
@@ -42,12 +59,18 @@ export class LinkAgent implements AsyncDisposable {
     return this.#client.ask(request);
   }
 
-  /** Has it open every link and end; what one that was killed has left is removed in its place. Idempotent. Throws AgentError if links may still be cut. */
+  /**
+   * Has it open every link and end; what one that was killed has left is removed in its place. Idempotent. Throws
+   * AgentError if links may still be cut.
+   */
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#client[Symbol.asyncDispose]();
     if ((await this.#over) === 0) return;
     const { runId, address } = this.#config;
-    await run([...this.#rootPrefix, 'nft', '-f', '-'] as unknown as [string, ...string[]], removeRules(tableNames(runId)));
+    await run(
+      [...this.#rootPrefix, 'nft', '-f', '-'] as unknown as [string, ...string[]],
+      removeRules(tableNames(runId)),
+    );
     await removeLeft({ dryRun: false, runId, devices: [deviceOf(address)] });
   }
 }

@@ -21,13 +21,15 @@ export interface LeftRequest {
 }
 
 /**
- * Removes what link agents that were killed have left on this host: the tables of their runs and, if none is at work here, the chain of queues and netem, which tell no run. Returns a line for each;
- * none where there is no root, as nothing can have been made then. Throws AgentError.
+ * Removes what link agents that were killed have left on this host: the tables of their runs and, if none is at work
+ * here, the chain of queues and netem, which tell no run. Returns a line for each; none where there is no root, as
+ * nothing can have been made then. Throws AgentError.
  */
 export async function removeLeft({ dryRun, runId, devices }: LeftRequest): Promise<readonly string[]> {
   const root = await findRoot();
   if ('why' in root) return [];
-  const asRoot = (...argv: readonly string[]): Promise<string> => run([...root.prefix, ...argv] as unknown as [string, ...string[]]);
+  const asRoot = (...argv: readonly string[]): Promise<string> =>
+    run([...root.prefix, ...argv] as unknown as [string, ...string[]]);
   const lines: string[] = [];
   const found = (what: string): void => void lines.push(`${dryRun ? 'would remove' : 'removed'} ${what}`);
   const living = runsAtWork();
@@ -41,8 +43,20 @@ export async function removeLeft({ dryRun, runId, devices }: LeftRequest): Promi
   }
   if (living.length > 0) return lines;
   for (const iptables of ['iptables', 'ip6tables']) {
-    if (!(await asRoot(iptables, '-S', QUEUE_CHAIN).then(() => true, () => false))) continue;
-    if (!dryRun) for (const [command, ...rest] of [['-D', 'INPUT', '-j', QUEUE_CHAIN], ['-F', QUEUE_CHAIN], ['-X', QUEUE_CHAIN]]) await asRoot(iptables, '-w', '5', command ?? '', ...rest).catch(() => undefined);
+    if (
+      !(await asRoot(iptables, '-S', QUEUE_CHAIN).then(
+        () => true,
+        () => false,
+      ))
+    )
+      continue;
+    if (!dryRun)
+      for (const [command, ...rest] of [
+        ['-D', 'INPUT', '-j', QUEUE_CHAIN],
+        ['-F', QUEUE_CHAIN],
+        ['-X', QUEUE_CHAIN],
+      ])
+        await asRoot(iptables, '-w', '5', command ?? '', ...rest).catch(() => undefined);
     found(`the chain ${QUEUE_CHAIN} of ${iptables}`);
   }
   for (const device of new Set(devices)) {
@@ -55,10 +69,17 @@ export async function removeLeft({ dryRun, runId, devices }: LeftRequest): Promi
 
 /** The network device that has an address. */
 export function deviceOf(address: string): string {
-  return Object.entries(networkInterfaces()).find(([, addresses]) => addresses?.some((own) => own.address === address))?.[0] ?? 'eth0';
+  return (
+    Object.entries(networkInterfaces()).find(([, addresses]) =>
+      addresses?.some((own) => own.address === address),
+    )?.[0] ?? 'eth0'
+  );
 }
 
-/** The runs whose link agents live in this network, whoever started them: command lines are for all to read, which folders and environments of others are not. */
+/**
+ * The runs whose link agents live in this network, whoever started them: command lines are for all to read, which
+ * folders and environments of others are not.
+ */
 function runsAtWork(): readonly string[] {
   const own = networkOf('self');
   return listProcesses().flatMap(({ pid }) => {

@@ -9,8 +9,9 @@ import { TOOLS_PATH } from './root.js';
 import { sweep, sweepRequestSchema } from './sweep.js';
 
 /**
- * What faultline runs on a host that it reaches over ssh. It lies in the folder `programs` of the run's folder, which is its working directory. All but `attach` and `keep` print one line of JSON; what
- * they need to know is standard input.
+ * What faultline runs on a host that it reaches over ssh. It lies in the folder `programs` of the run's folder, which
+ * is its working directory. All but `attach` and `keep` print one line of JSON; what they need to know is standard
+ * input.
  */
 async function main(what: string | undefined): Promise<void> {
   process.chdir(dirname(dirname(fileURLToPath(import.meta.url))));
@@ -21,7 +22,7 @@ async function main(what: string | undefined): Promise<void> {
       return attach(process.argv[3] ?? '');
     case 'keep': {
       const config = readConfig('.');
-      if (config === undefined) throw new Error('there is no configuration in the run\'s folder');
+      if (config === undefined) throw new Error("there is no configuration in the run's folder");
       return keep(config);
     }
     case 'examine':

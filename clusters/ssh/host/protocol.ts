@@ -2,7 +2,8 @@ import { z } from 'zod';
 import { STOP_SIGNALS } from '../../../src/index.js';
 
 /**
- * What the controller and the keeper on a host say to each other: lines of JSON as with the agent in a container (clusters/shared/agent/protocol.ts), whose requests about links the keeper hands on.
+ * What the controller and the keeper on a host say to each other: lines of JSON as with the agent in a container
+ * (clusters/shared/agent/protocol.ts), whose requests about links the keeper hands on.
  */
 
 /** How the keeper was told what it is to do. Paths are the host's own. */
@@ -26,7 +27,13 @@ export const keeperConfigSchema = z.object({
 export type KeeperConfig = z.infer<typeof keeperConfigSchema>;
 
 const argv = z.tuple([z.string()]).rest(z.string());
-const program = z.object({ argv, env: z.record(z.string(), z.string()).exactOptional(), cwd: z.string().exactOptional(), stopSignal: z.enum(STOP_SIGNALS).exactOptional(), logFile: z.string() });
+const program = z.object({
+  argv,
+  env: z.record(z.string(), z.string()).exactOptional(),
+  cwd: z.string().exactOptional(),
+  stopSignal: z.enum(STOP_SIGNALS).exactOptional(),
+  logFile: z.string(),
+});
 
 /** Requests about the node itself. */
 export const nodeRequestSchema = z.discriminatedUnion('op', [
@@ -38,12 +45,20 @@ export const nodeRequestSchema = z.discriminatedUnion('op', [
   z.object({ op: z.literal('expectEnd'), expected: z.boolean() }),
   z.object({ op: z.literal('exec'), argv, timeoutMs: z.number().positive(), input: z.string().exactOptional() }),
   z.object({ op: z.literal('wipe') }),
-  z.object({ op: z.literal('setClock'), setting: z.union([z.object({ offsetMs: z.number() }), z.object({ rate: z.number() })]) }),
+  z.object({
+    op: z.literal('setClock'),
+    setting: z.union([z.object({ offsetMs: z.number() }), z.object({ rate: z.number() })]),
+  }),
   /** What the program is told that the time is, or null if a command is told the same. */
   z.object({ op: z.literal('programWallMs') }),
   z.object({ op: z.literal('list') }),
   /** Gives the bytes compressed, in Base64: databases put aside files of many zeros. */
-  z.object({ op: z.literal('read'), path: z.string(), at: z.int().min(0).exactOptional(), length: z.int().min(0).exactOptional() }),
+  z.object({
+    op: z.literal('read'),
+    path: z.string(),
+    at: z.int().min(0).exactOptional(),
+    length: z.int().min(0).exactOptional(),
+  }),
   z.object({ op: z.literal('patch'), path: z.string(), at: z.int().min(0), base64: z.string() }),
   z.object({ op: z.literal('truncate'), path: z.string(), length: z.int().min(0) }),
   z.object({ op: z.literal('rename'), from: z.string(), to: z.string() }),
@@ -60,7 +75,10 @@ export type NodeRequest = z.infer<typeof nodeRequestSchema>;
 
 export const endSchema = z.object({ code: z.number().nullable(), signal: z.string().nullable(), tail: z.string() });
 
-const support = z.union([z.object({ ok: z.literal(true), by: z.string() }), z.object({ ok: z.literal(false), why: z.string(), remedy: z.string().exactOptional() })]);
+const support = z.union([
+  z.object({ ok: z.literal(true), by: z.string() }),
+  z.object({ ok: z.literal(false), why: z.string(), remedy: z.string().exactOptional() }),
+]);
 
 /** What a host says of itself. */
 export const hostFactsSchema = z.object({

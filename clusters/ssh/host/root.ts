@@ -15,6 +15,8 @@ export async function findRoot(): Promise<Root> {
     return { by: 'sudo', prefix: ['sudo', '-n'] };
   } catch (error) {
     const said = error instanceof Error ? error.message.replace(/^sudo -n \S+ --version: /, '') : String(error);
-    return { why: `user ${process.env['USER'] ?? process.getuid?.() ?? ''} is not root, and sudo does not serve: ${said}` };
+    return {
+      why: `user ${process.env['USER'] ?? process.getuid?.() ?? ''} is not root, and sudo does not serve: ${said}`,
+    };
   }
 }

@@ -19,10 +19,23 @@ describe.skipIf(process.platform !== 'linux')('what is left of a run on a host',
 
   beforeEach(() => {
     keeper = spawn('sleep', ['60'], { stdio: 'ignore' });
-    const config: KeeperConfig = { runId, node: 'n1', index: 0, folder, ports: {}, links: false, clock: false, silenceMs: 20_000, address: '192.0.2.1' };
+    const config: KeeperConfig = {
+      runId,
+      node: 'n1',
+      index: 0,
+      folder,
+      ports: {},
+      links: false,
+      clock: false,
+      silenceMs: 20_000,
+      address: '192.0.2.1',
+    };
     mkdirSync(join(folder, FOLDER.programs), { recursive: true });
     writeFileSync(join(folder, FOLDER.config), JSON.stringify(config));
-    writeFileSync(join(folder, FOLDER.keeper), formatName({ pid: keeper.pid ?? 0, startTicks: findProcess(keeper.pid ?? 0)?.startTicks ?? '' }));
+    writeFileSync(
+      join(folder, FOLDER.keeper),
+      formatName({ pid: keeper.pid ?? 0, startTicks: findProcess(keeper.pid ?? 0)?.startTicks ?? '' }),
+    );
   });
 
   afterEach(() => {
@@ -30,7 +43,7 @@ describe.skipIf(process.platform !== 'linux')('what is left of a run on a host',
     rmSync(folder, { recursive: true, force: true });
   });
 
-  it('is nobody\'s business while its controller is connected', async () => {
+  it("is nobody's business while its controller is connected", async () => {
     writeFileSync(join(folder, FOLDER.attached), '');
     expect(await sweep({ dryRun: false, runId })).toEqual({ removed: [], failed: [] });
     expect(existsSync(folder)).toBe(true);
@@ -58,27 +71,33 @@ describe.skipIf(process.platform !== 'linux')('what is left of a run on a host',
     try {
       noteResource(folder, { kind: 'process', runId, node: 'n1', pid, pgid: pid, startTicks: '1', argv: ['true'] });
       writeFileSync(join(folder, FOLDER.keeper), formatName({ ...selfName(), startTicks: 'another' }));
-      expect((await sweep({ dryRun: false, runId })).removed).toEqual([expect.stringContaining(`shared memory of process ${pid}`), `removed ${folder}`]);
+      expect((await sweep({ dryRun: false, runId })).removed).toEqual([
+        expect.stringContaining(`shared memory of process ${pid}`),
+        `removed ${folder}`,
+      ]);
       expect(existsSync(memory)).toBe(false);
     } finally {
       rmSync(memory, { force: true });
     }
   });
 
-  it.skipIf(spawnSync('nft', ['list', 'tables']).status !== 0)('keeps its packet rules as long as its agent for links lives, whoever may look into its folder', async () => {
-    const { links } = tableNames(runId);
-    spawnSync('nft', ['add', 'table', 'inet', links]);
-    const agent = spawn('sleep', ['60'], { stdio: 'ignore', argv0: `node docker-agent.js {"runId":"${runId}"}` });
-    try {
-      rmSync(folder, { recursive: true });
-      expect(await sweep({ dryRun: true, runId })).toEqual({ removed: [], failed: [] });
-      agent.kill('SIGKILL');
-      await once(agent, 'exit');
-      expect((await sweep({ dryRun: false, runId })).removed).toContain(`removed the packet rules inet ${links}`);
-      expect(spawnSync('nft', ['list', 'tables'], { encoding: 'utf8' }).stdout).not.toContain(links);
-    } finally {
-      agent.kill('SIGKILL');
-      spawnSync('nft', ['delete', 'table', 'inet', links]);
-    }
-  });
+  it.skipIf(spawnSync('nft', ['list', 'tables']).status !== 0)(
+    'keeps its packet rules as long as its agent for links lives, whoever may look into its folder',
+    async () => {
+      const { links } = tableNames(runId);
+      spawnSync('nft', ['add', 'table', 'inet', links]);
+      const agent = spawn('sleep', ['60'], { stdio: 'ignore', argv0: `node docker-agent.js {"runId":"${runId}"}` });
+      try {
+        rmSync(folder, { recursive: true });
+        expect(await sweep({ dryRun: true, runId })).toEqual({ removed: [], failed: [] });
+        agent.kill('SIGKILL');
+        await once(agent, 'exit');
+        expect((await sweep({ dryRun: false, runId })).removed).toContain(`removed the packet rules inet ${links}`);
+        expect(spawnSync('nft', ['list', 'tables'], { encoding: 'utf8' }).stdout).not.toContain(links);
+      } finally {
+        agent.kill('SIGKILL');
+        spawnSync('nft', ['delete', 'table', 'inet', links]);
+      }
+    },
+  );
 });

@@ -23,26 +23,41 @@ export const sweepReportSchema = z.object({ removed: z.array(z.string()), failed
 export type SweepReport = z.infer<typeof sweepReportSchema>;
 
 /**
- * Removes what is left on this host of runs whose controller is gone: processes, packet rules, folders. A keeper that lives and has no controller is about to do that itself: it is waited for.
+ * Removes what is left on this host of runs whose controller is gone: processes, packet rules, folders. A keeper that
+ * lives and has no controller is about to do that itself: it is waited for.
  */
 export async function sweep({ dryRun, runId }: SweepRequest): Promise<SweepReport> {
   const [removed, failed]: [string[], string[]] = [[], []];
   const verb = dryRun ? 'would remove' : 'removed';
-  const folders = PLACES.flatMap(foldersIn).filter((folder) => runId === undefined || readConfig(folder)?.runId === runId);
+  const folders = PLACES.flatMap(foldersIn).filter(
+    (folder) => runId === undefined || readConfig(folder)?.runId === runId,
+  );
   for (const folder of folders) {
     if (keeperState(folder) !== 'alive') continue;
     const config = readConfig(folder);
     if (existsSync(join(folder, FOLDER.attached))) continue;
-    if (dryRun || (await ended(folder, (config?.silenceMs ?? 0) + GRACE_MS))) removed.push(`${verb} run ${config?.runId ?? '?'} in ${folder}, which had lost its controller`);
+    if (dryRun || (await ended(folder, (config?.silenceMs ?? 0) + GRACE_MS)))
+      removed.push(`${verb} run ${config?.runId ?? '?'} in ${folder}, which had lost its controller`);
   }
-  removed.push(...(await cleanLocal({ dryRun, ...(runId === undefined ? {} : { runId }), onFailure: (line) => failed.push(line) })));
+  removed.push(
+    ...(await cleanLocal({
+      dryRun,
+      ...(runId === undefined ? {} : { runId }),
+      onFailure: (line) => failed.push(line),
+    })),
+  );
   // Of programs that were killed with their keeper.
   for (const folder of folders) if (keeperState(folder) === 'ended') removed.push(...forgetEnded(folder, { dryRun }));
-  const devices = folders.flatMap((folder) => readConfig(folder) ?? []).filter(({ links }) => links).map(({ address }) => deviceOf(address));
-  removed.push(...(await removeLeft({ dryRun, runId, devices }).catch((error: unknown) => {
-    failed.push(`packet rules: ${messageOf(error)}`);
-    return [] as readonly string[];
-  })));
+  const devices = folders
+    .flatMap((folder) => readConfig(folder) ?? [])
+    .filter(({ links }) => links)
+    .map(({ address }) => deviceOf(address));
+  removed.push(
+    ...(await removeLeft({ dryRun, runId, devices }).catch((error: unknown) => {
+      failed.push(`packet rules: ${messageOf(error)}`);
+      return [] as readonly string[];
+    })),
+  );
   for (const folder of folders) {
     if (!existsSync(folder) || !isLeft(folder)) continue;
     if (!dryRun) rmSync(folder, { recursive: true, force: true });
@@ -53,7 +68,10 @@ export async function sweep({ dryRun, runId }: SweepRequest): Promise<SweepRepor
 
 function foldersIn(place: string): readonly string[] {
   try {
-    return readdirSync(place).filter((name) => FOLDER_NAME.test(name)).map((name) => join(place, name)).filter((folder) => existsSync(join(folder, FOLDER.programs)));
+    return readdirSync(place)
+      .filter((name) => FOLDER_NAME.test(name))
+      .map((name) => join(place, name))
+      .filter((folder) => existsSync(join(folder, FOLDER.programs)));
   } catch {
     return [];
   }
@@ -65,5 +83,12 @@ function isLeft(folder: string): boolean {
 }
 
 async function ended(folder: string, timeoutMs: number): Promise<boolean> {
-  return waitUntil('the keeper', () => keeperState(folder) !== 'alive', { clock: realClock(), timeoutMs, intervalMs: 200 }).then(() => true, () => false);
+  return waitUntil('the keeper', () => keeperState(folder) !== 'alive', {
+    clock: realClock(),
+    timeoutMs,
+    intervalMs: 200,
+  }).then(
+    () => true,
+    () => false,
+  );
 }

@@ -12,7 +12,8 @@ const SSHD = '/usr/sbin/sshd';
 const PROGRAM = fileURLToPath(new URL('../../../dist/bundle/ssh-host.js', import.meta.url));
 const SYSTEM_PATH = '/usr/local/sbin:/usr/sbin:/sbin:/usr/local/bin:/usr/bin:/bin';
 /**
- * Accounts that only the hosts have, besides root: one may do nothing as root, the other what faults of links need, by sudo without a password. They log in with shells that are not like sh, where those are installed.
+ * Accounts that only the hosts have, besides root: one may do nothing as root, the other what faults of links need, by
+ * sudo without a password. They log in with shells that are not like sh, where those are installed.
  */
 const USERS = [
   { name: 'fl-plain', id: 41_234, shells: ['/usr/bin/fish', '/bin/sh'] },
@@ -27,7 +28,8 @@ export type TestUser = 'root' | (typeof USERS)[number]['name'];
 
 /** What is missing for hosts in network namespaces, in one line; undefined: nothing. */
 export function hostsObstacle(): string | undefined {
-  const works = (file: string, ...args: readonly string[]): boolean => spawnSync(file, args, { env: { PATH: SYSTEM_PATH } }).status === 0;
+  const works = (file: string, ...args: readonly string[]): boolean =>
+    spawnSync(file, args, { env: { PATH: SYSTEM_PATH } }).status === 0;
   const missing = [
     ...(process.getuid?.() === 0 ? [] : ['root']),
     ...(works('ip', 'netns', 'list') ? [] : ['ip netns']),
@@ -41,7 +43,8 @@ export function hostsObstacle(): string | undefined {
 }
 
 /**
- * One of the hosts: a network namespace with an sshd of its own. Files and processes are shared with this machine, but for who has an account, and for /tmp, which cannot be written to.
+ * One of the hosts: a network namespace with an sshd of its own. Files and processes are shared with this machine, but
+ * for who has an account, and for /tmp, which cannot be written to.
  */
 export interface TestHost {
   readonly address: string;
@@ -49,7 +52,10 @@ export interface TestHost {
   readonly sshd: ChildProcess;
 }
 
-/** Some hosts with their own addresses, keys and sshd around a bridge in one more namespace, where the controller is to run. */
+/**
+ * Some hosts with their own addresses, keys and sshd around a bridge in one more namespace, where the controller is to
+ * run.
+ */
 export class TestHosts implements AsyncDisposable {
   readonly hosts: readonly TestHost[];
   /** With the user's key `client`, and `known_hosts`. */
@@ -79,7 +85,9 @@ export class TestHosts implements AsyncDisposable {
       await ip('-n', `${prefix}hub`, 'addr', 'add', '10.79.0.254/24', 'dev', 'br0');
       for (const device of ['lo', 'br0']) await ip('-n', `${prefix}hub`, 'link', 'set', device, 'up');
       for (let i = 0; i < size; i++) hosts.push(await startHost(prefix, i, folder, without));
-      const known = await Promise.all(hosts.map(async ({ address }, i) => `${address} ${await readFile(join(folder, `host${i}.pub`), 'utf8')}`));
+      const known = await Promise.all(
+        hosts.map(async ({ address }, i) => `${address} ${await readFile(join(folder, `host${i}.pub`), 'utf8')}`),
+      );
       await writeFile(join(folder, 'known_hosts'), known.join(''));
       // As Debian's ssh writes them.
       await exec('ssh-keygen', ['-q', '-H', '-f', join(folder, 'known_hosts')]);
@@ -93,7 +101,14 @@ export class TestHosts implements AsyncDisposable {
 
   /** The options of faultline that reach them, the file of known hosts last. */
   options(user: TestUser = 'root'): readonly string[] {
-    return ['--hosts', this.names(user).join(','), '--ssh-key', join(this.folder, 'client'), '--ssh-known-hosts', join(this.folder, 'known_hosts')];
+    return [
+      '--hosts',
+      this.names(user).join(','),
+      '--ssh-key',
+      join(this.folder, 'client'),
+      '--ssh-known-hosts',
+      join(this.folder, 'known_hosts'),
+    ];
   }
 
   names(user: TestUser = 'root'): readonly string[] {
@@ -105,7 +120,12 @@ export class TestHosts implements AsyncDisposable {
     const socket = join(this.folder, 'agent');
     this.#agent = spawn('ssh-agent', ['-D', '-a', socket], { stdio: 'ignore' });
     const environment = { SSH_AUTH_SOCK: socket, HOME: join(this.folder, 'nobody') };
-    await tries('the ssh agent', () => spawnSync('ssh-add', ['-q', join(this.folder, 'client')], { env: { ...process.env, ...environment } }).status === 0);
+    await tries(
+      'the ssh agent',
+      () =>
+        spawnSync('ssh-add', ['-q', join(this.folder, 'client')], { env: { ...process.env, ...environment } })
+          .status === 0,
+    );
     return environment;
   }
 
@@ -117,18 +137,35 @@ export class TestHosts implements AsyncDisposable {
   /** Breaks all ssh connections to a host; its sshd takes new ones. */
   async breakConnections(host: TestHost): Promise<number> {
     const { stdout } = await exec('ip', ['netns', 'pids', host.namespace]);
-    const sessions = stdout.split('\n').map(Number).filter((pid) => pid > 0 && pid !== host.sshd.pid && /^sshd: /.test(commandOf(pid)) && !/^sshd: \S*sshd/.test(commandOf(pid)));
+    const sessions = stdout
+      .split('\n')
+      .map(Number)
+      .filter(
+        (pid) =>
+          pid > 0 && pid !== host.sshd.pid && /^sshd: /.test(commandOf(pid)) && !/^sshd: \S*sshd/.test(commandOf(pid)),
+      );
     for (const pid of sessions) tryKill(pid);
     return sessions.length;
   }
 
   /** What a run has left on the hosts: packet rules, folders and processes. */
   async leftovers(runId: string): Promise<readonly string[]> {
-    const rules = await Promise.all(this.hosts.map(async ({ namespace }) => {
-      const { stdout } = await exec('ip', ['netns', 'exec', namespace, 'sh', '-c', 'nft list tables; iptables -S INPUT; tc qdisc show'], { env: { PATH: SYSTEM_PATH } });
-      return stdout.split('\n').filter((line) => /faultline|netem/i.test(line)).map((line) => `${namespace}: ${line}`);
-    }));
-    const folders = readdirSync('/var/tmp').filter((name) => name.startsWith('faultline-') && name.includes(runId)).map((name) => `/var/tmp/${name}`);
+    const rules = await Promise.all(
+      this.hosts.map(async ({ namespace }) => {
+        const { stdout } = await exec(
+          'ip',
+          ['netns', 'exec', namespace, 'sh', '-c', 'nft list tables; iptables -S INPUT; tc qdisc show'],
+          { env: { PATH: SYSTEM_PATH } },
+        );
+        return stdout
+          .split('\n')
+          .filter((line) => /faultline|netem/i.test(line))
+          .map((line) => `${namespace}: ${line}`);
+      }),
+    );
+    const folders = readdirSync('/var/tmp')
+      .filter((name) => name.startsWith('faultline-') && name.includes(runId))
+      .map((name) => `/var/tmp/${name}`);
     return [...rules.flat(), ...folders, ...processesOf(runId)];
   }
 
@@ -165,10 +202,18 @@ async function makeAccounts(folder: string): Promise<void> {
     await mkdir(home(name));
     await chown(home(name), id, id);
   }
-  const others = (await readFile('/etc/passwd', 'utf8')).split('\n').filter((line) => line !== '' && !line.startsWith('root:'));
-  const own = USERS.map(({ name, id, shells }) => `${name}:*:${id}:${id}::${home(name)}:${shells.find((shell) => existsSync(shell)) ?? ''}`);
+  const others = (await readFile('/etc/passwd', 'utf8'))
+    .split('\n')
+    .filter((line) => line !== '' && !line.startsWith('root:'));
+  const own = USERS.map(
+    ({ name, id, shells }) => `${name}:*:${id}:${id}::${home(name)}:${shells.find((shell) => existsSync(shell)) ?? ''}`,
+  );
   await writeFile(join(folder, 'passwd'), [`root:*:0:0::${home('root')}:/bin/bash`, ...others, ...own, ''].join('\n'));
-  await writeFile(join(folder, 'sudoers'), `${await readFile(SUDOERS, 'utf8')}\nfl-admin ALL=(root) NOPASSWD: ${[...['nft', 'iptables', 'ip6tables', 'tc'].map((tool) => `/usr/sbin/${tool}`), process.execPath].join(', ')}\n`, { mode: 0o440 });
+  await writeFile(
+    join(folder, 'sudoers'),
+    `${await readFile(SUDOERS, 'utf8')}\nfl-admin ALL=(root) NOPASSWD: ${[...['nft', 'iptables', 'ip6tables', 'tc'].map((tool) => `/usr/sbin/${tool}`), process.execPath].join(', ')}\n`,
+    { mode: 0o440 },
+  );
 }
 
 /** `ip netns exec` gives a mount namespace too: what is mounted here is seen by this host only, and gone with it. */
@@ -196,22 +241,57 @@ async function startHost(prefix: string, i: number, folder: string, without: rea
   await ip('-n', `${prefix}hub`, 'link', 'set', `p${i}`, 'master', 'br0', 'up');
   await exec('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', join(folder, `host${i}`)]);
   const path = `${dirname(process.execPath)}:${SYSTEM_PATH}`;
-  const config = ['Port 22', `ListenAddress ${address}`, `HostKey ${join(folder, `host${i}`)}`, `AuthorizedKeysFile ${join(folder, 'client.pub')}`, 'StrictModes no', 'UsePAM no', 'PidFile none', 'PermitRootLogin yes', 'PasswordAuthentication no', `SetEnv PATH=${path}`, ''];
+  const config = [
+    'Port 22',
+    `ListenAddress ${address}`,
+    `HostKey ${join(folder, `host${i}`)}`,
+    `AuthorizedKeysFile ${join(folder, 'client.pub')}`,
+    'StrictModes no',
+    'UsePAM no',
+    'PidFile none',
+    'PermitRootLogin yes',
+    'PasswordAuthentication no',
+    `SetEnv PATH=${path}`,
+    '',
+  ];
   await writeFile(join(folder, `sshd${i}`), config.join('\n'));
   await mkdir(join(folder, `layer${i}`));
-  const sshd = spawn('ip', ['netns', 'exec', namespace, 'sh', '-ec', HOST_SCRIPT, 'sh', folder, join(folder, `layer${i}`), join(folder, `sshd${i}`), ...without], { stdio: 'ignore', env: { PATH: path } });
+  const sshd = spawn(
+    'ip',
+    [
+      'netns',
+      'exec',
+      namespace,
+      'sh',
+      '-ec',
+      HOST_SCRIPT,
+      'sh',
+      folder,
+      join(folder, `layer${i}`),
+      join(folder, `sshd${i}`),
+      ...without,
+    ],
+    { stdio: 'ignore', env: { PATH: path } },
+  );
   return { address, namespace, sshd };
 }
 
 function processesOf(runId: string): readonly string[] {
-  return readdirSync('/proc').filter((name) => /^\d+$/.test(name)).flatMap((pid) => {
-    try {
-      const [environment, command] = [readFileSync(`/proc/${pid}/environ`, 'latin1'), readFileSync(`/proc/${pid}/cmdline`, 'latin1').replaceAll('\0', ' ')];
-      return environment.includes(`FAULTLINE_RUN=${runId}`) || command.includes(runId) ? [`process ${pid}: ${command}`] : [];
-    } catch {
-      return [];
-    }
-  });
+  return readdirSync('/proc')
+    .filter((name) => /^\d+$/.test(name))
+    .flatMap((pid) => {
+      try {
+        const [environment, command] = [
+          readFileSync(`/proc/${pid}/environ`, 'latin1'),
+          readFileSync(`/proc/${pid}/cmdline`, 'latin1').replaceAll('\0', ' '),
+        ];
+        return environment.includes(`FAULTLINE_RUN=${runId}`) || command.includes(runId)
+          ? [`process ${pid}: ${command}`]
+          : [];
+      } catch {
+        return [];
+      }
+    });
 }
 
 function commandOf(pid: number): string {

@@ -7,7 +7,10 @@ import { fileURLToPath } from 'node:url';
 const ADAPTER = ['--plugin', './adapter.mjs', '--system', 'NAME'];
 
 function faultline(...args) {
-  const { status, stdout, stderr } = spawnSync('npx', ['faultline', ...args], { cwd: fileURLToPath(new URL('.', import.meta.url)), encoding: 'utf8' });
+  const { status, stdout, stderr } = spawnSync('npx', ['faultline', ...args], {
+    cwd: fileURLToPath(new URL('.', import.meta.url)),
+    encoding: 'utf8',
+  });
   assert.equal(status, 0, `${stdout}${stderr}`);
 }
 

@@ -10,6 +10,11 @@ export default defineSystem({
   workloads: ['register'],
   nodes: 1,
   durable: false,
-  start: (node) => [process.execPath, file('../kv-server.mjs'), String(node.listen('client').port), node.listen('client').host],
+  start: (node) => [
+    process.execPath,
+    file('../kv-server.mjs'),
+    String(node.listen('client').port),
+    node.listen('client').host,
+  ],
   client: defineCommandClient({ command: ['python3', file('client.py')], operations: ['read', 'write', 'cas'] }),
 });

@@ -7,7 +7,10 @@ import { place, type Mistake } from '../../suite/mistakes.js';
 import type { SuiteSource } from '../../suite/read-file.js';
 import type { Suite, SuiteEntry } from '../../suite/schema.js';
 
-/** These say something else of a suite as a whole than of an entry: where open seeds come from, and when no run begins any more. */
+/**
+ * These say something else of a suite as a whole than of an entry: where open seeds come from, and when no run begins
+ * any more.
+ */
 const OF_THE_SUITE: readonly string[] = ['seed', 'budget'];
 
 export interface SuiteSources extends OptionSources {
@@ -36,14 +39,28 @@ export interface Drafts {
   readonly mistakes: readonly Mistake[];
 }
 
-/** Reads the options of an entry: what is given at the call over what the entry says, over the suite's defaults, over faultline.json. */
+/**
+ * Reads the options of an entry: what is given at the call over what the entry says, over the suite's defaults, over
+ * faultline.json.
+ */
 export function draftsOf(source: SuiteSource, suite: Suite, entry: SuiteEntry, sources: SuiteSources): Drafts {
   const path = ['entries', suite.entries.indexOf(entry)];
-  const given = givenLayers(sources).map((layer): OptionLayer => (spec) => (OF_THE_SUITE.includes(optionKey(spec)) ? undefined : layer(spec)));
+  const given = givenLayers(sources).map(
+    (layer): OptionLayer =>
+      (spec) =>
+        OF_THE_SUITE.includes(optionKey(spec)) ? undefined : layer(spec),
+  );
   const overriding = valuesOf(given);
   const { chosen, idle } = combinationsOf(entry, overriding);
-  const mistakes: Mistake[] = idle.map((item) => ({ message: `${place(source, [...path, 'exclude', item])}: no combination of the matrix has all these values`, hint: 'Write the values as they stand in the matrix.' }));
-  if (chosen.length === 0) mistakes.push({ message: `${place(source, [...path, 'exclude'])}: every combination of the matrix is left out`, hint: 'Leave fewer of them out.' });
+  const mistakes: Mistake[] = idle.map((item) => ({
+    message: `${place(source, [...path, 'exclude', item])}: no combination of the matrix has all these values`,
+    hint: 'Write the values as they stand in the matrix.',
+  }));
+  if (chosen.length === 0)
+    mistakes.push({
+      message: `${place(source, [...path, 'exclude'])}: every combination of the matrix is left out`,
+      hint: 'Leave fewer of them out.',
+    });
   const drafts = chosen.map(({ name, values }): Draft => {
     const layers = [
       ...given,
@@ -55,7 +72,15 @@ export function draftsOf(source: SuiteSource, suite: Suite, entry: SuiteEntry, s
     const read = readOptions(layers);
     mistakes.push(...read.mistakes);
     const seeds = seedsOf(entry, read.options, sources.seed);
-    return { name, entry, options: { ...read.options, name: read.options.name ?? suite.name }, seeds, overridden: Object.keys(overriding), at: (key) => place(source, [...path, key]), whence: (key) => whence(layers, key) };
+    return {
+      name,
+      entry,
+      options: { ...read.options, name: read.options.name ?? suite.name },
+      seeds,
+      overridden: Object.keys(overriding),
+      at: (key) => place(source, [...path, key]),
+      whence: (key) => whence(layers, key),
+    };
   });
   return { drafts, mistakes };
 }
@@ -67,7 +92,14 @@ export function mistakeOf(error: unknown): Mistake {
 }
 
 function valuesOf(layers: readonly OptionLayer[]): Readonly<Record<string, unknown>> {
-  return Object.fromEntries(Object.values(TEST_OPTIONS).flatMap((spec) => layers.flatMap((layer) => layer(spec) ?? []).slice(0, 1).map(({ value }) => [optionKey(spec), value])));
+  return Object.fromEntries(
+    Object.values(TEST_OPTIONS).flatMap((spec) =>
+      layers
+        .flatMap((layer) => layer(spec) ?? [])
+        .slice(0, 1)
+        .map(({ value }) => [optionKey(spec), value]),
+    ),
+  );
 }
 
 /** What an object of a suite file says of options. Its other keys (matrix, seeds ...) are none; nor is the name. */
@@ -85,7 +117,10 @@ function whence(layers: readonly OptionLayer[], key: string): string | undefined
 }
 
 /** One by one, so that each mistake is found. */
-function readOptions(layers: readonly OptionLayer[]): { readonly options: TestOptions; readonly mistakes: readonly Mistake[] } {
+function readOptions(layers: readonly OptionLayer[]): {
+  readonly options: TestOptions;
+  readonly mistakes: readonly Mistake[];
+} {
   const mistakes: Mistake[] = [];
   const read = Object.entries(TEST_OPTIONS).flatMap(([name, spec]) => {
     try {

@@ -1,5 +1,32 @@
 import fc from 'fast-check';
-import { andThen, any, clients, concat, cycle, delay, eachProcess, eachThread, filter, flipFlop, limit, map, mix, nemeses, onProcesses, onUpdate, phases, processLimit, repeat, sequentialKeys, sleep, stagger, synchronize, timeLimit, untilOk, type Source } from '../index.js';
+import {
+  andThen,
+  any,
+  clients,
+  concat,
+  cycle,
+  delay,
+  eachProcess,
+  eachThread,
+  filter,
+  flipFlop,
+  limit,
+  map,
+  mix,
+  nemeses,
+  onProcesses,
+  onUpdate,
+  phases,
+  processLimit,
+  repeat,
+  sequentialKeys,
+  sleep,
+  stagger,
+  synchronize,
+  timeLimit,
+  untilOk,
+  type Source,
+} from '../index.js';
 import { r, drawn } from './run.js';
 
 /** Random generators that end by themselves or wait for the clock: every combinator, nested. */

@@ -1,5 +1,14 @@
 import type { Op } from '../../history/op.js';
-import { simulate, type GeneratorContext, type OpSpec, type SimulatedCall, type SimulatedOutcome, type Simulation, type SimulationOptions, type Source } from '../index.js';
+import {
+  simulate,
+  type GeneratorContext,
+  type OpSpec,
+  type SimulatedCall,
+  type SimulatedOutcome,
+  type Simulation,
+  type SimulationOptions,
+  type Source,
+} from '../index.js';
 
 export const MS = 1e6;
 export const r: OpSpec = { f: 'r' };
@@ -15,7 +24,14 @@ export function drawn(context: GeneratorContext): OpSpec {
 
 /** Three clients and two nemeses, bounded. */
 export function run(source: Source, options: Partial<SimulationOptions> = {}): Simulation {
-  return simulate(source, { threads: 3, nemeses: ['a', 'b'], seed: 1, maxOperations: 2000, maxMs: 100_000, ...options });
+  return simulate(source, {
+    threads: 3,
+    nemeses: ['a', 'b'],
+    seed: 1,
+    maxOperations: 2000,
+    maxMs: 100_000,
+    ...options,
+  });
 }
 
 export function invocations(source: Source, options?: Partial<SimulationOptions>): readonly Op[] {

@@ -26,7 +26,10 @@ export interface ForeignEvent {
 export interface ImportOptions {
   /** For errors: the file's name. */
   readonly source: string;
-  /** Values are pairs [key, value], as jepsen.independent writes them. EDN cannot tell such a pair from a list: one has to say so. */
+  /**
+   * Values are pairs [key, value], as jepsen.independent writes them. EDN cannot tell such a pair from a list: one has
+   * to say so.
+   */
   readonly keyed?: boolean;
   /** Tells clients among processes that have names; without it there are none. */
   readonly isOperation?: IsOperation;
@@ -39,9 +42,10 @@ interface Invoked {
 }
 
 /**
- * Makes a history of foreign events as they come: dense indices in the order of the text; `fail` and `info` get back the argument of their invocation.
- * An event whose index or time contradicts its position, a client completion without an invocation, a second open invocation of a client, and keyed values
- * that are no pairs, are errors (FaultlineError `history-format`, usage).
+ * Makes a history of foreign events as they come: dense indices in the order of the text; `fail` and `info` get back
+ * the argument of their invocation. An event whose index or time contradicts its position, a client completion without
+ * an invocation, a second open invocation of a client, and keyed values that are no pairs, are errors (FaultlineError
+ * `history-format`, usage).
  */
 export class Assembler {
   readonly #options: ImportOptions;
@@ -58,19 +62,36 @@ export class Assembler {
   add(event: ForeignEvent): Op {
     const process = event.process ?? this.#nameless.processOf(event);
     const found = this.#order.add(process, event.type, event.index, event.time);
-    if (found !== undefined) throw formatError(this.#options.source, event.place, `${found.field}: ${found.message}`, ORDER_HINT);
+    if (found !== undefined)
+      throw formatError(this.#options.source, event.place, `${found.field}: ${found.message}`, ORDER_HINT);
     const invoked = this.#open.get(process);
     const { isOperation = () => false } = this.#options;
-    if (typeof process === 'string' && !isNamedClient(process, event, invoked !== undefined, isOperation)) return this.#op(event, process, event.key, event.value);
-    const { key, value } = this.#options.keyed === true && event.key === undefined ? splitKey(event, this.#options.source, invoked) : event;
+    if (typeof process === 'string' && !isNamedClient(process, event, invoked !== undefined, isOperation))
+      return this.#op(event, process, event.key, event.value);
+    const { key, value } =
+      this.#options.keyed === true && event.key === undefined ? splitKey(event, this.#options.source, invoked) : event;
     if (event.type === 'invoke') {
-      if (invoked !== undefined) throw formatError(this.#options.source, event.place, `process ${process} invokes ${event.f} while its ${invoked.f} is still open`, 'A process has one open operation at a time.');
+      if (invoked !== undefined)
+        throw formatError(
+          this.#options.source,
+          event.place,
+          `process ${process} invokes ${event.f} while its ${invoked.f} is still open`,
+          'A process has one open operation at a time.',
+        );
       this.#open.set(process, { value, key, f: event.f });
       return this.#op(event, process, key, value);
     }
-    if (invoked === undefined) throw formatError(this.#options.source, event.place, `process ${process} completes ${event.f} (${event.type}) that it did not invoke`, 'Every completion needs an invocation of the same process before it.');
+    if (invoked === undefined)
+      throw formatError(
+        this.#options.source,
+        event.place,
+        `process ${process} completes ${event.f} (${event.type}) that it did not invoke`,
+        'Every completion needs an invocation of the same process before it.',
+      );
     this.#open.delete(process);
-    return event.type === 'ok' ? this.#op(event, process, key ?? invoked.key, value) : this.#op(event, process, invoked.key, invoked.value);
+    return event.type === 'ok'
+      ? this.#op(event, process, key ?? invoked.key, value)
+      : this.#op(event, process, invoked.key, invoked.value);
   }
 
   #op(event: ForeignEvent, process: ProcessId, key: Key | undefined, value: unknown): Op {
@@ -88,7 +109,11 @@ export class Assembler {
   }
 }
 
-function splitKey(event: ForeignEvent, source: string, invoked: Invoked | undefined): { readonly key: Key | undefined; readonly value: unknown } {
+function splitKey(
+  event: ForeignEvent,
+  source: string,
+  invoked: Invoked | undefined,
+): { readonly key: Key | undefined; readonly value: unknown } {
   const { value } = event;
   if (Array.isArray(value) && value.length === 2) {
     const [key, inner] = value as readonly unknown[];
@@ -96,5 +121,10 @@ function splitKey(event: ForeignEvent, source: string, invoked: Invoked | undefi
   }
   // An outcome that is not known often carries a reason in place of the pair.
   if (invoked !== undefined && (event.type === 'fail' || event.type === 'info')) return { key: invoked.key, value };
-  throw formatError(source, event.place, `the value of ${event.f} is not a pair [key, value]`, 'Leave out --keyed if the values carry no keys.');
+  throw formatError(
+    source,
+    event.place,
+    `the value of ${event.f} is not a pair [key, value]`,
+    'Leave out --keyed if the values carry no keys.',
+  );
 }

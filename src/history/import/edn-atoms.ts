@@ -1,7 +1,14 @@
 import { exactNumber } from '../exact-number.js';
 import { EdnName, type EdnValue } from './edn-value.js';
 
-const CHARACTERS: Readonly<Record<string, string>> = { newline: '\n', space: ' ', tab: '\t', return: '\r', formfeed: '\f', backspace: '\b' };
+const CHARACTERS: Readonly<Record<string, string>> = {
+  newline: '\n',
+  space: ' ',
+  tab: '\t',
+  return: '\r',
+  formfeed: '\f',
+  backspace: '\b',
+};
 
 const BLANK = 1;
 const ENDS_TOKEN = 2;

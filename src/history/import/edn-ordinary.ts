@@ -12,8 +12,9 @@ const RECENT = 256;
 const OTHER = Symbol('not ordinary');
 
 /**
- * Reads the ordinary forms of EDN (maps with keywords for keys, lists, keywords, whole numbers, strings without escapes) straight into plain data, as `plain` of the
- * general reader gives it, without a tree of forms between. It never decides that a text is wrong or cut off: whatever is not ordinary is left to the general reader.
+ * Reads the ordinary forms of EDN (maps with keywords for keys, lists, keywords, whole numbers, strings without
+ * escapes) straight into plain data, as `plain` of the general reader gives it, without a tree of forms between. It
+ * never decides that a text is wrong or cut off: whatever is not ordinary is left to the general reader.
  */
 export class OrdinaryForms {
   /** Where the form that was read ends. */
@@ -37,9 +38,20 @@ export class OrdinaryForms {
     return this.#event();
   }
 
-  /** Fields in variables: nearly all maps of a history are events, and a field set by its name costs more than to read it. */
+  /**
+   * Fields in variables: nearly all maps of a history are events, and a field set by its name costs more than to read
+   * it.
+   */
   #event(): object | undefined {
-    let type: unknown, f: unknown, value: unknown, process: unknown, time: unknown, key: unknown, node: unknown, error: unknown, index: unknown;
+    let type: unknown,
+      f: unknown,
+      value: unknown,
+      process: unknown,
+      time: unknown,
+      key: unknown,
+      node: unknown,
+      error: unknown,
+      index: unknown;
     this.end++;
     for (;;) {
       const code = this.#next();
@@ -50,15 +62,33 @@ export class OrdinaryForms {
       const item = this.#form(1);
       if (name === OTHER || item === OTHER) return undefined;
       switch (name) {
-        case 'type': type = item; break;
-        case 'f': f = item; break;
-        case 'value': value = item; break;
-        case 'process': process = item; break;
-        case 'time': time = item; break;
-        case 'key': key = item; break;
-        case 'node': node = item; break;
-        case 'error': error = item; break;
-        case 'index': index = item; break;
+        case 'type':
+          type = item;
+          break;
+        case 'f':
+          f = item;
+          break;
+        case 'value':
+          value = item;
+          break;
+        case 'process':
+          process = item;
+          break;
+        case 'time':
+          time = item;
+          break;
+        case 'key':
+          key = item;
+          break;
+        case 'node':
+          node = item;
+          break;
+        case 'error':
+          error = item;
+          break;
+        case 'index':
+          index = item;
+          break;
       }
     }
     this.end++;
@@ -121,7 +151,9 @@ export class OrdinaryForms {
     // A token at the end of a piece may go on.
     if (at === text.length || at === start) return OTHER;
     this.end = at;
-    const slot = (text.charCodeAt(start) + text.charCodeAt(start + 1) * 5 + text.charCodeAt(at - 1) * 13 + (at - start)) & (RECENT - 1);
+    const slot =
+      (text.charCodeAt(start) + text.charCodeAt(start + 1) * 5 + text.charCodeAt(at - 1) * 13 + (at - start)) &
+      (RECENT - 1);
     const recent = this.#names[slot] as string;
     if (recent.length === at - start && text.startsWith(recent, start)) return recent;
     return (this.#names[slot] = asName(text.slice(start, at)));
@@ -131,7 +163,8 @@ export class OrdinaryForms {
     const text = this.#text;
     const start = this.end + 1;
     let at = start;
-    for (let code = text.charCodeAt(at); code !== QUOTE; code = text.charCodeAt(++at)) if (code === BACKSLASH || at >= text.length) return OTHER;
+    for (let code = text.charCodeAt(at); code !== QUOTE; code = text.charCodeAt(++at))
+      if (code === BACKSLASH || at >= text.length) return OTHER;
     this.end = at + 1;
     return text.slice(start, at);
   }
@@ -142,15 +175,18 @@ export class OrdinaryForms {
     const start = negative ? this.end + 1 : this.end;
     let at = start;
     let number = 0;
-    for (let code = text.charCodeAt(at); isDigit(code); code = text.charCodeAt(++at)) number = number * 10 + (code - 0x30);
-    if (at === start || at - start > EXACT_DIGITS || at === text.length || !endsToken(text.charCodeAt(at))) return OTHER;
+    for (let code = text.charCodeAt(at); isDigit(code); code = text.charCodeAt(++at))
+      number = number * 10 + (code - 0x30);
+    if (at === start || at - start > EXACT_DIGITS || at === text.length || !endsToken(text.charCodeAt(at)))
+      return OTHER;
     this.end = at;
     return negative ? -number : number;
   }
 
   #word(word: string): boolean {
     const at = this.end + word.length;
-    if (!this.#text.startsWith(word, this.end) || at >= this.#text.length || !endsToken(this.#text.charCodeAt(at))) return false;
+    if (!this.#text.startsWith(word, this.end) || at >= this.#text.length || !endsToken(this.#text.charCodeAt(at)))
+      return false;
     this.end = at;
     return true;
   }

@@ -12,7 +12,10 @@ export interface EdnMap {
   readonly entries: readonly (readonly [EdnValue, EdnValue])[];
 }
 
-/** A value of an EDN text (https://github.com/edn-format/edn). Vectors, lists and sets are arrays; a tagged form is the form without its tag. */
+/**
+ * A value of an EDN text (https://github.com/edn-format/edn). Vectors, lists and sets are arrays; a tagged form is the
+ * form without its tag.
+ */
 export type EdnValue = null | boolean | number | string | EdnName | EdnMap | readonly EdnValue[];
 
 /** A form as plain JSON data: keywords as their names, maps as objects with their keys as text. */

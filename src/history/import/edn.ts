@@ -34,7 +34,10 @@ export function readEdn(text: string, source: string): readonly EdnValue[] {
   return forms;
 }
 
-/** Reads the forms of a text, or of a piece of one, one by one: a form that the end of a piece cuts off is an EdnIncomplete. */
+/**
+ * Reads the forms of a text, or of a piece of one, one by one: a form that the end of a piece cuts off is an
+ * EdnIncomplete.
+ */
 export class EdnReader {
   /** Where the next form begins, or blanks before it. */
   at = 0;
@@ -92,18 +95,28 @@ export class EdnReader {
 
   #form(character: string): EdnValue {
     switch (character) {
-      case '{': return this.#map();
-      case '[': return this.#sequence(']');
-      case '(': return this.#sequence(')');
-      case '"': return this.#string();
-      case '\\': return this.#character();
-      case '#': return this.#dispatch();
-      case ']': case ')': case '}': throw this.error(`unexpected "${character}"`);
+      case '{':
+        return this.#map();
+      case '[':
+        return this.#sequence(']');
+      case '(':
+        return this.#sequence(')');
+      case '"':
+        return this.#string();
+      case '\\':
+        return this.#character();
+      case '#':
+        return this.#dispatch();
+      case ']':
+      case ')':
+      case '}':
+        throw this.error(`unexpected "${character}"`);
       case '^':
         this.at++;
         this.#required('a form of metadata after ^');
         return this.#required('a form after its metadata');
-      default: return this.#atom();
+      default:
+        return this.#atom();
     }
   }
 
@@ -116,7 +129,8 @@ export class EdnReader {
     if (next === '#') {
       this.at++;
       const name = this.#token();
-      if (!SYMBOLIC.includes(name)) throw this.error(`"##${name}" is not a number: expected ##Inf, ##-Inf or ##NaN`, start);
+      if (!SYMBOLIC.includes(name))
+        throw this.error(`"##${name}" is not a number: expected ##Inf, ##-Inf or ##NaN`, start);
       return new EdnName(`##${name}`);
     }
     const tag = this.#token();
@@ -132,7 +146,8 @@ export class EdnReader {
       const character = this.peek();
       if (character === undefined) throw this.#cut(() => this.error(`not closed by "${close}"`, start));
       if (character === close) break;
-      if (character === ')' || character === ']' || character === '}') throw this.error(`not closed by "${close}", found "${character}"`);
+      if (character === ')' || character === ']' || character === '}')
+        throw this.error(`not closed by "${close}", found "${character}"`);
       items.push(this.#form(character));
     }
     this.at++;
@@ -153,7 +168,7 @@ export class EdnReader {
     const text = this.#text;
     const start = this.at++;
     let out = '';
-    for (let from = this.at; ; ) {
+    for (let from = this.at; ;) {
       const code = text.charCodeAt(this.at);
       if (Number.isNaN(code)) throw this.#cut(() => this.error('a string that does not end', start));
       if (code === QUOTE) return out + text.slice(from, this.at++);

@@ -9,7 +9,10 @@ const edn = (text: string): unknown => readEdn(text, 'x.edn').map(plain);
 function print(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(print).join(' ')}]`;
   if (value === null) return 'nil';
-  if (typeof value === 'object') return `{${Object.entries(value).map(([key, item]) => `${JSON.stringify(key)} ${print(item)}`).join(', ')}}`;
+  if (typeof value === 'object')
+    return `{${Object.entries(value)
+      .map(([key, item]) => `${JSON.stringify(key)} ${print(item)}`)
+      .join(', ')}}`;
   return JSON.stringify(value);
 }
 
@@ -32,7 +35,18 @@ describe('readEdn', () => {
 
   it('reads back what was printed', () => {
     const json = fc.letrec<{ value: unknown }>((tie) => ({
-      value: fc.oneof({ maxDepth: 4 }, fc.constant(null), fc.boolean(), fc.integer(), fc.string(), fc.array(tie('value')), fc.dictionary(fc.string().filter((key) => key !== '__proto__'), tie('value'))),
+      value: fc.oneof(
+        { maxDepth: 4 },
+        fc.constant(null),
+        fc.boolean(),
+        fc.integer(),
+        fc.string(),
+        fc.array(tie('value')),
+        fc.dictionary(
+          fc.string().filter((key) => key !== '__proto__'),
+          tie('value'),
+        ),
+      ),
     })).value;
     fc.assert(
       fc.property(json, (value) => {
@@ -64,14 +78,17 @@ describe('readJepsenEdn', () => {
       { index: 0, time: 0, process: 3, type: 'invoke', f: 'write', value: 7 },
       { index: 1, time: 1, process: 3, type: 'ok', f: 'write', value: 7 },
     ];
-    const maps = '{:process 3, :type :invoke, :f :write, :value 7, :index 5}\n{:process 3, :type :ok, :f :write, :value 7}';
+    const maps =
+      '{:process 3, :type :invoke, :f :write, :value 7, :index 5}\n{:process 3, :type :ok, :f :write, :value 7}';
     expect(read(maps)).toEqual(expected);
     expect(read(`[${maps}]`)).toEqual(expected);
     expect(read('[3 :invoke :write 7]\n[3 :ok :write 7]')).toEqual(expected);
   });
 
   it('gives fail and info their argument back, keeps the reason, and leaves the nemesis alone', () => {
-    const text = '{:process 0 :type :invoke :f :cas :value [1 2] :time 10}{:process :nemesis :type :info :f :start}{:process 0 :type :info :f :cas :value :timed-out :error :timeout :time 20}';
+    const text =
+      '{:process 0 :type :invoke :f :cas :value [1 2] :time 10}{:process :nemesis :type :info :f :start}{:process ' +
+      '0 :type :info :f :cas :value :timed-out :error :timeout :time 20}';
     expect(read(text)).toEqual([
       { index: 0, time: 10, process: 0, type: 'invoke', f: 'cas', value: [1, 2] },
       { index: 1, time: 11, process: 'nemesis', type: 'info', f: 'start', value: null },
@@ -104,8 +121,13 @@ describe('readJepsenEdn', () => {
 describe('readJepsenLog', () => {
   it('takes event lines and passes over the rest', () => {
     const log = [
-      'starting up', 'INFO  jepsen.util - 1\t:invoke\t:cas\t[0 1]', 'INFO  jepsen.util - :nemesis\t:info\t:start\tnil',
-      'INFO  jepsen.util - 4  :invoke  :read  nil', 'INFO  jepsen.util - 1\t:info\t:cas\t:timed-out', 'INFO  jepsen.util - 4\t:ok\t:read\tnil', '4\t:ok\t:read\tnil',
+      'starting up',
+      'INFO  jepsen.util - 1\t:invoke\t:cas\t[0 1]',
+      'INFO  jepsen.util - :nemesis\t:info\t:start\tnil',
+      'INFO  jepsen.util - 4  :invoke  :read  nil',
+      'INFO  jepsen.util - 1\t:info\t:cas\t:timed-out',
+      'INFO  jepsen.util - 4\t:ok\t:read\tnil',
+      '4\t:ok\t:read\tnil',
     ].join('\n');
     expect(readJepsenLog(log, { source: 'x.log' })).toEqual([
       { index: 0, time: 0, process: 1, type: 'invoke', f: 'cas', value: [0, 1] },
@@ -117,6 +139,8 @@ describe('readJepsenLog', () => {
 
   it('says if there is none, and where a value is broken', () => {
     expect(() => readJepsenLog('nothing here', { source: 'x.log' })).toThrow('x.log:1: no event line');
-    expect(() => readJepsenLog('\nINFO  jepsen.util - 1 :invoke :cas [0 1', { source: 'x.log' })).toThrow('x.log:2:36: not closed');
+    expect(() => readJepsenLog('\nINFO  jepsen.util - 1 :invoke :cas [0 1', { source: 'x.log' })).toThrow(
+      'x.log:2:36: not closed',
+    );
   });
 });

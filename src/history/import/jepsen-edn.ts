@@ -5,11 +5,14 @@ import { OrdinaryForms } from './edn-ordinary.js';
 import { eventOf, opType, processOf } from './event-of.js';
 import { formatError, type Place } from './text-error.js';
 
-const HINT = 'Events are maps {:type :invoke, :f :write, :value 3, :process 0}, in one vector or one after the other; or tuples [0 :invoke :write 3].';
+const HINT =
+  'Events are maps {:type :invoke, :f :write, :value 3, :process 0}, in one vector or one after the other; ' +
+  'or tuples [0 :invoke :write 3].';
 
 /**
- * Reads a Jepsen history in EDN: one vector or list of maps, or maps one after the other; or vectors [process type f value] one a line, as old Knossos has them. Porcupine's key-value logs are the same with a `:key`.
- * Keywords become strings, maps become objects. Throws FaultlineError `history-format` (usage) with line and column.
+ * Reads a Jepsen history in EDN: one vector or list of maps, or maps one after the other; or vectors [process type f
+ * value] one a line, as old Knossos has them. Porcupine's key-value logs are the same with a `:key`. Keywords become
+ * strings, maps become objects. Throws FaultlineError `history-format` (usage) with line and column.
  */
 export function readJepsenEdn(text: string, options: ImportOptions): readonly Op[] {
   const stream = new EdnEvents(options);
@@ -64,7 +67,8 @@ export class EdnEvents {
         from = reader.at;
         yield this.#assembler.add(this.#eventOf(form, reader.placeAt(begun)));
       }
-      if (last && (this.#close === ']' || this.#close === ')') && !this.#closed) throw reader.error(`the list of events is not closed by "${this.#close}"`);
+      if (last && (this.#close === ']' || this.#close === ')') && !this.#closed)
+        throw reader.error(`the list of events is not closed by "${this.#close}"`);
     } catch (error) {
       if (!(error instanceof EdnIncomplete)) throw error;
     }
@@ -73,12 +77,15 @@ export class EdnEvents {
   }
 
   #eventOf(form: EdnValue, place: Place): ForeignEvent {
-    if (form === null || typeof form !== 'object' || form instanceof EdnName) throw formatError(this.#source, place, `expected an event, found ${JSON.stringify(plain(form))}`, HINT);
+    if (form === null || typeof form !== 'object' || form instanceof EdnName)
+      throw formatError(this.#source, place, `expected an event, found ${JSON.stringify(plain(form))}`, HINT);
     return this.#eventOfData(plain(form) as object, place);
   }
 
   #eventOfData(data: object, place: Place): ForeignEvent {
-    return Array.isArray(data) ? tupleEvent(data, this.#source, place) : eventOf(data as Readonly<Record<string, unknown>>, this.#source, place);
+    return Array.isArray(data)
+      ? tupleEvent(data, this.#source, place)
+      : eventOf(data as Readonly<Record<string, unknown>>, this.#source, place);
   }
 }
 
@@ -105,8 +112,18 @@ function containerOf(reader: EdnReader, text: string, last: boolean): ']' | ')' 
 /** `[81 :invoke :read [8 nil]]` */
 function tupleEvent(form: readonly unknown[], source: string, place: Place): ForeignEvent {
   const [process, type, f, value] = form;
-  if ((typeof process !== 'number' && typeof process !== 'string') || typeof type !== 'string' || typeof f !== 'string') {
+  if (
+    (typeof process !== 'number' && typeof process !== 'string') ||
+    typeof type !== 'string' ||
+    typeof f !== 'string'
+  ) {
     throw formatError(source, place, `${JSON.stringify(form)} is not an event: expected [process type f value]`, HINT);
   }
-  return { process: processOf(process, source, place), type: opType(type, source, place), f, value: value ?? null, place };
+  return {
+    process: processOf(process, source, place),
+    type: opType(type, source, place),
+    f,
+    value: value ?? null,
+    place,
+  };
 }

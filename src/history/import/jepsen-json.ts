@@ -7,7 +7,10 @@ import { formatError, type Place } from './text-error.js';
 
 const HINT = 'An event is an object such as {"type":"invoke","f":"write","value":3,"process":0}.';
 
-/** Reads the events of an array of JSON objects out of pieces of a text, holding no more of it than the object that the last piece cut off. */
+/**
+ * Reads the events of an array of JSON objects out of pieces of a text, holding no more of it than the object that the
+ * last piece cut off.
+ */
 export class JsonEvents {
   readonly #source: string;
   readonly #assembler: Assembler;
@@ -26,7 +29,7 @@ export class JsonEvents {
   *feed(piece: string, last: boolean): Generator<Op> {
     const text = this.#held + piece;
     let at = 0;
-    for (; at < text.length; ) {
+    for (; at < text.length;) {
       const character = text[at] as string;
       if (/[\s\uFEFF]/.test(character) || (character === ',' && this.#opened)) {
         this.#pass(text, at, ++at);
@@ -42,11 +45,16 @@ export class JsonEvents {
       }
       if (character === '[' && !this.#opened) this.#opened = true;
       else if (character === ']' && this.#opened && !this.#closed) this.#closed = true;
-      else throw this.#error(`expected ${this.#closed ? 'nothing more' : this.#opened ? 'an event or "]"' : '"["'}, found ${JSON.stringify(character)}`);
+      else
+        throw this.#error(
+          `expected ${this.#closed ? 'nothing more' : this.#opened ? 'an event or "]"' : '"["'}, ` +
+            `found ${JSON.stringify(character)}`,
+        );
       this.#pass(text, at, ++at);
     }
     this.#held = text.slice(at);
-    if (last && (!this.#closed || this.#held.trim() !== '')) throw this.#error(this.#held === '' ? 'the list of events is not closed by "]"' : 'an event that does not end');
+    if (last && (!this.#closed || this.#held.trim() !== ''))
+      throw this.#error(this.#held === '' ? 'the list of events is not closed by "]"' : 'an event that does not end');
   }
 
   #event(text: string): Op {
@@ -80,7 +88,12 @@ export class JsonEvents {
 
 /** What JSON that was made of EDN has as ":ok" is meant as "ok". */
 function bare(raw: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {
-  return Object.fromEntries(Object.entries(raw).map(([name, value]) => [name, BARE.has(name) && typeof value === 'string' ? value.replace(/^:/, '') : value]));
+  return Object.fromEntries(
+    Object.entries(raw).map(([name, value]) => [
+      name,
+      BARE.has(name) && typeof value === 'string' ? value.replace(/^:/, '') : value,
+    ]),
+  );
 }
 
 const BARE: ReadonlySet<string> = new Set(['type', 'f', 'process']);

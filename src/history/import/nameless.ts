@@ -6,8 +6,9 @@ import { formatError } from './text-error.js';
 const FIRST = 1_000_000;
 
 /**
- * Gives processes to events without one, by their position: a completion belongs to the open invocation of the same name, and of several to the only one
- * whose argument fits its value. A completion that fits none or several is an error (FaultlineError `history-format`, usage): a guess could make a verdict wrong.
+ * Gives processes to events without one, by their position: a completion belongs to the open invocation of the same
+ * name, and of several to the only one whose argument fits its value. A completion that fits none or several is an
+ * error (FaultlineError `history-format`, usage): a guess could make a verdict wrong.
  */
 export class Nameless {
   readonly #source: string;
@@ -28,8 +29,16 @@ export class Nameless {
     const fitting = named.length > 1 ? named.filter((open) => fits(open.event.value, event.value)) : named;
     const [only] = fitting;
     if (only === undefined || fitting.length > 1) {
-      const why = named.length === 0 ? 'no invocation of that name is open before it' : `${named.length} invocations of that name are open before it`;
-      throw formatError(this.#source, event.place, `${event.f} (${event.type}) has no process, and ${why}`, 'Give every event its process, or let completions follow their invocations.');
+      const why =
+        named.length === 0
+          ? 'no invocation of that name is open before it'
+          : `${named.length} invocations of that name are open before it`;
+      throw formatError(
+        this.#source,
+        event.place,
+        `${event.f} (${event.type}) has no process, and ${why}`,
+        'Give every event its process, or let completions follow their invocations.',
+      );
     }
     this.#open = this.#open.filter((open) => open !== only);
     return only.process;
@@ -39,6 +48,7 @@ export class Nameless {
 /** Whether a value may be the result of an argument: what the argument left out is filled in, the rest is the same. */
 function fits(argument: unknown, value: unknown): boolean {
   if (argument === null) return true;
-  if (Array.isArray(argument) && Array.isArray(value)) return argument.length === value.length && argument.every((item, i) => fits(item, value[i]));
+  if (Array.isArray(argument) && Array.isArray(value))
+    return argument.length === value.length && argument.every((item, i) => fits(item, value[i]));
   return canonical(argument) === canonical(value);
 }

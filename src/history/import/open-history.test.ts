@@ -9,7 +9,10 @@ import { detectFormat, openHistory, readJepsenEdn, readJepsenLog, type OpenOptio
 const DATA = fileURLToPath(new URL('../../../../shared/data/', import.meta.url));
 const present = existsSync(DATA);
 
-async function read(source: string | AsyncIterable<Uint8Array>, options: Partial<OpenOptions> = {}): Promise<{ readonly format: string; readonly ops: readonly Op[] }> {
+async function read(
+  source: string | AsyncIterable<Uint8Array>,
+  options: Partial<OpenOptions> = {},
+): Promise<{ readonly format: string; readonly ops: readonly Op[] }> {
   const { format, batches } = await openHistory(source, { name: 'h', ...options });
   const ops: Op[] = [];
   for await (const batch of batches) ops.push(...batch);
@@ -28,14 +31,33 @@ async function* pieces(text: string, lengths: readonly number[]): AsyncGenerator
 
 const cuts = fc.array(fc.integer({ min: 1, max: 40 }), { minLength: 1, maxLength: 8 });
 const SAMPLES: readonly (readonly [string, string])[] = [
-  ['edn', '; a history\n[{:process 3, :type :invoke, :f :write, :value #my/tag "é\\n\\u00e9", :index 5}\n #_ {:no 1} {:process 3, :type :ok :f :write :value #{1 2N 3.5M -7/2} :time 9}, {:process :nemesis :type :info :f :start :value ^{:m 1} [\\a \\newline ##Inf]}]\n'],
+  [
+    'edn',
+    '; a history\n[{:process 3, :type :invoke, :f :write, :value #my/tag "é\\n\\u00e9", :index 5}\n' +
+      ' #_ {:no 1} {:process 3, :type :ok :f :write :value #{1 2N 3.5M -7/2} :time 9}, ' +
+      '{:process :nemesis :type :info :f :start :value ^{:m 1} [\\a \\newline ##Inf]}]\n',
+  ],
   ['edn', '{:process 0 :type :invoke :f :read :value nil}{:process 0 :type :ok :f :read :value {:a {1 2}}}\n\n'],
   ['edn', '[81 :invoke :read [8 nil]]\n[81 :ok :read [8 3]]\n'],
-  ['json', '[{"process":0,"type":"invoke","f":"txn","value":[["r","x",null]]},\n{"process":0,"type":"ok","f":"txn","value":[["r","x","a]}\\" é"]]} ]\n'],
-  ['jepsen-txt', '1\t:invoke\t:txn\t[[:append 9 2] [:r 8 nil]]\n:nemesis\t:info\t:kill\t#object[x 1]\n1\t:info\t:txn\t[[:append 9 2] [:r 8 nil]]\t:timeout\n'],
+  [
+    'json',
+    '[{"process":0,"type":"invoke","f":"txn","value":[["r","x",null]]},\n' +
+      '{"process":0,"type":"ok","f":"txn","value":[["r","x","a]}\\" é"]]} ]\n',
+  ],
+  [
+    'jepsen-txt',
+    '1\t:invoke\t:txn\t[[:append 9 2] [:r 8 nil]]\n:nemesis\t:info\t:kill\t#object[x 1]\n' +
+      '1\t:info\t:txn\t[[:append 9 2] [:r 8 nil]]\t:timeout\n',
+  ],
   ['jepsen-txt', '94  :invoke :write  0\n94  :fail :write  0 :conn-not-ready\n'],
-  ['jepsen-log', 'starting\nINFO  jepsen.util - 1\t:invoke\t:cas\t[0 1]\nINFO  jepsen.util - 1\t:info\t:cas\t:timed-out\n'],
-  ['ndjson', '{"process":0,"type":"invoke","f":"read","value":null}\n{"process":0,"type":"ok","f":"read","value":"é"}\n'],
+  [
+    'jepsen-log',
+    'starting\nINFO  jepsen.util - 1\t:invoke\t:cas\t[0 1]\nINFO  jepsen.util - 1\t:info\t:cas\t:timed-out\n',
+  ],
+  [
+    'ndjson',
+    '{"process":0,"type":"invoke","f":"read","value":null}\n{"process":0,"type":"ok","f":"read","value":"é"}\n',
+  ],
 ];
 
 describe('openHistory', () => {
@@ -54,9 +76,17 @@ describe('openHistory', () => {
   it.each([
     ['edn', '[{:process 0 :type :invoke :f :read}\n {:process 0 :type :ok', /^h:2:2: not closed by "}"|^h:2/],
     ['edn', '[{:process 0 :type :invoke :f :read}', /the list of events is not closed by "\]"/],
-    ['edn', '[{:process 0 :type :invoke :f :read}]\n{:process 0 :type :ok :f :read}', /^h:2:1: nothing more was expected/],
+    [
+      'edn',
+      '[{:process 0 :type :invoke :f :read}]\n{:process 0 :type :ok :f :read}',
+      /^h:2:1: nothing more was expected/,
+    ],
     ['edn', '{:process 0 :type :invoke :f :read}\n{:process 0 :type :ok :f}', /^h:2:1: a map with a key but no value/],
-    ['edn', '{:process 0 :type :invoke :f :read}\n  {:process 0 :type :ok :f :read :value 1x}', /^h:2:41: "1x" is not a number/],
+    [
+      'edn',
+      '{:process 0 :type :invoke :f :read}\n  {:process 0 :type :ok :f :read :value 1x}',
+      /^h:2:41: "1x" is not a number/,
+    ],
     ['json', '[{"process":0,"type":"invoke","f":"read"},\n {"process":0 "type":"ok"}]', /^h:2:15: not JSON: expected/],
     ['json', '[{"process":0,"type":"invoke","f":"read"}\n', /^h:2:1: the list of events is not closed by "\]"/],
     ['json', '[{"process":0,"type":"invoke","f":"read"}, 7]', /^h:1:44: expected an event or "\]", found "7"/],
@@ -68,7 +98,9 @@ describe('openHistory', () => {
   });
 
   it('says what it saw when it knows no such format', async () => {
-    await expect(read(pieces('<html>', []))).rejects.toThrow(/h: not a history of a known format, it begins with "<html>"/);
+    await expect(read(pieces('<html>', []))).rejects.toThrow(
+      /h: not a history of a known format, it begins with "<html>"/,
+    );
     expect(() => detectFormat(Uint8Array.of(0x1f, 0x8b, 8), 'h.gz')).toThrow(/compressed/);
     await expect(read('/no/such/file')).rejects.toThrow(/cannot be read/);
   });
@@ -80,13 +112,41 @@ describe('openHistory', () => {
   });
 });
 
-const value = fc.oneof(fc.constant(null), fc.boolean(), fc.integer(), fc.double({ noNaN: true, noDefaultInfinity: true }).map((n) => (n === 0 ? 0 : n)), fc.string({ unit: 'binary' }), fc.array(fc.oneof(fc.integer(), fc.string()), { maxLength: 3 }), fc.dictionary(fc.stringMatching(/^[a-z]{1,4}$/), fc.integer(), { maxKeys: 2, noNullPrototype: true }));
-const history = fc.array(fc.record({ f: fc.constantFrom('read', 'write', 'two words'), value, result: value, key: fc.oneof(fc.integer(), fc.string()), type: fc.constantFrom('ok', 'fail', 'info') }), { maxLength: 12 }).map((drafts) =>
-  drafts.flatMap(({ f, value: argument, result, key, type }, i): readonly Op[] => [
-    { index: 2 * i, time: 20 * i, process: i, type: 'invoke', f, value: argument, key },
-    { index: 2 * i + 1, time: 20 * i + 5, process: i, type: type, f, value: type === 'ok' ? result : argument, key, ...(type === 'ok' ? {} : { error: { code: 'timeout' } }) },
-  ]),
+const value = fc.oneof(
+  fc.constant(null),
+  fc.boolean(),
+  fc.integer(),
+  fc.double({ noNaN: true, noDefaultInfinity: true }).map((n) => (n === 0 ? 0 : n)),
+  fc.string({ unit: 'binary' }),
+  fc.array(fc.oneof(fc.integer(), fc.string()), { maxLength: 3 }),
+  fc.dictionary(fc.stringMatching(/^[a-z]{1,4}$/), fc.integer(), { maxKeys: 2, noNullPrototype: true }),
 );
+const history = fc
+  .array(
+    fc.record({
+      f: fc.constantFrom('read', 'write', 'two words'),
+      value,
+      result: value,
+      key: fc.oneof(fc.integer(), fc.string()),
+      type: fc.constantFrom('ok', 'fail', 'info'),
+    }),
+    { maxLength: 12 },
+  )
+  .map((drafts) =>
+    drafts.flatMap(({ f, value: argument, result, key, type }, i): readonly Op[] => [
+      { index: 2 * i, time: 20 * i, process: i, type: 'invoke', f, value: argument, key },
+      {
+        index: 2 * i + 1,
+        time: 20 * i + 5,
+        process: i,
+        type: type,
+        f,
+        value: type === 'ok' ? result : argument,
+        key,
+        ...(type === 'ok' ? {} : { error: { code: 'timeout' } }),
+      },
+    ]),
+  );
 
 describe('what is written', () => {
   it('as edn reads as the same history', () => {
@@ -101,15 +161,21 @@ describe('what is written', () => {
   it('as ndjson reads as the same history', async () => {
     await fc.assert(
       fc.asyncProperty(history, async (ops) => {
-        expect((await read(pieces(ops.map((op) => `${ndjsonLine(op)}\n`).join(''), []), { format: 'ndjson' })).ops).toEqual(ops);
+        expect(
+          (await read(pieces(ops.map((op) => `${ndjsonLine(op)}\n`).join(''), []), { format: 'ndjson' })).ops,
+        ).toEqual(ops);
       }),
       { numRuns: 300 },
     );
   });
 
   it('names nemeses and notes as Jepsen would', () => {
-    expect(ednLine({ index: 3, time: 4, process: 'nemesis/kill', type: 'info', f: 'start', value: { 'a b': ['n1'] } })).toBe('{:type :info, :f :start-kill, :value {"a b" ["n1"]}, :process :nemesis, :time 4, :index 3}');
-    expect(ednLine({ index: 3, time: 4, process: 'runner', type: 'info', f: 'phase', value: 'load' })).toBe('{:type :info, :f :phase, :value "load", :process :runner, :time 4, :index 3}');
+    expect(
+      ednLine({ index: 3, time: 4, process: 'nemesis/kill', type: 'info', f: 'start', value: { 'a b': ['n1'] } }),
+    ).toBe('{:type :info, :f :start-kill, :value {"a b" ["n1"]}, :process :nemesis, :time 4, :index 3}');
+    expect(ednLine({ index: 3, time: 4, process: 'runner', type: 'info', f: 'phase', value: 'load' })).toBe(
+      '{:type :info, :f :phase, :value "load", :process :runner, :time 4, :index 3}',
+    );
   });
 });
 
@@ -118,24 +184,38 @@ interface Row {
   readonly format: string;
 }
 
-describe.skipIf(!present)(present ? 'recorded histories' : 'recorded histories [SKIPPED: ../shared/data is not here]', () => {
-  const rows = present ? (JSON.parse(readFileSync(`${DATA}manifest.json`, 'utf8')) as readonly Row[]) : [];
-  const of = (folder: string): readonly string[] => rows.map(({ file }) => file).filter((file) => file.startsWith(folder) && existsSync(DATA + file));
+describe.skipIf(!present)(
+  present ? 'recorded histories' : 'recorded histories [SKIPPED: ../shared/data is not here]',
+  () => {
+    const rows = present ? (JSON.parse(readFileSync(`${DATA}manifest.json`, 'utf8')) as readonly Row[]) : [];
+    const of = (folder: string): readonly string[] =>
+      rows.map(({ file }) => file).filter((file) => file.startsWith(folder) && existsSync(DATA + file));
 
-  it('are all told and read as a stream', async () => {
-    const files = ['porcupine/jepsen/', 'porcupine/kv/', 'knossos/', 'knossos-old/history.edn', 'history-sim/', 'elle-cli/elle/paper-example.json', 'elle-cli/knossos/'].flatMap(of);
-    expect(files.length).toBeGreaterThan(140);
-    for (const file of files) {
-      const { ops, format } = await read(DATA + file, { name: file });
-      expect([file, format, ops.length > 3]).toEqual([file, format, true]);
-    }
-  });
+    it('are all told and read as a stream', async () => {
+      const files = [
+        'porcupine/jepsen/',
+        'porcupine/kv/',
+        'knossos/',
+        'knossos-old/history.edn',
+        'history-sim/',
+        'elle-cli/elle/paper-example.json',
+        'elle-cli/knossos/',
+      ].flatMap(of);
+      expect(files.length).toBeGreaterThan(140);
+      for (const file of files) {
+        const { ops, format } = await read(DATA + file, { name: file });
+        expect([file, format, ops.length > 3]).toEqual([file, format, true]);
+      }
+    });
 
-  it('read the same by the readers of whole texts', async () => {
-    for (const file of [...of('porcupine/jepsen/').slice(0, 5), ...of('knossos/').slice(0, 5)]) {
-      const text = readFileSync(DATA + file, 'utf8');
-      const whole = file.startsWith('porcupine') ? readJepsenLog(text, { source: file }) : readJepsenEdn(text, { source: file });
-      expect((await read(pieces(text, [1000, 7]), { name: file })).ops).toEqual(whole);
-    }
-  });
-});
+    it('read the same by the readers of whole texts', async () => {
+      for (const file of [...of('porcupine/jepsen/').slice(0, 5), ...of('knossos/').slice(0, 5)]) {
+        const text = readFileSync(DATA + file, 'utf8');
+        const whole = file.startsWith('porcupine')
+          ? readJepsenLog(text, { source: file })
+          : readJepsenEdn(text, { source: file });
+        expect((await read(pieces(text, [1000, 7]), { name: file })).ops).toEqual(whole);
+      }
+    });
+  },
+);

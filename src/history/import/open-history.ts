@@ -36,12 +36,19 @@ export interface OpenedHistory {
 const CHUNK_BYTES = 1024 * 1024;
 
 /**
- * Opens a history of any known format, as a stream: memory does not depend on its length. `source` is a path or a stream of bytes.
- * Throws FaultlineError (usage) `history-file`, `history-format`.
+ * Opens a history of any known format, as a stream: memory does not depend on its length. `source` is a path or a
+ * stream of bytes. Throws FaultlineError (usage) `history-file`, `history-format`.
  */
-export async function openHistory(source: string | AsyncIterable<Uint8Array | string>, options: OpenOptions): Promise<OpenedHistory> {
+export async function openHistory(
+  source: string | AsyncIterable<Uint8Array | string>,
+  options: OpenOptions,
+): Promise<OpenedHistory> {
   const total = typeof source === 'string' ? sizeOf(source) : undefined;
-  const chunks = counted(typeof source === 'string' ? createReadStream(source, { highWaterMark: CHUNK_BYTES }) : source, options, total);
+  const chunks = counted(
+    typeof source === 'string' ? createReadStream(source, { highWaterMark: CHUNK_BYTES }) : source,
+    options,
+    total,
+  );
   const { sample, all } = await peeked(chunks[Symbol.asyncIterator]());
   const format = options.format ?? detectFormat(sample, options.name);
   const result: { torn: ReadResult['torn'] } = { torn: undefined };
@@ -52,11 +59,19 @@ function sizeOf(path: string): number {
   try {
     return statSync(path).size;
   } catch (error) {
-    throw new FaultlineError('history-file', `${path} cannot be read: ${messageOf(error)}`, { kind: 'usage', cause: error, hint: 'Give a history file, a folder of results, or - for standard input.' });
+    throw new FaultlineError('history-file', `${path} cannot be read: ${messageOf(error)}`, {
+      kind: 'usage',
+      cause: error,
+      hint: 'Give a history file, a folder of results, or - for standard input.',
+    });
   }
 }
 
-async function* counted(source: AsyncIterable<Uint8Array | string>, { onProgress, name }: OpenOptions, total: number | undefined): AsyncGenerator<Uint8Array> {
+async function* counted(
+  source: AsyncIterable<Uint8Array | string>,
+  { onProgress, name }: OpenOptions,
+  total: number | undefined,
+): AsyncGenerator<Uint8Array> {
   let bytes = 0;
   try {
     for await (const chunk of source) {
@@ -67,12 +82,18 @@ async function* counted(source: AsyncIterable<Uint8Array | string>, { onProgress
     }
   } catch (error) {
     if (error instanceof FaultlineError) throw error;
-    throw new FaultlineError('history-file', `${name} cannot be read: ${messageOf(error)}`, { kind: 'usage', cause: error, hint: 'Give a history file, a folder of results, or - for standard input.' });
+    throw new FaultlineError('history-file', `${name} cannot be read: ${messageOf(error)}`, {
+      kind: 'usage',
+      cause: error,
+      hint: 'Give a history file, a folder of results, or - for standard input.',
+    });
   }
 }
 
 /** The first bytes, and all of them again. */
-async function peeked(chunks: AsyncIterator<Uint8Array>): Promise<{ readonly sample: Uint8Array; readonly all: AsyncIterable<Uint8Array> }> {
+async function peeked(
+  chunks: AsyncIterator<Uint8Array>,
+): Promise<{ readonly sample: Uint8Array; readonly all: AsyncIterable<Uint8Array> }> {
   const first: Uint8Array[] = [];
   let [bytes, ended] = [0, false];
   while (bytes < SAMPLE_BYTES && !ended) {
@@ -90,17 +111,30 @@ async function peeked(chunks: AsyncIterator<Uint8Array>): Promise<{ readonly sam
   return { sample: Buffer.concat(first).subarray(0, SAMPLE_BYTES), all: all() };
 }
 
-function batchesOf(chunks: AsyncIterable<Uint8Array>, format: HistoryFormat, options: OpenOptions, result: { torn: ReadResult['torn'] }): AsyncIterable<readonly Op[]> {
-  const how: ImportOptions = { source: options.name, ...(options.keyed === undefined ? {} : { keyed: options.keyed }), ...(options.isOperation === undefined ? {} : { isOperation: options.isOperation }) };
+function batchesOf(
+  chunks: AsyncIterable<Uint8Array>,
+  format: HistoryFormat,
+  options: OpenOptions,
+  result: { torn: ReadResult['torn'] },
+): AsyncIterable<readonly Op[]> {
+  const how: ImportOptions = {
+    source: options.name,
+    ...(options.keyed === undefined ? {} : { keyed: options.keyed }),
+    ...(options.isOperation === undefined ? {} : { isOperation: options.isOperation }),
+  };
   switch (format) {
     case 'ndjson': {
       const batches = readBatches(chunks, options.name, (torn) => (result.torn = torn));
       return options.keyed === true ? split(batches, how) : batches;
     }
-    case 'edn': return piecewise(chunks, new EdnEvents(how), options.name);
-    case 'json': return piecewise(chunks, new JsonEvents(how), options.name);
-    case 'jepsen-log': return linewise(chunks, logEvents(how), options.name);
-    case 'jepsen-txt': return linewise(chunks, textEvents(how), options.name);
+    case 'edn':
+      return piecewise(chunks, new EdnEvents(how), options.name);
+    case 'json':
+      return piecewise(chunks, new JsonEvents(how), options.name);
+    case 'jepsen-log':
+      return linewise(chunks, logEvents(how), options.name);
+    case 'jepsen-txt':
+      return linewise(chunks, textEvents(how), options.name);
   }
 }
 
@@ -110,20 +144,33 @@ async function* split(batches: AsyncIterable<readonly Op[]>, how: ImportOptions)
   for await (const batch of batches) yield batch.map((op) => assembler.add({ ...op, place: { line: op.index + 1 } }));
 }
 
-async function* piecewise(chunks: AsyncIterable<Uint8Array>, events: EdnEvents | JsonEvents, name: string): AsyncGenerator<readonly Op[]> {
+async function* piecewise(
+  chunks: AsyncIterable<Uint8Array>,
+  events: EdnEvents | JsonEvents,
+  name: string,
+): AsyncGenerator<readonly Op[]> {
   const decoder = new TextDecoder('utf-8', { fatal: true });
   const decode = (chunk?: Uint8Array): string => {
     try {
       return decoder.decode(chunk, { stream: chunk !== undefined });
     } catch (error) {
-      throw new FaultlineError('history-encoding', `${name}: not UTF-8 text`, { kind: 'usage', cause: error, hint: 'A history is UTF-8 text.' });
+      throw new FaultlineError('history-encoding', `${name}: not UTF-8 text`, {
+        kind: 'usage',
+        cause: error,
+        hint: 'A history is UTF-8 text.',
+      });
     }
   };
   for await (const chunk of chunks) yield [...events.feed(decode(chunk), false)];
   yield [...events.feed(decode(), true)];
 }
 
-async function* linewise(chunks: AsyncIterable<Uint8Array>, events: LineEvents, name: string): AsyncGenerator<readonly Op[]> {
-  for await (const lines of readLines(chunks, name)) yield lines.flatMap((line) => events.read(line.text, line.number) ?? []);
+async function* linewise(
+  chunks: AsyncIterable<Uint8Array>,
+  events: LineEvents,
+  name: string,
+): AsyncGenerator<readonly Op[]> {
+  for await (const lines of readLines(chunks, name))
+    yield lines.flatMap((line) => events.read(line.text, line.number) ?? []);
   events.end();
 }

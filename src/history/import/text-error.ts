@@ -12,7 +12,10 @@ export function formatError(source: string, place: Place, message: string, hint:
   return new FaultlineError('history-format', `${where}: ${message}`, { kind: 'usage', hint });
 }
 
-/** Lines and columns of offsets in a text, or in a piece of one that begins elsewhere. Asking for offsets in ascending order costs one pass. */
+/**
+ * Lines and columns of offsets in a text, or in a piece of one that begins elsewhere. Asking for offsets in ascending
+ * order costs one pass.
+ */
 export class Places {
   readonly #text: string;
   readonly #first: Required<Place>;

@@ -22,11 +22,15 @@ export interface ScannedHistory {
 }
 
 /**
- * Reads a history file (one JSON object a line) into columns, without an object for any ordinary operation. The same rules and the same errors as
- * `readHistory`. `onProgress` is told bytes read, of how many, after every few megabytes.
+ * Reads a history file (one JSON object a line) into columns, without an object for any ordinary operation. The same
+ * rules and the same errors as `readHistory`. `onProgress` is told bytes read, of how many, after every few megabytes.
  * `isOperation` tells clients among processes that have names.
  */
-export function scanHistory(path: string, onProgress?: (bytes: number, total: number) => void, isOperation?: IsOperation): ScannedHistory {
+export function scanHistory(
+  path: string,
+  onProgress?: (bytes: number, total: number) => void,
+  isOperation?: IsOperation,
+): ScannedHistory {
   const file = opened(path);
   try {
     const total = fstatSync(file).size;
@@ -59,13 +63,21 @@ function opened(path: string): number {
   try {
     return openSync(path, 'r');
   } catch (error) {
-    throw new FaultlineError('history-file', `${path} cannot be read: ${messageOf(error)}`, { kind: 'usage', cause: error, hint: 'Give a history file, a folder of results, or - for standard input.' });
+    throw new FaultlineError('history-file', `${path} cannot be read: ${messageOf(error)}`, {
+      kind: 'usage',
+      cause: error,
+      hint: 'Give a history file, a folder of results, or - for standard input.',
+    });
   }
 }
 
 function widened(buffer: Buffer, path: string, line: number): Buffer<ArrayBuffer> {
   if (buffer.length >= MAX_LINE_BYTES) {
-    throw new FaultlineError('history-line-length', `${path}:${line}: longer than ${MAX_LINE_BYTES / 1024 / 1024} MiB`, { kind: 'usage', hint: 'A history has one event a line.' });
+    throw new FaultlineError(
+      'history-line-length',
+      `${path}:${line}: longer than ${MAX_LINE_BYTES / 1024 / 1024} MiB`,
+      { kind: 'usage', hint: 'A history has one event a line.' },
+    );
   }
   return Buffer.concat([buffer], 2 * buffer.length);
 }
@@ -89,7 +101,7 @@ class TableReader {
 
   /** Reads whole lines: bytes[0, end), the last of them a newline. */
   lines(bytes: Buffer, end: number): void {
-    for (let from = 0; from < end; ) {
+    for (let from = 0; from < end;) {
       const to = bytes.indexOf(NEWLINE, from);
       if (!this.#quickly(bytes, from, to)) this.#slowly(bytes, from, to, true);
       this.line++;
@@ -121,7 +133,16 @@ class TableReader {
       assertInOrder(line, this.#order, place, text);
       const { process, type, f, value, key, error } = line;
       const index = this.#count++;
-      this.#builder.add({ index, time: index, process, type, f, value, ...(key === undefined ? {} : { key }), ...(error === undefined ? {} : { error }) });
+      this.#builder.add({
+        index,
+        time: index,
+        process,
+        type,
+        f,
+        value,
+        ...(key === undefined ? {} : { key }),
+        ...(error === undefined ? {} : { error }),
+      });
     } catch (error) {
       if (whole || !(error instanceof FaultlineError) || error.code !== 'history-json') throw error;
       this.#torn = { line: this.line, text: text.length > 200 ? `${text.slice(0, 200)} ...` : text };

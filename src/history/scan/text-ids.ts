@@ -2,8 +2,8 @@ const EMPTY = -1;
 const FIELDS = 3;
 
 /**
- * Numbers for texts that are met as bytes again and again: a text is decoded the first time only. Texts are plain ASCII without
- * escapes, so that their bytes are their characters.
+ * Numbers for texts that are met as bytes again and again: a text is decoded the first time only. Texts are plain ASCII
+ * without escapes, so that their bytes are their characters.
  */
 export class TextIds {
   readonly #idOf: (text: string) => number;

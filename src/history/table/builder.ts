@@ -9,7 +9,11 @@ const MAX_NAMES = 255;
 /** Processes below this find their open operation in an array. */
 const DENSE_PROCESSES = 1 << 20;
 
-const OUTCOMES: Readonly<Record<Exclude<OpType, 'invoke'>, number>> = { ok: OUTCOME.ok, fail: OUTCOME.fail, info: OUTCOME.info };
+const OUTCOMES: Readonly<Record<Exclude<OpType, 'invoke'>, number>> = {
+  ok: OUTCOME.ok,
+  fail: OUTCOME.fail,
+  info: OUTCOME.info,
+};
 
 /** Makes columns of events as they come, and pairs completions with invocations on the way. */
 export class TableBuilder {
@@ -38,7 +42,10 @@ export class TableBuilder {
 
   readonly #named: NamedClients;
 
-  /** `expected`: a guess of how many operations there will be. `isOperation` tells clients among processes that have names; without it there are none. */
+  /**
+   * `expected`: a guess of how many operations there will be. `isOperation` tells clients among processes that have
+   * names; without it there are none.
+   */
   constructor(expected = 1024, isOperation: IsOperation = () => false) {
     this.#named = new NamedClients(isOperation);
     const rows = (this.#rows = Math.max(16, expected));
@@ -63,7 +70,11 @@ export class TableBuilder {
   nameId(f: string): number {
     const known = this.#nameIds.get(f);
     if (known !== undefined) return known;
-    if (this.names.length === MAX_NAMES) throw new FaultlineError('history-names', `more than ${MAX_NAMES} names of operations, the last is "${f}"`, { kind: 'usage', hint: 'The name (f) says what was done, such as "read"; what it was done with belongs into value.' });
+    if (this.names.length === MAX_NAMES)
+      throw new FaultlineError('history-names', `more than ${MAX_NAMES} names of operations, the last is "${f}"`, {
+        kind: 'usage',
+        hint: 'The name (f) says what was done, such as "read"; what it was done with belongs into value.',
+      });
     this.#nameIds.set(f, this.names.length);
     return this.names.push(f) - 1;
   }
@@ -76,7 +87,10 @@ export class TableBuilder {
     return this.keys.push(key) - 1;
   }
 
-  /** Adds an event, as one of its own process or of another; those of non-clients are passed over. Throws FaultlineError `history-pairing` (usage). */
+  /**
+   * Adds an event, as one of its own process or of another; those of non-clients are passed over. Throws FaultlineError
+   * `history-pairing` (usage).
+   */
   add(op: Op, of: ProcessId = op.process): void {
     const { type, error } = op;
     const process = typeof of === 'number' ? of : this.#named.numberOf(of, op);
@@ -95,7 +109,12 @@ export class TableBuilder {
 
   invoke(index: number, process: number, f: number, key: number, first: number, second: number): void {
     const open = this.#openRow(process);
-    if (open >= 0) throw pairingError(index, `process ${this.#named.nameOf(process)} invokes ${this.names[f] ?? ''} while its ${this.names[this.#f[open] ?? 0] ?? ''} (#${this.#invoked[open]}) is still open`);
+    if (open >= 0)
+      throw pairingError(
+        index,
+        `process ${this.#named.nameOf(process)} invokes ${this.names[f] ?? ''} while its ` +
+          `${this.names[this.#f[open] ?? 0] ?? ''} (#${this.#invoked[open]}) is still open`,
+      );
     const row = this.#size++;
     if (row === this.#rows) this.#grow();
     this.#setOpen(process, row);
@@ -112,10 +131,14 @@ export class TableBuilder {
     this.#events[this.#eventCount++] = 2 * row;
   }
 
-  /** `first` and `second` are the result of an `ok`; of any other outcome code and message of the error, -1 if there is none. */
+  /**
+   * `first` and `second` are the result of an `ok`; of any other outcome code and message of the error, -1 if there is
+   * none.
+   */
   complete(index: number, process: number, outcome: number, first: number, second: number): void {
     const row = this.#openRow(process);
-    if (row < 0) throw pairingError(index, `completion of process ${this.#named.nameOf(process)} without an invocation`);
+    if (row < 0)
+      throw pairingError(index, `completion of process ${this.#named.nameOf(process)} without an invocation`);
     this.#setOpen(process, -1);
     this.#outcome[row] = outcome;
     this.#completed[row] = index;
@@ -131,7 +154,12 @@ export class TableBuilder {
     const process = this.#process.subarray(0, size);
     const clients = this.#named.settle(process);
     const table: Omit<OpTable, 'operation'> = {
-      size, values, names, keys, clients, passedOver: this.#named.passedOver,
+      size,
+      values,
+      names,
+      keys,
+      clients,
+      passedOver: this.#named.passedOver,
       f: this.#f.subarray(0, size),
       key: this.#key.subarray(0, size),
       process,
@@ -195,7 +223,10 @@ export function tableFrom(columns: Omit<OpTable, 'operation'>): OpTable {
 }
 
 /** What columns know of an operation; its times are the indices of its events. */
-function rowAsOperation(table: Omit<OpTable, 'operation'>, row: number): { readonly invoke: Op; readonly completion?: Op } {
+function rowAsOperation(
+  table: Omit<OpTable, 'operation'>,
+  row: number,
+): { readonly invoke: Op; readonly completion?: Op } {
   const { values } = table;
   const key = table.keys[table.key[row] ?? 0];
   const f = table.names[table.f[row] ?? 0] ?? '';
@@ -210,8 +241,17 @@ function rowAsOperation(table: Omit<OpTable, 'operation'>, row: number): { reado
   const ok = outcome === OUTCOME.ok;
   const type: OpType = ok ? 'ok' : outcome === OUTCOME.fail ? 'fail' : 'info';
   const [first, second] = [table.result[row] ?? -1, table.result2[row] ?? -1];
-  if (ok) return { invoke, completion: { index: end, time: end, type, value: valueOf(values, first, second), ...common } };
-  const error = first < 0 ? {} : { error: { code: values.value(first) as string, ...(second < 0 ? {} : { message: values.value(second) as string }) } };
+  if (ok)
+    return { invoke, completion: { index: end, time: end, type, value: valueOf(values, first, second), ...common } };
+  const error =
+    first < 0
+      ? {}
+      : {
+          error: {
+            code: values.value(first) as string,
+            ...(second < 0 ? {} : { message: values.value(second) as string }),
+          },
+        };
   return { invoke, completion: { index: end, time: end, type, value, ...common, ...error } };
 }
 

@@ -14,8 +14,16 @@ export interface PassedOver {
 
 const GREATEST = 2 ** 31 - 1;
 
-/** Whether an event of a process with a name is a client's. `isOpen`: the process has an open operation; what stands alone is a note. */
-export function isNamedClient(process: string, { type, f }: { readonly type: OpType; readonly f: string }, isOpen: boolean, isOperation: IsOperation): boolean {
+/**
+ * Whether an event of a process with a name is a client's. `isOpen`: the process has an open operation; what stands
+ * alone is a note.
+ */
+export function isNamedClient(
+  process: string,
+  { type, f }: { readonly type: OpType; readonly f: string },
+  isOpen: boolean,
+  isOperation: IsOperation,
+): boolean {
   return !process.startsWith('nemesis') && isOperation(f) && (type !== 'info' || isOpen);
 }
 
@@ -37,7 +45,8 @@ export class NamedClients {
     if (isNamedClient(process, event, false, this.#isOperation)) return this.numberFor(process);
     const passed = this.#passedOver.get(process);
     if (passed !== undefined) passed.events++;
-    else if (event.type === 'invoke' && !process.startsWith('nemesis')) this.#passedOver.set(process, { f: event.f, events: 1 });
+    else if (event.type === 'invoke' && !process.startsWith('nemesis'))
+      this.#passedOver.set(process, { f: event.f, events: 1 });
     return undefined;
   }
 
@@ -54,28 +63,40 @@ export class NamedClients {
   }
 
   get passedOver(): readonly PassedOver[] {
-    return [...this.#passedOver].map(([process, passed]) => ({ process, ...passed, isClient: this.#numbers.has(process) }));
+    return [...this.#passedOver].map(([process, passed]) => ({
+      process,
+      ...passed,
+      isClient: this.#numbers.has(process),
+    }));
   }
 
   /** Puts numbers from 0 up into a column of processes. Gives them by name. */
   settle(column: Int32Array): ReadonlyMap<string, number> {
     if (this.#numbers.size === 0) return this.#numbers;
-    const clients = numbersFor(this.#numbers.keys(), column.filter((process) => process >= 0));
+    const clients = numbersFor(
+      this.#numbers.keys(),
+      column.filter((process) => process >= 0),
+    );
     const numbers = [...clients.values()];
     for (const [row, process] of column.entries()) if (process < 0) column[row] = numbers[-1 - process] as number;
     return clients;
   }
 }
 
-/** A number for each name, the one that it ends in where no other client has it. `others`: the numbers of clients that have one. */
+/**
+ * A number for each name, the one that it ends in where no other client has it. `others`: the numbers of clients that
+ * have one.
+ */
 export function numbersFor(names: Iterable<string>, others: Iterable<number>): ReadonlyMap<string, number> {
   const taken = new Set(others);
   let free = 0;
-  return new Map(Array.from(names, (name) => {
-    const own = Number(/\d+$/.exec(name)?.[0] ?? NaN);
-    while (taken.has(free)) free++;
-    const number = own <= GREATEST && !taken.has(own) ? own : free;
-    taken.add(number);
-    return [name, number];
-  }));
+  return new Map(
+    Array.from(names, (name) => {
+      const own = Number(/\d+$/.exec(name)?.[0] ?? NaN);
+      while (taken.has(free)) free++;
+      const number = own <= GREATEST && !taken.has(own) ? own : free;
+      taken.add(number);
+      return [name, number];
+    }),
+  );
 }

@@ -6,11 +6,12 @@ import type { ValueTable } from './values.js';
 export const OUTCOME = { ok: 0, fail: 1, info: 2 } as const;
 
 /**
- * The client operations of a history as columns: one row an operation, in order of invocation. Nothing here costs an object per operation, so that
- * ten million of them fit and are judged at the speed of arrays.
+ * The client operations of a history as columns: one row an operation, in order of invocation. Nothing here costs an
+ * object per operation, so that ten million of them fit and are judged at the speed of arrays.
  *
- * A value is an id in `values`; an array of two is a pair of ids, so that a compare-and-set or a keyed value needs no object either: its
- * second column is not -1. A result of -1 is not known. An operation that did not succeed has code and message of its error in the place of a result.
+ * A value is an id in `values`; an array of two is a pair of ids, so that a compare-and-set or a keyed value needs no
+ * object either: its second column is not -1. A result of -1 is not known. An operation that did not succeed has code
+ * and message of its error in the place of a result.
  */
 export interface OpTable {
   readonly size: number;

@@ -1,6 +1,9 @@
 import { canonical } from '../canonical.js';
 
-/** Numbers below this get their id by a look into an array, as long as the array stays in proportion to the number of values. */
+/**
+ * Numbers below this get their id by a look into an array, as long as the array stays in proportion to the number of
+ * values.
+ */
 const DENSE_LIMIT = 1 << 26;
 
 /** Ids for JSON values: deeply equal values, and only those, get the same small integer, counted from 0. */
@@ -68,7 +71,10 @@ export class ValueTable {
   }
 }
 
-/** What equal values, and only those, have in common. Numbers and strings stand for themselves; a leading NUL keeps the text of other values apart from strings. */
+/**
+ * What equal values, and only those, have in common. Numbers and strings stand for themselves; a leading NUL keeps the
+ * text of other values apart from strings.
+ */
 export function identity(value: unknown): unknown {
   if (typeof value === 'number') return value;
   if (typeof value === 'string') return value.startsWith('\0') ? `\0${JSON.stringify(value)}` : value;

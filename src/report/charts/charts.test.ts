@@ -6,7 +6,10 @@ import { clockChart, latencyChart, throughputChart } from './index.js';
 
 const run = syntheticRun({ seed: 4, operations: 20_000, hostile: '</svg><script>&' });
 
-describe.each([['latency', latencyChart], ['throughput', throughputChart]])('the %s chart', (_name, chart) => {
+describe.each([
+  ['latency', latencyChart],
+  ['throughput', throughputChart],
+])('the %s chart', (_name, chart) => {
   it('is well-formed SVG whatever the history says, and small', () => {
     const svg = chart(run.ops);
     expect(isWellFormed(svg)).toBe(true);
@@ -43,11 +46,22 @@ describe('the latency chart', () => {
 describe('the clock chart', () => {
   const { ops } = syntheticRun({ seed: 4, operations: 100, clocks: true });
   const svg = clockChart(ops) ?? '';
-  const note = (index: number, time: number, value: unknown): Op => ({ index, time: time * 1e9, process: 'monitor', type: 'info', f: 'clocks', value });
-  const lines = (chart: string | undefined): readonly string[] => [...(chart ?? '').matchAll(/class="series [^"]*" d="([^"]*)"/g)].map((match) => match[1] ?? '').filter((d) => !d.endsWith('h18'));
+  const note = (index: number, time: number, value: unknown): Op => ({
+    index,
+    time: time * 1e9,
+    process: 'monitor',
+    type: 'info',
+    f: 'clocks',
+    value,
+  });
+  const lines = (chart: string | undefined): readonly string[] =>
+    [...(chart ?? '').matchAll(/class="series [^"]*" d="([^"]*)"/g)]
+      .map((match) => match[1] ?? '')
+      .filter((d) => !d.endsWith('h18'));
 
   it('is well-formed SVG whatever the history says', () => {
-    const hostile = clockChart(syntheticRun({ seed: 4, operations: 100, clocks: true, hostile: '</svg><script>&' }).ops) ?? '';
+    const hostile =
+      clockChart(syntheticRun({ seed: 4, operations: 100, clocks: true, hostile: '</svg><script>&' }).ops) ?? '';
     for (const chart of [svg, hostile]) {
       expect(isWellFormed(chart)).toBe(true);
       expect(chart).not.toMatch(/<script|NaN|Infinity/);
@@ -72,7 +86,8 @@ describe('the clock chart', () => {
 
   it('keeps milliseconds and minutes apart from zero, and from each other', () => {
     const heights = [0, 100, 1000, 60_000].map((ms) => {
-      const line = lines(clockChart([note(0, 0, { n1: 0, n2: 90_000 }), note(1, 1, { n1: ms, n2: 0 }), note(2, 2, {})]))[0] ?? '';
+      const line =
+        lines(clockChart([note(0, 0, { n1: 0, n2: 90_000 }), note(1, 1, { n1: ms, n2: 0 }), note(2, 2, {})]))[0] ?? '';
       return Number(/V([\d.]+)/.exec(line)?.[1]);
     });
     for (let i = 1; i < heights.length; i++) expect((heights[i - 1] ?? 0) - (heights[i] ?? 0)).toBeGreaterThan(15);
@@ -84,7 +99,11 @@ describe('the clock chart', () => {
 
   it('tells many nodes apart, and stays small however often the clocks were read', () => {
     const values = Array.from({ length: 20 }, (_, i) => `n${i + 1}`);
-    const chart = clockChart(Array.from({ length: 20_000 }, (_, i) => note(i, i / 100, Object.fromEntries(values.map((name, n) => [name, ((i * 7 + n) % 11) * 100])))));
+    const chart = clockChart(
+      Array.from({ length: 20_000 }, (_, i) =>
+        note(i, i / 100, Object.fromEntries(values.map((name, n) => [name, ((i * 7 + n) % 11) * 100]))),
+      ),
+    );
     expect(new Set([...(chart ?? '').matchAll(/class="(series [^"]*)"/g)].map((match) => match[1])).size).toBe(20);
     expect(chart).toContain('>and 8 more<');
     expect(chart?.length).toBeLessThan(1_200_000);
@@ -92,7 +111,10 @@ describe('the clock chart', () => {
 });
 
 describe('isWellFormed', () => {
-  it.each(['<a><b></a></b>', '<a>', '<a b=c/>', '<a>&x</a>', '<a/><b/>', '<a b="1" b="2"/>', 'x', ''])('refuses %j', (xml) => {
-    expect(isWellFormed(xml)).toBe(false);
-  });
+  it.each(['<a><b></a></b>', '<a>', '<a b=c/>', '<a>&x</a>', '<a/><b/>', '<a b="1" b="2"/>', 'x', ''])(
+    'refuses %j',
+    (xml) => {
+      expect(isWellFormed(xml)).toBe(false);
+    },
+  );
 });

@@ -5,7 +5,11 @@ export const OUTCOMES = ['ok', 'fail', 'info'] as const;
 export type Outcome = (typeof OUTCOMES)[number];
 
 /** Outcomes as people read them. */
-export const OUTCOME_WORDS: Readonly<Record<Outcome, string>> = { ok: 'ok', fail: 'fail (certainly no effect)', info: 'unknown' };
+export const OUTCOME_WORDS: Readonly<Record<Outcome, string>> = {
+  ok: 'ok',
+  fail: 'fail (certainly no effect)',
+  info: 'unknown',
+};
 
 /** A client's operation that came to an end. Times in nanoseconds of the run. */
 export interface Completed {

@@ -12,19 +12,45 @@ const MOST_WINDOWS = 160;
 /** Operations completed a second over time, by outcome. SVG text. */
 export function throughputChart(ops: readonly Op[]): string {
   const completed = completedOps(ops);
-  const chart = frame({ title: 'Throughput', description: 'Operations completed a second over time, by outcome.' }, spansOf(ops));
+  const chart = frame(
+    { title: 'Throughput', description: 'Operations completed a second over time, by outcome.' },
+    spansOf(ops),
+  );
   const windowNs = WINDOWS_NS.find((length) => chart.end / length <= MOST_WINDOWS) ?? chart.end / MOST_WINDOWS;
   const rates = OUTCOMES.map((outcome) => ({ outcome, perSecond: ratesOf(completed, outcome, windowNs, chart.end) }));
   const top = rates.reduce((most, { perSecond }) => perSecond.reduce((rate, one) => Math.max(rate, one), most), 1);
-  const y = chart.node.d3.scaleLinear().domain([0, top * 1.05]).nice().range([SIZE.height - SIZE.bottom, SIZE.top]);
-  drawGrid(chart.svg, y.ticks(6).map((rate) => ({ y: y(rate), label: `${rate < 10 ? rate : showCount(rate)}/s` })));
+  const y = chart.node.d3
+    .scaleLinear()
+    .domain([0, top * 1.05])
+    .nice()
+    .range([SIZE.height - SIZE.bottom, SIZE.top]);
+  drawGrid(
+    chart.svg,
+    y.ticks(6).map((rate) => ({ y: y(rate), label: `${rate < 10 ? rate : showCount(rate)}/s` })),
+  );
   const line = chart.node.d3.line().curve(chart.node.d3.curveStepAfter);
   for (const { outcome, perSecond } of rates) {
     if (outcome !== 'ok' && perSecond.every((rate) => rate === 0)) continue;
-    const points = [...perSecond, perSecond.at(-1) ?? 0].map((rate, i) => [Math.round(chart.x(Math.min(i * windowNs, chart.end)) * 10) / 10, Math.round(y(rate) * 10) / 10] as const);
-    chart.svg.append('path').attr('class', `line ${outcome}`).attr('d', line(points) ?? '');
+    const points = [...perSecond, perSecond.at(-1) ?? 0].map(
+      (rate, i) =>
+        [Math.round(chart.x(Math.min(i * windowNs, chart.end)) * 10) / 10, Math.round(y(rate) * 10) / 10] as const,
+    );
+    chart.svg
+      .append('path')
+      .attr('class', `line ${outcome}`)
+      .attr('d', line(points) ?? '');
   }
-  drawLegend(chart.svg, OUTCOMES.map((outcome) => ({ label: OUTCOME_WORDS[outcome], sample: (x, top) => void chart.svg.append('path').attr('class', `line ${outcome}`).attr('d', `M${x} ${top + 5}h18`) })));
+  drawLegend(
+    chart.svg,
+    OUTCOMES.map((outcome) => ({
+      label: OUTCOME_WORDS[outcome],
+      sample: (x, top) =>
+        void chart.svg
+          .append('path')
+          .attr('class', `line ${outcome}`)
+          .attr('d', `M${x} ${top + 5}h18`),
+    })),
+  );
   return svgText(chart);
 }
 

@@ -5,18 +5,56 @@ import type { ReportedBatch, ReportedRun } from '../batch.js';
 import { batchSummaryText } from '../console/index.js';
 import { githubAnnotation, githubLog, gitlabLog, junitXml, stepSummary } from './index.js';
 
-const RUN: ReportedRun = { name: 'registers #2', entry: 'registers', verdict: 'valid', expected: 'valid', outcome: 'passed', headline: 'Nothing wrong.', seed: 7, durationMs: 1500, dir: 'results/nightly/x', command: 'faultline test --seed 7' };
-const STALE: ReportedRun = { ...RUN, name: 'stale', entry: 'stale', verdict: 'invalid', outcome: 'failed', headline: 'A stale read.' };
+const RUN: ReportedRun = {
+  name: 'registers #2',
+  entry: 'registers',
+  verdict: 'valid',
+  expected: 'valid',
+  outcome: 'passed',
+  headline: 'Nothing wrong.',
+  seed: 7,
+  durationMs: 1500,
+  dir: 'results/nightly/x',
+  command: 'faultline test --seed 7',
+};
+const STALE: ReportedRun = {
+  ...RUN,
+  name: 'stale',
+  entry: 'stale',
+  verdict: 'invalid',
+  outcome: 'failed',
+  headline: 'A stale read.',
+};
 const BATCH: ReportedBatch = {
-  name: 'nightly', dir: 'results/nightly', revision: 'abc', started: new Date(0), durationMs: 90_000, seed: 7, command: 'faultline test --suite s.yaml --seed 7',
-  runs: [RUN, STALE, { ...RUN, name: 'idle', entry: 'idle', verdict: 'unknown', outcome: 'unknown', headline: 'Shows nothing.' }, { ...RUN, name: 'broken', entry: 'broken', verdict: 'crashed', outcome: 'crashed', headline: 'No port.' }, { ...RUN, name: 'known bug', entry: 'known bug', expected: 'invalid', outcome: 'failed' }],
-  leftOut: ['late'], leftOutWhy: 'the budget was used up', flaky: [{ entry: 'registers', revision: 'abc', verdicts: ['valid', 'invalid', 'valid'] }],
+  name: 'nightly',
+  dir: 'results/nightly',
+  revision: 'abc',
+  started: new Date(0),
+  durationMs: 90_000,
+  seed: 7,
+  command: 'faultline test --suite s.yaml --seed 7',
+  runs: [
+    RUN,
+    STALE,
+    { ...RUN, name: 'idle', entry: 'idle', verdict: 'unknown', outcome: 'unknown', headline: 'Shows nothing.' },
+    { ...RUN, name: 'broken', entry: 'broken', verdict: 'crashed', outcome: 'crashed', headline: 'No port.' },
+    { ...RUN, name: 'known bug', entry: 'known bug', expected: 'invalid', outcome: 'failed' },
+  ],
+  leftOut: ['late'],
+  leftOutWhy: 'the budget was used up',
+  flaky: [{ entry: 'registers', revision: 'abc', verdicts: ['valid', 'invalid', 'valid'] }],
 };
 
 /** What a real XML parser makes of documents: of each its message of `failure`, or the parser's complaint. */
 function parsed(documents: readonly string[]): readonly string[] {
-  const script = 'import json,sys\nimport xml.etree.ElementTree as t\ndef f(d):\n  try: return t.fromstring(d.encode("utf-8")).find(".//failure").get("message")\n  except Exception as e: return "NOT XML: "+str(e)\nprint(json.dumps([f(d) for d in json.load(sys.stdin)]))';
-  const { stdout, stderr } = spawnSync('python3', ['-c', script], { input: JSON.stringify(documents), encoding: 'utf8' });
+  const script =
+    'import json,sys\nimport xml.etree.ElementTree as t\ndef f(d):\n' +
+    '  try: return t.fromstring(d.encode("utf-8")).find(".//failure").get("message")\n  except Exception as e: ' +
+    'return "NOT XML: "+str(e)\nprint(json.dumps([f(d) for d in json.load(sys.stdin)]))';
+  const { stdout, stderr } = spawnSync('python3', ['-c', script], {
+    input: JSON.stringify(documents),
+    encoding: 'utf8',
+  });
   if (stdout === '') throw new Error(stderr);
   return JSON.parse(stdout) as readonly string[];
 }
@@ -25,29 +63,75 @@ const hasPython = spawnSync('python3', ['-c', 'import xml.etree.ElementTree']).s
 describe('JUnit XML', () => {
   it('counts invalid as a failure, a crash as an error, unknown and what was left out as skipped', () => {
     const xml = junitXml(BATCH);
-    expect(xml).toContain('<testsuite name="nightly" tests="6" failures="2" errors="1" skipped="2" time="90.000" timestamp="1970-01-01T00:00:00">');
-    for (const [element, count] of [['testcase', 6], ['failure', 2], ['error', 1], ['skipped', 2]] as const) expect(xml.match(new RegExp(`<${element}[ >]`, 'g')), element).toHaveLength(count);
-    expect(xml).toContain('seed 7\nrun again: faultline test --seed 7\nreport: results/nightly/x/report.html</failure>');
+    expect(xml).toContain(
+      '<testsuite name="nightly" tests="6" failures="2" errors="1" skipped="2" time="90.000" timestamp="1970-01-01T00:00:00">',
+    );
+    for (const [element, count] of [
+      ['testcase', 6],
+      ['failure', 2],
+      ['error', 1],
+      ['skipped', 2],
+    ] as const)
+      expect(xml.match(new RegExp(`<${element}[ >]`, 'g')), element).toHaveLength(count);
+    expect(xml).toContain(
+      'seed 7\nrun again: faultline test --seed 7\nreport: results/nightly/x/report.html</failure>',
+    );
     expect(xml).toContain('This run has to be invalid, and was valid');
     expect(xml).toContain('<property name="flaky" value="2 valid, 1 invalid of 3 runs; the last: valid"/>');
   });
 
-  it.skipIf(!hasPython)(`is XML whatever is found, and says it${hasPython ? '' : ' (skipped: there is no python3 to parse it)'}`, () => {
-    const texts = [...fc.sample(fc.string({ unit: 'binary', minLength: 1 }), { seed: 1, numRuns: 300 }), ...fc.sample(fc.string({ unit: fc.constantFrom('<', '&', '"', "'", ']]>', '\u0000', '\u001b', '\ud800', '\udfff', '\ufffe', '\n', '\r', '\t', '😀') }), { seed: 1, numRuns: 300 })];
-    const documents = texts.map((text) => junitXml({ ...BATCH, name: text, runs: [{ ...STALE, name: text, headline: text, command: text }] }));
-    const forbidden = /[^\t\n\r\u{20}-\u{d7ff}\u{e000}-\u{fffd}\u{10000}-\u{10ffff}]/gu;
-    expect(parsed(documents)).toEqual(texts.map((text) => text.replace(forbidden, (char) => `\\u${(char.codePointAt(0) ?? 0).toString(16).padStart(4, '0')}`)));
-  });
+  it.skipIf(!hasPython)(
+    `is XML whatever is found, and says it${hasPython ? '' : ' (skipped: there is no python3 to parse it)'}`,
+    () => {
+      const texts = [
+        ...fc.sample(fc.string({ unit: 'binary', minLength: 1 }), { seed: 1, numRuns: 300 }),
+        ...fc.sample(
+          fc.string({
+            unit: fc.constantFrom(
+              '<',
+              '&',
+              '"',
+              "'",
+              ']]>',
+              '\u0000',
+              '\u001b',
+              '\ud800',
+              '\udfff',
+              '\ufffe',
+              '\n',
+              '\r',
+              '\t',
+              '😀',
+            ),
+          }),
+          { seed: 1, numRuns: 300 },
+        ),
+      ];
+      const documents = texts.map((text) =>
+        junitXml({ ...BATCH, name: text, runs: [{ ...STALE, name: text, headline: text, command: text }] }),
+      );
+      const forbidden = /[^\t\n\r\u{20}-\u{d7ff}\u{e000}-\u{fffd}\u{10000}-\u{10ffff}]/gu;
+      expect(parsed(documents)).toEqual(
+        texts.map((text) =>
+          text.replace(forbidden, (char) => `\\u${(char.codePointAt(0) ?? 0).toString(16).padStart(4, '0')}`),
+        ),
+      );
+    },
+  );
 });
 
 describe('GitHub', () => {
   it('is told of what did not pass, in one line whatever it says', () => {
     expect(githubAnnotation(RUN)).toBe('');
-    expect(githubAnnotation({ ...STALE, name: 'a: b, 100%' })).toBe('::error title=a%3A b%2C 100%25%3A invalid::A stale read.%0Aseed 7%0Afaultline test --seed 7\n');
-    fc.assert(fc.property(fc.string({ unit: 'binary' }), (text) => {
-      const line = githubAnnotation({ ...STALE, name: text, headline: text, outcome: 'unknown' });
-      expect(line).toMatch(/^::warning title=[^:,\n\r]*::[^\n\r]*\n$/);
-    }));
+    expect(githubAnnotation({ ...STALE, name: 'a: b, 100%' })).toBe(
+      '::error title=a%3A b%2C 100%25%3A invalid::A stale read.%0Aseed 7%0Afaultline test --seed 7\n',
+    );
+    fc.assert(
+      fc.property(fc.string({ unit: 'binary' }), (text) => {
+        const line = githubAnnotation({ ...STALE, name: text, headline: text, outcome: 'unknown' });
+        expect(line).toMatch(/^::warning title=[^:,\n\r]*::[^\n\r]*\n$/);
+      }),
+    );
   });
 
   it('obeys no command within the output of a run', () => {
@@ -69,7 +153,9 @@ describe('GitHub', () => {
 describe('GitLab', () => {
   it('folds the output of a run into a section', () => {
     const log = gitlabLog(() => 1_700_000_000);
-    expect(log.begin('run 1', 0)).toBe('\u001b[0Ksection_start:1700000000:faultline_run_0[collapsed=true]\r\u001b[0Krun 1\n');
+    expect(log.begin('run 1', 0)).toBe(
+      '\u001b[0Ksection_start:1700000000:faultline_run_0[collapsed=true]\r\u001b[0Krun 1\n',
+    );
     expect(log.end(0)).toBe('\u001b[0Ksection_end:1700000000:faultline_run_0\r\u001b[0K\n');
   });
 });
@@ -86,7 +172,17 @@ describe('the end of a batch on the console', () => {
   });
 
   it('tells what is wrong with the command that repeats it, and last how to do everything again', () => {
-    expect(lines.slice(lines.indexOf('stale'), lines.indexOf('stale') + 3)).toEqual(['stale', '  A stale read.', '  faultline test --seed 7']);
-    expect(lines.slice(-5)).toEqual(['verdict     5 runs: 2 failed, 1 crashed, 1 unknown, 1 passed; 1 left out', 'took        90.0 s', 'folder      results/nightly', 'seed        7', 'run again   faultline test --suite s.yaml --seed 7']);
+    expect(lines.slice(lines.indexOf('stale'), lines.indexOf('stale') + 3)).toEqual([
+      'stale',
+      '  A stale read.',
+      '  faultline test --seed 7',
+    ]);
+    expect(lines.slice(-5)).toEqual([
+      'verdict     5 runs: 2 failed, 1 crashed, 1 unknown, 1 passed; 1 left out',
+      'took        90.0 s',
+      'folder      results/nightly',
+      'seed        7',
+      'run again   faultline test --suite s.yaml --seed 7',
+    ]);
   });
 });

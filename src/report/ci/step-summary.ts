@@ -3,20 +3,41 @@ import { complaint, flakinessOf, type ReportedBatch, type ReportedRun } from '..
 import { countsOf } from '../console/index.js';
 import { printable, showMs } from '../text.js';
 
-const MARKS: Readonly<Record<ReportedRun['outcome'], string>> = { passed: '✅', failed: '❌', unknown: '❔', crashed: '💥', interrupted: '⏹' };
+const MARKS: Readonly<Record<ReportedRun['outcome'], string>> = {
+  passed: '✅',
+  failed: '❌',
+  unknown: '❔',
+  crashed: '💥',
+  interrupted: '⏹',
+};
 
-/** What GitHub shows on the page of a workflow run (GITHUB_STEP_SUMMARY), as Markdown: the verdicts, what was found and how to repeat it, what is flaky. */
+/**
+ * What GitHub shows on the page of a workflow run (GITHUB_STEP_SUMMARY), as Markdown: the verdicts, what was found and
+ * how to repeat it, what is flaky.
+ */
 export function stepSummary(batch: ReportedBatch): string {
   const { name, runs, flaky, leftOut, leftOutWhy, revision } = batch;
   const wrong = runs.filter(({ outcome }) => outcome !== 'passed');
   return [
     `## ${inline(name)}: ${countsOf(batch)}`,
     '',
-    `${revision === undefined ? '' : `Revision ${code(revision)}, `}seed ${batch.seed}, ${showMs(batch.durationMs)}. Everything again: ${code(batch.command)}`,
+    `${revision === undefined ? '' : `Revision ${code(revision)}, `}seed ${batch.seed}, ` +
+      `${showMs(batch.durationMs)}. Everything again: ${code(batch.command)}`,
     '',
-    ...(runs.length === 0 ? [] : ['| | entry | verdict | seed | took |', '|---|---|---|---:|---:|', ...runs.map((run) => row(run, batch)), '']),
+    ...(runs.length === 0
+      ? []
+      : ['| | entry | verdict | seed | took |', '|---|---|---|---:|---:|', ...runs.map((run) => row(run, batch)), '']),
     ...(wrong.length === 0 ? [] : ['### Findings', '', ...wrong.flatMap(finding)]),
-    ...(flaky.length === 0 ? [] : ['### Flaky', '', 'Other verdicts at the same revision, over all nights:', '', ...flaky.map((entry) => `- **${inline(entry.entry)}**: ${inline(flakyWords(entry))}`), '']),
+    ...(flaky.length === 0
+      ? []
+      : [
+          '### Flaky',
+          '',
+          'Other verdicts at the same revision, over all nights:',
+          '',
+          ...flaky.map((entry) => `- **${inline(entry.entry)}**: ${inline(flakyWords(entry))}`),
+          '',
+        ]),
     ...(leftOut.length === 0 ? [] : [`Left out, as ${leftOutWhy}: ${leftOut.map(inline).join(', ')}.`, '']),
     '',
   ].join('\n');
@@ -24,12 +45,19 @@ export function stepSummary(batch: ReportedBatch): string {
 
 function row(run: ReportedRun, batch: ReportedBatch): string {
   const { outcome, name, verdict, expected, seed, durationMs } = run;
-  const told = `${expected === 'valid' ? verdict : `${verdict} (expected: ${expected})`}${flakinessOf(run, batch) === undefined ? '' : ', flaky'}`;
+  const told =
+    `${expected === 'valid' ? verdict : `${verdict} (expected: ${expected})`}` +
+    `${flakinessOf(run, batch) === undefined ? '' : ', flaky'}`;
   return `| ${MARKS[outcome]} | ${inline(name)} | ${told} | ${seed} | ${showMs(durationMs)} |`;
 }
 
 function finding(run: ReportedRun): readonly string[] {
-  return [`**${inline(run.name)}**: ${inline(complaint(run))}`, '', ...fenced(printable(run.command)), ...(run.dir === undefined ? [] : [`Its report is ${code(`${run.dir}/report.html`)} among the kept files.`, ''])];
+  return [
+    `**${inline(run.name)}**: ${inline(complaint(run))}`,
+    '',
+    ...fenced(printable(run.command)),
+    ...(run.dir === undefined ? [] : [`Its report is ${code(`${run.dir}/report.html`)} among the kept files.`, '']),
+  ];
 }
 
 /** Text from outside, in a line of Markdown or a cell of a table: nothing in it is markup. */

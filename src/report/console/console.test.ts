@@ -14,7 +14,12 @@ describe('summaryText', () => {
   it('says first what the verdict is, and last how to go on', () => {
     const lines = summaryText(results, plan, OPTIONS).trim().split('\n');
     expect(lines[0]).toBe('✗ INVALID: a promise was broken');
-    expect(lines.slice(-4)).toEqual(['verdict     invalid', "folder      results/my run", `seed        ${plan.seed}`, `run again   ${plan.command}`]);
+    expect(lines.slice(-4)).toEqual([
+      'verdict     invalid',
+      'folder      results/my run',
+      `seed        ${plan.seed}`,
+      `run again   ${plan.command}`,
+    ]);
     expect(lines).toContain("check again faultline check 'results/my run'");
     expect(lines).toContain('report      results/latest/report.html');
     expect(lines.join(' ')).toContain(results.checkers[0]?.anomalies[1]?.kind);
@@ -26,13 +31,16 @@ describe('summaryText', () => {
     [{ verdict: 'unknown' as const, kind: 'coverage' as const }, '? UNKNOWN'],
   ])('words %j', (verdict, words) => {
     const { kind: _kind, ...rest } = results;
-    expect(summaryText({ ...rest, ...verdict }, plan, OPTIONS).trim()).toMatch(new RegExp(`^\\${words[0] ?? ''}${words.slice(1)}`));
+    expect(summaryText({ ...rest, ...verdict }, plan, OPTIONS).trim()).toMatch(
+      new RegExp(`^\\${words[0] ?? ''}${words.slice(1)}`),
+    );
   });
 
   it('keeps to the width, but for what is there to be copied', () => {
     for (const columns of [40, 60, 80]) {
       const lines = summaryText(results, plan, { ...OPTIONS, columns }).split('\n');
-      for (const line of lines.filter((text) => !/^(report|folder|run again|check again) /.test(text))) expect(line.length).toBeLessThan(columns);
+      for (const line of lines.filter((text) => !/^(report|folder|run again|check again) /.test(text)))
+        expect(line.length).toBeLessThan(columns);
     }
   });
 
@@ -67,9 +75,19 @@ describe('Progress', () => {
   });
   afterEach(() => void vi.useRealTimers());
 
-  function progress(terminal: boolean, columns = 60): { readonly made: Progress; readonly written: string[]; readonly pass: (ms: number) => void } {
+  function progress(
+    terminal: boolean,
+    columns = 60,
+  ): { readonly made: Progress; readonly written: string[]; readonly pass: (ms: number) => void } {
     const written: string[] = [];
-    const made = new Progress({ write: (text) => void written.push(text), terminal, columns: () => columns, color: false, totalMs: 30_000, clock });
+    const made = new Progress({
+      write: (text) => void written.push(text),
+      terminal,
+      columns: () => columns,
+      color: false,
+      totalMs: 30_000,
+      clock,
+    });
     const pass = (ms: number): void => {
       now += ms * 1e6;
       vi.advanceTimersByTime(ms);
@@ -85,7 +103,9 @@ describe('Progress', () => {
     pass(9_800);
     expect(written).toEqual([]);
     pass(200);
-    expect(written[0]).toMatch(/^load 10 s of 30 s {2}\d+ ok, .*leader n3 {2}faults: partition majority-minority: n1, n2 \(stall\)\n$/);
+    expect(written[0]).toMatch(
+      /^load 10 s of 30 s {2}\d+ ok, .*leader n3 {2}faults: partition majority-minority: n1, n2 \(stall\)\n$/,
+    );
     made.end();
     pass(20_000);
     expect(written).toHaveLength(1);
@@ -121,7 +141,9 @@ describe('Progress', () => {
     }
     made.end();
     made.end();
-    expect(written.at(-1)).toBe(`${ESCAPE}[${second.slice(second.indexOf('J') + 1).split('\n').length - 1}A\r${ESCAPE}[J`);
+    expect(written.at(-1)).toBe(
+      `${ESCAPE}[${second.slice(second.indexOf('J') + 1).split('\n').length - 1}A\r${ESCAPE}[J`,
+    );
     expect(written).toHaveLength(3);
   });
 
@@ -152,7 +174,11 @@ describe('color', () => {
   });
 
   it('does not make a log a terminal', () => {
-    expect([isLive({ FORCE_COLOR: '1' }, false), isLive({ TERM: 'dumb' }, true), isLive({}, true)]).toEqual([false, false, true]);
+    expect([isLive({ FORCE_COLOR: '1' }, false), isLive({ TERM: 'dumb' }, true), isLive({}, true)]).toEqual([
+      false,
+      false,
+      true,
+    ]);
   });
 });
 

@@ -39,7 +39,10 @@ const LABELS: Readonly<Record<ProgressPhase, string>> = {
   done: 'done',
 };
 
-/** Live progress of a run: on a terminal one block that is redrawn, elsewhere a line every 10 s, in long runs every minute. A run that is over before that leaves no line. */
+/**
+ * Live progress of a run: on a terminal one block that is redrawn, elsewhere a line every 10 s, in long runs every
+ * minute. A run that is over before that leaves no line.
+ */
 export class Progress {
   readonly #options: ProgressOptions;
   readonly #clock: Clock;
@@ -125,7 +128,10 @@ export class Progress {
   /** For logs: everything on one line, however long. */
   #line(phase: ProgressPhase): string {
     const { leader, faults } = this.#tally;
-    const time = phase === 'load' ? ` ${seconds(Math.min(this.#elapsedMs(), this.#options.totalMs))} of ${seconds(this.#options.totalMs)}` : '';
+    const time =
+      phase === 'load'
+        ? ` ${seconds(Math.min(this.#elapsedMs(), this.#options.totalMs))} of ${seconds(this.#options.totalMs)}`
+        : '';
     const leads = leader === undefined ? '' : `  leader ${leader.node}`;
     const inForce = [...faults.values()].map(({ words }) => words).join('; ') || 'none';
     const counts = phase === 'provision' ? '' : `  ${this.#counts().join(', ')}${leads}  faults: ${inForce}`;
@@ -135,8 +141,13 @@ export class Progress {
   #block(phase: ProgressPhase): readonly string[] {
     const tally = this.#tally;
     const events = tally.recent(3).map(({ time, words }) => `${at(time)}  ${words}`);
-    const faults = [...tally.faults.values()].map(({ time, words }) => `${words}, for ${seconds((tally.time - time) / NS_PER_MS)}`);
-    const leader = tally.leader === undefined ? 'none seen' : `${tally.leader.node} (term ${tally.leader.term})${tally.leaders > 1 ? `, change ${tally.leaders - 1}` : ''}`;
+    const faults = [...tally.faults.values()].map(
+      ({ time, words }) => `${words}, for ${seconds((tally.time - time) / NS_PER_MS)}`,
+    );
+    const leader =
+      tally.leader === undefined
+        ? 'none seen'
+        : `${tally.leader.node} (term ${tally.leader.term})${tally.leaders > 1 ? `, change ${tally.leaders - 1}` : ''}`;
     return [
       ...this.#rows('phase', [this.#bar(phase)]),
       ...this.#rows('ops', [this.#counts().join('  ')]),
@@ -149,7 +160,9 @@ export class Progress {
   /** A label and what belongs to it. One character is left free: a terminal may wrap at its last column. */
   #rows(label: string, texts: readonly string[]): readonly string[] {
     const room = Math.max(8, this.#options.columns() - 1) - 8;
-    return texts.map((text, i) => `${this.#paint('dim', (i === 0 ? label : '').padEnd(8))}${clip(printable(text), room)}`);
+    return texts.map(
+      (text, i) => `${this.#paint('dim', (i === 0 ? label : '').padEnd(8))}${clip(printable(text), room)}`,
+    );
   }
 
   #bar(phase: ProgressPhase): string {
@@ -158,12 +171,21 @@ export class Progress {
     const share = Math.min(1, this.#options.totalMs <= 0 ? 1 : elapsed / this.#options.totalMs);
     const width = Math.max(0, Math.min(30, this.#options.columns() - 42));
     const filled = Math.round(share * width);
-    return `load  ${'█'.repeat(filled)}${'░'.repeat(width - filled)}  ${seconds(elapsed)} of ${seconds(this.#options.totalMs)}, ${seconds(Math.max(0, this.#options.totalMs - elapsed))} left`;
+    return (
+      `load  ${'█'.repeat(filled)}${'░'.repeat(width - filled)}  ${seconds(elapsed)} of ` +
+      `${seconds(this.#options.totalMs)}, ${seconds(Math.max(0, this.#options.totalMs - elapsed))} left`
+    );
   }
 
   #counts(): readonly string[] {
     const { ok, fail, info, open } = this.#tally;
-    return [`${showCount(ok)} ok`, `${showCount(fail)} fail`, `${showCount(info)} unknown`, `${showCount(open)} open`, `${showCount(this.#rate)}/s`];
+    return [
+      `${showCount(ok)} ok`,
+      `${showCount(fail)} fail`,
+      `${showCount(info)} unknown`,
+      `${showCount(open)} open`,
+      `${showCount(this.#rate)}/s`,
+    ];
   }
 }
 

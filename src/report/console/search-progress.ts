@@ -52,6 +52,11 @@ export class SearchProgressLine {
 
   #text({ runs, failures, states, virtualMs, operations }: SearchState, seconds: number): string {
     const speed = virtualMs / 1000 / Math.max(seconds, 1e-3);
-    return `${showCount(runs)} of ${showCount(this.#options.runs)} runs, ${(runs / Math.max(seconds, 1e-3)).toFixed(1)}/s; ${showCount(Math.round(virtualMs / 60_000))} simulated minutes, ${Math.round(speed)} times real time; ${showCount(operations)} operations; ${showCount(states)} abstract states; ${failures === 0 ? 'no failure' : `${failures} failed`}`;
+    return (
+      `${showCount(runs)} of ${showCount(this.#options.runs)} runs, ` +
+      `${(runs / Math.max(seconds, 1e-3)).toFixed(1)}/s; ${showCount(Math.round(virtualMs / 60_000))} simulated ` +
+      `minutes, ${Math.round(speed)} times real time; ${showCount(operations)} operations; ` +
+      `${showCount(states)} abstract states; ${failures === 0 ? 'no failure' : `${failures} failed`}`
+    );
   }
 }

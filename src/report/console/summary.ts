@@ -27,10 +27,25 @@ interface Page {
   readonly paint: Paint;
 }
 
-/** The summary of a judged run for people: the verdict first, then what is wrong, what was done, and what to do next. Ends in a newline. */
+/**
+ * The summary of a judged run for people: the verdict first, then what is wrong, what was done, and what to do next.
+ * Ends in a newline.
+ */
 export function summaryText(results: StoredResults, plan: StoredPlan, options: SummaryOptions): string {
-  const page: Page = { width: Math.max(NARROWEST, Math.min(WIDEST, options.columns)) - 1, paint: painter(options.color) };
-  const sections = [verdict(results, page), findings(results, page), operations(results, page), faults(results, page), nodes(results, page), exercised(results, page), troubles(results, page), whatNext(results, plan, options, page)];
+  const page: Page = {
+    width: Math.max(NARROWEST, Math.min(WIDEST, options.columns)) - 1,
+    paint: painter(options.color),
+  };
+  const sections = [
+    verdict(results, page),
+    findings(results, page),
+    operations(results, page),
+    faults(results, page),
+    nodes(results, page),
+    exercised(results, page),
+    troubles(results, page),
+    whatNext(results, plan, options, page),
+  ];
   return `\n${sections
     .filter((lines) => lines.length > 0)
     .map((lines) => lines.join('\n'))
@@ -41,36 +56,66 @@ export function summaryText(results: StoredResults, plan: StoredPlan, options: S
 function exercised({ exercised: counts = {} }: StoredResults, { width, paint }: Page): readonly string[] {
   const never = Object.entries(counts).flatMap(([name, count]) => (count === 0 ? [name] : []));
   if (never.length === 0) return [];
-  return wrap(printable(`${Object.keys(counts).length - never.length} of the ${Object.keys(counts).length} things that the nodes count happened; never: ${never.join(', ')}`), width).map((line) => paint('dim', line));
+  return wrap(
+    printable(
+      `${Object.keys(counts).length - never.length} of the ${Object.keys(counts).length} things that the nodes ` +
+        `count happened; never: ${never.join(', ')}`,
+    ),
+    width,
+  ).map((line) => paint('dim', line));
 }
 
 function verdict(results: StoredResults, { width, paint }: Page): readonly string[] {
   const words = `${MARKS[results.verdict]} ${verdictWords(results)}`;
   const { endedEarly } = results;
-  const early = endedEarly === undefined ? [] : indent(printable(`Ended early by --fail-fast, at event #${endedEarly.event}.`), width);
-  return [paint('bold', paint(STYLES[results.verdict], words)), ...indent(printable(results.headline), width), ...early];
+  const early =
+    endedEarly === undefined
+      ? []
+      : indent(printable(`Ended early by --fail-fast, at event #${endedEarly.event}.`), width);
+  return [
+    paint('bold', paint(STYLES[results.verdict], words)),
+    ...indent(printable(results.headline), width),
+    ...early,
+  ];
 }
 
 /** Each checker's line; below those that object, their anomalies (but for the one that the headline already tells). */
 function findings(results: StoredResults, page: Page): readonly string[] {
-  return results.checkers.flatMap((checker) => [...checkerLine(checker, page), ...anomaliesOf(checker, results.headline, page)]);
+  return results.checkers.flatMap((checker) => [
+    ...checkerLine(checker, page),
+    ...anomaliesOf(checker, results.headline, page),
+  ]);
 }
 
 function checkerLine({ name, valid, summary }: StoredChecker, { width, paint }: Page): readonly string[] {
   const word = valid === true ? 'ok' : valid === false ? 'FAILED' : valid === 'crash' ? 'CRASHED' : 'unknown';
   const style: Style = valid === true ? 'green' : valid === 'unknown' ? 'yellow' : 'red';
   const [first = '', ...more] = wrap(printable(summary), width - 24);
-  return [`${paint(style, word.padEnd(8))}${name.padEnd(14)}  ${first}`, ...more.map((line) => `${' '.repeat(24)}${line}`)];
+  return [
+    `${paint(style, word.padEnd(8))}${name.padEnd(14)}  ${first}`,
+    ...more.map((line) => `${' '.repeat(24)}${line}`),
+  ];
 }
 
 function anomaliesOf({ valid, anomalies }: StoredChecker, headline: string, { width, paint }: Page): readonly string[] {
   if (valid !== false) return [];
   const told = anomalies.slice(0, TOLD).flatMap((anomaly) => {
     const body = anomaly.message === headline ? 'as told above' : anomaly.message;
-    return [...wrap(printable(`${anomalyName(anomaly)}: ${body}`), width - 10), ...wrap(eventsOf(anomaly), width - 10)].map((line) => `${' '.repeat(10)}${line}`);
+    return [
+      ...wrap(printable(`${anomalyName(anomaly)}: ${body}`), width - 10),
+      ...wrap(eventsOf(anomaly), width - 10),
+    ].map((line) => `${' '.repeat(10)}${line}`);
   });
   const more = anomalies.length - TOLD;
-  return more > 0 ? [...told, paint('dim', `${' '.repeat(10)}and ${showCount(more)} more ${more === 1 ? 'anomaly' : 'anomalies'}: see the report`)] : told;
+  return more > 0
+    ? [
+        ...told,
+        paint(
+          'dim',
+          `${' '.repeat(10)}and ${showCount(more)} more ${more === 1 ? 'anomaly' : 'anomalies'}: see the report`,
+        ),
+      ]
+    : told;
 }
 
 function anomalyName({ kind, key }: StoredAnomaly): string {
@@ -86,7 +131,15 @@ function eventsOf({ ops }: StoredAnomaly): string {
 function operations({ operations, events, leaderChanges }: StoredResults, { width, paint }: Page): readonly string[] {
   if (operations.length === 0) return ['No client operation was recorded.'];
   const head = ['operation', 'ok', 'fail', 'unknown', 'p50', 'p99', 'max'];
-  const rows = operations.map(({ f, ok, fail, info, p50Ms, p99Ms, maxMs }) => [printable(f), showCount(ok), showCount(fail), showCount(info), showMs(p50Ms), showMs(p99Ms), showMs(maxMs)]);
+  const rows = operations.map(({ f, ok, fail, info, p50Ms, p99Ms, maxMs }) => [
+    printable(f),
+    showCount(ok),
+    showCount(fail),
+    showCount(info),
+    showMs(p50Ms),
+    showMs(p99Ms),
+    showMs(maxMs),
+  ]);
   const [title = '', ...lines] = table([head, ...rows], { right: [1, 2, 3, 4, 5, 6], width });
   return [paint('dim', title), ...lines, `${plural(events, 'event')}, ${plural(leaderChanges, 'change')} of leader`];
 }
@@ -100,7 +153,10 @@ function faults({ faults }: StoredResults, { width, paint }: Page): readonly str
     showCount(own.filter(({ effect }) => effect?.observed === true).length),
     showCount(own.filter(({ healed }) => healed?.observed === true).length),
   ]);
-  const [title = '', ...lines] = table([['fault', 'count', 'with effect', 'healed'], ...rows], { right: [1, 2, 3], width });
+  const [title = '', ...lines] = table([['fault', 'count', 'with effect', 'healed'], ...rows], {
+    right: [1, 2, 3],
+    width,
+  });
   return [paint('dim', title), ...lines];
 }
 
@@ -115,19 +171,37 @@ function grouped(faults: readonly StoredFault[]): ReadonlyMap<string, readonly S
 
 function nodes({ nodes }: StoredResults, { width, paint }: Page): readonly string[] {
   const exits = nodes.flatMap(({ name, unexpectedExits }) => unexpectedExits.map((words) => `${name}: ${words}`));
-  return exits.length === 0 ? [] : [paint('yellow', 'Programs that ended by themselves'), ...exits.flatMap((exit) => indent(printable(exit), width))];
+  return exits.length === 0
+    ? []
+    : [
+        paint('yellow', 'Programs that ended by themselves'),
+        ...exits.flatMap((exit) => indent(printable(exit), width)),
+      ];
 }
 
 function troubles({ troubles, interrupted }: StoredResults, { width, paint }: Page): readonly string[] {
   const all = [...(interrupted ? ['The run was interrupted: it is shorter than planned.'] : []), ...troubles];
-  return all.length === 0 ? [] : [paint('yellow', 'Trouble around the run'), ...all.flatMap((trouble) => indent(printable(trouble), width))];
+  return all.length === 0
+    ? []
+    : [paint('yellow', 'Trouble around the run'), ...all.flatMap((trouble) => indent(printable(trouble), width))];
 }
 
-/** Paths and commands stay on one line, however long: they are there to be copied. The last lines are what somebody looks for who comes back to a terminal, or to the end of a log. */
-function whatNext(results: StoredResults, plan: StoredPlan, { reportPath, runDir }: SummaryOptions, { paint, width }: Page): readonly string[] {
+/**
+ * Paths and commands stay on one line, however long: they are there to be copied. The last lines are what somebody
+ * looks for who comes back to a terminal, or to the end of a log.
+ */
+function whatNext(
+  results: StoredResults,
+  plan: StoredPlan,
+  { reportPath, runDir }: SummaryOptions,
+  { paint, width }: Page,
+): readonly string[] {
   const row = (label: string, text: string): string => `${paint('dim', label.padEnd(12))}${printable(text)}`;
   return [
-    clip(row('took', `${showMs(results.durationMs)}, ${showMs(results.checkMs)} to judge`), width + (paint('dim', ' ').length - 1)),
+    clip(
+      row('took', `${showMs(results.durationMs)}, ${showMs(results.checkMs)} to judge`),
+      width + (paint('dim', ' ').length - 1),
+    ),
     row('report', reportPath),
     row('check again', `faultline check ${shellWord(runDir)}`),
     row('verdict', verdictOf(results)),

@@ -4,10 +4,13 @@ import { clip } from '../text.js';
 const FIRST_LEAST = 8;
 
 /**
- * Aligned rows of plain text. The first row is the head; columns named in `right` (by index) are right-aligned. What is wider than `width`
- * gets narrower gaps, then a clipped first column; figures are cut last.
+ * Aligned rows of plain text. The first row is the head; columns named in `right` (by index) are right-aligned. What is
+ * wider than `width` gets narrower gaps, then a clipped first column; figures are cut last.
  */
-export function table(rows: readonly (readonly string[])[], options: { readonly right?: readonly number[]; readonly width: number }): readonly string[] {
+export function table(
+  rows: readonly (readonly string[])[],
+  options: { readonly right?: readonly number[]; readonly width: number },
+): readonly string[] {
   const widths = (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)));
   const sum = widths.reduce((total, width) => total + width, 0);
   const gap = sum + 2 * (widths.length - 1) <= options.width ? 2 : 1;

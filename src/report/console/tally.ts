@@ -10,7 +10,10 @@ export interface Happening {
 /** So many happenings are remembered. */
 const REMEMBERED = 8;
 
-/** Counts events as they come: a few additions for a client's event, more only for the rare ones of nemeses and the monitor. */
+/**
+ * Counts events as they come: a few additions for a client's event, more only for the rare ones of nemeses and the
+ * monitor.
+ */
 export class Tally {
   invoked = 0;
   ok = 0;
@@ -42,10 +45,18 @@ export class Tally {
       return;
     }
     switch (op.type) {
-      case 'invoke': this.invoked += 1; return;
-      case 'ok': this.ok += 1; return;
-      case 'fail': this.fail += 1; return;
-      case 'info': this.info += 1; return;
+      case 'invoke':
+        this.invoked += 1;
+        return;
+      case 'ok':
+        this.ok += 1;
+        return;
+      case 'fail':
+        this.fail += 1;
+        return;
+      case 'info':
+        this.info += 1;
+        return;
     }
   }
 
@@ -64,7 +75,10 @@ export class Tally {
   #fault(nemesis: string, op: Op): void {
     const note = faultNote(op.value);
     if (op.error !== undefined || note === undefined) {
-      this.#remember({ time: op.time, words: `${nemesis}: ${op.f} failed${op.error === undefined ? '' : `: ${op.error.message ?? op.error.code}`}` });
+      this.#remember({
+        time: op.time,
+        words: `${nemesis}: ${op.f} failed${op.error === undefined ? '' : `: ${op.error.message ?? op.error.code}`}`,
+      });
       return;
     }
     const words = faultWords(nemesis, note);
@@ -75,7 +89,12 @@ export class Tally {
       return;
     }
     this.faults.delete(nemesis);
-    this.#remember({ time: op.time, words: `ends: ${words}${note.effect?.observed === false ? ', without effect' : ''}${note.healed?.observed === false ? ', not seen healed' : ''}` });
+    this.#remember({
+      time: op.time,
+      words:
+        `ends: ${words}${note.effect?.observed === false ? ', without effect' : ''}` +
+        `${note.healed?.observed === false ? ', not seen healed' : ''}`,
+    });
   }
 
   #remember(happening: Happening): void {

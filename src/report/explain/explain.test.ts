@@ -32,7 +32,14 @@ function history(): readonly Op[] {
     [2, 'invoke', 'read', null],
     [2, 'ok', 'read', 2],
   ];
-  return events.map(([process, type, f, value], index) => ({ index, time: 1_000_000_000 + index * 2_500_000, process, type, f, value }));
+  return events.map(([process, type, f, value], index) => ({
+    index,
+    time: 1_000_000_000 + index * 2_500_000,
+    process,
+    type,
+    f,
+    value,
+  }));
 }
 
 async function found(): Promise<Explained> {
@@ -40,7 +47,11 @@ async function found(): Promise<Explained> {
   for (const op of history()) table.add(op);
   const model = models['cas-register'];
   if (model === undefined) throw new Error('no cas-register');
-  const result: unknown = await checkHistory(table.build(), model, { initial: null, timeLimitMs: 30_000, memoryLimitBytes: 2 ** 30 });
+  const result: unknown = await checkHistory(table.build(), model, {
+    initial: null,
+    timeLimitMs: 30_000,
+    memoryLimitBytes: 2 ** 30,
+  });
   const [explained] = parseExplained(result);
   if (explained === undefined) throw new Error('the checker explained nothing');
   return explained;
@@ -54,7 +65,10 @@ function barsOf(diagram: FakeElement): readonly FakeElement[] {
 }
 
 function numbersOf(diagram: FakeElement): readonly string[] {
-  return diagram.all().filter(({ attributes }) => attributes.get('class')?.startsWith('number') === true).map(({ textContent }) => textContent);
+  return diagram
+    .all()
+    .filter(({ attributes }) => attributes.get('class')?.startsWith('number') === true)
+    .map(({ textContent }) => textContent);
 }
 
 describe('parseExplained', () => {
@@ -66,14 +80,24 @@ describe('parseExplained', () => {
 
   it('finds nothing where there is nothing, or something else', () => {
     const broken = { ...real, core: 'all' };
-    for (const results of [undefined, null, 3, {}, { checkers: [] }, { details: { findings: 1 } }, { details: { findings: [{ explained: broken }, { explained: null }, null] } }]) expect(parseExplained(results)).toEqual([]);
+    for (const results of [
+      undefined,
+      null,
+      3,
+      {},
+      { checkers: [] },
+      { details: { findings: 1 } },
+      { details: { findings: [{ explained: broken }, { explained: null }, null] } },
+    ])
+      expect(parseExplained(results)).toEqual([]);
   });
 });
 
 describe('explainData', () => {
   it('gives every bar room for its label, and every event a place of its own', () => {
     const { operations, places } = explainData(real);
-    for (const { label, begin, end } of operations) expect((places[end < 0 ? places.length - 1 : end] ?? 0) - (places[begin] ?? 0)).toBeGreaterThan(label.length * 6);
+    for (const { label, begin, end } of operations)
+      expect((places[end < 0 ? places.length - 1 : end] ?? 0) - (places[begin] ?? 0)).toBeGreaterThan(label.length * 6);
     for (let i = 1; i < places.length; i++) expect(places[i]).toBeGreaterThan(places[i - 1] ?? Infinity);
   });
 
@@ -100,7 +124,12 @@ describe('explainHtml', () => {
       model: HOSTILE,
       message: HOSTILE,
       operations: real.operations.map((operation) => ({ ...operation, call: HOSTILE, node: HOSTILE })),
-      prefix: { completions: 1, of: 2, order: real.operations.slice(0, 1).map(({ id }) => ({ operation: id, state: HOSTILE })), states: [HOSTILE] },
+      prefix: {
+        completions: 1,
+        of: 2,
+        order: real.operations.slice(0, 1).map(({ id }) => ({ operation: id, state: HOSTILE })),
+        states: [HOSTILE],
+      },
     };
     const text = explainHtml([hostile, hostile], { title: HOSTILE, system: HOSTILE });
     expect(text).toContain('onerror');
@@ -109,7 +138,12 @@ describe('explainHtml', () => {
     expect(text.match(/<\/?style/g)).toHaveLength(4);
     const shown = runPage(text, '#step=1');
     expect(shown.byId('diagram').textContent).toContain('</script>');
-    expect(shown.byId('diagram').all().map(({ name }) => name)).not.toContain('img');
+    expect(
+      shown
+        .byId('diagram')
+        .all()
+        .map(({ name }) => name),
+    ).not.toContain('img');
   });
 
   it('admits exactly its own script and styles, and refers to nothing outside', () => {
@@ -126,9 +160,13 @@ describe('explainHtml', () => {
 
   it('draws every operation, and outlines those at fault', () => {
     const bars = barsOf(runPage(page).byId('diagram'));
-    expect(bars.map(({ dataset }) => Number(dataset['op'])).sort((a, b) => a - b)).toEqual(real.operations.map(({ id }) => id).sort((a, b) => a - b));
+    expect(bars.map(({ dataset }) => Number(dataset['op'])).sort((a, b) => a - b)).toEqual(
+      real.operations.map(({ id }) => id).sort((a, b) => a - b),
+    );
     const core = bars.filter(({ attributes }) => / core\b/.test(attributes.get('class') ?? ''));
-    expect(core.map(({ dataset }) => Number(dataset['op'])).sort((a, b) => a - b)).toEqual([...real.core].sort((a, b) => a - b));
+    expect(core.map(({ dataset }) => Number(dataset['op'])).sort((a, b) => a - b)).toEqual(
+      [...real.core].sort((a, b) => a - b),
+    );
     for (const bar of bars) expect(bar.attributes.get('aria-label')).toMatch(/, process \d+, #\d+/);
   });
 
@@ -168,7 +206,8 @@ describe('explainHtml', () => {
   });
 
   it('takes any address', () => {
-    for (const address of ['#key=99', '#op=12345&step=7777', '#step=-1', '#key=x&op=%00', '#time=1']) expect(barsOf(runPage(page, address).byId('diagram'))).toHaveLength(real.operations.length);
+    for (const address of ['#key=99', '#op=12345&step=7777', '#step=-1', '#key=x&op=%00', '#time=1'])
+      expect(barsOf(runPage(page, address).byId('diagram'))).toHaveLength(real.operations.length);
   });
 
   it('shows what has no order of a prefix, and each of several keys', () => {
@@ -182,7 +221,7 @@ describe('explainHtml', () => {
   });
 });
 
-describe('the page\'s script', () => {
+describe("the page's script", () => {
   it('parses, and cannot end its element', () => {
     expect(() => new Script(EXPLAIN_SCRIPT)).not.toThrow();
     expect(EXPLAIN_SCRIPT).not.toMatch(/<\/script|<!--|innerHTML|insertAdjacent|document\.write/i);

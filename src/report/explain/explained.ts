@@ -49,10 +49,15 @@ const detailsSchema = z.object({ details: z.object({ findings: z.array(z.unknown
 const findingSchema = z.object({ explained: explainedSchema });
 const checkersSchema = z.object({ checkers: z.array(z.unknown()) });
 
-/** The explanations in the results of a run or of one checker, in their order. Those of another form, and whatever has none, give nothing. */
+/**
+ * The explanations in the results of a run or of one checker, in their order. Those of another form, and whatever has
+ * none, give nothing.
+ */
 export function parseExplained(results: unknown): readonly Explained[] {
   const several = checkersSchema.safeParse(results);
-  return (several.success ? several.data.checkers : [results]).flatMap(ofChecker).filter(({ operations }) => operations.length > 0);
+  return (several.success ? several.data.checkers : [results])
+    .flatMap(ofChecker)
+    .filter(({ operations }) => operations.length > 0);
 }
 
 function ofChecker(result: unknown): readonly Explained[] {

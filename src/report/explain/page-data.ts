@@ -68,8 +68,12 @@ export function explainData(explained: Explained): ExplainData {
   const drawn = operations.map((operation, i) => drawnOperation(operation, laneOf[i] ?? 0, rankOf));
   const cut = rankOf.get(prefix?.end ?? -1) ?? drawn.find(({ id }) => id === blocked)?.end ?? -1;
   const until = cut < 0 ? events.length : cut;
-  const order = (without: number, steps: readonly ExplainedStep[]): DrawnOrder => drawnOrder(without, steps, drawn, until);
-  const orders = [...(prefix === undefined ? [] : [order(-1, prefix.order)]), ...explained.without.map(({ operation, order: steps }) => order(operation, steps))];
+  const order = (without: number, steps: readonly ExplainedStep[]): DrawnOrder =>
+    drawnOrder(without, steps, drawn, until);
+  const orders = [
+    ...(prefix === undefined ? [] : [order(-1, prefix.order)]),
+    ...explained.without.map(({ operation, order: steps }) => order(operation, steps)),
+  ];
   return {
     key: explained.key === undefined ? '' : text(String(explained.key)),
     model: text(explained.model),
@@ -79,7 +83,9 @@ export function explainData(explained: Explained): ExplainData {
     core: explained.core,
     blocked: blocked ?? -1,
     cut,
-    ...(prefix === undefined ? {} : { reached: { completions: prefix.completions, of: prefix.of, states: prefix.states.map(text) } }),
+    ...(prefix === undefined
+      ? {}
+      : { reached: { completions: prefix.completions, of: prefix.of, states: prefix.states.map(text) } }),
     lanes,
     operations: drawn,
     events,
@@ -93,14 +99,25 @@ function text(from: string): string {
   return clip(printable(from), TEXT_CHARS);
 }
 
-function eventsOf(operations: readonly ExplainedOperation[]): { readonly events: ExplainData['events']; readonly rankOf: ReadonlyMap<number, number> } {
-  const times = new Map(operations.flatMap(({ begin, beginTime, end, endTime }) => [[begin, beginTime] as const, ...(end === undefined ? [] : [[end, endTime ?? beginTime] as const])]));
+function eventsOf(operations: readonly ExplainedOperation[]): {
+  readonly events: ExplainData['events'];
+  readonly rankOf: ReadonlyMap<number, number>;
+} {
+  const times = new Map(
+    operations.flatMap(({ begin, beginTime, end, endTime }) => [
+      [begin, beginTime] as const,
+      ...(end === undefined ? [] : [[end, endTime ?? beginTime] as const]),
+    ]),
+  );
   const events = [...times].sort(([a], [b]) => a - b);
   return { events, rankOf: new Map(events.map(([index], rank) => [index, rank])) };
 }
 
 /** A lane a process, by number; one that runs several operations at once gets more. */
-function lanesOf(operations: readonly ExplainedOperation[]): { readonly lanes: ExplainData['lanes']; readonly laneOf: readonly number[] } {
+function lanesOf(operations: readonly ExplainedOperation[]): {
+  readonly lanes: ExplainData['lanes'];
+  readonly laneOf: readonly number[];
+} {
   const lanes: { process: number; until: number; nodes: Set<string>; members: number[] }[] = [];
   operations.forEach(({ process, begin, end, node }, i) => {
     let lane = lanes.find((other) => other.process === process && other.until < begin);
@@ -115,25 +132,64 @@ function lanesOf(operations: readonly ExplainedOperation[]): { readonly lanes: E
   return { lanes: lanes.map(({ process, nodes }) => ({ process, nodes: [...nodes] })), laneOf };
 }
 
-function drawnOperation({ id, process, node, call, begin, end, outcome }: ExplainedOperation, lane: number, rankOf: ReadonlyMap<number, number>): DrawnOperation {
+function drawnOperation(
+  { id, process, node, call, begin, end, outcome }: ExplainedOperation,
+  lane: number,
+  rankOf: ReadonlyMap<number, number>,
+): DrawnOperation {
   const whole = text(call);
-  return { id, lane, process, node: text(node ?? ''), call: whole, label: clip(whole, LABEL_CHARS), begin: rankOf.get(begin) ?? 0, end: end === undefined ? -1 : (rankOf.get(end) ?? -1), outcome };
+  return {
+    id,
+    lane,
+    process,
+    node: text(node ?? ''),
+    call: whole,
+    label: clip(whole, LABEL_CHARS),
+    begin: rankOf.get(begin) ?? 0,
+    end: end === undefined ? -1 : (rankOf.get(end) ?? -1),
+    outcome,
+  };
 }
 
-function drawnOrder(without: number, steps: readonly ExplainedStep[], operations: readonly DrawnOperation[], until: number): DrawnOrder {
+function drawnOrder(
+  without: number,
+  steps: readonly ExplainedStep[],
+  operations: readonly DrawnOperation[],
+  until: number,
+): DrawnOrder {
   const byId = new Map(operations.map((operation) => [operation.id, operation]));
   const known = steps.flatMap(({ operation, state }) => {
     const found = byId.get(operation);
-    return found === undefined ? [] : [{ operation, state: text(state), interval: found.end < 0 ? { begin: found.begin } : { begin: found.begin, end: found.end } }];
+    return found === undefined
+      ? []
+      : [
+          {
+            operation,
+            state: text(state),
+            interval: found.end < 0 ? { begin: found.begin } : { begin: found.begin, end: found.end },
+          },
+        ];
   });
-  const points = pointsOf(known.map(({ interval }) => interval), until);
+  const points = pointsOf(
+    known.map(({ interval }) => interval),
+    until,
+  );
   return { without, steps: known.map(({ operation, state }, i) => ({ operation, state, at: points[i] ?? 0 })) };
 }
 
 /** As narrow as can be with room in each bar for its label and in each gap for its points. */
-function placesOf(operations: readonly DrawnOperation[], orders: readonly DrawnOrder[], count: number): readonly number[] {
-  const width = ({ label, begin }: DrawnOperation): readonly [number, number] => [begin, label.length * CHAR_PX + PADDING_PX];
-  const ending = new Map(operations.filter(({ end }) => end >= 0).map((operation) => [operation.end, width(operation)]));
+function placesOf(
+  operations: readonly DrawnOperation[],
+  orders: readonly DrawnOrder[],
+  count: number,
+): readonly number[] {
+  const width = ({ label, begin }: DrawnOperation): readonly [number, number] => [
+    begin,
+    label.length * CHAR_PX + PADDING_PX,
+  ];
+  const ending = new Map(
+    operations.filter(({ end }) => end >= 0).map((operation) => [operation.end, width(operation)]),
+  );
   const gaps: number[] = Array.from({ length: count }, () => (count <= FEW_EVENTS ? WIDE_GAP_PX : GAP_PX));
   for (const { steps } of orders) {
     const points = new Map<number, number>();
@@ -145,6 +201,8 @@ function placesOf(operations: readonly DrawnOperation[], orders: readonly DrawnO
     const [begin, label] = ending.get(rank) ?? [0, 0];
     places[rank] = Math.max((places[rank - 1] ?? 0) + (gaps[rank - 1] ?? 0), (places[begin] ?? 0) + label);
   }
-  const open = operations.filter(({ end }) => end < 0).map((operation) => (places[operation.begin] ?? 0) + width(operation)[1]);
+  const open = operations
+    .filter(({ end }) => end < 0)
+    .map((operation) => (places[operation.begin] ?? 0) + width(operation)[1]);
   return [...places, Math.max((places[count - 1] ?? 0) + (gaps[count - 1] ?? 0), ...open)];
 }

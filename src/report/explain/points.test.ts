@@ -3,15 +3,30 @@ import { describe, expect, it } from 'vitest';
 import { pointsOf, type Interval } from './points.js';
 
 /** Intervals with distinct ends, in the order of a point chosen within each: some order that real time allows. */
-const orders = fc.array(fc.record({ length: fc.integer({ min: 1, max: 12 }), open: fc.boolean(), wish: fc.double({ min: 0.01, max: 0.99, noNaN: true }), start: fc.integer({ min: 0, max: 30 }) }), { maxLength: 20 }).map((wanted) => {
-  const events = wanted.flatMap(({ start, length }, i) => [{ i, at: start + i / 100 }, { i, at: start + length + i / 100 }]).sort((a, b) => a.at - b.at);
-  const ranks = (i: number): readonly number[] => events.flatMap((event, rank) => (event.i === i ? [rank] : []));
-  const order = wanted.map(({ open, wish }, i) => {
-    const [begin = 0, end = 0] = ranks(i);
-    return { point: begin + wish * (end - begin), interval: (open ? { begin } : { begin, end }) satisfies Interval };
+const orders = fc
+  .array(
+    fc.record({
+      length: fc.integer({ min: 1, max: 12 }),
+      open: fc.boolean(),
+      wish: fc.double({ min: 0.01, max: 0.99, noNaN: true }),
+      start: fc.integer({ min: 0, max: 30 }),
+    }),
+    { maxLength: 20 },
+  )
+  .map((wanted) => {
+    const events = wanted
+      .flatMap(({ start, length }, i) => [
+        { i, at: start + i / 100 },
+        { i, at: start + length + i / 100 },
+      ])
+      .sort((a, b) => a.at - b.at);
+    const ranks = (i: number): readonly number[] => events.flatMap((event, rank) => (event.i === i ? [rank] : []));
+    const order = wanted.map(({ open, wish }, i) => {
+      const [begin = 0, end = 0] = ranks(i);
+      return { point: begin + wish * (end - begin), interval: (open ? { begin } : { begin, end }) satisfies Interval };
+    });
+    return { intervals: order.sort((a, b) => a.point - b.point).map(({ interval }) => interval), until: events.length };
   });
-  return { intervals: order.sort((a, b) => a.point - b.point).map(({ interval }) => interval), until: events.length };
-});
 
 describe('pointsOf', () => {
   it('puts every operation of a possible order within its interval, one after the other', () => {
@@ -32,6 +47,14 @@ describe('pointsOf', () => {
   });
 
   it('gives points even to an order that no history allows', () => {
-    expect(pointsOf([{ begin: 4, end: 5 }, { begin: 0, end: 1 }], 6)).toHaveLength(2);
+    expect(
+      pointsOf(
+        [
+          { begin: 4, end: 5 },
+          { begin: 0, end: 1 },
+        ],
+        6,
+      ),
+    ).toHaveLength(2);
   });
 });

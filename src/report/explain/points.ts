@@ -5,9 +5,10 @@ export interface Interval {
 }
 
 /**
- * Where each operation of an order takes effect: strictly increasing, each within its interval. Units are those of the intervals, whole numbers; all
- * lie before `until`. An operation may not come before what began first in the order, nor after what ended; of the gaps between those the
- * middle one is taken, and points in one gap share it evenly. An order that breaks real time has no such points; then intervals give way.
+ * Where each operation of an order takes effect: strictly increasing, each within its interval. Units are those of the
+ * intervals, whole numbers; all lie before `until`. An operation may not come before what began first in the order, nor
+ * after what ended; of the gaps between those the middle one is taken, and points in one gap share it evenly. An order
+ * that breaks real time has no such points; then intervals give way.
  */
 export function pointsOf(order: readonly Interval[], until: number): readonly number[] {
   const gaps = gapsOf(order, until);

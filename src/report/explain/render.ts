@@ -16,9 +16,9 @@ export interface ExplainOptions {
 }
 
 /**
- * Why keys are not linearizable, as one HTML file to look at and to step through: it needs no network, and its content security policy
- * lets only the styles and the script written here run. Of more than 50 keys the first 50 are shown. After Porcupine's visualizer
- * (Athalye) and the diagrams of Herlihy and Wing (1990).
+ * Why keys are not linearizable, as one HTML file to look at and to step through: it needs no network, and its content
+ * security policy lets only the styles and the script written here run. Of more than 50 keys the first 50 are shown.
+ * After Porcupine's visualizer (Athalye) and the diagrams of Herlihy and Wing (1990).
  */
 export function explainHtml(explained: readonly Explained[], { title, system, report }: ExplainOptions): string {
   const data = explained.slice(0, MOST_KEYS).map(explainData);
@@ -48,15 +48,13 @@ function head(
     explained.length > MOST_KEYS
       ? html` <span class="note">(the first ${MOST_KEYS} of ${plural(explained.length, 'key')})</span>`
       : undefined;
-  const options = explained
-    .slice(0, MOST_KEYS)
-    .map(
-      ({ key, core }, i) =>
-        html`<option value="${i}">
+  const options = explained.slice(0, MOST_KEYS).map(
+    ({ key, core }, i) =>
+      html`<option value="${i}">
           ${key === undefined ? 'the only object' : key} – ${plural(core.length, 'operation')}
           impossible${core.length === 1 ? '' : ' together'}
         </option>`,
-    );
+  );
   const selector =
     explained.length < 2
       ? undefined
@@ -98,7 +96,9 @@ function legend(): Markup {
 }
 
 function page(title: string, body: Markup): string {
-  const policy = `default-src 'none'; style-src ${hash(PAGE_STYLE)} ${hash(EXPLAIN_STYLE)}; script-src ${hash(EXPLAIN_SCRIPT)}; base-uri 'none'; form-action 'none'`;
+  const policy =
+    `default-src 'none'; style-src ${hash(PAGE_STYLE)} ${hash(EXPLAIN_STYLE)}; script-src ${hash(EXPLAIN_SCRIPT)}; ` +
+    `base-uri 'none'; form-action 'none'`;
   return html`<!doctype html>
 <html lang="en"><head><meta charset="utf-8">
 <meta http-equiv="Content-Security-Policy" content="${new Markup(policy)}">

@@ -11,7 +11,10 @@ import { spaceTimeDiagram, type Shown } from './space-time.js';
 
 /** So many anomalies get a table and a diagram, all but the first folded up; the others a line. */
 const DETAILED = 20;
-/** So many operations of one anomaly are shown, with others of the same key up to so many in all, so that most diagrams need no scrolling. */
+/**
+ * So many operations of one anomaly are shown, with others of the same key up to so many in all, so that most diagrams
+ * need no scrolling.
+ */
 const AT_FAULT = 24;
 const IN_ALL = 9;
 /** So many at most that were given up before the first of them began: they may still take effect. */
@@ -27,12 +30,26 @@ interface Context extends Circumstances {
 }
 
 /** What every checker says; those with anomalies at length. */
-export function findingsSection(results: StoredResults, operations: Operations, circumstances: Circumstances, { explanation, messages }: PagesBeside): Markup {
+export function findingsSection(
+  results: StoredResults,
+  operations: Operations,
+  circumstances: Circumstances,
+  { explanation, messages }: PagesBeside,
+): Markup {
   const { checkers, headline } = results;
-  const sent = messages === undefined ? undefined : html`<p><a href="${messages}">Who sent what to whom</a>: the messages around the findings, with leaders, faults and losses.</p>`;
+  const sent =
+    messages === undefined
+      ? undefined
+      : html`<p><a href="${messages}">Who sent what to whom</a>: the messages around the findings, with leaders, faults and losses.</p>`;
   const worstFirst = [...checkers].sort((a, b) => rank(a) - rank(b));
   const firstNumber = numbers(checkers);
-  const explanations = new Map(explanation === undefined ? [] : parseExplained(results).slice(0, MOST_KEYS).map(({ key }, i) => [key, i === 0 ? explanation : `${explanation}#key=${i}`]));
+  const explanations = new Map(
+    explanation === undefined
+      ? []
+      : parseExplained(results)
+          .slice(0, MOST_KEYS)
+          .map(({ key }, i) => [key, i === 0 ? explanation : `${explanation}#key=${i}`]),
+  );
   const context = { ...circumstances, operations, headline, explanations };
   return html`<section id="findings"><h2>Findings</h2>${sent}${worstFirst.map((checker) => checkerBlock(checker, firstNumber.get(checker.name) ?? 0, context))}</section>`;
 }
@@ -62,12 +79,19 @@ function checkerBlock(checker: StoredChecker, first: number, context: Context): 
 
 /** What a checker that is content remarks is no finding. */
 function notes(anomalies: readonly StoredAnomaly[]): Markup | undefined {
-  return anomalies.length === 0 ? undefined : html`<details class="note"><summary>${plural(anomalies.length, 'remark')}</summary><ul>${anomalies.map(({ message }) => html`<li>${message}</li>`)}</ul></details>`;
+  return anomalies.length === 0
+    ? undefined
+    : html`<details class="note"><summary>${plural(anomalies.length, 'remark')}</summary><ul>${anomalies.map(({ message }) => html`<li>${message}</li>`)}</ul></details>`;
 }
 
 function detailed(anomalies: readonly StoredAnomaly[], first: number, context: Context): Markup {
-  const others = anomalies.slice(DETAILED).map((anomaly, i) => html`<li>${title(anomaly)} ${jump(first + DETAILED + i)}<br>${anomaly.message}</li>`);
-  const more = others.length === 0 ? undefined : html`<details><summary>${others.length} more</summary><ul>${others}</ul></details>`;
+  const others = anomalies
+    .slice(DETAILED)
+    .map((anomaly, i) => html`<li>${title(anomaly)} ${jump(first + DETAILED + i)}<br>${anomaly.message}</li>`);
+  const more =
+    others.length === 0
+      ? undefined
+      : html`<details><summary>${others.length} more</summary><ul>${others}</ul></details>`;
   return html`${anomalies.slice(0, DETAILED).map((anomaly, i) => anomalyBlock(anomaly, first + i, i === 0, context))}${more}`;
 }
 
@@ -85,7 +109,10 @@ function toldBy(anomaly: StoredAnomaly, positions: readonly number[], context: C
   const culprit = decisive(positions.flatMap((position) => context.operations.list[position] ?? []));
   if (culprit === undefined) return undefined;
   const then = meanwhile(culprit, context);
-  const cut = positions.length > AT_FAULT ? html`<p class="note">The first ${AT_FAULT} of ${positions.length} operations; all are in the timeline.</p>` : undefined;
+  const cut =
+    positions.length > AT_FAULT
+      ? html`<p class="note">The first ${AT_FAULT} of ${positions.length} operations; all are in the timeline.</p>`
+      : undefined;
   return html`${meanwhileWords(then)}${table(shown, culprit)}${cut}${spaceTimeDiagram(shown, then.faults)}<p class="note">Thick outline: named by the finding. Thin and pale: operations on the same key meanwhile. A bar open to the right: its outcome is unknown, it may take effect at any time after it began.</p>`;
 }
 
@@ -97,19 +124,36 @@ function jump(number: number): Markup {
   return html`<button type="button" class="jump" data-anomaly="${number}">Show in timeline</button>`;
 }
 
-/** The anomaly's operations, and those on the same key that ran meanwhile or may still have taken effect, in order of invocation. Others that failed had no effect, and show nothing. */
+/**
+ * The anomaly's operations, and those on the same key that ran meanwhile or may still have taken effect, in order of
+ * invocation. Others that failed had no effect, and show nothing.
+ */
 function chosen(positions: readonly number[], anomaly: StoredAnomaly, { list }: Operations): readonly Shown[] {
   const named = positions.slice(0, AT_FAULT).flatMap((position) => list[position] ?? []);
   const from = Math.min(...named.map(({ invoke }) => invoke.index));
   const to = Math.max(...named.map(({ invoke, completion }) => completion?.index ?? invoke.index));
   const keys = new Set(anomaly.key === undefined ? named.map(({ invoke }) => invoke.key) : [anomaly.key]);
   const own = new Set(named);
-  const others = list.filter((operation) => !own.has(operation) && outcomeOf(operation) !== 'fail' && keys.has(operation.invoke.key) && operation.invoke.index < to);
+  const others = list.filter(
+    (operation) =>
+      !own.has(operation) &&
+      outcomeOf(operation) !== 'fail' &&
+      keys.has(operation.invoke.key) &&
+      operation.invoke.index < to,
+  );
   const meanwhile = others.filter((operation) => (operation.completion?.index ?? operation.invoke.index) > from);
-  const givenUp = others.filter((operation) => (operation.completion?.index ?? operation.invoke.index) <= from && mayStillAct(operation)).slice(-GIVEN_UP);
-  const near = meanwhile.map((operation) => ({ operation, distance: distance(operation, named) })).sort((a, b) => a.distance - b.distance).slice(0, Math.max(2, IN_ALL - named.length - givenUp.length));
+  const givenUp = others
+    .filter((operation) => (operation.completion?.index ?? operation.invoke.index) <= from && mayStillAct(operation))
+    .slice(-GIVEN_UP);
+  const near = meanwhile
+    .map((operation) => ({ operation, distance: distance(operation, named) }))
+    .sort((a, b) => a.distance - b.distance)
+    .slice(0, Math.max(2, IN_ALL - named.length - givenUp.length));
   const around = [...givenUp, ...near.map(({ operation }) => operation)];
-  return [...named.map((operation) => ({ operation, atFault: true })), ...around.map((operation) => ({ operation, atFault: false }))].sort((a, b) => a.operation.invoke.index - b.operation.invoke.index);
+  return [
+    ...named.map((operation) => ({ operation, atFault: true })),
+    ...around.map((operation) => ({ operation, atFault: false })),
+  ].sort((a, b) => a.operation.invoke.index - b.operation.invoke.index);
 }
 
 /** An unknown outcome can come true later, but for a read's, which changes nothing. */
@@ -120,7 +164,14 @@ function mayStillAct(operation: Operation): boolean {
 
 /** How far an operation is from the nearest of some, in events. */
 function distance({ invoke, completion }: Operation, others: readonly Operation[]): number {
-  return Math.min(...others.map((other) => Math.min(Math.abs(invoke.index - other.invoke.index), Math.abs((completion?.index ?? invoke.index) - (other.completion?.index ?? other.invoke.index)))));
+  return Math.min(
+    ...others.map((other) =>
+      Math.min(
+        Math.abs(invoke.index - other.invoke.index),
+        Math.abs((completion?.index ?? invoke.index) - (other.completion?.index ?? other.invoke.index)),
+      ),
+    ),
+  );
 }
 
 function table(shown: readonly Shown[], culprit: Operation): Markup {

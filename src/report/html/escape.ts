@@ -15,7 +15,10 @@ export function html(literals: TemplateStringsArray, ...parts: readonly Part[]):
   return new Markup(literals.map((literal, i) => literal + partText(parts[i])).join(''));
 }
 
-/** Escapes for text and for quoted attributes. Characters that turn the direction of text or hide it become visible codes. */
+/**
+ * Escapes for text and for quoted attributes. Characters that turn the direction of text or hide it become visible
+ * codes.
+ */
 export function escapeHtml(text: string): string {
   return text
     .replace(/[&<>"'`]/g, (char) => `&#${char.charCodeAt(0)};`)
@@ -24,7 +27,12 @@ export function escapeHtml(text: string): string {
 
 /** JSON for a `<script>` element: no character in it can end the element or begin a comment. */
 export function scriptJson(value: unknown): Markup {
-  return new Markup(JSON.stringify(value).replace(/[<>&\u2028\u2029]/g, (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`));
+  return new Markup(
+    JSON.stringify(value).replace(
+      /[<>&\u2028\u2029]/g,
+      (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`,
+    ),
+  );
 }
 
 function partText(part: Part): string {

@@ -2,7 +2,15 @@ import type { Operation } from '../../history/op.js';
 import { NS_PER_MS, NS_PER_S } from '../../time/clock.js';
 import { grudgeWords } from '../grudge-words.js';
 import type { LogLine } from '../log-lines.js';
-import { NODE_STATES, stateUnder, stateWords, type FaultSpan, type LeaderSpan, type NodeState, type Spans } from '../spans.js';
+import {
+  NODE_STATES,
+  stateUnder,
+  stateWords,
+  type FaultSpan,
+  type LeaderSpan,
+  type NodeState,
+  type Spans,
+} from '../spans.js';
 import { html, type Markup } from './escape.js';
 
 /** So many faults and lines are told. */
@@ -39,9 +47,13 @@ export interface Meanwhile {
   readonly lastWords: readonly LogLine[];
 }
 
-/** The operation by whose answer it shows that something is wrong: the last of them that came back; undefined: there are none. */
+/**
+ * The operation by whose answer it shows that something is wrong: the last of them that came back; undefined: there are
+ * none.
+ */
 export function decisive(operations: readonly Operation[]): Operation | undefined {
-  const end = ({ invoke, completion }: Operation): number => (completion?.type === 'ok' ? completion.index : invoke.index - 1e12);
+  const end = ({ invoke, completion }: Operation): number =>
+    completion?.type === 'ok' ? completion.index : invoke.index - 1e12;
   return [...operations].sort((a, b) => end(b) - end(a))[0];
 }
 
@@ -51,13 +63,22 @@ export function meanwhile(operation: Operation, { spans: { faults, leaders }, no
   const node = completion?.node ?? invoke.node;
   const from = invoke.time;
   const to = completion?.type === 'ok' ? completion.time : invoke.time;
-  const stateOf = (fault: FaultSpan): NodeState | undefined => (node === undefined ? undefined : stateUnder(fault, node, nodes));
+  const stateOf = (fault: FaultSpan): NodeState | undefined =>
+    node === undefined ? undefined : stateUnder(fault, node, nodes);
   const told = (fault: FaultSpan): FaultThen => ({ ...fault, words: sufferedWords(fault, nodes) });
   // A node that is being started again answers already before its nemesis is sure of it.
   const over = (fault: FaultSpan): number => (stateOf(fault) === 'killed' ? fault.ending : fault.to);
   const inForce = faults.filter((fault) => fault.from <= to && over(fault) >= from);
-  const severity = (fault: FaultSpan): number => { const state = stateOf(fault); return state === undefined ? NODE_STATES.length : NODE_STATES.indexOf(state); };
-  const lately = faults.filter((fault) => over(fault) < from && over(fault) > from - LATELY_NS && severity(fault) < NODE_STATES.indexOf('disturbed')).sort((a, b) => over(b) - over(a))[0];
+  const severity = (fault: FaultSpan): number => {
+    const state = stateOf(fault);
+    return state === undefined ? NODE_STATES.length : NODE_STATES.indexOf(state);
+  };
+  const lately = faults
+    .filter(
+      (fault) =>
+        over(fault) < from && over(fault) > from - LATELY_NS && severity(fault) < NODE_STATES.indexOf('disturbed'),
+    )
+    .sort((a, b) => over(b) - over(a))[0];
   return {
     operation,
     node,
@@ -65,16 +86,25 @@ export function meanwhile(operation: Operation, { spans: { faults, leaders }, no
     lately: lately === undefined ? undefined : told({ ...lately, to: over(lately) }),
     leader: leaders.findLast((leader) => leader.from <= to && leader.to >= from),
     isLed: leaders.length > 0,
-    lastWords: log.filter(({ source, time }) => source === node && time <= to && time > from - LAST_WORDS_NS).slice(-TOLD),
+    lastWords: log
+      .filter(({ source, time }) => source === node && time <= to && time > from - LAST_WORDS_NS)
+      .slice(-TOLD),
   };
 }
 
 function sufferedWords(fault: FaultSpan, nodes: readonly string[]): string {
-  const { nemesis, note: { kind, grudge, targets = [] } } = fault;
+  const {
+    nemesis,
+    note: { kind, grudge, targets = [] },
+  } = fault;
   const cuts = grudge === undefined ? undefined : grudgeWords(grudge, nodes);
   if (cuts !== undefined) return `${nemesis} ${kind}: ${cuts}`;
   // Cuts that change while the fault lasts are not told one by one.
-  if (nemesis === 'partition' && grudge === undefined) return `partition ${kind}: changing cuts around ${targets.length === nodes.length ? 'all nodes' : targets.join(', ')}`;
+  if (nemesis === 'partition' && grudge === undefined)
+    return (
+      `partition ${kind}: ` +
+      `changing cuts around ${targets.length === nodes.length ? 'all nodes' : targets.join(', ')}`
+    );
   const suffered = NODE_STATES.flatMap((state) => {
     const whom = nodes.filter((node) => stateUnder(fault, node, nodes) === state);
     return whom.length === 0 ? [] : [`${whom.join(', ')} ${stateWords(nemesis, state)}`];
@@ -83,11 +113,33 @@ function sufferedWords(fault: FaultSpan, nodes: readonly string[]): string {
 }
 
 /** The same for people. */
-export function meanwhileWords({ operation: { invoke, completion }, node, faults, lately, leader, isLed, lastWords }: Meanwhile): Markup {
-  const when = completion?.type === 'ok' ? `${seconds(invoke.time)} – ${seconds(completion.time)}` : `from ${seconds(invoke.time)}`;
-  const led = leader === undefined ? (isLed ? ' Nobody was known to lead.' : '') : ` Known to lead since ${seconds(leader.from)}: ${leader.label}.`;
-  const back = lately === undefined ? undefined : html` ${node} had come back ${showLength(invoke.time - lately.to)} before from <b>${lately.words}</b>.`;
-  const words = lastWords.length === 0 ? undefined : html`<p class="note">What ${node} had logged last:</p><ul class="last-words">${lastWords.map(({ time, text }) => html`<li><code>${seconds(time)}  ${text}</code></li>`)}</ul>`;
+export function meanwhileWords({
+  operation: { invoke, completion },
+  node,
+  faults,
+  lately,
+  leader,
+  isLed,
+  lastWords,
+}: Meanwhile): Markup {
+  const when =
+    completion?.type === 'ok'
+      ? `${seconds(invoke.time)} – ${seconds(completion.time)}`
+      : `from ${seconds(invoke.time)}`;
+  const led =
+    leader === undefined
+      ? isLed
+        ? ' Nobody was known to lead.'
+        : ''
+      : ` Known to lead since ${seconds(leader.from)}: ${leader.label}.`;
+  const back =
+    lately === undefined
+      ? undefined
+      : html` ${node} had come back ${showLength(invoke.time - lately.to)} before from <b>${lately.words}</b>.`;
+  const words =
+    lastWords.length === 0
+      ? undefined
+      : html`<p class="note">What ${node} had logged last:</p><ul class="last-words">${lastWords.map(({ time, text }) => html`<li><code>${seconds(time)}  ${text}</code></li>`)}</ul>`;
   return html`<p class="meanwhile"><b>Meanwhile</b> (${when}): ${faultsWords(faults)}.${back}${led}</p>${words}`;
 }
 

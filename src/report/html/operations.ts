@@ -16,7 +16,10 @@ export function outcomeOf({ completion }: Operation): OutcomeName {
 /** What came back: the value if it can differ from what was asked, else the error. */
 export function resultOf({ completion }: Operation, limit?: number): string {
   if (completion === undefined) return '';
-  if (completion.error !== undefined) return completion.error.message === undefined ? completion.error.code : `${completion.error.code}: ${completion.error.message}`;
+  if (completion.error !== undefined)
+    return completion.error.message === undefined
+      ? completion.error.code
+      : `${completion.error.code}: ${completion.error.message}`;
   return completion.type === 'ok' ? showValue(completion.value, limit) : '';
 }
 
@@ -25,7 +28,10 @@ export interface Operations {
   readonly list: readonly Operation[];
   /** Index of an event -> position in `list`. */
   readonly positions: ReadonlyMap<number, number>;
-  /** Position -> lane: processes that follow each other (a worker gets a new process after an unknown outcome) share one. */
+  /**
+   * Position -> lane: processes that follow each other (a worker gets a new process after an unknown outcome) share
+   * one.
+   */
   readonly lanes: readonly number[];
   readonly laneCount: number;
 }
@@ -39,7 +45,12 @@ export function operationsOf(ops: readonly Op[]): Operations {
     if (completion !== undefined) positions.set(completion.index, position);
   });
   const laneOf = assignLanes(list);
-  return { list, positions, lanes: list.map(({ invoke }) => laneOf.get(invoke.process) ?? 0), laneCount: Math.max(0, ...laneOf.values()) + (laneOf.size > 0 ? 1 : 0) };
+  return {
+    list,
+    positions,
+    lanes: list.map(({ invoke }) => laneOf.get(invoke.process) ?? 0),
+    laneCount: Math.max(0, ...laneOf.values()) + (laneOf.size > 0 ? 1 : 0),
+  };
 }
 
 /** Positions of the operations that an anomaly points at, in order. */

@@ -19,7 +19,13 @@ export interface PlacedLogs {
 }
 
 /** Gathers what the page's charts and lists show. */
-export function pageData(ops: readonly Op[], operations: Operations, spans: Spans, results: StoredResults, logs: PlacedLogs): RunData {
+export function pageData(
+  ops: readonly Op[],
+  operations: Operations,
+  spans: Spans,
+  results: StoredResults,
+  logs: PlacedLogs,
+): RunData {
   const strings = new Strings();
   const { list } = operations;
   const nodes = results.nodes.map(({ name }) => name);
@@ -41,7 +47,9 @@ export function pageData(ops: readonly Op[], operations: Operations, spans: Span
     argument: list.map(({ invoke }) => strings.id(invoke.value === null ? '' : showValue(invoke.value, VALUE_CHARS))),
     result: list.map((operation) => strings.id(resultOf(operation, VALUE_CHARS))),
     tracks: tracksOf(spans, nodes),
-    anomalies: results.checkers.flatMap(({ anomalies }) => anomalies.map((anomaly) => operationsAt(operations, anomaly))),
+    anomalies: results.checkers.flatMap(({ anomalies }) =>
+      anomalies.map((anomaly) => operationsAt(operations, anomaly)),
+    ),
     clocks: clockLines(ops),
     log,
     strings: strings.list,
@@ -71,12 +79,27 @@ class Strings {
 function tracksOf(spans: Spans, nodes: readonly string[]): readonly Track[] {
   const nemeses = [...new Set(spans.faults.map(({ nemesis }) => nemesis))].sort();
   const tracks: Track[] = [
-    { label: 'phase', group: 'phase', spans: spans.phases.map(({ from, to, label }) => [micros(from), micros(to), label, 'phase']) },
-    { label: 'leader', group: 'leader', spans: spans.leaders.map(({ from, to, label }) => [micros(from), micros(to), label, 'leader']) },
+    {
+      label: 'phase',
+      group: 'phase',
+      spans: spans.phases.map(({ from, to, label }) => [micros(from), micros(to), label, 'phase']),
+    },
+    {
+      label: 'leader',
+      group: 'leader',
+      spans: spans.leaders.map(({ from, to, label }) => [micros(from), micros(to), label, 'leader']),
+    },
     ...nemeses.map((name): Track => ({
       label: name,
       group: 'fault',
-      spans: spans.faults.filter(({ nemesis }) => nemesis === name).map(({ from, to, label, ended }) => [micros(from), micros(to), ended ? label : `${label}, never ended`, 'fault']),
+      spans: spans.faults
+        .filter(({ nemesis }) => nemesis === name)
+        .map(({ from, to, label, ended }) => [
+          micros(from),
+          micros(to),
+          ended ? label : `${label}, never ended`,
+          'fault',
+        ]),
     })),
     ...nodes.map((name): Track => ({ label: name, group: 'node', spans: nodeSpans(spans, name, nodes) })),
   ];
@@ -91,13 +114,20 @@ function nodeSpans({ faults, leaders }: Spans, node: string, nodes: readonly str
   });
   const severity = (state: (typeof NODE_STATES)[number]): number => NODE_STATES.indexOf(state);
   return [
-    ...leaders.filter((leader) => leader.node === node).map(({ from, to, label }): Track['spans'][number] => [micros(from), micros(to), `leads, ${label}`, 'leading']),
-    ...found.sort((a, b) => severity(b.state) - severity(a.state)).flatMap(({ state, fault }): Track['spans'] => {
-      const { from, to, ending, nemesis, label } = fault;
-      const words = stateWords(nemesis, state);
-      if (state !== 'killed' || ending >= to) return [[micros(from), micros(to), `${words} (${label})`, state]];
-      return [[micros(from), micros(ending), `${words} (${label})`, state], [micros(ending), micros(to), `starting (${label})`, 'starting']];
-    }),
+    ...leaders
+      .filter((leader) => leader.node === node)
+      .map(({ from, to, label }): Track['spans'][number] => [micros(from), micros(to), `leads, ${label}`, 'leading']),
+    ...found
+      .sort((a, b) => severity(b.state) - severity(a.state))
+      .flatMap(({ state, fault }): Track['spans'] => {
+        const { from, to, ending, nemesis, label } = fault;
+        const words = stateWords(nemesis, state);
+        if (state !== 'killed' || ending >= to) return [[micros(from), micros(to), `${words} (${label})`, state]];
+        return [
+          [micros(from), micros(ending), `${words} (${label})`, state],
+          [micros(ending), micros(to), `starting (${label})`, 'starting'],
+        ];
+      }),
   ];
 }
 
@@ -107,12 +137,19 @@ function clockLines(ops: readonly Op[]): readonly ClockLine[] {
     const note = clocksNote(op);
     return note === undefined ? [] : [{ time: micros(op.time), note }];
   });
-  const nodes = [...new Set(notes.flatMap(({ note }) => Object.keys(note)))].sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
+  const nodes = [...new Set(notes.flatMap(({ note }) => Object.keys(note)))].sort((a, b) =>
+    a.localeCompare(b, 'en', { numeric: true }),
+  );
   return nodes.map((node) => ({ node, points: notes.map(({ time, note }) => [time, note[node] ?? null] as const) }));
 }
 
 function logColumns({ lines, omitted }: PlacedLogs, strings: Strings): LogColumns {
-  return { time: differences(lines.map(({ time }) => micros(time))), source: lines.map(({ source }) => strings.id(source)), text: lines.map(({ text }) => text), omitted };
+  return {
+    time: differences(lines.map(({ time }) => micros(time))),
+    source: lines.map(({ source }) => strings.id(source)),
+    text: lines.map(({ text }) => text),
+    omitted,
+  };
 }
 
 function differences(column: readonly number[]): readonly number[] {

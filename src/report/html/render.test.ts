@@ -61,7 +61,10 @@ describe('renderHtml', () => {
     const wanted = parts.results.checkers.flatMap(({ anomalies }) => anomalies);
     expect(data.anomalies).toHaveLength(wanted.length);
     wanted.forEach(({ ops }, number) => {
-      const events = (data.anomalies[number] ?? []).flatMap((position) => [data.invoke[position], data.completion[position]]);
+      const events = (data.anomalies[number] ?? []).flatMap((position) => [
+        data.invoke[position],
+        data.completion[position],
+      ]);
       expect(events).toEqual(expect.arrayContaining([...ops]));
       expect(page).toContain(`data-anomaly="${number}"`);
     });
@@ -89,14 +92,18 @@ describe('renderHtml', () => {
 
   it('says that a run was ended early, and only then', () => {
     const early = { event: 42, message: 'read 2' };
-    expect(renderHtml({ ...parts, results: { ...parts.results, endedEarly: early } })).toContain('Ended early by --fail-fast, at event #42');
+    expect(renderHtml({ ...parts, results: { ...parts.results, endedEarly: early } })).toContain(
+      'Ended early by --fail-fast, at event #42',
+    );
     expect(page).not.toContain('Ended early');
   });
 
   it('claims no time for a log that has none, and shows it all the same', () => {
     const logs = [{ source: 'n1', node: 'n1', lines: ['serving <here>', 'serving <here>'], omitted: 0 }];
     const undated = renderHtml({ ...parts, logs });
-    expect(undated).toContain('<summary>The log of n1 tells no times: 2 lines, in the order of the file</summary><pre>serving &#60;here&#62;\nserving &#60;here&#62;</pre>');
+    expect(undated).toContain(
+      '<summary>The log of n1 tells no times: 2 lines, in the order of the file</summary><pre>serving &#60;here&#62;\nserving &#60;here&#62;</pre>',
+    );
     expect(undated).not.toContain('had logged last');
     expect(dataOf(undated).log.text).toEqual([]);
   });
@@ -108,7 +115,11 @@ describe('renderHtml', () => {
 
   it('shows what the nodes suffered', () => {
     const { tracks } = dataOf(page);
-    const states = (node: string): readonly string[] => tracks.find(({ label, group }) => group === 'node' && label === node)?.spans.map((span) => span[3]).filter((kind) => kind !== 'leading') ?? [];
+    const states = (node: string): readonly string[] =>
+      tracks
+        .find(({ label, group }) => group === 'node' && label === node)
+        ?.spans.map((span) => span[3])
+        .filter((kind) => kind !== 'leading') ?? [];
     expect(states('n1')).toEqual(['cut off']);
     expect(states('n3')).toEqual(['partly cut', 'killed', 'starting']);
     expect(states('n4')).toEqual(['partly cut', 'paused']);
@@ -136,7 +147,7 @@ describe('renderHtml', () => {
   });
 });
 
-describe('the page\'s script', () => {
+describe("the page's script", () => {
   it('parses, and cannot end its element', () => {
     expect(() => new Script(viewerScript())).not.toThrow();
     expect(viewerScript()).not.toMatch(/<\/script|<!--/i);
@@ -145,7 +156,10 @@ describe('the page\'s script', () => {
 
 describe('escaping', () => {
   it('leaves no character that could open markup or close an attribute', () => {
-    fc.assert(fc.property(fc.string({ unit: 'binary' }), (text) => !/[<>"'`\u202e]/.test(escapeHtml(text))), { numRuns: 50 });
+    fc.assert(
+      fc.property(fc.string({ unit: 'binary' }), (text) => !/[<>"'`\u202e]/.test(escapeHtml(text))),
+      { numRuns: 50 },
+    );
     expect(escapeHtml('<a b="c">\u202e\'`&')).toBe('&#60;a b=&#34;c&#34;&#62;\\u202e&#39;&#96;&#38;');
   });
 

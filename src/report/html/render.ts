@@ -35,10 +35,20 @@ export interface ReportInput {
 }
 
 /**
- * The report of a run as one HTML file that needs no network. Its content security policy lets only the style and the script written here run,
- * by their hash. Throws FaultlineError `history-pairing` for a history that is none, `no-viewer` if the build is not complete.
+ * The report of a run as one HTML file that needs no network. Its content security policy lets only the style and the
+ * script written here run, by their hash. Throws FaultlineError `history-pairing` for a history that is none,
+ * `no-viewer` if the build is not complete.
  */
-export function renderHtml({ plan, run, results, ops, bugs = [], logs = [], explanation, messages }: ReportInput): string {
+export function renderHtml({
+  plan,
+  run,
+  results,
+  ops,
+  bugs = [],
+  logs = [],
+  explanation,
+  messages,
+}: ReportInput): string {
   const operations = operationsOf(ops);
   const spans = spansOf(ops);
   const { lines, undated } = placeLines(logs, ops, results.zeroWallMs ?? Date.parse(run.started));
@@ -60,7 +70,9 @@ ${filesSection({ explanation, messages }, data.clocks.length > 0)}
 }
 
 function page(title: string, body: Markup): string {
-  const policy = `default-src 'none'; style-src ${hash(PAGE_STYLE)}; script-src ${hash(viewerScript())}; base-uri 'none'; form-action 'none'`;
+  const policy =
+    `default-src 'none'; style-src ${hash(PAGE_STYLE)}; script-src ${hash(viewerScript())}; ` +
+    `base-uri 'none'; form-action 'none'`;
   return html`<!doctype html>
 <html lang="en"><head><meta charset="utf-8">
 <meta http-equiv="Content-Security-Policy" content="${new Markup(policy)}">
@@ -74,7 +86,13 @@ function hash(text: string): string {
   return `'sha256-${createHash('sha256').update(text).digest('base64')}'`;
 }
 
-function head(results: StoredResults, plan: StoredPlan, run: StoredRun, operations: number, bugs: NonNullable<ReportInput['bugs']>): Markup {
+function head(
+  results: StoredResults,
+  plan: StoredPlan,
+  run: StoredRun,
+  operations: number,
+  bugs: NonNullable<ReportInput['bugs']>,
+): Markup {
   const bit = results.faults.filter(({ effect }) => effect?.observed === true).length;
   const facts: readonly (readonly [string, string])[] = [
     [showCount(operations), 'operations'],
@@ -83,7 +101,15 @@ function head(results: StoredResults, plan: StoredPlan, run: StoredRun, operatio
     [showCount(results.leaderChanges), 'leader changes'],
     [showMs(results.durationMs), 'in all'],
   ];
-  const links = [['findings', 'Findings'], ['timeline', 'Over time'], ['latencies', 'Latencies'], ['faults', 'Faults'], ['nodes', 'Nodes'], ['plan', 'Plan'], ['files', 'Files']] as const;
+  const links = [
+    ['findings', 'Findings'],
+    ['timeline', 'Over time'],
+    ['latencies', 'Latencies'],
+    ['faults', 'Faults'],
+    ['nodes', 'Nodes'],
+    ['plan', 'Plan'],
+    ['files', 'Files'],
+  ] as const;
   return html`<header><div class="verdict ${results.verdict}"><h1>${verdictWords(results)}</h1><p>${results.headline}</p>
 <p class="meta">${plan.workload} on ${plural(plan.nodes, 'node')} (${plan.system}, ${plan.cluster}), faults: ${faultNames(plan).join(', ') || 'none'}, seed ${plan.seed}${plan.bugs.length === 0 || bugs.length > 0 ? '' : `, bugs switched on: ${plan.bugs.join(', ')}`}. Started ${run.started}.</p>${bugs.map(({ name, meaning }) => html`<p class="meta"><b>${name}</b> is switched on: ${meaning}</p>`)}${endedEarly(results)}
 <p class="repeat">Run it again: <code id="command">${plan.command}</code> <button type="button" class="copy" data-copies="command" hidden>Copy</button></p></div>
@@ -92,10 +118,14 @@ function head(results: StoredResults, plan: StoredPlan, run: StoredRun, operatio
 }
 
 function endedEarly({ endedEarly: early }: StoredResults): Markup | undefined {
-  return early === undefined ? undefined : html`<p class="meta" id="ended-early">Ended early by --fail-fast, at event #${early.event}: the first violation that was proven while the run went on.</p>`;
+  return early === undefined
+    ? undefined
+    : html`<p class="meta" id="ended-early">Ended early by --fail-fast, at event #${early.event}: the first violation that was proven while the run went on.</p>`;
 }
 
 function troubles({ troubles, interrupted }: StoredResults): Markup | undefined {
   const all = [...(interrupted ? ['The run was interrupted: it is shorter than planned.'] : []), ...troubles];
-  return all.length === 0 ? undefined : html`<section id="troubles"><h2>Trouble around the run</h2><ul>${all.map((trouble) => html`<li>${trouble}</li>`)}</ul></section>`;
+  return all.length === 0
+    ? undefined
+    : html`<section id="troubles"><h2>Trouble around the run</h2><ul>${all.map((trouble) => html`<li>${trouble}</li>`)}</ul></section>`;
 }

@@ -32,7 +32,11 @@ function meansOf({ by, appliedMs }: StoredFault): string {
 
 /** The last status of each node, and what its program did unasked. */
 export function nodesSection({ nodes, leaderChanges }: StoredResults): Markup {
-  const rows = nodes.map(({ name, status, unexpectedExits }) => [html`<strong>${name}</strong>`, statusList(status), unexpectedExits.length === 0 ? 'none' : html`<ul>${unexpectedExits.map((exit) => html`<li>${exit}</li>`)}</ul>`]);
+  const rows = nodes.map(({ name, status, unexpectedExits }) => [
+    html`<strong>${name}</strong>`,
+    statusList(status),
+    unexpectedExits.length === 0 ? 'none' : html`<ul>${unexpectedExits.map((exit) => html`<li>${exit}</li>`)}</ul>`,
+  ]);
   return html`<section id="nodes"><h2>Nodes</h2><p>${leaderChanges} ${leaderChanges === 1 ? 'change' : 'changes'} of leader.</p>${tableOf('Nodes', ['node', 'last status', 'unexpected exits'], rows)}</section>`;
 }
 
@@ -41,7 +45,9 @@ export function exercisedSection({ exercised = {} }: StoredResults): Markup | un
   const counted = Object.entries(exercised);
   if (counted.length === 0) return undefined;
   const never = counted.flatMap(([name, count]) => (count === 0 ? [name] : []));
-  const rows = counted.filter(([, count]) => count > 0).map(([name, count]) => [html`${name}`, html`${showCount(count)}`]);
+  const rows = counted
+    .filter(([, count]) => count > 0)
+    .map(([name, count]) => [html`${name}`, html`${showCount(count)}`]);
   return html`<section id="exercised"><h2>What was exercised</h2><p>Counted by the nodes themselves, all lives of all nodes together, as far as it was seen. ${never.length === 0 ? 'Nothing that they count was left out.' : html`Never: <b>${never.join(', ')}</b>.`}</p>${tableOf('What was exercised', ['event', 'times'], rows, 1)}</section>`;
 }
 
@@ -52,7 +58,10 @@ export function planSection(plan: StoredPlan, run: StoredRun, results: StoredRes
     ['system', `${plan.system}, ${plural(plan.nodes, 'node')} on cluster ${plan.cluster}`],
     ['system options', JSON.stringify(plan.systemOptions)],
     ['bugs switched on', plan.bugs.join(', ') || 'none'],
-    ['workload', `${plan.workload}, ${plural(plan.concurrency, 'client')}, ${plan.rate === 0 ? 'as fast as they can' : `${plan.rate} operations a second`}`],
+    [
+      'workload',
+      `${plan.workload}, ${plural(plan.concurrency, 'client')}, ${plan.rate === 0 ? 'as fast as they can' : `${plan.rate} operations a second`}`,
+    ],
     ['nemeses', faultNames(plan).join(', ') || 'none'],
     ['load phase', `${plan.timeMs / 1000} s`],
     ['limits', `call ${plan.callTimeoutMs} ms, back in service within ${plan.livenessBoundMs} ms after healing`],
@@ -81,7 +90,12 @@ export function filesSection({ explanation, messages }: PagesBeside, withClocks:
 }
 
 /** A table that scrolls sideways where it must; columns from `numbersFrom` on hold numbers. */
-export function tableOf(label: string, head: readonly string[], rows: readonly (readonly Cell[])[], numbersFrom = Infinity): Markup {
+export function tableOf(
+  label: string,
+  head: readonly string[],
+  rows: readonly (readonly Cell[])[],
+  numbersFrom = Infinity,
+): Markup {
   const numeric = (column: number): string => (column >= numbersFrom ? 'n' : '');
   return html`<div class="scroll" tabindex="0" role="group" aria-label="${label}"><table><thead><tr>${head.map((text, column) => html`<th scope="col" class="${numeric(column)}">${text}</th>`)}</tr></thead><tbody>${rows.map((row) => html`<tr>${row.map((cell, column) => html`<td class="${numeric(column)}">${cell}</td>`)}</tr>`)}</tbody></table></div>`;
 }
@@ -93,7 +107,9 @@ function observation(seen: StoredFault['effect'], yes: string, no: string): Mark
 
 function statusList(status: Readonly<Record<string, unknown>> | undefined): Markup {
   if (status === undefined) return html`it gave none`;
-  const flat = Object.entries(status).flatMap(([name, value]): readonly (readonly [string, unknown])[] => (isRecord(value) ? Object.entries(value) : [[name, value]]));
+  const flat = Object.entries(status).flatMap(([name, value]): readonly (readonly [string, unknown])[] =>
+    isRecord(value) ? Object.entries(value) : [[name, value]],
+  );
   return html`<span class="pairs">${flat.map(([name, value]) => html`<span>${name} <b>${typeof value === 'string' ? value : showValue(value)}</b></span> `)}</span>`;
 }
 

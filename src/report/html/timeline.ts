@@ -21,7 +21,7 @@ ${controls(data)}
 ${chart('latency', 'Latency', html`<span><b class="ok">■</b> ok</span><span><b class="fail">▲</b> fail</span><span><b class="unknown">◆</b> unknown</span><span><i class="line"></i>median</span><span><i class="line dashed"></i>99th percentile, of those that succeeded</span>`)}
 ${chart('availability', 'Succeeded, of the operations that began at a time')}
 ${chart('throughput', 'Completed a second', html`<span><i class="line ok"></i>ok</span><span><i class="line fail dashed"></i>fail</span><span><i class="line unknown dotted"></i>unknown</span>`)}
-${data.clocks.length === 0 ? undefined : chart('clocks', 'Clock offsets: how far the nodes\' wall clocks were ahead', clockOrder(data.clocks))}
+${data.clocks.length === 0 ? undefined : chart('clocks', "Clock offsets: how far the nodes' wall clocks were ahead", clockOrder(data.clocks))}
 <div id="tip" hidden></div></div>
 <p class="note" id="timeline-keys">Drag to move, double-click or Ctrl and wheel to zoom, click an operation for its words. Keys in the timeline: ← → move, + − zoom, 0 whole run, n and p next and previous operation, a next finding, Esc clears. The address of this page follows what you look at: a link to it shows the same.</p>
 <p id="said" role="status"></p>
@@ -31,13 +31,21 @@ ${undated.map(undatedLog)}
 }
 
 function controls(data: RunData): Markup {
-  const names = (ids: readonly number[]): readonly string[] => [...new Set(ids)].flatMap((id) => data.strings[id] ?? []).sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
-  const options = (values: readonly string[]): Markup => html`<option value="">all</option>${values.map((value) => html`<option value="${value}">${value}</option>`)}`;
+  const names = (ids: readonly number[]): readonly string[] =>
+    [...new Set(ids)]
+      .flatMap((id) => data.strings[id] ?? [])
+      .sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
+  const options = (values: readonly string[]): Markup =>
+    html`<option value="">all</option>${values.map((value) => html`<option value="${value}">${value}</option>`)}`;
   return html`<div class="controls">
 <label>search<input id="filter-words" type="search" autocomplete="off" placeholder="value, error, node, #event"></label>
 <label>operation<select id="filter-f">${options(names(data.f))}</select></label>
 <label>outcome<select id="filter-outcome">${options(OUTCOME_NAMES)}</select></label>
-<label>key<input id="filter-key" list="keys" autocomplete="off" placeholder="all"></label><datalist id="keys">${names(data.key).slice(0, KEYS_OFFERED).map((key) => html`<option value="${key}"></option>`)}</datalist>
+<label>key<input id="filter-key" list="keys" autocomplete="off" placeholder="all"></label><datalist id="keys">${names(
+    data.key,
+  )
+    .slice(0, KEYS_OFFERED)
+    .map((key) => html`<option value="${key}"></option>`)}</datalist>
 <label>process<input id="filter-process" inputmode="numeric" autocomplete="off" placeholder="all"></label>
 <label>rows by<select id="group-by"><option value="client">client</option><option value="key">key</option><option value="node">node</option></select></label>
 <span class="buttons"><button type="button" id="zoom-in">Zoom in</button><button type="button" id="zoom-out">Zoom out</button><button type="button" id="zoom-all">Whole run</button></span>
@@ -45,7 +53,12 @@ function controls(data: RunData): Markup {
 <div class="key">${OUTCOME_NAMES.map((name) => html`<span><i class="${name}"></i>${OUTCOME_KEYS[name]}</span>`)}<span><b class="bad">▼</b> named by a finding</span><span><i class="leads"></i>leads</span></div>`;
 }
 
-const OUTCOME_KEYS: Readonly<Record<(typeof OUTCOME_NAMES)[number], string>> = { ok: 'ok', fail: 'fail: certainly no effect', unknown: 'unknown: may take effect later too', open: 'never completed' };
+const OUTCOME_KEYS: Readonly<Record<(typeof OUTCOME_NAMES)[number], string>> = {
+  ok: 'ok',
+  fail: 'fail: certainly no effect',
+  unknown: 'unknown: may take effect later too',
+  open: 'never completed',
+};
 
 function chart(name: string, title: string, key?: Markup): Markup {
   return html`<div class="chart-head"><h3>${title}</h3><div class="key">${key}</div></div><canvas id="${name}-canvas" role="img" aria-label="${title}, over time"></canvas>`;
@@ -62,6 +75,9 @@ ${omitted.length === 0 ? undefined : html`<p class="note">Lines of long logs tha
 
 function undatedLog({ source, lines }: PlacedLines['undated'][number]): Markup {
   const shown = lines.slice(-UNDATED_SHOWN);
-  const which = shown.length < lines.length ? `the last ${shown.length} of ${plural(lines.length, 'line')}` : plural(lines.length, 'line');
+  const which =
+    shown.length < lines.length
+      ? `the last ${shown.length} of ${plural(lines.length, 'line')}`
+      : plural(lines.length, 'line');
   return html`<details class="note"><summary>The log of ${source} tells no times: ${which}, in the order of the file</summary><pre>${shown.join('\n')}</pre></details>`;
 }

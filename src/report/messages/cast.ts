@@ -36,28 +36,47 @@ const MOST_OPERATIONS = 60;
 /** Those of the clients' operations that an anomaly names. */
 export function namedBy(anomaly: StoredAnomaly | undefined, operations: readonly Operation[]): readonly Operation[] {
   const indices = new Set(anomaly?.ops ?? []);
-  return operations.filter(({ invoke, completion }) => indices.has(invoke.index) || (completion !== undefined && indices.has(completion.index)));
+  return operations.filter(
+    ({ invoke, completion }) =>
+      indices.has(invoke.index) || (completion !== undefined && indices.has(completion.index)),
+  );
 }
 
 /**
- * Whose lanes are drawn: all nodes, and the clients of the named operations, then of those nearest to them that work on the same keys meanwhile. Of these
- * clients every operation in the window is shown, up to 60. `named` are some of `operations`.
+ * Whose lanes are drawn: all nodes, and the clients of the named operations, then of those nearest to them that work on
+ * the same keys meanwhile. Of these clients every operation in the window is shown, up to 60. `named` are some of
+ * `operations`.
  */
-export function castOf(named: readonly Operation[], operations: readonly Operation[], nodes: readonly string[], window: Window): Cast {
-  const inWindow = operations.filter(({ invoke, completion }) => invoke.time <= window.toNs && (completion?.time ?? Infinity) >= window.fromNs);
+export function castOf(
+  named: readonly Operation[],
+  operations: readonly Operation[],
+  nodes: readonly string[],
+  window: Window,
+): Cast {
+  const inWindow = operations.filter(
+    ({ invoke, completion }) => invoke.time <= window.toNs && (completion?.time ?? Infinity) >= window.fromNs,
+  );
   const keys = new Set(named.map(({ invoke }) => invoke.key));
   const namedClients = [...new Set(named.map(laneOf))];
-  const others = [...inWindow].filter(({ invoke }) => named.length === 0 || keys.has(invoke.key)).sort((a, b) => distance(a, named) - distance(b, named)).map(laneOf);
+  const others = [...inWindow]
+    .filter(({ invoke }) => named.length === 0 || keys.has(invoke.key))
+    .sort((a, b) => distance(a, named) - distance(b, named))
+    .map(laneOf);
   const clients = new Set(namedClients.slice(0, MOST_NAMED));
   for (const client of others) if (clients.size < MOST_CLIENTS) clients.add(client);
   const isNamed = new Set(named);
   const theirs = inWindow.filter((operation) => clients.has(laneOf(operation)));
   const near = new Set([...theirs].sort((a, b) => distance(a, named) - distance(b, named)).slice(0, MOST_OPERATIONS));
-  const shown = theirs.filter((operation) => near.has(operation)).map((operation) => ({ operation, lane: laneOf(operation), atFault: isNamed.has(operation) }));
+  const shown = theirs
+    .filter((operation) => near.has(operation))
+    .map((operation) => ({ operation, lane: laneOf(operation), atFault: isNamed.has(operation) }));
   const inOrder = [...new Set(shown.map(({ lane }) => lane))];
   const hidden = namedClients.length - Math.min(namedClients.length, MOST_NAMED);
   return {
-    lanes: [...inOrder.map((id): Lane => ({ id, kind: 'client', label: `client ${id}` })), ...nodes.map((id): Lane => ({ id, kind: 'node', label: id }))],
+    lanes: [
+      ...inOrder.map((id): Lane => ({ id, kind: 'client', label: `client ${id}` })),
+      ...nodes.map((id): Lane => ({ id, kind: 'node', label: id })),
+    ],
     operations: shown,
     leftOut: [
       ...(hidden === 0 ? [] : [`${plural(hidden, 'client')} of operations that the finding names`]),
@@ -73,5 +92,7 @@ function laneOf({ invoke }: Operation): string {
 
 /** In events; without named operations all are equally near. */
 function distance({ invoke }: Operation, named: readonly Operation[]): number {
-  return named.length === 0 ? 0 : named.reduce((least, other) => Math.min(least, Math.abs(other.invoke.index - invoke.index)), Infinity);
+  return named.length === 0
+    ? 0
+    : named.reduce((least, other) => Math.min(least, Math.abs(other.invoke.index - invoke.index)), Infinity);
 }

@@ -16,12 +16,36 @@ const NODES = ['n1', 'n2', 'n3'];
 const time = fc.integer({ min: 0, max: 2_000_000_000 });
 const lane = fc.constantFrom(...NODES, 'elsewhere');
 const event: fc.Arbitrary<TraceEvent> = fc.oneof(
-  fc.record({ from: lane, to: lane, sentNs: time, tookNs: fc.nat(50_000_000), lost: fc.constantFrom(undefined, 'cut', 'lost', 'down'), sort: fc.string(), detail: fc.string() }).map(({ tookNs, lost, ...message }) => ({
-    kind: 'message' as const, ...message, ...(lost === undefined ? { arrivedNs: message.sentNs + tookNs } : { lost }),
-  })),
+  fc
+    .record({
+      from: lane,
+      to: lane,
+      sentNs: time,
+      tookNs: fc.nat(50_000_000),
+      lost: fc.constantFrom(undefined, 'cut', 'lost', 'down'),
+      sort: fc.string(),
+      detail: fc.string(),
+    })
+    .map(({ tookNs, lost, ...message }) => ({
+      kind: 'message' as const,
+      ...message,
+      ...(lost === undefined ? { arrivedNs: message.sentNs + tookNs } : { lost }),
+    })),
   fc.record({ kind: fc.constant('note' as const), node: lane, atNs: time, text: fc.string() }),
-  fc.record({ kind: fc.constant('state' as const), node: lane, atNs: time, aspect: fc.constant('role' as const), value: fc.constantFrom('leader', 'candidate', 'follower') }),
-  fc.record({ kind: fc.constant('state' as const), node: lane, atNs: time, aspect: fc.constant('process' as const), value: fc.constantFrom('running', 'paused', 'stopped') }),
+  fc.record({
+    kind: fc.constant('state' as const),
+    node: lane,
+    atNs: time,
+    aspect: fc.constant('role' as const),
+    value: fc.constantFrom('leader', 'candidate', 'follower'),
+  }),
+  fc.record({
+    kind: fc.constant('state' as const),
+    node: lane,
+    atNs: time,
+    aspect: fc.constant('process' as const),
+    value: fc.constantFrom('running', 'paused', 'stopped'),
+  }),
 );
 const trace = fc.array(event, { maxLength: 80 });
 
@@ -31,28 +55,35 @@ function withoutFindings(events: readonly TraceEvent[]): MessagesInput {
 
 describe('the layout of any trace', () => {
   it('keeps the order of events on every lane, and over all of them', () => {
-    fc.assert(fc.property(trace, (events) => {
-      const { time: layout } = sceneOf(storyOf(withoutFindings(events), undefined));
-      const ys = layout.timesNs.map((ns) => layout.y(ns));
-      ys.slice(1).forEach((y, i) => expect(y).toBeGreaterThan(ys[i] ?? Infinity));
-    }));
+    fc.assert(
+      fc.property(trace, (events) => {
+        const { time: layout } = sceneOf(storyOf(withoutFindings(events), undefined));
+        const ys = layout.timesNs.map((ns) => layout.y(ns));
+        ys.slice(1).forEach((y, i) => expect(y).toBeGreaterThan(ys[i] ?? Infinity));
+      }),
+    );
   });
 
   it('leads every arrow from the lane and time of its sending to those of its arrival, never upwards', () => {
-    fc.assert(fc.property(trace, (events) => {
-      const { arrows, lanes, time: layout } = sceneOf(storyOf(withoutFindings(events), undefined));
-      const xOf = (id: string): number | undefined => lanes.find((one) => one.id === id)?.x;
-      for (const { x1, y1, x2, y2, fate, message } of arrows) {
-        expect([x1, y1]).toEqual([xOf(message.from), layout.y(message.sentNs)]);
-        if (fate === 'arrived') expect([x2, y2]).toEqual([xOf(message.to), layout.y(message.arrivedNs ?? NaN)]);
-        else expect(x2).not.toBe(xOf(message.to));
-        expect(y2).toBeGreaterThanOrEqual(y1);
-      }
-    }));
+    fc.assert(
+      fc.property(trace, (events) => {
+        const { arrows, lanes, time: layout } = sceneOf(storyOf(withoutFindings(events), undefined));
+        const xOf = (id: string): number | undefined => lanes.find((one) => one.id === id)?.x;
+        for (const { x1, y1, x2, y2, fate, message } of arrows) {
+          expect([x1, y1]).toEqual([xOf(message.from), layout.y(message.sentNs)]);
+          if (fate === 'arrived') expect([x2, y2]).toEqual([xOf(message.to), layout.y(message.arrivedNs ?? NaN)]);
+          else expect(x2).not.toBe(xOf(message.to));
+          expect(y2).toBeGreaterThanOrEqual(y1);
+        }
+      }),
+    );
   });
 
   it('gives a well-formed SVG', () => {
-    fc.assert(fc.property(trace, (events) => isWellFormed(messageDiagram(withoutFindings(events)))), { numRuns: 40 });
+    fc.assert(
+      fc.property(trace, (events) => isWellFormed(messageDiagram(withoutFindings(events)))),
+      { numRuns: 40 },
+    );
   });
 });
 
@@ -69,8 +100,13 @@ describe('messageDiagram', () => {
 
   it('emphasises what can have carried them: of the stale read only its request and its reply', () => {
     const { arrows } = sceneOf(storyOf(input, input.anomalies[0]));
-    const carrying = arrows.filter(({ carries }) => carries).map(({ between, message }) => `${message.sort} ${between}`);
-    expect(carrying.filter((one) => one.includes('client 1'))).toEqual(['request client 1 → n1', 'reply n1 → client 1']);
+    const carrying = arrows
+      .filter(({ carries }) => carries)
+      .map(({ between, message }) => `${message.sort} ${between}`);
+    expect(carrying.filter((one) => one.includes('client 1'))).toEqual([
+      'request client 1 → n1',
+      'reply n1 → client 1',
+    ]);
     expect(carrying).toContain('request client 2 → n3');
     expect(carrying.join()).not.toMatch(/prepare|decide|n3 → n1/);
   });
@@ -79,12 +115,15 @@ describe('messageDiagram', () => {
     expect(svg.match(/class="cross"/g)).toHaveLength(3);
     expect(svg).toMatch(/class="label loss"[^>]*>cut</);
     expect(messageDiagram(staleRead({ seed: 1, more: true }))).toMatch(/class="label loss"[^>]*>down</);
-    expect(messageDiagram(withoutFindings([{ kind: 'message', from: 'n1', to: 'n2', sentNs: 5, sort: 'accept' }]))).toContain('never arrived');
+    expect(
+      messageDiagram(withoutFindings([{ kind: 'message', from: 'n1', to: 'n2', sentNs: 5, sort: 'accept' }])),
+    ).toContain('never arrived');
   });
 
   it('tells processes and roles apart by shape, and says which links a fault cuts', () => {
     const more = messageDiagram(staleRead({ seed: 1, more: true }));
-    for (const kind of ['life leader', 'life candidate', 'life paused', 'life stopped', 'cut-off', 'partly-cut']) expect(more).toContain(`class="${kind}"`);
+    for (const kind of ['life leader', 'life candidate', 'life paused', 'life stopped', 'cut-off', 'partly-cut'])
+      expect(more).toContain(`class="${kind}"`);
     expect(more).toContain('n1 | n2 n3 n4 n5');
   });
 
@@ -94,7 +133,9 @@ describe('messageDiagram', () => {
     expect(hostile).toContain('onerror');
     expect(hostile).not.toMatch(/<img|<!--|<\/script|\u202e/);
     const long = messageDiagram(staleRead({ seed: 1, hostile: 'very long '.repeat(200) }));
-    const texts = [...long.replaceAll(/<title>.*?<\/title>/gs, '').matchAll(/<text[^>]*>(.*?)<\/text>/gs)].map(([, text = '']) => text.replaceAll(/<[^>]*>/g, ''));
+    const texts = [...long.replaceAll(/<title>.*?<\/title>/gs, '').matchAll(/<text[^>]*>(.*?)<\/text>/gs)].map(
+      ([, text = '']) => text.replaceAll(/<[^>]*>/g, ''),
+    );
     expect(Math.max(...texts.map((text) => text.length))).toBeLessThan(150);
   });
 

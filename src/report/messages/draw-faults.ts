@@ -9,7 +9,10 @@ const LINE = 13;
 const COLUMN = 10;
 const MOST_LINES = 7;
 
-/** The faults beside the axis: a bar for each while it is in force, with what it is and which links it cuts, and lines across where it begins and ends. */
+/**
+ * The faults beside the axis: a bar for each while it is in force, with what it is and which links it cuts, and lines
+ * across where it begins and ends.
+ */
 export function drawFaults(scene: Scene): Markup {
   const columns = columnsOf(scene.bands);
   const textX = SIZE.axis + (Math.max(0, ...columns) + 1) * COLUMN + 8;
@@ -19,7 +22,9 @@ export function drawFaults(scene: Scene): Markup {
     const lines = linesOf(band, scene, SIZE.axis + SIZE.faults - 8 - textX);
     const y = Math.max(band.y1 + 10, free);
     free = y + lines.length * LINE + 8;
-    const edges = [...(band.begins ? [band.y1] : []), ...(band.ends ? [band.y2] : [])].map((at) => html`<path class="edge" d="M${x} ${round(at)}H${scene.width}"/>`);
+    const edges = [...(band.begins ? [band.y1] : []), ...(band.ends ? [band.y2] : [])].map(
+      (at) => html`<path class="edge" d="M${x} ${round(at)}H${scene.width}"/>`,
+    );
     return html`<g class="fault"><title>${printable(`${band.fault.label}${linksOf(band, scene, ': ')}`)}</title>${edges}<rect class="band" x="${x}" y="${round(band.y1)}" width="6" height="${round(band.y2 - band.y1)}"/>${lines.map((line, n) => html`<text class="${n === 0 ? 'strong' : ''}" x="${textX}" y="${round(y + n * LINE)}">${line}</text>`)}</g>`;
   })}`;
 }
@@ -36,7 +41,10 @@ function linesOf(band: FaultBand, { story }: Scene, width: number): readonly str
 }
 
 function linksOf({ fault }: FaultBand, { story }: Scene, before: string): string {
-  const links = linksText(fault.note.grudge, story.lanes.filter(({ kind }) => kind === 'node').map(({ id }) => id));
+  const links = linksText(
+    fault.note.grudge,
+    story.lanes.filter(({ kind }) => kind === 'node').map(({ id }) => id),
+  );
   return links === '' ? '' : `${before}${links}`;
 }
 

@@ -26,19 +26,61 @@ export function eventTable(scene: Scene, prefix: string): Markup {
 function rowsOf({ story, arrows, boxes, bands }: Scene): readonly Row[] {
   const { window } = story;
   const rows: Row[] = [
-    ...bands.flatMap(({ fault: { from, to, label, ended } }) => [{ atNs: from, kind: 'fault', where: '', what: printable(label), outcome: 'begins' }, ...(ended && to <= window.toNs ? [{ atNs: to, kind: 'fault', where: '', what: printable(label), outcome: 'ends' }] : [])]),
+    ...bands.flatMap(({ fault: { from, to, label, ended } }) => [
+      { atNs: from, kind: 'fault', where: '', what: printable(label), outcome: 'begins' },
+      ...(ended && to <= window.toNs
+        ? [{ atNs: to, kind: 'fault', where: '', what: printable(label), outcome: 'ends' }]
+        : []),
+    ]),
     ...boxes.flatMap(({ operation, atFault, lane, id, ends }) => {
       const common = { where: `client ${lane}`, target: id, atFault };
       const { invoke, completion } = operation;
       const call = callText(operation);
-      return [{ ...common, atNs: invoke.time, kind: 'invocation', what: `#${invoke.index} ${call}`, outcome: '' }, ...(ends && completion !== undefined ? [{ ...common, atNs: completion.time, kind: 'completion', what: `#${completion.index} ${call}`, outcome: endText(operation) }] : [])];
+      return [
+        { ...common, atNs: invoke.time, kind: 'invocation', what: `#${invoke.index} ${call}`, outcome: '' },
+        ...(ends && completion !== undefined
+          ? [
+              {
+                ...common,
+                atNs: completion.time,
+                kind: 'completion',
+                what: `#${completion.index} ${call}`,
+                outcome: endText(operation),
+              },
+            ]
+          : []),
+      ];
     }),
     ...arrows.map((arrow) => {
       const { sentNs, arrivedNs } = arrow.message;
-      return { atNs: sentNs, kind: 'message', where: arrow.between, what: messageText(arrow), outcome: arrow.fate === 'lost' || arrivedNs === undefined ? `lost: ${lossText(arrow)}` : `arrives at ${msText(arrivedNs, window)}`, target: arrow.id };
+      return {
+        atNs: sentNs,
+        kind: 'message',
+        where: arrow.between,
+        what: messageText(arrow),
+        outcome:
+          arrow.fate === 'lost' || arrivedNs === undefined
+            ? `lost: ${lossText(arrow)}`
+            : `arrives at ${msText(arrivedNs, window)}`,
+        target: arrow.id,
+      };
     }),
-    ...story.lives.filter(({ news }) => news !== '').map(({ node, fromNs, news }) => ({ atNs: fromNs, kind: 'state', where: node, what: printable(news), outcome: '' })),
-    ...story.notes.map(({ node, atNs, text }) => ({ atNs, kind: 'note', where: node, what: printable(text), outcome: '' })),
+    ...story.lives
+      .filter(({ news }) => news !== '')
+      .map(({ node, fromNs, news }) => ({
+        atNs: fromNs,
+        kind: 'state',
+        where: node,
+        what: printable(news),
+        outcome: '',
+      })),
+    ...story.notes.map(({ node, atNs, text }) => ({
+      atNs,
+      kind: 'note',
+      where: node,
+      what: printable(text),
+      outcome: '',
+    })),
   ];
   return rows.sort((a, b) => a.atNs - b.atNs);
 }

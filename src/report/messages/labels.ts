@@ -40,16 +40,26 @@ export interface Labels {
 }
 
 /**
- * Finds a place for every text where it lies over no other text and over as few arrows as can be: first what changes at nodes, then messages that can
- * have carried an operation at fault, then other messages, last the notes. What was sent to several at once has one label for each direction.
+ * Finds a place for every text where it lies over no other text and over as few arrows as can be: first what changes at
+ * nodes, then messages that can have carried an operation at fault, then other messages, last the notes. What was sent
+ * to several at once has one label for each direction.
  */
 export function labelsOf(scene: Scene): Labels {
-  const taken: Taken = { texts: new Occupied(), lines: new Occupied(), thick: new Set(scene.arrows.filter((arrow) => arrow.carries).map(({ id }) => id)) };
-  for (const { x, y1, y2 } of scene.boxes) taken.texts.add({ x: x - SIZE.client, y: y1 - 4, width: SIZE.client + 4, height: y2 - y1 + 8 }, 'operation');
-  for (const { id, x1, y1, x2, y2 } of scene.arrows) for (const box of alongLine([x1, y1], [x2, y2], 3)) taken.lines.add(box, id);
+  const taken: Taken = {
+    texts: new Occupied(),
+    lines: new Occupied(),
+    thick: new Set(scene.arrows.filter((arrow) => arrow.carries).map(({ id }) => id)),
+  };
+  for (const { x, y1, y2 } of scene.boxes)
+    taken.texts.add({ x: x - SIZE.client, y: y1 - 4, width: SIZE.client + 4, height: y2 - y1 + 8 }, 'operation');
+  for (const { id, x1, y1, x2, y2 } of scene.arrows)
+    for (const box of alongLine([x1, y1], [x2, y2], 3)) taken.lines.add(box, id);
   const labels: Label[] = [];
   let unplaced = 0;
-  const place = (wanted: Pick<Label, 'kind' | 'arrows' | 'full' | 'carries'>, candidates: readonly Candidate[]): void => {
+  const place = (
+    wanted: Pick<Label, 'kind' | 'arrows' | 'full' | 'carries'>,
+    candidates: readonly Candidate[],
+  ): void => {
     const best = cheapest(candidates, taken, new Set(wanted.arrows));
     if (best === undefined) {
       if (wanted.kind !== 'loss') unplaced++;
@@ -60,15 +70,28 @@ export function labelsOf(scene: Scene): Labels {
     labels.push({ ...wanted, text, x, y, angle, anchor });
   };
   const news = scene.story.lives.filter((life) => life.news !== '');
-  for (const life of news) place({ kind: 'news', arrows: [], full: newsText(life), carries: false }, sideCandidates(scene, life.node, life.fromNs, newsText(life), 11.5));
-  for (const arrow of scene.arrows) if (arrow.fate === 'lost') place({ kind: 'loss', arrows: [arrow.id], full: lossText(arrow), carries: arrow.carries }, lossCandidates(arrow, lossText(arrow)));
+  for (const life of news)
+    place(
+      { kind: 'news', arrows: [], full: newsText(life), carries: false },
+      sideCandidates(scene, life.node, life.fromNs, newsText(life), 11.5),
+    );
+  for (const arrow of scene.arrows)
+    if (arrow.fate === 'lost')
+      place(
+        { kind: 'loss', arrows: [arrow.id], full: lossText(arrow), carries: arrow.carries },
+        lossCandidates(arrow, lossText(arrow)),
+      );
   const groups = groupsOf(scene.arrows);
   for (const group of [...groups.filter(carries), ...groups.filter((one) => !carries(one))]) {
     const full = group[0] === undefined ? '' : messageText(group[0]);
-    place({ kind: 'message', arrows: group.map(({ id }) => id), full, carries: carries(group) }, group.flatMap((arrow) => arrowCandidates(arrow, scene.lanes, carries(group))));
+    place(
+      { kind: 'message', arrows: group.map(({ id }) => id), full, carries: carries(group) },
+      group.flatMap((arrow) => arrowCandidates(arrow, scene.lanes, carries(group))),
+    );
   }
   const points = pointsOf(scene);
-  for (const { node, atNs, full } of points) place({ kind: 'note', arrows: [], full, carries: false }, sideCandidates(scene, node, atNs, full, 10.5));
+  for (const { node, atNs, full } of points)
+    place({ kind: 'note', arrows: [], full, carries: false }, sideCandidates(scene, node, atNs, full, 10.5));
   return { labels, points, unplaced };
 }
 
@@ -104,7 +127,11 @@ function pointsOf({ story }: Scene): readonly Point[] {
   for (const { node, atNs, text } of story.notes) {
     const key = JSON.stringify([node, atNs]);
     const before = points.get(key);
-    points.set(key, { node, atNs, full: before === undefined ? printable(text) : `${before.full}; ${printable(text)}` });
+    points.set(key, {
+      node,
+      atNs,
+      full: before === undefined ? printable(text) : `${before.full}; ${printable(text)}`,
+    });
   }
   return [...points.values()];
 }

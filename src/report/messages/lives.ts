@@ -18,13 +18,21 @@ export interface Life {
 export function livesOf(states: readonly TracedState[], node: string, { fromNs, toNs }: Window): readonly Life[] {
   const own = states.filter((state) => state.node === node && state.atNs <= toNs);
   const isBefore = ({ atNs }: TracedState): boolean => atNs < fromNs;
-  const last = (aspect: TracedState['aspect']): string | undefined => own.filter(isBefore).findLast((state) => state.aspect === aspect)?.value;
-  const lives: Life[] = [{ node, fromNs, toNs, process: last('process') ?? 'running', role: last('role') ?? '', news: '' }];
+  const last = (aspect: TracedState['aspect']): string | undefined =>
+    own.filter(isBefore).findLast((state) => state.aspect === aspect)?.value;
+  const lives: Life[] = [
+    { node, fromNs, toNs, process: last('process') ?? 'running', role: last('role') ?? '', news: '' },
+  ];
   for (const { aspect, value, atNs } of own) {
     const now = lives.at(-1);
     if (atNs < fromNs || now === undefined || now[aspect] === value) continue;
     const news = now.role === '' && aspect === 'role' && now.news === '' && atNs === fromNs ? '' : value;
-    const next = { ...now, [aspect]: value, fromNs: atNs, news: atNs === now.fromNs && now.news !== '' ? `${now.news}, ${news}` : news };
+    const next = {
+      ...now,
+      [aspect]: value,
+      fromNs: atNs,
+      news: atNs === now.fromNs && now.news !== '' ? `${now.news}, ${news}` : news,
+    };
     if (atNs > now.fromNs) lives[lives.length - 1] = { ...now, toNs: atNs };
     else lives.pop();
     lives.push(next);

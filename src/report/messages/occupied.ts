@@ -34,11 +34,25 @@ export class Occupied {
 }
 
 /** Small rectangles that cover a line of a thickness from one point to another. */
-export function alongLine([x1, y1]: readonly [number, number], [x2, y2]: readonly [number, number], thickness: number): readonly Box[] {
+export function alongLine(
+  [x1, y1]: readonly [number, number],
+  [x2, y2]: readonly [number, number],
+  thickness: number,
+): readonly Box[] {
   const steps = Math.max(1, Math.ceil(Math.hypot(x2 - x1, y2 - y1) / 10));
   return Array.from({ length: steps }, (_, i) => {
-    const [xa, ya, xb, yb] = [x1 + ((x2 - x1) * i) / steps, y1 + ((y2 - y1) * i) / steps, x1 + ((x2 - x1) * (i + 1)) / steps, y1 + ((y2 - y1) * (i + 1)) / steps];
-    return { x: Math.min(xa, xb), y: Math.min(ya, yb) - thickness / 2, width: Math.abs(xb - xa), height: Math.abs(yb - ya) + thickness };
+    const [xa, ya, xb, yb] = [
+      x1 + ((x2 - x1) * i) / steps,
+      y1 + ((y2 - y1) * i) / steps,
+      x1 + ((x2 - x1) * (i + 1)) / steps,
+      y1 + ((y2 - y1) * (i + 1)) / steps,
+    ];
+    return {
+      x: Math.min(xa, xb),
+      y: Math.min(ya, yb) - thickness / 2,
+      width: Math.abs(xb - xa),
+      height: Math.abs(yb - ya) + thickness,
+    };
   });
 }
 

@@ -12,7 +12,7 @@ describe('messagesHtml', () => {
   const input = staleRead({ seed: 1 });
   const page = messagesHtml(input, { title: 'run 1', system: 'paxos' });
 
-  it('links the events of the finding\'s sentence to their boxes', () => {
+  it("links the events of the finding's sentence to their boxes", () => {
     for (const [, target = ''] of page.matchAll(/<a href="#(d0-[mo]\d+)">/g)) expect(page).toContain(`id="${target}"`);
     expect(page).toMatch(/<p class="sentence">read 3 \(<a href="#d0-o\d+">#6<\/a>/);
   });
@@ -25,7 +25,10 @@ describe('messagesHtml', () => {
   });
 
   it('keeps text from outside as text', () => {
-    const hostile = messagesHtml({ ...staleRead({ seed: 1, hostile: HOSTILE }), nodes: ['n1', 'n2', 'n3', HOSTILE] }, { title: HOSTILE, system: HOSTILE });
+    const hostile = messagesHtml(
+      { ...staleRead({ seed: 1, hostile: HOSTILE }), nodes: ['n1', 'n2', 'n3', HOSTILE] },
+      { title: HOSTILE, system: HOSTILE },
+    );
     expect(hostile).toContain('onerror');
     expect(hostile).not.toMatch(/<img|<!--/);
     expect(hostile.match(/<script|<\/script>/g)).toHaveLength(2);
@@ -45,7 +48,10 @@ describe('messagesHtml', () => {
   it('draws the first findings, with ids of their own, and names the others', () => {
     const [anomaly] = input.anomalies;
     if (anomaly === undefined) throw new Error('no anomaly');
-    const many = messagesHtml({ ...input, anomalies: Array.from({ length: 6 }, (_, i) => ({ ...anomaly, kind: `kind-${i}` })) }, { title: 'run' });
+    const many = messagesHtml(
+      { ...input, anomalies: Array.from({ length: 6 }, (_, i) => ({ ...anomaly, kind: `kind-${i}` })) },
+      { title: 'run' },
+    );
     const ids = [...many.matchAll(/\sid="([^"]*)"/g)].map(([, id]) => id);
     expect(new Set(ids).size).toBe(ids.length);
     expect(many).toContain('2 more, without a diagram');
@@ -54,7 +60,9 @@ describe('messagesHtml', () => {
   });
 
   it('makes a page of an empty run', () => {
-    expect(messagesHtml({ trace: [], ops: [], anomalies: [], nodes: [] }, { title: 'run' })).toContain('No messages in this time.');
+    expect(messagesHtml({ trace: [], ops: [], anomalies: [], nodes: [] }, { title: 'run' })).toContain(
+      'No messages in this time.',
+    );
   });
 
   it('has a script that parses and cannot end its element', () => {

@@ -13,12 +13,18 @@ export const SIZE = {
   /** Right of that: bars and words of the faults, if there are any. */
   faults: 130,
   /** A client's boxes, and what separates one client from the next. */
-  client: 128, betweenClients: 18,
-  /** From the last client to the first node; from one node to the next, where there are few and where there are many. */
-  toNodes: 112, node: 188, narrowNode: 160,
+  client: 128,
+  betweenClients: 18,
+  /**
+   * From the last client to the first node; from one node to the next, where there are few and where there are many.
+   */
+  toNodes: 112,
+  node: 188,
+  narrowNode: 160,
   /** Right of the last node: its notes. */
   notes: 118,
-  head: 46, foot: 32,
+  head: 46,
+  foot: 32,
 } as const;
 
 /** So far before and after the shown time stand the ends of what goes on there. */
@@ -90,13 +96,32 @@ export function sceneOf(story: Story): Scene {
   const arrows = story.messages.map((shown, i) => arrowOf(shown, `m${i}`, xOf, lanes, story, time));
   const bottom = Math.max(time.bottom + OUTSIDE, ...arrows.map(({ y2 }) => y2 + 6));
   return {
-    story, lanes, time, arrows, top, bottom,
+    story,
+    lanes,
+    time,
+    arrows,
+    top,
+    bottom,
     boxes: story.operations.map((shown, i) => {
       const { invoke, completion } = shown.operation;
       const ends = completion !== undefined && completion.time <= toNs;
-      return { ...shown, id: `o${i}`, x: xOf.get(shown.lane) ?? 0, y1: invoke.time >= fromNs ? time.y(invoke.time) : top, y2: ends ? time.y(completion.time) : bottom, begins: invoke.time >= fromNs, ends };
+      return {
+        ...shown,
+        id: `o${i}`,
+        x: xOf.get(shown.lane) ?? 0,
+        y1: invoke.time >= fromNs ? time.y(invoke.time) : top,
+        y2: ends ? time.y(completion.time) : bottom,
+        begins: invoke.time >= fromNs,
+        ends,
+      };
     }),
-    bands: story.faults.map((fault) => ({ fault, begins: fault.from >= fromNs, ends: fault.ended && fault.to <= toNs, y1: fault.from >= fromNs ? time.y(fault.from) : top, y2: fault.ended && fault.to <= toNs ? time.y(fault.to) : bottom })),
+    bands: story.faults.map((fault) => ({
+      fault,
+      begins: fault.from >= fromNs,
+      ends: fault.ended && fault.to <= toNs,
+      y1: fault.from >= fromNs ? time.y(fault.from) : top,
+      y2: fault.ended && fault.to <= toNs ? time.y(fault.to) : bottom,
+    })),
     width: (lanes.at(-1)?.x ?? SIZE.axis) + SIZE.notes,
     height: bottom + SIZE.foot,
   };
@@ -125,29 +150,63 @@ function stretchOf({ messages }: Story): number {
 /** Everything that is drawn at a moment of its own, with the room that its texts want. */
 function momentsOf({ window, messages, notes, lives, operations, faults }: Story): readonly Moment[] {
   const moments: Moment[] = [
-    ...messages.flatMap(({ message }) => [{ lane: message.from, atNs: message.sentNs }, ...(arrived(message) ? [{ lane: message.to, atNs: message.arrivedNs }] : [])]),
+    ...messages.flatMap(({ message }) => [
+      { lane: message.from, atNs: message.sentNs },
+      ...(arrived(message) ? [{ lane: message.to, atNs: message.arrivedNs }] : []),
+    ]),
     ...notes.map(({ node, atNs }) => ({ lane: node, atNs, below: 16 })),
-    ...lives.filter(({ news }) => news !== '').map(({ node, fromNs }) => ({ lane: node, atNs: fromNs, above: 10, below: 18 })),
-    ...operations.flatMap(({ operation: { invoke, completion }, lane }) => [{ lane: `box ${lane}`, atNs: invoke.time, above: 6, below: 36 }, ...(completion === undefined ? [] : [{ lane: `box ${lane}`, atNs: completion.time, below: 8 }])]),
-    ...faults.flatMap(({ from, to, ended }) => [{ lane: 'faults', atNs: from, below: 50 }, ...(ended ? [{ lane: 'faults', atNs: to, below: 20 }] : [])]),
+    ...lives
+      .filter(({ news }) => news !== '')
+      .map(({ node, fromNs }) => ({ lane: node, atNs: fromNs, above: 10, below: 18 })),
+    ...operations.flatMap(({ operation: { invoke, completion }, lane }) => [
+      { lane: `box ${lane}`, atNs: invoke.time, above: 6, below: 36 },
+      ...(completion === undefined ? [] : [{ lane: `box ${lane}`, atNs: completion.time, below: 8 }]),
+    ]),
+    ...faults.flatMap(({ from, to, ended }) => [
+      { lane: 'faults', atNs: from, below: 50 },
+      ...(ended ? [{ lane: 'faults', atNs: to, below: 20 }] : []),
+    ]),
   ];
   return moments.filter(({ atNs }) => atNs >= window.fromNs && atNs <= window.toNs);
 }
 
-function arrowOf(shown: ShownMessage, id: string, xOf: ReadonlyMap<string, number>, lanes: readonly PlacedLane[], { window }: Story, time: TimeLayout): Arrow {
+function arrowOf(
+  shown: ShownMessage,
+  id: string,
+  xOf: ReadonlyMap<string, number>,
+  lanes: readonly PlacedLane[],
+  { window }: Story,
+  time: TimeLayout,
+): Arrow {
   const { from, to, sentNs } = shown.message;
   const [x1, receiver] = [xOf.get(from) ?? 0, xOf.get(to) ?? 0];
   const early = sentNs < window.fromNs;
   const y1 = early ? time.top - OUTSIDE : time.y(sentNs);
   const name = (id: string): string => printable(lanes.find((lane) => lane.id === id)?.label ?? id);
   const ends = { ...shown, id, x1, y1, early, between: `${name(from)} → ${name(to)}` };
-  if (!arrived(shown.message)) return { ...ends, ...lossPoint(shown, x1, receiver, y1, lanes), fate: 'lost', late: false };
+  if (!arrived(shown.message))
+    return { ...ends, ...lossPoint(shown, x1, receiver, y1, lanes), fate: 'lost', late: false };
   const late = shown.message.arrivedNs > window.toNs;
-  return { ...ends, x2: receiver, y2: late ? time.bottom + OUTSIDE : time.y(shown.message.arrivedNs), fate: 'arrived', late };
+  return {
+    ...ends,
+    x2: receiver,
+    y2: late ? time.bottom + OUTSIDE : time.y(shown.message.arrivedNs),
+    fate: 'arrived',
+    late,
+  };
 }
 
-/** A lost message ends in the last gap before its receiver: in the middle if the network lost it, and at the receiver if that was down. */
-function lossPoint({ message }: ShownMessage, x1: number, receiver: number, y1: number, lanes: readonly PlacedLane[]): { readonly x2: number; readonly y2: number } {
+/**
+ * A lost message ends in the last gap before its receiver: in the middle if the network lost it, and at the receiver if
+ * that was down.
+ */
+function lossPoint(
+  { message }: ShownMessage,
+  x1: number,
+  receiver: number,
+  y1: number,
+  lanes: readonly PlacedLane[],
+): { readonly x2: number; readonly y2: number } {
   const between = lanes.map(({ x }) => x).filter((x) => (x - x1) * (x - receiver) <= 0 && x !== receiver);
   const last = x1 < receiver ? Math.max(...between, x1) : Math.min(...between, x1);
   const way = message.lost === 'down' ? 0.9 : 0.6;

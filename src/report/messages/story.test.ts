@@ -21,7 +21,10 @@ describe('storyOf', () => {
 
   it('begins with the change of leader if no fault is in force, from the candidacy on', () => {
     const input = staleRead({ seed: 1 });
-    const { window } = storyOf({ ...input, ops: input.ops.filter(({ process }) => typeof process === 'number') }, input.anomalies[0]);
+    const { window } = storyOf(
+      { ...input, ops: input.ops.filter(({ process }) => typeof process === 'number') },
+      input.anomalies[0],
+    );
     expect(window.since).toBe('n3 becomes leader');
     expect(ms(window.fromNs)).toBe(290);
   });
@@ -48,7 +51,14 @@ describe('storyOf', () => {
     const { lanes, leftOut } = storyOf(input, { kind: 'lost-update', message: '', ops: writes });
     expect(lanes.filter(({ kind }) => kind === 'client')).toHaveLength(8);
     expect(leftOut.at(-1)).toBe('35 clients of operations that the finding names');
-    const ops = Array.from({ length: 200 }, (_, i) => ({ index: i, time: i * 1000, process: 0, type: i % 2 === 0 ? 'invoke' as const : 'ok' as const, f: 'read', value: null }));
+    const ops = Array.from({ length: 200 }, (_, i) => ({
+      index: i,
+      time: i * 1000,
+      process: 0,
+      type: i % 2 === 0 ? ('invoke' as const) : ('ok' as const),
+      f: 'read',
+      value: null,
+    }));
     const many = storyOf({ ...input, ops }, { kind: 'stuck', message: '', ops: ops.map(({ index }) => index) });
     expect(many.operations).toHaveLength(60);
     expect(many.leftOut).toContain('40 operations');
@@ -62,7 +72,14 @@ describe('storyOf', () => {
 });
 
 describe('messagesBetween', () => {
-  const message = (from: string, to: string, sentNs: number, arrivedNs: number): TracedMessage => ({ kind: 'message', from, to, sentNs, arrivedNs, sort: 'm' });
+  const message = (from: string, to: string, sentNs: number, arrivedNs: number): TracedMessage => ({
+    kind: 'message',
+    from,
+    to,
+    sentNs,
+    arrivedNs,
+    sort: 'm',
+  });
 
   it('follows what an invocation may have caused and a completion may depend on', () => {
     const there = message('1', 'a', 10, 20);
@@ -71,17 +88,25 @@ describe('messagesBetween', () => {
     const early = message('a', 'c', 15, 25);
     const aside = message('a', 'c', 25, 35);
     const late = message('b', '1', 35, 60);
-    expect([...messagesBetween([there, early, on, aside, back, late], { lane: '1', fromNs: 10, toNs: 50 })].sort((a, b) => a.sentNs - b.sentNs)).toEqual([there, on, back]);
+    expect(
+      [...messagesBetween([there, early, on, aside, back, late], { lane: '1', fromNs: 10, toNs: 50 })].sort(
+        (a, b) => a.sentNs - b.sentNs,
+      ),
+    ).toEqual([there, on, back]);
   });
 });
 
 describe('livesOf', () => {
   it('gives what was so at the beginning, and then every change without gaps', () => {
-    const lives = livesOf([
-      { kind: 'state', node: 'a', atNs: 1, aspect: 'role', value: 'follower' },
-      { kind: 'state', node: 'a', atNs: 20, aspect: 'role', value: 'leader' },
-      { kind: 'state', node: 'a', atNs: 30, aspect: 'process', value: 'stopped' },
-    ], 'a', { fromNs: 10, toNs: 40, since: '' });
+    const lives = livesOf(
+      [
+        { kind: 'state', node: 'a', atNs: 1, aspect: 'role', value: 'follower' },
+        { kind: 'state', node: 'a', atNs: 20, aspect: 'role', value: 'leader' },
+        { kind: 'state', node: 'a', atNs: 30, aspect: 'process', value: 'stopped' },
+      ],
+      'a',
+      { fromNs: 10, toNs: 40, since: '' },
+    );
     expect(lives.map(({ fromNs, toNs, process, role, news }) => [fromNs, toNs, process, role, news])).toEqual([
       [10, 20, 'running', 'follower', ''],
       [20, 30, 'running', 'leader', 'leader'],

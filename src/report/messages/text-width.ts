@@ -9,7 +9,9 @@ export function widthOf(text: string, fontSize: number): number {
   return ems * fontSize;
 }
 
-/** Breaks a text into two lines of a width in pixels, the second cut if need be; the second is empty if one is enough. */
+/**
+ * Breaks a text into two lines of a width in pixels, the second cut if need be; the second is empty if one is enough.
+ */
 export function twoLines(text: string, width: number, fontSize: number): readonly [string, string] {
   const first = fit(text, width, fontSize);
   if (first === text) return [text, ''];
@@ -18,7 +20,10 @@ export function twoLines(text: string, width: number, fontSize: number): readonl
   return end < 1 ? [first, ''] : [first.slice(0, end), fit(text.slice(end).trimStart(), width, fontSize)];
 }
 
-/** Cuts a text to a width in pixels, with an ellipsis if something is cut; empty where not even two characters have room. */
+/**
+ * Cuts a text to a width in pixels, with an ellipsis if something is cut; empty where not even two characters have
+ * room.
+ */
 export function fit(text: string, width: number, fontSize: number): string {
   if (widthOf(text, fontSize) <= width) return text;
   let room = width - widthOf('…', fontSize);

@@ -35,8 +35,9 @@ const USUAL = 24;
 const UNUSUAL = 5;
 
 /**
- * Places moments in time downwards from `top`. Order is kept over all lanes: a later moment stands lower, and moments of one time at one height. Lengths
- * follow the clock only between near moments: gaps are cut short, and where a lane is crowded it is stretched. `stretch` multiplies all but the breaks.
+ * Places moments in time downwards from `top`. Order is kept over all lanes: a later moment stands lower, and moments
+ * of one time at one height. Lengths follow the clock only between near moments: gaps are cut short, and where a lane
+ * is crowded it is stretched. `stretch` multiplies all but the breaks.
  */
 export function layOutTime(moments: readonly Moment[], top: number, stretch = 1): TimeLayout {
   const at = byTime(moments);
@@ -52,9 +53,13 @@ export function layOutTime(moments: readonly Moment[], top: number, stretch = 1)
     const gapNs = gaps[i - 1] ?? 0;
     const isBreak = gapNs > usualNs * UNUSUAL;
     const gap = isBreak ? BREAK : stretch * Math.min(GAP, Math.max(STEP, (gapNs / usualNs) * USUAL));
-    const y = Math.max(before === undefined ? top : before + gap, ...here.map(({ lane, above = 0 }) => (free.get(lane) ?? -Infinity) + above));
+    const y = Math.max(
+      before === undefined ? top : before + gap,
+      ...here.map(({ lane, above = 0 }) => (free.get(lane) ?? -Infinity) + above),
+    );
     if (isBreak) breaks.push({ y: (y + (before ?? y)) / 2, lengthNs: gapNs });
-    for (const { lane, below = 0 } of here) free.set(lane, Math.max(y + Math.max(LANE_STEP * stretch, below), free.get(lane) ?? -Infinity));
+    for (const { lane, below = 0 } of here)
+      free.set(lane, Math.max(y + Math.max(LANE_STEP * stretch, below), free.get(lane) ?? -Infinity));
     ys.push(y);
   });
   return { y: (timeNs) => between(timesNs, ys, timeNs) ?? top, breaks, timesNs, top, bottom: ys.at(-1) ?? top };

@@ -1,4 +1,7 @@
-/** Whether a text is one XML element whose tags nest and whose attributes are quoted and unique. Enough for SVG without comments and CDATA. */
+/**
+ * Whether a text is one XML element whose tags nest and whose attributes are quoted and unique. Enough for SVG without
+ * comments and CDATA.
+ */
 export function isWellFormed(xml: string): boolean {
   const open: string[] = [];
   let at = 0;

@@ -21,8 +21,16 @@ export class Charts {
 
   constructor(view: View) {
     this.#view = view;
-    const panels = { 'timeline-canvas': timelinePanel(), 'latency-canvas': latencyPanel(view), 'availability-canvas': availabilityPanel(), 'throughput-canvas': throughputPanel(), 'clocks-canvas': clocksPanel(view) };
-    this.charts = Object.entries(panels).flatMap(([id, panel]) => (panel === undefined ? [] : [{ canvas: canvasOf(id), panel }]));
+    const panels = {
+      'timeline-canvas': timelinePanel(),
+      'latency-canvas': latencyPanel(view),
+      'availability-canvas': availabilityPanel(),
+      'throughput-canvas': throughputPanel(),
+      'clocks-canvas': clocksPanel(view),
+    };
+    this.charts = Object.entries(panels).flatMap(([id, panel]) =>
+      panel === undefined ? [] : [{ canvas: canvasOf(id), panel }],
+    );
   }
 
   /** Colors as the page has them now: after a change to dark or light, and for paper. */
@@ -37,7 +45,16 @@ export class Charts {
       if (plot !== undefined) panel.draw(plot);
     }
     const { run, matches, arrangement, from, to } = this.#view;
-    const whole = this.#prepared(this.overview, 34, { run, matches, arrangement, selected: -1, anomaly: -1, cursor: undefined, from: 0, to: run.end });
+    const whole = this.#prepared(this.overview, 34, {
+      run,
+      matches,
+      arrangement,
+      selected: -1,
+      anomaly: -1,
+      cursor: undefined,
+      from: 0,
+      to: run.end,
+    });
     if (whole !== undefined) drawOverview(whole, { from, to });
   }
 
@@ -49,7 +66,9 @@ export class Charts {
 
   #plot(canvas: HTMLCanvasElement, height: number, seen: Plot['view']): Plot | undefined {
     const pen = canvas.getContext('2d');
-    return pen === null || canvas.clientWidth === 0 ? undefined : plotOf(pen, this.#colors, seen, canvas.clientWidth, height);
+    return pen === null || canvas.clientWidth === 0
+      ? undefined
+      : plotOf(pen, this.#colors, seen, canvas.clientWidth, height);
   }
 
   /** Gives the canvas its size, in the screen's own pixels, and a clean ground. */

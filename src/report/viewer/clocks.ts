@@ -1,5 +1,16 @@
 import type { ClockLine } from './format.js';
-import { clipped, drawCursor, drawFaultBands, drawLevel, drawTimeGrid, LEFT, type Colors, type Hit, type Panel, type Plot } from './plot.js';
+import {
+  clipped,
+  drawCursor,
+  drawFaultBands,
+  drawLevel,
+  drawTimeGrid,
+  LEFT,
+  type Colors,
+  type Hit,
+  type Panel,
+  type Plot,
+} from './plot.js';
 import type { View } from './view.js';
 
 const HEIGHT = 130;
@@ -8,7 +19,10 @@ const MARGIN = 12;
 const LINEAR = 10;
 const DASHES: readonly (readonly number[])[] = [[], [7, 3], [2, 2]];
 
-/** How far each node's wall clock was ahead of the controller's: milliseconds and hours on one scale. Undefined if nobody watched the clocks. */
+/**
+ * How far each node's wall clock was ahead of the controller's: milliseconds and hours on one scale. Undefined if
+ * nobody watched the clocks.
+ */
 export function clocksPanel({ run: { clocks } }: View): Panel | undefined {
   if (clocks.length === 0) return undefined;
   const offsets = clocks.flatMap(({ points }) => points.map(([, offset]) => Math.abs(offset ?? 0)));
@@ -31,7 +45,10 @@ export function clocksPanel({ run: { clocks } }: View): Panel | undefined {
 
 /** The look of a node's line; the page's key (clock-key.ts) has the same order. */
 function clockLook(colors: Colors, n: number): { readonly color: string; readonly dashes: readonly number[] } {
-  return { color: [colors.s0, colors.s1, colors.s2, colors.s3, colors.s4][n % 5] ?? colors.ink, dashes: DASHES[Math.floor(n / 5) % DASHES.length] ?? [] };
+  return {
+    color: [colors.s0, colors.s1, colors.s2, colors.s3, colors.s4][n % 5] ?? colors.ink,
+    dashes: DASHES[Math.floor(n / 5) % DASHES.length] ?? [],
+  };
 }
 
 function squeezed(ms: number): number {
@@ -45,7 +62,12 @@ function levels(most: number): readonly number[] {
 
 function duration(ms: number): string {
   const size = Math.abs(ms);
-  const words = size >= 3_600_000 ? `${+(size / 3_600_000).toFixed(1)} h` : size >= 1000 ? `${+(size / 1000).toFixed(1)} s` : `${+size.toFixed(1)} ms`;
+  const words =
+    size >= 3_600_000
+      ? `${+(size / 3_600_000).toFixed(1)} h`
+      : size >= 1000
+        ? `${+(size / 1000).toFixed(1)} s`
+        : `${+size.toFixed(1)} ms`;
   return ms < 0 ? `−${words}` : words;
 }
 

@@ -5,16 +5,25 @@ import { GROUPINGS } from './rows.js';
 import type { View } from './view.js';
 
 /** The fields of the filter by the id of their element. */
-const FIELDS: Readonly<Record<keyof Filter, string>> = { f: 'filter-f', outcome: 'filter-outcome', key: 'filter-key', process: 'filter-process', words: 'filter-words' };
+const FIELDS: Readonly<Record<keyof Filter, string>> = {
+  f: 'filter-f',
+  outcome: 'filter-outcome',
+  key: 'filter-key',
+  process: 'filter-process',
+  words: 'filter-words',
+};
 
 /** Fields, buttons, keys and the jumps from findings. */
 export function connectControls(view: View): void {
   for (const id of Object.values(FIELDS)) byId(id).addEventListener('input', () => view.setFilter(readFilter()));
-  byId('group-by').addEventListener('input', () => view.setGrouping(GROUPINGS.find((name) => name === valueOf('group-by')) ?? 'client'));
+  byId('group-by').addEventListener('input', () =>
+    view.setGrouping(GROUPINGS.find((name) => name === valueOf('group-by')) ?? 'client'),
+  );
   byId('zoom-in').addEventListener('click', () => view.zoom(0.5));
   byId('zoom-out').addEventListener('click', () => view.zoom(2));
   byId('zoom-all').addEventListener('click', () => view.show(0, view.run.end));
-  for (const button of document.querySelectorAll<HTMLElement>('.jump')) button.addEventListener('click', () => jumpTo(view, Number(button.dataset['anomaly'])));
+  for (const button of document.querySelectorAll<HTMLElement>('.jump'))
+    button.addEventListener('click', () => jumpTo(view, Number(button.dataset['anomaly'])));
   byId('timeline-canvas').addEventListener('keydown', (event) => {
     const act = event.ctrlKey || event.metaKey || event.altKey ? undefined : KEYS[event.key];
     if (act === undefined) return;
@@ -56,10 +65,17 @@ function jumpTo(view: View, number: number): void {
 /** Tells what is chosen and how much matches. */
 export function tellState(view: View): void {
   const { run, selected, anomaly, matched, arrangement, note } = view;
-  const finding = anomaly >= 0 && run.anomalies[anomaly]?.includes(selected) === true ? `Finding ${anomaly + 1}, given away by: ` : '';
+  const finding =
+    anomaly >= 0 && run.anomalies[anomaly]?.includes(selected) === true
+      ? `Finding ${anomaly + 1}, given away by: `
+      : '';
   setText('said', selected >= 0 ? `${finding}${inTwoLines(describe(run, selected))}` : note);
-  const rows = arrangement.more === 0 ? '' : `; ${arrangement.more} more rows are not drawn: filter for what you look for`;
-  setText('matched', `${matched === run.total ? `${run.total.toLocaleString('en')} operations` : `${matched.toLocaleString('en')} of ${run.total.toLocaleString('en')} operations match`}${rows}${view.filter.words === '' ? '' : '; logs are searched too, in the list below'}`);
+  const rows =
+    arrangement.more === 0 ? '' : `; ${arrangement.more} more rows are not drawn: filter for what you look for`;
+  setText(
+    'matched',
+    `${matched === run.total ? `${run.total.toLocaleString('en')} operations` : `${matched.toLocaleString('en')} of ${run.total.toLocaleString('en')} operations match`}${rows}${view.filter.words === '' ? '' : '; logs are searched too, in the list below'}`,
+  );
 }
 
 /** What was asked and what became of it; then who, where and when. */
@@ -70,7 +86,13 @@ function inTwoLines(words: string): string {
 
 /** The filter as it stands in its fields. */
 export function readFilter(): Filter {
-  return { f: valueOf(FIELDS.f), outcome: valueOf(FIELDS.outcome), key: valueOf(FIELDS.key).trim(), process: valueOf(FIELDS.process).trim(), words: valueOf(FIELDS.words).trim() };
+  return {
+    f: valueOf(FIELDS.f),
+    outcome: valueOf(FIELDS.outcome),
+    key: valueOf(FIELDS.key).trim(),
+    process: valueOf(FIELDS.process).trim(),
+    words: valueOf(FIELDS.words).trim(),
+  };
 }
 
 /** Puts a filter into its fields. */

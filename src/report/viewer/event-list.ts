@@ -5,7 +5,9 @@ import type { View } from './view.js';
 const LINE = 21;
 const TALLEST = 8_000_000;
 
-/** The events of what is seen as a list that makes only the lines that can be seen; it scrolls through half a million. */
+/**
+ * The events of what is seen as a list that makes only the lines that can be seen; it scrolls through half a million.
+ */
 export class EventList {
   readonly #view: View;
   readonly #box = byId('events');
@@ -23,7 +25,8 @@ export class EventList {
     this.#view = view;
     this.#box.addEventListener('scroll', () => this.#drawLines());
     this.#space.addEventListener('click', (event) => this.#click(event));
-    for (const id of ['show-operations', 'show-faults', 'show-logs']) byId(id).addEventListener('change', () => view.changed());
+    for (const id of ['show-operations', 'show-faults', 'show-logs'])
+      byId(id).addEventListener('change', () => view.changed());
     new ResizeObserver(() => this.#drawLines()).observe(this.#box);
   }
 
@@ -31,7 +34,11 @@ export class EventList {
   update(): void {
     const view = this.#view;
     this.#events ??= eventsOf(view.run);
-    const shown = { operations: isChecked('show-operations'), faults: isChecked('show-faults'), logs: isChecked('show-logs') };
+    const shown = {
+      operations: isChecked('show-operations'),
+      faults: isChecked('show-faults'),
+      logs: isChecked('show-logs'),
+    };
     const wanted = JSON.stringify([view.from, view.to, view.filter, shown]);
     if (wanted !== this.#made) {
       this.#made = wanted;
@@ -56,8 +63,12 @@ export class EventList {
   }
 
   #lineOf(events: Events, time: number, operation: number): number {
-    const first = firstFrom(Float64Array.from(this.#visible, (n) => events.time[n] ?? 0), time);
-    for (let line = first; line < this.#visible.length; line++) if (events.of[this.#visible[line] ?? 0] === operation && events.kind[this.#visible[line] ?? 0] === 0) return line;
+    const first = firstFrom(
+      Float64Array.from(this.#visible, (n) => events.time[n] ?? 0),
+      time,
+    );
+    for (let line = first; line < this.#visible.length; line++)
+      if (events.of[this.#visible[line] ?? 0] === operation && events.kind[this.#visible[line] ?? 0] === 0) return line;
     return first;
   }
 
@@ -72,17 +83,25 @@ export class EventList {
     if (events === undefined) return;
     const { scrollTop, clientHeight } = this.#box;
     const all = this.#visible.length * LINE;
-    const first = Math.max(0, Math.floor(all <= TALLEST ? scrollTop / LINE : (scrollTop / TALLEST) * this.#visible.length) - 2);
+    const first = Math.max(
+      0,
+      Math.floor(all <= TALLEST ? scrollTop / LINE : (scrollTop / TALLEST) * this.#visible.length) - 2,
+    );
     const before = this.#lines;
-    this.#lines = new Map(Array.from(this.#visible.subarray(first, first + Math.ceil(clientHeight / LINE) + 4), (n, at) => {
-      const top = this.#topOf(first) + at * LINE;
-      const key = `${n} ${top} ${this.#view.selected}`;
-      return [key, before.get(key) ?? this.#line(events, n, top)];
-    }));
+    this.#lines = new Map(
+      Array.from(this.#visible.subarray(first, first + Math.ceil(clientHeight / LINE) + 4), (n, at) => {
+        const top = this.#topOf(first) + at * LINE;
+        const key = `${n} ${top} ${this.#view.selected}`;
+        return [key, before.get(key) ?? this.#line(events, n, top)];
+      }),
+    );
     this.#place();
   }
 
-  /** Puts the lines into the page. One that is there already stays in its place: a click on a line that is taken out while the button is down would be lost. */
+  /**
+   * Puts the lines into the page. One that is there already stays in its place: a click on a line that is taken out
+   * while the button is down would be lost.
+   */
   #place(): void {
     const lines = new Set<Node>(this.#lines.values());
     if (lines.size === 0) return this.#space.replaceChildren('Nothing that fits.');
@@ -101,12 +120,14 @@ export class EventList {
     line.className = `event ${look}${operation !== undefined && run.atFault[operation] === 1 ? ' at-fault' : ''}${operation !== undefined && operation === selected ? ' chosen' : ''}`;
     line.style.top = `${top}px`;
     if (operation !== undefined) line.dataset['operation'] = String(operation);
-    line.append(...[`${(time / 1e6).toFixed(4)}`, source, words].map((text) => {
-      const part = document.createElement('span');
-      part.textContent = text;
-      part.title = text;
-      return part;
-    }));
+    line.append(
+      ...[`${(time / 1e6).toFixed(4)}`, source, words].map((text) => {
+        const part = document.createElement('span');
+        part.textContent = text;
+        part.title = text;
+        return part;
+      }),
+    );
     return line;
   }
 

@@ -6,7 +6,10 @@ import type { View } from './view.js';
 /** What an entry of the list tells of. */
 const KINDS = { invoke: 0, completion: 1, log: 2, begins: 3, ends: 4 } as const;
 
-/** Everything that happened, in order of time: invocations and completions, what was logged, and the beginnings and ends of faults, leaders and phases. */
+/**
+ * Everything that happened, in order of time: invocations and completions, what was logged, and the beginnings and ends
+ * of faults, leaders and phases.
+ */
 export interface Events {
   readonly time: Float64Array;
   readonly kind: Uint8Array;
@@ -37,12 +40,16 @@ export function eventsOf(run: Run): Events {
       spans.push({ label, group, words });
     }
   }
-  for (let line = 0; line < run.log.time.length; line++) others.push({ time: run.log.time[line] ?? 0, kind: KINDS.log, of: line });
+  for (let line = 0; line < run.log.time.length; line++)
+    others.push({ time: run.log.time[line] ?? 0, kind: KINDS.log, of: line });
   others.sort((a, b) => a.time - b.time);
   return { ...merged(run, others), spans };
 }
 
-function merged(run: Run, others: readonly { readonly time: number; readonly kind: number; readonly of: number }[]): Omit<Events, 'spans'> {
+function merged(
+  run: Run,
+  others: readonly { readonly time: number; readonly kind: number; readonly of: number }[],
+): Omit<Events, 'spans'> {
   const byIndex = new Int32Array(1 + Math.max(run.invoke.at(-1) ?? 0, lastCompletion(run))).fill(-1);
   for (let i = 0; i < run.total; i++) {
     byIndex[run.invoke[i] ?? 0] = 2 * i;
@@ -60,7 +67,8 @@ function merged(run: Run, others: readonly { readonly time: number; readonly kin
     at++;
   };
   const putOthers = (until: number): void => {
-    for (; next < others.length && (others[next]?.time ?? 0) <= until; next++) put(others[next]?.time ?? 0, others[next]?.kind ?? 0, others[next]?.of ?? 0);
+    for (; next < others.length && (others[next]?.time ?? 0) <= until; next++)
+      put(others[next]?.time ?? 0, others[next]?.kind ?? 0, others[next]?.of ?? 0);
   };
   for (const event of byIndex) {
     if (event === -1) continue;
@@ -84,17 +92,28 @@ export interface Shown {
   readonly logs: boolean;
 }
 
-/** Numbers of the events within what is seen that the filter lets through. A filter for operations leaves everything else in; words that are searched for have to be in a line of the log too. */
+/**
+ * Numbers of the events within what is seen that the filter lets through. A filter for operations leaves everything
+ * else in; words that are searched for have to be in a line of the log too.
+ */
 export function visibleEvents(events: Events, { run, matches, filter, from, to }: View, shown: Shown): Int32Array {
   const found = new Int32Array(events.time.length);
-  const words = filter.words.toLowerCase().split(/\s+/).filter((word) => word !== '');
+  const words = filter.words
+    .toLowerCase()
+    .split(/\s+/)
+    .filter((word) => word !== '');
   const has = (text: string): boolean => words.every((word) => text.toLowerCase().includes(word));
   const everything = isEmpty(filter);
   let count = 0;
   for (let n = firstFrom(events.time, from); n < events.time.length && (events.time[n] ?? 0) <= to; n++) {
     const kind = events.kind[n] ?? 0;
     const of = events.of[n] ?? 0;
-    const visible = kind <= KINDS.completion ? shown.operations && matches[of] === 1 : kind === KINDS.log ? shown.logs && (everything || has(`${textOf(run, run.log.source[of])} ${run.log.text[of]}`)) : shown.faults && (everything || has(events.spans[of]?.words ?? ''));
+    const visible =
+      kind <= KINDS.completion
+        ? shown.operations && matches[of] === 1
+        : kind === KINDS.log
+          ? shown.logs && (everything || has(`${textOf(run, run.log.source[of])} ${run.log.text[of]}`))
+          : shown.faults && (everything || has(events.spans[of]?.words ?? ''));
     if (visible) found[count++] = n;
   }
   return found.slice(0, count);
@@ -117,16 +136,37 @@ export function entryOf(run: Run, events: Events, n: number): Entry {
   const time = events.time[n] ?? 0;
   const of = events.of[n] ?? 0;
   switch (events.kind[n]) {
-    case KINDS.invoke: return { time, ...operationPlace(run, of), words: `#${run.invoke[of]} ${textOf(run, run.f[of])} ${textOf(run, run.argument[of])}`.trimEnd(), look: 'invoke', operation: of };
+    case KINDS.invoke:
+      return {
+        time,
+        ...operationPlace(run, of),
+        words: `#${run.invoke[of]} ${textOf(run, run.f[of])} ${textOf(run, run.argument[of])}`.trimEnd(),
+        look: 'invoke',
+        operation: of,
+      };
     case KINDS.completion: {
       const outcome = OUTCOMES[run.outcome[of] ?? 0] ?? 'ok';
-      return { time, ...operationPlace(run, of), words: `#${run.completion[of]} ${callText(run, of)}: ${outcome} after ${milliseconds(time - (run.start[of] ?? 0))}`, look: outcome, operation: of };
+      return {
+        time,
+        ...operationPlace(run, of),
+        words:
+          `#${run.completion[of]} ${callText(run, of)}: ` +
+          `${outcome} after ${milliseconds(time - (run.start[of] ?? 0))}`,
+        look: outcome,
+        operation: of,
+      };
     }
-    case KINDS.log: return { time, source: textOf(run, run.log.source[of]), words: run.log.text[of] ?? '', look: 'log' };
+    case KINDS.log:
+      return { time, source: textOf(run, run.log.source[of]), words: run.log.text[of] ?? '', look: 'log' };
     default: {
       const span = events.spans[of];
       const ends = events.kind[n] === KINDS.ends;
-      return { time, source: span?.label ?? '', words: `${span?.group === 'leader' ? 'leads: ' : span?.group === 'phase' ? 'phase: ' : ends ? 'ended: ' : 'began: '}${span?.words ?? ''}`, look: span?.group ?? 'fault' };
+      return {
+        time,
+        source: span?.label ?? '',
+        words: `${span?.group === 'leader' ? 'leads: ' : span?.group === 'phase' ? 'phase: ' : ends ? 'ended: ' : 'began: '}${span?.words ?? ''}`,
+        look: span?.group ?? 'fault',
+      };
     }
   }
 }
@@ -134,5 +174,9 @@ export function entryOf(run: Run, events: Events, n: number): Entry {
 function operationPlace(run: Run, i: number): { readonly source: string } {
   const node = textOf(run, run.node[i]);
   const key = textOf(run, run.key[i]);
-  return { source: [`process ${textOf(run, run.process[i])}`, node === '' ? '' : `at ${node}`, key === '' ? '' : `key ${key}`].filter((part) => part !== '').join(' ') };
+  return {
+    source: [`process ${textOf(run, run.process[i])}`, node === '' ? '' : `at ${node}`, key === '' ? '' : `key ${key}`]
+      .filter((part) => part !== '')
+      .join(' '),
+  };
 }

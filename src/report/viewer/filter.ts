@@ -18,7 +18,10 @@ export function isEmpty(filter: Filter): boolean {
   return Object.values(filter).every((text) => text === '');
 }
 
-/** For each operation 1 if the filter lets it through. Texts are compared once each, not once an operation: a run has far fewer of them. */
+/**
+ * For each operation 1 if the filter lets it through. Texts are compared once each, not once an operation: a run has
+ * far fewer of them.
+ */
 export function matchesOf(run: Run, filter: Filter): Uint8Array {
   const matches = new Uint8Array(run.total).fill(1);
   if (isEmpty(filter)) return matches;
@@ -30,7 +33,12 @@ export function matchesOf(run: Run, filter: Filter): Uint8Array {
   const outcome = OUTCOMES.findIndex((name) => name === filter.outcome);
   const words = wordsOf(run, filter.words);
   for (let i = 0; i < run.total; i++) {
-    const fits = f(run.f[i] ?? -1) && key(run.key[i] ?? -1) && process(run.process[i] ?? -1) && (filter.outcome === '' || run.outcome[i] === outcome) && words(i);
+    const fits =
+      f(run.f[i] ?? -1) &&
+      key(run.key[i] ?? -1) &&
+      process(run.process[i] ?? -1) &&
+      (filter.outcome === '' || run.outcome[i] === outcome) &&
+      words(i);
     matches[i] = fits ? 1 : 0;
   }
   return matches;
@@ -38,14 +46,19 @@ export function matchesOf(run: Run, filter: Filter): Uint8Array {
 
 /** Whether an operation's words have all of those that were typed, each anywhere; `#123` is the number of an event. */
 function wordsOf(run: Run, typed: string): (i: number) => boolean {
-  const words = typed.toLowerCase().split(/\s+/).filter((word) => word !== '');
+  const words = typed
+    .toLowerCase()
+    .split(/\s+/)
+    .filter((word) => word !== '');
   if (words.length === 0) return () => true;
   const tests = words.map((word) => {
     const event = /^#(\d+)$/.exec(word)?.[1];
-    if (event !== undefined) return (i: number) => run.invoke[i] === Number(event) || run.completion[i] === Number(event);
+    if (event !== undefined)
+      return (i: number) => run.invoke[i] === Number(event) || run.completion[i] === Number(event);
     const holding = new Set(run.strings.flatMap((text, id) => (text.toLowerCase().includes(word) ? [id] : [])));
     const columns = [run.f, run.key, run.node, run.argument, run.result];
-    return (i: number) => columns.some((column) => holding.has(column[i] ?? -1)) || textOf(run, run.process[i]) === word;
+    return (i: number) =>
+      columns.some((column) => holding.has(column[i] ?? -1)) || textOf(run, run.process[i]) === word;
   });
   return (i) => tests.every((test) => test(i));
 }

@@ -1,6 +1,7 @@
 /**
- * What a report carries for its viewer: written by the renderer, read in the browser. Operations stand in order of invocation, by column. Times in microseconds of the run.
- * A text is a number into `strings`; -1: none. Columns that grow are stored as differences, which compress well.
+ * What a report carries for its viewer: written by the renderer, read in the browser. Operations stand in order of
+ * invocation, by column. Times in microseconds of the run. A text is a number into `strings`; -1: none. Columns that
+ * grow are stored as differences, which compress well.
  */
 export interface RunData {
   readonly end: number;
@@ -27,7 +28,10 @@ export interface RunData {
   readonly tracks: readonly Track[];
   /** Operations of each finding, by position, in the order of the page. */
   readonly anomalies: readonly (readonly number[])[];
-  /** By node: how far its wall clock was ahead of the controller's, milliseconds; null: it gave no answer. Empty if nobody watched. */
+  /**
+   * By node: how far its wall clock was ahead of the controller's, milliseconds; null: it gave no answer. Empty if
+   * nobody watched.
+   */
   readonly clocks: readonly ClockLine[];
   /** What nodes and the runner logged, in order of time. */
   readonly log: LogColumns;

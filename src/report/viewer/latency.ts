@@ -1,5 +1,16 @@
 import { describe, firstStartedAt, milliseconds } from './load.js';
-import { clipped, drawCursor, drawFaultBands, drawLevel, drawTimeGrid, innerWidth, LEFT, type Hit, type Panel, type Plot } from './plot.js';
+import {
+  clipped,
+  drawCursor,
+  drawFaultBands,
+  drawLevel,
+  drawTimeGrid,
+  innerWidth,
+  LEFT,
+  type Hit,
+  type Panel,
+  type Plot,
+} from './plot.js';
 import type { View } from './view.js';
 
 const HEIGHT = 170;
@@ -15,7 +26,10 @@ const STEPS = 2 * (HEIGHT - TOP - BOTTOM);
 /** Microseconds. */
 const FLOOR = 10;
 
-/** Latency of each operation that matches, on a log scale, over the time of its invocation, with the median and the 99th percentile of those that succeeded. Open ones have none. */
+/**
+ * Latency of each operation that matches, on a log scale, over the time of its invocation, with the median and the 99th
+ * percentile of those that succeeded. Open ones have none.
+ */
 export function latencyPanel(view: View): Panel {
   const scale = scaleOf(view);
   return { height: () => HEIGHT, draw: (plot) => draw(plot, scale), at: (x, y, plot) => at(x, y, plot, scale) };
@@ -39,11 +53,16 @@ function scaleOf({ run }: View): Scale {
   }
   const low = Math.floor(Math.log10(Math.min(least, most / 10)));
   const high = Math.ceil(Math.log10(most * 1.01));
-  return { low, high, y: (micros) => TOP + (1 - (Math.log10(Math.max(FLOOR, micros)) - low) / (high - low)) * (HEIGHT - TOP - BOTTOM) };
+  return {
+    low,
+    high,
+    y: (micros) => TOP + (1 - (Math.log10(Math.max(FLOOR, micros)) - low) / (high - low)) * (HEIGHT - TOP - BOTTOM),
+  };
 }
 
 function draw(plot: Plot, scale: Scale): void {
-  for (let power = scale.low; power <= scale.high; power++) drawLevel(plot, scale.y(10 ** power), power >= 6 ? `${10 ** (power - 6)} s` : `${10 ** (power - 3)} ms`);
+  for (let power = scale.low; power <= scale.high; power++)
+    drawLevel(plot, scale.y(10 ** power), power >= 6 ? `${10 ** (power - 6)} s` : `${10 ** (power - 3)} ms`);
   clipped(plot, () => {
     drawFaultBands(plot);
     drawTimeGrid(plot, false);
@@ -104,7 +123,12 @@ function drawCells({ pen, colors }: Plot, cells: Uint16Array, across: number, ou
   pen.globalAlpha = 1;
 }
 
-function drawQuantile({ pen, colors }: Plot, windows: readonly (Uint32Array | undefined)[], q: number, dashes: readonly number[]): void {
+function drawQuantile(
+  { pen, colors }: Plot,
+  windows: readonly (Uint32Array | undefined)[],
+  q: number,
+  dashes: readonly number[],
+): void {
   pen.strokeStyle = colors.ink;
   pen.lineWidth = 1.6;
   pen.setLineDash([...dashes]);
@@ -144,7 +168,11 @@ function at(x: number, y: number, plot: Plot, scale: Scale): Hit | undefined {
   const reach = plot.time(x + 6) - plot.time(x);
   let best = -1;
   let least = 49;
-  for (let i = firstStartedAt(run.start, plot.time(x) - reach); i < run.total && (run.start[i] ?? 0) <= plot.time(x) + reach; i++) {
+  for (
+    let i = firstStartedAt(run.start, plot.time(x) - reach);
+    i < run.total && (run.start[i] ?? 0) <= plot.time(x) + reach;
+    i++
+  ) {
     if (matches[i] !== 1 || run.outcome[i] === 3) continue;
     const away = (plot.x(run.start[i] ?? 0) - x) ** 2 + (scale.y((run.stop[i] ?? 0) - (run.start[i] ?? 0)) - y) ** 2;
     if (away < least) {

@@ -20,7 +20,12 @@ export interface Run extends Pick<RunData, 'end' | 'strings' | 'nodes' | 'tracks
   readonly longest: number;
   /** 1 for operations that a finding names. */
   readonly atFault: Uint8Array;
-  readonly log: { readonly time: Float64Array; readonly source: Int32Array; readonly text: readonly string[]; readonly omitted: Readonly<Record<string, number>> };
+  readonly log: {
+    readonly time: Float64Array;
+    readonly source: Int32Array;
+    readonly text: readonly string[];
+    readonly omitted: Readonly<Record<string, number>>;
+  };
 }
 
 /** Unpacks the data of a page: base64 of deflated JSON. */
@@ -61,7 +66,12 @@ export function runOf(data: RunData): Run {
     result: Int32Array.from(data.result),
     longest: data.took.reduce((most, took, i) => (data.span[i] === 0 ? most : Math.max(most, took)), 0),
     atFault,
-    log: { time: summed(data.log.time), source: Int32Array.from(data.log.source), text: data.log.text, omitted: data.log.omitted },
+    log: {
+      time: summed(data.log.time),
+      source: Int32Array.from(data.log.source),
+      text: data.log.text,
+      omitted: data.log.omitted,
+    },
   };
 }
 
@@ -94,7 +104,11 @@ export function describe(run: Run, i: number): string {
   const start = run.start[i] ?? 0;
   const stop = run.stop[i] ?? 0;
   const completed = (run.completion[i] ?? -1) >= 0;
-  const place = [`process ${textOf(run, run.process[i])} (client ${(run.client[i] ?? 0) + 1})`, ...(run.key[i] === -1 ? [] : [`key ${textOf(run, run.key[i])}`]), ...(run.node[i] === -1 ? [] : [`node ${textOf(run, run.node[i])}`])];
+  const place = [
+    `process ${textOf(run, run.process[i])} (client ${(run.client[i] ?? 0) + 1})`,
+    ...(run.key[i] === -1 ? [] : [`key ${textOf(run, run.key[i])}`]),
+    ...(run.node[i] === -1 ? [] : [`node ${textOf(run, run.node[i])}`]),
+  ];
   return [
     callText(run, i),
     `${OUTCOMES[run.outcome[i] ?? 0]}${run.atFault[i] === 1 ? ', named by a finding' : ''}`,

@@ -52,6 +52,9 @@ function connectCopying(): void {
 
 start().catch((error: unknown) => {
   const place = document.getElementById('matched');
-  if (place !== null) place.textContent = `The charts cannot be drawn: ${error instanceof Error ? error.message : String(error)}. A browser of 2023 or newer is needed.`;
+  if (place !== null)
+    place.textContent =
+      `The charts cannot be drawn: ${error instanceof Error ? error.message : String(error)}. ` +
+      'A browser of 2023 or newer is needed.';
   throw error;
 });

@@ -6,8 +6,18 @@ import type { View } from './view.js';
 /** Milliseconds without a change after which the address follows. */
 const QUIET_MS = 400;
 
-/** What is looked at as the fragment of an address, so that a link shows the same to others: `at=1.2-3.4&key=k3`, times in seconds. Empty: the whole run. */
-export function fragmentOf({ from, to, run, filter, grouping, selected }: Pick<View, 'from' | 'to' | 'run' | 'filter' | 'grouping' | 'selected'>): string {
+/**
+ * What is looked at as the fragment of an address, so that a link shows the same to others: `at=1.2-3.4&key=k3`, times
+ * in seconds. Empty: the whole run.
+ */
+export function fragmentOf({
+  from,
+  to,
+  run,
+  filter,
+  grouping,
+  selected,
+}: Pick<View, 'from' | 'to' | 'run' | 'filter' | 'grouping' | 'selected'>): string {
   const parts = new URLSearchParams();
   if (from > 0 || to < run.end) parts.set('at', `${+(from / 1e6).toFixed(6)}-${+(to / 1e6).toFixed(6)}`);
   if (selected >= 0) parts.set('op', String(run.invoke[selected]));
@@ -21,9 +31,15 @@ export function goTo(view: View, fragment: string): boolean {
   const parts = new URLSearchParams(fragment.replace(/^#/, ''));
   const [, from, to] = /^([\d.]+)-([\d.]+)$/.exec(parts.get('at') ?? '') ?? [];
   const operation = parts.has('op') ? view.run.invoke.indexOf(Number(parts.get('op'))) : -1;
-  const filter: Filter = Object.fromEntries(Object.keys(NO_FILTER).map((name) => [name, parts.get(name) ?? ''])) as unknown as Filter;
+  const filter: Filter = Object.fromEntries(
+    Object.keys(NO_FILTER).map((name) => [name, parts.get(name) ?? '']),
+  ) as unknown as Filter;
   const grouping = GROUPINGS.find((name) => name === parts.get('by'));
-  const said = from !== undefined || operation >= 0 || grouping !== undefined || Object.values(filter).some((value) => value !== '');
+  const said =
+    from !== undefined ||
+    operation >= 0 ||
+    grouping !== undefined ||
+    Object.values(filter).some((value) => value !== '');
   if (!said) return false;
   writeFilter(filter);
   view.setFilter(readFilter());

@@ -7,7 +7,33 @@ export const RIGHT = 10;
 /** Colors by the name of their CSS variable. */
 export type Colors = Readonly<Record<ColorName, string>>;
 
-const COLOR_NAMES = ['paper', 'panel', 'ink', 'soft', 'rule', 'ok', 'fail', 'unknown', 'open', 'bad', 'good', 'pale', 'phase', 'leader', 'fault', 'killed', 'paused', 'cutoff', 'partly', 'disturbed', 's0', 's1', 's2', 's3', 's4'] as const;
+const COLOR_NAMES = [
+  'paper',
+  'panel',
+  'ink',
+  'soft',
+  'rule',
+  'ok',
+  'fail',
+  'unknown',
+  'open',
+  'bad',
+  'good',
+  'pale',
+  'phase',
+  'leader',
+  'fault',
+  'killed',
+  'paused',
+  'cutoff',
+  'partly',
+  'disturbed',
+  's0',
+  's1',
+  's2',
+  's3',
+  's4',
+] as const;
 type ColorName = (typeof COLOR_NAMES)[number];
 
 /** Reads the page's colors as they are now, light or dark. */
@@ -19,7 +45,10 @@ export function readColors(): Colors {
 /** What of a run is drawn. */
 export type Seen = Pick<View, 'run' | 'from' | 'to' | 'matches' | 'arrangement' | 'selected' | 'anomaly' | 'cursor'>;
 
-/** What a chart draws with: a canvas of its own, `width` by `height` pixels, on which time runs from LEFT to the right as on all others. */
+/**
+ * What a chart draws with: a canvas of its own, `width` by `height` pixels, on which time runs from LEFT to the right
+ * as on all others.
+ */
 export interface Plot {
   readonly pen: CanvasRenderingContext2D;
   readonly colors: Colors;
@@ -49,7 +78,15 @@ export interface Panel {
 export function plotOf(pen: CanvasRenderingContext2D, colors: Colors, view: Seen, width: number, height: number): Plot {
   const inner = Math.max(1, width - LEFT - RIGHT);
   const length = view.to - view.from;
-  return { pen, colors, width, height, view, x: (time) => LEFT + ((time - view.from) / length) * inner, time: (x) => view.from + ((x - LEFT) / inner) * length };
+  return {
+    pen,
+    colors,
+    width,
+    height,
+    view,
+    x: (time) => LEFT + ((time - view.from) / length) * inner,
+    time: (x) => view.from + ((x - LEFT) / inner) * length,
+  };
 }
 
 /** Pixels from the beginning to the end of what is seen. */
@@ -75,7 +112,8 @@ export function drawFaultBands(plot: Plot, top = 0): void {
   pen.fillStyle = colors.fault;
   for (const track of view.run.tracks) {
     if (track.group !== 'fault') continue;
-    for (const [from, to] of track.spans) if (to >= view.from && from <= view.to) pen.fillRect(x(from), top, Math.max(1, x(to) - x(from)), height - top);
+    for (const [from, to] of track.spans)
+      if (to >= view.from && from <= view.to) pen.fillRect(x(from), top, Math.max(1, x(to) - x(from)), height - top);
   }
   pen.globalAlpha = 1;
 }
@@ -94,7 +132,8 @@ export function drawTimeGrid(plot: Plot, labels: boolean, top = 0): void {
   pen.stroke();
   if (!labels) return;
   pen.fillStyle = colors.soft;
-  for (let time = Math.ceil(view.from / step) * step; time <= view.to; time += step) pen.fillText(timeLabel(time, step), Math.round(x(time)) + 3, 10);
+  for (let time = Math.ceil(view.from / step) * step; time <= view.to; time += step)
+    pen.fillText(timeLabel(time, step), Math.round(x(time)) + 3, 10);
 }
 
 /** A thin line where the pointer is on any of the charts. */
@@ -123,6 +162,7 @@ export function roundStep(least: number): number {
 
 function timeLabel(time: number, step: number): string {
   if (step >= 1e5) return `${+(time / 1e6).toFixed(1)} s`;
-  if (step >= 1000) return time >= 1e6 ? `${(time / 1e6).toFixed(step >= 10_000 ? 2 : 3)} s` : `${Math.round(time / 1000)} ms`;
+  if (step >= 1000)
+    return time >= 1e6 ? `${(time / 1e6).toFixed(step >= 10_000 ? 2 : 3)} s` : `${Math.round(time / 1000)} ms`;
   return time >= 1e6 ? `${(time / 1e6).toFixed(6).replace(/0+$/, '')} s` : `${+(time / 1000).toFixed(3)} ms`;
 }

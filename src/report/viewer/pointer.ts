@@ -17,7 +17,10 @@ interface Drag extends Place {
   moved: boolean;
 }
 
-/** Mouse and touch on the charts: drag to move, Ctrl and wheel or a double click to zoom, point for words, click to choose. */
+/**
+ * Mouse and touch on the charts: drag to move, Ctrl and wheel or a double click to zoom, point for words, click to
+ * choose.
+ */
 export function followPointer(view: View, charts: Charts): void {
   for (const chart of charts.charts) followOn(chart, view, charts);
   followOverview(view, charts.overview);
@@ -40,7 +43,7 @@ function followOn(chart: Chart, view: View, charts: Charts): void {
     if (!drag.moved) return;
     hideTip();
     canvas.classList.add('dragged');
-    const shift = (timeAt(drag, canvas, drag.x) - timeAt(drag, canvas, place.x));
+    const shift = timeAt(drag, canvas, drag.x) - timeAt(drag, canvas, place.x);
     view.show(drag.from + shift, drag.to + shift);
   });
   const release = (event: PointerEvent): void => {
@@ -92,7 +95,11 @@ function followOverview(view: View, canvas: HTMLCanvasElement): void {
   for (const end of ['pointerup', 'pointercancel'] as const) canvas.addEventListener(end, () => (held = false));
 }
 
-function timeAt({ from, to }: { readonly from: number; readonly to: number }, canvas: HTMLCanvasElement, x: number): number {
+function timeAt(
+  { from, to }: { readonly from: number; readonly to: number },
+  canvas: HTMLCanvasElement,
+  x: number,
+): number {
   const length = to - from;
   const { width } = canvas.getBoundingClientRect();
   return from + ((x - LEFT) / Math.max(1, width - LEFT - RIGHT)) * length;

@@ -1,5 +1,17 @@
 import { firstStartedAt, seconds, type Run } from './load.js';
-import { clipped, drawCursor, drawFaultBands, drawLevel, drawTimeGrid, innerWidth, LEFT, roundStep, type Hit, type Panel, type Plot } from './plot.js';
+import {
+  clipped,
+  drawCursor,
+  drawFaultBands,
+  drawLevel,
+  drawTimeGrid,
+  innerWidth,
+  LEFT,
+  roundStep,
+  type Hit,
+  type Panel,
+  type Plot,
+} from './plot.js';
 import type { View } from './view.js';
 
 const HEIGHT = 110;
@@ -20,13 +32,18 @@ interface Bins {
   readonly succeeded: Uint32Array;
 }
 
-/** What was counted last for what is seen, and for the whole run: two charts and the strip ask for the same in every frame. */
+/**
+ * What was counted last for what is seen, and for the whole run: two charts and the strip ask for the same in every
+ * frame.
+ */
 const counted: { matches: Uint8Array; from: number; to: number; length: number; bins: Bins }[] = [];
 
 function binsOf(plot: Plot): Bins {
   const { run, matches, from, to } = plot.view;
   const length = roundStep(((to - from) / innerWidth(plot)) * BIN);
-  const known = counted.find((one) => one.matches === matches && one.from === from && one.to === to && one.length === length);
+  const known = counted.find(
+    (one) => one.matches === matches && one.from === from && one.to === to && one.length === length,
+  );
   if (known !== undefined) return known.bins;
   const bins = countBins(run, matches, from, to, length);
   counted.unshift({ matches, from, to, length, bins });
@@ -38,7 +55,13 @@ function binsOf(plot: Plot): Bins {
 function countBins(run: Run, matches: Uint8Array, from: number, to: number, length: number): Bins {
   const first = Math.floor(from / length);
   const count = Math.floor(to / length) - first + 1;
-  const bins: Bins = { length, first, ended: [0, 1, 2].map(() => new Uint32Array(count)), begun: new Uint32Array(count), succeeded: new Uint32Array(count) };
+  const bins: Bins = {
+    length,
+    first,
+    ended: [0, 1, 2].map(() => new Uint32Array(count)),
+    begun: new Uint32Array(count),
+    succeeded: new Uint32Array(count),
+  };
   const add = (column: Uint32Array | undefined, time: number): void => {
     const bin = Math.floor(time / length) - first;
     if (column !== undefined && bin >= 0 && bin < count) column[bin] = (column[bin] ?? 0) + 1;
@@ -64,7 +87,9 @@ export function throughputPanel(): Panel {
     height: () => HEIGHT,
     draw: (plot) => {
       const bins = binsOf(plot);
-      const rates = bins.ended.map((column) => Array.from(column, (count, n) => (count * 1e6) / lengthOf(bins, n, plot.view.run.end)));
+      const rates = bins.ended.map((column) =>
+        Array.from(column, (count, n) => (count * 1e6) / lengthOf(bins, n, plot.view.run.end)),
+      );
       const top = rates.flat().reduce((most, rate) => Math.max(most, rate), 1);
       const step = roundStep(top / 4);
       const most = Math.ceil(top / step) * step;
@@ -75,12 +100,27 @@ export function throughputPanel(): Panel {
         drawTimeGrid(plot, false);
         const { colors } = plot;
         rates.forEach((column, outcome) => {
-          if (outcome === 0 || column.some((rate) => rate > 0)) drawSteps(plot, bins, column.map(y), [colors.ok, colors.fail, colors.unknown][outcome] ?? colors.ok, [[], [6, 3], [2, 2]][outcome] ?? []);
+          if (outcome === 0 || column.some((rate) => rate > 0))
+            drawSteps(
+              plot,
+              bins,
+              column.map(y),
+              [colors.ok, colors.fail, colors.unknown][outcome] ?? colors.ok,
+              [[], [6, 3], [2, 2]][outcome] ?? [],
+            );
         });
         drawCursor(plot);
       });
     },
-    at: (x, _y, plot) => hit(x, plot, (bins, n) => ['ok', 'fail', 'unknown'].map((name, outcome) => `${name} ${((bins.ended[outcome]?.[n] ?? 0) * 1e6 / lengthOf(bins, n, plot.view.run.end)).toFixed(1)}/s`).join(', ')),
+    at: (x, _y, plot) =>
+      hit(x, plot, (bins, n) =>
+        ['ok', 'fail', 'unknown']
+          .map(
+            (name, outcome) =>
+              `${name} ${(((bins.ended[outcome]?.[n] ?? 0) * 1e6) / lengthOf(bins, n, plot.view.run.end)).toFixed(1)}/s`,
+          )
+          .join(', '),
+      ),
   };
 }
 
@@ -96,7 +136,13 @@ export function availabilityPanel(): Panel {
       clipped(plot, () => {
         drawFaultBands(plot);
         drawTimeGrid(plot, false);
-        drawSteps(plot, bins, Array.from(bins.begun, (begun, n) => (begun === 0 ? undefined : y((bins.succeeded[n] ?? 0) / begun))), plot.colors.ok, []);
+        drawSteps(
+          plot,
+          bins,
+          Array.from(bins.begun, (begun, n) => (begun === 0 ? undefined : y((bins.succeeded[n] ?? 0) / begun))),
+          plot.colors.ok,
+          [],
+        );
         drawCursor(plot);
       });
     },
@@ -104,7 +150,13 @@ export function availabilityPanel(): Panel {
   };
 }
 
-function drawSteps({ pen, x }: Plot, { length, first }: Bins, heights: readonly (number | undefined)[], color: string, dashes: readonly number[]): void {
+function drawSteps(
+  { pen, x }: Plot,
+  { length, first }: Bins,
+  heights: readonly (number | undefined)[],
+  color: string,
+  dashes: readonly number[],
+): void {
   pen.strokeStyle = color;
   pen.lineWidth = 1.8;
   pen.setLineDash([...dashes]);
@@ -129,7 +181,11 @@ function hit(x: number, plot: Plot, words: (bins: Bins, n: number) => string): H
   if (x < LEFT) return undefined;
   const bins = binsOf(plot);
   const n = Math.floor(plot.time(x) / bins.length) - bins.first;
-  return { words: `${words(bins, n)}\n${seconds((bins.first + n) * bins.length)} – ${seconds((bins.first + n + 1) * bins.length)}` };
+  return {
+    words:
+      `${words(bins, n)}\n` +
+      `${seconds((bins.first + n) * bins.length)} – ${seconds((bins.first + n + 1) * bins.length)}`,
+  };
 }
 
 /** The whole run in a strip, with what is seen marked: drag it to move. */

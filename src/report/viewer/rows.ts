@@ -21,7 +21,10 @@ export interface Arrangement {
   readonly more: number;
 }
 
-/** Puts operations in rows, those of a group together; only groups with an operation that `matches`. Within a group an operation takes the first row that is free: overlap is seen as height. */
+/**
+ * Puts operations in rows, those of a group together; only groups with an operation that `matches`. Within a group an
+ * operation takes the first row that is free: overlap is seen as height.
+ */
 export function arrange(run: Run, grouping: Grouping, matches: Uint8Array): Arrangement {
   const groups = new Map<string, number[]>();
   const wanted = new Set<string>();
@@ -35,15 +38,20 @@ export function arrange(run: Run, grouping: Grouping, matches: Uint8Array): Arra
   const rows = [...groups]
     .filter(([name]) => wanted.has(name))
     .sort(([a], [b]) => a.localeCompare(b, 'en', { numeric: true }))
-    .flatMap(([name, operations]) => packed(run, operations).map((row, n): Row => ({ label: name, first: n === 0, operations: Int32Array.from(row) })));
+    .flatMap(([name, operations]) =>
+      packed(run, operations).map((row, n): Row => ({ label: name, first: n === 0, operations: Int32Array.from(row) })),
+    );
   return { rows: rows.slice(0, MOST_ROWS), more: Math.max(0, rows.length - MOST_ROWS) };
 }
 
 function groupOf(run: Run, grouping: Grouping, i: number): string {
   switch (grouping) {
-    case 'client': return `client ${(run.client[i] ?? 0) + 1}`;
-    case 'key': return run.key[i] === -1 ? 'no key' : textOf(run, run.key[i]);
-    case 'node': return run.node[i] === -1 ? 'no node' : textOf(run, run.node[i]);
+    case 'client':
+      return `client ${(run.client[i] ?? 0) + 1}`;
+    case 'key':
+      return run.key[i] === -1 ? 'no key' : textOf(run, run.key[i]);
+    case 'node':
+      return run.node[i] === -1 ? 'no node' : textOf(run, run.node[i]);
   }
 }
 

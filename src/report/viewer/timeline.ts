@@ -1,6 +1,18 @@
 import type { Track } from './format.js';
 import { callText, describe, seconds, type Run } from './load.js';
-import { clipped, drawCursor, drawFaultBands, drawTimeGrid, innerWidth, LEFT, type Colors, type Hit, type Panel, type Plot, type Seen } from './plot.js';
+import {
+  clipped,
+  drawCursor,
+  drawFaultBands,
+  drawTimeGrid,
+  innerWidth,
+  LEFT,
+  type Colors,
+  type Hit,
+  type Panel,
+  type Plot,
+  type Seen,
+} from './plot.js';
 import { firstAt, type Row } from './rows.js';
 
 /** Pixels: the time axis, a track, the gap below the tracks; and what all rows of operations may take together. */
@@ -42,7 +54,17 @@ function draw(plot: Plot): void {
   drawLabels(plot);
 }
 
-const STATE_COLORS: Readonly<Record<string, keyof Colors>> = { phase: 'phase', leader: 'leader', fault: 'fault', killed: 'killed', paused: 'paused', 'cut off': 'cutoff', 'partly cut': 'partly', disturbed: 'disturbed', starting: 'phase' };
+const STATE_COLORS: Readonly<Record<string, keyof Colors>> = {
+  phase: 'phase',
+  leader: 'leader',
+  fault: 'fault',
+  killed: 'killed',
+  paused: 'paused',
+  'cut off': 'cutoff',
+  'partly cut': 'partly',
+  disturbed: 'disturbed',
+  starting: 'phase',
+};
 
 function drawTrack(plot: Plot, { label: name, group, spans }: Track, top: number): void {
   const { pen, colors, view, x } = plot;
@@ -63,11 +85,20 @@ function drawTrack(plot: Plot, { label: name, group, spans }: Track, top: number
     pen.strokeRect(left + 0.5, top + 0.5, Math.max(1, width - 1), tall - 1);
     const dark = kind === 'killed' || kind === 'paused';
     const words = Math.max(left, LEFT);
-    write(plot, group === 'node' ? label.replace(/ \(.*/, '') : label.replace(`${name} `, ''), words, top + tall / 2, Math.min(right, left + width) - words, dark ? colors.paper : colors.ink);
+    write(
+      plot,
+      group === 'node' ? label.replace(/ \(.*/, '') : label.replace(`${name} `, ''),
+      words,
+      top + tall / 2,
+      Math.min(right, left + width) - words,
+      dark ? colors.paper : colors.ink,
+    );
   }
   // That a node leads is seen whatever else befalls it.
   pen.fillStyle = colors.good;
-  for (const [from, to, , kind] of spans) if (kind === 'leading' && to >= view.from && from <= view.to) pen.fillRect(x(from), top + tall - 3, Math.max(2, x(to) - x(from)), 4);
+  for (const [from, to, , kind] of spans)
+    if (kind === 'leading' && to >= view.from && from <= view.to)
+      pen.fillRect(x(from), top + tall - 3, Math.max(2, x(to) - x(from)), 4);
 }
 
 function write({ pen }: Plot, words: string, x: number, y: number, room: number, color: string): void {
@@ -101,7 +132,8 @@ function drawRow(plot: Plot, row: Row, rowTop: number, hatch: CanvasPattern | st
     if (width >= 2) {
       flush();
       paint(plot, left, width - 0.6, top, tall, outcome, match === 1, hatch);
-      if (match === 1 && tall >= 12) drawCall(plot, i, Math.max(left, LEFT), top, tall, left + width - Math.max(left, LEFT));
+      if (match === 1 && tall >= 12)
+        drawCall(plot, i, Math.max(left, LEFT), top, tall, left + width - Math.max(left, LEFT));
       continue;
     }
     const at = Math.floor(left);
@@ -133,7 +165,16 @@ function drawCall(plot: Plot, i: number, x: number, top: number, tall: number, r
 }
 
 /** ok: full; fail: the lower half; unknown: hatched; never completed: outlined. What does not match is a pale line. */
-function paint({ pen, colors }: Plot, x: number, width: number, top: number, tall: number, outcome: number, matched: boolean, hatch: CanvasPattern | string): void {
+function paint(
+  { pen, colors }: Plot,
+  x: number,
+  width: number,
+  top: number,
+  tall: number,
+  outcome: number,
+  matched: boolean,
+  hatch: CanvasPattern | string,
+): void {
   if (!matched) {
     pen.fillStyle = colors.pale;
     pen.fillRect(x, top + tall / 2 - 1, width, 2);
@@ -171,7 +212,9 @@ function hatchOf({ pen, colors }: Plot): CanvasPattern | string {
   return pen.createPattern(tile, 'repeat') ?? colors.unknown;
 }
 
-/** Operations that findings name get a pointer; those of the chosen finding, and the chosen operation, an outline too. */
+/**
+ * Operations that findings name get a pointer; those of the chosen finding, and the chosen operation, an outline too.
+ */
 function drawMarks(plot: Plot): void {
   const { pen, colors, view, x } = plot;
   const { run } = view;

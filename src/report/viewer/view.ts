@@ -60,7 +60,10 @@ export class View {
     this.changed();
   }
 
-  /** Makes what is seen `factor` times as long; `around` stays where it is: the chosen operation if it can be seen, or else the middle. */
+  /**
+   * Makes what is seen `factor` times as long; `around` stays where it is: the chosen operation if it can be seen, or
+   * else the middle.
+   */
   zoom(factor: number, around = this.#middle()): void {
     const share = (around - this.from) / (this.to - this.from);
     const length = (this.to - this.from) * factor;
@@ -98,7 +101,10 @@ export class View {
     this.#arrange();
   }
 
-  /** Shows the operations of a finding, and chooses the one that gives it away: the last that came back. If the others are too far off to be seen with it, it alone. */
+  /**
+   * Shows the operations of a finding, and chooses the one that gives it away: the last that came back. If the others
+   * are too far off to be seen with it, it alone.
+   */
   showAnomaly(number: number): void {
     const operations = this.run.anomalies[number] ?? [];
     const culprit = [...operations].sort((a, b) => this.#came(b) - this.#came(a))[0];
@@ -122,12 +128,16 @@ export class View {
 
   /** When an operation came back, as an index of the history; one that did not, before all that did. */
   #came(operation: number): number {
-    return this.run.outcome[operation] === 0 ? (this.run.completion[operation] ?? 0) : (this.run.invoke[operation] ?? 0) - 1e12;
+    return this.run.outcome[operation] === 0
+      ? (this.run.completion[operation] ?? 0)
+      : (this.run.invoke[operation] ?? 0) - 1e12;
   }
 
   #middle(): number {
     const [start, stop] = [this.run.start[this.selected] ?? -1, this.run.stop[this.selected] ?? -1];
-    return this.selected >= 0 && stop >= this.from && start <= this.to ? (Math.max(start, this.from) + Math.min(stop, this.to)) / 2 : (this.from + this.to) / 2;
+    return this.selected >= 0 && stop >= this.from && start <= this.to
+      ? (Math.max(start, this.from) + Math.min(stop, this.to)) / 2
+      : (this.from + this.to) / 2;
   }
 
   /** The next operation in order of invocation that matches, or the one before. */
@@ -147,7 +157,11 @@ export class View {
 
   #arrange(): void {
     // Where nothing matches, everything stands there in pale.
-    this.arrangement = arrange(this.run, this.grouping, this.matched === 0 ? new Uint8Array(this.run.total).fill(1) : this.matches);
+    this.arrangement = arrange(
+      this.run,
+      this.grouping,
+      this.matched === 0 ? new Uint8Array(this.run.total).fill(1) : this.matches,
+    );
     this.changed();
   }
 }

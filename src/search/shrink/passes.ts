@@ -6,7 +6,10 @@ import { ddmin } from './ddmin.js';
 import { fitted, onFewerNodes, placedOps, squeezed, withFaults, withOps, type ScriptedPlan } from './script-edit.js';
 import type { Trials } from './trials.js';
 
-/** A way to make a failing plan smaller. It gives a plan that fails in the same way: the given one, if nothing can be left out. */
+/**
+ * A way to make a failing plan smaller. It gives a plan that fails in the same way: the given one, if nothing can be
+ * left out.
+ */
 export interface Pass {
   /** As the object of a sentence: `faults`. */
   readonly name: string;
@@ -23,20 +26,44 @@ export interface ShrinkTools {
 /** A candidate that leaves much out is tried with so many other fates of the messages too. */
 const RESEEDS = 4;
 
-/** Keeps the first of these that fails in the same way, as it stands or, failing that, with other fates of its messages. */
-async function firstOf(plan: ScriptedPlan, candidates: readonly ScriptedPlan[], { trials, random }: ShrinkTools, reseeds = RESEEDS): Promise<ScriptedPlan> {
+/**
+ * Keeps the first of these that fails in the same way, as it stands or, failing that, with other fates of its messages.
+ */
+async function firstOf(
+  plan: ScriptedPlan,
+  candidates: readonly ScriptedPlan[],
+  { trials, random }: ShrinkTools,
+  reseeds = RESEEDS,
+): Promise<ScriptedPlan> {
   const found = await trials.first(candidates);
   if (found >= 0) return candidates[found] ?? plan;
   const virtual = clusters[plan.cluster]?.virtual;
   if (virtual === undefined) return plan;
-  const others = candidates.flatMap((candidate, i) => Array.from({ length: reseeds }, (_, n) => ({ ...candidate, world: virtual.reseed(candidate.world, random.fork(`${trials.count} ${i} ${n}`)) })));
+  const others = candidates.flatMap((candidate, i) =>
+    Array.from({ length: reseeds }, (_, n) => ({
+      ...candidate,
+      world: virtual.reseed(candidate.world, random.fork(`${trials.count} ${i} ${n}`)),
+    })),
+  );
   const at = await trials.first(others);
   return at >= 0 ? (others[at] ?? plan) : plan;
 }
 
 const otherKeys: Pass = {
   name: 'other keys',
-  shrink: (plan, tools) => (tools.key === undefined ? Promise.resolve(plan) : firstOf(plan, [withOps(plan, placedOps(plan).filter(({ op }) => op.key === tools.key))], tools)),
+  shrink: (plan, tools) =>
+    tools.key === undefined
+      ? Promise.resolve(plan)
+      : firstOf(
+          plan,
+          [
+            withOps(
+              plan,
+              placedOps(plan).filter(({ op }) => op.key === tools.key),
+            ),
+          ],
+          tools,
+        ),
 };
 
 const phases: Pass = {
@@ -44,8 +71,13 @@ const phases: Pass = {
   shrink: async (plan, tools) => {
     const without = await firstOf(plan, [{ ...plan, script: { ...plan.script, core: null, final: [] } }], tools, 1);
     if (without !== plan) return without;
-    const noCore = plan.script.core === null ? plan : await firstOf(plan, [{ ...plan, script: { ...plan.script, core: null } }], tools, 1);
-    return (noCore.script.final ?? []).length === 0 ? noCore : firstOf(noCore, [{ ...noCore, script: { ...noCore.script, final: [] } }], tools, 1);
+    const noCore =
+      plan.script.core === null
+        ? plan
+        : await firstOf(plan, [{ ...plan, script: { ...plan.script, core: null } }], tools, 1);
+    return (noCore.script.final ?? []).length === 0
+      ? noCore
+      : firstOf(noCore, [{ ...noCore, script: { ...noCore.script, final: [] } }], tools, 1);
   },
 };
 
@@ -56,7 +88,15 @@ const lateThings: Pass = {
     let kept = plan;
     for (const part of [0.5, 0.75, 0.9]) {
       const end = kept.timeMs * part;
-      const candidate = withOps(withFaults(kept, (kept.script.faults ?? []).filter(({ atMs }) => atMs < end).map((fault) => ({ ...fault, untilMs: Math.min(fault.untilMs, end) }))), placedOps(kept).filter(({ phase, op }) => phase !== 'load' || op.atMs < end));
+      const candidate = withOps(
+        withFaults(
+          kept,
+          (kept.script.faults ?? [])
+            .filter(({ atMs }) => atMs < end)
+            .map((fault) => ({ ...fault, untilMs: Math.min(fault.untilMs, end) })),
+        ),
+        placedOps(kept).filter(({ phase, op }) => phase !== 'load' || op.atMs < end),
+      );
       if ((await tools.trials.first([candidate])) === 0) kept = candidate;
     }
     return kept;
@@ -65,21 +105,35 @@ const lateThings: Pass = {
 
 const faults: Pass = {
   name: 'faults',
-  shrink: async (plan, { trials }) => withFaults(plan, await ddmin(plan.script.faults ?? [], (candidates) => trials.first(candidates.map((each) => withFaults(plan, each))))),
+  shrink: async (plan, { trials }) =>
+    withFaults(
+      plan,
+      await ddmin(plan.script.faults ?? [], (candidates) =>
+        trials.first(candidates.map((each) => withFaults(plan, each))),
+      ),
+    ),
 };
 
 const clients: Pass = {
   name: 'clients',
   shrink: async (plan, { trials }) => {
     const threads = [...new Set(placedOps(plan).map(({ op }) => op.thread))];
-    const of = (kept: readonly number[]): ScriptedPlan => withOps(plan, placedOps(plan).filter(({ op }) => kept.includes(op.thread)));
+    const of = (kept: readonly number[]): ScriptedPlan =>
+      withOps(
+        plan,
+        placedOps(plan).filter(({ op }) => kept.includes(op.thread)),
+      );
     return of(await ddmin(threads, (candidates) => trials.first(candidates.map(of))));
   },
 };
 
 const operations: Pass = {
   name: 'operations',
-  shrink: async (plan, { trials }) => withOps(plan, await ddmin(placedOps(plan), (candidates) => trials.first(candidates.map((each) => withOps(plan, each))))),
+  shrink: async (plan, { trials }) =>
+    withOps(
+      plan,
+      await ddmin(placedOps(plan), (candidates) => trials.first(candidates.map((each) => withOps(plan, each)))),
+    ),
 };
 
 /** A quieter world: all of it at once, or one trouble after the other. */
@@ -115,7 +169,12 @@ const messages: Pass = {
     let [from, to] = [0, kept.timeMs + 1000];
     for (let i = 0; few.length > 0 && i < HALVINGS; i++) {
       const middle = (from + to) / 2;
-      const halves = ([[from, middle], [middle, to]] as const).map((timeMs) => ({ timeMs, plan: { ...kept, world: virtual.confine(kept.world, { timeMs }) } }));
+      const halves = (
+        [
+          [from, middle],
+          [middle, to],
+        ] as const
+      ).map((timeMs) => ({ timeMs, plan: { ...kept, world: virtual.confine(kept.world, { timeMs }) } }));
       const half = halves[await trials.first(halves.map((each) => each.plan))];
       if (half === undefined) break;
       kept = half.plan;
@@ -164,7 +223,15 @@ const lengths: Pass = {
     let kept = plan;
     for (let i = 0; i < (kept.script.faults ?? []).length; i++) {
       for (const part of [0.2, 0.5]) {
-        const shorter = fitted({ ...kept, script: { ...kept.script, faults: (kept.script.faults ?? []).map((fault, at): StoredTimedFault => (at === i ? { ...fault, untilMs: fault.atMs + part * (fault.untilMs - fault.atMs) } : fault)) } });
+        const shorter = fitted({
+          ...kept,
+          script: {
+            ...kept.script,
+            faults: (kept.script.faults ?? []).map((fault, at): StoredTimedFault =>
+              at === i ? { ...fault, untilMs: fault.atMs + part * (fault.untilMs - fault.atMs) } : fault,
+            ),
+          },
+        });
         if ((await trials.first([shorter])) !== 0) continue;
         kept = shorter;
         break;
@@ -175,6 +242,28 @@ const lengths: Pass = {
 };
 
 /** What is tried once, in order: what leaves most out comes first. */
-export const FIRST_PASSES: readonly Pass[] = [phases, lateThings, otherKeys, faults, clients, operations, world, options, nodes, messages, gaps];
+export const FIRST_PASSES: readonly Pass[] = [
+  phases,
+  lateThings,
+  otherKeys,
+  faults,
+  clients,
+  operations,
+  world,
+  options,
+  nodes,
+  messages,
+  gaps,
+];
 /** What is tried again until nothing gets smaller. */
-export const LATER_PASSES: readonly Pass[] = [phases, faults, clients, operations, world, messages, lengths, gaps, nodes];
+export const LATER_PASSES: readonly Pass[] = [
+  phases,
+  faults,
+  clients,
+  operations,
+  world,
+  messages,
+  lengths,
+  gaps,
+  nodes,
+];

@@ -10,20 +10,34 @@ export type ScriptedPlan = StoredPlan & { readonly script: StoredScript };
 
 /** All client operations of a script, in order. */
 export function placedOps({ script }: ScriptedPlan): readonly PlacedOp[] {
-  const placed = (phase: PlacedOp['phase'], ops: readonly StoredTimedOp[] = []): readonly PlacedOp[] => ops.map((op) => ({ phase, op }));
+  const placed = (phase: PlacedOp['phase'], ops: readonly StoredTimedOp[] = []): readonly PlacedOp[] =>
+    ops.map((op) => ({ phase, op }));
   return [...placed('load', script.load), ...placed('core', script.core?.ops), ...placed('final', script.final)];
 }
 
 /** The plan with these operations and no others. */
 export function withOps(plan: ScriptedPlan, placed: readonly PlacedOp[]): ScriptedPlan {
-  const of = (phase: PlacedOp['phase']): StoredTimedOp[] => placed.filter((each) => each.phase === phase).map(({ op }) => op);
+  const of = (phase: PlacedOp['phase']): StoredTimedOp[] =>
+    placed.filter((each) => each.phase === phase).map(({ op }) => op);
   const { core } = plan.script;
-  return fitted({ ...plan, script: { ...plan.script, load: of('load'), final: of('final'), core: core === null || core === undefined ? null : { ...core, ops: of('core') } } });
+  return fitted({
+    ...plan,
+    script: {
+      ...plan.script,
+      load: of('load'),
+      final: of('final'),
+      core: core === null || core === undefined ? null : { ...core, ops: of('core') },
+    },
+  });
 }
 
 /** The plan with these faults and no others; nemeses that have none take no part. */
 export function withFaults(plan: ScriptedPlan, faults: readonly StoredTimedFault[]): ScriptedPlan {
-  return fitted({ ...plan, nemeses: plan.nemeses.filter((name) => faults.some(({ nemesis }) => nemesis === name)), script: { ...plan.script, faults: [...faults] } });
+  return fitted({
+    ...plan,
+    nemeses: plan.nemeses.filter((name) => faults.some(({ nemesis }) => nemesis === name)),
+    script: { ...plan.script, faults: [...faults] },
+  });
 }
 
 /** So long the load lasts after the last thing that happens in it. */
@@ -39,10 +53,20 @@ export function fitted(plan: ScriptedPlan): ScriptedPlan {
 /** Every gap in which nothing is scheduled becomes at most so long, milliseconds. */
 export function squeezed(plan: ScriptedPlan, gapMs: number): ScriptedPlan {
   const { load = [], faults = [], final = [], core } = plan.script;
-  const inLoad = compressor([...load.map(({ atMs }) => atMs), ...faults.flatMap(({ atMs, untilMs }) => [atMs, untilMs])], gapMs);
-  const inFinal = compressor(final.map(({ atMs }) => atMs), gapMs);
-  const inCore = compressor((core?.ops ?? []).map(({ atMs }) => atMs), gapMs);
-  const at = (ops: readonly StoredTimedOp[], map: (ms: number) => number): StoredTimedOp[] => ops.map((op) => ({ ...op, atMs: map(op.atMs) }));
+  const inLoad = compressor(
+    [...load.map(({ atMs }) => atMs), ...faults.flatMap(({ atMs, untilMs }) => [atMs, untilMs])],
+    gapMs,
+  );
+  const inFinal = compressor(
+    final.map(({ atMs }) => atMs),
+    gapMs,
+  );
+  const inCore = compressor(
+    (core?.ops ?? []).map(({ atMs }) => atMs),
+    gapMs,
+  );
+  const at = (ops: readonly StoredTimedOp[], map: (ms: number) => number): StoredTimedOp[] =>
+    ops.map((op) => ({ ...op, atMs: map(op.atMs) }));
   return fitted({
     ...plan,
     script: {
@@ -84,7 +108,10 @@ export function onFewerNodes(plan: ScriptedPlan, nodes: number): ScriptedPlan | 
     const place = Number((names.get(`n${(old % plan.nodes) + 1}`) ?? 'n1').slice(1)) - 1;
     return place + nodes * Math.floor(old / plan.nodes);
   };
-  const moved = withOps(plan, placedOps(plan).map(({ phase, op }) => ({ phase, op: { ...op, thread: thread(op.thread) } })));
+  const moved = withOps(
+    plan,
+    placedOps(plan).map(({ phase, op }) => ({ phase, op: { ...op, thread: thread(op.thread) } })),
+  );
   const core = moved.script.core ?? null;
   return {
     ...moved,
@@ -93,14 +120,32 @@ export function onFewerNodes(plan: ScriptedPlan, nodes: number): ScriptedPlan | 
     script: {
       ...moved.script,
       faults: (moved.script.faults ?? []).map((fault) => ({ ...fault, value: renamed(fault.value, names) })),
-      core: core === null ? null : { ...core, core: core.core.flatMap((name) => names.get(name) ?? []), ailments: Object.fromEntries(Object.entries(core.ailments).flatMap(([name, ailment]) => (names.has(name) ? [[names.get(name) as string, ailment]] : []))) },
+      core:
+        core === null
+          ? null
+          : {
+              ...core,
+              core: core.core.flatMap((name) => names.get(name) ?? []),
+              ailments: Object.fromEntries(
+                Object.entries(core.ailments).flatMap(([name, ailment]) =>
+                  names.has(name) ? [[names.get(name) as string, ailment]] : [],
+                ),
+              ),
+            },
     },
   };
 }
 
 /** Node names in data: renamed, and taken out of lists if they are gone. */
 function renamed(value: unknown, names: ReadonlyMap<string, string>): unknown {
-  if (Array.isArray(value)) return value.flatMap((item: unknown) => (typeof item === 'string' && /^n\d+$/.test(item) ? (names.has(item) ? [names.get(item)] : []) : [renamed(item, names)]));
+  if (Array.isArray(value))
+    return value.flatMap((item: unknown) =>
+      typeof item === 'string' && /^n\d+$/.test(item)
+        ? names.has(item)
+          ? [names.get(item)]
+          : []
+        : [renamed(item, names)],
+    );
   if (typeof value !== 'object' || value === null) return value;
   return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, renamed(item, names)]));
 }

@@ -33,17 +33,32 @@ export interface Shrunk {
 }
 
 /**
- * Makes a failing run in virtual time smaller: what was done in it becomes a script, of which as much is left out as can be while a run of it fails in the same way (the same checker, the same
- * kind of anomaly). Undefined: the script alone does not fail so.
+ * Makes a failing run in virtual time smaller: what was done in it becomes a script, of which as much is left out as
+ * can be while a run of it fails in the same way (the same checker, the same kind of anomaly). Undefined: the script
+ * alone does not fail so.
  */
 export async function shrinkRun(options: ShrinkRunOptions): Promise<Shrunk | undefined> {
   const { plan, ops, failure, pool, jobs, signal, enough, onTrial, onPass } = options;
-  const script = plan.script?.load === undefined ? scriptOf(plan, ops) : { load: [], faults: [], final: [], core: null, ...plan.script };
+  const script =
+    plan.script?.load === undefined
+      ? scriptOf(plan, ops)
+      : { load: [], faults: [], final: [], core: null, ...plan.script };
   const scripted = scriptedPlan(plan, script);
-  const trials = new Trials({ wanted: classOf(failure), run: (each) => pool.run(each, signal), jobs, enough: () => enough() || signal.aborted, ...(onTrial === undefined ? {} : { onTrial }) });
+  const trials = new Trials({
+    wanted: classOf(failure),
+    run: (each) => pool.run(each, signal),
+    jobs,
+    enough: () => enough() || signal.aborted,
+    ...(onTrial === undefined ? {} : { onTrial }),
+  });
   const before = sizeOf(scripted);
   if (!(await trials.holds(scripted))) return undefined;
-  const smaller = await shrink(scripted, { trials, random: Random.fromSeed(plan.seed).fork('shrink'), key: failure.key, ...(onPass === undefined ? {} : { onPass }) });
+  const smaller = await shrink(scripted, {
+    trials,
+    random: Random.fromSeed(plan.seed).fork('shrink'),
+    key: failure.key,
+    ...(onPass === undefined ? {} : { onPass }),
+  });
   return { plan: smaller, before, after: sizeOf(smaller), trials: trials.count };
 }
 
@@ -56,13 +71,27 @@ function scriptedPlan(plan: StoredPlan, script: StoredScript): ScriptedPlan {
 }
 
 /**
- * Makes the schedule of faults of a run on real nodes smaller, by repetition: clients go on as the workload says, and the run must fail as it did with fewer faults and in less time. Undefined:
- * the whole schedule does not make it fail again.
+ * Makes the schedule of faults of a run on real nodes smaller, by repetition: clients go on as the workload says, and
+ * the run must fail as it did with fewer faults and in less time. Undefined: the whole schedule does not make it fail
+ * again.
  */
-export async function shrinkFaults(plan: StoredPlan, ops: readonly Op[], trials: LiveTrials): Promise<Shrunk | undefined> {
+export async function shrinkFaults(
+  plan: StoredPlan,
+  ops: readonly Op[],
+  trials: LiveTrials,
+): Promise<Shrunk | undefined> {
   const faults = plan.script?.faults ?? [...faultsOf(ops)];
-  const of = (kept: readonly StoredTimedFault[]): ScriptedPlan => ({ ...plan, command: '', nemeses: plan.nemeses.filter((name) => kept.some(({ nemesis }) => nemesis === name)), script: { ...plan.script, faults: [...kept] } });
-  const size = (each: ScriptedPlan): PlanSize => ({ operations: Math.round((each.rate * each.timeMs) / 1000), faults: each.script.faults?.length ?? 0, nodes: each.nodes });
+  const of = (kept: readonly StoredTimedFault[]): ScriptedPlan => ({
+    ...plan,
+    command: '',
+    nemeses: plan.nemeses.filter((name) => kept.some(({ nemesis }) => nemesis === name)),
+    script: { ...plan.script, faults: [...kept] },
+  });
+  const size = (each: ScriptedPlan): PlanSize => ({
+    operations: Math.round((each.rate * each.timeMs) / 1000),
+    faults: each.script.faults?.length ?? 0,
+    nodes: each.nodes,
+  });
   const whole = of(faults);
   if (!(await trials.holds(whole))) return undefined;
   const fewer = of(await ddmin(faults, (candidates) => trials.first(candidates.map(of))));

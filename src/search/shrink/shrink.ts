@@ -24,8 +24,13 @@ export interface ShrinkOptions {
   readonly onPass?: (pass: string, size: PlanSize) => void;
 }
 
-/** Makes a plan that fails as small as it gets in the time, pass after pass until none finds anything more to leave out. */
-export async function shrink(plan: ScriptedPlan, { trials, random, key, onPass }: ShrinkOptions): Promise<ScriptedPlan> {
+/**
+ * Makes a plan that fails as small as it gets in the time, pass after pass until none finds anything more to leave out.
+ */
+export async function shrink(
+  plan: ScriptedPlan,
+  { trials, random, key, onPass }: ShrinkOptions,
+): Promise<ScriptedPlan> {
   let kept = plan;
   const apply = async (passes: readonly Pass[]): Promise<void> => {
     for (const pass of passes) {
@@ -35,7 +40,7 @@ export async function shrink(plan: ScriptedPlan, { trials, random, key, onPass }
     }
   };
   await apply(FIRST_PASSES);
-  for (let before = ''; before !== JSON.stringify(kept) && !trials.over; ) {
+  for (let before = ''; before !== JSON.stringify(kept) && !trials.over;) {
     before = JSON.stringify(kept);
     await apply(LATER_PASSES);
   }

@@ -2,7 +2,10 @@ import { simProvider } from '../../../clusters/sim/index.js';
 import type { StoredPlan } from '../../store/schema.js';
 
 /** A short run of five nodes in a quiet world, in which nobody makes trouble unless the changes say so. */
-export function calmPlan(what: Pick<StoredPlan, 'system' | 'workload' | 'seed'>, changes: Partial<StoredPlan> = {}): StoredPlan {
+export function calmPlan(
+  what: Pick<StoredPlan, 'system' | 'workload' | 'seed'>,
+  changes: Partial<StoredPlan> = {},
+): StoredPlan {
   return {
     format: 1,
     suite: 'test',

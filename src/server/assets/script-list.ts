@@ -1,4 +1,7 @@
-/** The list of runs: it follows the filters as they are typed, and remembers the runs that were ticked, on whatever page they stand. */
+/**
+ * The list of runs: it follows the filters as they are typed, and remembers the runs that were ticked, on whatever page
+ * they stand.
+ */
 export const SCRIPT_LIST = String.raw`
 const filters = document.getElementById('filters');
 const compare = document.getElementById('compare');

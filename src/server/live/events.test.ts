@@ -24,7 +24,10 @@ async function* eventsOf(response: Response): AsyncGenerator<{ readonly name: st
 }
 
 /** Reads on until an event has the text. */
-async function until(events: AsyncGenerator<{ readonly name: string; readonly data: string }>, wanted: string): Promise<string> {
+async function until(
+  events: AsyncGenerator<{ readonly name: string; readonly data: string }>,
+  wanted: string,
+): Promise<string> {
   for (;;) {
     const next = await events.next();
     if (next.done === true) throw new Error(`the events ended without ${wanted}`);
@@ -35,7 +38,13 @@ async function until(events: AsyncGenerator<{ readonly name: string; readonly da
 function store(folder: TestResults, controllerPid: number): (...ops: readonly Partial<Op>[]) => void {
   folder.write(`${RUN}/plan.json`, plan);
   folder.write(`${RUN}/run.json`, { ...run, controllerPid, started: new Date().toISOString() });
-  return (...ops) => appendFileSync(join(folder.root, RUN, 'history.ndjson'), ops.map((op) => `${JSON.stringify({ time: NS_PER_S, process: 0, type: 'ok', f: 'read', value: 1, ...op })}\n`).join(''));
+  return (...ops) =>
+    appendFileSync(
+      join(folder.root, RUN, 'history.ndjson'),
+      ops
+        .map((op) => `${JSON.stringify({ time: NS_PER_S, process: 0, type: 'ok', f: 'read', value: 1, ...op })}\n`)
+        .join(''),
+    );
 }
 
 it('follows a run from its first event to its report', async () => {
@@ -45,7 +54,13 @@ it('follows a run from its first event to its report', async () => {
   await until(events, 'not begun');
   append({ process: 'runner', type: 'info', f: 'phase', value: 'load' }, {}, {});
   expect(await until(events, '<b>load</b>')).toContain('<b>2</b><span>ok</span>');
-  append({ process: 'nemesis/kill', type: 'info', f: 'start', value: { kind: 'leader', targets: ['n3'] }, time: 7 * NS_PER_S });
+  append({
+    process: 'nemesis/kill',
+    type: 'info',
+    f: 'start',
+    value: { kind: 'leader', targets: ['n3'] },
+    time: 7 * NS_PER_S,
+  });
   expect(await until(events, 'kill leader: n3')).toContain('7.0 s: begins');
   append({ type: 'info', error: { code: 'timeout' }, time: 8 * NS_PER_S });
   await until(events, '<b>1</b><span>unknown</span>');

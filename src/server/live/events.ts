@@ -15,10 +15,14 @@ export interface LiveEventsOptions {
 }
 
 /**
- * A run in progress as server-sent events: `state` whenever there is something new to show (the view's HTML as JSON text), and `end` when nothing more will come. Nothing is read for a
- * reader who does not take it.
+ * A run in progress as server-sent events: `state` whenever there is something new to show (the view's HTML as JSON
+ * text), and `end` when nothing more will come. Nothing is read for a reader who does not take it.
  */
-export function liveEvents(place: RunPlace, live: LiveRun, { clock, signal }: LiveEventsOptions): ReadableStream<Uint8Array> {
+export function liveEvents(
+  place: RunPlace,
+  live: LiveRun,
+  { clock, signal }: LiveEventsOptions,
+): ReadableStream<Uint8Array> {
   const gone = new AbortController();
   const either = AbortSignal.any([signal, gone.signal]);
   const views = viewsOf(place, live, clock, either);
@@ -37,7 +41,12 @@ export function liveEvents(place: RunPlace, live: LiveRun, { clock, signal }: Li
   });
 }
 
-async function* viewsOf(place: RunPlace, live: LiveRun, clock: Clock, signal: AbortSignal): AsyncGenerator<string, undefined> {
+async function* viewsOf(
+  place: RunPlace,
+  live: LiveRun,
+  clock: Clock,
+  signal: AbortSignal,
+): AsyncGenerator<string, undefined> {
   let shown = '';
   let resultsSince: number | undefined;
   for (;;) {
@@ -49,7 +58,8 @@ async function* viewsOf(place: RunPlace, live: LiveRun, clock: Clock, signal: Ab
     shown = view;
     if (progress.kind === 'ended') resultsSince ??= clock.now();
     const waited = resultsSince !== undefined && clock.now() - resultsSince > REPORT_MS * 1e6;
-    if (!live.behind && (progress.kind === 'cut-short' || (progress.kind === 'ended' && (progress.report || waited)))) break;
+    if (!live.behind && (progress.kind === 'cut-short' || (progress.kind === 'ended' && (progress.report || waited))))
+      break;
     if (!live.behind) await clock.sleep(LOOK_MS, signal);
   }
   yield event('end', '');

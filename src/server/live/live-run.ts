@@ -61,15 +61,36 @@ export class LiveRun {
     if (op.type !== 'ok' || typeof op.process !== 'number') return;
     const second = Math.floor(op.time / NS_PER_S);
     this.#ok.set(second, (this.#ok.get(second) ?? 0) + 1);
-    if (this.#ok.size > 2 * DRAWN_SECONDS) for (const old of this.#ok.keys()) if (old < second - DRAWN_SECONDS) this.#ok.delete(old);
+    if (this.#ok.size > 2 * DRAWN_SECONDS)
+      for (const old of this.#ok.keys()) if (old < second - DRAWN_SECONDS) this.#ok.delete(old);
   }
 }
 
 /** A line that is no event is passed over: this shows, and judges nothing. */
 function parse(line: string): Op | undefined {
   try {
-    const { index = 0, time = 0, process, type, f, value, key, node, error } = parseOpLine(line, { file: FILES.history, line: 0 });
-    return { index, time, process, type, f, value, ...(key === undefined ? {} : { key }), ...(node === undefined ? {} : { node }), ...(error === undefined ? {} : { error }) };
+    const {
+      index = 0,
+      time = 0,
+      process,
+      type,
+      f,
+      value,
+      key,
+      node,
+      error,
+    } = parseOpLine(line, { file: FILES.history, line: 0 });
+    return {
+      index,
+      time,
+      process,
+      type,
+      f,
+      value,
+      ...(key === undefined ? {} : { key }),
+      ...(node === undefined ? {} : { node }),
+      ...(error === undefined ? {} : { error }),
+    };
   } catch {
     return undefined;
   }

@@ -10,7 +10,11 @@ export type Progress =
   /** `elapsedMs`: since its beginning, also while nothing is recorded. */
   | { readonly kind: 'running'; readonly elapsedMs: number }
   /** There are results; `report`: and the page with all of it. */
-  | { readonly kind: 'ended'; readonly results: Pick<StoredResults, 'verdict' | 'kind' | 'headline'>; readonly report: boolean }
+  | {
+      readonly kind: 'ended';
+      readonly results: Pick<StoredResults, 'verdict' | 'kind' | 'headline'>;
+      readonly report: boolean;
+    }
   /** Its controller is gone, and nobody will judge it. */
   | { readonly kind: 'cut-short' };
 
@@ -19,7 +23,8 @@ export function progressOf(dir: string): Progress {
   const controller = controllerOf(dir);
   const alive = goesOn(controller, join(dir, FILES.history));
   // Asked in this order: a controller that ends in between has written its results before.
-  if (!existsSync(join(dir, FILES.results))) return alive ? { kind: 'running', elapsedMs: sinceStart(controller) } : { kind: 'cut-short' };
+  if (!existsSync(join(dir, FILES.results)))
+    return alive ? { kind: 'running', elapsedMs: sinceStart(controller) } : { kind: 'cut-short' };
   return { kind: 'ended', results: resultsOf(dir), report: existsSync(join(dir, FILES.report)) };
 }
 

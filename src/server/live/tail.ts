@@ -4,7 +4,10 @@ import { open } from 'node:fs/promises';
 const BLOCK_BYTES = 4 * 1024 * 1024;
 const NEWLINE = 0x0a;
 
-/** The lines of a file that grows, each given once: every call reads on from where the last one ended, and what has no newline yet is kept for the next. */
+/**
+ * The lines of a file that grows, each given once: every call reads on from where the last one ended, and what has no
+ * newline yet is kept for the next.
+ */
 export class Tail {
   readonly #path: string;
   #offset = 0;
@@ -14,14 +17,20 @@ export class Tail {
     this.#path = path;
   }
 
-  /** Whole lines that have come since, at most those of one block. None: nothing new, or no file yet. `more`: there is more to read at once. */
+  /**
+   * Whole lines that have come since, at most those of one block. None: nothing new, or no file yet. `more`: there is
+   * more to read at once.
+   */
   async read(): Promise<{ readonly lines: readonly string[]; readonly more: boolean }> {
     const block = await this.#block();
     if (block.length === 0) return { lines: [], more: false };
     const bytes = Buffer.concat([this.#rest, block]);
     const end = bytes.lastIndexOf(NEWLINE) + 1;
     this.#rest = Buffer.from(bytes.subarray(end));
-    return { lines: end === 0 ? [] : bytes.toString('utf8', 0, end - 1).split('\n'), more: block.length === BLOCK_BYTES };
+    return {
+      lines: end === 0 ? [] : bytes.toString('utf8', 0, end - 1).split('\n'),
+      more: block.length === BLOCK_BYTES,
+    };
   }
 
   async #block(): Promise<Buffer> {

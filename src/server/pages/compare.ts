@@ -1,7 +1,15 @@
 import { html, type Markup } from '../../report/html/escape.js';
 import { plural } from '../../report/text.js';
 import { verdictWords } from '../../report/verdict.js';
-import { compareCheckers, compareExercised, compareFaults, compareFigures, compareOperations, comparePlans, type ComparedRow } from '../comparison.js';
+import {
+  compareCheckers,
+  compareExercised,
+  compareFaults,
+  compareFigures,
+  compareOperations,
+  comparePlans,
+  type ComparedRow,
+} from '../comparison.js';
 import type { RunFiles } from '../run-files.js';
 import type { RunPlace } from '../run-place.js';
 import { showStarted } from '../run-columns.js';
@@ -39,11 +47,18 @@ ${details.map(([title, rows]) => section(title, rows))}`;
 
 /** What to do when not two runs were chosen. */
 export function chooseTwoPage(chosen: number): string {
-  return pageHtml({ title: 'Two runs', part: 'runs', body: html`<h1>Two runs</h1><p>${chosen === 0 ? 'None was chosen' : `${chosen} ${chosen === 1 ? 'was' : 'were'} chosen`}: tick two in the <a href="/">list of runs</a>, then compare.</p>` });
+  return pageHtml({
+    title: 'Two runs',
+    part: 'runs',
+    body: html`<h1>Two runs</h1><p>${chosen === 0 ? 'None was chosen' : `${chosen} ${chosen === 1 ? 'was' : 'were'} chosen`}: tick two in the <a href="/">list of runs</a>, then compare.</p>`,
+  });
 }
 
 function headOf({ place, files: { results, run, plan } }: ComparedRun, number: number): Markup {
-  const verdict = results === undefined ? html`<h2>${'AB'.charAt(number)}: no verdict</h2>` : html`<h2>${'AB'.charAt(number)}: ${verdictWords(results)}</h2><p>${results.headline}</p>`;
+  const verdict =
+    results === undefined
+      ? html`<h2>${'AB'.charAt(number)}: no verdict</h2>`
+      : html`<h2>${'AB'.charAt(number)}: ${verdictWords(results)}</h2><p>${results.headline}</p>`;
   return html`<div class="verdict ${results?.verdict}">${verdict}<p class="meta">${run === undefined ? undefined : `${showStarted(run.started)} UTC, `}${plan === undefined ? undefined : `seed ${plan.seed}, `}<a href="${runUrl(place.dir)}">${place.dir}</a>${results === undefined ? undefined : html`, <a href="${fileUrl(`${place.dir}/report.html`)}">report</a>`}</p></div>`;
 }
 
@@ -56,5 +71,8 @@ ${alike.length === 0 ? undefined : html`<details><summary>${plural(alike.length,
 
 function table(label: string, rows: readonly ComparedRow[]): Markup {
   const changes = rows.some(({ change }) => change !== undefined);
-  return scrolling(label, html`<table class="compared"><thead><tr><th scope="col"><span class="unseen">What</span></th><th scope="col">A</th><th scope="col">B</th>${changes ? html`<th scope="col">change</th>` : undefined}</tr></thead><tbody>${rows.map(({ name, values, differs, change }) => html`<tr class="${differs ? 'differs' : ''}"><th scope="row">${differs ? html`<span aria-hidden="true">≠&nbsp;</span>` : undefined}${name}</th>${values.map((value) => html`<td>${value}</td>`)}${changes ? html`<td>${change}</td>` : undefined}</tr>`)}</tbody></table>`);
+  return scrolling(
+    label,
+    html`<table class="compared"><thead><tr><th scope="col"><span class="unseen">What</span></th><th scope="col">A</th><th scope="col">B</th>${changes ? html`<th scope="col">change</th>` : undefined}</tr></thead><tbody>${rows.map(({ name, values, differs, change }) => html`<tr class="${differs ? 'differs' : ''}"><th scope="row">${differs ? html`<span aria-hidden="true">≠&nbsp;</span>` : undefined}${name}</th>${values.map((value) => html`<td>${value}</td>`)}${changes ? html`<td>${change}</td>` : undefined}</tr>`)}</tbody></table>`,
+  );
 }

@@ -19,17 +19,29 @@ export function filesSection(dir: string, entries: readonly FileEntry[]): Markup
 /** A folder's entries, for links that lead to a folder. Takes its names below the results folder. */
 export function folderPage(names: readonly string[], folders: readonly string[], files: readonly FileEntry[]): string {
   const path = names.join('/');
-  const link = (below: readonly string[], words: string): Markup => html`<li><a href="${fileUrl(below.join('/'))}">${words}</a></li>`;
+  const link = (below: readonly string[], words: string): Markup =>
+    html`<li><a href="${fileUrl(below.join('/'))}">${words}</a></li>`;
   const list = html`<ul class="plain">${names.length === 0 ? undefined : link(names.slice(0, -1), 'Up')}${folders.map((name) => link([...names, name], `${name}/`))}</ul>`;
-  return pageHtml({ title: path === '' ? 'Results' : path, part: 'runs', body: html`<h1>${path === '' ? 'Results' : path}</h1>${list}${files.length === 0 ? undefined : table(path, files)}` });
+  return pageHtml({
+    title: path === '' ? 'Results' : path,
+    part: 'runs',
+    body: html`<h1>${path === '' ? 'Results' : path}</h1>${list}${files.length === 0 ? undefined : table(path, files)}`,
+  });
 }
 
 function table(dir: string, entries: readonly FileEntry[]): Markup {
-  const more = entries.length > MOST_LISTED ? html`<p class="meta">${plural(entries.length - MOST_LISTED, 'file')} more in the zip.</p>` : undefined;
+  const more =
+    entries.length > MOST_LISTED
+      ? html`<p class="meta">${plural(entries.length - MOST_LISTED, 'file')} more in the zip.</p>`
+      : undefined;
   return html`<table><thead><tr><th scope="col">File</th><th scope="col" class="n">Size</th></tr></thead><tbody>${entries.slice(0, MOST_LISTED).map(({ name, bytes }) => html`<tr><td><a href="${fileUrl(dir === '' ? name : `${dir}/${name}`)}">${name}</a></td><td class="n">${showBytes(bytes)}</td></tr>`)}</tbody></table>${more}`;
 }
 
 function showBytes(bytes: number): string {
   if (bytes < 1000) return `${bytes} B`;
-  return bytes < 1e6 ? `${(bytes / 1000).toFixed(1)} kB` : bytes < 1e9 ? `${(bytes / 1e6).toFixed(1)} MB` : `${showCount(bytes / 1e9)} GB`;
+  return bytes < 1e6
+    ? `${(bytes / 1000).toFixed(1)} kB`
+    : bytes < 1e9
+      ? `${(bytes / 1e6).toFixed(1)} MB`
+      : `${showCount(bytes / 1e9)} GB`;
 }

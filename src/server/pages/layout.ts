@@ -12,7 +12,8 @@ export interface Page {
 
 /** A whole page with its navigation. */
 export function pageHtml({ title, part, body, head }: Page): string {
-  const entry = (name: typeof part, url: string, words: string): Markup => html`<a href="${url}"${name === part ? html` aria-current="page"` : undefined}>${words}</a>`;
+  const entry = (name: typeof part, url: string, words: string): Markup =>
+    html`<a href="${url}"${name === part ? html` aria-current="page"` : undefined}>${words}</a>`;
   return html`<!doctype html>
 <html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1"><meta name="color-scheme" content="light dark">
 <title>${title} – faultline</title><link rel="icon" href="data:,"><link rel="stylesheet" href="${STYLE_URL}"><script src="${SCRIPT_URL}" defer></script>${head}</head>

@@ -14,9 +14,18 @@ import { command } from './layout.js';
 /** So many of the last happenings are shown. */
 const HAPPENINGS = 8;
 /** The phases of a run in words. */
-const PHASE_WORDS: Readonly<Record<string, string>> = { provision: 'starting the cluster', load: 'load', heal: 'healing all faults', core: 'a quorum alone', final: 'final operations', done: 'judging the history' };
+const PHASE_WORDS: Readonly<Record<string, string>> = {
+  provision: 'starting the cluster',
+  load: 'load',
+  heal: 'healing all faults',
+  core: 'a quorum alone',
+  final: 'final operations',
+  done: 'judging the history',
+};
 
-/** What goes on in a run without results, or how it ended: the part of its page that is sent again whenever it changes. */
+/**
+ * What goes on in a run without results, or how it ended: the part of its page that is sent again whenever it changes.
+ */
 export function liveView(place: RunPlace, live: LiveRun, progress: Progress): Markup {
   const { tally } = live;
   const facts: readonly (readonly [string, string])[] = [
@@ -29,8 +38,14 @@ export function liveView(place: RunPlace, live: LiveRun, progress: Progress): Ma
     [tally.leader?.node ?? 'none seen', 'leader'],
   ];
   return html`${headOf(place, progress)}<div class="facts">${facts.map(([figure, words]) => html`<div><b>${figure}</b><span>${words}</span></div>`)}</div>
-<div class="pair"><section><h2>Faults in force</h2>${listOf([...tally.faults.values()].map(({ words }) => words), 'None.')}
-<h2>Last events</h2>${listOf(tally.recent(HAPPENINGS).map(({ time, words }) => `${(time / NS_PER_S).toFixed(1)} s: ${words}`), 'None yet.')}</section>
+<div class="pair"><section><h2>Faults in force</h2>${listOf(
+    [...tally.faults.values()].map(({ words }) => words),
+    'None.',
+  )}
+<h2>Last events</h2>${listOf(
+    tally.recent(HAPPENINGS).map(({ time, words }) => `${(time / NS_PER_S).toFixed(1)} s: ${words}`),
+    'None yet.',
+  )}</section>
 <section><h2>Ok a second</h2>${lineChart({ title: 'Operations ok a second, in the last two minutes', show: showRate, values: live.rates() })}</section></div>`;
 }
 
@@ -48,5 +63,7 @@ function rateWords(rate: number | null): string {
 }
 
 function listOf(lines: readonly string[], none: string): Markup {
-  return lines.length === 0 ? html`<p class="meta">${none}</p>` : html`<ul class="plain">${lines.map((line) => html`<li>${line}</li>`)}</ul>`;
+  return lines.length === 0
+    ? html`<p class="meta">${none}</p>`
+    : html`<ul class="plain">${lines.map((line) => html`<li>${line}</li>`)}</ul>`;
 }

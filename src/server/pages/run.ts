@@ -15,8 +15,16 @@ import { command, pageHtml } from './layout.js';
 /** So many findings of a checker are told; the report has all. */
 const MOST_FINDINGS = 3;
 /** Pages and pictures that may lie in a run's folder. */
-const PAGES = [['report.html', 'Report'], ['explain.html', 'Why no order is possible'], ['messages.html', 'Who sent what to whom']] as const;
-const CHARTS = [['latency.svg', 'Latency over time'], ['throughput.svg', 'Throughput over time'], ['clock.svg', 'Clock offsets over time']] as const;
+const PAGES = [
+  ['report.html', 'Report'],
+  ['explain.html', 'Why no order is possible'],
+  ['messages.html', 'Who sent what to whom'],
+] as const;
+const CHARTS = [
+  ['latency.svg', 'Latency over time'],
+  ['throughput.svg', 'Throughput over time'],
+  ['clock.svg', 'Clock offsets over time'],
+] as const;
 
 /** All that is known of a run. */
 export interface RunPage {
@@ -46,14 +54,23 @@ ${charts === undefined ? undefined : html`<section><h2>Charts</h2>${charts}</sec
 ${filesSection(place.dir, entries)}`;
   // Without a script the page is asked for again and again.
   const again = live === undefined ? undefined : html`<noscript><meta http-equiv="refresh" content="3"></noscript>`;
-  return pageHtml({ title: `${results === undefined ? 'Run' : verdictWords(results)}, ${place.dir}`, part: 'runs', body, ...(again === undefined ? {} : { head: again }) });
+  return pageHtml({
+    title: `${results === undefined ? 'Run' : verdictWords(results)}, ${place.dir}`,
+    part: 'runs',
+    body,
+    ...(again === undefined ? {} : { head: again }),
+  });
 }
 
 function headOf({ place, files: { plan, run, results }, entries, listed, previous, next }: RunPage): Markup {
-  const setting = plan === undefined ? undefined : html`<p class="meta">${plan.workload} on ${plural(plan.nodes, 'node')} (${plan.system}, ${plan.cluster}), faults: ${faultNames(plan).join(', ') || 'none'}, seed ${plan.seed}${plan.bugs.length === 0 ? '' : `, bugs switched on: ${plan.bugs.join(', ')}`}.
+  const setting =
+    plan === undefined
+      ? undefined
+      : html`<p class="meta">${plan.workload} on ${plural(plan.nodes, 'node')} (${plan.system}, ${plan.cluster}), faults: ${faultNames(plan).join(', ') || 'none'}, seed ${plan.seed}${plan.bugs.length === 0 ? '' : `, bugs switched on: ${plan.bugs.join(', ')}`}.
 ${run === undefined ? '' : `Started ${showStarted(run.started)} UTC.`}${run?.revision === undefined ? '' : ` Revision ${run.revision}.`}</p>`;
   const pages = PAGES.filter(([name]) => entries.some((entry) => entry.name === name));
-  const series = listed === undefined ? undefined : html`<a href="${trendsUrl(listed.suite, seriesName(listed))}">Trends</a>`;
+  const series =
+    listed === undefined ? undefined : html`<a href="${trendsUrl(listed.suite, seriesName(listed))}">Trends</a>`;
   return html`<p class="meta"><a href="/">Runs</a> / ${place.dir}</p>
 ${results === undefined ? html`<h1>${place.dir}</h1>${setting}` : html`<div class="verdict ${results.verdict}"><h1>${verdictWords(results)}</h1><p>${results.headline}</p>${setting}</div>`}
 <nav class="links" aria-label="This run">${pages.map(([name, words], i) => html`<a class="${i === 0 ? 'main' : ''}" href="${fileUrl(`${place.dir}/${name}`)}">${words}</a>`)}<a href="${archiveUrl(place.dir)}" download>All files (zip)</a>${series}
@@ -79,7 +96,10 @@ function factsOf({ figures, operations, faults, durationMs }: StoredResults): Ma
 /** A checker in a line, and the first of what it found. */
 export function findingsOf({ name, judges, valid, summary, anomalies }: StoredChecker): Markup {
   const word = valid === true ? 'ok' : valid === false ? 'failed' : valid === 'crash' ? 'crashed' : 'unknown';
-  const more = anomalies.length > MOST_FINDINGS ? html`<li class="meta">${plural(anomalies.length - MOST_FINDINGS, 'finding')} more in the report</li>` : undefined;
+  const more =
+    anomalies.length > MOST_FINDINGS
+      ? html`<li class="meta">${plural(anomalies.length - MOST_FINDINGS, 'finding')} more in the report</li>`
+      : undefined;
   return html`<div class="finding"><p><span class="mark ${word}">${word}</span> <b>${name}</b> <span class="meta">${judges}</span> ${summary}</p>${anomalies.length === 0 ? undefined : html`<ul>${anomalies.slice(0, MOST_FINDINGS).map(({ kind, message }) => html`<li><b>${kind}</b> ${message}</li>`)}${more}</ul>`}</div>`;
 }
 

@@ -66,13 +66,19 @@ function heading({ id, title, numeric }: RunColumn, query: RunQuery): Markup {
 
 /** A run in a line, and under what is not valid the reason. */
 function row(run: ListedRun): Markup {
-  const why = run.headline === '' || run.state === 'valid' ? undefined : html`<tr class="why"><td></td><td colspan="${RUN_COLUMNS.length}" title="${run.headline}">${clip(run.headline, MOST_WHY)}</td></tr>`;
+  const why =
+    run.headline === '' || run.state === 'valid'
+      ? undefined
+      : html`<tr class="why"><td></td><td colspan="${RUN_COLUMNS.length}" title="${run.headline}">${clip(run.headline, MOST_WHY)}</td></tr>`;
   return html`<tr><td><input type="checkbox" name="run" value="${run.dir}" form="compare" aria-label="Compare the run of ${showStarted(run.started)}, seed ${run.seed}"></td>${RUN_COLUMNS.map(({ cell, numeric, wraps }) => html`<td class="${numeric === true ? 'n' : wraps === true ? 'wraps' : ''}">${cell(run)}</td>`)}</tr>${why}`;
 }
 
 function paging(query: RunQuery, pages: number): Markup | undefined {
   if (pages === 1) return undefined;
-  const link = (page: number, words: string): Markup => (page < 1 || page > pages ? html`<span class="meta">${words}</span>` : html`<a href="${queryUrl({ ...query, page })}">${words}</a>`);
+  const link = (page: number, words: string): Markup =>
+    page < 1 || page > pages
+      ? html`<span class="meta">${words}</span>`
+      : html`<a href="${queryUrl({ ...query, page })}">${words}</a>`;
   return html`<nav class="pages" aria-label="Pages">${link(query.page - 1, 'Back')} <span>Page ${query.page} of ${pages}</span> ${link(query.page + 1, 'On')}</nav>`;
 }
 

@@ -20,7 +20,10 @@ export interface TrendsQuery {
   readonly series?: string;
 }
 
-/** How the runs of each series went, night after night. Of several suites the one with the latest run is shown, if none is asked for. */
+/**
+ * How the runs of each series went, night after night. Of several suites the one with the latest run is shown, if none
+ * is asked for.
+ */
 export function trendsPage(all: readonly Series[], query: TrendsQuery): string {
   const latestFirst = [...all].sort((a, b) => (lastStart(a) > lastStart(b) ? -1 : 1));
   const suite = query.suite ?? latestFirst[0]?.suite;
@@ -42,7 +45,8 @@ function lastStart({ runs }: Series): string {
 function seriesSection(series: Series, most: number): Markup {
   const runs = series.runs.slice(-most);
   const positions = runs.map((run) => `${showStarted(run.started)}, seed ${run.seed}`);
-  const chart = (words: string, show: (value: number) => string, value: (run: ListedRun) => number | null): Markup => html`<div><h3>${words}</h3>${lineChart({ title: `${words}, ${series.name}`, show, positions, values: runs.map(value) })}</div>`;
+  const chart = (words: string, show: (value: number) => string, value: (run: ListedRun) => number | null): Markup =>
+    html`<div><h3>${words}</h3>${lineChart({ title: `${words}, ${series.name}`, show, positions, values: runs.map(value) })}</div>`;
   return html`<section class="series"><h2><a href="${trendsUrl(series.suite, series.name)}">${series.name}</a></h2>
 <p class="meta">${plural(series.runs.length, 'run')}: ${countStates(series.runs)}${series.runs.length > runs.length ? `. Drawn: the last ${runs.length}` : ''}.</p>
 ${brokenNote(series)}${flakyNote(flakyOf(series).toReversed())}
@@ -54,9 +58,11 @@ ${strip(runs)}
 function brokenNote(series: Series): Markup | undefined {
   const turn = turnOf(series);
   // Within one revision it is flaky, and that is said already.
-  if (turn === undefined || (turn.valid.revision !== undefined && turn.valid.revision === turn.broken.revision)) return undefined;
+  if (turn === undefined || (turn.valid.revision !== undefined && turn.valid.revision === turn.broken.revision))
+    return undefined;
   const { valid, broken } = turn;
-  const revision = (run: ListedRun): Markup | undefined => (run.revision === undefined ? undefined : html`, revision <code>${run.revision}</code>`);
+  const revision = (run: ListedRun): Markup | undefined =>
+    run.revision === undefined ? undefined : html`, revision <code>${run.revision}</code>`;
   return html`<p class="broken"><b>Broken</b> since <a href="${runUrl(broken.dir)}">${showStarted(broken.started)}</a>${revision(broken)}. Last valid: <a href="${runUrl(valid.dir)}">${showStarted(valid.started)}</a>${revision(valid)}. <a href="${compareUrl(valid.dir, broken.dir)}">Compare the two</a></p>`;
 }
 

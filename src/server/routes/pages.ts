@@ -33,7 +33,12 @@ export function addPages(app: Hono, sources: PageSources): void {
   app.get('/', (c) => c.html(runsPage(catalog.list(), parseQuery(new URL(c.req.url).searchParams))));
   app.get('/trends', (c) => {
     const { suite, series } = c.req.query();
-    return c.html(trendsPage(seriesOf(catalog.list().runs), { ...(suite === undefined ? {} : { suite }), ...(series === undefined ? {} : { series }) }));
+    return c.html(
+      trendsPage(seriesOf(catalog.list().runs), {
+        ...(suite === undefined ? {} : { suite }),
+        ...(series === undefined ? {} : { series }),
+      }),
+    );
   });
   app.get('/compare', (c) => {
     const chosen = c.req.queries('run') ?? [];
@@ -45,12 +50,17 @@ export function addPages(app: Hono, sources: PageSources): void {
     const place = runAt(root, c.req.url, '/runs/');
     if (place === undefined) return c.notFound();
     // By way of `latest`: the page of the run itself can be shared.
-    return new URL(c.req.url).pathname === runUrl(place.dir) ? c.html(await runPageOf(place, sources)) : c.redirect(runUrl(place.dir));
+    return new URL(c.req.url).pathname === runUrl(place.dir)
+      ? c.html(await runPageOf(place, sources))
+      : c.redirect(runUrl(place.dir));
   });
   app.get('/events/*', (c) => {
     const place = runAt(root, c.req.url, '/events/');
     if (place === undefined) return c.notFound();
-    const body = c.req.raw.method === 'HEAD' ? null : liveEvents(place, live.of(place.path), { clock, signal: within(FOLLOW_MS, signal) });
+    const body =
+      c.req.raw.method === 'HEAD'
+        ? null
+        : liveEvents(place, live.of(place.path), { clock, signal: within(FOLLOW_MS, signal) });
     return new Response(body, { headers: { 'Content-Type': 'text/event-stream', 'Cache-Control': 'no-store' } });
   });
 }
@@ -59,7 +69,13 @@ async function runPageOf(place: RunPlace, { catalog, live }: PageSources): Promi
   const { runs } = catalog.list();
   const listed = runs.find(({ dir }) => dir === place.dir);
   const files = readRunFiles(place.path);
-  const page = { place, files, entries: await fileEntries(place.path), listed, ...(listed === undefined ? {} : neighbours(runs, listed)) };
+  const page = {
+    place,
+    files,
+    entries: await fileEntries(place.path),
+    listed,
+    ...(listed === undefined ? {} : neighbours(runs, listed)),
+  };
   if (files.results !== undefined || files.plan === undefined) return runPage(page);
   const run = live.of(place.path);
   await run.update();

@@ -19,7 +19,9 @@ export function addStored(app: Hono, { root, signal }: StoredSources): void {
     const found = names === undefined ? undefined : findInside(root, names);
     if (found?.stats.isFile() === true) return fileResponse(found, c.req.raw, signal);
     if (found?.stats.isDirectory() !== true) return c.notFound();
-    const folders = readdirSync(found.path, { withFileTypes: true }).filter((entry) => entry.isDirectory()).map(({ name }) => name);
+    const folders = readdirSync(found.path, { withFileTypes: true })
+      .filter((entry) => entry.isDirectory())
+      .map(({ name }) => name);
     return c.html(folderPage(found.names, folders.sort(), ownFiles(found.path)));
   });
   app.get('/zip/*', async (c) => {
@@ -27,6 +29,12 @@ export function addStored(app: Hono, { root, signal }: StoredSources): void {
     if (place === undefined) return c.notFound();
     const name = place.dir.split('/').at(-1) ?? 'run';
     const body = c.req.raw.method === 'HEAD' ? null : await archiveOf(place.path, name, signal);
-    return new Response(body, { headers: { 'Content-Type': 'application/zip', 'Content-Disposition': `attachment; filename*=UTF-8''${encodeURIComponent(name)}.zip`, 'Cache-Control': 'no-store' } });
+    return new Response(body, {
+      headers: {
+        'Content-Type': 'application/zip',
+        'Content-Disposition': `attachment; filename*=UTF-8''${encodeURIComponent(name)}.zip`,
+        'Cache-Control': 'no-store',
+      },
+    });
   });
 }

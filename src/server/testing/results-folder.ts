@@ -19,13 +19,21 @@ export class TestResults implements Disposable {
   /** Writes a file below the folder; an object as JSON. */
   write(path: string, content: string | Uint8Array | object): void {
     mkdirSync(dirname(join(this.root, path)), { recursive: true });
-    writeFileSync(join(this.root, path), typeof content === 'string' || content instanceof Uint8Array ? content : JSON.stringify(content));
+    writeFileSync(
+      join(this.root, path),
+      typeof content === 'string' || content instanceof Uint8Array ? content : JSON.stringify(content),
+    );
   }
 
   /** The browser of what is there. Its clock sleeps no longer than a millisecond. */
   app(options: { readonly local?: boolean } = {}): Hono {
     const clock = realClock();
-    return browserApp({ root: this.root, local: options.local ?? true, clock: { ...clock, sleep: (_, signal) => clock.sleep(1, signal) }, signal: this.#end.signal });
+    return browserApp({
+      root: this.root,
+      local: options.local ?? true,
+      clock: { ...clock, sleep: (_, signal) => clock.sleep(1, signal) },
+      signal: this.#end.signal,
+    });
   }
 
   /** Ends what is being sent, as the end of the server does. */

@@ -14,7 +14,8 @@ import type { Ballot, Command, NodeId, Slot } from './types.js';
 /** Promises the ballot for all slots, and reports what was accepted in slots that are not known to be chosen here. */
 export function onPrepare(state: ReplicaState, from: NodeId, { ballot, from: firstOpen }: Prepare): void {
   if (isAhead(state, from, ballot, firstOpen - 1)) return;
-  if (rank(state, ballot, state.promised) < 0 && !hasBug(state, 'promise-lower-ballot')) return refuseBallot(state, from, ballot);
+  if (rank(state, ballot, state.promised) < 0 && !hasBug(state, 'promise-lower-ballot'))
+    return refuseBallot(state, from, ballot);
   const withheldMs = withheldFor(state, ballot.node);
   if (withheldMs > 0) {
     state.counters.leasesRespected++;
@@ -66,7 +67,11 @@ export function onAccept(state: ReplicaState, from: NodeId, { ballot, slot, comm
 }
 
 /** Follows the leader, confirms that it still has this node's promise, and grants it the lease that it asks for. */
-export function onHeartbeat(state: ReplicaState, from: NodeId, { ballot, nonce, commit, sentAt, leaseMs, members = [] }: Heartbeat): void {
+export function onHeartbeat(
+  state: ReplicaState,
+  from: NodeId,
+  { ballot, nonce, commit, sentAt, leaseMs, members = [] }: Heartbeat,
+): void {
   if (epochOf(ballot) > state.membership.epoch) state.out.reach(members);
   if (isAhead(state, from, ballot, commit)) return;
   if (rank(state, ballot, state.promised) < 0) {
@@ -76,7 +81,8 @@ export function onHeartbeat(state: ReplicaState, from: NodeId, { ballot, nonce, 
   const preempted = yieldTo(state, ballot);
   if (!sameBallot(ballot, state.promised)) promise(state, ballot);
   state.out.whenDurable(state.promisedLsn, () => {
-    if (sameBallot(state.promised, ballot)) confirm(state, from, { type: 'heartbeat-ack', ballot, nonce, sentAt, leaseMs });
+    if (sameBallot(state.promised, ballot))
+      confirm(state, from, { type: 'heartbeat-ack', ballot, nonce, sentAt, leaseMs });
     else refuseBallot(state, from, ballot);
   });
   followLeader(state, ballot);
@@ -106,7 +112,8 @@ export function acceptValue(state: ReplicaState, ballot: Ballot, slot: Slot, com
 function confirm(state: ReplicaState, to: NodeId, ack: HeartbeatAck): void {
   const lsn = grantLease(state, ack.ballot, ack.leaseMs, ack.sentAt);
   state.out.whenDurable(lsn, () => {
-    if (sameBallot(state.promised, ack.ballot)) state.out.send(to, isVoter(state) ? ack : { ...ack, upTo: state.log.chosenUpTo });
+    if (sameBallot(state.promised, ack.ballot))
+      state.out.send(to, isVoter(state) ? ack : { ...ack, upTo: state.log.chosenUpTo });
   });
 }
 

@@ -4,8 +4,9 @@ import type { Ballot } from './types.js';
 export const NO_BALLOT: Ballot = { round: 0, node: 0 };
 
 /**
- * Rounds of an epoch: those of a later epoch are higher than all of an earlier one. What was accepted in an earlier epoch, after the command that ended it, so never outranks what is
- * accepted there in a later one, whoever has seen how much of it.
+ * Rounds of an epoch: those of a later epoch are higher than all of an earlier one. What was accepted in an earlier
+ * epoch, after the command that ended it, so never outranks what is accepted there in a later one, whoever has seen how
+ * much of it.
  */
 const EPOCH_ROUNDS = 2 ** 32;
 

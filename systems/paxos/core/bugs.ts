@@ -21,8 +21,9 @@ export interface CoreBug {
   /** What runs are to be about that look for it, where those about anything seldom show it. */
   readonly about?: 'leaders' | 'disks' | 'time' | 'members' | 'duels';
   /**
-   * Why nobody can see it from outside, where that is so: the bug is an honest control. The expected verdict is then "survives", in any run; `faults` and `workloads` are those under which it
-   * was looked for, `kind` is what it would break if it broke anything, and `symptom` what it costs.
+   * Why nobody can see it from outside, where that is so: the bug is an honest control. The expected verdict is then
+   * "survives", in any run; `faults` and `workloads` are those under which it was looked for, `kind` is what it would
+   * break if it broke anything, and `symptom` what it costs.
    */
   readonly survives?: string;
 }
@@ -40,11 +41,14 @@ export const CORE_BUGS = [
   },
   {
     name: 'forget-promise',
-    meaning: 'Promises are kept in memory only: after a restart an acceptor knows no other than the ballots it has accepted in.',
+    meaning:
+      'Promises are kept in memory only: after a restart an acceptor knows no other than the ' +
+      'ballots it has accepted in.',
     part: 'durability',
     faults: ['kill', 'partition', 'slow'],
     workloads: ['register', 'append'],
-    symptom: 'Acknowledged writes are lost, nodes differ, when an acceptor is killed between a promise and what it was for.',
+    symptom:
+      'Acknowledged writes are lost, nodes differ, when an acceptor is killed between a promise and what it was for.',
     kind: 'safety',
     about: 'duels',
   },
@@ -69,7 +73,9 @@ export const CORE_BUGS = [
   },
   {
     name: 'phase1-from-own-tail',
-    meaning: 'A new leader asks about the slots after the last that it has accepted something in, and proposes what it has in those before.',
+    meaning:
+      'A new leader asks about the slots after the last that it has accepted something in, ' +
+      'and proposes what it has in those before.',
     part: 'phase 1',
     faults: ['partition', 'kill'],
     workloads: ['register', 'append'],
@@ -97,7 +103,8 @@ export const CORE_BUGS = [
   },
   {
     name: 'ballot-without-node-id',
-    meaning: 'Acceptors compare ballots by their rounds only: those of two nodes that chose the same round are one to them.',
+    meaning:
+      'Acceptors compare ballots by their rounds only: those of two nodes that chose the same round are one to them.',
     part: 'elections',
     faults: ['partition', 'pause', 'slow'],
     workloads: ['register', 'append'],
@@ -107,7 +114,9 @@ export const CORE_BUGS = [
   },
   {
     name: 'ballot-reuse-after-restart',
-    meaning: 'The round of the next ballot is kept in memory only: a node that is restarted may use a ballot of its earlier life again.',
+    meaning:
+      'The round of the next ballot is kept in memory only: ' +
+      'a node that is restarted may use a ballot of its earlier life again.',
     part: 'elections',
     faults: ['kill', 'packet'],
     workloads: ['register', 'append'],
@@ -121,12 +130,16 @@ export const CORE_BUGS = [
     part: 'durability',
     faults: ['power', 'kill'],
     workloads: ['register', 'append', 'counter'],
-    symptom: 'Acknowledged writes are lost when the power of several nodes fails, or when they are killed with what has not left the process.',
+    symptom:
+      'Acknowledged writes are lost when the power of several nodes fails, or when they are killed with what has ' +
+      'not left the process.',
     kind: 'safety',
   },
   {
     name: 'accept-below-promise',
-    meaning: 'Acceptors accept values, and acknowledge heartbeats, of ballots lower than the promised one; an old leader, never refused, goes on.',
+    meaning:
+      'Acceptors accept values, and acknowledge heartbeats, of ballots lower than the promised one; ' +
+      'an old leader, never refused, goes on.',
     part: 'phase 2',
     faults: ['partition', 'pause'],
     workloads: ['register', 'append'],
@@ -135,7 +148,9 @@ export const CORE_BUGS = [
   },
   {
     name: 'ack-before-chosen',
-    meaning: 'The leader takes a value for chosen as soon as it has accepted it itself, and answers the client, cut off or not.',
+    meaning:
+      'The leader takes a value for chosen as soon as it has accepted it itself, ' +
+      'and answers the client, cut off or not.',
     part: 'phase 2',
     faults: ['partition', 'kill'],
     workloads: ['register', 'append'],
@@ -191,7 +206,9 @@ export const CORE_BUGS = [
   },
   {
     name: 'commit-index-blind',
-    meaning: 'A follower that learns how far the log is chosen takes whatever it has accepted up to there for the chosen values.',
+    meaning:
+      'A follower that learns how far the log is chosen takes whatever it has accepted up to there ' +
+      'for the chosen values.',
     part: 'learning',
     faults: ['partition', 'pause'],
     workloads: ['register', 'append'],
@@ -236,7 +253,9 @@ export const CORE_BUGS = [
   },
   {
     name: 'leader-read-unchecked',
-    meaning: 'A leader answers reads from its own state without making sure that it still leads, and never gives up leading by itself.',
+    meaning:
+      'A leader answers reads from its own state without making sure that it still leads, ' +
+      'and never gives up leading by itself.',
     part: 'reads',
     faults: ['partition', 'pause'],
     workloads: ['register', 'append'],
@@ -254,7 +273,9 @@ export const CORE_BUGS = [
   },
   {
     name: 'read-index-old-acks',
-    meaning: 'Read-index counts acknowledgements of heartbeats that were sent before the read came; and the leader never gives up by itself.',
+    meaning:
+      'Read-index counts acknowledgements of heartbeats that were sent before the read came; ' +
+      'and the leader never gives up by itself.',
     part: 'reads',
     faults: ['partition', 'pause'],
     workloads: ['register', 'append'],
@@ -311,7 +332,9 @@ export const CORE_BUGS = [
   },
   {
     name: 'lease-from-ack-time',
-    meaning: 'The leader counts its lease from when it got the acknowledgement, not from before it sent the heartbeat; and it never gives up leading by itself.',
+    meaning:
+      'The leader counts its lease from when it got the acknowledgement, not from before it sent the heartbeat; ' +
+      'and it never gives up leading by itself.',
     part: 'leases',
     faults: ['slow', 'pause', 'partition'],
     workloads: ['register', 'append'],
@@ -325,7 +348,9 @@ export const CORE_BUGS = [
     part: 'leases',
     faults: ['partition', 'clock'],
     workloads: ['register', 'append'],
-    symptom: 'Stale reads at a leader that is cut off and whose clock is slow. Needs clocks whose rates differ: monotonic ones can be made to in simulation only.',
+    symptom:
+      'Stale reads at a leader that is cut off and whose clock is slow. Needs clocks whose rates differ: ' +
+      'monotonic ones can be made to in simulation only.',
     kind: 'safety',
     about: 'time',
   },
@@ -341,11 +366,15 @@ export const CORE_BUGS = [
   },
   {
     name: 'promise-omits-compacted',
-    meaning: 'A promise does not say up to where the log is chosen, only what is accepted in the slots that are kept: compacted slots look empty.',
+    meaning:
+      'A promise does not say up to where the log is chosen, only what is accepted in the slots that are kept: ' +
+      'compacted slots look empty.',
     part: 'snapshots',
     faults: ['partition', 'kill', 'pause'],
     workloads: ['register', 'append', 'counter'],
-    symptom: 'A node that lagged behind becomes leader, fills slots that were chosen with no-ops, and lacks acknowledged writes.',
+    symptom:
+      'A node that lagged behind becomes leader, fills slots that were chosen with no-ops, ' +
+      'and lacks acknowledged writes.',
     kind: 'safety',
     setting: { snapshotEvery: 25 },
   },
@@ -355,13 +384,17 @@ export const CORE_BUGS = [
     part: 'snapshots',
     faults: ['kill', 'partition', 'pause'],
     workloads: ['append', 'counter', 'register'],
-    symptom: 'A retry is executed again by a node that has started from a snapshot or installed one: appended twice, and nodes differ.',
+    symptom:
+      'A retry is executed again by a node that has started from a snapshot or installed one: ' +
+      'appended twice, and nodes differ.',
     kind: 'safety',
     setting: { snapshotEvery: 25 },
   },
   {
     name: 'snapshot-off-by-one',
-    meaning: 'A snapshot is taken between advancing the applied index and executing the command: it is labelled with a slot that it does not hold.',
+    meaning:
+      'A snapshot is taken between advancing the applied index and executing the command: ' +
+      'it is labelled with a slot that it does not hold.',
     part: 'snapshots',
     faults: ['kill', 'partition', 'pause'],
     workloads: ['append', 'counter', 'register'],
@@ -371,7 +404,9 @@ export const CORE_BUGS = [
   },
   {
     name: 'install-older-snapshot',
-    meaning: 'A snapshot that arrives late is taken although more has been applied meanwhile; what came after it is not executed again.',
+    meaning:
+      'A snapshot that arrives late is taken although more has been applied meanwhile; ' +
+      'what came after it is not executed again.',
     part: 'snapshots',
     faults: ['partition', 'packet', 'slow', 'pause'],
     workloads: ['append', 'counter', 'register'],
@@ -386,14 +421,18 @@ export const CORE_BUGS = [
     part: 'snapshots',
     faults: ['partition', 'pause', 'packet'],
     workloads: ['register', 'append'],
-    symptom: 'An acceptor accepts below what it promised, and has forgotten what it acknowledged: acknowledged writes are lost.',
+    symptom:
+      'An acceptor accepts below what it promised, and has forgotten what it acknowledged: ' +
+      'acknowledged writes are lost.',
     kind: 'safety',
     about: 'duels',
     setting: { snapshotEvery: 25 },
   },
   {
     name: 'config-on-propose',
-    meaning: 'Nodes go by new members as soon as they have accepted the command that names them, before it is chosen, and the leader goes on proposing.',
+    meaning:
+      'Nodes go by new members as soon as they have accepted the command that names them, before it is chosen, ' +
+      'and the leader goes on proposing.',
     part: 'membership',
     faults: ['members', 'partition', 'kill'],
     workloads: ['register', 'append'],
@@ -413,7 +452,8 @@ export const CORE_BUGS = [
   },
   {
     name: 'config-no-phase1',
-    meaning: 'A leader goes on in the next epoch with the promises of the last: the new members have promised it nothing.',
+    meaning:
+      'A leader goes on in the next epoch with the promises of the last: the new members have promised it nothing.',
     part: 'membership',
     faults: ['members', 'partition', 'pause'],
     workloads: ['register', 'append'],
@@ -460,7 +500,8 @@ export const CORE_BUGS = [
   },
   {
     name: 'preempted-means-failed',
-    meaning: 'A leader that steps down reports its proposals in flight as failed, although a successor may choose them.',
+    meaning:
+      'A leader that steps down reports its proposals in flight as failed, although a successor may choose them.',
     part: 'replies',
     faults: ['pause', 'partition', 'kill'],
     workloads: ['register', 'append'],
@@ -482,12 +523,16 @@ export const CORE_BUGS = [
     part: 'elections',
     faults: ['partition'],
     workloads: ['register', 'append', 'counter'],
-    symptom: 'While the leader is heard and hears nobody (leader-deaf) nobody is served; the clients of one that is cut off hang.',
+    symptom:
+      'While the leader is heard and hears nobody (leader-deaf) nobody is served; ' +
+      'the clients of one that is cut off hang.',
     kind: 'liveness',
   },
   {
     name: 'faux-leader',
-    meaning: 'A leader writes what it proposes to its own disk before it sends it to anyone, and goes on sending heartbeats while that disk hangs.',
+    meaning:
+      'A leader writes what it proposes to its own disk before it sends it to anyone, ' +
+      'and goes on sending heartbeats while that disk hangs.',
     part: 'elections',
     faults: ['disk'],
     workloads: ['register', 'append', 'counter'],
@@ -496,11 +541,14 @@ export const CORE_BUGS = [
   },
   {
     name: 'prepare-disrupts',
-    meaning: 'No pre-vote and no leases: a node that hears no leader stands for election at once, and whoever leads gives way.',
+    meaning:
+      'No pre-vote and no leases: a node that hears no leader stands for election at once, ' +
+      'and whoever leads gives way.',
     part: 'elections',
     faults: ['partition'],
     workloads: ['register', 'append', 'counter'],
-    symptom: 'A node that can speak and not hear deposes one leader after the other: throughput collapses while that lasts.',
+    symptom:
+      'A node that can speak and not hear deposes one leader after the other: throughput collapses while that lasts.',
     kind: 'liveness',
   },
   {
@@ -525,13 +573,17 @@ export const CORE_BUGS = [
   },
   {
     name: 'skip-chosen-record',
-    meaning: 'How far the log is chosen is not written down now and then: a node that starts knows only what its snapshot, or the end of an epoch, says of it.',
+    meaning:
+      'How far the log is chosen is not written down now and then: ' +
+      'a node that starts knows only what its snapshot, or the end of an epoch, says of it.',
     part: 'durability',
     faults: ['kill', 'power', 'partition', 'disk'],
     workloads: ['register', 'append', 'counter'],
     symptom: 'A node that starts learns again from the leader, or by phase 1, what was chosen.',
     kind: 'safety',
-    survives: 'Chosen is what a quorum has accepted, and that is on disk: the record only saves the work of finding it out again. Without it the service is equivalent.',
+    survives:
+      'Chosen is what a quorum has accepted, and that is on disk: the record only saves the work of finding it out ' +
+      'again. Without it the service is equivalent.',
   },
 ] as const satisfies readonly CoreBug[];
 

@@ -1,4 +1,7 @@
-/** A checksum of a text, sixteen hexadecimal digits: two runs of FNV-1a over its UTF-16 code units (Fowler, Noll, Vo), with different primes and mixed at the end. Tells damage, not malice. */
+/**
+ * A checksum of a text, sixteen hexadecimal digits: two runs of FNV-1a over its UTF-16 code units (Fowler, Noll, Vo),
+ * with different primes and mixed at the end. Tells damage, not malice.
+ */
 export function checksum(text: string): string {
   let a = 0x811c9dc5;
   let b = 0x9e3779b1;

@@ -1,6 +1,6 @@
 /**
- * A map that can be kept as it is at one moment, at no cost then, while it goes on changing: what changes after `freeze` is put beside it until `thaw`. Values must not be changed in
- * place.
+ * A map that can be kept as it is at one moment, at no cost then, while it goes on changing: what changes after
+ * `freeze` is put beside it until `thaw`. Values must not be changed in place.
  */
 export class CowMap<K, V> {
   readonly #base = new Map<K, V>();

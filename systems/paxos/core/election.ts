@@ -29,7 +29,10 @@ export function checkElectionTimer(state: ReplicaState): void {
   else askForVotes(state);
 }
 
-/** Without a stable leader: stands for election for the sake of the requests that wait here, after a random pause that doubles with every failure. */
+/**
+ * Without a stable leader: stands for election for the sake of the requests that wait here, after a random pause that
+ * doubles with every failure.
+ */
 function proposeForOwn(state: ReplicaState): void {
   const { role, config, failedAttempts } = state;
   if (role.kind === 'leader' || state.held.length === 0) {
@@ -38,7 +41,9 @@ function proposeForOwn(state: ReplicaState): void {
   }
   if (role.kind === 'candidate' && state.now < state.electionDeadline) return;
   if (role.kind === 'candidate') state.failedAttempts++;
-  const ceiling = hasBug(state, 'no-backoff') ? 0 : Math.min(config.electionTimeoutMs, config.heartbeatMs * 2 ** Math.min(failedAttempts, 20));
+  const ceiling = hasBug(state, 'no-backoff')
+    ? 0
+    : Math.min(config.electionTimeoutMs, config.heartbeatMs * 2 ** Math.min(failedAttempts, 20));
   if (state.proposeAt === Infinity) state.proposeAt = state.now + state.random.between(0, ceiling);
   if (state.now < state.proposeAt) return;
   state.proposeAt = Infinity;
@@ -54,7 +59,9 @@ export function tickCandidate(state: ReplicaState, candidate: Candidate): void {
   finishPhaseOne(state);
 }
 
-/** Whether an election makes sense as far as this node can tell: it leads itself, or has heard a leader lately, or not. */
+/**
+ * Whether an election makes sense as far as this node can tell: it leads itself, or has heard a leader lately, or not.
+ */
 export function onPreVote(state: ReplicaState, from: NodeId, { attempt, epoch = 0 }: PreVote): void {
   const outdated = epoch < state.membership.epoch;
   if (epoch > state.membership.epoch) learnOfEpoch(state, from, state.log.chosenUpTo + 1);
@@ -62,7 +69,13 @@ export function onPreVote(state: ReplicaState, from: NodeId, { attempt, epoch = 
   const withheld = withheldFor(state, from) > 0;
   if (quiet && withheld) state.counters.leasesRespected++;
   const granted = state.role.kind !== 'leader' && quiet && !withheld && !outdated;
-  state.out.send(from, { type: 'pre-vote-reply', attempt, granted, promised: state.promised, ...(outdated ? { ahead: state.log.chosenUpTo } : {}) });
+  state.out.send(from, {
+    type: 'pre-vote-reply',
+    attempt,
+    granted,
+    promised: state.promised,
+    ...(outdated ? { ahead: state.log.chosenUpTo } : {}),
+  });
 }
 
 /** Counts the nodes that miss a leader as well; with enough for phase 1 the real election starts. */
@@ -70,7 +83,8 @@ export function onPreVoteReply(state: ReplicaState, from: NodeId, message: PreVo
   noteRound(state, message.promised);
   if (message.ahead !== undefined && message.ahead > state.log.chosenUpTo) learnOfEpoch(state, from, message.ahead);
   const { role } = state;
-  if (role.kind !== 'pre-candidate' || role.attempt !== message.attempt || !message.granted || !state.bits.has(from)) return;
+  if (role.kind !== 'pre-candidate' || role.attempt !== message.attempt || !message.granted || !state.bits.has(from))
+    return;
   role.granted.add(from);
   if (role.granted.size >= votesNeeded(state)) campaign(state);
 }
@@ -127,7 +141,8 @@ function askForVotes(state: ReplicaState): void {
   const { epoch } = state.membership;
   state.counters.preVotes++;
   state.role = { kind: 'pre-candidate', attempt, granted: new Set([state.config.self]) };
-  for (const peer of state.peers) state.out.send(peer, { type: 'pre-vote', attempt, ...(epoch === 0 ? {} : { epoch }) });
+  for (const peer of state.peers)
+    state.out.send(peer, { type: 'pre-vote', attempt, ...(epoch === 0 ? {} : { epoch }) });
   if (state.q1 === 1) campaign(state);
 }
 
@@ -146,7 +161,9 @@ export function campaign(state: ReplicaState): void {
   }
   const { oldestWriteSince } = state.out;
   if (oldestWriteSince !== undefined && state.now - oldestWriteSince > state.config.electionTimeoutMs) return;
-  const above = hasBug(state, 'ballot-reuse-after-restart') ? state.highestRound : Math.max(state.highestRound, state.promised.round);
+  const above = hasBug(state, 'ballot-reuse-after-restart')
+    ? state.highestRound
+    : Math.max(state.highestRound, state.promised.round);
   const ballot = { round: nextRound(state.membership.epoch, above), node: state.config.self };
   ensure(state, epochOf(ballot) === state.membership.epoch, 'a candidate must know the epoch that it stands for');
   state.highestRound = ballot.round;
@@ -187,10 +204,15 @@ function chooseValues(state: ReplicaState, candidate: Candidate, from: Slot): re
   const best: (AcceptedSlot | undefined)[] = [];
   // What an earlier epoch has left after its end was never chosen.
   const { epoch } = state.membership;
-  const reports = [...candidate.promises.values()].flatMap(({ accepted }) => accepted).filter(({ ballot }) => epochOf(ballot) >= epoch);
+  const reports = [...candidate.promises.values()]
+    .flatMap(({ accepted }) => accepted)
+    .filter(({ ballot }) => epochOf(ballot) >= epoch);
   const heeded = hasBug(state, 'phase1-from-own-tail') ? reports.filter(({ slot }) => slot > state.log.last) : reports;
   const better = hasBug(state, 'lowest-ballot-wins') ? -1 : 1;
-  for (const accepted of [...state.log.acceptedFrom(from).filter(({ ballot }) => epochOf(ballot) >= epoch), ...heeded]) {
+  for (const accepted of [
+    ...state.log.acceptedFrom(from).filter(({ ballot }) => epochOf(ballot) >= epoch),
+    ...heeded,
+  ]) {
     const index = accepted.slot - from;
     if (index < 0) continue;
     while (best.length <= index) best.push(undefined);

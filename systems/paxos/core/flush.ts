@@ -13,7 +13,11 @@ export function flush(state: ReplicaState): void {
   flushRequests(state);
   if (state.role.kind === 'leader') flushLeader(state, state.role);
   const { out, log } = state;
-  if (out.hasRecords && log.chosenUpTo - state.recordedChosen >= CHOSEN_RECORD_EVERY && !hasBug(state, 'skip-chosen-record')) {
+  if (
+    out.hasRecords &&
+    log.chosenUpTo - state.recordedChosen >= CHOSEN_RECORD_EVERY &&
+    !hasBug(state, 'skip-chosen-record')
+  ) {
     out.record({ type: 'chosen', upTo: log.chosenUpTo });
     state.recordedChosen = log.chosenUpTo;
   }
@@ -24,8 +28,21 @@ export function flush(state: ReplicaState): void {
 }
 
 /** Whether a flush would do anything now. Most events leave nothing for it, and a host may spare itself the turn. */
-export function wantsFlush({ acks, out, role, held, readsToAsk, readsToPoll, succeedsItself, now, electionDeadline }: ReplicaState): boolean {
-  if (acks.length > 0 || out.hasRecords || held.length > 0 || readsToAsk.length > 0 || readsToPoll.length > 0) return true;
+export function wantsFlush({
+  acks,
+  out,
+  role,
+  held,
+  readsToAsk,
+  readsToPoll,
+  succeedsItself,
+  now,
+  electionDeadline,
+}: ReplicaState): boolean {
+  if (acks.length > 0 || out.hasRecords || held.length > 0 || readsToAsk.length > 0 || readsToPoll.length > 0)
+    return true;
   if (role.kind !== 'leader') return succeedsItself || now >= electionDeadline;
-  return role.queue.length > 0 || role.freshReads.length > 0 || role.transfer !== undefined || role.change !== undefined;
+  return (
+    role.queue.length > 0 || role.freshReads.length > 0 || role.transfer !== undefined || role.change !== undefined
+  );
 }

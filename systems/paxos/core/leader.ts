@@ -18,13 +18,27 @@ const RESEND_HEARTBEATS = 2;
 /** What is proposed and not chosen has so many characters at most: a promise tells of all of it in one message. */
 const PIPELINE_CHARACTERS = 8 * 1024 * 1024;
 
-const CARELESS_LEADERS = ['accept-below-promise', 'ack-before-chosen', 'leader-read-unchecked', 'read-index-old-acks', 'lease-not-honoured', 'lease-forgotten-on-restart', 'lease-no-drift-margin', 'lease-from-ack-time'] as const;
+const CARELESS_LEADERS = [
+  'accept-below-promise',
+  'ack-before-chosen',
+  'leader-read-unchecked',
+  'read-index-old-acks',
+  'lease-not-honoured',
+  'lease-forgotten-on-restart',
+  'lease-no-drift-margin',
+  'lease-from-ack-time',
+] as const;
 
 /**
  * Starts to lead with the values that phase 1 found for the open slots (the first is `from`; a slot without value is
  * filled with a no-op), followed by a no-op as barrier. Clients' values come after it is chosen.
  */
-export function becomeLeader(state: ReplicaState, ballot: Ballot, from: Slot, found: readonly (Command | undefined)[]): void {
+export function becomeLeader(
+  state: ReplicaState,
+  ballot: Ballot,
+  from: Slot,
+  found: readonly (Command | undefined)[],
+): void {
   const { config, counters } = state;
   // What ends the epoch is the last of it, and does as a barrier.
   const end = found.findIndex((command) => command?.kind === 'reconfigure');
@@ -46,7 +60,8 @@ export function becomeLeader(state: ReplicaState, ballot: Ballot, from: Slot, fo
     heartbeatAt: state.now,
     quorumTimeoutMs: state.random.between(config.electionTimeoutMs, 2 * config.electionTimeoutMs),
     graceUntil: state.now,
-    leaseMs: hasBug(state, 'no-backoff') || hasBug(state, 'prepare-disrupts') || !config.stableLeader ? 0 : config.leaseMs,
+    leaseMs:
+      hasBug(state, 'no-backoff') || hasBug(state, 'prepare-disrupts') || !config.stableLeader ? 0 : config.leaseMs,
     leaseFloor: -Infinity,
     transfer: undefined,
     freshReads: [],
@@ -63,7 +78,12 @@ export function becomeLeader(state: ReplicaState, ballot: Ballot, from: Slot, fo
   noteLeader(state, ballot);
   const noop: Command = { kind: 'noop' };
   if (hasBug(state, 'no-gap-fill')) proposeAround(state, leader, [...open, ...last]);
-  else propose(state, leader, [...open.map((command) => command ?? noop), ...last].map((command) => ({ command })));
+  else
+    propose(
+      state,
+      leader,
+      [...open.map((command) => command ?? noop), ...last].map((command) => ({ command })),
+    );
   sendHeartbeats(state, leader);
 }
 
@@ -96,7 +116,12 @@ export function submit(state: ReplicaState, leader: Leader, waiter: Waiter): voi
 
 /** Proposes what waits, as far as the pipeline has room, and asks for confirmation of new reads. */
 export function flushLeader(state: ReplicaState, leader: Leader): void {
-  if (leader.queue.length > 0 && state.log.chosenUpTo >= leader.barrier && leader.transfer === undefined && leader.stopAt === undefined) {
+  if (
+    leader.queue.length > 0 &&
+    state.log.chosenUpTo >= leader.barrier &&
+    leader.transfer === undefined &&
+    leader.stopAt === undefined
+  ) {
     const batch = nextBatch(state, leader);
     propose(state, leader, hasBug(state, 'noop-flood') ? flooded(state, batch) : batch);
   }
@@ -112,7 +137,10 @@ function flooded<T>(state: ReplicaState, batch: readonly T[]): readonly (T | { r
 }
 
 /** From the head of the queue what the pipeline has room for: by number, and by size, but one at least. */
-function nextBatch(state: ReplicaState, leader: Leader): readonly { readonly command: Command; readonly waiter: Waiter }[] {
+function nextBatch(
+  state: ReplicaState,
+  leader: Leader,
+): readonly { readonly command: Command; readonly waiter: Waiter }[] {
   const { log, config } = state;
   let open = leader.nextSlot - 1 - log.chosenUpTo;
   let characters = 0;
@@ -137,7 +165,8 @@ function nextBatch(state: ReplicaState, leader: Leader): readonly { readonly com
 /** Counts an acknowledgement: by node, slot and ballot. */
 export function onAccepted(state: ReplicaState, from: NodeId, { ballot, slots }: Accepted): void {
   const leader = state.role;
-  if (leader.kind !== 'leader' || (!sameBallot(leader.ballot, ballot) && !hasBug(state, 'tally-across-ballots'))) return;
+  if (leader.kind !== 'leader' || (!sameBallot(leader.ballot, ballot) && !hasBug(state, 'tally-across-ballots')))
+    return;
   const peer = leader.peers.get(from);
   if (peer === undefined) return;
   peer.lastAckAt = state.now;
@@ -146,7 +175,11 @@ export function onAccepted(state: ReplicaState, from: NodeId, { ballot, slots }:
 }
 
 /** Notes that a node still holds the promise to this leader's ballot, and grants it a lease. */
-export function onHeartbeatAck(state: ReplicaState, from: NodeId, { ballot, nonce, sentAt, leaseMs, upTo = 0 }: HeartbeatAck): void {
+export function onHeartbeatAck(
+  state: ReplicaState,
+  from: NodeId,
+  { ballot, nonce, sentAt, leaseMs, upTo = 0 }: HeartbeatAck,
+): void {
   const leader = state.role;
   if (leader.kind !== 'leader' || !sameBallot(leader.ballot, ballot)) return;
   const peer = leader.peers.get(from);
@@ -154,7 +187,8 @@ export function onHeartbeatAck(state: ReplicaState, from: NodeId, { ballot, nonc
   ensure(state, nonce <= leader.nonce, 'a heartbeat was acknowledged that was never sent');
   peer.lastAckAt = state.now;
   peer.nonceAcked = Math.max(peer.nonceAcked, nonce);
-  if (leaseMs === leader.leaseMs && sentAt >= leader.leaseFloor) peer.leasedAt = Math.max(peer.leasedAt, hasBug(state, 'lease-from-ack-time') ? state.now : sentAt);
+  if (leaseMs === leader.leaseMs && sentAt >= leader.leaseFloor)
+    peer.leasedAt = Math.max(peer.leasedAt, hasBug(state, 'lease-from-ack-time') ? state.now : sentAt);
   finishReadRounds(state, leader);
 }
 
@@ -172,9 +206,19 @@ export function tickLeader(state: ReplicaState, leader: Leader): void {
 /** Whether the leader no longer hears from enough nodes to write and to read, or cannot write to its own disk. */
 function lostQuorum(state: ReplicaState, leader: Leader): boolean {
   if (state.now < leader.graceUntil || neverGivesUp(state)) return false;
-  const { bits, q1, q2, config: { electionTimeoutMs } } = state;
+  const {
+    bits,
+    q1,
+    q2,
+    config: { electionTimeoutMs },
+  } = state;
   const { oldestWriteSince } = state.out;
-  if (oldestWriteSince !== undefined && state.now - oldestWriteSince > electionTimeoutMs && !hasBug(state, 'faux-leader')) return true;
+  if (
+    oldestWriteSince !== undefined &&
+    state.now - oldestWriteSince > electionTimeoutMs &&
+    !hasBug(state, 'faux-leader')
+  )
+    return true;
   if (hasBug(state, 'never-steps-down')) return false;
   let heard = 1;
   for (const peer of leader.peers.values()) if (state.now - peer.lastAckAt <= leader.quorumTimeoutMs) heard++;
@@ -223,7 +267,7 @@ export function propose(
 /** Sends new values to all that have answered lately; the others get them when they answer again. */
 function sendAccepts(state: ReplicaState, leader: Leader, slot: Slot, commands: readonly Command[]): void {
   const commit = state.log.chosenUpTo;
-  for (let start = 0; start < commands.length; ) {
+  for (let start = 0; start < commands.length;) {
     const length = batchLength(commands, start);
     const message = {
       type: 'accept',
@@ -270,7 +314,8 @@ function resend(state: ReplicaState, leader: Leader, node: NodeId, peer: Peer): 
   const commands: Command[] = [];
   let first = 0;
   for (const [slot, proposal] of leader.proposals) {
-    if (state.now - proposal.proposedAt < resendMs(state) || (hasBug(state, 'faux-leader') && !isDurable(state, slot))) break;
+    if (state.now - proposal.proposedAt < resendMs(state) || (hasBug(state, 'faux-leader') && !isDurable(state, slot)))
+      break;
     const missing = (proposal.acks & bit) === 0;
     if (missing && commands.length === 0) first = slot;
     if (missing) commands.push(proposal.command);

@@ -60,7 +60,8 @@ export function applyChosen(state: ReplicaState): void {
 
 /** Answers who proposed what is applied now. */
 function answerProposal(state: ReplicaState, leader: Leader, slot: Slot, command: Command, reply: Reply): void {
-  if (command.kind === 'operation' && command.session !== undefined && hasBug(state, 'dedupe-leader-memory')) leader.replies.set(replyName(command.session), reply);
+  if (command.kind === 'operation' && command.session !== undefined && hasBug(state, 'dedupe-leader-memory'))
+    leader.replies.set(replyName(command.session), reply);
   const proposal = leader.proposals.get(slot);
   if (proposal === undefined) return;
   leader.proposals.delete(slot);
@@ -69,7 +70,8 @@ function answerProposal(state: ReplicaState, leader: Leader, slot: Slot, command
   if (proposal.waiter === undefined) return;
   // Without a stable leader it is this that ends a duel.
   state.failedAttempts = 0;
-  if (command === proposal.command) settle(state, proposal.waiter, reply.ok ? { ok: true, value: reply.value, at: slot } : reply);
+  if (command === proposal.command)
+    settle(state, proposal.waiter, reply.ok ? { ok: true, value: reply.value, at: slot } : reply);
   else loseSight(state, proposal.waiter, 'another command was chosen in the slot');
 }
 
@@ -80,7 +82,12 @@ export function catchUp(state: ReplicaState, node: NodeId, upTo: Slot): void {
   // A snapshot is here, and about to be the state.
   if (state.received !== undefined || state.saving?.machine !== undefined) return;
   const patience = FETCH_RETRY_HEARTBEATS * state.config.heartbeatMs;
-  if (fetching !== undefined && state.now - fetching.sentAt < patience && (fetching.vain !== true || fetching.from === node)) return;
+  if (
+    fetching !== undefined &&
+    state.now - fetching.sentAt < patience &&
+    (fetching.vain !== true || fetching.from === node)
+  )
+    return;
   state.fetching = { from: node, sentAt: state.now };
   state.out.send(node, nextQuestion(state));
 }
@@ -96,8 +103,19 @@ export function onFetch(state: ReplicaState, from: NodeId, message: Fetch): void
     if (entry === undefined) break;
     values.push({ ballot: entry.ballot, command: entry.command });
   }
-  const fitting = values.length === 0 ? 0 : batchLength(values.map((value) => value.command), 0);
-  state.out.send(from, { type: 'learn', from: message.from, values: values.slice(0, fitting), chosenUpTo: log.chosenUpTo });
+  const fitting =
+    values.length === 0
+      ? 0
+      : batchLength(
+          values.map((value) => value.command),
+          0,
+        );
+  state.out.send(from, {
+    type: 'learn',
+    from: message.from,
+    values: values.slice(0, fitting),
+    chosenUpTo: log.chosenUpTo,
+  });
 }
 
 /** Takes over chosen values that extend the known prefix, and asks for more if there are. */
@@ -149,7 +167,12 @@ function adopt(state: ReplicaState, slot: Slot, value: AcceptedValue): void {
 export function storeAccepted(state: ReplicaState, ballot: Ballot, slot: Slot, command: Command): number {
   const lsn = state.out.record({ type: 'accepted', slot, ballot, command });
   state.log.set(slot, ballot, command, lsn);
-  if (command.kind === 'reconfigure' && hasBug(state, 'config-on-propose') && command.membership.epoch > state.membership.epoch) goBy(state, command.membership);
+  if (
+    command.kind === 'reconfigure' &&
+    hasBug(state, 'config-on-propose') &&
+    command.membership.epoch > state.membership.epoch
+  )
+    goBy(state, command.membership);
   if (compareBallots(ballot, state.promised) > 0 && !hasBug(state, 'accept-no-promise-bump')) {
     state.promised = ballot;
     state.promisedLsn = lsn;

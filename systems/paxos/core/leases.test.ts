@@ -5,7 +5,11 @@ import { SimCluster, type SimOptions } from './testing/sim-cluster.js';
 import { Solo, soloConfig } from './testing/solo.js';
 
 const b = (round: number, node: number) => ({ round, node });
-const read = (via: 'lease' | 'read-index' | 'quorum'): Request => ({ kind: 'operation', op: { f: 'read', key: 'x' }, via });
+const read = (via: 'lease' | 'read-index' | 'quorum'): Request => ({
+  kind: 'operation',
+  op: { f: 'read', key: 'x' },
+  via,
+});
 const write = (value: string): Request => ({ kind: 'operation', op: { f: 'write', key: 'x', value } });
 /** Lease and clock error of Solo: it relies on L(1 - e)/(1 + e) - 1. */
 const LEASE_MS = 150;
@@ -22,7 +26,10 @@ function granter(changes: Parameters<typeof soloConfig>[0] = {}): Solo {
   return solo;
 }
 
-function beat(ballot: { readonly round: number; readonly node: NodeId }, changes: { readonly nonce?: number; readonly sentAt?: number; readonly leaseMs?: number } = {}): Message {
+function beat(
+  ballot: { readonly round: number; readonly node: NodeId },
+  changes: { readonly nonce?: number; readonly sentAt?: number; readonly leaseMs?: number } = {},
+): Message {
   return { type: 'heartbeat', ballot, nonce: 1, commit: 0, sentAt: 0, leaseMs: LEASE_MS, ...changes };
 }
 
@@ -31,7 +38,9 @@ describe('an acceptor that has granted a lease', () => {
     const solo = granter();
     solo.wait(100);
     solo.receive(3, { type: 'prepare', ballot: b(5, 3), from: 1 });
-    expect(solo.take('nack')).toEqual([{ to: 3, message: { type: 'nack', ballot: b(5, 3), promised: b(1, 2), leaseMs: 50 } }]);
+    expect(solo.take('nack')).toEqual([
+      { to: 3, message: { type: 'nack', ballot: b(5, 3), promised: b(1, 2), leaseMs: 50 } },
+    ]);
     expect(solo.state.promised).toEqual(b(1, 2));
     solo.wait(50);
     solo.receive(3, { type: 'prepare', ballot: b(5, 3), from: 1 });
@@ -52,7 +61,12 @@ describe('an acceptor that has granted a lease', () => {
     solo.take('pre-vote');
     solo.receive(3, { type: 'pre-vote', attempt: 1 });
     expect(solo.take('pre-vote-reply')[0]?.message.granted).toBe(false);
-    solo.receive(3, { type: 'pre-vote-reply', attempt: (solo.state.role as { attempt?: number }).attempt ?? -1, granted: true, promised: b(0, 0) });
+    solo.receive(3, {
+      type: 'pre-vote-reply',
+      attempt: (solo.state.role as { attempt?: number }).attempt ?? -1,
+      granted: true,
+      promised: b(0, 0),
+    });
     expect(solo.state.role.kind).toBe('pre-candidate');
     expect(solo.state.promised).toEqual(b(1, 2));
     solo.wait(290);
@@ -67,24 +81,39 @@ describe('an acceptor that has granted a lease', () => {
     expect(solo.take('heartbeat-ack')).toEqual([]);
     solo.sync();
     expect(solo.take('heartbeat-ack')).toHaveLength(1);
-    for (const [nonce, leaseMs] of [[2, 150], [3, 100], [4, 151]] as const) solo.receive(2, beat(b(1, 2), { nonce, leaseMs }));
+    for (const [nonce, leaseMs] of [
+      [2, 150],
+      [3, 100],
+      [4, 151],
+    ] as const)
+      solo.receive(2, beat(b(1, 2), { nonce, leaseMs }));
     expect(solo.take('heartbeat-ack').map(({ message }) => message.nonce)).toEqual([2, 3]);
-    expect(solo.written.filter(({ type }) => type === 'lease')).toEqual([{ type: 'lease', longestMs: 150 }, { type: 'lease', longestMs: 151 }]);
+    expect(solo.written.filter(({ type }) => type === 'lease')).toEqual([
+      { type: 'lease', longestMs: 150 },
+      { type: 'lease', longestMs: 151 },
+    ]);
   });
 
-  it.each([false, true])('after a restart promises nothing to anybody for the longest lease (with the bug: %s)', (bug) => {
-    const records = [{ type: 'promised', ballot: b(1, 2) }, { type: 'lease', longestMs: 300 }, { type: 'lease', longestMs: 200 }] as const;
-    const solo = new Solo(bug ? { bugs: new Set(['lease-forgotten-on-restart']) } : {}, records);
-    const asked = (): boolean => {
-      solo.receive(3, { type: 'prepare', ballot: b(solo.now + 5, 3), from: 1 });
-      return solo.state.promised.round === solo.now + 5;
-    };
-    expect(asked()).toBe(bug);
-    solo.wait(299);
-    expect(asked()).toBe(bug);
-    solo.wait(2);
-    expect(asked()).toBe(true);
-  });
+  it.each([false, true])(
+    'after a restart promises nothing to anybody for the longest lease (with the bug: %s)',
+    (bug) => {
+      const records = [
+        { type: 'promised', ballot: b(1, 2) },
+        { type: 'lease', longestMs: 300 },
+        { type: 'lease', longestMs: 200 },
+      ] as const;
+      const solo = new Solo(bug ? { bugs: new Set(['lease-forgotten-on-restart']) } : {}, records);
+      const asked = (): boolean => {
+        solo.receive(3, { type: 'prepare', ballot: b(solo.now + 5, 3), from: 1 });
+        return solo.state.promised.round === solo.now + 5;
+      };
+      expect(asked()).toBe(bug);
+      solo.wait(299);
+      expect(asked()).toBe(bug);
+      solo.wait(2);
+      expect(asked()).toBe(true);
+    },
+  );
 
   it('promises nothing new for a leader of a lower ballot that asks again', () => {
     const solo = granter();
@@ -97,7 +126,11 @@ describe('an acceptor that has granted a lease', () => {
 
 describe('a leader', () => {
   /** Leads; its heartbeat of now is acknowledged by the given nodes after a delay. */
-  function leader(ackAfterMs: number, from: readonly NodeId[] = [2], changes: Parameters<typeof soloConfig>[0] = {}): { readonly solo: Solo; readonly sentAt: number } {
+  function leader(
+    ackAfterMs: number,
+    from: readonly NodeId[] = [2],
+    changes: Parameters<typeof soloConfig>[0] = {},
+  ): { readonly solo: Solo; readonly sentAt: number } {
     const solo = new Solo(changes);
     const ballot = solo.campaign();
     const others = solo.state.peers;
@@ -136,14 +169,25 @@ describe('a leader', () => {
     solo.now += LEASE_MS;
     const id = solo.request(read('lease'));
     expect(solo.replies.has(id)).toBe(false);
-    const { nonce, ballot, sentAt } = solo.take('heartbeat').at(-1)?.message ?? { nonce: 0, ballot: b(0, 0), sentAt: 0 };
+    const { nonce, ballot, sentAt } = solo.take('heartbeat').at(-1)?.message ?? {
+      nonce: 0,
+      ballot: b(0, 0),
+      sentAt: 0,
+    };
     solo.receive(3, { type: 'heartbeat-ack', ballot, nonce, sentAt, leaseMs: LEASE_MS });
     expect(solo.replies.get(id)).toMatchObject({ ok: true, value: null });
   });
 
-  it.each([[5, 3, 3, 2], [5, 4, 2, 1], [5, 2, 4, 3], [4, 3, 2, 1], [3, 3, 1, 0]])('of %i nodes with Q1 = %i, Q2 = %i needs the grants of %i others', (n, q1, q2, needed) => {
+  it.each([
+    [5, 3, 3, 2],
+    [5, 4, 2, 1],
+    [5, 2, 4, 3],
+    [4, 3, 2, 1],
+    [3, 3, 1, 0],
+  ])('of %i nodes with Q1 = %i, Q2 = %i needs the grants of %i others', (n, q1, q2, needed) => {
     const nodes = Array.from({ length: n }, (_, i) => i + 1);
-    const holds = (granted: number): boolean => answersFor(leader(0, nodes.slice(1, 1 + granted), { nodes, q1, q2 })) > 0;
+    const holds = (granted: number): boolean =>
+      answersFor(leader(0, nodes.slice(1, 1 + granted), { nodes, q1, q2 })) > 0;
     for (let granted = 0; granted < n; granted++) expect(holds(granted)).toBe(granted >= needed);
   });
 
@@ -217,8 +261,17 @@ describe('handing over', () => {
     expect(solo.replies.has(solo.request(read('lease')))).toBe(false);
     solo.sync();
     solo.receive(2, { type: 'accepted', ballot, slots: [[2, 2]] });
-    expect(solo.take('hand-over').map(({ to, message }) => [to, message.to])).toEqual([[2, 3], [3, 3]]);
-    expect(solo.take('accept').flatMap(({ message }) => message.commands).map((command) => JSON.stringify(command)).join()).not.toContain('too late');
+    expect(solo.take('hand-over').map(({ to, message }) => [to, message.to])).toEqual([
+      [2, 3],
+      [3, 3],
+    ]);
+    expect(
+      solo
+        .take('accept')
+        .flatMap(({ message }) => message.commands)
+        .map((command) => JSON.stringify(command))
+        .join(),
+    ).not.toContain('too late');
     solo.receive(3, { type: 'prepare', ballot: b(9, 3), from: 1 });
     expect(solo.replies.get(id)).toMatchObject({ ok: true, value: 3 });
     expect(solo.state.promised).toEqual(b(9, 3));
@@ -233,7 +286,14 @@ describe('handing over', () => {
     for (let waited = 0; waited < 200; waited += 20) {
       solo.wait(20);
       const beats = solo.take('heartbeat').at(-1)?.message;
-      if (beats !== undefined) solo.receive(2, { type: 'heartbeat-ack', ballot, nonce: beats.nonce, sentAt: beats.sentAt, leaseMs: beats.leaseMs });
+      if (beats !== undefined)
+        solo.receive(2, {
+          type: 'heartbeat-ack',
+          ballot,
+          nonce: beats.nonce,
+          sentAt: beats.sentAt,
+          leaseMs: beats.leaseMs,
+        });
     }
     expect(solo.replies.get(id)).toMatchObject({ ok: false, code: 'unavailable', definite: true });
     solo.receive(2, { type: 'heartbeat-ack', ballot, nonce: 1, sentAt: 20, leaseMs: LEASE_MS });
@@ -265,28 +325,44 @@ describe('handing over', () => {
 
   it('is refused with a reason where it makes no sense', () => {
     const { solo } = leading();
-    expect(solo.replies.get(solo.request({ kind: 'transfer', to: 7 }))).toMatchObject({ ok: false, code: 'bad-request' });
+    expect(solo.replies.get(solo.request({ kind: 'transfer', to: 7 }))).toMatchObject({
+      ok: false,
+      code: 'bad-request',
+    });
     expect(solo.replies.get(solo.request({ kind: 'transfer', to: 1 }))).toMatchObject({ ok: true, value: 1 });
     expect(granter().state.role.kind).toBe('follower');
     const follower = granter();
-    expect(follower.replies.get(follower.request(handOver))).toMatchObject({ ok: false, code: 'not-leader', leader: 2 });
+    expect(follower.replies.get(follower.request(handOver))).toMatchObject({
+      ok: false,
+      code: 'not-leader',
+      leader: 2,
+    });
     solo.request(handOver);
     expect(solo.replies.get(solo.request(handOver))).toMatchObject({ ok: false, code: 'overloaded' });
   });
 });
 
-/** What a client reads by lease at a leader that is cut off after another was elected and has written `new`; undefined: no answer. */
-function readAtOldLeader(options: Omit<SimOptions, 'nodes'>, isolate: (cluster: SimCluster, leader: NodeId) => void): string | undefined {
+/**
+ * What a client reads by lease at a leader that is cut off after another was elected and has written `new`; undefined:
+ * no answer.
+ */
+function readAtOldLeader(
+  options: Omit<SimOptions, 'nodes'>,
+  isolate: (cluster: SimCluster, leader: NodeId) => void,
+): string | undefined {
   const cluster = new SimCluster({ nodes: 3, network: { cut: 'stall' }, ...options });
   cluster.run(3000, () => cluster.leader() !== undefined);
   const leader = cluster.leader() ?? 1;
   const other = leader === 1 ? 2 : 1;
-  if (askUntil(cluster, leader, write('old'), cluster.now + 2000) === undefined) throw new Error('no leader that writes');
+  if (askUntil(cluster, leader, write('old'), cluster.now + 2000) === undefined)
+    throw new Error('no leader that writes');
   cluster.run(cluster.now + 100);
   isolate(cluster, leader);
   if (askUntil(cluster, other, write('new'), cluster.now + 10_000) === undefined) throw new Error('no new leader');
   let value: string | undefined;
-  cluster.request(leader, read('lease'), (reply) => { value = reply.ok && typeof reply.value === 'string' ? reply.value : undefined; });
+  cluster.request(leader, read('lease'), (reply) => {
+    value = reply.ok && typeof reply.value === 'string' ? reply.value : undefined;
+  });
   cluster.resume(leader);
   cluster.run(cluster.now + 2);
   return value;
@@ -294,8 +370,13 @@ function readAtOldLeader(options: Omit<SimOptions, 'nodes'>, isolate: (cluster: 
 
 describe('a leader that is cut off and replaced', () => {
   const SEEDS = Array.from({ length: 8 }, (_, i) => i + 1);
-  const cutOff = (cluster: SimCluster, leader: NodeId): void => cluster.network.partition([[leader], cluster.ids.filter((id) => id !== leader)]);
-  const cases: readonly (readonly [CoreBugName | 'lease-cached-clock', Omit<SimOptions, 'nodes' | 'seed'>, (cluster: SimCluster, leader: NodeId) => void])[] = [
+  const cutOff = (cluster: SimCluster, leader: NodeId): void =>
+    cluster.network.partition([[leader], cluster.ids.filter((id) => id !== leader)]);
+  const cases: readonly (readonly [
+    CoreBugName | 'lease-cached-clock',
+    Omit<SimOptions, 'nodes' | 'seed'>,
+    (cluster: SimCluster, leader: NodeId) => void,
+  ])[] = [
     ['lease-not-honoured', { config: { leaseMs: 2000 } }, cutOff],
     [
       'lease-forgotten-on-restart',
@@ -342,7 +423,8 @@ describe('a leader that is cut off and replaced', () => {
   ];
 
   it.each(cases)('%s: answers with what was, and not without the bug', (bug, options, isolate) => {
-    const outcomes = (bugs: readonly string[], changes: Partial<SimOptions>): Set<string | undefined> => new Set(SEEDS.map((seed) => readAtOldLeader({ seed, bugs, ...options, ...changes }, isolate)));
+    const outcomes = (bugs: readonly string[], changes: Partial<SimOptions>): Set<string | undefined> =>
+      new Set(SEEDS.map((seed) => readAtOldLeader({ seed, bugs, ...options, ...changes }, isolate)));
     const ofCore = bug !== 'lease-cached-clock';
     expect([...outcomes(ofCore ? [bug] : [], {})]).toContain('old');
     expect([...outcomes([], { cachedClocks: false })]).not.toContain('old');

@@ -79,7 +79,10 @@ export function batchLength(commands: readonly Command[], start: number): number
   return count;
 }
 
-/** JSON characters of a command without its small fixed parts, roughly; cheap for numbers and strings, which are the rule. */
+/**
+ * JSON characters of a command without its small fixed parts, roughly; cheap for numbers and strings, which are the
+ * rule.
+ */
 export function sizeOf(command: Command): number {
   if (command.kind === 'reconfigure') return JSON.stringify(command).length;
   if (command.kind !== 'operation') return 0;

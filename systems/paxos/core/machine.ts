@@ -11,15 +11,23 @@ import { CowMap } from './cow-map.js';
 import { isList, jsonEqual } from './json.js';
 import type { Command, Json, Membership, Operation, Reply, SessionRef, Slot } from './types.js';
 
-/** Replies that a session may have outstanding; more are refused, so that no client can fill the memory of all nodes. */
+/**
+ * Replies that a session may have outstanding; more are refused, so that no client can fill the memory of all nodes.
+ */
 export const MAX_STORED_REPLIES = 1024;
 
-/** Sessions that are open at a time: opening one more closes those that were not used for longest. A closed session's number is never given again. */
+/**
+ * Sessions that are open at a time: opening one more closes those that were not used for longest. A closed session's
+ * number is never given again.
+ */
 export const MAX_SESSIONS = 16_384;
 /** The part of them that is closed at once. */
 const CLOSED_AT_ONCE = 1 / 8;
 
-/** What a key holds; never changed in place. A list that appends have made is shared by the cells of one key, each of which sees it up to its length. */
+/**
+ * What a key holds; never changed in place. A list that appends have made is shared by the cells of one key, each of
+ * which sees it up to its length.
+ */
 export type Cell = { readonly value: Json } | { readonly list: Json[]; readonly length: number };
 
 /** A client's session; never changed in place. */
@@ -30,7 +38,10 @@ export interface Session {
   readonly replies: ReadonlyMap<number, Reply>;
 }
 
-/** How retries are treated: their first reply is given again; or, with bugs, they are executed again, or answered by what their execution would say now. */
+/**
+ * How retries are treated: their first reply is given again; or, with bugs, they are executed again, or answered by
+ * what their execution would say now.
+ */
 export type DedupeMode = 'first-reply' | 'none' | 'reply-of-now';
 
 /** The state, and how often a retry was recognized. */
@@ -54,7 +65,8 @@ export function applyCommand(machine: Machine, slot: Slot, command: Command): Re
     case 'noop':
       return { ok: true, value: null };
     case 'reconfigure':
-      if (command.membership.epoch !== (machine.members?.epoch ?? 0) + 1) return refusal('unavailable', 'the members had been changed by somebody else before', true);
+      if (command.membership.epoch !== (machine.members?.epoch ?? 0) + 1)
+        return refusal('unavailable', 'the members had been changed by somebody else before', true);
       machine.members = command.membership;
       return { ok: true, value: command.membership as unknown as Json };
     case 'open-session':
@@ -86,8 +98,15 @@ export function storedReply(machine: Machine, session: SessionRef): Reply | unde
 
 /** The whole state as text, equal for equal states: for comparing replicas in tests. */
 export function machineText(machine: Machine): string {
-  const cells = [...machine.cells].map(([key, cell]) => [key, contentOf(cell)] as const).sort(([a], [b]) => (a < b ? -1 : 1));
-  const sessions = [...machine.sessions].map(([id, { usedAt, firstUnacked, replies }]) => [id, usedAt, firstUnacked, [...replies].sort(([a], [b]) => a - b)] as const).sort(([a], [b]) => a - b);
+  const cells = [...machine.cells]
+    .map(([key, cell]) => [key, contentOf(cell)] as const)
+    .sort(([a], [b]) => (a < b ? -1 : 1));
+  const sessions = [...machine.sessions]
+    .map(
+      ([id, { usedAt, firstUnacked, replies }]) =>
+        [id, usedAt, firstUnacked, [...replies].sort(([a], [b]) => a - b)] as const,
+    )
+    .sort(([a], [b]) => a - b);
   return JSON.stringify({ cells, sessions, members: machine.members });
 }
 
@@ -95,7 +114,12 @@ function applyOnce(machine: Machine, slot: Slot, op: Operation, ref: SessionRef)
   const session = machine.sessions.get(ref.id);
   if (session === undefined) {
     // An earlier copy may have been executed while the session was open.
-    return refusal('session-expired', `no session ${ref.id}: whether the command was executed before it was closed is not known any more; open a new one`, false);
+    return refusal(
+      'session-expired',
+      `no session ${ref.id}: whether the command was executed before it was closed is not known any ` +
+        'more; open a new one',
+      false,
+    );
   }
   if (machine.dedupe === 'none') return execute(machine, op);
   const firstUnacked = Math.max(session.firstUnacked, ref.firstUnacked);

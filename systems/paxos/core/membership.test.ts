@@ -22,7 +22,12 @@ const end = (membership: Membership): Command => ({ kind: 'reconfigure', members
 const ids = ({ voters }: Membership): readonly NodeId[] => voters.map(({ id }) => id);
 
 describe('members', () => {
-  const sizes = fc.record({ n: fc.integer({ min: 1, max: 9 }), q1: fc.nat(), q2: fc.nat(), change: fc.array(fc.tuple(fc.boolean(), fc.nat()), { maxLength: 12 }) });
+  const sizes = fc.record({
+    n: fc.integer({ min: 1, max: 9 }),
+    q1: fc.nat(),
+    q2: fc.nat(),
+    change: fc.array(fc.tuple(fc.boolean(), fc.nat()), { maxLength: 12 }),
+  });
 
   it('have quorums that meet, after any changes, and majorities stay majorities', () => {
     fc.assert(
@@ -38,22 +43,46 @@ describe('members', () => {
           const size = members.voters.length;
           expect(members.q1 + members.q2).toBeGreaterThan(size);
           expect(Math.max(members.q1, members.q2)).toBeLessThanOrEqual(size);
-          if (majorities) expect([members.q1, members.q2]).toEqual([Math.floor(size / 2) + 1, Math.floor(size / 2) + 1]);
+          if (majorities)
+            expect([members.q1, members.q2]).toEqual([Math.floor(size / 2) + 1, Math.floor(size / 2) + 1]);
         }
       }),
     );
     const flexible = initialMembership({ nodes: [1, 2, 3, 4, 5], q1: 4, q2: 2 });
-    expect([next(flexible, [6], []), next(flexible, [], [5]), next(flexible, [], [2, 3, 4])].map(({ q1, q2 }) => [q1, q2])).toEqual([[5, 2], [3, 2], [2, 1]]);
+    expect(
+      [next(flexible, [6], []), next(flexible, [], [5]), next(flexible, [], [2, 3, 4])].map(({ q1, q2 }) => [q1, q2]),
+    ).toEqual([
+      [5, 2],
+      [3, 2],
+      [2, 1],
+    ]);
     // With three members the quorums look like majorities; with five again they are what they were.
     const three = next(flexible, [], [4, 5]);
-    expect([three, next(three, [6], []), next(next(three, [6], []), [7], [])].map(({ q1, q2 }) => [q1, q2])).toEqual([[2, 2], [3, 2], [4, 2]]);
+    expect([three, next(three, [6], []), next(next(three, [6], []), [7], [])].map(({ q1, q2 }) => [q1, q2])).toEqual([
+      [2, 2],
+      [3, 2],
+      [4, 2],
+    ]);
   });
 
   it.each([
     ['nothing', [], [], /adds or removes/],
-    ['a number that was used', [{ id: 3, at: 'x' }], [], /node 3 cannot be added: numbers are used once, and the highest so far is 3/],
+    [
+      'a number that was used',
+      [{ id: 3, at: 'x' }],
+      [],
+      /node 3 cannot be added: numbers are used once, and the highest so far is 3/,
+    ],
     ['a stranger', [], [7], /node 7 is no member; members are 1, 2, 3/],
-    ['a node twice', [{ id: 4, at: 'x' }, { id: 4, at: 'y' }], [], /named twice/],
+    [
+      'a node twice',
+      [
+        { id: 4, at: 'x' },
+        { id: 4, at: 'y' },
+      ],
+      [],
+      /named twice/,
+    ],
     ['one without an address', [{ id: 4, at: '' }], [], /needs an address/],
     ['everybody', [], [1, 2, 3], /1 to 30 members/],
   ] as const)('cannot be changed by %s', (_, add, remove, message) => {
@@ -94,7 +123,14 @@ function leading(bugs: readonly string[] = []): { readonly solo: Solo; readonly 
   return { solo, ballot: solo.lead() };
 }
 
-const change = (add: readonly NodeId[], remove: readonly NodeId[]): { readonly kind: 'reconfigure'; readonly add: readonly { id: NodeId; at: string }[]; readonly remove: readonly NodeId[] } => ({ kind: 'reconfigure', add: add.map((id) => ({ id, at: `place-${id}` })), remove });
+const change = (
+  add: readonly NodeId[],
+  remove: readonly NodeId[],
+): {
+  readonly kind: 'reconfigure';
+  readonly add: readonly { id: NodeId; at: string }[];
+  readonly remove: readonly NodeId[];
+} => ({ kind: 'reconfigure', add: add.map((id) => ({ id, at: `place-${id}` })), remove });
 
 /** The learner says how far it is. */
 function caughtUp(solo: Solo, ballot: Ballot, learner: NodeId, upTo: Slot): void {
@@ -113,12 +149,20 @@ describe('a leader that changes the members', () => {
     expect(solo.state.membership.epoch).toBe(0);
     solo.sent.length = 0;
     solo.receive(2, { type: 'accepted', ballot, slots: [[2, 2]] });
-    expect(solo.replies.get(asked)).toMatchObject({ ok: true, value: { epoch: 1, voters: [{ id: 1 }, { id: 2 }], q1: 2, q2: 2 } });
+    expect(solo.replies.get(asked)).toMatchObject({
+      ok: true,
+      value: { epoch: 1, voters: [{ id: 1 }, { id: 2 }], q1: 2, q2: 2 },
+    });
     // Who goes is told as well.
-    expect(solo.take('heartbeat').map(({ to, message }) => [to, message.commit, epochOf(message.ballot)])).toEqual([[2, 2, 0], [3, 2, 0]]);
+    expect(solo.take('heartbeat').map(({ to, message }) => [to, message.commit, epochOf(message.ballot)])).toEqual([
+      [2, 2, 0],
+      [3, 2, 0],
+    ]);
     expect(solo.state.role.kind).toBe('candidate');
     solo.sync();
-    expect(solo.take('prepare').map(({ to, message }) => [to, message.ballot, message.from])).toEqual([[2, b(1, 1, 1), 3]]);
+    expect(solo.take('prepare').map(({ to, message }) => [to, message.ballot, message.from])).toEqual([
+      [2, b(1, 1, 1), 3],
+    ]);
     solo.receive(2, { type: 'promise', ballot: b(1, 1, 1), chosenUpTo: 2, accepted: [] });
     solo.receive(2, { type: 'accepted', ballot: b(1, 1, 1), slots: [[3, 3]] });
     solo.sync();
@@ -141,7 +185,12 @@ describe('a leader that changes the members', () => {
     solo.sync();
     expect(solo.state.applied).toBe(71);
     caughtUp(solo, ballot, 4, 6);
-    expect(solo.take('accept').flatMap(({ message }) => message.commands).filter(({ kind }) => kind === 'reconfigure')).toEqual([]);
+    expect(
+      solo
+        .take('accept')
+        .flatMap(({ message }) => message.commands)
+        .filter(({ kind }) => kind === 'reconfigure'),
+    ).toEqual([]);
     caughtUp(solo, ballot, 4, 7);
     expect(solo.take('accept').at(-1)?.message).toMatchObject({ slot: 72, commands: [{ kind: 'reconfigure' }] });
     solo.sync();
@@ -170,9 +219,15 @@ describe('a leader that changes the members', () => {
     expect(solo.replies.get(second)).toMatchObject({ ok: false, code: 'overloaded', definite: true });
     for (let waited = 0; waited < 1000; waited += 50) {
       solo.wait(50);
-      for (const peer of [2, 3]) solo.receive(peer, { type: 'heartbeat-ack', ballot: { round: 1, node: 1 }, nonce: 1, sentAt: 0, leaseMs: 0 });
+      for (const peer of [2, 3])
+        solo.receive(peer, { type: 'heartbeat-ack', ballot: { round: 1, node: 1 }, nonce: 1, sentAt: 0, leaseMs: 0 });
     }
-    expect(solo.replies.get(asked)).toMatchObject({ ok: false, code: 'unavailable', definite: true, message: expect.stringContaining('ask again') as unknown });
+    expect(solo.replies.get(asked)).toMatchObject({
+      ok: false,
+      code: 'unavailable',
+      definite: true,
+      message: expect.stringContaining('ask again') as unknown,
+    });
     solo.take('accept');
     solo.request(change([], [3]));
     expect(solo.take('accept').at(-1)?.message.commands).toMatchObject([{ kind: 'reconfigure' }]);
@@ -181,7 +236,11 @@ describe('a leader that changes the members', () => {
   it('answers what was done before, and refuses what cannot be done', () => {
     const { solo } = leading();
     expect(solo.replies.get(solo.request(change([], [9])))).toMatchObject({ ok: true, value: { epoch: 0 } });
-    expect(solo.replies.get(solo.request(change([3], [])))).toMatchObject({ ok: false, code: 'bad-request', definite: true });
+    expect(solo.replies.get(solo.request(change([3], [])))).toMatchObject({
+      ok: false,
+      code: 'bad-request',
+      definite: true,
+    });
   });
 
   it('hands over to one of the others when it goes itself', () => {
@@ -191,8 +250,22 @@ describe('a leader that changes the members', () => {
     solo.sent.length = 0;
     solo.receive(2, { type: 'accepted', ballot, slots: [[2, 2]] });
     solo.receive(3, { type: 'accepted', ballot, slots: [[2, 2]] });
-    expect(solo.take('hand-over').map(({ to, message }) => [to, message.to])).toEqual([[2, 2], [3, 2]]);
-    expect([solo.state.role.kind, solo.replies.get(solo.request({ kind: 'operation', op: { f: 'read', key: 'x' }, via: 'stale' }))]).toMatchObject(['follower', { ok: false, code: 'not-member', definite: true, message: expect.stringContaining('(epoch 1) the members are 2, 3') as unknown }]);
+    expect(solo.take('hand-over').map(({ to, message }) => [to, message.to])).toEqual([
+      [2, 2],
+      [3, 2],
+    ]);
+    expect([
+      solo.state.role.kind,
+      solo.replies.get(solo.request({ kind: 'operation', op: { f: 'read', key: 'x' }, via: 'stale' })),
+    ]).toMatchObject([
+      'follower',
+      {
+        ok: false,
+        code: 'not-member',
+        definite: true,
+        message: expect.stringContaining('(epoch 1) the members are 2, 3') as unknown,
+      },
+    ]);
     solo.wait(5000);
     expect(solo.take('pre-vote')).toEqual([]);
   });
@@ -201,7 +274,13 @@ describe('a leader that changes the members', () => {
     const { solo, ballot } = leading();
     solo.wait(20);
     const nonce = solo.take('heartbeat').at(-1)?.message;
-    solo.receive(2, { type: 'heartbeat-ack', ballot, nonce: nonce?.nonce ?? 0, sentAt: nonce?.sentAt ?? 0, leaseMs: 150 });
+    solo.receive(2, {
+      type: 'heartbeat-ack',
+      ballot,
+      nonce: nonce?.nonce ?? 0,
+      sentAt: nonce?.sentAt ?? 0,
+      leaseMs: 150,
+    });
     const before = solo.request({ kind: 'operation', op: { f: 'read', key: 'x' }, via: 'lease' });
     expect(solo.replies.get(before)).toMatchObject({ ok: true });
     solo.request(change([], [3]));
@@ -233,8 +312,20 @@ describe('a candidate', () => {
   it('that finds the end of its epoch proposes that, and nothing after it', () => {
     const solo = new Solo();
     const ballot = solo.campaign();
-    solo.receive(2, { type: 'promise', ballot, chosenUpTo: 0, accepted: [report(1, b(0, 1, 3), write(1)), report(2, b(0, 1, 3), end(next(FIRST, [], [3]))), report(3, b(0, 1, 2), write(9))] });
-    expect(solo.take('accept').flatMap(({ to, message }) => (to === 2 ? message.commands : []))).toEqual([write(1), end(next(FIRST, [], [3]))]);
+    solo.receive(2, {
+      type: 'promise',
+      ballot,
+      chosenUpTo: 0,
+      accepted: [
+        report(1, b(0, 1, 3), write(1)),
+        report(2, b(0, 1, 3), end(next(FIRST, [], [3]))),
+        report(3, b(0, 1, 2), write(9)),
+      ],
+    });
+    expect(solo.take('accept').flatMap(({ to, message }) => (to === 2 ? message.commands : []))).toEqual([
+      write(1),
+      end(next(FIRST, [], [3])),
+    ]);
     solo.sync();
     solo.receive(2, { type: 'accepted', ballot, slots: [[1, 2]] });
     expect([solo.state.membership.epoch, solo.state.role.kind]).toEqual([1, 'candidate']);
@@ -252,7 +343,12 @@ describe('a candidate', () => {
     solo.sync();
     const later = solo.campaign();
     expect(epochOf(later)).toBe(1);
-    solo.receive(3, { type: 'promise', ballot: later, chosenUpTo: 1, accepted: [report(2, b(0, 8, 3), write(7)), report(3, b(1, 1, 3), write(8))] });
+    solo.receive(3, {
+      type: 'promise',
+      ballot: later,
+      chosenUpTo: 1,
+      accepted: [report(2, b(0, 8, 3), write(7)), report(3, b(1, 1, 3), write(8))],
+    });
     expect(solo.take('accept')[0]?.message.commands).toEqual([{ kind: 'noop' }, write(8), { kind: 'noop' }]);
   });
 
@@ -263,7 +359,13 @@ describe('a candidate', () => {
       solo.sync();
       solo.wait(401);
       const asked = solo.take('pre-vote').at(-1);
-      for (const peer of [2, 4]) solo.receive(peer, { type: 'pre-vote-reply', attempt: asked?.message.attempt ?? 0, granted: true, promised: b(1, 1, 4) });
+      for (const peer of [2, 4])
+        solo.receive(peer, {
+          type: 'pre-vote-reply',
+          attempt: asked?.message.attempt ?? 0,
+          granted: true,
+          promised: b(1, 1, 4),
+        });
       solo.sync();
       const [prepare] = solo.take('prepare');
       const ballot = prepare?.message.ballot as Ballot;
@@ -278,7 +380,12 @@ describe('a candidate', () => {
     solo.receive(2, { type: 'promise', ballot, chosenUpTo: 1, accepted: [] });
     const [question] = solo.take('fetch');
     expect(question?.to).toBe(2);
-    solo.receive(2, { type: 'learn', from: 1, values: [{ ballot: b(0, 1, 3), command: end(next(FIRST, [4], [])) }], chosenUpTo: 1 });
+    solo.receive(2, {
+      type: 'learn',
+      from: 1,
+      values: [{ ballot: b(0, 1, 3), command: end(next(FIRST, [4], [])) }],
+      chosenUpTo: 1,
+    });
     expect([solo.state.role.kind, solo.state.membership.epoch]).toEqual(['follower', 1]);
     solo.sync();
     const again = solo.campaign();
@@ -288,12 +395,17 @@ describe('a candidate', () => {
 
 /** What is on the disk of a node that knows that the first epoch has ended. */
 function inSecondEpoch(membership: Membership): readonly WalRecord[] {
-  return [{ type: 'accepted', slot: 1, ballot: b(0, 1, 2), command: end(membership) }, { type: 'chosen', upTo: 1 }];
+  return [
+    { type: 'accepted', slot: 1, ballot: b(0, 1, 2), command: end(membership) },
+    { type: 'chosen', upTo: 1 },
+  ];
 }
 
 it('counts the changes of members that it sees, not those that its log tells of at a start', () => {
   const solo = new Solo({}, inSecondEpoch(next(FIRST, [4], [])));
-  expect([solo.state.membership.epoch, solo.state.counters.membershipChanges, solo.state.counters.applied]).toEqual([1, 0, 0]);
+  expect([solo.state.membership.epoch, solo.state.counters.membershipChanges, solo.state.counters.applied]).toEqual([
+    1, 0, 0,
+  ]);
 });
 
 describe('a node in an earlier epoch', () => {
@@ -302,7 +414,16 @@ describe('a node in an earlier epoch', () => {
   // Found by simulation (seed 42: a new node, links that lose a fifth of their rounds, two changes of members before).
   it('asks again whom it hears from a later one, though it was configured with others', () => {
     const solo = new Solo();
-    const beat = (): void => solo.receive(9, { type: 'heartbeat', ballot: b(2, 1, 9), nonce: 1, commit: 5, sentAt: 0, leaseMs: 0, members: [{ id: 9, at: 'place-9' }] });
+    const beat = (): void =>
+      solo.receive(9, {
+        type: 'heartbeat',
+        ballot: b(2, 1, 9),
+        nonce: 1,
+        commit: 5,
+        sentAt: 0,
+        leaseMs: 0,
+        members: [{ id: 9, at: 'place-9' }],
+      });
     beat();
     expect(solo.take('fetch').map(({ to }) => to)).toEqual([9]);
     // The answer is lost; the question is repeated when time passes, before the next sign of life comes.
@@ -319,27 +440,50 @@ describe('a node in an earlier epoch', () => {
     ['a prepare', { type: 'prepare', ballot: b(1, 1, 2), from: 2 }],
     ['an accept', { type: 'accept', ballot: b(1, 1, 2), slot: 2, commands: [write(1)], commit: 1 }],
     ['a heartbeat', { type: 'heartbeat', ballot: b(1, 1, 2), nonce: 1, commit: 1, sentAt: 0, leaseMs: 100 }],
-  ] as const)('answers %s of a later one only when it knows that its own has ended, and has that on disk before', (_, message) => {
-    const solo = new Solo();
-    solo.receive(2, message);
-    solo.sync();
-    expect([solo.take('promise'), solo.take('accepted'), solo.take('heartbeat-ack'), solo.take('nack'), solo.state.promised.round]).toEqual([[], [], [], [], 0]);
-    expect(solo.take('fetch').map(({ to, message: { from } }) => [to, from])).toEqual([[2, 1]]);
-    solo.receive(2, { type: 'learn', from: 1, values: [{ ballot: b(0, 1, 2), command: end(second) }, { ballot: b(1, 1, 2), command: write(1) }], chosenUpTo: 2 });
-    expect([solo.state.membership.epoch, solo.state.applied]).toEqual([1, 2]);
-    const kinds = solo.written.map((record) => (record.type === 'accepted' ? `accepted ${record.slot}` : record.type === 'chosen' ? `chosen ${record.upTo}` : record.type));
-    expect(kinds.indexOf('chosen 1')).toBeLessThan(kinds.indexOf('accepted 2'));
-    expect(kinds).toContain('chosen 1');
-    solo.receive(2, message);
-    solo.sync();
-    solo.sync();
-    expect([...solo.take('promise'), ...solo.take('accepted'), ...solo.take('heartbeat-ack')].length).toBe(1);
-    // Whatever of it a start finds: it does not hold a promise of an epoch that it is not in.
-    for (let count = 0; count <= solo.written.length; count++) {
-      const { promised, membership } = new Solo({}, solo.written.slice(0, count)).state;
-      expect(epochOf(promised)).toBeLessThanOrEqual(membership.epoch);
-    }
-  });
+  ] as const)(
+    'answers %s of a later one only when it knows that its own has ended, and has that on disk before',
+    (_, message) => {
+      const solo = new Solo();
+      solo.receive(2, message);
+      solo.sync();
+      expect([
+        solo.take('promise'),
+        solo.take('accepted'),
+        solo.take('heartbeat-ack'),
+        solo.take('nack'),
+        solo.state.promised.round,
+      ]).toEqual([[], [], [], [], 0]);
+      expect(solo.take('fetch').map(({ to, message: { from } }) => [to, from])).toEqual([[2, 1]]);
+      solo.receive(2, {
+        type: 'learn',
+        from: 1,
+        values: [
+          { ballot: b(0, 1, 2), command: end(second) },
+          { ballot: b(1, 1, 2), command: write(1) },
+        ],
+        chosenUpTo: 2,
+      });
+      expect([solo.state.membership.epoch, solo.state.applied]).toEqual([1, 2]);
+      const kinds = solo.written.map((record) =>
+        record.type === 'accepted'
+          ? `accepted ${record.slot}`
+          : record.type === 'chosen'
+            ? `chosen ${record.upTo}`
+            : record.type,
+      );
+      expect(kinds.indexOf('chosen 1')).toBeLessThan(kinds.indexOf('accepted 2'));
+      expect(kinds).toContain('chosen 1');
+      solo.receive(2, message);
+      solo.sync();
+      solo.sync();
+      expect([...solo.take('promise'), ...solo.take('accepted'), ...solo.take('heartbeat-ack')].length).toBe(1);
+      // Whatever of it a start finds: it does not hold a promise of an epoch that it is not in.
+      for (let count = 0; count <= solo.written.length; count++) {
+        const { promised, membership } = new Solo({}, solo.written.slice(0, count)).state;
+        expect(epochOf(promised)).toBeLessThanOrEqual(membership.epoch);
+      }
+    },
+  );
 
   it('is told by a heartbeat where those are whom it was not configured with, before it asks them; who has answered in the ballot is told no more', () => {
     const solo = new Solo();
@@ -354,10 +498,16 @@ describe('a node in an earlier epoch', () => {
     leader.take('heartbeat');
     leader.wait(20);
     const told = (): readonly unknown[] => leader.take('heartbeat').map(({ to, message }) => [to, message.members]);
-    expect(told()).toEqual([[2, members], [4, members]]);
+    expect(told()).toEqual([
+      [2, members],
+      [4, members],
+    ]);
     leader.receive(4, { type: 'heartbeat-ack', ballot, nonce: 1, sentAt: 0, leaseMs: 0 });
     leader.wait(20);
-    expect(told()).toEqual([[2, members], [4, undefined]]);
+    expect(told()).toEqual([
+      [2, members],
+      [4, undefined],
+    ]);
   });
 
   it('is told when it asks whether to stand for election, and by a refusal', () => {
@@ -369,7 +519,13 @@ describe('a node in an earlier epoch', () => {
     const outdated = new Solo();
     outdated.wait(401);
     const [asked] = outdated.take('pre-vote');
-    outdated.receive(2, { type: 'pre-vote-reply', attempt: asked?.message.attempt ?? 0, granted: false, promised: b(1, 3, 2), ahead: 1 });
+    outdated.receive(2, {
+      type: 'pre-vote-reply',
+      attempt: asked?.message.attempt ?? 0,
+      granted: false,
+      promised: b(1, 3, 2),
+      ahead: 1,
+    });
     expect(outdated.take('fetch').map(({ to }) => to)).toEqual([2]);
     expect(outdated.state.highestRound).toBe(0);
     const candidate = new Solo();
@@ -397,7 +553,12 @@ describe('a node in an earlier epoch', () => {
     const solo = new Solo();
     const asked = solo.request({ kind: 'operation', op: { f: 'read', key: 'x' }, via: 'quorum' });
     const [poll] = solo.take('quorum-read');
-    solo.receive(2, { type: 'quorum-read-reply', id: poll?.message.id ?? 0, epoch: poll?.message.epoch ?? '', last: 1 });
+    solo.receive(2, {
+      type: 'quorum-read-reply',
+      id: poll?.message.id ?? 0,
+      epoch: poll?.message.epoch ?? '',
+      last: 1,
+    });
     solo.receive(2, { type: 'accept', ballot: b(0, 1, 2), slot: 1, commands: [end(second)], commit: 0 });
     solo.sync();
     solo.receive(2, { type: 'heartbeat', ballot: b(0, 1, 2), nonce: 1, commit: 1, sentAt: 0, leaseMs: 0 });
@@ -414,11 +575,23 @@ describe('a node that is no member', () => {
     const solo = new Solo({ self: 4 });
     solo.wait(3000);
     expect(solo.take('pre-vote')).toEqual([]);
-    expect(solo.replies.get(solo.request({ kind: 'open-session' }))).toMatchObject({ ok: false, code: 'not-member', definite: true });
+    expect(solo.replies.get(solo.request({ kind: 'open-session' }))).toMatchObject({
+      ok: false,
+      code: 'not-member',
+      definite: true,
+    });
     solo.receive(2, { type: 'heartbeat', ballot: b(0, 1, 2), nonce: 1, commit: 2, sentAt: 0, leaseMs: 0 });
     solo.sync();
     expect(solo.take('heartbeat-ack').map(({ message }) => message.upTo)).toEqual([0]);
-    solo.receive(2, { type: 'learn', from: 1, values: [{ ballot: b(0, 1, 2), command: write(1) }, { ballot: b(0, 1, 2), command: end(next(FIRST, [4], [1])) }], chosenUpTo: 2 });
+    solo.receive(2, {
+      type: 'learn',
+      from: 1,
+      values: [
+        { ballot: b(0, 1, 2), command: write(1) },
+        { ballot: b(0, 1, 2), command: end(next(FIRST, [4], [1])) },
+      ],
+      chosenUpTo: 2,
+    });
     expect(solo.reached).toContainEqual({ id: 4, at: 'place-4' });
     solo.sync();
     expect(epochOf(solo.campaign())).toBe(1);

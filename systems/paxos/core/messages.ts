@@ -18,7 +18,10 @@ export interface AcceptedSlot extends AcceptedValue {
 /** First and last slot of a run of slots, both included. */
 export type SlotRange = readonly [first: Slot, last: Slot];
 
-/** Asks whether an election makes sense now: "have you heard from a leader within the election timeout?" Changes no durable state. */
+/**
+ * Asks whether an election makes sense now: "have you heard from a leader within the election timeout?" Changes no
+ * durable state.
+ */
 export interface PreVote {
   readonly type: 'pre-vote';
   /** Tells the attempts of the sender apart; comes back in the reply. */
@@ -96,7 +99,10 @@ export interface Heartbeat {
   readonly sentAt: number;
   /** The length of the lease that is asked for; 0: none. */
   readonly leaseMs: number;
-  /** Where members are reached that not all nodes were configured with: for one that may have to ask them what it has missed. */
+  /**
+   * Where members are reached that not all nodes were configured with: for one that may have to ask them what it has
+   * missed.
+   */
   readonly members?: readonly Member[];
 }
 
@@ -141,7 +147,10 @@ export interface SnapshotPart {
   readonly sum: string;
 }
 
-/** Asks for the parts of a snapshot from one on, a bounded number of them. A node that has it not, or no more, answers as to a Fetch from the slot on. */
+/**
+ * Asks for the parts of a snapshot from one on, a bounded number of them. A node that has it not, or no more, answers
+ * as to a Fetch from the slot on.
+ */
 export interface FetchSnapshot {
   readonly type: 'fetch-snapshot';
   readonly digest: string;
@@ -192,7 +201,10 @@ export interface ReadIndexReply {
   readonly leader?: NodeId;
 }
 
-/** Asks an acceptor how far the log may be chosen (Charapko, Ailijiang, Demirbas: Linearizable Quorum Reads in Paxos, HotStorage 2019). */
+/**
+ * Asks an acceptor how far the log may be chosen (Charapko, Ailijiang, Demirbas: Linearizable Quorum Reads in Paxos,
+ * HotStorage 2019).
+ */
 export interface QuorumRead {
   readonly type: 'quorum-read';
   /** Like in Forward. */

@@ -1,4 +1,7 @@
-/** Bugs of reads, replies and recovery beside the rules that they drop, each by the interleaving that tells them apart. The others are in mutants.test.ts. */
+/**
+ * Bugs of reads, replies and recovery beside the rules that they drop, each by the interleaving that tells them apart.
+ * The others are in mutants.test.ts.
+ */
 import { describe, expect, it } from 'vitest';
 import type { Ballot, Command, Request, WalRecord } from './index.js';
 import { both } from './testing/both.js';
@@ -6,9 +9,14 @@ import type { Solo } from './testing/solo.js';
 
 const b = (round: number, node: number): Ballot => ({ round, node });
 const put = (value: string): Command => ({ kind: 'operation', op: { f: 'write', key: 'x', value } });
-const read = (via: 'log' | 'read-index' | 'lease'): Request => ({ kind: 'operation', op: { f: 'read', key: 'x' }, via });
+const read = (via: 'log' | 'read-index' | 'lease'): Request => ({
+  kind: 'operation',
+  op: { f: 'read', key: 'x' },
+  via,
+});
 const write: Request = { kind: 'operation', op: { f: 'write', key: 'x', value: 'new' } };
-const heartbeat = (ballot: Ballot, commit: number) => ({ type: 'heartbeat', ballot, nonce: 1, commit, sentAt: 0, leaseMs: 0 }) as const;
+const heartbeat = (ballot: Ballot, commit: number) =>
+  ({ type: 'heartbeat', ballot, nonce: 1, commit, sentAt: 0, leaseMs: 0 }) as const;
 
 /** Node 2 confirms the latest heartbeat, and grants the lease that it asks for. */
 function confirm(solo: Solo, ballot: Ballot): void {
@@ -22,7 +30,12 @@ describe('recovery: the rule, and what comes of dropping it', () => {
     const { right, wrong } = both('own-value-after-prepare', (make) => {
       const solo = make();
       const ballot = solo.campaign();
-      solo.receive(2, { type: 'promise', ballot, chosenUpTo: 0, accepted: [{ slot: 1, ballot: b(0, 3), command: put('chosen') }] });
+      solo.receive(2, {
+        type: 'promise',
+        ballot,
+        chosenUpTo: 0,
+        accepted: [{ slot: 1, ballot: b(0, 3), command: put('chosen') }],
+      });
       return solo.take('accept')[0]?.message.commands;
     });
     expect(right).toEqual([put('chosen'), { kind: 'noop' }]);
@@ -43,7 +56,10 @@ describe('recovery: the rule, and what comes of dropping it', () => {
 describe('reads: the rule, and what comes of dropping it', () => {
   it('local-read: a node that was not told the latest does not answer by itself', () => {
     const { right, wrong } = both('local-read', (make) => {
-      const solo = make({}, [{ type: 'accepted', slot: 1, ballot: b(1, 2), command: put('old') }, { type: 'chosen', upTo: 1 }]);
+      const solo = make({}, [
+        { type: 'accepted', slot: 1, ballot: b(1, 2), command: put('old') },
+        { type: 'chosen', upTo: 1 },
+      ]);
       solo.receive(2, heartbeat(b(1, 2), 1));
       return solo.replies.get(solo.request(read('read-index')));
     });
@@ -62,7 +78,10 @@ describe('reads: the rule, and what comes of dropping it', () => {
       if (!early) confirm(solo, ballot);
       return [early, solo.replies.has(id)];
     });
-    expect([right, wrong]).toEqual([[false, true], [true, true]]);
+    expect([right, wrong]).toEqual([
+      [false, true],
+      [true, true],
+    ]);
   });
 
   it('read-index-old-acks: a confirmation that was asked for before the read proves nothing about it', () => {
@@ -81,7 +100,12 @@ describe('reads: the rule, and what comes of dropping it', () => {
       const solo = make();
       const ballot = solo.campaign();
       // What was acknowledged by the leader before, and is not known to be chosen here.
-      solo.receive(2, { type: 'promise', ballot, chosenUpTo: 0, accepted: [{ slot: 1, ballot: b(0, 3), command: put('acknowledged') }] });
+      solo.receive(2, {
+        type: 'promise',
+        ballot,
+        chosenUpTo: 0,
+        accepted: [{ slot: 1, ballot: b(0, 3), command: put('acknowledged') }],
+      });
       const id = solo.request(read('read-index'));
       confirm(solo, ballot);
       if (solo.replies.has(id)) return solo.replies.get(id);
@@ -100,7 +124,13 @@ describe('reads: the rule, and what comes of dropping it', () => {
       solo.receive(2, heartbeat(b(1, 2), 0));
       const id = solo.request(read('read-index'));
       const asked = solo.take('read-index')[0]?.message;
-      solo.receive(2, { type: 'read-index-reply', id: asked?.id ?? 0, epoch: asked?.epoch ?? '', index: 1, ballot: b(1, 2) });
+      solo.receive(2, {
+        type: 'read-index-reply',
+        id: asked?.id ?? 0,
+        epoch: asked?.epoch ?? '',
+        index: 1,
+        ballot: b(1, 2),
+      });
       const early = solo.replies.get(id);
       solo.receive(2, { type: 'accept', ballot: b(1, 2), slot: 1, commands: [put('new')], commit: 0 });
       solo.receive(2, heartbeat(b(1, 2), 1));
@@ -126,8 +156,17 @@ describe('replies: the rule, and what comes of dropping it', () => {
 
   it('no-dedupe: a copy of a command in a later slot is not executed again', () => {
     const { right, wrong } = both('no-dedupe', (make) => {
-      const add: Command = { kind: 'operation', op: { f: 'add', key: 'x', value: 1 }, session: { id: 1, seq: 1, firstUnacked: 1 } };
-      const records: WalRecord[] = [{ kind: 'open-session', nonce: 'n' } as const, add, add].map((command, i) => ({ type: 'accepted', slot: i + 1, ballot: b(1, 2), command }));
+      const add: Command = {
+        kind: 'operation',
+        op: { f: 'add', key: 'x', value: 1 },
+        session: { id: 1, seq: 1, firstUnacked: 1 },
+      };
+      const records: WalRecord[] = [{ kind: 'open-session', nonce: 'n' } as const, add, add].map((command, i) => ({
+        type: 'accepted',
+        slot: i + 1,
+        ballot: b(1, 2),
+        command,
+      }));
       const solo = make({}, [...records, { type: 'chosen', upTo: 3 }]);
       solo.receive(2, heartbeat(b(1, 2), 3));
       return solo.replies.get(solo.request({ kind: 'operation', op: { f: 'read', key: 'x' }, via: 'stale' }));

@@ -1,5 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import { CORE_BUGS, type Ballot, type Command, type CoreBugName, type NodeId, type Request, type WalRecord } from './index.js';
+import {
+  CORE_BUGS,
+  type Ballot,
+  type Command,
+  type CoreBugName,
+  type NodeId,
+  type Request,
+  type WalRecord,
+} from './index.js';
 import { both } from './testing/both.js';
 import type { Solo } from './testing/solo.js';
 
@@ -11,13 +19,18 @@ const FIVE = { nodes: [1, 2, 3, 4, 5], q1: 3, q2: 3 };
 /** What a new leader proposes first, by slot. */
 function proposals(solo: Solo): Readonly<Record<number, Command>> {
   const accepts = solo.take('accept').filter(({ to }) => to === 2);
-  return Object.fromEntries(accepts.flatMap(({ message }) => message.commands.map((command, i) => [message.slot + i, command])));
+  return Object.fromEntries(
+    accepts.flatMap(({ message }) => message.commands.map((command, i) => [message.slot + i, command])),
+  );
 }
 
 describe('phase 1: the rule, and what comes of dropping it', () => {
   it('forget-promise: a promise outlives a restart', () => {
     const { right, wrong } = both('forget-promise', (make) => {
-      const solo = make({}, [{ type: 'accepted', slot: 1, ballot: b(1, 2), command: put('a') }, { type: 'promised', ballot: b(7, 3) }]);
+      const solo = make({}, [
+        { type: 'accepted', slot: 1, ballot: b(1, 2), command: put('a') },
+        { type: 'promised', ballot: b(7, 3) },
+      ]);
       solo.receive(2, { type: 'accept', ballot: b(1, 2), slot: 2, commands: [put('late')], commit: 0 });
       solo.sync();
       return solo.take('accepted').length;
@@ -41,8 +54,18 @@ describe('phase 1: the rule, and what comes of dropping it', () => {
     const { right, wrong } = both('lowest-ballot-wins', (make) => {
       const solo = make(FIVE);
       const ballot = solo.campaign();
-      solo.receive(2, { type: 'promise', ballot, chosenUpTo: 0, accepted: [{ slot: 1, ballot: b(0, 4), command: put('never chosen') }] });
-      solo.receive(3, { type: 'promise', ballot, chosenUpTo: 0, accepted: [{ slot: 1, ballot: b(0, 5), command: put('chosen') }] });
+      solo.receive(2, {
+        type: 'promise',
+        ballot,
+        chosenUpTo: 0,
+        accepted: [{ slot: 1, ballot: b(0, 4), command: put('never chosen') }],
+      });
+      solo.receive(3, {
+        type: 'promise',
+        ballot,
+        chosenUpTo: 0,
+        accepted: [{ slot: 1, ballot: b(0, 5), command: put('chosen') }],
+      });
       return proposals(solo)[1];
     });
     expect([right, wrong]).toEqual([put('chosen'), put('never chosen')]);
@@ -50,9 +73,17 @@ describe('phase 1: the rule, and what comes of dropping it', () => {
 
   it('phase1-from-own-tail: what others have accepted below the own last slot counts', () => {
     const { right, wrong } = both('phase1-from-own-tail', (make) => {
-      const solo = make({}, [{ type: 'accepted', slot: 1, ballot: b(1, 1), command: put('own') }, { type: 'accepted', slot: 2, ballot: b(1, 1), command: put('own too') }]);
+      const solo = make({}, [
+        { type: 'accepted', slot: 1, ballot: b(1, 1), command: put('own') },
+        { type: 'accepted', slot: 2, ballot: b(1, 1), command: put('own too') },
+      ]);
       const ballot = solo.campaign();
-      solo.receive(2, { type: 'promise', ballot, chosenUpTo: 0, accepted: [{ slot: 1, ballot: b(1, 3), command: put('chosen') }] });
+      solo.receive(2, {
+        type: 'promise',
+        ballot,
+        chosenUpTo: 0,
+        accepted: [{ slot: 1, ballot: b(1, 3), command: put('chosen') }],
+      });
       return proposals(solo)[1];
     });
     expect([right, wrong]).toEqual([put('chosen'), put('own')]);
@@ -62,10 +93,16 @@ describe('phase 1: the rule, and what comes of dropping it', () => {
     const { right, wrong } = both('no-gap-fill', (make) => {
       const solo = make();
       const ballot = solo.campaign();
-      solo.receive(2, { type: 'promise', ballot, chosenUpTo: 0, accepted: [{ slot: 3, ballot: b(0, 2), command: put('third') }] });
+      solo.receive(2, {
+        type: 'promise',
+        ballot,
+        chosenUpTo: 0,
+        accepted: [{ slot: 3, ballot: b(0, 2), command: put('third') }],
+      });
       solo.sync();
       const proposed = proposals(solo);
-      for (const slot of Object.keys(proposed).map(Number)) solo.receive(2, { type: 'accepted', ballot, slots: [[slot, slot]] });
+      for (const slot of Object.keys(proposed).map(Number))
+        solo.receive(2, { type: 'accepted', ballot, slots: [[slot, slot]] });
       return { slots: Object.keys(proposed).map(Number), applied: solo.state.applied };
     });
     expect(right).toEqual({ slots: [1, 2, 3, 4], applied: 4 });
@@ -103,7 +140,10 @@ describe('phase 1: the rule, and what comes of dropping it', () => {
       solo.receive(3, { type: 'accept', ballot: b(5, 3), slot: 1, commands: [put('of three')], commit: 0 });
       solo.sync();
       solo.sync();
-      return { promised: solo.take('promise').map(({ to }) => to), accepted: solo.take('accepted').map(({ to }) => to) };
+      return {
+        promised: solo.take('promise').map(({ to }) => to),
+        accepted: solo.take('accepted').map(({ to }) => to),
+      };
     });
     expect(right).toEqual({ promised: [3], accepted: [3] });
     expect(wrong).toEqual({ promised: [3, 2], accepted: [2, 3] });
@@ -123,7 +163,10 @@ describe('phase 1: the rule, and what comes of dropping it', () => {
 describe('phase 2: the rule, and what comes of dropping it', () => {
   const write: Request = { kind: 'operation', op: { f: 'write', key: 'x', value: 1 } };
 
-  /** Whether a leader of five takes its first command for chosen after it has written it, given the acknowledgements of others. */
+  /**
+   * Whether a leader of five takes its first command for chosen after it has written it, given the acknowledgements of
+   * others.
+   */
   function isChosen(solo: Solo, acks: (ballot: Ballot) => readonly (readonly [NodeId, Ballot])[]): boolean {
     const ballot = solo.campaign();
     for (const node of [2, 3]) solo.receive(node, { type: 'promise', ballot, chosenUpTo: 0, accepted: [] });
@@ -137,8 +180,20 @@ describe('phase 2: the rule, and what comes of dropping it', () => {
 
   it.each<[CoreBugName, (ballot: Ballot) => readonly (readonly [NodeId, Ballot])[]]>([
     ['write-quorum-short', (ballot) => [[2, ballot]]],
-    ['count-acks-not-nodes', (ballot) => [[2, ballot], [2, ballot]]],
-    ['tally-across-ballots', (ballot) => [[2, ballot], [3, b(0, 4)]]],
+    [
+      'count-acks-not-nodes',
+      (ballot) => [
+        [2, ballot],
+        [2, ballot],
+      ],
+    ],
+    [
+      'tally-across-ballots',
+      (ballot) => [
+        [2, ballot],
+        [3, b(0, 4)],
+      ],
+    ],
     ['ack-before-chosen', () => []],
   ])('%s: a value is chosen when Q2 nodes have accepted it in this ballot', (bug, acks) => {
     const { right, wrong } = both(bug, (make) => isChosen(make(FIVE), acks));
@@ -154,7 +209,10 @@ describe('phase 2: the rule, and what comes of dropping it', () => {
       solo.sync();
       return [...early, solo.take('promise').length, solo.take('accepted').length];
     });
-    expect([right, wrong]).toEqual([[0, 0, 1, 1], [1, 1, 0, 0]]);
+    expect([right, wrong]).toEqual([
+      [0, 0, 1, 1],
+      [1, 1, 0, 0],
+    ]);
   });
 
   it('accept-no-promise-bump: to accept is to promise', () => {
@@ -191,7 +249,10 @@ describe('who leads: the rule, and what comes of dropping it', () => {
       solo.wait(1500);
       return [solo.state.role.kind === 'leader', solo.replies.has(id)];
     });
-    expect([right, wrong]).toEqual([[false, true], [true, false]]);
+    expect([right, wrong]).toEqual([
+      [false, true],
+      [true, false],
+    ]);
   });
 
   it('faux-leader: a leader whose disk hangs gives up, though the others answer', () => {
@@ -218,11 +279,20 @@ describe('who leads: the rule, and what comes of dropping it', () => {
       const ballot = leader.lead();
       leader.wait(20);
       const beat = leader.take('heartbeat').at(-1)?.message;
-      leader.receive(2, { type: 'heartbeat-ack', ballot, nonce: beat?.nonce ?? 0, sentAt: beat?.sentAt ?? 0, leaseMs: beat?.leaseMs ?? 0 });
+      leader.receive(2, {
+        type: 'heartbeat-ack',
+        ballot,
+        nonce: beat?.nonce ?? 0,
+        sentAt: beat?.sentAt ?? 0,
+        leaseMs: beat?.leaseMs ?? 0,
+      });
       leader.receive(3, { type: 'prepare', ballot: b(9, 3), from: 1 });
       return [prepares, leader.state.role.kind];
     });
-    expect([right, wrong]).toEqual([[0, 'leader'], [2, 'follower']]);
+    expect([right, wrong]).toEqual([
+      [0, 'leader'],
+      [2, 'follower'],
+    ]);
   });
 });
 
@@ -234,12 +304,18 @@ describe('what costs something and breaks nothing', () => {
       const solo = make();
       const ballot = solo.lead();
       const id = solo.request(write);
-      const proposed = solo.take('accept').filter(({ to }) => to === 2).flatMap(({ message }) => message.commands.map(({ kind }) => kind));
+      const proposed = solo
+        .take('accept')
+        .filter(({ to }) => to === 2)
+        .flatMap(({ message }) => message.commands.map(({ kind }) => kind));
       solo.sync();
       solo.receive(2, { type: 'accepted', ballot, slots: [[2, 3]] });
       return [proposed, solo.replies.get(id)?.ok];
     });
-    expect([right, wrong]).toEqual([[['operation'], true], [['operation', 'noop'], true]]);
+    expect([right, wrong]).toEqual([
+      [['operation'], true],
+      [['operation', 'noop'], true],
+    ]);
   });
 
   it('skip-chosen-record: a node that starts learns again what was chosen', () => {
@@ -270,12 +346,16 @@ describe('what costs something and breaks nothing', () => {
       deaf.sync();
       return [deaf.take('pre-vote').length > 0, deaf.take('prepare').length > 0];
     });
-    expect([right, wrong]).toEqual([[true, false], [false, true]]);
+    expect([right, wrong]).toEqual([
+      [true, false],
+      [false, true],
+    ]);
   });
 });
 
 describe('learning: the rule, and what comes of dropping it', () => {
-  const heartbeat = (ballot: Ballot, commit: number) => ({ type: 'heartbeat', ballot, nonce: 1, commit, sentAt: 0, leaseMs: 0 }) as const;
+  const heartbeat = (ballot: Ballot, commit: number) =>
+    ({ type: 'heartbeat', ballot, nonce: 1, commit, sentAt: 0, leaseMs: 0 }) as const;
 
   it('commit-index-blind: what was accepted in another ballot has to be fetched', () => {
     const { right, wrong } = both('commit-index-blind', (make) => {
@@ -321,9 +401,13 @@ describe('sessions: the rule, and what comes of dropping it', () => {
     expect(wrong).toMatchObject({ ok: false, code: 'cas-mismatch' });
   });
 
-  it('dedupe-leader-memory: a successor knows the retries of its predecessor\'s commands', () => {
+  it("dedupe-leader-memory: a successor knows the retries of its predecessor's commands", () => {
     const { right, wrong } = both('dedupe-leader-memory', (make) => {
-      const add: Command = { kind: 'operation', op: { f: 'add', key: 'x', value: 1 }, session: { id: 1, seq: 1, firstUnacked: 1 } };
+      const add: Command = {
+        kind: 'operation',
+        op: { f: 'add', key: 'x', value: 1 },
+        session: { id: 1, seq: 1, firstUnacked: 1 },
+      };
       const records: WalRecord[] = [
         { type: 'accepted', slot: 1, ballot: b(1, 2), command: { kind: 'open-session', nonce: 'n' } },
         { type: 'accepted', slot: 2, ballot: b(1, 2), command: add },

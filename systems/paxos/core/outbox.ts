@@ -87,7 +87,10 @@ export class Outbox {
     this.#pending.push({ lsn, since: now });
   }
 
-  /** Emits what is collected, and then records that begin a new piece of the log: those before are of no use once the snapshot that is begun with them is durable. */
+  /**
+   * Emits what is collected, and then records that begin a new piece of the log: those before are of no use once the
+   * snapshot that is begun with them is durable.
+   */
   checkpoint(records: readonly WalRecord[], now: number): void {
     this.emitRecords(now);
     const lsn = this.#nextLsn++;
@@ -102,7 +105,8 @@ export class Outbox {
 
   /** Notes durability and runs what waited for it. Refuses what was never emitted. */
   persisted(upTo: number): void {
-    if (upTo >= this.#nextLsn) throw new Error(`persisted up to ${upTo}, but only ${this.#nextLsn - 1} writes were asked for`);
+    if (upTo >= this.#nextLsn)
+      throw new Error(`persisted up to ${upTo}, but only ${this.#nextLsn - 1} writes were asked for`);
     if (upTo <= this.#durableLsn) return;
     this.#durableLsn = upTo;
     this.#pending = this.#pending.filter((write) => write.lsn > upTo);

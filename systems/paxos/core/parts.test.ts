@@ -22,8 +22,12 @@ describe('ballots', () => {
 
 describe('jsonEqual', () => {
   const json = fc.jsonValue({ maxDepth: 3 }) as fc.Arbitrary<Json>;
-  const normal = (value: Json): string => JSON.stringify(value, (_, part: unknown) =>
-    typeof part === 'object' && part !== null && !Array.isArray(part) ? Object.fromEntries(Object.entries(part).sort(([a], [b]) => (a < b ? -1 : 1))) : part);
+  const normal = (value: Json): string =>
+    JSON.stringify(value, (_, part: unknown) =>
+      typeof part === 'object' && part !== null && !Array.isArray(part)
+        ? Object.fromEntries(Object.entries(part).sort(([a], [b]) => (a < b ? -1 : 1)))
+        : part,
+    );
   it('agrees with the text, whatever the order of members', () => {
     fc.assert(
       fc.property(json, json, (a, b) => {
@@ -37,17 +41,21 @@ describe('jsonEqual', () => {
 describe('the log', () => {
   it('gives back the last value of every slot, in order', () => {
     fc.assert(
-      fc.property(fc.array(fc.tuple(fc.integer({ min: 1, max: 30 }), fc.nat(9)), { maxLength: 40 }), fc.integer({ min: 1, max: 30 }), (writes, from) => {
-        const log = new Log();
-        const model = new Map<number, number>();
-        for (const [slot, round] of writes) {
-          log.set(slot, { round, node: 1 }, { kind: 'noop' }, 0);
-          model.set(slot, round);
-        }
-        const expected = [...model].filter(([slot]) => slot >= from).sort(([a], [b]) => a - b);
-        expect(log.acceptedFrom(from).map(({ slot, ballot }) => [slot, ballot.round])).toEqual(expected);
-        expect(log.last).toBe(Math.max(0, ...model.keys()));
-      }),
+      fc.property(
+        fc.array(fc.tuple(fc.integer({ min: 1, max: 30 }), fc.nat(9)), { maxLength: 40 }),
+        fc.integer({ min: 1, max: 30 }),
+        (writes, from) => {
+          const log = new Log();
+          const model = new Map<number, number>();
+          for (const [slot, round] of writes) {
+            log.set(slot, { round, node: 1 }, { kind: 'noop' }, 0);
+            model.set(slot, round);
+          }
+          const expected = [...model].filter(([slot]) => slot >= from).sort(([a], [b]) => a - b);
+          expect(log.acceptedFrom(from).map(({ slot, ballot }) => [slot, ballot.round])).toEqual(expected);
+          expect(log.last).toBe(Math.max(0, ...model.keys()));
+        },
+      ),
     );
   });
 

@@ -29,10 +29,16 @@ describe('phase 1', () => {
     ]);
     solo.wait(401);
     const attempt = solo.take('pre-vote')[0]?.message.attempt ?? -1;
-    for (const from of [2, 3]) solo.receive(from, { type: 'pre-vote-reply', attempt, granted: true, promised: b(0, 0) });
+    for (const from of [2, 3])
+      solo.receive(from, { type: 'pre-vote-reply', attempt, granted: true, promised: b(0, 0) });
     solo.sync();
     const ballot = b(4, 1);
-    solo.receive(2, { type: 'promise', ballot, chosenUpTo: 0, accepted: [{ slot: 2, ballot: b(2, 2), command: put('newer') }] });
+    solo.receive(2, {
+      type: 'promise',
+      ballot,
+      chosenUpTo: 0,
+      accepted: [{ slot: 2, ballot: b(2, 2), command: put('newer') }],
+    });
     expect(solo.take('accept')).toEqual([]);
     const reported = [
       { slot: 2, ballot: b(1, 1), command: put('old') },
@@ -48,7 +54,8 @@ describe('phase 1', () => {
     const solo = new Solo({ nodes: [1, 2, 3, 4, 5], q1: 3, q2: 3 });
     solo.wait(401);
     const attempt = solo.take('pre-vote')[0]?.message.attempt ?? -1;
-    for (const from of [2, 3]) solo.receive(from, { type: 'pre-vote-reply', attempt, granted: true, promised: b(0, 0) });
+    for (const from of [2, 3])
+      solo.receive(from, { type: 'pre-vote-reply', attempt, granted: true, promised: b(0, 0) });
     solo.sync();
     for (let i = 0; i < 3; i++) solo.receive(2, { type: 'promise', ballot: b(1, 1), chosenUpTo: 0, accepted: [] });
     solo.receive(3, { type: 'promise', ballot: b(1, 2), chosenUpTo: 0, accepted: [] });
@@ -61,7 +68,8 @@ describe('phase 1', () => {
     const solo = new Solo({ nodes: [1, 2, 3, 4, 5], q1: 3, q2: 3 });
     solo.wait(401);
     const attempt = solo.take('pre-vote')[0]?.message.attempt ?? -1;
-    for (const from of [2, 3]) solo.receive(from, { type: 'pre-vote-reply', attempt, granted: true, promised: b(0, 0) });
+    for (const from of [2, 3])
+      solo.receive(from, { type: 'pre-vote-reply', attempt, granted: true, promised: b(0, 0) });
     solo.sync();
     // They knew of two chosen slots in a life before, and of none in this.
     for (const from of [2, 3]) solo.receive(from, { type: 'promise', ballot: b(1, 1), chosenUpTo: 2, accepted: [] });
@@ -98,7 +106,12 @@ describe('phase 1', () => {
   });
 
   it('leaves chosen slots out of a promise and says up to where', () => {
-    const accepted = (slot: number): WalRecord => ({ type: 'accepted', slot, ballot: b(1, 2), command: put(`${slot}`) });
+    const accepted = (slot: number): WalRecord => ({
+      type: 'accepted',
+      slot,
+      ballot: b(1, 2),
+      command: put(`${slot}`),
+    });
     const solo = new Solo({}, [accepted(1), accepted(2), accepted(3), { type: 'chosen', upTo: 2 }]);
     solo.receive(3, { type: 'prepare', ballot: b(2, 3), from: 1 });
     solo.sync();
@@ -106,7 +119,10 @@ describe('phase 1', () => {
   });
 
   it('chooses a round above everything it has promised in a former life', () => {
-    const solo = new Solo({}, [{ type: 'promised', ballot: b(7, 3) }, { type: 'accepted', slot: 1, ballot: b(8, 1), command: noop }]);
+    const solo = new Solo({}, [
+      { type: 'promised', ballot: b(7, 3) },
+      { type: 'accepted', slot: 1, ballot: b(8, 1), command: noop },
+    ]);
     expect(solo.campaign()).toEqual(b(9, 1));
   });
 
@@ -141,7 +157,17 @@ describe('phase 2', () => {
     expect(solo.take('accepted')).toEqual([]);
     solo.sync();
     expect(solo.take('accepted')).toEqual([
-      { to: 2, message: { type: 'accepted', ballot: b(1, 2), slots: [[1, 3], [6, 6]] } },
+      {
+        to: 2,
+        message: {
+          type: 'accepted',
+          ballot: b(1, 2),
+          slots: [
+            [1, 3],
+            [6, 6],
+          ],
+        },
+      },
     ]);
   });
 
@@ -149,7 +175,8 @@ describe('phase 2', () => {
     const solo = new Solo({ nodes: [1, 2, 3, 4, 5], q1: 3, q2: 3 });
     solo.wait(401);
     const attempt = solo.take('pre-vote')[0]?.message.attempt ?? -1;
-    for (const from of [2, 3]) solo.receive(from, { type: 'pre-vote-reply', attempt, granted: true, promised: b(0, 0) });
+    for (const from of [2, 3])
+      solo.receive(from, { type: 'pre-vote-reply', attempt, granted: true, promised: b(0, 0) });
     solo.sync();
     const ballot = b(1, 1);
     for (const from of [2, 3]) solo.receive(from, { type: 'promise', ballot, chosenUpTo: 0, accepted: [] });
@@ -175,14 +202,16 @@ describe('phase 2', () => {
     const solo = new Solo({ nodes: [1, 2, 3, 4, 5], q1: 3, q2: 3, electionTimeoutMs: 200 });
     solo.wait(401);
     const attempt = solo.take('pre-vote')[0]?.message.attempt ?? -1;
-    for (const from of [2, 3]) solo.receive(from, { type: 'pre-vote-reply', attempt, granted: true, promised: b(0, 0) });
+    for (const from of [2, 3])
+      solo.receive(from, { type: 'pre-vote-reply', attempt, granted: true, promised: b(0, 0) });
     solo.sync();
     for (const from of [2, 3]) solo.receive(from, { type: 'promise', ballot: b(1, 1), chosenUpTo: 0, accepted: [] });
     solo.take('accept');
     solo.sync();
     for (let i = 0; i < 12; i++) {
       solo.wait(20);
-      for (const from of [2, 3, 4]) solo.receive(from, { type: 'heartbeat-ack', ballot: b(1, 1), nonce: 1, sentAt: 0, leaseMs: 0 });
+      for (const from of [2, 3, 4])
+        solo.receive(from, { type: 'heartbeat-ack', ballot: b(1, 1), nonce: 1, sentAt: 0, leaseMs: 0 });
       if (i === 0) solo.receive(2, { type: 'accepted', ballot: b(1, 1), slots: [[1, 1]] });
     }
     solo.take('accept');
@@ -193,17 +222,29 @@ describe('phase 2', () => {
   it('stops when an acceptor is given two values for one slot and ballot', () => {
     const solo = new Solo();
     solo.receive(2, { type: 'accept', ballot: b(1, 2), slot: 1, commands: [put('a')], commit: 0 });
-    expect(() => solo.receive(2, { type: 'accept', ballot: b(1, 2), slot: 1, commands: [put('b')], commit: 0 })).toThrow(/two values/);
+    expect(() =>
+      solo.receive(2, { type: 'accept', ballot: b(1, 2), slot: 1, commands: [put('b')], commit: 0 }),
+    ).toThrow(/two values/);
   });
 
   it('keeps no more slots open than the pipeline allows', () => {
     const solo = new Solo({ maxPipeline: 3 });
     const ballot = solo.lead();
     for (let i = 0; i < 5; i++) solo.request({ kind: 'operation', op: { f: 'write', key: 'x', value: i } });
-    expect(solo.take('accept').filter(({ to }) => to === 2).map(({ message }) => message.slot)).toEqual([2, 3, 4]);
+    expect(
+      solo
+        .take('accept')
+        .filter(({ to }) => to === 2)
+        .map(({ message }) => message.slot),
+    ).toEqual([2, 3, 4]);
     solo.sync();
     solo.receive(3, { type: 'accepted', ballot, slots: [[2, 3]] });
-    expect(solo.take('accept').filter(({ to }) => to === 2).map(({ message }) => [message.slot, message.commands.length])).toEqual([[5, 2]]);
+    expect(
+      solo
+        .take('accept')
+        .filter(({ to }) => to === 2)
+        .map(({ message }) => [message.slot, message.commands.length]),
+    ).toEqual([[5, 2]]);
     expect([...solo.replies.keys()]).toEqual([1, 2]);
   });
 });
@@ -212,9 +253,16 @@ describe('what one message tells is bounded', () => {
   it('no more is proposed at a time than fits into one promise, but one command always is', () => {
     const solo = new Solo();
     const ballot = solo.lead();
-    const large = (size: number): Request => ({ kind: 'operation', op: { f: 'write', key: 'x', value: 'v'.repeat(size) } });
+    const large = (size: number): Request => ({
+      kind: 'operation',
+      op: { f: 'write', key: 'x', value: 'v'.repeat(size) },
+    });
     for (let i = 0; i < 20; i++) solo.request(large(1_000_000));
-    const slots = (): readonly number[] => solo.take('accept').filter(({ to }) => to === 2).flatMap(({ message }) => message.commands.map((_, i) => message.slot + i));
+    const slots = (): readonly number[] =>
+      solo
+        .take('accept')
+        .filter(({ to }) => to === 2)
+        .flatMap(({ message }) => message.commands.map((_, i) => message.slot + i));
     expect(slots()).toEqual([2, 3, 4, 5, 6, 7, 8, 9]);
     solo.sync();
     solo.receive(2, { type: 'accepted', ballot, slots: [[2, 4]] });
@@ -227,7 +275,8 @@ describe('what one message tells is bounded', () => {
 
   it('a node whose disk hangs takes in no more, and all that it misses when the disk goes on', () => {
     const solo = new Solo();
-    const accept = (slot: number): void => solo.receive(2, { type: 'accept', ballot: b(1, 2), slot, commands: [put('a')], commit: 0 });
+    const accept = (slot: number): void =>
+      solo.receive(2, { type: 'accept', ballot: b(1, 2), slot, commands: [put('a')], commit: 0 });
     accept(1);
     solo.wait(180);
     accept(2);
@@ -237,7 +286,13 @@ describe('what one message tells is bounded', () => {
     solo.sync();
     accept(3);
     solo.sync();
-    expect([solo.state.log.last, solo.take('accepted').flatMap(({ message }) => message.slots)]).toEqual([3, [[1, 2], [3, 3]]]);
+    expect([solo.state.log.last, solo.take('accepted').flatMap(({ message }) => message.slots)]).toEqual([
+      3,
+      [
+        [1, 2],
+        [3, 3],
+      ],
+    ]);
   });
 });
 
@@ -251,7 +306,8 @@ describe('leadership', () => {
   });
 
   it('needs to hear of as many as writes and reads need, where quorums are flexible: Q2, and one of every Q1', () => {
-    // By how many others are heard: with 4 and 2 of five a write needs one, a read two grants (N - Q1 + 1 is 2, the leader one of them).
+    // By how many others are heard: with 4 and 2 of five a write needs one, a read two grants (N - Q1 + 1 is 2, the
+    // leader one of them).
     const lasts = (q1: number, q2: number, heard: readonly number[]): boolean => {
       const solo = new Solo({ nodes: [1, 2, 3, 4, 5], q1, q2 });
       const ballot = solo.campaign();
@@ -259,7 +315,8 @@ describe('leadership', () => {
       for (let i = 0; i < 50; i++) {
         solo.sync();
         solo.wait(20);
-        for (const node of heard) solo.receive(node, { type: 'heartbeat-ack', ballot, nonce: 1, sentAt: 0, leaseMs: 0 });
+        for (const node of heard)
+          solo.receive(node, { type: 'heartbeat-ack', ballot, nonce: 1, sentAt: 0, leaseMs: 0 });
       }
       return solo.state.role.kind === 'leader';
     };

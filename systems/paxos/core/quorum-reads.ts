@@ -1,9 +1,12 @@
 /**
- * Reads without the leader (Charapko, Ailijiang, Demirbas: "Linearizable Quorum Reads in Paxos", HotStorage 2019). Whatever was acknowledged before the read came was accepted by Q2
- * nodes, so N - Q2 + 1 nodes have one among them that accepted it: the highest slot that they name is as far as the read must see. It waits until that slot is known to be
- * chosen and is applied here (the rinse): what is accepted may still be replaced, and a value seen too early might be gone in the next read.
+ * Reads without the leader (Charapko, Ailijiang, Demirbas: "Linearizable Quorum Reads in Paxos", HotStorage 2019).
+ * Whatever was acknowledged before the read came was accepted by Q2 nodes, so N - Q2 + 1 nodes have one among them that
+ * accepted it: the highest slot that they name is as far as the read must see. It waits until that slot is known to be
+ * chosen and is applied here (the rinse): what is accepted may still be replaced, and a value seen too early might be
+ * gone in the next read.
  *
- * That a slot is chosen is learned from the leader alone, which has applied it before: so no quorum read sees what a lease read after it would not.
+ * That a slot is chosen is learned from the leader alone, which has applied it before: so no quorum read sees what a
+ * lease read after it would not.
  */
 import type { QuorumRead, QuorumReadReply } from './messages.js';
 import { serveAppliedReads } from './reads.js';
@@ -21,7 +24,12 @@ export function pollAcceptors(state: ReplicaState): void {
   state.readsToPoll = [];
   if (waiters.length === 0) return;
   const id = state.nextId++;
-  const polled: PolledReads = { waiters, since: state.now, heard: new Set([state.config.self]), last: lastKnown(state) };
+  const polled: PolledReads = {
+    waiters,
+    since: state.now,
+    heard: new Set([state.config.self]),
+    last: lastKnown(state),
+  };
   state.polled.set(id, polled);
   for (const peer of state.peers) state.out.send(peer, { type: 'quorum-read', id, epoch: state.epoch });
   finishPoll(state, id, polled);

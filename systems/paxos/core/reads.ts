@@ -1,7 +1,7 @@
 /**
- * Reads by read-index (Ongaro, dissertation, 6.4, for Paxos quorums: paxos.md 1.4 b). The leader notes its commit index,
- * then sends heartbeats, and counts who still holds its promise: with more than N - Q1 of them no other ballot can have
- * finished phase 1 before the read came, so nothing unknown to this leader was chosen by then.
+ * Reads by read-index (Ongaro, dissertation, 6.4, for Paxos quorums: paxos.md 1.4 b). The leader notes its commit
+ * index, then sends heartbeats, and counts who still holds its promise: with more than N - Q1 of them no other ballot
+ * can have finished phase 1 before the read came, so nothing unknown to this leader was chosen by then.
  */
 import { compareBallots } from './ballot.js';
 import { learnCommit } from './learner.js';
@@ -21,10 +21,15 @@ export function serveRead(state: ReplicaState, waiter: Waiter): void {
   settle(state, waiter, { ok: true, value, at: state.applied });
 }
 
-/** For the bug apply-before-chosen: what this leader has last proposed to write to a key, and does not know to be chosen. */
+/**
+ * For the bug apply-before-chosen: what this leader has last proposed to write to a key, and does not know to be
+ * chosen.
+ */
 function proposedValue({ role }: ReplicaState, key: string): Json | undefined {
   const open = role.kind === 'leader' ? [...role.proposals.values()].map(({ command }) => command) : [];
-  const writes = open.flatMap((command) => (command.kind === 'operation' && command.op.f === 'write' && command.op.key === key ? [command.op.value] : []));
+  const writes = open.flatMap((command) =>
+    command.kind === 'operation' && command.op.f === 'write' && command.op.key === key ? [command.op.value] : [],
+  );
   return writes.at(-1);
 }
 
@@ -56,7 +61,11 @@ export function startReadRound(state: ReplicaState, leader: Leader): void {
   const tickets = leader.freshReads;
   leader.freshReads = [];
   sendHeartbeats(state, leader);
-  leader.readRounds.push({ nonce: hasBug(state, 'read-index-old-acks') ? 0 : leader.nonce, index: state.applied, tickets });
+  leader.readRounds.push({
+    nonce: hasBug(state, 'read-index-old-acks') ? 0 : leader.nonce,
+    index: state.applied,
+    tickets,
+  });
   finishReadRounds(state, leader);
 }
 
@@ -72,14 +81,17 @@ export function sendHeartbeats(state: ReplicaState, leader: Leader): void {
     sentAt: state.now,
     leaseMs: leader.transfer === undefined ? leader.leaseMs : 0,
   };
-  // Who has answered in this ballot is in its epoch, and knows the members. A node that is brought up, or has missed an epoch, may know none of those that could tell it more.
+  // Who has answered in this ballot is in its epoch, and knows the members. A node that is brought up, or has missed an
+  // epoch, may know none of those that could tell it more.
   const members = state.membership.voters.filter(({ at }) => at !== '');
   const introduction: Heartbeat = members.length === 0 ? message : { ...message, members };
   for (const [peer, { nonceAcked }] of leader.peers) state.out.send(peer, nonceAcked === 0 ? introduction : message);
   for (const learner of leader.learners.keys()) state.out.send(learner, introduction);
 }
 
-/** Serves the reads whose round, or a later one, is acknowledged by N - Q1 other nodes; the leader itself is one more. */
+/**
+ * Serves the reads whose round, or a later one, is acknowledged by N - Q1 other nodes; the leader itself is one more.
+ */
 export function finishReadRounds(state: ReplicaState, leader: Leader): void {
   if (leader.readRounds.length === 0) return;
   const others = state.bits.size - state.q1;
@@ -139,7 +151,8 @@ export function serveAppliedReads(state: ReplicaState): void {
   state.readsToApply = state.readsToApply.filter((read) => read.index > state.applied);
   for (const { waiters, patience } of ready) {
     for (const waiter of waiters) {
-      if (!waiter.settled && waiter.via !== 'stale') state.counters[patience === undefined ? 'followerReads' : 'quorumReads']++;
+      if (!waiter.settled && waiter.via !== 'stale')
+        state.counters[patience === undefined ? 'followerReads' : 'quorumReads']++;
       serveRead(state, waiter);
     }
   }

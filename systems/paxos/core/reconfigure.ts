@@ -1,6 +1,7 @@
 /**
- * Changing the members, at the leader (paxos.md 1.7): those that are to be added are brought up first, as learners that do not vote; then the stop-sign is proposed, and nothing after
- * it. When it is chosen the epoch has ended. One change at a time.
+ * Changing the members, at the leader (paxos.md 1.7): those that are to be added are brought up first, as learners that
+ * do not vote; then the stop-sign is proposed, and nothing after it. When it is chosen the epoch has ended. One change
+ * at a time.
  */
 import { propose } from './leader.js';
 import { isMade, nextMembership, type MemberChange } from './membership.js';
@@ -10,20 +11,29 @@ import { failure, refuse, settle } from './waiters.js';
 
 /** A learner is brought up when it lacks no more slots than this, which it gets while the others go on. */
 const LAG = 64;
-/** A learner for which nobody asks is forgotten after so many election timeouts: who asks for a change has to ask again when a large state takes longer than a request may. */
+/**
+ * A learner for which nobody asks is forgotten after so many election timeouts: who asks for a change has to ask again
+ * when a large state takes longer than a request may.
+ */
 const WANTED_TIMEOUTS = 10;
 
 /** Takes a change in, unless it is made already, cannot be made, or another is under way. */
 export function beginChange(state: ReplicaState, leader: Leader, waiter: Waiter, { add, remove }: MemberChange): void {
   const { membership } = state;
-  if (isMade(membership, { add, remove })) return settle(state, waiter, { ok: true, value: membership as unknown as Json });
+  if (isMade(membership, { add, remove }))
+    return settle(state, waiter, { ok: true, value: membership as unknown as Json });
   const next = nextMembership(membership, { add, remove });
   if (typeof next === 'string') return settle(state, waiter, failure('bad-request', next, true));
-  const busy = (leader.change !== undefined && !leader.change.waiter.settled) || leader.stopAt !== undefined || leader.transfer !== undefined;
-  if (busy) return settle(state, waiter, failure('overloaded', 'the members or the leader are being changed already', true));
+  const busy =
+    (leader.change !== undefined && !leader.change.waiter.settled) ||
+    leader.stopAt !== undefined ||
+    leader.transfer !== undefined;
+  if (busy)
+    return settle(state, waiter, failure('overloaded', 'the members or the leader are being changed already', true));
   leader.change = { add, remove, waiter };
   const wantedUntil = state.now + WANTED_TIMEOUTS * state.config.electionTimeoutMs;
-  for (const { id, at } of add) leader.learners.set(id, { ...(leader.learners.get(id) ?? { upTo: 0, heardAt: -Infinity }), at, wantedUntil });
+  for (const { id, at } of add)
+    leader.learners.set(id, { ...(leader.learners.get(id) ?? { upTo: 0, heardAt: -Infinity }), at, wantedUntil });
   state.out.reach(add);
   if (hasBug(state, 'learner-counts')) countLearners(state, leader);
 }
@@ -40,7 +50,8 @@ export function advanceChange(state: ReplicaState, leader: Leader): void {
   if (state.log.chosenUpTo < leader.barrier || leader.transfer !== undefined) return;
   if (change.add.some(({ id }) => !isBroughtUp(state, leader, id))) return;
   const next = nextMembership(state.membership, change);
-  if (typeof next === 'string') throw new Error(`node ${state.config.self}: ${next}, although the change could be made before`);
+  if (typeof next === 'string')
+    throw new Error(`node ${state.config.self}: ${next}, although the change could be made before`);
   state.counters.learnersCaughtUp += change.add.length;
   leader.change = undefined;
   if (!hasBug(state, 'config-on-propose')) leader.stopAt = leader.nextSlot;
@@ -62,7 +73,11 @@ export function finishChange(state: ReplicaState, { change }: Leader): void {
 
 function isBroughtUp(state: ReplicaState, leader: Leader, id: NodeId): boolean {
   const learner = leader.learners.get(id);
-  return learner !== undefined && learner.upTo + LAG >= state.log.chosenUpTo && state.now - learner.heardAt < state.config.electionTimeoutMs;
+  return (
+    learner !== undefined &&
+    learner.upTo + LAG >= state.log.chosenUpTo &&
+    state.now - learner.heardAt < state.config.electionTimeoutMs
+  );
 }
 
 /** The bug learner-counts: what a learner has accepted counts like the vote of a member. */

@@ -5,7 +5,15 @@
 import { onAccept, onHeartbeat, onPrepare } from './acceptor.js';
 import { compareBallots } from './ballot.js';
 import { configProblem } from './config.js';
-import { checkElectionTimer, finishPhaseOne, onNack, onPreVote, onPreVoteReply, onPromise, tickCandidate } from './election.js';
+import {
+  checkElectionTimer,
+  finishPhaseOne,
+  onNack,
+  onPreVote,
+  onPreVoteReply,
+  onPromise,
+  tickCandidate,
+} from './election.js';
 import { flush } from './flush.js';
 import { onAccepted, onHeartbeatAck, tickLeader } from './leader.js';
 import { applyChosen, catchUp, onFetch, onLearn } from './learner.js';
@@ -24,8 +32,9 @@ import type { CoreConfig, Effect, Event, NodeId, Recovered, WalRecord } from './
 import { expireWaiters } from './waiters.js';
 
 /**
- * A replica as it is after a start: all it knows is the snapshot and the records of its disk. Throws RangeError for a configuration that cannot work (see configProblem), Error for
- * records that contradict each other, or a snapshot that is none.
+ * A replica as it is after a start: all it knows is the snapshot and the records of its disk. Throws RangeError for a
+ * configuration that cannot work (see configProblem), Error for records that contradict each other, or a snapshot that
+ * is none.
  */
 export function createReplica(config: CoreConfig, { snapshot, records }: Recovered, now: number): ReplicaState {
   const problem = configProblem(config);
@@ -131,7 +140,10 @@ function another({ peers }: ReplicaState, asked: NodeId | undefined): NodeId | u
   return asked === undefined ? undefined : (peers[(peers.indexOf(asked) + 1) % peers.length] ?? asked);
 }
 
-/** Forgets questions, and reads that wait for a slot, whose waiters are all answered otherwise, so that lost answers leave nothing behind. */
+/**
+ * Forgets questions, and reads that wait for a slot, whose waiters are all answered otherwise, so that lost answers
+ * leave nothing behind.
+ */
 function dropSettledAsks(state: ReplicaState): void {
   for (const [id, { waiter }] of state.forwarded) {
     if (!waiter.settled) break;
@@ -141,7 +153,8 @@ function dropSettledAsks(state: ReplicaState): void {
     if (waiters.some((waiter) => !waiter.settled)) break;
     state.asked.delete(id);
   }
-  if (state.readsToApply.length > 0) state.readsToApply = state.readsToApply.filter(({ waiters }) => waiters.some((waiter) => !waiter.settled));
+  if (state.readsToApply.length > 0)
+    state.readsToApply = state.readsToApply.filter(({ waiters }) => waiters.some((waiter) => !waiter.settled));
 }
 
 function onMessage(state: ReplicaState, from: NodeId, message: Message): void {

@@ -94,14 +94,19 @@ describe('a request', () => {
     const solo = new Solo({}, [{ type: 'promised', ballot: b(3, 1) }]);
     solo.receive(3, { type: 'forward', id: 4, epoch: 'e', ballot: b(3, 1), request: write });
     solo.receive(3, { type: 'forward', id: 5, epoch: 'e', ballot: b(3, 2), request: write });
-    expect(solo.take('forward-reply').map(({ message }) => (message.reply.ok ? 'ok' : message.reply.code))).toEqual(['unknown', 'not-leader']);
+    expect(solo.take('forward-reply').map(({ message }) => (message.reply.ok ? 'ok' : message.reply.code))).toEqual([
+      'unknown',
+      'not-leader',
+    ]);
   });
 
   it('that another node forwarded is refused, not passed on, where nobody leads', () => {
     const solo = follower();
     solo.receive(3, { type: 'forward', id: 4, epoch: 'e', ballot: b(1, 1), request: write });
     expect(solo.take('forward')).toEqual([]);
-    expect(solo.take('forward-reply')).toMatchObject([{ to: 3, message: { id: 4, epoch: 'e', reply: { code: 'not-leader', definite: true, leader: 2 } } }]);
+    expect(solo.take('forward-reply')).toMatchObject([
+      { to: 3, message: { id: 4, epoch: 'e', reply: { code: 'not-leader', definite: true, leader: 2 } } },
+    ]);
   });
 
   it('that the network repeats is carried out once, and never in another ballot', () => {
@@ -119,7 +124,11 @@ describe('a request', () => {
     const solo = new Solo({ maxInFlight: 2 });
     solo.lead();
     const ids = [1, 2, 3].map(() => solo.request(write));
-    expect(ids.map((id) => solo.replies.get(id))).toMatchObject([undefined, undefined, { code: 'overloaded', definite: true }]);
+    expect(ids.map((id) => solo.replies.get(id))).toMatchObject([
+      undefined,
+      undefined,
+      { code: 'overloaded', definite: true },
+    ]);
   });
 });
 
@@ -140,8 +149,14 @@ describe('a retry', () => {
     const slots = solo.state.applied;
     expect(run({ kind: 'operation', op: cas(null, 1), session })).toMatchObject({ ok: true, value: null });
     expect(solo.state.applied).toBe(slots);
-    expect(run({ kind: 'operation', op: cas(null, 1), session: { ...session, seq: 2 } })).toMatchObject({ code: 'cas-mismatch', actual: 1 });
-    expect(run({ kind: 'operation', op: cas(1, 2), session: { ...session, id: 999 } })).toMatchObject({ code: 'session-expired', definite: false });
+    expect(run({ kind: 'operation', op: cas(null, 1), session: { ...session, seq: 2 } })).toMatchObject({
+      code: 'cas-mismatch',
+      actual: 1,
+    });
+    expect(run({ kind: 'operation', op: cas(1, 2), session: { ...session, id: 999 } })).toMatchObject({
+      code: 'session-expired',
+      definite: false,
+    });
   });
 });
 
@@ -151,7 +166,10 @@ describe('a read by read-index', () => {
     const ballot = solo.lead();
     const before = solo.state.role.kind === 'leader' ? solo.state.role.nonce : 0;
     const id = solo.request(readIndex);
-    expect(solo.take('heartbeat').map(({ to, message }) => [to, message.nonce])).toEqual([[2, before + 1], [3, before + 1]]);
+    expect(solo.take('heartbeat').map(({ to, message }) => [to, message.nonce])).toEqual([
+      [2, before + 1],
+      [3, before + 1],
+    ]);
     solo.receive(2, { type: 'heartbeat-ack', ballot, nonce: before, sentAt: 0, leaseMs: 0 });
     solo.receive(3, { type: 'heartbeat-ack', ballot: b(0, 1), nonce: before + 1, sentAt: 0, leaseMs: 0 });
     expect(solo.replies.has(id)).toBe(false);
@@ -164,7 +182,8 @@ describe('a read by read-index', () => {
       const solo = new Solo({ nodes: [1, 2, 3, 4, 5], q1, q2 });
       solo.wait(401);
       const attempt = solo.take('pre-vote')[0]?.message.attempt ?? -1;
-      for (const from of [2, 3, 4, 5]) solo.receive(from, { type: 'pre-vote-reply', attempt, granted: true, promised: b(0, 0) });
+      for (const from of [2, 3, 4, 5])
+        solo.receive(from, { type: 'pre-vote-reply', attempt, granted: true, promised: b(0, 0) });
       solo.sync();
       const ballot = b(1, 1);
       for (const from of [2, 3, 4, 5]) solo.receive(from, { type: 'promise', ballot, chosenUpTo: 0, accepted: [] });
@@ -173,7 +192,8 @@ describe('a read by read-index', () => {
       const id = solo.request(readIndex);
       const nonce = solo.take('heartbeat').at(-1)?.message.nonce ?? 0;
       let acks = 0;
-      while (!solo.replies.has(id) && acks < 4) solo.receive(2 + acks++, { type: 'heartbeat-ack', ballot, nonce, sentAt: 0, leaseMs: 0 });
+      while (!solo.replies.has(id) && acks < 4)
+        solo.receive(2 + acks++, { type: 'heartbeat-ack', ballot, nonce, sentAt: 0, leaseMs: 0 });
       return acks;
     };
     expect([acksNeeded(5, 1), acksNeeded(4, 2), acksNeeded(3, 3), acksNeeded(2, 4)]).toEqual([0, 1, 2, 3]);
@@ -211,15 +231,32 @@ describe('a read by read-index', () => {
 describe('a quorum read', () => {
   const quorumRead: Request = { kind: 'operation', op: { f: 'read', key: 'x' }, via: 'quorum' };
   const put = (value: string): Command => ({ kind: 'operation', op: { f: 'write', key: 'x', value } });
-  const accept = (slot: number, value: string, commit: number): Message => ({ type: 'accept', ballot: b(1, 2), slot, commands: [put(value)], commit });
+  const accept = (slot: number, value: string, commit: number): Message => ({
+    type: 'accept',
+    ballot: b(1, 2),
+    slot,
+    commands: [put(value)],
+    commit,
+  });
 
-  it.each([[5, 3, 3, 2], [5, 4, 2, 3], [5, 2, 4, 1], [3, 1, 3, 0]])('of %i nodes with Q1 = %i, Q2 = %i needs the answers of %i others, each counted once', (n, q1, q2, needed) => {
+  it.each([
+    [5, 3, 3, 2],
+    [5, 4, 2, 3],
+    [5, 2, 4, 1],
+    [3, 1, 3, 0],
+  ])('of %i nodes with Q1 = %i, Q2 = %i needs the answers of %i others, each counted once', (n, q1, q2, needed) => {
     const solo = new Solo({ nodes: Array.from({ length: n }, (_, i) => i + 1), q1, q2 });
     const id = solo.request(quorumRead);
     const [asked] = solo.take('quorum-read');
     for (let i = 0; i < needed; i++) {
       expect(solo.replies.has(id)).toBe(false);
-      for (let copy = 0; copy < 2; copy++) solo.receive(2 + i, { type: 'quorum-read-reply', id: asked?.message.id ?? -1, epoch: solo.state.epoch, last: 0 });
+      for (let copy = 0; copy < 2; copy++)
+        solo.receive(2 + i, {
+          type: 'quorum-read-reply',
+          id: asked?.message.id ?? -1,
+          epoch: solo.state.epoch,
+          last: 0,
+        });
     }
     expect(solo.replies.get(id)).toMatchObject({ ok: true, value: null });
     expect(solo.state.leader).toBeUndefined();
@@ -267,7 +304,12 @@ describe('a quorum read', () => {
 });
 
 describe('a stale read', () => {
-  const stale = (after?: number): Request => ({ kind: 'operation', op: { f: 'read', key: 'x' }, via: 'stale', ...(after === undefined ? {} : { after }) });
+  const stale = (after?: number): Request => ({
+    kind: 'operation',
+    op: { f: 'read', key: 'x' },
+    via: 'stale',
+    ...(after === undefined ? {} : { after }),
+  });
 
   it('is answered at once from what the node has, with the slot that it is as of, whether or not anybody leads', () => {
     const solo = new Solo();
@@ -279,7 +321,13 @@ describe('a stale read', () => {
     const solo = follower();
     const id = solo.request(stale(1));
     expect(solo.replies.has(id)).toBe(false);
-    solo.receive(2, { type: 'accept', ballot: b(1, 2), slot: 1, commands: [{ kind: 'operation', op: { f: 'write', key: 'x', value: 7 } }], commit: 0 });
+    solo.receive(2, {
+      type: 'accept',
+      ballot: b(1, 2),
+      slot: 1,
+      commands: [{ kind: 'operation', op: { f: 'write', key: 'x', value: 7 } }],
+      commit: 0,
+    });
     expect(solo.replies.has(id)).toBe(false);
     solo.receive(2, { type: 'heartbeat', ballot: b(1, 2), nonce: 2, commit: 1, sentAt: 0, leaseMs: 0 });
     expect(solo.replies.get(id)).toEqual({ ok: true, value: 7, at: 1 });
@@ -302,7 +350,13 @@ describe('a leader that is asked for what it has proposed', () => {
       const ballot = solo.lead();
       solo.wait(20);
       const beat = solo.take('heartbeat').at(-1)?.message;
-      solo.receive(2, { type: 'heartbeat-ack', ballot, nonce: beat?.nonce ?? 0, sentAt: beat?.sentAt ?? 0, leaseMs: 150 });
+      solo.receive(2, {
+        type: 'heartbeat-ack',
+        ballot,
+        nonce: beat?.nonce ?? 0,
+        sentAt: beat?.sentAt ?? 0,
+        leaseMs: 150,
+      });
       solo.request({ kind: 'operation', op: { f: 'write', key: 'x', value: 7 } });
       const read = solo.request({ kind: 'operation', op: { f: 'read', key: 'x' }, via: 'lease' });
       expect(solo.replies.get(read)).toMatchObject({ ok: true, value: bugs.length > 0 ? 7 : null });

@@ -23,9 +23,10 @@ export function onRequest(state: ReplicaState, requestId: number, request: Reque
 }
 
 /**
- * A request that another node passed to this one as the leader of a ballot; it is never passed on again. A copy that the network made must not be carried out as well, nor carried out
- * after this node refused the first, nor be refused after the first was carried out: so each counts once in the life of this node, and in no other ballot. Of a ballot that an earlier life
- * may have led in, nobody can say what became of it.
+ * A request that another node passed to this one as the leader of a ballot; it is never passed on again. A copy that
+ * the network made must not be carried out as well, nor carried out after this node refused the first, nor be refused
+ * after the first was carried out: so each counts once in the life of this node, and in no other ballot. Of a ballot
+ * that an earlier life may have led in, nobody can say what became of it.
  */
 export function onForward(state: ReplicaState, from: NodeId, { id, epoch, ballot, request }: Forward): void {
   const { role } = state;
@@ -34,7 +35,8 @@ export function onForward(state: ReplicaState, from: NodeId, { id, epoch, ballot
   const waiter = admit(state, { kind: 'peer', node: from, id, epoch }, request);
   if (waiter === undefined) return;
   if (leads) submit(state, role, waiter);
-  else if (ballot.node === state.config.self && compareBallots(ballot, state.promisedBefore) <= 0) loseSight(state, waiter, 'this node has started anew since it led in that ballot');
+  else if (ballot.node === state.config.self && compareBallots(ballot, state.promisedBefore) <= 0)
+    loseSight(state, waiter, 'this node has started anew since it led in that ballot');
   else refuse(state, waiter);
 }
 
@@ -74,7 +76,16 @@ export function flushRequests(state: ReplicaState): void {
 function refuseAsStranger(state: ReplicaState, waiter: Waiter): void {
   const { epoch, voters } = state.membership;
   state.counters.notMember++;
-  settle(state, waiter, failure('not-member', `node ${state.config.self} is no member; as far as it knows (epoch ${epoch}) the members are ${voters.map(({ id }) => id).join(', ')}`, true));
+  settle(
+    state,
+    waiter,
+    failure(
+      'not-member',
+      `node ${state.config.self} is no member; as far as it knows (epoch ${epoch}) the members are ` +
+        `${voters.map(({ id }) => id).join(', ')}`,
+      true,
+    ),
+  );
 }
 
 /** A stale read: from what this node has, as soon as that is what the client has seen already. */

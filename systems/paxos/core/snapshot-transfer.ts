@@ -1,7 +1,8 @@
 /**
- * Bringing a snapshot to a node that asks for slots which are compacted here. The receiver asks for a few parts at a time, so that what is lost is asked for again and nothing piles up
- * before a slow node. Each part has a checksum, the whole a digest that is its name as well; the receiver reads parts as they come, and nothing of them is its state before all are
- * there and durable.
+ * Bringing a snapshot to a node that asks for slots which are compacted here. The receiver asks for a few parts at a
+ * time, so that what is lost is asked for again and nothing piles up before a slow node. Each part has a checksum, the
+ * whole a digest that is its name as well; the receiver reads parts as they come, and nothing of them is its state
+ * before all are there and durable.
  */
 import { checksum } from './checksum.js';
 import { onFetch } from './learner.js';
@@ -24,11 +25,15 @@ export interface Receiving {
   readonly reader: SnapshotReader;
 }
 
-/** What to ask a node next, to get on. A snapshot that was begun is asked for whoever is asked: nodes often hold the same, and one that does not says what it has instead. */
+/**
+ * What to ask a node next, to get on. A snapshot that was begun is asked for whoever is asked: nodes often hold the
+ * same, and one that does not says what it has instead.
+ */
 export function nextQuestion(state: ReplicaState): Fetch | FetchSnapshot {
   const { receiving } = state;
   const from = state.log.chosenUpTo + 1;
-  if (receiving !== undefined && receiving.slot > state.applied) return { type: 'fetch-snapshot', digest: receiving.digest, part: receiving.parts.length, from };
+  if (receiving !== undefined && receiving.slot > state.applied)
+    return { type: 'fetch-snapshot', digest: receiving.digest, part: receiving.parts.length, from };
   return { type: 'fetch', from };
 }
 
@@ -62,7 +67,14 @@ export function onSnapshotPart(state: ReplicaState, from: NodeId, message: Snaps
   if (state.receiving?.digest !== message.digest) {
     if (message.part !== 0 || (!asked && !careless)) return;
     const { digest, slot, of } = message;
-    state.receiving = { digest, slot, of, parts: [], sums: [], reader: new SnapshotReader(slot, dedupeMode(state.config.bugs)) };
+    state.receiving = {
+      digest,
+      slot,
+      of,
+      parts: [],
+      sums: [],
+      reader: new SnapshotReader(slot, dedupeMode(state.config.bugs)),
+    };
   }
   const { receiving } = state;
   if (message.part !== receiving.parts.length) return;

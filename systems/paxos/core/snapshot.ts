@@ -1,6 +1,7 @@
 /**
- * A snapshot: what the chosen commands up to a slot have made of the state machine, as texts of bounded size (its parts), so that no step has to write or read all of it at once. The
- * first part says what there is; the last is told by its number. Content: the slot, all keys, all sessions with the replies that their clients may ask for again.
+ * A snapshot: what the chosen commands up to a slot have made of the state machine, as texts of bounded size (its
+ * parts), so that no step has to write or read all of it at once. The first part says what there is; the last is told
+ * by its number. Content: the slot, all keys, all sessions with the replies that their clients may ask for again.
  */
 import { checksum } from './checksum.js';
 import { createMachine, type Cell, type DedupeMode, type Machine, type Session } from './machine.js';
@@ -34,17 +35,34 @@ interface Header {
 interface Part {
   readonly cells?: readonly (readonly [key: string, value: Json])[];
   readonly lists?: readonly (readonly [key: string, elements: readonly Json[]])[];
-  readonly sessions?: readonly (readonly [id: number, usedAt: Slot, firstUnacked: number, replies: readonly (readonly [seq: number, reply: Reply])[]])[];
+  readonly sessions?: readonly (readonly [
+    id: number,
+    usedAt: Slot,
+    firstUnacked: number,
+    replies: readonly (readonly [seq: number, reply: Reply])[],
+  ])[];
 }
 
-/** The name of a snapshot whose parts have these checksums. They are given, and not the parts: whoever has all parts has had them one after another, and must not stand still for all of them at once. */
+/**
+ * The name of a snapshot whose parts have these checksums. They are given, and not the parts: whoever has all parts has
+ * had them one after another, and must not stand still for all of them at once.
+ */
 export function digestOf(slot: Slot, sums: readonly string[]): string {
   return checksum(JSON.stringify([slot, sums]));
 }
 
-/** Freezes the machine, and gives its parts as it is now, one after another, while it goes on. With the last it is thawed. `replies` false: without those of the sessions (a bug). */
+/**
+ * Freezes the machine, and gives its parts as it is now, one after another, while it goes on. With the last it is
+ * thawed. `replies` false: without those of the sessions (a bug).
+ */
 export function takeParts(machine: Machine, slot: Slot, replies = true): Iterable<string> & Iterator<string> {
-  const header: Header = { format: FORMAT, slot, keys: machine.cells.size, sessions: machine.sessions.size, ...(machine.members === undefined ? {} : { members: machine.members }) };
+  const header: Header = {
+    format: FORMAT,
+    slot,
+    keys: machine.cells.size,
+    sessions: machine.sessions.size,
+    ...(machine.members === undefined ? {} : { members: machine.members }),
+  };
   const cells = machine.cells.freeze();
   const sessions = machine.sessions.freeze();
   // Nothing of a generator runs before it is asked for its first value: the freezing is not left to it.
@@ -66,7 +84,8 @@ export class SnapshotReader {
   take(text: string): void {
     if (this.#header === undefined) {
       const header = JSON.parse(text) as Partial<Header>;
-      if (header.format !== FORMAT || header.slot !== this.#slot) throw new Error(`this is no snapshot of slot ${this.#slot} in format ${FORMAT}: ${text.slice(0, 100)}`);
+      if (header.format !== FORMAT || header.slot !== this.#slot)
+        throw new Error(`this is no snapshot of slot ${this.#slot} in format ${FORMAT}: ${text.slice(0, 100)}`);
       this.#header = header as Header;
       this.#machine.members = this.#header.members;
       return;
@@ -74,14 +93,18 @@ export class SnapshotReader {
     const { cells = [], lists = [], sessions = [] } = JSON.parse(text) as Part;
     for (const [key, value] of cells) this.#machine.cells.set(key, { value });
     for (const [key, elements] of lists) this.#extend(key, elements);
-    for (const [id, usedAt, firstUnacked, replies] of sessions) this.#machine.sessions.set(id, { usedAt, firstUnacked, replies: new Map(replies) });
+    for (const [id, usedAt, firstUnacked, replies] of sessions)
+      this.#machine.sessions.set(id, { usedAt, firstUnacked, replies: new Map(replies) });
   }
 
   /** The machine, when all parts are taken. Throws Error if something is missing. */
   finish(): Machine {
     const { cells, sessions } = this.#machine;
     if (this.#header?.keys !== cells.size || this.#header.sessions !== sessions.size) {
-      throw new Error(`a snapshot of slot ${this.#slot} is not whole: ${cells.size} of ${this.#header?.keys ?? '?'} keys, ${sessions.size} of ${this.#header?.sessions ?? '?'} sessions`);
+      throw new Error(
+        `a snapshot of slot ${this.#slot} is not whole: ${cells.size} of ${this.#header?.keys ?? '?'} keys, ` +
+          `${sessions.size} of ${this.#header?.sessions ?? '?'} sessions`,
+      );
     }
     return this.#machine;
   }
@@ -101,7 +124,13 @@ export function machineOf({ slot, parts }: Pick<Snapshot, 'slot' | 'parts'>, ded
   return reader.finish();
 }
 
-function* partsOf(machine: Machine, header: Header, cells: ReadonlyMap<string, Cell>, sessions: ReadonlyMap<number, Session>, replies: boolean): Generator<string, void, undefined> {
+function* partsOf(
+  machine: Machine,
+  header: Header,
+  cells: ReadonlyMap<string, Cell>,
+  sessions: ReadonlyMap<number, Session>,
+  replies: boolean,
+): Generator<string, void, undefined> {
   yield JSON.stringify(header);
   yield* joined('cells', plainCells(cells));
   yield* joined('lists', listPieces(cells));
@@ -132,14 +161,19 @@ function* plainCells(cells: ReadonlyMap<string, Cell>): Generator<string, void, 
 function* listPieces(cells: ReadonlyMap<string, Cell>): Generator<string, void, undefined> {
   for (const [key, cell] of cells) {
     if (!('list' in cell)) continue;
-    for (let from = 0; from < cell.length; ) {
+    for (let from = 0; from < cell.length;) {
       const texts: string[] = [];
-      for (let size = 0; from < cell.length && texts.length < LIST_PIECE && size < PART_CHARACTERS; from++) size += texts[texts.push(JSON.stringify(cell.list[from])) - 1]?.length ?? 0;
+      for (let size = 0; from < cell.length && texts.length < LIST_PIECE && size < PART_CHARACTERS; from++)
+        size += texts[texts.push(JSON.stringify(cell.list[from])) - 1]?.length ?? 0;
       yield `[${JSON.stringify(key)},[${texts.join(',')}]]`;
     }
   }
 }
 
-function* sessionTexts(sessions: ReadonlyMap<number, Session>, withReplies: boolean): Generator<string, void, undefined> {
-  for (const [id, { usedAt, firstUnacked, replies }] of sessions) yield JSON.stringify([id, usedAt, firstUnacked, withReplies ? [...replies] : []]);
+function* sessionTexts(
+  sessions: ReadonlyMap<number, Session>,
+  withReplies: boolean,
+): Generator<string, void, undefined> {
+  for (const [id, { usedAt, firstUnacked, replies }] of sessions)
+    yield JSON.stringify([id, usedAt, firstUnacked, withReplies ? [...replies] : []]);
 }

@@ -9,7 +9,11 @@ import { digestOf, machineOf, takeParts, type Snapshot } from './snapshot.js';
 import { Solo } from './testing/solo.js';
 
 const b = (round: number, node: number): Ballot => ({ round, node });
-const add = (key: string, value: Json, session?: SessionRef): Command => ({ kind: 'operation', op: { f: 'append', key, value }, ...(session === undefined ? {} : { session }) });
+const add = (key: string, value: Json, session?: SessionRef): Command => ({
+  kind: 'operation',
+  op: { f: 'append', key, value },
+  ...(session === undefined ? {} : { session }),
+});
 const noop: Command = { kind: 'noop' };
 
 /** A snapshot of a list with so many elements. */
@@ -21,7 +25,15 @@ function listOf(slot: Slot, elements = slot): Snapshot {
 }
 
 function partsOf({ slot, parts, digest }: Snapshot): SnapshotPart[] {
-  return parts.map((data, part) => ({ type: 'snapshot-part', digest, slot, part, of: parts.length, data, sum: checksum(data) }));
+  return parts.map((data, part) => ({
+    type: 'snapshot-part',
+    digest,
+    slot,
+    part,
+    of: parts.length,
+    data,
+    sum: checksum(data),
+  }));
 }
 
 /** A node that follows node 2 and has applied so many appends to x. */
@@ -34,13 +46,15 @@ function follower(slots: number, changes: ConstructorParameters<typeof Solo>[0] 
 /** Node 2, in ballot 1, lets the appends of these slots be accepted and chosen. */
 function feed(solo: Solo, first: Slot, last: Slot): void {
   const commands = Array.from({ length: last - first + 1 }, (_, i) => add('x', first + i));
-  if (commands.length > 0) solo.receive(2, { type: 'accept', ballot: b(1, 2), slot: first, commands, commit: first - 1 });
+  if (commands.length > 0)
+    solo.receive(2, { type: 'accept', ballot: b(1, 2), slot: first, commands, commit: first - 1 });
   solo.sync();
   solo.receive(2, heartbeat(last));
   solo.sync();
 }
 
-const heartbeat = (commit: Slot, ballot: Ballot = b(1, 2)) => ({ type: 'heartbeat', ballot, nonce: 1, commit, sentAt: 0, leaseMs: 0 }) as const;
+const heartbeat = (commit: Slot, ballot: Ballot = b(1, 2)) =>
+  ({ type: 'heartbeat', ballot, nonce: 1, commit, sentAt: 0, leaseMs: 0 }) as const;
 const list = (solo: Solo): Json => readKey(solo.state.machine, 'x').value;
 const upTo = (n: number): Json => Array.from({ length: n }, (_, i) => i + 1);
 
@@ -64,7 +78,9 @@ describe('a map that is frozen', () => {
       fc.property(fc.array(action, { maxLength: 60 }), (actions) => {
         const map = new CowMap<number, number>();
         const model = new Map<number, number>();
-        let view: { readonly seen: ReadonlyMap<number, number>; readonly then: ReadonlyMap<number, number> } | undefined;
+        let view:
+          | { readonly seen: ReadonlyMap<number, number>; readonly then: ReadonlyMap<number, number> }
+          | undefined;
         actions.forEach(([kind, key], i) => {
           if (kind === 'set') {
             map.set(key, i);
@@ -92,15 +108,28 @@ describe('a map that is frozen', () => {
 describe('a snapshot', () => {
   const operation: fc.Arbitrary<Operation> = fc.oneof(
     fc.record({ f: fc.constant('append'), key: fc.constantFrom('a', 'b', 'c'), value: fc.integer() }),
-    fc.record({ f: fc.constant('write'), key: fc.constantFrom('a', 'b', '__proto__', ''), value: fc.jsonValue({ maxDepth: 2 }) as fc.Arbitrary<Json> }),
+    fc.record({
+      f: fc.constant('write'),
+      key: fc.constantFrom('a', 'b', '__proto__', ''),
+      value: fc.jsonValue({ maxDepth: 2 }) as fc.Arbitrary<Json>,
+    }),
     fc.record({ f: fc.constant('add'), key: fc.constantFrom('b', 'n'), value: fc.integer() }),
   );
   const command: fc.Arbitrary<Command> = fc.oneof(
     fc.constant({ kind: 'open-session', nonce: 'x' } as const),
-    fc.record({ kind: fc.constant('operation'), op: operation, session: fc.record({ id: fc.integer({ min: 1, max: 6 }), seq: fc.integer({ min: 1, max: 5 }), firstUnacked: fc.integer({ min: 1, max: 5 }) }) }),
+    fc.record({
+      kind: fc.constant('operation'),
+      op: operation,
+      session: fc.record({
+        id: fc.integer({ min: 1, max: 6 }),
+        seq: fc.integer({ min: 1, max: 5 }),
+        firstUnacked: fc.integer({ min: 1, max: 5 }),
+      }),
+    }),
     fc.record({ kind: fc.constant('operation'), op: operation }),
   );
-  const apply = (machine: Machine, commands: readonly Command[], from: Slot): void => commands.forEach((each, i) => void applyCommand(machine, from + i, each));
+  const apply = (machine: Machine, commands: readonly Command[], from: Slot): void =>
+    commands.forEach((each, i) => void applyCommand(machine, from + i, each));
 
   it('is what the commands before it have made, whatever comes while its parts are taken', () => {
     fc.assert(
@@ -128,7 +157,11 @@ describe('a snapshot', () => {
   it('comes in parts of bounded size, long lists in pieces', () => {
     const machine = createMachine();
     for (let i = 1; i <= 20_000; i++) applyCommand(machine, i, add('long', i));
-    for (let i = 1; i <= 5000; i++) applyCommand(machine, 20_000 + i, { kind: 'operation', op: { f: 'write', key: `key ${i}`, value: 'x'.repeat(100) } });
+    for (let i = 1; i <= 5000; i++)
+      applyCommand(machine, 20_000 + i, {
+        kind: 'operation',
+        op: { f: 'write', key: `key ${i}`, value: 'x'.repeat(100) },
+      });
     const parts = [...takeParts(machine, 25_000)];
     expect(parts.length).toBeGreaterThan(9);
     expect(Math.max(...parts.map((part) => part.length))).toBeLessThan(80_000);
@@ -137,7 +170,8 @@ describe('a snapshot', () => {
 
   it('comes in parts of bounded size when the elements of a list are large', () => {
     const machine = createMachine();
-    for (let i = 1; i <= 30; i++) applyCommand(machine, i, { kind: 'operation', op: { f: 'append', key: 'long', value: 'x'.repeat(40_000) } });
+    for (let i = 1; i <= 30; i++)
+      applyCommand(machine, i, { kind: 'operation', op: { f: 'append', key: 'long', value: 'x'.repeat(40_000) } });
     const parts = [...takeParts(machine, 30)];
     expect(Math.max(...parts.map((part) => part.length))).toBeLessThan(2 * 80_000 + 1000);
     expect(machineText(machineOf({ slot: 30, parts }, 'first-reply'))).toBe(machineText(machine));
@@ -171,14 +205,25 @@ describe('taking a snapshot', () => {
     const solo = new Solo({ snapshotEvery: 10 });
     solo.receive(2, { ...heartbeat(0, b(3, 2)), leaseMs: 70 });
     const accept = (first: Slot, last: Slot, commit: Slot): void => {
-      solo.receive(2, { type: 'accept', ballot: b(3, 2), slot: first, commands: Array.from({ length: last - first + 1 }, (_, i) => add('x', first + i)), commit });
+      solo.receive(2, {
+        type: 'accept',
+        ballot: b(3, 2),
+        slot: first,
+        commands: Array.from({ length: last - first + 1 }, (_, i) => add('x', first + i)),
+        commit,
+      });
       solo.sync();
     };
     accept(1, 13, 0);
     accept(14, 14, 10);
     const [at] = solo.checkpoints;
-    expect(solo.written.slice(at, (at ?? 0) + 2)).toEqual([{ type: 'promised', ballot: b(3, 2) }, { type: 'lease', longestMs: 70 }]);
-    expect(solo.written.slice((at ?? 0) + 2).flatMap((record) => (record.type === 'accepted' ? [record.slot] : []))).toEqual([11, 12, 13, 14]);
+    expect(solo.written.slice(at, (at ?? 0) + 2)).toEqual([
+      { type: 'promised', ballot: b(3, 2) },
+      { type: 'lease', longestMs: 70 },
+    ]);
+    expect(
+      solo.written.slice((at ?? 0) + 2).flatMap((record) => (record.type === 'accepted' ? [record.slot] : [])),
+    ).toEqual([11, 12, 13, 14]);
     solo.wait(5);
     expect([solo.given?.slot, solo.state.snapshot, solo.state.log.first]).toEqual([10, undefined, 1]);
     // Later commands are in the log and in the state, not in the snapshot.
@@ -215,7 +260,17 @@ describe('taking a snapshot', () => {
   it('gives few parts at a time', () => {
     const solo = new Solo({ snapshotEvery: 41 });
     const wide = (first: Slot, n: number): void => {
-      solo.receive(2, { type: 'accept', ballot: b(1, 2), slot: first, commands: Array.from({ length: n }, (_, i) => ({ kind: 'operation', op: { f: 'write', key: `k${first + i}`, value: 'x'.repeat(30_000) } }) as const), commit: first - 1 });
+      solo.receive(2, {
+        type: 'accept',
+        ballot: b(1, 2),
+        slot: first,
+        commands: Array.from(
+          { length: n },
+          (_, i) =>
+            ({ kind: 'operation', op: { f: 'write', key: `k${first + i}`, value: 'x'.repeat(30_000) } }) as const,
+        ),
+        commit: first - 1,
+      });
       solo.sync();
     };
     wide(1, 20);
@@ -234,7 +289,13 @@ describe('taking a snapshot', () => {
   it('is taken early when the commands are large', () => {
     const solo = new Solo({ snapshotEvery: 1_000_000 });
     for (let slot = 1; slot <= 35; slot++) {
-      solo.receive(2, { type: 'accept', ballot: b(1, 2), slot, commands: [{ kind: 'operation', op: { f: 'write', key: 'k', value: 'x'.repeat(1_000_000) } }], commit: slot - 1 });
+      solo.receive(2, {
+        type: 'accept',
+        ballot: b(1, 2),
+        slot,
+        commands: [{ kind: 'operation', op: { f: 'write', key: 'k', value: 'x'.repeat(1_000_000) } }],
+        commit: slot - 1,
+      });
       solo.sync();
     }
     expect(solo.state.counters.snapshotsTaken).toBe(1);
@@ -249,7 +310,10 @@ describe('a node whose slots are compacted', () => {
     expect(solo.take('learn').map(({ message }) => [message.from, message.values.length])).toEqual([[11, 10]]);
     solo.receive(3, { type: 'fetch', from: 10 });
     const parts = solo.take('snapshot-part');
-    expect(parts.map(({ to, message }) => [to, message.slot, message.part, message.of])).toEqual([[3, 20, 0, 2], [3, 20, 1, 2]]);
+    expect(parts.map(({ to, message }) => [to, message.slot, message.part, message.of])).toEqual([
+      [3, 20, 0, 2],
+      [3, 20, 1, 2],
+    ]);
     solo.receive(3, { type: 'fetch-snapshot', digest: parts[0]?.message.digest ?? '', part: 1, from: 1 });
     expect(solo.take('snapshot-part').map(({ message }) => message.part)).toEqual([1]);
   });
@@ -300,7 +364,10 @@ describe('a node whose slots are compacted', () => {
     };
     expect(promised(compacted())).toEqual({ type: 'promise', ballot: b(9, 3), chosenUpTo: 20, accepted: [] });
     const bug = promised(compacted({ bugs: new Set(['promise-omits-compacted']) }));
-    expect([bug?.chosenUpTo, bug?.accepted.map(({ slot }) => slot)]).toEqual([0, [11, 12, 13, 14, 15, 16, 17, 18, 19, 20]]);
+    expect([bug?.chosenUpTo, bug?.accepted.map(({ slot }) => slot)]).toEqual([
+      0,
+      [11, 12, 13, 14, 15, 16, 17, 18, 19, 20],
+    ]);
     // With it, a candidate that lags fills what was chosen with no-ops.
     const candidate = new Solo();
     const ballot = candidate.campaign();
@@ -310,7 +377,13 @@ describe('a node whose slots are compacted', () => {
 
   it('acknowledges what is proposed for a compacted slot, when the promise that lies in it is durable', () => {
     const solo = compacted();
-    solo.receive(3, { type: 'accept', ballot: b(5, 3), slot: 9, commands: [add('x', 9), add('x', 10), add('x', 11)], commit: 8 });
+    solo.receive(3, {
+      type: 'accept',
+      ballot: b(5, 3),
+      slot: 9,
+      commands: [add('x', 9), add('x', 10), add('x', 11)],
+      commit: 8,
+    });
     expect(solo.take('accepted')).toEqual([]);
     solo.sync();
     expect(solo.take('accepted').map(({ message }) => message.slots)).toEqual([[[9, 11]]]);
@@ -344,16 +417,26 @@ describe('a node that lags behind a snapshot', () => {
     solo.wait(5);
     expect([solo.state.applied, solo.given?.slot]).toEqual([3, 20]);
     const [at = 0] = solo.checkpoints;
-    expect(solo.written.slice(at)).toEqual([{ type: 'promised', ballot: b(2, 3) }, { type: 'accepted', slot: 22, ballot: b(2, 3), command: add('x', 22) }]);
+    expect(solo.written.slice(at)).toEqual([
+      { type: 'promised', ballot: b(2, 3) },
+      { type: 'accepted', slot: 22, ballot: b(2, 3), command: add('x', 22) },
+    ]);
     solo.saved();
-    expect([solo.state.applied, list(solo), solo.state.promised, solo.state.log.first, solo.state.log.last]).toEqual([20, upTo(20), b(2, 3), 21, 22]);
+    expect([solo.state.applied, list(solo), solo.state.promised, solo.state.log.first, solo.state.log.last]).toEqual([
+      20,
+      upTo(20),
+      b(2, 3),
+      21,
+      22,
+    ]);
     expect(solo.state.log.get(22)?.command).toEqual(add('x', 22));
     expect(solo.state.counters.snapshotsInstalled).toBe(1);
   });
 
   it('asks again for parts that got lost or were damaged, and takes each once', () => {
     const machine = createMachine();
-    for (let i = 1; i <= 40; i++) applyCommand(machine, i, { kind: 'operation', op: { f: 'write', key: `k${i}`, value: 'x'.repeat(70_000) } });
+    for (let i = 1; i <= 40; i++)
+      applyCommand(machine, i, { kind: 'operation', op: { f: 'write', key: `k${i}`, value: 'x'.repeat(70_000) } });
     const parts = [...takeParts(machine, 40)];
     const messages = partsOf({ slot: 40, parts, digest: digestOf(40, parts.map(checksum)) });
     const solo = lagging();
@@ -398,13 +481,23 @@ describe('a node that lags behind a snapshot', () => {
       if (first === undefined || second === undefined) throw new Error('two parts');
       solo.receive(2, first);
       // Meanwhile it has learned more.
-      solo.receive(2, { type: 'learn', from: 4, values: Array.from({ length: 9 }, (_, i) => ({ ballot: b(1, 2), command: add('x', 4 + i) })), chosenUpTo: 12 });
+      solo.receive(2, {
+        type: 'learn',
+        from: 4,
+        values: Array.from({ length: 9 }, (_, i) => ({ ballot: b(1, 2), command: add('x', 4 + i) })),
+        chosenUpTo: 12,
+      });
       solo.receive(2, second);
       solo.wait(10);
       return solo;
     };
     const solo = late();
-    expect([solo.state.applied, list(solo), solo.given, solo.state.receiving]).toEqual([12, upTo(12), undefined, undefined]);
+    expect([solo.state.applied, list(solo), solo.given, solo.state.receiving]).toEqual([
+      12,
+      upTo(12),
+      undefined,
+      undefined,
+    ]);
     // The bug: the state goes back, and slots 11 and 12 are not executed again.
     const careless = late({ bugs: new Set(['install-older-snapshot']) });
     expect([careless.state.applied, list(careless)]).toEqual([12, upTo(10)]);
@@ -417,7 +510,12 @@ describe('a node that lags behind a snapshot', () => {
     const solo = lagging();
     for (const part of partsOf(listOf(10))) solo.receive(2, part);
     solo.wait(5);
-    solo.receive(2, { type: 'learn', from: 4, values: Array.from({ length: 9 }, (_, i) => ({ ballot: b(1, 2), command: add('x', 4 + i) })), chosenUpTo: 12 });
+    solo.receive(2, {
+      type: 'learn',
+      from: 4,
+      values: Array.from({ length: 9 }, (_, i) => ({ ballot: b(1, 2), command: add('x', 4 + i) })),
+      chosenUpTo: 12,
+    });
     solo.saved();
     expect([solo.state.applied, list(solo), solo.state.snapshot?.slot]).toEqual([12, upTo(12), 10]);
   });
@@ -425,14 +523,22 @@ describe('a node that lags behind a snapshot', () => {
   it('as a candidate leaves phase 1 only with what a promise says to be chosen, by snapshot if need be', () => {
     const solo = follower(3);
     const ballot = solo.campaign();
-    solo.receive(3, { type: 'promise', ballot, chosenUpTo: 20, accepted: [{ slot: 21, ballot: b(1, 2), command: add('x', 21) }] });
+    solo.receive(3, {
+      type: 'promise',
+      ballot,
+      chosenUpTo: 20,
+      accepted: [{ slot: 21, ballot: b(1, 2), command: add('x', 21) }],
+    });
     expect([solo.state.role.kind, solo.take('fetch').map(({ to }) => to)]).toEqual(['candidate', [3]]);
     for (const part of partsOf(listOf(20))) solo.receive(3, part);
     solo.wait(5);
     expect(solo.state.role.kind).toBe('candidate');
     solo.saved();
     expect(solo.state.role.kind).toBe('leader');
-    expect(solo.take('accept').map(({ message }) => [message.slot, message.commands])).toContainEqual([21, [add('x', 21), noop]]);
+    expect(solo.take('accept').map(({ message }) => [message.slot, message.commands])).toContainEqual([
+      21,
+      [add('x', 21), noop],
+    ]);
   });
 
   it('forgets nothing that it promised or acknowledged (the bug install-resets-acceptor does)', () => {

@@ -1,7 +1,8 @@
 /**
- * Taking snapshots, saving them, and shortening the log by what they hold (paxos.md 1.6). A snapshot is begun with a checkpoint: a new piece of the log on disk, which restates what of
- * the old is still needed. When the snapshot is durable, and not before, the host may remove what lies before the checkpoint; of the log in memory, what lies before the snapshot
- * before that one, so that a node that lags a little can do with the log.
+ * Taking snapshots, saving them, and shortening the log by what they hold (paxos.md 1.6). A snapshot is begun with a
+ * checkpoint: a new piece of the log on disk, which restates what of the old is still needed. When the snapshot is
+ * durable, and not before, the host may remove what lies before the checkpoint; of the log in memory, what lies before
+ * the snapshot before that one, so that a node that lags a little can do with the log.
  */
 import { NO_BALLOT, sameBallot } from './ballot.js';
 import { checksum } from './checksum.js';
@@ -15,10 +16,15 @@ import type { Slot, WalRecord } from './types.js';
 
 /** A snapshot is begun as well when the commands since the last have so many characters. */
 const LOG_CHARACTERS = 32 * 1024 * 1024;
-/** How much is given to the host in one tick, in characters and in parts: a node must not stand still for a snapshot. */
+/**
+ * How much is given to the host in one tick, in characters and in parts: a node must not stand still for a snapshot.
+ */
 const CHARACTERS_A_TICK = 100_000;
 const PARTS_A_TICK = 4;
-/** A snapshot that has been replaced is kept for a node that is reading it, until it has not asked for so many election timeouts. */
+/**
+ * A snapshot that has been replaced is kept for a node that is reading it, until it has not asked for so many election
+ * timeouts.
+ */
 const LEND_TIMEOUTS = 5;
 /** So many are kept at most: each is as large as the state. */
 const MAX_LENT = 3;
@@ -50,7 +56,12 @@ export function considerSnapshot(state: ReplicaState): void {
   const slots = state.applied - (state.snapshot?.slot ?? 0);
   if (slots < snapshotEvery && state.appliedCharacters < LOG_CHARACTERS) return;
   state.counters.snapshotsTaken++;
-  begin(state, state.applied, takeParts(state.machine, state.applied, !hasBug(state, 'dedupe-not-in-snapshot')), undefined);
+  begin(
+    state,
+    state.applied,
+    takeParts(state.machine, state.applied, !hasBug(state, 'dedupe-not-in-snapshot')),
+    undefined,
+  );
 }
 
 /** Gives the host more of the snapshot that is being saved; begins with one that was received when there is none. */
@@ -58,7 +69,8 @@ export function advanceSnapshots(state: ReplicaState): void {
   const { received } = state;
   if (received !== undefined && state.saving === undefined) {
     state.received = undefined;
-    if (received.snapshot.slot > state.applied) begin(state, received.snapshot.slot, received.snapshot.parts.values(), received.machine);
+    if (received.snapshot.slot > state.applied)
+      begin(state, received.snapshot.slot, received.snapshot.parts.values(), received.machine);
   }
   if (state.saving !== undefined) give(state, state.saving);
   if (state.lent.length > 0) state.lent = state.lent.filter(({ until }) => state.now < until);
@@ -67,11 +79,13 @@ export function advanceSnapshots(state: ReplicaState): void {
 /** The snapshot is durable: it replaces the one before, and another node's becomes the state. */
 export function onSnapshotSaved(state: ReplicaState, slot: Slot): void {
   const { saving, snapshot: previous } = state;
-  if (saving?.slot !== slot || !saving.given) throw new Error(`node ${state.config.self}: a snapshot of slot ${slot} was saved that it did not ask for`);
+  if (saving?.slot !== slot || !saving.given)
+    throw new Error(`node ${state.config.self}: a snapshot of slot ${slot} was saved that it did not ask for`);
   state.saving = undefined;
   state.snapshot = { slot, parts: saving.parts, digest: digestOf(slot, saving.sums) };
   // Of older ones, those that somebody is reading.
-  if (previous !== undefined) state.lent = [lending(state, previous, false), ...state.lent.filter(({ read }) => read)].slice(0, MAX_LENT);
+  if (previous !== undefined)
+    state.lent = [lending(state, previous, false), ...state.lent.filter(({ read }) => read)].slice(0, MAX_LENT);
   if (saving.machine !== undefined) install(state, slot, saving.machine);
   state.counters.slotsCompacted += state.log.compact(Math.min(previous?.slot ?? 0, state.log.chosenUpTo));
 }
@@ -94,7 +108,10 @@ function begin(state: ReplicaState, slot: Slot, source: Iterator<string>, machin
   state.appliedCharacters = 0;
 }
 
-/** What of the log on disk a start from a snapshot of the slot needs: the promise, the longest lease, and what is accepted in later slots. */
+/**
+ * What of the log on disk a start from a snapshot of the slot needs: the promise, the longest lease, and what is
+ * accepted in later slots.
+ */
 function stillNeeded(state: ReplicaState, slot: Slot): WalRecord[] {
   const accepted = state.log.acceptedFrom(slot + 1);
   return [
@@ -120,8 +137,9 @@ function give(state: ReplicaState, saving: Saving): void {
 }
 
 /**
- * Another node's snapshot becomes the state, as a whole; nothing of the old state is merged into it. What is accepted in later slots stays, and so does the promise. A leader
- * goes on with its own log: it is about to have all that the snapshot holds.
+ * Another node's snapshot becomes the state, as a whole; nothing of the old state is merged into it. What is accepted
+ * in later slots stays, and so does the promise. A leader goes on with its own log: it is about to have all that the
+ * snapshot holds.
  */
 function install(state: ReplicaState, slot: Slot, machine: Machine): void {
   const { log } = state;

@@ -12,7 +12,18 @@ import { SeenIds } from './seen-ids.js';
 import type { Snapshot } from './snapshot.js';
 import type { Receiving } from './snapshot-transfer.js';
 import type { Lent, Saving } from './snapshots.js';
-import type { Ballot, Command, CoreConfig, Membership, NodeId, ReadMode, Reply, Request, SessionRef, Slot } from './types.js';
+import type {
+  Ballot,
+  Command,
+  CoreConfig,
+  Membership,
+  NodeId,
+  ReadMode,
+  Reply,
+  Request,
+  SessionRef,
+  Slot,
+} from './types.js';
 
 /** Who waits for the result of a request. */
 export type Origin =
@@ -232,7 +243,10 @@ export interface Counters {
   /** Parts that did not arrive as they were sent. */
   snapshotPartsBad: number;
   slotsCompacted: number;
-  /** Epochs entered, by log or by snapshot; nodes added that had to be brought up before; requests refused because this node is no member. */
+  /**
+   * Epochs entered, by log or by snapshot; nodes added that had to be brought up before; requests refused because this
+   * node is no member.
+   */
   membershipChanges: number;
   learnersCaughtUp: number;
   notMember: number;
@@ -311,7 +325,9 @@ export interface ReplicaState {
 
   /** Another node is known to have the chosen values up to here. */
   catchUpTo: Slot;
-  /** Who last told of a later epoch, and when: that node is there and knows more, whoever this node was configured with. */
+  /**
+   * Who last told of a later epoch, and when: that node is there and knows more, whoever this node was configured with.
+   */
   informant: { readonly node: NodeId; readonly heardAt: number } | undefined;
   fetching: Fetching | undefined;
 
@@ -321,7 +337,9 @@ export interface ReplicaState {
   held: Waiter[];
   nextId: number;
   readonly forwarded: Map<number, Forwarded>;
-  /** Requests that others have forwarded to this node, whatever became of them: a copy that the network made is none. */
+  /**
+   * Requests that others have forwarded to this node, whatever became of them: a copy that the network made is none.
+   */
   readonly forwardsSeen: SeenIds;
   /** What was promised when this life began: own ballots up to there were led in an earlier one, if at all. */
   promisedBefore: Ballot;
@@ -411,7 +429,10 @@ export function setMembers(state: ReplicaState, membership: Membership): void {
   Object.assign(state, votingIn(state.config, membership));
 }
 
-function votingIn({ self, bugs, nodes }: CoreConfig, { voters, q1, q2 }: Membership): Pick<ReplicaState, 'q1' | 'q2' | 'peers' | 'bits'> {
+function votingIn(
+  { self, bugs, nodes }: CoreConfig,
+  { voters, q1, q2 }: Membership,
+): Pick<ReplicaState, 'q1' | 'q2' | 'peers' | 'bits'> {
   const ids = voters.map(({ id }) => id);
   const counted = bugs.has('removed-node-votes') ? [...new Set([...ids, ...nodes])] : ids;
   return {

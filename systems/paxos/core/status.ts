@@ -49,9 +49,19 @@ export interface Standing {
 }
 
 /** The standing now: the very same object as before, if nothing has changed. */
-export function standing({ role, leader, log, membership, counters: { snapshotsInstalled, transfers } }: ReplicaState, before: Standing | undefined): Standing {
+export function standing(
+  { role, leader, log, membership, counters: { snapshotsInstalled, transfers } }: ReplicaState,
+  before: Standing | undefined,
+): Standing {
   const established = role.kind === 'leader' && log.chosenUpTo >= role.barrier;
-  const same = before !== undefined && before.role === role && before.leader === leader && before.established === established && before.membership === membership && before.snapshotsInstalled === snapshotsInstalled && before.transfers === transfers;
+  const same =
+    before !== undefined &&
+    before.role === role &&
+    before.leader === leader &&
+    before.established === established &&
+    before.membership === membership &&
+    before.snapshotsInstalled === snapshotsInstalled &&
+    before.transfers === transfers;
   return same ? before : { role, leader, established, membership, snapshotsInstalled, transfers };
 }
 
@@ -68,7 +78,9 @@ export function status(state: ReplicaState): ReplicaStatus {
     ...(leader === undefined ? {} : { leader }),
     established: role.kind === 'leader' && state.log.chosenUpTo >= role.barrier,
     leaseMs: readable === undefined ? 0 : Math.round(readable - now),
-    ...(grant === undefined || grant.until <= now ? {} : { grant: { to: grant.to, forMs: Math.round(grant.until - now) } }),
+    ...(grant === undefined || grant.until <= now
+      ? {}
+      : { grant: { to: grant.to, forMs: Math.round(grant.until - now) } }),
     commit: state.log.chosenUpTo,
     applied: state.applied,
     first: state.log.first,

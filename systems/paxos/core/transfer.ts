@@ -1,6 +1,8 @@
 /**
- * Handing leadership over (Ongaro, dissertation, 3.10): the leader stops relying on its lease and taking in commands, lets what is under way be chosen, releases the acceptors from
- * their grants, and tells one node to stand for election at once. If nobody has taken over after a while, it goes on; a lease is then relied on only as far as it was granted anew.
+ * Handing leadership over (Ongaro, dissertation, 3.10): the leader stops relying on its lease and taking in commands,
+ * lets what is under way be chosen, releases the acceptors from their grants, and tells one node to stand for election
+ * at once. If nobody has taken over after a while, it goes on; a lease is then relied on only as far as it was granted
+ * anew.
  */
 import { sameBallot } from './ballot.js';
 import { campaign } from './election.js';
@@ -16,8 +18,14 @@ export function beginTransfer(state: ReplicaState, waiter: Waiter, to: NodeId | 
   if (leader.kind !== 'leader' || state.log.chosenUpTo < leader.barrier) return refuse(state, waiter);
   const target = to ?? [...leader.peers].sort(([, a], [, b]) => b.lastAckAt - a.lastAckAt)[0]?.[0];
   if (target === state.config.self) return settle(state, waiter, { ok: true, value: target });
-  if (target === undefined || !leader.peers.has(target)) return settle(state, waiter, failure('bad-request', `node ${to ?? '?'} is no other voter of this cluster`, true));
-  if (leader.transfer !== undefined) return settle(state, waiter, failure('overloaded', `leadership is being handed over to node ${leader.transfer.to}`, true));
+  if (target === undefined || !leader.peers.has(target))
+    return settle(state, waiter, failure('bad-request', `node ${to ?? '?'} is no other voter of this cluster`, true));
+  if (leader.transfer !== undefined)
+    return settle(
+      state,
+      waiter,
+      failure('overloaded', `leadership is being handed over to node ${leader.transfer.to}`, true),
+    );
   leader.transfer = { to: target, waiter, until: state.now + state.config.electionTimeoutMs, told: false };
 }
 
@@ -29,7 +37,8 @@ export function advanceTransfer(state: ReplicaState, leader: Leader): void {
   if (transfer.told || leader.proposals.size > 0) return;
   transfer.told = true;
   state.counters.transfers++;
-  for (const peer of state.peers) state.out.send(peer, { type: 'hand-over', ballot: leader.ballot, to: transfer.to, sentAt: state.now });
+  for (const peer of state.peers)
+    state.out.send(peer, { type: 'hand-over', ballot: leader.ballot, to: transfer.to, sentAt: state.now });
 }
 
 /** This node leads no more: by the transfer, if it had come so far. */
@@ -39,7 +48,10 @@ export function finishTransfer(state: ReplicaState, { transfer }: Leader): void 
   else refuse(state, transfer.waiter);
 }
 
-/** Takes the grant back that stands in the way of the successor; the successor stands for election without asking whether that makes sense. */
+/**
+ * Takes the grant back that stands in the way of the successor; the successor stands for election without asking
+ * whether that makes sense.
+ */
 export function onHandOver(state: ReplicaState, { ballot, to, sentAt }: HandOver): void {
   if (!sameBallot(ballot, state.promised)) return;
   releaseGrant(state, ballot, sentAt);
@@ -54,5 +66,9 @@ function abandon(state: ReplicaState, leader: Leader): void {
     leader.leaseFloor = state.now;
     for (const peer of leader.peers.values()) peer.leasedAt = -Infinity;
   }
-  settle(state, transfer.waiter, failure('unavailable', `node ${transfer.to} has not taken over; this node goes on leading`, true));
+  settle(
+    state,
+    transfer.waiter,
+    failure('unavailable', `node ${transfer.to} has not taken over; this node goes on leading`, true),
+  );
 }

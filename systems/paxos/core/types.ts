@@ -1,16 +1,24 @@
-/** The contract between the pure core and whatever hosts it: the server on sockets and a disk, the simulator, a test. */
+/**
+ * The contract between the pure core and whatever hosts it: the server on sockets and a disk, the simulator, a test.
+ */
 import type { Message } from './messages.js';
 
 /** 1 .. n; also the tie-breaker of ballots. */
 export type NodeId = number;
 
-/** Lexicographic: round, then node. A ballot belongs to one incarnation of one node and is used once in its life. The upper part of a round is the epoch (ballot.ts). */
+/**
+ * Lexicographic: round, then node. A ballot belongs to one incarnation of one node and is used once in its life. The
+ * upper part of a round is the epoch (ballot.ts).
+ */
 export interface Ballot {
   readonly round: number;
   readonly node: NodeId;
 }
 
-/** A node that votes, and where the others reach it: an address or a name for one, as the hosts understand it; empty for those that all were configured with. */
+/**
+ * A node that votes, and where the others reach it: an address or a name for one, as the hosts understand it; empty for
+ * those that all were configured with.
+ */
 export interface Member {
   readonly id: NodeId;
   readonly at: string;
@@ -25,7 +33,10 @@ export interface Membership {
   readonly q2: number;
   /** The highest number that a member ever had: none is given twice. */
   readonly highestId: NodeId;
-  /** Where the quorums of the first epoch were no majorities: the phase with the smaller quorum, and its size, which it keeps as far as there are nodes. */
+  /**
+   * Where the quorums of the first epoch were no majorities: the phase with the smaller quorum, and its size, which it
+   * keeps as far as there are nodes.
+   */
   readonly smaller?: SmallerQuorum;
 }
 
@@ -52,9 +63,10 @@ export type Operation =
   | { readonly f: 'add'; readonly key: string; readonly value: number };
 
 /**
- * How a read is served. `log`: as a command. `read-index`: the leader makes sure that it still leads, then the node that was asked reads its own state. `lease`: the same, but
- * a leader that holds a lease need not make sure. `quorum`: without the leader, by asking enough acceptors how far the log may be chosen. All those are linearizable. `stale`: from
- * the state of the node that was asked, however old.
+ * How a read is served. `log`: as a command. `read-index`: the leader makes sure that it still leads, then the node
+ * that was asked reads its own state. `lease`: the same, but a leader that holds a lease need not make sure. `quorum`:
+ * without the leader, by asking enough acceptors how far the log may be chosen. All those are linearizable. `stale`:
+ * from the state of the node that was asked, however old.
  */
 export type ReadMode = (typeof READ_MODES)[number];
 
@@ -65,7 +77,10 @@ export const READ_MODES = ['log', 'read-index', 'lease', 'quorum', 'stale'] as c
 export type Request =
   /** Opens a session; the reply's value is the session's id. */
   | { readonly kind: 'open-session' }
-  /** Asks a leader to hand over, to a certain node or to any; the reply's value is that node. For the leader itself; never passed on. */
+  /**
+   * Asks a leader to hand over, to a certain node or to any; the reply's value is that node. For the leader itself;
+   * never passed on.
+   */
   | { readonly kind: 'transfer'; readonly to?: NodeId }
   /** Changes the members; the reply's value is the new membership. Asked for again, it is answered when it is made. */
   | { readonly kind: 'reconfigure'; readonly add: readonly Member[]; readonly remove: readonly NodeId[] }
@@ -76,7 +91,10 @@ export type Request =
       readonly session?: SessionRef;
       /** For reads only. */
       readonly via?: ReadMode;
-      /** For stale reads: the client has seen the log up to here, and the node answers when it has applied as much. So a client sees its own writes, and never goes back in time. */
+      /**
+       * For stale reads: the client has seen the log up to here, and the node answers when it has applied as much. So a
+       * client sees its own writes, and never goes back in time.
+       */
       readonly after?: Slot;
     };
 
@@ -131,11 +149,17 @@ export interface CoreConfig {
   readonly electionTimeoutMs: number;
   /** A request without result for so long is answered `unknown`. */
   readonly requestTimeoutMs: number;
-  /** Length of a leader's lease; 0: none are asked for, and reads by lease are served by read-index. Nobody else can be elected before it ends. */
+  /**
+   * Length of a leader's lease; 0: none are asked for, and reads by lease are served by read-index. Nobody else can be
+   * elected before it ends.
+   */
   readonly leaseMs: number;
   /** By how much the rate of a node's clock may be wrong: 0.01 is a hundredth. */
   readonly clockErrorRate: number;
-  /** False: there is no leader to whom others leave the proposing. Every node that has requests stands for election at once, whoever leads: proposers duel, as in Paxos without a distinguished proposer. Leases are of no use then. */
+  /**
+   * False: there is no leader to whom others leave the proposing. Every node that has requests stands for election at
+   * once, whoever leads: proposers duel, as in Paxos without a distinguished proposer. Leases are of no use then.
+   */
   readonly stableLeader: boolean;
   /** How reads are served that do not say. */
   readonly reads: ReadMode;
@@ -155,7 +179,9 @@ export interface CoreConfig {
 export type WalRecord =
   | { readonly type: 'promised'; readonly ballot: Ballot }
   | { readonly type: 'accepted'; readonly slot: Slot; readonly ballot: Ballot; readonly command: Command }
-  /** An optimisation only: everything up to the slot is chosen and the accepted values up to there are the chosen ones. */
+  /**
+   * An optimisation only: everything up to the slot is chosen and the accepted values up to there are the chosen ones.
+   */
   | { readonly type: 'chosen'; readonly upTo: Slot }
   /** The longest lease that this node has granted: for so long it promises nothing after a start. */
   | { readonly type: 'lease'; readonly longestMs: number };
@@ -164,7 +190,10 @@ export type WalRecord =
 export interface Recovered {
   /** The newest snapshot that is durable. */
   readonly snapshot?: { readonly slot: Slot; readonly parts: readonly string[] };
-  /** All records from the checkpoint that belongs to it on (without a snapshot: all), in the order in which they were written. */
+  /**
+   * All records from the checkpoint that belongs to it on (without a snapshot: all), in the order in which they were
+   * written.
+   */
   readonly records: readonly WalRecord[];
 }
 
@@ -177,12 +206,16 @@ export type Command =
   | { readonly kind: 'operation'; readonly op: Operation; readonly session?: SessionRef; readonly nonce?: string };
 
 /**
- * Where time enters: `now` is the host's monotonic clock in milliseconds, read after what the event tells has arrived. Reads by lease stand on that: a process may stand still
- * between any two instructions, and a clock that was read before the request came proves nothing of the time when it came.
+ * Where time enters: `now` is the host's monotonic clock in milliseconds, read after what the event tells has arrived.
+ * Reads by lease stand on that: a process may stand still between any two instructions, and a clock that was read
+ * before the request came proves nothing of the time when it came.
  */
 export type Event =
   | { readonly kind: 'tick'; readonly now: number }
-  /** End of a batch of events: what was collected for it (proposals, acknowledgements) goes out. Hosts give it at the end of every turn that leaves something for it; a tick is its own. */
+  /**
+   * End of a batch of events: what was collected for it (proposals, acknowledgements) goes out. Hosts give it at the
+   * end of every turn that leaves something for it; a tick is its own.
+   */
   | { readonly kind: 'flush'; readonly now: number }
   | { readonly kind: 'message'; readonly now: number; readonly from: NodeId; readonly message: Message }
   | { readonly kind: 'request'; readonly now: number; readonly requestId: number; readonly request: Request }
@@ -191,15 +224,27 @@ export type Event =
   /** The snapshot is durable, and a start would find it. */
   | { readonly kind: 'snapshot-saved'; readonly now: number; readonly slot: Slot };
 
-/** What the host is to do. Effects of one step are carried out in order; `send` and `reply` at once, `persist` as soon as the disk can. */
+/**
+ * What the host is to do. Effects of one step are carried out in order; `send` and `reply` at once, `persist` as soon
+ * as the disk can.
+ */
 export type Effect =
   | { readonly kind: 'send'; readonly to: NodeId; readonly message: Message }
   /**
-   * lsn grows by one each; the host may write several with one fsync, in order, and then gives `persisted`. `checkpoint`: a snapshot is begun, and these records are the first that are
-   * needed besides it. When the snapshot is durable, records before them may be removed, but not before.
+   * lsn grows by one each; the host may write several with one fsync, in order, and then gives `persisted`.
+   * `checkpoint`: a snapshot is begun, and these records are the first that are needed besides it. When the snapshot is
+   * durable, records before them may be removed, but not before.
    */
-  | { readonly kind: 'persist'; readonly lsn: number; readonly records: readonly WalRecord[]; readonly checkpoint?: true }
-  /** More parts of the snapshot that the latest checkpoint is for. After the last the host makes it durable as a whole, and gives `snapshot-saved`. */
+  | {
+      readonly kind: 'persist';
+      readonly lsn: number;
+      readonly records: readonly WalRecord[];
+      readonly checkpoint?: true;
+    }
+  /**
+   * More parts of the snapshot that the latest checkpoint is for. After the last the host makes it durable as a whole,
+   * and gives `snapshot-saved`.
+   */
   | { readonly kind: 'save-snapshot'; readonly slot: Slot; readonly parts: readonly string[]; readonly last: boolean }
   /** These nodes must be reachable from now on, besides the configured ones. */
   | { readonly kind: 'reach'; readonly members: readonly Member[] }

@@ -1,4 +1,6 @@
-/** Requests without reply: every one is settled exactly once, by its result, by a refusal, or by being lost sight of. */
+/**
+ * Requests without reply: every one is settled exactly once, by its result, by a refusal, or by being lost sight of.
+ */
 import { hasBug, type Origin, type ReplicaState, type Waiter } from './state.js';
 import type { Reply, ReplyErrorCode, Request } from './types.js';
 
@@ -56,7 +58,10 @@ export function answerDeposed(state: ReplicaState, waiter: Waiter, why: string):
   else loseSight(state, waiter, why);
 }
 
-/** Lets a request that never was proposed wait for a leader; one that was forwarded here goes back to where it came from. */
+/**
+ * Lets a request that never was proposed wait for a leader; one that was forwarded here goes back to where it came
+ * from.
+ */
 export function hold(state: ReplicaState, waiter: Waiter): void {
   if (waiter.settled) return;
   if (waiter.origin.kind === 'peer' || state.now >= waiter.holdUntil) refuse(state, waiter);
@@ -73,7 +78,8 @@ export function expireWaiters(state: ReplicaState): void {
   if (state.role.kind === 'leader' && hasBug(state, 'never-steps-down')) return;
   for (const waiter of state.waiters) {
     if (state.now < waiter.deadline) break;
-    if (waiter.request.kind === 'reconfigure' && !waiter.exposed) settle(state, waiter, failure('unavailable', 'the nodes to be added are not brought up yet: ask again', true));
+    if (waiter.request.kind === 'reconfigure' && !waiter.exposed)
+      settle(state, waiter, failure('unavailable', 'the nodes to be added are not brought up yet: ask again', true));
     else if (waiter.exposed) loseSight(state, waiter, `no result within ${state.config.requestTimeoutMs} ms`);
     else refuse(state, waiter);
   }

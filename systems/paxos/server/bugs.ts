@@ -1,6 +1,9 @@
 import { CORE_BUGS, type CoreBug } from '../core/index.js';
 
-/** The switchable bugs of the server around the core: what a careless implementation would leave out between the core and the disk. */
+/**
+ * The switchable bugs of the server around the core: what a careless implementation would leave out between the core
+ * and the disk.
+ */
 export const SERVER_BUGS = [
   {
     name: 'skip-fsync',
@@ -13,13 +16,17 @@ export const SERVER_BUGS = [
   },
   {
     name: 'skip-folder-sync',
-    meaning: 'A new piece of the log, and a snapshot that takes its place, are synced, but their folder is not: new files are never made durable in it as long as the node runs.',
+    meaning:
+      'A new piece of the log, and a snapshot that takes its place, are synced, but their folder is not: ' +
+      'new files are never made durable in it as long as the node runs.',
     part: 'durability',
     faults: ['power'],
     workloads: ['register', 'append', 'counter'],
     // Every snapshot begins a piece: until the first all goes to one that was there at the start.
     setting: { snapshotEvery: 25 },
-    symptom: 'Acknowledged writes are lost when the power of several nodes fails: whole files with them. Killing the nodes loses nothing.',
+    symptom:
+      'Acknowledged writes are lost when the power of several nodes fails: whole files with them. ' +
+      'Killing the nodes loses nothing.',
     kind: 'safety',
     about: 'disks',
   },
@@ -34,7 +41,9 @@ export const SERVER_BUGS = [
   },
   {
     name: 'lease-cached-clock',
-    meaning: 'The clock is read ten times a second and not for every event: what comes when the process goes on after a standstill is judged by the time before it.',
+    meaning:
+      'The clock is read ten times a second and not for every event: ' +
+      'what comes when the process goes on after a standstill is judged by the time before it.',
     part: 'leases',
     faults: ['pause'],
     workloads: ['register', 'append'],
@@ -43,7 +52,9 @@ export const SERVER_BUGS = [
   },
   {
     name: 'wal-truncate-on-bad-crc',
-    meaning: 'Whatever follows the first bad record of the log counts as a torn write: it is cut off, and the node goes on voting.',
+    meaning:
+      'Whatever follows the first bad record of the log counts as a torn write: ' +
+      'it is cut off, and the node goes on voting.',
     part: 'durability',
     faults: ['disk', 'partition', 'kill'],
     workloads: ['register', 'append'],
@@ -80,7 +91,9 @@ export const SERVER_BUGS = [
     faults: ['kill', 'power'],
     workloads: ['append', 'counter'],
     setting: { snapshotEvery: 25 },
-    symptom: 'A node that ends at the wrong moment has lost what it had accepted: acknowledged writes are lost with it, or it cannot start.',
+    symptom:
+      'A node that ends at the wrong moment has lost what it had accepted: ' +
+      'acknowledged writes are lost with it, or it cannot start.',
     kind: 'safety',
     about: 'disks',
   },

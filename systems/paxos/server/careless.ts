@@ -22,7 +22,7 @@ export function acceptDamage(files: FileSystem, folder: string): void {
   for (const piece of listData(files, folder).pieces) {
     const path = join(folder, pieceName(piece));
     const bytes = files.read(path);
-    for (let at = 0; at + HEADER_BYTES <= bytes.length; ) {
+    for (let at = 0; at + HEADER_BYTES <= bytes.length;) {
       const end = at + HEADER_BYTES + bytes.readUInt32BE(at);
       if (end > bytes.length) break;
       bytes.writeUInt32BE(crc32c(bytes, at + 8, end), at + 4);

@@ -3,10 +3,17 @@ import type { Request } from '../core/index.js';
 import { Solo } from '../core/testing/solo.js';
 import { clockFor } from './clock.js';
 
-/** Whether a leader that hears nobody answers a read by its lease: at once, and a minute later, when its wall clock has been set back by as much. */
+/**
+ * Whether a leader that hears nobody answers a read by its lease: at once, and a minute later, when its wall clock has
+ * been set back by as much.
+ */
 function leaseReads(bugs: readonly string[]): readonly boolean[] {
   let monotonic = 5000;
-  const clock = clockFor(bugs, { monotonicMs: () => monotonic, wallMs: () => 1_700_000_000_000, every: () => undefined });
+  const clock = clockFor(bugs, {
+    monotonicMs: () => monotonic,
+    wallMs: () => 1_700_000_000_000,
+    every: () => undefined,
+  });
   const solo = new Solo();
   const ballot = solo.lead();
   const start = clock() - solo.now;
@@ -27,5 +34,8 @@ function leaseReads(bugs: readonly string[]): readonly boolean[] {
 
 it('lease-wall-clock: a lease ends, whatever the wall clock is set to', () => {
   const [right, wrong] = [leaseReads([]), leaseReads(['lease-wall-clock'])];
-  expect([right, wrong]).toEqual([[true, false], [true, true]]);
+  expect([right, wrong]).toEqual([
+    [true, false],
+    [true, true],
+  ]);
 });

@@ -27,7 +27,9 @@ const CACHE_MS = 100;
 /** A clock that is read at intervals only, where a bug does so. */
 function cached(clock: () => number, clocks: Clocks): () => number {
   let now = clock();
-  clocks.every(CACHE_MS, () => { now = clock(); });
+  clocks.every(CACHE_MS, () => {
+    now = clock();
+  });
   return () => now;
 }
 

@@ -1,13 +1,27 @@
-import { appendFileSync, closeSync, existsSync, mkdirSync, openSync, readFileSync, renameSync, rmSync, statSync, truncateSync, writeFileSync, writeSync } from 'node:fs';
+import {
+  appendFileSync,
+  closeSync,
+  existsSync,
+  mkdirSync,
+  openSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+  writeSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { FILES, listData, pieceName, snapshotName } from './files.js';
 import { encodeMark, type Mark } from './mark.js';
 import { nodeFiles } from './node-files.js';
 
 /**
- * A folder that holds what a power failure would leave of the data folder: it gets only what an fsync has made durable there. A new or renamed file is there when the folder has been
- * synced after it, whatever was synced of its content before. Nothing here is synced, since it is read only after the process has been killed. For testers: it makes a missing fsync
- * visible without a file system of its own.
+ * A folder that holds what a power failure would leave of the data folder: it gets only what an fsync has made durable
+ * there. A new or renamed file is there when the folder has been synced after it, whatever was synced of its content
+ * before. Nothing here is synced, since it is read only after the process has been killed. For testers: it makes a
+ * missing fsync visible without a file system of its own.
  */
 export class DurableCopy {
   readonly #folder: string;
@@ -15,7 +29,10 @@ export class DurableCopy {
   /** The piece of the log that is written to, if it is here. */
   #log: number | undefined;
   #piece = '';
-  /** Files that a power failure would take, since the folder has not been synced since they came, and how much of their content is durable. */
+  /**
+   * Files that a power failure would take, since the folder has not been synced since they came, and how much of their
+   * content is durable.
+   */
   readonly #unlinked = new Map<string, number>();
   readonly #removed = new Set<string>();
 
@@ -31,7 +48,8 @@ export class DurableCopy {
     if (existsSync(join(folder, FILES.identity))) return copy;
     const { pieces, snapshots } = listData(nodeFiles, data);
     // The identity last: with it the copy is complete.
-    for (const name of [...pieces.map(pieceName), ...snapshots.map(snapshotName), FILES.mark, FILES.identity]) if (existsSync(join(data, name))) copy.#replace(name, readFileSync(join(data, name)));
+    for (const name of [...pieces.map(pieceName), ...snapshots.map(snapshotName), FILES.mark, FILES.identity])
+      if (existsSync(join(data, name))) copy.#replace(name, readFileSync(join(data, name)));
     return copy;
   }
 
@@ -48,7 +66,8 @@ export class DurableCopy {
     const path = join(this.#folder, pieceName(generation));
     const held = existsSync(path) ? statSync(path).size : 0;
     if (held > bytes.length) truncateSync(path, bytes.length);
-    if (held < bytes.length && held > 0 && readFileSync(path).equals(bytes.subarray(0, held))) appendFileSync(path, bytes.subarray(held));
+    if (held < bytes.length && held > 0 && readFileSync(path).equals(bytes.subarray(0, held)))
+      appendFileSync(path, bytes.subarray(held));
     else if (!existsSync(path) || !readFileSync(path).equals(bytes)) this.#replace(pieceName(generation), bytes);
     this.#piece = pieceName(generation);
     this.#append();
@@ -66,7 +85,7 @@ export class DurableCopy {
     const unlinked = this.#unlinked.get(this.#piece);
     if (unlinked !== undefined) this.#unlinked.set(this.#piece, unlinked + bytes.length);
     else if (this.#log === undefined) throw new Error('the copy of the log is not open');
-    else for (let from = 0; from < bytes.length; ) from += writeSync(this.#log, bytes, from);
+    else for (let from = 0; from < bytes.length;) from += writeSync(this.#log, bytes, from);
   }
 
   /** A file whose content is durable as a whole has taken its name. */
@@ -74,14 +93,20 @@ export class DurableCopy {
     this.#unlinked.set(name, statSync(join(this.#data, name)).size);
   }
 
-  /** A file was removed. A power failure need not undo that, unless something came before it that is undone: file systems keep the order of what happens in a folder. */
+  /**
+   * A file was removed. A power failure need not undo that, unless something came before it that is undone: file
+   * systems keep the order of what happens in a folder.
+   */
   remove(name: string): void {
     this.#unlinked.delete(name);
     if (this.#unlinked.size > 0) this.#removed.add(name);
     else rmSync(join(this.#folder, name), { force: true });
   }
 
-  /** An fsync of the data folder is begun; call the answer when it is done. What comes to the folder meanwhile may have missed it. */
+  /**
+   * An fsync of the data folder is begun; call the answer when it is done. What comes to the folder meanwhile may have
+   * missed it.
+   */
   folderSync(): () => void {
     const [names, removed] = [[...this.#unlinked.keys()], [...this.#removed]];
     return () => {
@@ -91,10 +116,14 @@ export class DurableCopy {
     };
   }
 
-  /** The data folder was synced at a start: whatever an earlier life has left in it is there to stay. What the last piece of the log holds is another matter. */
+  /**
+   * The data folder was synced at a start: whatever an earlier life has left in it is there to stay. What the last
+   * piece of the log holds is another matter.
+   */
   folderAtStart(): void {
     const { pieces, snapshots } = listData(nodeFiles, this.#data);
-    for (const name of [...pieces.slice(0, -1).map(pieceName), ...snapshots.map(snapshotName)]) if (!existsSync(join(this.#folder, name))) this.#replace(name, readFileSync(join(this.#data, name)));
+    for (const name of [...pieces.slice(0, -1).map(pieceName), ...snapshots.map(snapshotName)])
+      if (!existsSync(join(this.#folder, name))) this.#replace(name, readFileSync(join(this.#data, name)));
   }
 
   close(): void {

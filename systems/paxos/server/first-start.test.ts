@@ -21,7 +21,18 @@ function init(files: FileSystem): void {
 
 function start(files: FileSystem): void {
   openDataFolder({ files, lock }, FOLDER, 'c', 1);
-  Storage.open(FOLDER, { files, sleep: () => new Promise(nothing), sync: true, copy: undefined, bugs: [], onDurable: nothing, onSnapshot: nothing, onFull: nothing, onFailure: nothing, onWarning: nothing });
+  Storage.open(FOLDER, {
+    files,
+    sleep: () => new Promise(nothing),
+    sync: true,
+    copy: undefined,
+    bugs: [],
+    onDurable: nothing,
+    onSnapshot: nothing,
+    onFull: nothing,
+    onFailure: nothing,
+    onWarning: nothing,
+  });
 }
 
 /** Makes a node and starts it, as far as the fuse goes; whether it went to the end. */
@@ -36,18 +47,21 @@ function begin(files: FileSystem, fuse: Fuse): boolean {
   }
 }
 
-it.each(['a kill', 'a power cut'])('a node whose making and first start end at any call, by %s, is made and started all the same, and is there to stay', (end) => {
-  let [calls, whole] = [0, false];
-  for (; !whole; calls++) {
-    for (let seed = 0; seed < 30; seed++) {
-      const [machine, random] = [new TestMachine(), Random.fromSeed(seed)];
-      const disk = new SimDisk({ node: 'n1', folder: FOLDER, model: DISK_MODEL, random: random.fork('disk') });
-      whole = begin(disk.mount(machine.begin()), new Fuse(calls));
-      if (end === 'a power cut') disk.powerCut(random.fork('first'));
-      expect(begin(disk.mount(machine.begin()), new Fuse(Infinity))).toBe(true);
-      disk.powerCut(random.fork('second'));
-      expect(() => start(disk.mount(machine.begin()))).not.toThrow();
+it.each(['a kill', 'a power cut'])(
+  'a node whose making and first start end at any call, by %s, is made and started all the same, and is there to stay',
+  (end) => {
+    let [calls, whole] = [0, false];
+    for (; !whole; calls++) {
+      for (let seed = 0; seed < 30; seed++) {
+        const [machine, random] = [new TestMachine(), Random.fromSeed(seed)];
+        const disk = new SimDisk({ node: 'n1', folder: FOLDER, model: DISK_MODEL, random: random.fork('disk') });
+        whole = begin(disk.mount(machine.begin()), new Fuse(calls));
+        if (end === 'a power cut') disk.powerCut(random.fork('first'));
+        expect(begin(disk.mount(machine.begin()), new Fuse(Infinity))).toBe(true);
+        disk.powerCut(random.fork('second'));
+        expect(() => start(disk.mount(machine.begin()))).not.toThrow();
+      }
     }
-  }
-  expect(calls).toBeGreaterThan(20);
-});
+    expect(calls).toBeGreaterThan(20);
+  },
+);

@@ -5,17 +5,21 @@ import { encodeFrame, FrameReader, MAX_FRAME_BYTES } from './frames.js';
 describe('frames', () => {
   it('come out as they went in, however the stream is cut', () => {
     fc.assert(
-      fc.property(fc.array(fc.string({ unit: 'grapheme' }), { maxLength: 8 }), fc.array(fc.integer({ min: 1, max: 9 }), { minLength: 1 }), (texts, sizes) => {
-        const stream = Buffer.concat(texts.map(encodeFrame));
-        const reader = new FrameReader();
-        const got: string[] = [];
-        for (let at = 0, i = 0; at < stream.length; i++) {
-          const size = sizes[i % sizes.length] ?? 1;
-          got.push(...reader.push(stream.subarray(at, at + size)));
-          at += size;
-        }
-        expect(got).toEqual(texts);
-      }),
+      fc.property(
+        fc.array(fc.string({ unit: 'grapheme' }), { maxLength: 8 }),
+        fc.array(fc.integer({ min: 1, max: 9 }), { minLength: 1 }),
+        (texts, sizes) => {
+          const stream = Buffer.concat(texts.map(encodeFrame));
+          const reader = new FrameReader();
+          const got: string[] = [];
+          for (let at = 0, i = 0; at < stream.length; i++) {
+            const size = sizes[i % sizes.length] ?? 1;
+            got.push(...reader.push(stream.subarray(at, at + size)));
+            at += size;
+          }
+          expect(got).toEqual(texts);
+        },
+      ),
     );
   });
 

@@ -34,7 +34,8 @@ export class FrameReader {
     if (this.#size < HEADER) return undefined;
     if ((this.#chunks[0]?.length ?? 0) < HEADER) this.#joined();
     const length = this.#chunks[0]?.readUInt32BE(0) ?? 0;
-    if (length > MAX_FRAME_BYTES) throw new RangeError(`a frame of ${length} bytes; at most ${MAX_FRAME_BYTES} are taken`);
+    if (length > MAX_FRAME_BYTES)
+      throw new RangeError(`a frame of ${length} bytes; at most ${MAX_FRAME_BYTES} are taken`);
     return length;
   }
 

@@ -1,4 +1,23 @@
-import { createReplica, idleUntil, standing, status, step, wantsFlush, type Standing, type Effect, type Event, type Member, type Message, type NodeId, type Reply, type ReplicaState, type ReplicaStatus, type Recovered, type Request, type Slot } from '../core/index.js';
+import {
+  createReplica,
+  idleUntil,
+  standing,
+  status,
+  step,
+  wantsFlush,
+  type Standing,
+  type Effect,
+  type Event,
+  type Member,
+  type Message,
+  type NodeId,
+  type Reply,
+  type ReplicaState,
+  type ReplicaStatus,
+  type Recovered,
+  type Request,
+  type Slot,
+} from '../core/index.js';
 import { changesBetween } from './changes.js';
 import type { DataFolder } from './data-folder.js';
 import { diskFailure, SERVER_EXIT, ServerError } from './failure.js';
@@ -41,7 +60,10 @@ export interface PeerTransport<M> {
   close(): void;
 }
 
-/** Hosts the core on a disk, a network and a clock. Events of one turn of the event loop are one batch: one flush, and at most one write, for all of them. */
+/**
+ * Hosts the core on a disk, a network and a clock. Events of one turn of the event loop are one batch: one flush, and
+ * at most one write, for all of them.
+ */
 export class Host {
   readonly #options: HostOptions;
   readonly #state: ReplicaState;
@@ -84,7 +106,12 @@ export class Host {
     this.#storage = storage;
     this.#state = restore(options, recovered);
     const { promised, applied } = this.status();
-    log.info('recovered', { snapshot: recovered.snapshot?.slot ?? null, records: recovered.records.length, promised, applied });
+    log.info('recovered', {
+      snapshot: recovered.snapshot?.slot ?? null,
+      records: recovered.records.length,
+      promised,
+      applied,
+    });
   }
 
   /** Joins the network: what the core says goes out from now on, and time goes on. */
@@ -132,7 +159,10 @@ export class Host {
     return status(this.#state);
   }
 
-  /** For how long this process has at most stood still since it serves, milliseconds: by its own work, or because it was kept from working. */
+  /**
+   * For how long this process has at most stood still since it serves, milliseconds: by its own work, or because it was
+   * kept from working.
+   */
   get longestStopMs(): number {
     return Math.round(this.#longestStopMs);
   }
@@ -140,7 +170,12 @@ export class Host {
   /** Counters of the disk and the network. */
   counters(): HostCounters {
     const { writes, fsyncs, bytes } = this.#storage.counters;
-    return { walWrites: writes, walFsyncs: fsyncs, walBytes: bytes, peerMessagesDropped: this.#transport?.dropped ?? 0 };
+    return {
+      walWrites: writes,
+      walFsyncs: fsyncs,
+      walBytes: bytes,
+      peerMessagesDropped: this.#transport?.dropped ?? 0,
+    };
   }
 
   close(): void {
@@ -231,7 +266,11 @@ export class Host {
       if (id === self) continue;
       const address = addressOf(at, places);
       if (address !== undefined) this.#transport?.reach(id, address);
-      else if (!this.#lost.has(id)) this.#options.log.warn('a member cannot be reached: its place is neither HOST:PORT nor among --places', { member: id, at });
+      else if (!this.#lost.has(id))
+        this.#options.log.warn('a member cannot be reached: its place is neither HOST:PORT nor among --places', {
+          member: id,
+          at,
+        });
       if (address === undefined) this.#lost.add(id);
     }
   }
@@ -277,6 +316,10 @@ function restore({ server, seed, now }: HostOptions, recovered: Recovered): Repl
   try {
     return createReplica({ ...server.core, seed }, recovered, now());
   } catch (error) {
-    throw new ServerError(SERVER_EXIT.data, `the log and the snapshot do not belong together: ${(error as Error).message}. This node may have forgotten what it promised, and must not vote. Replace it by a new node with an empty disk and a new id.`);
+    throw new ServerError(
+      SERVER_EXIT.data,
+      `the log and the snapshot do not belong together: ${(error as Error).message}. This node may have forgotten ` +
+        'what it promised, and must not vote. Replace it by a new node with an empty disk and a new id.',
+    );
   }
 }

@@ -23,7 +23,9 @@ const envelope = z.looseObject({
   after: z.int().min(0).optional(),
 });
 
-const ROUTES = 'POST /session; POST /op; POST /transfer; POST /members; GET /kv/KEY, PUT /kv/KEY, POST /kv/KEY/cas, /kv/KEY/append, /kv/KEY/add; GET /status; GET /metrics';
+const ROUTES =
+  'POST /session; POST /op; POST /transfer; POST /members; GET /kv/KEY, PUT /kv/KEY, POST /kv/KEY/cas, ' +
+  '/kv/KEY/append, /kv/KEY/add; GET /status; GET /metrics';
 
 /** Turns a request line and a body into a request of the core. Throws RequestError. */
 export function parseRequest(method: string, url: string, body: string): Request {
@@ -38,7 +40,10 @@ export function parseRequest(method: string, url: string, body: string): Request
 /** Paths whose requests stand in the body. */
 const PLAIN: ReadonlySet<string> = new Set(['/session', '/transfer', '/members', '/op']);
 
-/** The same for a body that has been read already, and a path that says no more than what is asked for. Throws RequestError. */
+/**
+ * The same for a body that has been read already, and a path that says no more than what is asked for. Throws
+ * RequestError.
+ */
 export function requestOf(path: string, body: unknown): Request {
   switch (path) {
     case '/session':
@@ -55,10 +60,17 @@ export function requestOf(path: string, body: unknown): Request {
 }
 
 /** curl's forms: the operation is in the method and the path, and the body is the value alone. */
-function shorthand(method: string, key: string, action: string | undefined, body: string, query: URLSearchParams): unknown {
+function shorthand(
+  method: string,
+  key: string,
+  action: string | undefined,
+  body: string,
+  query: URLSearchParams,
+): unknown {
   const via = query.get('via');
   const after = query.get('after');
-  if (method === 'GET' && action === undefined) return { f: 'read', key, ...(via === null ? {} : { via }), ...(after === null ? {} : { after: Number(after) }) };
+  if (method === 'GET' && action === undefined)
+    return { f: 'read', key, ...(via === null ? {} : { via }), ...(after === null ? {} : { after: Number(after) }) };
   if (method === 'PUT' && action === undefined) return { f: 'write', key, value: jsonOf(body) };
   if (method === 'POST' && action === 'cas') return { f: 'cas', key, ...z.looseObject({}).parse(jsonOf(body)) };
   if (method === 'POST' && action !== undefined) return { f: action, key, value: jsonOf(body) };
@@ -72,13 +84,17 @@ export function operation(input: unknown): Request {
   const { session, seq, firstUnacked, via, after, ...rest } = outer.data;
   const op = operationSchema.safeParse(rest);
   if (!op.success) throw bad(op.error);
-  if ((session === undefined) !== (seq === undefined)) throw new RequestError(400, 'bad-request', 'session and seq go together');
-  if (after !== undefined && via !== 'stale') throw new RequestError(400, 'bad-request', 'after is for stale reads only');
+  if ((session === undefined) !== (seq === undefined))
+    throw new RequestError(400, 'bad-request', 'session and seq go together');
+  if (after !== undefined && via !== 'stale')
+    throw new RequestError(400, 'bad-request', 'after is for stale reads only');
   if (via !== undefined && op.data.f !== 'read') throw new RequestError(400, 'bad-request', 'via is for reads only');
   return {
     kind: 'operation',
     op: op.data,
-    ...(session === undefined || seq === undefined ? {} : { session: { id: session, seq, firstUnacked: firstUnacked ?? 1 } }),
+    ...(session === undefined || seq === undefined
+      ? {}
+      : { session: { id: session, seq, firstUnacked: firstUnacked ?? 1 } }),
     ...(via === undefined ? {} : { via }),
     ...(after === undefined ? {} : { after }),
   };
@@ -90,7 +106,10 @@ function transfer(body: unknown): Request {
   return { kind: 'transfer', ...parsed.data };
 }
 
-const membersSchema = z.strictObject({ add: z.array(memberSchema).default([]), remove: z.array(z.int().min(1)).default([]) });
+const membersSchema = z.strictObject({
+  add: z.array(memberSchema).default([]),
+  remove: z.array(z.int().min(1)).default([]),
+});
 
 function members(body: unknown): Request {
   const parsed = membersSchema.safeParse(body);
@@ -116,5 +135,9 @@ function keyOf(text: string): string {
 
 function bad(error: z.ZodError): RequestError {
   const issue = error.issues[0];
-  return new RequestError(400, 'bad-request', `${issue?.path.join('.') ?? ''}: ${issue?.message ?? ''}`.replace(/^: /, ''));
+  return new RequestError(
+    400,
+    'bad-request',
+    `${issue?.path.join('.') ?? ''}: ${issue?.message ?? ''}`.replace(/^: /, ''),
+  );
 }

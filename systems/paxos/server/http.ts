@@ -9,9 +9,15 @@ import { listening } from './transport.js';
 import type { Address } from './options.js';
 
 const MAX_BODY_BYTES = 1024 * 1024;
-const TOO_LARGE: Answer = { status: 413, body: { error: { code: 'too-large', message: `a body may have ${MAX_BODY_BYTES} bytes`, definite: true } } };
+const TOO_LARGE: Answer = {
+  status: 413,
+  body: { error: { code: 'too-large', message: `a body may have ${MAX_BODY_BYTES} bytes`, definite: true } },
+};
 
-/** HTTP status of each refusal: 4xx the request can never work so, 503 it may work elsewhere or later, 504 nobody knows whether it took effect. */
+/**
+ * HTTP status of each refusal: 4xx the request can never work so, 503 it may work elsewhere or later, 504 nobody knows
+ * whether it took effect.
+ */
 const STATUS: Readonly<Record<Extract<Reply, { ok: false }>['code'], number>> = {
   'cas-mismatch': 409,
   'wrong-type': 422,
@@ -33,16 +39,23 @@ export interface HttpOptions {
 
 /** The clients' side: HTTP with JSON bodies. Throws ServerError if the address is taken. */
 export async function openHttp(options: HttpOptions): Promise<Server> {
-  const server = createServer({ keepAliveTimeout: 60_000, noDelay: true }, (request, response) => handle(request, response, options));
+  const server = createServer({ keepAliveTimeout: 60_000, noDelay: true }, (request, response) =>
+    handle(request, response, options),
+  );
   await listening(server, options.listen, '--client');
   return server;
 }
 
 function handle(request: IncomingMessage, response: ServerResponse, options: HttpOptions): void {
-  if (request.method === 'GET' && request.url === '/status') return send(response, { status: 200, body: statusBody(options, Date.now()) });
+  if (request.method === 'GET' && request.url === '/status')
+    return send(response, { status: 200, body: statusBody(options, Date.now()) });
   if (request.method === 'GET' && request.url === '/metrics') {
     const status = options.host.status();
-    const text = metricsText(status, { ...status.counters, ...options.host.counters() }, { ...options.about, longestStopMs: options.host.longestStopMs });
+    const text = metricsText(
+      status,
+      { ...status.counters, ...options.host.counters() },
+      { ...options.about, longestStopMs: options.host.longestStopMs },
+    );
     response.writeHead(200, { 'content-type': 'text/plain; version=0.0.4', 'content-length': Buffer.byteLength(text) });
     response.end(text);
     return;
@@ -71,13 +84,35 @@ export function statusBody({ about, host }: Pick<HttpOptions, 'about' | 'host'>,
 
 /** How the core's reply is told. */
 export function answerOf(reply: Reply): Answer {
-  if (reply.ok) return { status: 200, body: reply.at === undefined ? { value: reply.value } : { value: reply.value, at: reply.at } };
+  if (reply.ok)
+    return {
+      status: 200,
+      body: reply.at === undefined ? { value: reply.value } : { value: reply.value, at: reply.at },
+    };
   const { code, message, definite, actual, leader } = reply;
-  return { status: STATUS[code], body: { error: { code, message, definite, ...(actual === undefined ? {} : { actual }), ...(leader === undefined ? {} : { leader }) } } };
+  return {
+    status: STATUS[code],
+    body: {
+      error: {
+        code,
+        message,
+        definite,
+        ...(actual === undefined ? {} : { actual }),
+        ...(leader === undefined ? {} : { leader }),
+      },
+    },
+  };
 }
 
 /** How a request that cannot be understood is refused. */
 export function refusalOf(error: unknown): Answer {
-  const refusal = error instanceof RequestError ? error : new RequestError(400, 'bad-request', error instanceof z.ZodError ? (error.issues[0]?.message ?? 'bad request') : String(error));
+  const refusal =
+    error instanceof RequestError
+      ? error
+      : new RequestError(
+          400,
+          'bad-request',
+          error instanceof z.ZodError ? (error.issues[0]?.message ?? 'bad request') : String(error),
+        );
   return { status: refusal.status, body: { error: { code: refusal.code, message: refusal.message, definite: true } } };
 }

@@ -4,9 +4,17 @@ import { crc32c } from './crc32c.js';
 import { SERVER_EXIT, ServerError } from './failure.js';
 
 const FORMAT = 3;
-const identitySchema = z.object({ format: z.literal(FORMAT), cluster: z.string(), node: z.int().min(1), incarnation: z.int().min(0) });
+const identitySchema = z.object({
+  format: z.literal(FORMAT),
+  cluster: z.string(),
+  node: z.int().min(1),
+  incarnation: z.int().min(0),
+});
 
-/** Who the data belongs to. `incarnation` counts the starts, from 0 after `init`: no two lives of a node are taken for one. */
+/**
+ * Who the data belongs to. `incarnation` counts the starts, from 0 after `init`: no two lives of a node are taken for
+ * one.
+ */
 export interface Identity {
   readonly cluster: string;
   readonly node: number;
@@ -24,7 +32,11 @@ export function readIdentity(files: FileSystem, file: string): Identity {
   const text = files.read(file).toString('utf8');
   const parsed = identitySchema.safeParse(parseJson(text));
   if (!parsed.success || identityText(parsed.data) !== text) {
-    throw new ServerError(SERVER_EXIT.data, `${file} cannot be understood: it is damaged, or from another version. Replace this node by a new one with an empty disk and a new id.`);
+    throw new ServerError(
+      SERVER_EXIT.data,
+      `${file} cannot be understood: it is damaged, or from another version. ` +
+        'Replace this node by a new one with an empty disk and a new id.',
+    );
   }
   const { cluster, node, incarnation } = parsed.data;
   return { cluster, node, incarnation };

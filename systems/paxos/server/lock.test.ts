@@ -10,11 +10,19 @@ const folder = mkdtempSync(join(tmpdir(), 'faultline-lock-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 let locks = 0;
 const fresh = (): string => join(folder, `lock${locks++}`);
-const beside = (path: string): readonly string[] => readdirSync(folder).filter((name) => name.startsWith(`${path.slice(folder.length + 1)}.`));
+const beside = (path: string): readonly string[] =>
+  readdirSync(folder).filter((name) => name.startsWith(`${path.slice(folder.length + 1)}.`));
 
-/** Takes the lock under a name; whoever is alive according to the list, or `meanwhile` has something done, is believed to be. */
-const take = (path: string, name: string, alive: readonly string[], meanwhile: (other: string) => void = () => undefined): (() => void) =>
-  lock(path, { name, isAlive: (other) => (meanwhile(other), alive.includes(other)) });
+/**
+ * Takes the lock under a name; whoever is alive according to the list, or `meanwhile` has something done, is believed
+ * to be.
+ */
+const take = (
+  path: string,
+  name: string,
+  alive: readonly string[],
+  meanwhile: (other: string) => void = () => undefined,
+): (() => void) => lock(path, { name, isAlive: (other) => (meanwhile(other), alive.includes(other)) });
 
 describe('the lock of a folder', () => {
   it('is held by one, until it is released or its holder is dead', () => {
@@ -31,7 +39,9 @@ describe('the lock of a folder', () => {
     const path = fresh();
     symlinkSync('1-1', path);
     // The quicker has been through with it by the time the slower knows that the holder is dead.
-    expect(() => take(path, '3-3', ['2-2'], (other) => other === '1-1' && take(path, '2-2', []))).toThrow(/process 2 uses/);
+    expect(() => take(path, '3-3', ['2-2'], (other) => other === '1-1' && take(path, '2-2', []))).toThrow(
+      /process 2 uses/,
+    );
     expect([readlinkSync(path), beside(path)]).toEqual(['2-2', []]);
   });
 
@@ -86,30 +96,37 @@ describe('the lock of a folder', () => {
 });
 
 describe('a process that holds a lock', () => {
-  const startTime = (pid: number): string => readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]?.split(' ')[19] ?? '';
+  const startTime = (pid: number): string =>
+    readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]?.split(' ')[19] ?? '';
 
-  it.skipIf(process.platform !== 'linux')('is known by its start: not whatever it is called, and not another that has its number now', () => {
-    const other = spawn('sleep', ['60']);
-    const pid = other.pid ?? 0;
-    const path = fresh();
-    symlinkSync(`${pid}-${startTime(pid)}`, path);
-    expect(() => lock(path)).toThrow(new RegExp(`process ${pid} uses this data folder`));
-    rmSync(path);
-    symlinkSync(`${pid}-1`, path);
-    lock(path);
-    expect(readlinkSync(path)).toBe(`${process.pid}-${startTime(process.pid)}`);
-    other.kill('SIGKILL');
-  });
+  it.skipIf(process.platform !== 'linux')(
+    'is known by its start: not whatever it is called, and not another that has its number now',
+    () => {
+      const other = spawn('sleep', ['60']);
+      const pid = other.pid ?? 0;
+      const path = fresh();
+      symlinkSync(`${pid}-${startTime(pid)}`, path);
+      expect(() => lock(path)).toThrow(new RegExp(`process ${pid} uses this data folder`));
+      rmSync(path);
+      symlinkSync(`${pid}-1`, path);
+      lock(path);
+      expect(readlinkSync(path)).toBe(`${process.pid}-${startTime(process.pid)}`);
+      other.kill('SIGKILL');
+    },
+  );
 
-  it.skipIf(process.platform !== 'linux')('is dead when it has ended, whether or not anybody has taken note', async () => {
-    // The shell becomes a program that does not wait for its child.
-    const parent = spawn('sh', ['-c', 'sleep 60 & echo $!; exec sleep 60']);
-    const pid = Number(await new Promise<Buffer>((resolve) => parent.stdout.once('data', resolve)));
-    const name = `${pid}-${startTime(pid)}`;
-    expect(thisProcess.isAlive(name)).toBe(true);
-    process.kill(pid, 'SIGKILL');
-    await expect.poll(() => readFileSync(`/proc/${pid}/stat`, 'utf8')).toContain(') Z ');
-    expect(thisProcess.isAlive(name)).toBe(false);
-    parent.kill('SIGKILL');
-  });
+  it.skipIf(process.platform !== 'linux')(
+    'is dead when it has ended, whether or not anybody has taken note',
+    async () => {
+      // The shell becomes a program that does not wait for its child.
+      const parent = spawn('sh', ['-c', 'sleep 60 & echo $!; exec sleep 60']);
+      const pid = Number(await new Promise<Buffer>((resolve) => parent.stdout.once('data', resolve)));
+      const name = `${pid}-${startTime(pid)}`;
+      expect(thisProcess.isAlive(name)).toBe(true);
+      process.kill(pid, 'SIGKILL');
+      await expect.poll(() => readFileSync(`/proc/${pid}/stat`, 'utf8')).toContain(') Z ');
+      expect(thisProcess.isAlive(name)).toBe(false);
+      parent.kill('SIGKILL');
+    },
+  );
 });

@@ -12,15 +12,21 @@ export interface Holder {
   isAlive(other: string): boolean;
 }
 
-/** This process, by its number and, where there is /proc, by when it was started: the number alone goes to somebody else in time. In a container it is the same in every life. */
+/**
+ * This process, by its number and, where there is /proc, by when it was started: the number alone goes to somebody else
+ * in time. In a container it is the same in every life.
+ */
 export const thisProcess: Holder = { name: nameOf(process.pid, startOf(process.pid)?.time), isAlive };
 
 /**
- * Takes a lock, and gives what releases it: a symbolic link whose target names the holder. It is made in one step, and left behind harmlessly by a killed process.
+ * Takes a lock, and gives what releases it: a symbolic link whose target names the holder. It is made in one step, and
+ * left behind harmlessly by a killed process.
  *
- * A stale link is never removed, since what is removed may by then be another's: of two that find the same stale holder X the slower would take the place of the quicker. It is replaced by
- * the one that holds the lock beside it which has the name of X: under that, nobody else replaces X, and X itself is dead. So `lock` is looked at again, and if it still names X it is
- * replaced by one rename, which is also the end of the lock beside it. That one may be stale as well, and is taken in the same way. Throws ServerError: somebody holds it, or it cannot be made.
+ * A stale link is never removed, since what is removed may by then be another's: of two that find the same stale holder
+ * X the slower would take the place of the quicker. It is replaced by the one that holds the lock beside it which has
+ * the name of X: under that, nobody else replaces X, and X itself is dead. So `lock` is looked at again, and if it
+ * still names X it is replaced by one rename, which is also the end of the lock beside it. That one may be stale as
+ * well, and is taken in the same way. Throws ServerError: somebody holds it, or it cannot be made.
  */
 export function lock(path: string, self: Holder = thisProcess): () => void {
   acquire(path, self, path);
@@ -33,7 +39,11 @@ function acquire(path: string, self: Holder, wanted: string): void {
     const holder = holderOf(path);
     if (holder === self.name) return;
     if (holder === undefined) continue;
-    if (self.isAlive(holder)) throw new ServerError(SERVER_EXIT.config, `${wanted}: process ${holder.split('-')[0]} uses this data folder. Stop it, or give --data another folder.`);
+    if (self.isAlive(holder))
+      throw new ServerError(
+        SERVER_EXIT.config,
+        `${wanted}: process ${holder.split('-')[0]} uses this data folder. Stop it, or give --data another folder.`,
+      );
     const beside = `${path}.${holder}`;
     acquire(beside, self, wanted);
     if (holderOf(path) === holder) return renameSync(beside, path);
@@ -80,7 +90,10 @@ function isAlive(other: string): boolean {
   return now.time === start && now.state !== 'Z' && now.state !== 'X';
 }
 
-/** When a process was started, in ticks since the machine was (field 22 of /proc/PID/stat), and its state. The name of the program, in brackets before, may hold anything. */
+/**
+ * When a process was started, in ticks since the machine was (field 22 of /proc/PID/stat), and its state. The name of
+ * the program, in brackets before, may hold anything.
+ */
 function startOf(pid: number): { readonly time: string; readonly state: string } | undefined {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');

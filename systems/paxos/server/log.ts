@@ -11,9 +11,11 @@ export type LogLevel = (typeof LEVELS)[number];
 
 /** A log that leaves out what is below the level. `time` gives the wall clock as text. */
 export function makeLog(level: LogLevel, node: number, time: () => string, write: (line: string) => void): Log {
-  const at = (own: LogLevel) => (message: string, fields: Readonly<Record<string, unknown>> = {}): void => {
-    if (LEVELS.indexOf(own) < LEVELS.indexOf(level)) return;
-    write(`${JSON.stringify({ time: time(), level: own, node, message, ...fields })}\n`);
-  };
+  const at =
+    (own: LogLevel) =>
+    (message: string, fields: Readonly<Record<string, unknown>> = {}): void => {
+      if (LEVELS.indexOf(own) < LEVELS.indexOf(level)) return;
+      write(`${JSON.stringify({ time: time(), level: own, node, message, ...fields })}\n`);
+    };
   return { debug: at('debug'), info: at('info'), warn: at('warn'), error: at('error') };
 }

@@ -33,11 +33,20 @@ async function main(argv: readonly string[]): Promise<void> {
   // A log that nobody reads any more is no reason to stop serving.
   process.stdout.on('error', () => undefined);
   const log = makeLog(options.logLevel, options.id, wallTime, (line) => process.stdout.write(line));
-  if (options.bugs.includes('wiped-disk-rejoins') && !hasIdentity(nodeFiles, options.data)) initDataFolder(tools, options.data, options.cluster, options.id);
+  if (options.bugs.includes('wiped-disk-rejoins') && !hasIdentity(nodeFiles, options.data))
+    initDataFolder(tools, options.data, options.cluster, options.id);
   const folder = openDataFolder(tools, options.data, options.cluster, options.id, options.durableCopy);
   process.on('exit', () => folder.release());
   const { id, cluster, client, peer, core, bugs } = options;
-  log.info('starting', { cluster, incarnation: folder.identity.incarnation, nodes: core.nodes, q1: core.q1, q2: core.q2, reads: core.reads, ...(bugs.length > 0 ? { bugs } : {}) });
+  log.info('starting', {
+    cluster,
+    incarnation: folder.identity.incarnation,
+    nodes: core.nodes,
+    q1: core.q1,
+    q2: core.q2,
+    reads: core.reads,
+    ...(bugs.length > 0 ? { bugs } : {}),
+  });
   const host = await openHost(options, folder, log);
   endInOrder(options, host, log);
   await openHttp({ listen: client, host, about: { id, cluster, incarnation: folder.identity.incarnation } });
@@ -51,8 +60,27 @@ async function openHost(options: ServerOptions, folder: DataFolder, log: ReturnT
     process.exit(error.exitCode);
   };
   const { id, cluster, peer, peers, bugs } = options;
-  const host = new Host({ server: options, folder, seed: randomInt(2 ** 31), now: clockFor(bugs, { ...nodeTimers, wallMs }), timers: nodeTimers, log, onFatal });
-  host.join(await Transport.open<Message>({ schema: messageSchema, self: id, cluster, genesis: host.genesis, listen: peer, peers, log, onMessages: (from, messages) => host.receive(from, messages) }));
+  const host = new Host({
+    server: options,
+    folder,
+    seed: randomInt(2 ** 31),
+    now: clockFor(bugs, { ...nodeTimers, wallMs }),
+    timers: nodeTimers,
+    log,
+    onFatal,
+  });
+  host.join(
+    await Transport.open<Message>({
+      schema: messageSchema,
+      self: id,
+      cluster,
+      genesis: host.genesis,
+      listen: peer,
+      peers,
+      log,
+      onMessages: (from, messages) => host.receive(from, messages),
+    }),
+  );
   return host;
 }
 

@@ -4,9 +4,10 @@ import { SERVER_EXIT, ServerError } from './failure.js';
 import { replaceDurably } from './sync.js';
 
 /**
- * How much of the log is known to be durable. It is written after each successful fsync of the log, in place and without an fsync of its own, so it costs one small
- * write and is never ahead of the log. A killed process leaves it exact; a power failure may leave an older one, or none, but never a part of one.
- * It tells records that are missing at the end from a write that was torn (Protocol-Aware Recovery, FAST'18, section 3.3.3).
+ * How much of the log is known to be durable. It is written after each successful fsync of the log, in place and
+ * without an fsync of its own, so it costs one small write and is never ahead of the log. A killed process leaves it
+ * exact; a power failure may leave an older one, or none, but never a part of one. It tells records that are missing at
+ * the end from a write that was torn (Protocol-Aware Recovery, FAST'18, section 3.3.3).
  */
 export interface Mark {
   /** The piece of the log that is written to; those before it are durable as a whole. */
@@ -17,7 +18,10 @@ export interface Mark {
   readonly bytes: number;
 }
 
-/** On disk: "mark" | CRC-32C over the rest (u32) | sequence number (u48) | bytes (u48) | generation (u48), big-endian. Less than a sector: it is not torn. */
+/**
+ * On disk: "mark" | CRC-32C over the rest (u32) | sequence number (u48) | bytes (u48) | generation (u48), big-endian.
+ * Less than a sector: it is not torn.
+ */
 const MARK_BYTES = 26;
 const MAGIC = 0x6d61726b;
 
@@ -35,8 +39,16 @@ export function encodeMark({ generation, seq, bytes }: Mark, buffer = Buffer.all
 export function readMark(files: FileSystem, path: string): Mark | undefined {
   const buffer = files.exists(path) ? files.read(path) : Buffer.alloc(0);
   if (buffer.length === 0) return undefined;
-  if (buffer.length !== MARK_BYTES || buffer.readUInt32BE(0) !== MAGIC || buffer.readUInt32BE(4) !== crc32c(buffer, 8)) {
-    throw new ServerError(SERVER_EXIT.data, `${path} is damaged: nobody can say whether the log is whole. This node may have forgotten what it promised, and must not vote. Replace it by a new node with an empty disk and a new id.`);
+  if (
+    buffer.length !== MARK_BYTES ||
+    buffer.readUInt32BE(0) !== MAGIC ||
+    buffer.readUInt32BE(4) !== crc32c(buffer, 8)
+  ) {
+    throw new ServerError(
+      SERVER_EXIT.data,
+      `${path} is damaged: nobody can say whether the log is whole. This node may have forgotten what it promised, ` +
+        'and must not vote. Replace it by a new node with an empty disk and a new id.',
+    );
   }
   return { generation: buffer.readUIntBE(20, 6), seq: buffer.readUIntBE(8, 6), bytes: buffer.readUIntBE(14, 6) };
 }
@@ -50,7 +62,10 @@ export class MarkFile {
     this.#file = file;
   }
 
-  /** Opens the file, and makes it durable with a mark. Where there is none it takes its place as a whole: what a file gains at its end can be torn. */
+  /**
+   * Opens the file, and makes it durable with a mark. Where there is none it takes its place as a whole: what a file
+   * gains at its end can be torn.
+   */
   static open(files: FileSystem, path: string, mark: Mark): MarkFile {
     if (!files.exists(path) || files.size(path) < MARK_BYTES) {
       replaceDurably(files, path, encodeMark(mark));

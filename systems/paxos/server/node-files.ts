@@ -1,4 +1,19 @@
-import { closeSync, existsSync, fdatasync, fsyncSync, ftruncateSync, mkdirSync, openSync, readdirSync, readFileSync, renameSync, rmSync, statSync, write, writeSync } from 'node:fs';
+import {
+  closeSync,
+  existsSync,
+  fdatasync,
+  fsyncSync,
+  ftruncateSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  write,
+  writeSync,
+} from 'node:fs';
 import { open, rename, rm } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import type { FileSystem, OpenFile } from '../../../src/index.js';
@@ -43,17 +58,24 @@ class NodeFile implements OpenFile {
   }
 
   write(bytes: Buffer, at?: number): void {
-    for (let from = 0; from < bytes.length; ) from += writeSync(this.#file, bytes, from, bytes.length - from, at === undefined ? null : at + from);
+    for (let from = 0; from < bytes.length;)
+      from += writeSync(this.#file, bytes, from, bytes.length - from, at === undefined ? null : at + from);
   }
 
   writeLater(bytes: Buffer, from: number): Promise<number> {
-    return new Promise((resolve, reject) => write(this.#file, bytes, from, bytes.length - from, null, (error, written) => (error === null ? resolve(written) : reject(error))));
+    return new Promise((resolve, reject) =>
+      write(this.#file, bytes, from, bytes.length - from, null, (error, written) =>
+        error === null ? resolve(written) : reject(error),
+      ),
+    );
   }
 
   appendDurably(bytes: Buffer, done: (error: Error | undefined, written: number) => void): void {
     const writeFrom = (from: number): void => {
       if (from === bytes.length) return fdatasync(this.#file, (error) => done(error ?? undefined, from));
-      write(this.#file, bytes, from, bytes.length - from, null, (error, written) => (error === null ? writeFrom(from + written) : done(error, from)));
+      write(this.#file, bytes, from, bytes.length - from, null, (error, written) =>
+        error === null ? writeFrom(from + written) : done(error, from),
+      );
     };
     writeFrom(0);
   }

@@ -86,10 +86,13 @@ export const USAGE = `usage: paxos-server --client HOST:PORT --peer HOST:PORT --
 `;
 
 const whole = z.string().regex(/^\d+$/).transform(Number);
-const address = z.string().regex(/^.+:\d{1,5}$/).transform((text): Address => {
-  const at = text.lastIndexOf(':');
-  return { host: text.slice(0, at), port: Number(text.slice(at + 1)) };
-});
+const address = z
+  .string()
+  .regex(/^.+:\d{1,5}$/)
+  .transform((text): Address => {
+    const at = text.lastIndexOf(':');
+    return { host: text.slice(0, at), port: Number(text.slice(at + 1)) };
+  });
 const schema = z.object({
   id: whole.optional(),
   cluster: z.string().min(1),
@@ -101,7 +104,10 @@ const schema = z.object({
   q2: whole.optional(),
   reads: z.enum(READ_MODES),
   'lease-ms': whole.optional(),
-  'clock-error': z.string().regex(/^0(\.\d+)?$/).transform(Number),
+  'clock-error': z
+    .string()
+    .regex(/^0(\.\d+)?$/)
+    .transform(Number),
   'heartbeat-ms': whole,
   'election-timeout-ms': whole,
   'request-timeout-ms': whole,
@@ -114,7 +120,10 @@ const schema = z.object({
 
 const initSchema = schema.pick({ cluster: true, data: true }).extend({ id: whole });
 
-/** Reads the command line; 'help' if that was asked for. `nodeIn` tells whose data a folder holds. Throws ServerError (usage) that names the flag. */
+/**
+ * Reads the command line; 'help' if that was asked for. `nodeIn` tells whose data a folder holds. Throws ServerError
+ * (usage) that names the flag.
+ */
 export function parseOptions(argv: readonly string[], nodeIn: (data: string) => NodeId): ServerOptions | 'help' {
   const values = flagsOf(argv);
   if (values.help === true) return 'help';
@@ -122,7 +131,9 @@ export function parseOptions(argv: readonly string[], nodeIn: (data: string) => 
   const id = options.id ?? nodeIn(options.data);
   const places = parsePlaces(values.places ?? '');
   const peers = parsePeers(values.peers ?? '', places);
-  const nodes = (values.voters === undefined ? [id, ...peers.keys()] : parseVoters(values.voters)).sort((a, b) => a - b);
+  const nodes = (values.voters === undefined ? [id, ...peers.keys()] : parseVoters(values.voters)).sort(
+    (a, b) => a - b,
+  );
   const majority = Math.floor(nodes.length / 2) + 1;
   const core = {
     self: id,
@@ -145,11 +156,29 @@ export function parseOptions(argv: readonly string[], nodeIn: (data: string) => 
   if (problem !== undefined) throw new ServerError(SERVER_EXIT.usage, problem);
   const { cluster, client, peer, data } = options;
   const sync = values['no-sync'] !== true && !options.bug.includes('skip-fsync');
-  return { id, cluster, client, peer, peers, places, data, durableCopy: options['durable-copy'], logLevel: options['log-level'], sync, exitWithStdin: values['exit-with-stdin'] === true, bugs: options.bug, core };
+  return {
+    id,
+    cluster,
+    client,
+    peer,
+    peers,
+    places,
+    data,
+    durableCopy: options['durable-copy'],
+    logLevel: options['log-level'],
+    sync,
+    exitWithStdin: values['exit-with-stdin'] === true,
+    bugs: options.bug,
+    core,
+  };
 }
 
 /** Reads what follows `init`. Throws ServerError (usage). */
-export function parseInit(argv: readonly string[]): { readonly id: number; readonly cluster: string; readonly data: string } {
+export function parseInit(argv: readonly string[]): {
+  readonly id: number;
+  readonly cluster: string;
+  readonly data: string;
+} {
   return parsed(initSchema, flagsOf(argv));
 }
 
@@ -159,7 +188,12 @@ function parsed<T>(shape: z.ZodType<T>, values: ReturnType<typeof flagsOf>): T {
   const issue = result.error.issues[0];
   const flag = `--${String(issue?.path[0] ?? '')}`;
   const given = values[String(issue?.path[0]) as keyof typeof values];
-  throw new ServerError(SERVER_EXIT.usage, given === undefined ? `${flag} is missing (--help shows all options)` : `${flag}: "${String(given)}" will not do: ${issue?.message ?? ''} (--help shows all options)`);
+  throw new ServerError(
+    SERVER_EXIT.usage,
+    given === undefined
+      ? `${flag} is missing (--help shows all options)`
+      : `${flag}: "${String(given)}" will not do: ${issue?.message ?? ''} (--help shows all options)`,
+  );
 }
 
 function flagsOf(argv: readonly string[]): ReturnType<typeof parseArgs<{ options: typeof FLAGS }>>['values'] {
@@ -180,7 +214,12 @@ function parsePeers(text: string, places: ReadonlyMap<string, Address>): Readonl
   return new Map(
     pairsOf(text).map(([id, at]) => {
       const address = at === undefined ? undefined : addressOf(at, places);
-      if (address === undefined || !/^[1-9]\d*$/.test(id)) throw new ServerError(SERVER_EXIT.usage, `--peers: "${id}${at === undefined ? '' : `=${at}`}" is not ID=HOST:PORT, nor ID=NAME with a name of --places`);
+      if (address === undefined || !/^[1-9]\d*$/.test(id))
+        throw new ServerError(
+          SERVER_EXIT.usage,
+          `--peers: "${id}${at === undefined ? '' : `=${at}`}" is not ID=HOST:PORT, ` +
+            'nor ID=NAME with a name of --places',
+        );
       return [Number(id), address];
     }),
   );
@@ -190,7 +229,11 @@ function parsePlaces(text: string): ReadonlyMap<string, Address> {
   return new Map(
     pairsOf(text).map(([name, at]) => {
       const address = at === undefined ? undefined : addressOf(at, new Map());
-      if (address === undefined || name === '') throw new ServerError(SERVER_EXIT.usage, `--places: "${name}${at === undefined ? '' : `=${at}`}" is not NAME=HOST:PORT`);
+      if (address === undefined || name === '')
+        throw new ServerError(
+          SERVER_EXIT.usage,
+          `--places: "${name}${at === undefined ? '' : `=${at}`}" is not NAME=HOST:PORT`,
+        );
       return [name, address];
     }),
   );
@@ -205,8 +248,11 @@ function parseVoters(text: string): NodeId[] {
 
 /** The parts of a list with commas, each at its first equals sign. */
 function pairsOf(text: string): readonly (readonly [name: string, value: string | undefined])[] {
-  return text.split(',').filter((each) => each !== '').map((part) => {
-    const at = part.indexOf('=');
-    return at < 0 ? [part, undefined] : [part.slice(0, at), part.slice(at + 1)];
-  });
+  return text
+    .split(',')
+    .filter((each) => each !== '')
+    .map((part) => {
+      const at = part.indexOf('=');
+      return at < 0 ? [part, undefined] : [part.slice(0, at), part.slice(at + 1)];
+    });
 }

@@ -14,7 +14,18 @@ it('a peer that is lost for long is dialled rarely, until it calls or a connecti
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const { port } = server.address() as { port: number };
-  const link = new PeerLink({ cluster: 'c', genesis: '', self: 1 }, 2, { host: '127.0.0.1', port }, makeLog('error', 1, () => '', () => undefined), { lostMs: 400, retryMs: 60_000 });
+  const link = new PeerLink(
+    { cluster: 'c', genesis: '', self: 1 },
+    2,
+    { host: '127.0.0.1', port },
+    makeLog(
+      'error',
+      1,
+      () => '',
+      () => undefined,
+    ),
+    { lostMs: 400, retryMs: 60_000 },
+  );
   const callsWithin = async (ms: number): Promise<number> => {
     const before = calls;
     await sleep(ms);

@@ -8,8 +8,10 @@ import { PROTOCOL_VERSION } from './wire.js';
 /** Reconnection backs off from the first to the second, milliseconds. */
 const RETRY_MS = [20, 200] as const;
 /**
- * To a peer with which no connection has held for the first, it is dialled every so often as the second says, milliseconds. It may have left the cluster, and its number is never given again; but
- * the link is not dropped: a member that is down for long looks the same, only the core knows who is a member where, and one that was removed asks what has become of it and is to be answered.
+ * To a peer with which no connection has held for the first, it is dialled every so often as the second says,
+ * milliseconds. It may have left the cluster, and its number is never given again; but the link is not dropped: a
+ * member that is down for long looks the same, only the core knows who is a member where, and one that was removed asks
+ * what has become of it and is to be answered.
  */
 const PATIENCE = { lostMs: 60_000, retryMs: 5000 } as const;
 /** A connection that has held for so long was a good one. */
@@ -39,8 +41,23 @@ export class PeerLink {
   #closed = false;
   dropped = 0;
 
-  constructor(self: { readonly cluster: string; readonly genesis: string; readonly self: number }, peer: number, address: Address, log: Log, patience: Readonly<Record<keyof typeof PATIENCE, number>> = PATIENCE) {
-    this.#hello = encodeFrame(JSON.stringify({ type: 'hello', version: PROTOCOL_VERSION, cluster: self.cluster, genesis: self.genesis, from: self.self, to: peer }));
+  constructor(
+    self: { readonly cluster: string; readonly genesis: string; readonly self: number },
+    peer: number,
+    address: Address,
+    log: Log,
+    patience: Readonly<Record<keyof typeof PATIENCE, number>> = PATIENCE,
+  ) {
+    this.#hello = encodeFrame(
+      JSON.stringify({
+        type: 'hello',
+        version: PROTOCOL_VERSION,
+        cluster: self.cluster,
+        genesis: self.genesis,
+        from: self.self,
+        to: peer,
+      }),
+    );
     this.#address = address;
     this.#name = String(peer);
     this.#log = log;
@@ -64,7 +81,8 @@ export class PeerLink {
     if (socket === undefined || !this.#ready || this.#queue.length === 0) return;
     if (socket.writableLength === 0) this.#lastProgress = now;
     else if (socket.writableNeedDrain) {
-      // The peer, or the way to it, takes nothing: what waits here may grow old, what is in the socket cannot be taken back.
+      // The peer, or the way to it, takes nothing: what waits here may grow old, what is in the socket cannot be taken
+      // back.
       if (now - this.#lastProgress > STALLED_MS) socket.destroy();
       return;
     }
@@ -91,7 +109,13 @@ export class PeerLink {
 
   #connect(): void {
     this.#timer = undefined;
-    const socket = connect({ host: this.#address.host, port: this.#address.port, noDelay: true, keepAlive: true, keepAliveInitialDelay: 1000 });
+    const socket = connect({
+      host: this.#address.host,
+      port: this.#address.port,
+      noDelay: true,
+      keepAlive: true,
+      keepAliveInitialDelay: 1000,
+    });
     this.#socket = socket;
     this.#ready = false;
     socket.on('connect', () => {
@@ -101,7 +125,9 @@ export class PeerLink {
     });
     // The peer says nothing on this connection; reading notices its end.
     socket.resume();
-    socket.on('error', (error) => this.#log.debug('peer connection failed', { peer: this.#name, error: error.message }));
+    socket.on('error', (error) =>
+      this.#log.debug('peer connection failed', { peer: this.#name, error: error.message }),
+    );
     socket.on('close', () => this.#reconnect());
   }
 

@@ -5,26 +5,37 @@ import { operation } from './http-request.js';
 import { plainOperation } from './plain-operation.js';
 
 const scalar = fc.oneof(fc.constant(null), fc.boolean(), fc.integer(), fc.double(), fc.string());
-const count = fc.oneof({ weight: 6, arbitrary: fc.integer({ min: 1, max: 9 }) }, fc.constantFrom<unknown>(0, -1, 1.5, '1', null));
+const count = fc.oneof(
+  { weight: 6, arbitrary: fc.integer({ min: 1, max: 9 }) },
+  fc.constantFrom<unknown>(0, -1, 1.5, '1', null),
+);
 
 /** Bodies of which many are right, and all are near it. */
 const body = fc.oneof(
-  { weight: 9, arbitrary: fc.record(
-    {
-      f: fc.constantFrom('read', 'write', 'cas', 'append', 'add', 'swap'),
-      key: fc.oneof({ weight: 9, arbitrary: fc.string() }, fc.constant('k'.repeat(1024)), fc.constant('k'.repeat(1025)), fc.integer()),
-      value: fc.oneof({ weight: 4, arbitrary: scalar }, fc.array(scalar)),
-      from: scalar,
-      to: scalar,
-      session: count,
-      seq: count,
-      firstUnacked: count,
-      via: fc.oneof({ weight: 6, arbitrary: fc.constantFrom(...READ_MODES) }, fc.constant('somehow')),
-      after: count,
-      more: scalar,
-    },
-    { requiredKeys: ['f', 'key'] },
-  ) },
+  {
+    weight: 9,
+    arbitrary: fc.record(
+      {
+        f: fc.constantFrom('read', 'write', 'cas', 'append', 'add', 'swap'),
+        key: fc.oneof(
+          { weight: 9, arbitrary: fc.string() },
+          fc.constant('k'.repeat(1024)),
+          fc.constant('k'.repeat(1025)),
+          fc.integer(),
+        ),
+        value: fc.oneof({ weight: 4, arbitrary: scalar }, fc.array(scalar)),
+        from: scalar,
+        to: scalar,
+        session: count,
+        seq: count,
+        firstUnacked: count,
+        via: fc.oneof({ weight: 6, arbitrary: fc.constantFrom(...READ_MODES) }, fc.constant('somehow')),
+        after: count,
+        more: scalar,
+      },
+      { requiredKeys: ['f', 'key'] },
+    ),
+  },
   fc.anything(),
 );
 
@@ -39,7 +50,8 @@ it('understands a plain operation as the schemas do, to the order of its members
   let understood = 0;
   fc.assert(
     fc.property(body, fc.boolean(), fc.boolean(), (input, trims, sessions) => {
-      const given = trims && typeof input === 'object' && input !== null && 'f' in input ? trimmed(input, sessions) : input;
+      const given =
+        trims && typeof input === 'object' && input !== null && 'f' in input ? trimmed(input, sessions) : input;
       const plain = plainOperation(given);
       if (plain === undefined) return;
       understood++;

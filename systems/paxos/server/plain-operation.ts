@@ -14,12 +14,22 @@ interface Body {
   readonly via?: unknown;
 }
 
-const MEMBERS: ReadonlySet<string> = new Set<keyof Body>(['f', 'key', 'value', 'from', 'to', 'session', 'seq', 'firstUnacked', 'via']);
+const MEMBERS: ReadonlySet<string> = new Set<keyof Body>([
+  'f',
+  'key',
+  'value',
+  'from',
+  'to',
+  'session',
+  'seq',
+  'firstUnacked',
+  'via',
+]);
 const MODES: ReadonlySet<unknown> = new Set(READ_MODES);
 
 /**
- * The request that a body states, if it is one of those that nearly all are: an operation with a scalar value, all of whose members are as they should be. Undefined: the schemas have to look
- * at it, which take twenty times as long.
+ * The request that a body states, if it is one of those that nearly all are: an operation with a scalar value, all of
+ * whose members are as they should be. Undefined: the schemas have to look at it, which take twenty times as long.
  */
 export function plainOperation(input: unknown): Request | undefined {
   if (typeof input !== 'object' || input === null || Array.isArray(input)) return undefined;
@@ -39,7 +49,8 @@ export function plainOperation(input: unknown): Request | undefined {
     return via === undefined ? { kind: 'operation', op } : { kind: 'operation', op, via: via as ReadMode };
   }
   used += body.firstUnacked === undefined ? 2 : 3;
-  if (members !== used || via !== undefined || !isCount(id) || !isCount(seq) || !isCount(firstUnacked)) return undefined;
+  if (members !== used || via !== undefined || !isCount(id) || !isCount(seq) || !isCount(firstUnacked))
+    return undefined;
   return { kind: 'operation', op, session: { id, seq, firstUnacked } };
 }
 
@@ -61,7 +72,9 @@ function operationOf({ f, key, value, from, to }: Body): Operation | undefined {
 }
 
 function isScalar(value: unknown): value is null | boolean | number | string {
-  return typeof value === 'number' ? Number.isFinite(value) : value === null || typeof value === 'string' || typeof value === 'boolean';
+  return typeof value === 'number'
+    ? Number.isFinite(value)
+    : value === null || typeof value === 'string' || typeof value === 'boolean';
 }
 
 function isCount(value: unknown): value is number {

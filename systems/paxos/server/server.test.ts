@@ -37,7 +37,24 @@ async function trio(name: string, ...more: readonly string[]) {
   const dataOf = (i: number): string => join(folder, name, `n${i + 1}`);
   const start = (i: number, ...flags: readonly string[]): Running => {
     const peers = [0, 1, 2].flatMap((j) => (j === i ? [] : [`${j + 1}=${address(3 + j)}`])).join(',');
-    const server = spawnServer(['--id', String(i + 1), '--client', address(i), '--peer', address(3 + i), '--peers', peers, '--data', dataOf(i), '--election-timeout-ms', '200', '--heartbeat-ms', '20', ...more, ...flags]);
+    const server = spawnServer([
+      '--id',
+      String(i + 1),
+      '--client',
+      address(i),
+      '--peer',
+      address(3 + i),
+      '--peers',
+      peers,
+      '--data',
+      dataOf(i),
+      '--election-timeout-ms',
+      '200',
+      '--heartbeat-ms',
+      '20',
+      ...more,
+      ...flags,
+    ]);
     running.add(server);
     return server;
   };
@@ -47,11 +64,18 @@ async function trio(name: string, ...more: readonly string[]) {
 
 interface Answer {
   readonly status: number;
-  readonly body: { readonly value?: unknown; readonly error?: { readonly code: string; readonly definite: boolean; readonly actual?: unknown } } & Record<string, unknown>;
+  readonly body: {
+    readonly value?: unknown;
+    readonly error?: { readonly code: string; readonly definite: boolean; readonly actual?: unknown };
+  } & Record<string, unknown>;
 }
 
 async function http(method: string, url: string, body?: unknown): Promise<Answer> {
-  const response = await fetch(`http://${url}`, { method, signal: AbortSignal.timeout(3000), ...(body === undefined ? {} : { body: JSON.stringify(body) }) });
+  const response = await fetch(`http://${url}`, {
+    method,
+    signal: AbortSignal.timeout(3000),
+    ...(body === undefined ? {} : { body: JSON.stringify(body) }),
+  });
   return { status: response.status, body: (await response.json()) as Answer['body'] };
 }
 
@@ -73,12 +97,18 @@ describe('three nodes', () => {
     expect((await served('GET', `${address(2)}/kv/color?via=read-index`)).body.value).toBe('red');
     expect((await served('GET', `${address(1)}/kv/nothing`)).body.value).toBeNull();
     expect((await served('POST', `${address(1)}/kv/color/cas`, { from: 'red', to: 'blue' })).status).toBe(200);
-    expect(await served('POST', `${address(2)}/kv/color/cas`, { from: 'red', to: 'green' })).toMatchObject({ status: 409, body: { error: { code: 'cas-mismatch', definite: true, actual: 'blue' } } });
+    expect(await served('POST', `${address(2)}/kv/color/cas`, { from: 'red', to: 'green' })).toMatchObject({
+      status: 409,
+      body: { error: { code: 'cas-mismatch', definite: true, actual: 'blue' } },
+    });
     expect((await served('POST', `${address(0)}/kv/list/append`, 7)).body.value).toBe(1);
     expect((await served('POST', `${address(1)}/kv/hits/add`, 5)).body.value).toBe(5);
     expect(await http('POST', `${address(0)}/kv/list/add`, 1)).toMatchObject({ status: 422 });
     expect(await http('GET', `${address(0)}/nowhere`)).toMatchObject({ status: 404 });
-    expect(await http('POST', `${address(0)}/op`, { f: 'fly' })).toMatchObject({ status: 400, body: { error: { definite: true } } });
+    expect(await http('POST', `${address(0)}/op`, { f: 'fly' })).toMatchObject({
+      status: 400,
+      body: { error: { definite: true } },
+    });
   });
 
   it('execute a retry within a session once, also at another node', { timeout: 60_000 }, async () => {
@@ -105,10 +135,18 @@ describe('three nodes', () => {
     const { at } = (await served('PUT', `${address(0)}/kv/color`, 'red')).body;
     expect(at).toBeGreaterThan(0);
     for (const i of [0, 1, 2]) {
-      for (const via of ['log', 'read-index', 'lease', 'quorum']) expect((await served('GET', `${address(i)}/kv/color?via=${via}`)).body).toMatchObject({ value: 'red', at: expect.any(Number) as unknown });
+      for (const via of ['log', 'read-index', 'lease', 'quorum'])
+        expect((await served('GET', `${address(i)}/kv/color?via=${via}`)).body).toMatchObject({
+          value: 'red',
+          at: expect.any(Number) as unknown,
+        });
       expect((await served('GET', `${address(i)}/kv/color?via=stale&after=${String(at)}`)).body.value).toBe('red');
     }
-    const counted = await Promise.all([0, 1, 2].map(async (i) => (await http('GET', `${address(i)}/status`)).body['counters'] as Record<string, number>));
+    const counted = await Promise.all(
+      [0, 1, 2].map(
+        async (i) => (await http('GET', `${address(i)}/status`)).body['counters'] as Record<string, number>,
+      ),
+    );
     const sum = (name: string): number => counted.reduce((total, counters) => total + (counters[name] ?? 0), 0);
     expect(['leaseReads', 'quorumReads', 'followerReads', 'staleReads'].filter((name) => sum(name) === 0)).toEqual([]);
     expect(await http('GET', `${address(0)}/kv/color?via=psychic`)).toMatchObject({ status: 400 });
@@ -116,23 +154,38 @@ describe('three nodes', () => {
     expect(metrics).toMatch(/^paxos_stale_reads_total\{cluster="paxos",node="2"\} 1$/m);
   });
 
-  it('hand leadership over when they are told to, and when their leader is ended in order', { timeout: 60_000 }, async () => {
-    const { address, nodes } = await trio('transfer', '--lease-ms', '2000');
-    await served('PUT', `${address(0)}/kv/a`, 1);
-    const leader = async (): Promise<number> => {
-      const roles = await Promise.all([0, 1, 2].map(async (i) => ({ i, role: (await http('GET', `${address(i)}/status`).catch(() => undefined))?.body['role'] })));
-      return roles.find(({ role }) => role === 'leader')?.i ?? -1;
-    };
-    const first = await leader();
-    const heir = (first + 1) % 3;
-    expect(await http('POST', `${address(first)}/transfer`, { to: heir + 1 })).toMatchObject({ status: 200, body: { value: heir + 1 } });
-    await served('PUT', `${address(0)}/kv/a`, 2);
-    expect(await leader()).toBe(heir);
-    expect(await http('POST', `${address(first)}/transfer`, {})).toMatchObject({ status: 503, body: { error: { code: 'not-leader', leader: heir + 1 } } });
-    nodes[heir]?.kill('SIGTERM');
-    expect((await nodes[heir])?.exitCode).toBe(0);
-    expect((await served('PUT', `${address(first)}/kv/a`, 3)).status).toBe(200);
-  });
+  it(
+    'hand leadership over when they are told to, and when their leader is ended in order',
+    { timeout: 60_000 },
+    async () => {
+      const { address, nodes } = await trio('transfer', '--lease-ms', '2000');
+      await served('PUT', `${address(0)}/kv/a`, 1);
+      const leader = async (): Promise<number> => {
+        const roles = await Promise.all(
+          [0, 1, 2].map(async (i) => ({
+            i,
+            role: (await http('GET', `${address(i)}/status`).catch(() => undefined))?.body['role'],
+          })),
+        );
+        return roles.find(({ role }) => role === 'leader')?.i ?? -1;
+      };
+      const first = await leader();
+      const heir = (first + 1) % 3;
+      expect(await http('POST', `${address(first)}/transfer`, { to: heir + 1 })).toMatchObject({
+        status: 200,
+        body: { value: heir + 1 },
+      });
+      await served('PUT', `${address(0)}/kv/a`, 2);
+      expect(await leader()).toBe(heir);
+      expect(await http('POST', `${address(first)}/transfer`, {})).toMatchObject({
+        status: 503,
+        body: { error: { code: 'not-leader', leader: heir + 1 } },
+      });
+      nodes[heir]?.kill('SIGTERM');
+      expect((await nodes[heir])?.exitCode).toBe(0);
+      expect((await served('PUT', `${address(first)}/kv/a`, 3)).status).toBe(200);
+    },
+  );
 
   it('take a fourth in, by snapshot, let one go, and tell it', { timeout: 60_000 }, async () => {
     const { address, start, nodes } = await trio('members', '--snapshot-every', '20', '--voters', '1,2,3');
@@ -141,15 +194,46 @@ describe('three nodes', () => {
     const data = join(folder, 'members', 'n4');
     await init(4, data);
     // Its number is in its folder.
-    const fourth = spawnServer(['--client', client, '--peer', peer, '--places', `one=${address(3)}`, '--peers', `1=one,2=${address(4)},3=${address(5)}`, '--voters', '1,2,3', '--data', data, '--election-timeout-ms', '200', '--heartbeat-ms', '20', '--snapshot-every', '20']);
+    const fourth = spawnServer([
+      '--client',
+      client,
+      '--peer',
+      peer,
+      '--places',
+      `one=${address(3)}`,
+      '--peers',
+      `1=one,2=${address(4)},3=${address(5)}`,
+      '--voters',
+      '1,2,3',
+      '--data',
+      data,
+      '--election-timeout-ms',
+      '200',
+      '--heartbeat-ms',
+      '20',
+      '--snapshot-every',
+      '20',
+    ]);
     running.add(fourth);
-    await expect.poll(() => http('PUT', `${client}/kv/a`, 1).catch(() => undefined), { timeout: 10_000 }).toMatchObject({ status: 503, body: { error: { code: 'not-member', definite: true } } });
-    expect(await served('POST', `${address(0)}/members`, { add: [{ id: 3, at: 'x:1' }] })).toMatchObject({ status: 400, body: { error: { message: expect.stringContaining('numbers are used once') as unknown } } });
-    expect((await served('POST', `${address(1)}/members`, { add: [{ id: 4, at: peer }], remove: [3] })).body.value).toMatchObject({ epoch: 1, voters: [{ id: 1 }, { id: 2 }, { id: 4, at: peer }], q1: 2, q2: 2 });
+    await expect
+      .poll(() => http('PUT', `${client}/kv/a`, 1).catch(() => undefined), { timeout: 10_000 })
+      .toMatchObject({ status: 503, body: { error: { code: 'not-member', definite: true } } });
+    expect(await served('POST', `${address(0)}/members`, { add: [{ id: 3, at: 'x:1' }] })).toMatchObject({
+      status: 400,
+      body: { error: { message: expect.stringContaining('numbers are used once') as unknown } },
+    });
+    expect(
+      (await served('POST', `${address(1)}/members`, { add: [{ id: 4, at: peer }], remove: [3] })).body.value,
+    ).toMatchObject({ epoch: 1, voters: [{ id: 1 }, { id: 2 }, { id: 4, at: peer }], q1: 2, q2: 2 });
     expect((await served('GET', `${client}/kv/k3`)).body.value).toBe(59);
     expect((await http('GET', `${client}/status`)).body['counters']).toMatchObject({ snapshotsInstalled: 1 });
-    await expect.poll(async () => (await http('GET', `${address(2)}/status`)).body, { timeout: 10_000 }).toMatchObject({ member: false, membership: { epoch: 1 } });
-    expect(await http('GET', `${address(2)}/kv/k3`)).toMatchObject({ status: 503, body: { error: { code: 'not-member' } } });
+    await expect
+      .poll(async () => (await http('GET', `${address(2)}/status`)).body, { timeout: 10_000 })
+      .toMatchObject({ member: false, membership: { epoch: 1 } });
+    expect(await http('GET', `${address(2)}/kv/k3`)).toMatchObject({
+      status: 503,
+      body: { error: { code: 'not-member' } },
+    });
     // The new one is needed and does its part, also after a start.
     nodes[1]?.kill('SIGKILL');
     expect((await served('PUT', `${client}/kv/b`, 2)).status).toBe(200);
@@ -168,7 +252,11 @@ describe('three nodes', () => {
     const wrong = start(2, '--q1', '3');
     let text = '';
     nodes[0]?.stdout.on('data', (chunk: Buffer) => (text += chunk.toString()));
-    await expect.poll(() => text, { timeout: 10_000 }).toMatch(/node 3 began with other members or quorums \(nodes 1, 2, 3, q1 3, q2 2\) than this node \(nodes 1, 2, 3, q1 2, q2 2\)/);
+    await expect
+      .poll(() => text, { timeout: 10_000 })
+      .toMatch(
+        /node 3 began with other members or quorums \(nodes 1, 2, 3, q1 3, q2 2\) than this node \(nodes 1, 2, 3, q1 2, q2 2\)/,
+      );
     wrong.kill('SIGKILL');
   });
 
@@ -185,20 +273,38 @@ describe('three nodes', () => {
 });
 
 describe('the program', () => {
-  const minimal = (data: string): readonly string[] => ['--id', '1', '--client', '127.0.0.1:0', '--peer', '127.0.0.1:0', '--data', join(folder, data)];
+  const minimal = (data: string): readonly string[] => [
+    '--id',
+    '1',
+    '--client',
+    '127.0.0.1:0',
+    '--peer',
+    '127.0.0.1:0',
+    '--data',
+    join(folder, data),
+  ];
 
   it.each([
     [['--id', 'one'], /--id: "one" will not do/],
     [['--id', '1'], /--client is missing/],
     [['--frob'], /--frob/],
     [['init', '--id', '1'], /--data is missing/],
-    [[...minimal('q'), '--peers', '2=127.0.0.1:1,3=127.0.0.1:1', '--q1', '1', '--q2', '2'], /q1 \+ q2 is 3; it must be more than 3/],
+    [
+      [...minimal('q'), '--peers', '2=127.0.0.1:1,3=127.0.0.1:1', '--q1', '1', '--q2', '2'],
+      /q1 \+ q2 is 3; it must be more than 3/,
+    ],
     [[...minimal('b'), '--bug', 'nonsense'], /--bug/],
     [[...minimal('p'), '--peers', 'x'], /--peers: "x" is not ID=HOST:PORT/],
-    [[...minimal('p'), '--peers', '2=somewhere'], /--peers: "2=somewhere" is not ID=HOST:PORT, nor ID=NAME with a name of --places/],
+    [
+      [...minimal('p'), '--peers', '2=somewhere'],
+      /--peers: "2=somewhere" is not ID=HOST:PORT, nor ID=NAME with a name of --places/,
+    ],
     [[...minimal('p'), '--places', 'x=y'], /--places: "x=y" is not NAME=HOST:PORT/],
     [[...minimal('p'), '--voters', '1,zwei'], /--voters: "zwei" is no node's number/],
-    [[...minimal('p'), '--voters', '2,3'], /node 1 is not among the nodes 2, 3, and a node that is to be added must have a higher number/],
+    [
+      [...minimal('p'), '--voters', '2,3'],
+      /node 1 is not among the nodes 2, 3, and a node that is to be added must have a higher number/,
+    ],
   ])('refuses %j in one line', async (argv, message) => {
     const { exitCode, stderr } = await spawnServer(argv);
     expect(stderr).toMatch(message);
@@ -211,7 +317,16 @@ describe('the program', () => {
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     const { port } = server.address() as { port: number };
     await init(1, join(folder, 'port'));
-    const { exitCode, stderr } = await spawnServer(['--id', '1', '--client', `127.0.0.1:${port}`, '--peer', '127.0.0.1:0', '--data', join(folder, 'port')]);
+    const { exitCode, stderr } = await spawnServer([
+      '--id',
+      '1',
+      '--client',
+      `127.0.0.1:${port}`,
+      '--peer',
+      '127.0.0.1:0',
+      '--data',
+      join(folder, 'port'),
+    ]);
     server.close();
     expect(stderr).toMatch(new RegExp(`127.0.0.1:${port}: the port is in use`));
     expect(exitCode).toBe(78);
@@ -230,7 +345,9 @@ describe('the program', () => {
       rmSync(join(folder, data), { recursive: true });
       const server = spawnServer([...minimal(data), ...flags]);
       running.add(server);
-      const serving = new Promise<string>((resolve) => server.stdout.on('data', (chunk: Buffer) => chunk.toString().includes('"serving"') && resolve('serves')));
+      const serving = new Promise<string>((resolve) =>
+        server.stdout.on('data', (chunk: Buffer) => chunk.toString().includes('"serving"') && resolve('serves')),
+      );
       return Promise.race([serving, server.then(({ exitCode }) => `ended with ${exitCode}`)]);
     };
     const [right, wrong] = [await start('wiped'), await start('wiped-rejoins', '--bug', 'wiped-disk-rejoins')];

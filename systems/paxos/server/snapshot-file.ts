@@ -89,7 +89,8 @@ export class SnapshotFile {
     const bytes = Buffer.concat(records);
     this.#work = this.#work.then(async () => {
       const file = await this.#file;
-      for (let from = 0; from < bytes.length; ) from += await whenThereIsSpace(() => file.writeLater(bytes, from), this.#waiter);
+      for (let from = 0; from < bytes.length;)
+        from += await whenThereIsSpace(() => file.writeLater(bytes, from), this.#waiter);
       this.#unsynced += bytes.length;
       if (!this.#options.sync || this.#unsynced < SYNC_BYTES) return;
       this.#unsynced = 0;

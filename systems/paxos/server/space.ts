@@ -17,12 +17,16 @@ export interface Waiter {
 }
 
 /**
- * Does it, and does it again while the disk is full. Anything else that goes wrong, and what is still without space when `over` says so, is thrown. `failed`: what a first try, made already, has
- * thrown.
+ * Does it, and does it again while the disk is full. Anything else that goes wrong, and what is still without space
+ * when `over` says so, is thrown. `failed`: what a first try, made already, has thrown.
  */
-export async function whenThereIsSpace<T>(work: () => Promise<T> | T, { onFull, over, sleep }: Waiter, failed?: unknown): Promise<T> {
+export async function whenThereIsSpace<T>(
+  work: () => Promise<T> | T,
+  { onFull, over, sleep }: Waiter,
+  failed?: unknown,
+): Promise<T> {
   let error = failed;
-  for (let told = false; ; ) {
+  for (let told = false; ;) {
     try {
       if (error === undefined) return await work();
     } catch (thrown) {

@@ -1,5 +1,17 @@
 import { execFileSync } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statfsSync, statSync, truncateSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statfsSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -32,7 +44,8 @@ function fresh(): string {
 
 /** What a node would find if it ended now. */
 function frozen(path: string): string {
-  // What was given to the operating system goes on while this process stands still, and a copy takes its time: it is good if nothing has changed meanwhile.
+  // What was given to the operating system goes on while this process stands still, and a copy takes its time: it is
+  // good if nothing has changed meanwhile.
   for (;;) {
     const copy = join(folder, `n${folders++}`);
     try {
@@ -46,7 +59,9 @@ function frozen(path: string): string {
 }
 
 function sizesIn(path: string): string {
-  return readdirSync(path, { recursive: true, encoding: 'utf8' }).map((name) => `${name} ${statSync(join(path, name)).size}`).join();
+  return readdirSync(path, { recursive: true, encoding: 'utf8' })
+    .map((name) => `${name} ${statSync(join(path, name)).size}`)
+    .join();
 }
 
 /** A disk in use: record n says that slot n was accepted; a snapshot of slot n holds it and those before. */
@@ -60,7 +75,10 @@ class InUse {
   #lsn = 0;
   #slot: number;
 
-  constructor(path: string, more: { readonly copy?: DurableCopy; readonly bugs?: readonly string[]; readonly sync?: boolean } = {}) {
+  constructor(
+    path: string,
+    more: { readonly copy?: DurableCopy; readonly bugs?: readonly string[]; readonly sync?: boolean } = {},
+  ) {
     this.folder = path;
     const changed = (): void => this.#waiting.filter(({ until }) => until()).forEach(({ done }) => done());
     this.opened = Storage.open(path, {
@@ -91,7 +109,10 @@ class InUse {
   /** The slots that it holds, which must be those from 1 to some number, each known by the snapshot or by the log. */
   slots(): readonly number[] {
     const { snapshot, records } = this.opened.recovered;
-    const held = new Set([...Array.from({ length: snapshot?.slot ?? 0 }, (_, i) => i + 1), ...records.flatMap((record) => (record.type === 'chosen' ? [record.upTo] : []))]);
+    const held = new Set([
+      ...Array.from({ length: snapshot?.slot ?? 0 }, (_, i) => i + 1),
+      ...records.flatMap((record) => (record.type === 'chosen' ? [record.upTo] : [])),
+    ]);
     if (snapshot !== undefined) expect(snapshot.parts.join('')).toBe(textOf(snapshot.slot));
     expect([...held].sort((a, b) => a - b)).toEqual(Array.from({ length: held.size }, (_, i) => i + 1));
     return [...held];
@@ -101,7 +122,14 @@ class InUse {
   async accept(count: number): Promise<void> {
     for (let i = 0; i < count; i++) {
       const slot = ++this.#slot;
-      this.opened.storage.append(++this.#lsn, [{ type: 'accepted', slot, ballot: { round: 1, node: 1 }, command: { kind: 'noop' } }, { type: 'chosen', upTo: slot }], false);
+      this.opened.storage.append(
+        ++this.#lsn,
+        [
+          { type: 'accepted', slot, ballot: { round: 1, node: 1 }, command: { kind: 'noop' } },
+          { type: 'chosen', upTo: slot },
+        ],
+        false,
+      );
     }
     await this.until(() => this.durable === this.#lsn);
   }
@@ -142,12 +170,18 @@ describe('the disk of a node', () => {
         await disk.snapshot();
         await disk.accept(1);
       }
-      await expect.poll(() => held(path)).toEqual({ snapshots: [3 * life + 2, 3 * life + 3], pieces: [3 * life + 2, 3 * life + 3] });
+      await expect
+        .poll(() => held(path))
+        .toEqual({ snapshots: [3 * life + 2, 3 * life + 3], pieces: [3 * life + 2, 3 * life + 3] });
       disk.opened.storage.close();
     }
     const { snapshot, records } = new InUse(path).opened.recovered;
     expect(snapshot?.slot).toBe(44);
-    expect(records).toMatchObject([{ type: 'promised', ballot: { round: 1, node: 1 } }, { type: 'accepted', slot: 45 }, { type: 'chosen', upTo: 45 }]);
+    expect(records).toMatchObject([
+      { type: 'promised', ballot: { round: 1, node: 1 } },
+      { type: 'accepted', slot: 45 },
+      { type: 'chosen', upTo: 45 },
+    ]);
   });
 
   it('loses nothing that was durable, wherever it ends, and if the power fails there', async () => {
@@ -219,14 +253,19 @@ describe('damage to the disk of a node', () => {
   it.each([
     ['a bit of the newest snapshot', (path: string) => flip(join(path, snapshotName(2)), 500)],
     ['the end of the newest snapshot', (path: string) => truncateSync(join(path, snapshotName(2)), 1000)],
-    ['the last record of the newest snapshot', (path: string) => truncateSync(join(path, snapshotName(2)), readFileSync(join(path, snapshotName(2))).length - 1)],
+    [
+      'the last record of the newest snapshot',
+      (path: string) => truncateSync(join(path, snapshotName(2)), readFileSync(join(path, snapshotName(2))).length - 1),
+    ],
   ])('%s: it is put aside, said, and does not matter', async (_, damage) => {
     const path = await withSnapshots();
     damage(path);
     const disk = new InUse(path);
     expect(disk.opened.recovered.snapshot?.slot).toBe(4);
     expect(disk.slots().length).toBe(9);
-    expect(disk.warnings).toEqual([expect.stringMatching(/snapshot-000002\.dat cannot be used: it is damaged\. It is put aside/)]);
+    expect(disk.warnings).toEqual([
+      expect.stringMatching(/snapshot-000002\.dat cannot be used: it is damaged\. It is put aside/),
+    ]);
     expect(readdirSync(path)).toContain('snapshot-000002.dat.damaged');
     await disk.accept(1);
     await disk.snapshot();
@@ -242,7 +281,9 @@ describe('damage to the disk of a node', () => {
     const snapshot = join(path, snapshotName(1));
     const whole = readFileSync(snapshot);
     flip(snapshot, 500);
-    expect(() => new InUse(path)).toThrow(/snapshot-000001\.dat cannot be used: it is damaged; and it came from another node: slot 4 is in nothing else here\. Replace this node/);
+    expect(() => new InUse(path)).toThrow(
+      /snapshot-000001\.dat cannot be used: it is damaged; and it came from another node: slot 4 is in nothing else here\. Replace this node/,
+    );
     writeFileSync(snapshot, whole);
     expect(new InUse(path).slots().length).toBe(22);
   });
@@ -252,7 +293,9 @@ describe('damage to the disk of a node', () => {
     // The third start has its pieces from the first snapshot on only.
     for (const generation of [1, 2]) flip(join(path, snapshotName(generation)), 500);
     if (existsSync(join(path, pieceName(0)))) rmSync(join(path, pieceName(0)));
-    expect(() => new InUse(path)).toThrow(/snapshot-000001\.dat cannot be used: it is damaged; and what came before it has been removed\. Replace this node/);
+    expect(() => new InUse(path)).toThrow(
+      /snapshot-000001\.dat cannot be used: it is damaged; and what came before it has been removed\. Replace this node/,
+    );
     const young = new InUse(fresh());
     await young.accept(4);
     await young.snapshot();
@@ -262,11 +305,40 @@ describe('damage to the disk of a node', () => {
   });
 
   it.each([
-    ['a piece that is gone', (path: string) => rmSync(join(path, pieceName(2))), /log-000002\.wal is missing, and the log goes from piece 2 to 2/],
-    ['a piece that is gone below another', (path: string) => { rmSync(join(path, snapshotName(2))); rmSync(join(path, pieceName(1))); }, /log-000001\.wal is missing, and the log goes from piece 1 to 2/],
-    ['a piece that is cut below another', (path: string) => { rmSync(join(path, snapshotName(2))); truncateSync(join(path, pieceName(1)), 70); }, /log-000001\.wal ends in the middle of a record, and a later piece/],
-    ['a changed bit in a piece below another', (path: string) => { rmSync(join(path, snapshotName(2))); flip(join(path, pieceName(1)), 30); }, /log-000001\.wal is corrupt/],
-    ['lost records at the end', (path: string) => truncateSync(join(path, pieceName(2)), 0), /log-000002\.wal has lost records/],
+    [
+      'a piece that is gone',
+      (path: string) => rmSync(join(path, pieceName(2))),
+      /log-000002\.wal is missing, and the log goes from piece 2 to 2/,
+    ],
+    [
+      'a piece that is gone below another',
+      (path: string) => {
+        rmSync(join(path, snapshotName(2)));
+        rmSync(join(path, pieceName(1)));
+      },
+      /log-000001\.wal is missing, and the log goes from piece 1 to 2/,
+    ],
+    [
+      'a piece that is cut below another',
+      (path: string) => {
+        rmSync(join(path, snapshotName(2)));
+        truncateSync(join(path, pieceName(1)), 70);
+      },
+      /log-000001\.wal ends in the middle of a record, and a later piece/,
+    ],
+    [
+      'a changed bit in a piece below another',
+      (path: string) => {
+        rmSync(join(path, snapshotName(2)));
+        flip(join(path, pieceName(1)), 30);
+      },
+      /log-000001\.wal is corrupt/,
+    ],
+    [
+      'lost records at the end',
+      (path: string) => truncateSync(join(path, pieceName(2)), 0),
+      /log-000002\.wal has lost records/,
+    ],
   ])('%s is refused', async (_, damage, message) => {
     const path = await withSnapshots();
     damage(path);
@@ -306,81 +378,105 @@ afterAll(() => {
   if (tiny !== undefined) execFileSync('umount', ['-l', tiny]);
 });
 
-describe.skipIf(tiny === undefined)(`a full disk${tiny === undefined ? ' (skipped: this user may not mount a small file system)' : ''}`, () => {
-  it('is waited for, by log and snapshot: what was not written is not acknowledged, and nothing of it is lost', async () => {
-    const path = join(tiny ?? '', 'n1');
-    initDataFolder(tools, path, 'c', 1);
-    const disk = new InUse(path);
-    await disk.accept(3);
-    const { bavail, bsize } = statfsSync(path);
-    writeFileSync(join(tiny ?? '', 'ballast'), Buffer.alloc(Math.max(0, bavail * bsize - 4096)));
-    const done = disk.snapshot().then(() => disk.accept(100));
-    await expect.poll(() => disk.warnings, { timeout: 5000 }).toContain('full');
-    const durable = disk.durable;
-    expect(durable).toBeLessThan(100);
-    rmSync(join(tiny ?? '', 'ballast'));
-    await done;
-    expect(new InUse(frozen(path)).slots().length).toBe(103);
-  });
+describe.skipIf(tiny === undefined)(
+  `a full disk${tiny === undefined ? ' (skipped: this user may not mount a small file system)' : ''}`,
+  () => {
+    it('is waited for, by log and snapshot: what was not written is not acknowledged, and nothing of it is lost', async () => {
+      const path = join(tiny ?? '', 'n1');
+      initDataFolder(tools, path, 'c', 1);
+      const disk = new InUse(path);
+      await disk.accept(3);
+      const { bavail, bsize } = statfsSync(path);
+      writeFileSync(join(tiny ?? '', 'ballast'), Buffer.alloc(Math.max(0, bavail * bsize - 4096)));
+      const done = disk.snapshot().then(() => disk.accept(100));
+      await expect.poll(() => disk.warnings, { timeout: 5000 }).toContain('full');
+      const durable = disk.durable;
+      expect(durable).toBeLessThan(100);
+      rmSync(join(tiny ?? '', 'ballast'));
+      await done;
+      expect(new InUse(frozen(path)).slots().length).toBe(103);
+    });
 
-  it('is waited for where a file is to be made', async () => {
-    const path = join(tiny ?? '', 'n2');
-    initDataFolder(tools, path, 'c', 1);
-    const disk = new InUse(path);
-    await disk.accept(3);
-    const ballast = Array.from({ length: statfsSync(path).ffree }, (_, i) => join(tiny ?? '', `empty${i}`));
-    for (const file of ballast) writeFileSync(file, '');
-    const done = disk.snapshot();
-    // Once for the new piece of the log, once for the snapshot.
-    await expect.poll(() => disk.warnings, { timeout: 5000 }).toEqual(['full', 'full']);
-    for (const file of ballast) rmSync(file);
-    await done;
-    expect(new InUse(frozen(path)).slots().length).toBe(3);
-  });
+    it('is waited for where a file is to be made', async () => {
+      const path = join(tiny ?? '', 'n2');
+      initDataFolder(tools, path, 'c', 1);
+      const disk = new InUse(path);
+      await disk.accept(3);
+      const ballast = Array.from({ length: statfsSync(path).ffree }, (_, i) => join(tiny ?? '', `empty${i}`));
+      for (const file of ballast) writeFileSync(file, '');
+      const done = disk.snapshot();
+      // Once for the new piece of the log, once for the snapshot.
+      await expect.poll(() => disk.warnings, { timeout: 5000 }).toEqual(['full', 'full']);
+      for (const file of ballast) rmSync(file);
+      await done;
+      expect(new InUse(frozen(path)).slots().length).toBe(3);
+    });
 
-  it('ends a start, which says so and can be made again', () => {
-    const path = join(tiny ?? '', 'n3');
-    initDataFolder(tools, path, 'c', 1);
-    const { bavail, bsize } = statfsSync(path);
-    writeFileSync(join(tiny ?? '', 'ballast'), Buffer.alloc(bavail * bsize));
-    const start = (): { readonly text: string; readonly exitCode: number } | number => {
-      try {
-        const data = openDataFolder(tools, path, 'c', 1);
-        data.release();
-        return data.identity.incarnation;
-      } catch (error) {
-        return lastWords(error);
-      }
-    };
-    expect(start()).toEqual({ text: expect.stringMatching(/^the disk is full: ENOSPC.*Make some, and start it again/) as unknown, exitCode: 74 });
-    rmSync(join(tiny ?? '', 'ballast'));
-    expect(start()).toBe(1);
-  });
-});
+    it('ends a start, which says so and can be made again', () => {
+      const path = join(tiny ?? '', 'n3');
+      initDataFolder(tools, path, 'c', 1);
+      const { bavail, bsize } = statfsSync(path);
+      writeFileSync(join(tiny ?? '', 'ballast'), Buffer.alloc(bavail * bsize));
+      const start = (): { readonly text: string; readonly exitCode: number } | number => {
+        try {
+          const data = openDataFolder(tools, path, 'c', 1);
+          data.release();
+          return data.identity.incarnation;
+        } catch (error) {
+          return lastWords(error);
+        }
+      };
+      expect(start()).toEqual({
+        text: expect.stringMatching(/^the disk is full: ENOSPC.*Make some, and start it again/) as unknown,
+        exitCode: 74,
+      });
+      rmSync(join(tiny ?? '', 'ballast'));
+      expect(start()).toBe(1);
+    });
+  },
+);
 
 it('an fsync that fails is not tried again: a full disk is told from a broken one', () => {
   const failed = (code: string): ServerError => diskFailure(Object.assign(new Error(`${code}: fdatasync`), { code }));
-  for (const code of ['ENOSPC', 'EDQUOT']) expect(failed(code)).toMatchObject({ message: expect.stringMatching(/the disk is full.*Make space, and start this node again/) as unknown, exitCode: 74 });
+  for (const code of ['ENOSPC', 'EDQUOT'])
+    expect(failed(code)).toMatchObject({
+      message: expect.stringMatching(/the disk is full.*Make space, and start this node again/) as unknown,
+      exitCode: 74,
+    });
   expect(failed('EIO').message).toBe('the disk failed: EIO: fdatasync. What it holds is unknown; this node stops.');
 });
 
 it('skip-fsync: what is acknowledged outlives a power failure, not only a kill', async () => {
-  const afterFailures = async (...flags: readonly string[]): Promise<{ readonly killed: number; readonly power: number }> => {
+  const afterFailures = async (
+    ...flags: readonly string[]
+  ): Promise<{ readonly killed: number; readonly power: number }> => {
     const options = parseOptions(['--id', '1', '--client', 'h:1', '--peer', 'h:2', '--data', 'd', ...flags], () => 1);
     if (options === 'help') throw new Error('no options');
     const path = fresh();
-    const disk = new InUse(path, { copy: DurableCopy.open(join(path, '.durable'), path), sync: options.sync, bugs: options.bugs });
+    const disk = new InUse(path, {
+      copy: DurableCopy.open(join(path, '.durable'), path),
+      sync: options.sync,
+      bugs: options.bugs,
+    });
     await disk.accept(5);
     const end = frozen(path);
     return { killed: new InUse(end).slots().length, power: new InUse(join(end, '.durable')).slots().length };
   };
   const [right, wrong] = [await afterFailures(), await afterFailures('--bug', 'skip-fsync')];
-  expect([right, wrong]).toEqual([{ killed: 5, power: 5 }, { killed: 5, power: 0 }]);
+  expect([right, wrong]).toEqual([
+    { killed: 5, power: 5 },
+    { killed: 5, power: 0 },
+  ]);
 });
 
 describe('the fsync of the folder', () => {
-  /** What is left of slots 1 to 3, and of those up to 5 in a new piece, if the power fails; and of many more after several snapshots, when the old files have been removed. */
-  async function afterPowerFailures(bugs: readonly string[]): Promise<{ readonly once: readonly number[]; readonly late: number; readonly files: ReturnType<typeof listData> }> {
+  /**
+   * What is left of slots 1 to 3, and of those up to 5 in a new piece, if the power fails; and of many more after
+   * several snapshots, when the old files have been removed.
+   */
+  async function afterPowerFailures(
+    bugs: readonly string[],
+  ): Promise<{ readonly once: readonly number[]; readonly late: number; readonly files: ReturnType<typeof listData> }> {
     const path = fresh();
     const copyFolder = join(path, '.durable');
     const disk = new InUse(path, { copy: DurableCopy.open(copyFolder, path), bugs });

@@ -42,9 +42,9 @@ export interface OpenedStorage {
 }
 
 /**
- * A node's disk: the log in pieces, and the two newest snapshots. Each snapshot has the number of the piece that was begun with it, and stands for all pieces before that. The one
- * before the newest is kept with its pieces, so that a damaged snapshot costs nothing (unless it came from another node: the
- * slots between were never here).
+ * A node's disk: the log in pieces, and the two newest snapshots. Each snapshot has the number of the piece that was
+ * begun with it, and stands for all pieces before that. The one before the newest is kept with its pieces, so that a
+ * damaged snapshot costs nothing (unless it came from another node: the slots between were never here).
  */
 export class Storage {
   readonly #folder: string;
@@ -59,7 +59,10 @@ export class Storage {
     this.#options = options;
   }
 
-  /** Reads the newest snapshot that is whole, and the log from there on. Throws ServerError (data) if something is missing or damaged that the node may not do without. */
+  /**
+   * Reads the newest snapshot that is whole, and the log from there on. Throws ServerError (data) if something is
+   * missing or damaged that the node may not do without.
+   */
   static open(folder: string, options: StorageOptions): OpenedStorage {
     const { files } = options;
     for (const name of files.list(folder).filter((each) => each.endsWith('.dat.tmp'))) files.remove(join(folder, name));
@@ -67,7 +70,14 @@ export class Storage {
     if (options.bugs.includes('wal-no-crc')) acceptDamage(files, folder);
     const { damaged, ...found } = newestSnapshot(files, folder);
     const from = compactsEarly(options) ? Math.max(found.from, listData(files, folder).pieces[0] ?? 0) : found.from;
-    const { wal, records, tornBytes } = Wal.open<WalRecord>(folder, { ...options, from, schema: walRecordsSchema, textOf: recordText, skipFolderSync: skipsFolderSync(options), idleMs: options.bugs.includes('ack-before-fsync') ? IDLE_MS : 0 });
+    const { wal, records, tornBytes } = Wal.open<WalRecord>(folder, {
+      ...options,
+      from,
+      schema: walRecordsSchema,
+      textOf: recordText,
+      skipFolderSync: skipsFolderSync(options),
+      idleMs: options.bugs.includes('ack-before-fsync') ? IDLE_MS : 0,
+    });
     for (const { path, why } of damaged) putAside(folder, path, why, missingSlot(found, records), options);
     if (tornBytes > 0) options.onWarning(`the last write before the end was torn; its ${tornBytes} bytes are cut off`);
     const storage = new Storage(folder, wal, options);
@@ -78,17 +88,30 @@ export class Storage {
     return this.#wal.counters;
   }
 
-  /** Takes records over; `onDurable` tells when they are on disk. `checkpoint`: a snapshot is begun, and what it does without begins with these. */
+  /**
+   * Takes records over; `onDurable` tells when they are on disk. `checkpoint`: a snapshot is begun, and what it does
+   * without begins with these.
+   */
   append(lsn: number, records: readonly WalRecord[], checkpoint: boolean): void {
     this.#wal.append(lsn, records, checkpoint);
     if (!checkpoint) return;
     this.#options.stir?.();
     const { generation } = this.#wal;
-    this.#saving = { generation, file: new SnapshotFile(join(this.#folder, snapshotName(generation)), { ...this.#options, skipFolderSync: skipsFolderSync(this.#options) }) };
-    if (compactsEarly(this.#options)) this.#inTheBackground(this.#wal.begun(generation).then(() => this.#removeBefore(generation)));
+    this.#saving = {
+      generation,
+      file: new SnapshotFile(join(this.#folder, snapshotName(generation)), {
+        ...this.#options,
+        skipFolderSync: skipsFolderSync(this.#options),
+      }),
+    };
+    if (compactsEarly(this.#options))
+      this.#inTheBackground(this.#wal.begun(generation).then(() => this.#removeBefore(generation)));
   }
 
-  /** Takes parts of the snapshot over that the latest checkpoint belongs to; after the last `onSnapshot` tells when it is durable. */
+  /**
+   * Takes parts of the snapshot over that the latest checkpoint belongs to; after the last `onSnapshot` tells when it
+   * is durable.
+   */
   saveSnapshot(slot: Slot, parts: readonly string[], last: boolean): void {
     if (this.#saving === undefined) throw new Error('a snapshot is saved that no checkpoint was written for');
     const { generation, file } = this.#saving;
@@ -113,7 +136,9 @@ export class Storage {
     await this.#prune();
   }
 
-  /** Removes what neither of the two newest snapshots needs. Snapshots go first: one without its pieces is of no use. */
+  /**
+   * Removes what neither of the two newest snapshots needs. Snapshots go first: one without its pieces is of no use.
+   */
   async #prune(): Promise<void> {
     const { snapshots } = listData(this.#options.files, this.#folder);
     const oldest = snapshots.at(-2);
@@ -123,7 +148,10 @@ export class Storage {
   async #removeBefore(generation: number): Promise<void> {
     const { files } = this.#options;
     const { snapshots, pieces } = listData(files, this.#folder);
-    const names = [...snapshots.filter((each) => each < generation).map(snapshotName), ...pieces.filter((each) => each < generation).map(pieceName)];
+    const names = [
+      ...snapshots.filter((each) => each < generation).map(snapshotName),
+      ...pieces.filter((each) => each < generation).map(pieceName),
+    ];
     for (const name of names) {
       if (this.#closed) return;
       await files.removeLater(join(this.#folder, name));
@@ -163,13 +191,20 @@ function newestSnapshot(files: FileSystem, folder: string): Found {
     const snapshot = readSnapshot(files, path);
     if (typeof snapshot !== 'string') return { snapshot, from: generation, damaged };
     const without = [...snapshots.filter((other) => other < generation), 0].some((other) => pieces.includes(other));
-    if (!without) throw new ServerError(SERVER_EXIT.data, `${path} cannot be used: ${snapshot}; and what came before it has been removed. ${REPLACE}`);
+    if (!without)
+      throw new ServerError(
+        SERVER_EXIT.data,
+        `${path} cannot be used: ${snapshot}; and what came before it has been removed. ${REPLACE}`,
+      );
     damaged.push({ path, why: snapshot });
   }
   return { from: 0, damaged };
 }
 
-/** The first slot that is known to be chosen and is neither in the snapshot nor in the log: so it is when the snapshot came from another node. */
+/**
+ * The first slot that is known to be chosen and is neither in the snapshot nor in the log: so it is when the snapshot
+ * came from another node.
+ */
 function missingSlot({ snapshot }: Pick<Found, 'snapshot'>, records: readonly WalRecord[]): Slot | undefined {
   const held = new Set(records.flatMap((record) => (record.type === 'accepted' ? [record.slot] : [])));
   const upTo = records.reduce((most, record) => (record.type === 'chosen' ? Math.max(most, record.upTo) : most), 0);
@@ -177,9 +212,23 @@ function missingSlot({ snapshot }: Pick<Found, 'snapshot'>, records: readonly Wa
   return undefined;
 }
 
-/** A damaged snapshot is put aside if there is one before it, or the log, that holds the same: nothing is lost by it. Throws ServerError (data) if there is not, and leaves it as it is. */
-function putAside(folder: string, path: string, why: string, missing: Slot | undefined, { files, onWarning }: StorageOptions): void {
-  if (missing !== undefined) throw new ServerError(SERVER_EXIT.data, `${path} cannot be used: ${why}; and it came from another node: slot ${missing} is in nothing else here. ${REPLACE}`);
+/**
+ * A damaged snapshot is put aside if there is one before it, or the log, that holds the same: nothing is lost by it.
+ * Throws ServerError (data) if there is not, and leaves it as it is.
+ */
+function putAside(
+  folder: string,
+  path: string,
+  why: string,
+  missing: Slot | undefined,
+  { files, onWarning }: StorageOptions,
+): void {
+  if (missing !== undefined)
+    throw new ServerError(
+      SERVER_EXIT.data,
+      `${path} cannot be used: ${why}; and it came from another node: ` +
+        `slot ${missing} is in nothing else here. ${REPLACE}`,
+    );
   files.rename(path, `${path}.damaged`);
   files.syncFolder(folder);
   onWarning(`${path} cannot be used: ${why}. It is put aside; the one before it and the log hold the same`);

@@ -12,7 +12,10 @@ export interface Timers {
   /** Calls back when what has arrived by now has been dealt with: at the end of a turn of the event loop. */
   soon(run: () => void): void;
   sleep(ms: number): Promise<void>;
-  /** Says that promises may go on that neither these timers nor files have resolved: a simulated machine does not look by itself. */
+  /**
+   * Says that promises may go on that neither these timers nor files have resolved: a simulated machine does not look
+   * by itself.
+   */
   stir(): void;
 }
 

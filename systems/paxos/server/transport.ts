@@ -35,7 +35,9 @@ export class Transport<M> {
 
   private constructor(options: TransportOptions<M>) {
     this.#options = options;
-    this.#server = createServer({ noDelay: true, keepAlive: true, keepAliveInitialDelay: 1000 }, (socket) => this.#accept(socket));
+    this.#server = createServer({ noDelay: true, keepAlive: true, keepAliveInitialDelay: 1000 }, (socket) =>
+      this.#accept(socket),
+    );
     for (const [peer, address] of options.peers) this.reach(peer, address);
   }
 
@@ -96,22 +98,38 @@ export class Transport<M> {
           this.#links.get(from)?.wake();
           texts = texts.slice(1);
         }
-        if (from !== undefined && texts.length > 0) this.#options.onMessages(from, texts.map((text) => this.#options.schema.parse(JSON.parse(text))));
+        if (from !== undefined && texts.length > 0)
+          this.#options.onMessages(
+            from,
+            texts.map((text) => this.#options.schema.parse(JSON.parse(text))),
+          );
       } catch (error) {
         if (error instanceof ServerError) throw error;
         // One that was here before under another number is looked for until all know that it is gone.
-        this.#options.log[error instanceof WrongNumber ? 'debug' : 'warn']('closing a connection for what came in on it', { from: from ?? 'unknown', error: (error as Error).message.slice(0, 300) });
+        this.#options.log[error instanceof WrongNumber ? 'debug' : 'warn'](
+          'closing a connection for what came in on it',
+          { from: from ?? 'unknown', error: (error as Error).message.slice(0, 300) },
+        );
         socket.destroy();
       }
     });
   }
 
-  /** Who speaks. Throws if it is nobody of this cluster, or takes this node for another. It need not be a member: the core knows who is. */
+  /**
+   * Who speaks. Throws if it is nobody of this cluster, or takes this node for another. It need not be a member: the
+   * core knows who is.
+   */
   #greet(text: string): NodeId {
     const hello = helloSchema.parse(JSON.parse(text));
-    if (hello.cluster !== this.#options.cluster) throw new Error(`a node of cluster ${hello.cluster} called; this is ${this.#options.cluster}`);
-    if (hello.genesis !== this.#options.genesis) throw new Error(`node ${hello.from} began with other members or quorums (${hello.genesis}) than this node (${this.#options.genesis}): give all nodes the same --voters, --q1 and --q2`);
-    if (hello.to !== this.#options.self) throw new WrongNumber(`node ${hello.from} called for node ${hello.to}; this is node ${this.#options.self}`);
+    if (hello.cluster !== this.#options.cluster)
+      throw new Error(`a node of cluster ${hello.cluster} called; this is ${this.#options.cluster}`);
+    if (hello.genesis !== this.#options.genesis)
+      throw new Error(
+        `node ${hello.from} began with other members or quorums (${hello.genesis}) than this node ` +
+          `(${this.#options.genesis}): give all nodes the same --voters, --q1 and --q2`,
+      );
+    if (hello.to !== this.#options.self)
+      throw new WrongNumber(`node ${hello.from} called for node ${hello.to}; this is node ${this.#options.self}`);
     return hello.from;
   }
 }
@@ -123,7 +141,13 @@ export async function listening(server: Server, address: Address, option: string
   await new Promise<void>((resolve, reject) => {
     server.once('error', (error: NodeJS.ErrnoException) => {
       const why = error.code === 'EADDRINUSE' ? 'the port is in use' : error.message;
-      reject(new ServerError(SERVER_EXIT.config, `cannot listen on ${address.host}:${address.port}: ${why}. Give ${option} another address, or stop what holds it.`));
+      reject(
+        new ServerError(
+          SERVER_EXIT.config,
+          `cannot listen on ${address.host}:${address.port}: ${why}. Give ${option} another address, ` +
+            'or stop what holds it.',
+        ),
+      );
     });
     server.listen(address.port, address.host, resolve);
   });

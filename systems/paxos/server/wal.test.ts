@@ -33,8 +33,15 @@ const fileOf = (path: string, piece = 0): string => join(path, pieceName(piece))
 const markOf = (path: string): string => join(path, FILES.mark);
 
 const record = fc.oneof(
-  fc.record({ round: fc.nat(1000), node: fc.integer({ min: 1, max: 5 }) }).map((ballot): WalRecord => ({ type: 'promised', ballot })),
-  fc.record({ slot: fc.integer({ min: 1, max: 1000 }), value: fc.string() }).map(({ slot, value }): WalRecord => ({ type: 'accepted', slot, ballot: { round: 1, node: 1 }, command: { kind: 'operation', op: { f: 'write', key: 'k', value } } })),
+  fc
+    .record({ round: fc.nat(1000), node: fc.integer({ min: 1, max: 5 }) })
+    .map((ballot): WalRecord => ({ type: 'promised', ballot })),
+  fc.record({ slot: fc.integer({ min: 1, max: 1000 }), value: fc.string() }).map(({ slot, value }): WalRecord => ({
+    type: 'accepted',
+    slot,
+    ballot: { round: 1, node: 1 },
+    command: { kind: 'operation', op: { f: 'write', key: 'k', value } },
+  })),
 );
 const batches = fc.array(fc.array(record, { minLength: 1, maxLength: 3 }), { minLength: 1, maxLength: 6 });
 
@@ -43,7 +50,18 @@ function encode(all: readonly (readonly WalRecord[])[]): Buffer {
 }
 
 function reopen(path: string): OpenedWal<WalRecord> {
-  const opened = Wal.open<WalRecord>(path, { files: nodeFiles, sleep, sync: true, from: 0, schema: walRecordsSchema, onDurable: () => undefined, onFull: () => undefined, onFailure: (error) => { throw error; } });
+  const opened = Wal.open<WalRecord>(path, {
+    files: nodeFiles,
+    sleep,
+    sync: true,
+    from: 0,
+    schema: walRecordsSchema,
+    onDurable: () => undefined,
+    onFull: () => undefined,
+    onFailure: (error) => {
+      throw error;
+    },
+  });
   opened.wal.close();
   return opened;
 }
@@ -61,7 +79,19 @@ describe('the write-ahead log', () => {
     for (let life = 0; life < 3; life++) {
       const durable: number[] = [];
       await new Promise<void>((resolve, reject) => {
-        const { wal, records } = Wal.open<WalRecord>(path, { files: nodeFiles, sleep, sync: true, from: 0, schema: walRecordsSchema, onDurable: (upTo) => { durable.push(upTo); if (upTo === 50) resolve(); }, onFull: () => undefined, onFailure: reject });
+        const { wal, records } = Wal.open<WalRecord>(path, {
+          files: nodeFiles,
+          sleep,
+          sync: true,
+          from: 0,
+          schema: walRecordsSchema,
+          onDurable: (upTo) => {
+            durable.push(upTo);
+            if (upTo === 50) resolve();
+          },
+          onFull: () => undefined,
+          onFailure: reject,
+        });
         expect(records).toEqual(expected);
         for (let lsn = 1; lsn <= 50; lsn++) {
           const one: WalRecord = { type: 'promised', ballot: { round: life * 100 + lsn, node: 1 } };
@@ -119,15 +149,36 @@ describe('the write-ahead log', () => {
 });
 
 /** Appends one batch after the other; resolves when the last is durable. The log stays open, as after SIGKILL. */
-async function write(path: string, all: readonly (readonly WalRecord[])[], more: { readonly sync?: boolean; readonly copy?: DurableCopy } = {}): Promise<Wal<WalRecord>> {
+async function write(
+  path: string,
+  all: readonly (readonly WalRecord[])[],
+  more: { readonly sync?: boolean; readonly copy?: DurableCopy } = {},
+): Promise<Wal<WalRecord>> {
   return new Promise((resolve, reject) => {
-    const { wal } = Wal.open<WalRecord>(path, { files: nodeFiles, sleep, sync: true, from: 0, schema: walRecordsSchema, ...more, onDurable: (upTo) => { if (upTo === all.length) resolve(wal); }, onFull: () => undefined, onFailure: reject });
+    const { wal } = Wal.open<WalRecord>(path, {
+      files: nodeFiles,
+      sleep,
+      sync: true,
+      from: 0,
+      schema: walRecordsSchema,
+      ...more,
+      onDurable: (upTo) => {
+        if (upTo === all.length) resolve(wal);
+      },
+      onFull: () => undefined,
+      onFailure: reject,
+    });
     for (const [i, records] of all.entries()) wal.append(i + 1, records);
   });
 }
 
 describe('more than one record on disk can hold', () => {
-  const large = (slot: number): WalRecord => ({ type: 'accepted', slot, ballot: { round: 1, node: 1 }, command: { kind: 'operation', op: { f: 'write', key: 'k', value: 'x'.repeat(1024 * 1024) } } });
+  const large = (slot: number): WalRecord => ({
+    type: 'accepted',
+    slot,
+    ballot: { round: 1, node: 1 },
+    command: { kind: 'operation', op: { f: 'write', key: 'k', value: 'x'.repeat(1024 * 1024) } },
+  });
 
   it('goes into several, in order: what was acknowledged is read again', async () => {
     const path = freshLog();
@@ -135,7 +186,11 @@ describe('more than one record on disk can hold', () => {
     await write(path, [[{ type: 'chosen', upTo: 0 }], effect, [{ type: 'chosen', upTo: 70 }]]);
     const { records, tornBytes } = reopen(path);
     expect(tornBytes).toBe(0);
-    expect(records.map((each) => (each.type === 'accepted' ? each.slot : each.type))).toEqual(['chosen', ...effect.map((_, i) => i + 1), 'chosen']);
+    expect(records.map((each) => (each.type === 'accepted' ? each.slot : each.type))).toEqual([
+      'chosen',
+      ...effect.map((_, i) => i + 1),
+      'chosen',
+    ]);
     expect(scanLog(readFileSync(fileOf(path))).records.length).toBe(4);
   });
 
@@ -154,7 +209,12 @@ describe('what an earlier life wrote and did not sync', () => {
   it('is written again before it is relied upon: the kernel may hold it without having been able to write it', () => {
     const path = freshLog();
     const promised = (round: number): WalRecord => ({ type: 'promised', ballot: { round, node: 1 } });
-    const long: WalRecord = { type: 'accepted', slot: 1, ballot: { round: 1, node: 1 }, command: { kind: 'operation', op: { f: 'write', key: 'k', value: 'x'.repeat(8 * 4096) } } };
+    const long: WalRecord = {
+      type: 'accepted',
+      slot: 1,
+      ballot: { round: 1, node: 1 },
+      command: { kind: 'operation', op: { f: 'write', key: 'k', value: 'x'.repeat(8 * 4096) } },
+    };
     const whole = [[promised(1)], [long], [promised(2)]];
     writeFileSync(fileOf(path), encode(whole.slice(0, 1)));
     reopen(path);
@@ -174,20 +234,29 @@ describe('what an earlier life wrote and did not sync', () => {
 describe('the mark of what is durable', () => {
   it('tells records that are missing from a torn write: what was durable is refused once it is damaged, what comes after it is cut off', async () => {
     await fc.assert(
-      fc.asyncProperty(batches, fc.uint8Array({ maxLength: 60 }), fc.nat(), fc.nat({ max: 7 }), fc.boolean(), async (all, tail, at, bit, cut) => {
-        const path = freshLog();
-        await write(path, all);
-        const bytes = readFileSync(fileOf(path));
-        writeFileSync(fileOf(path), Buffer.concat([bytes, tail]));
-        const { records, tornBytes } = reopen(path);
-        expect(records).toEqual(all.flat());
-        expect(tornBytes).toBe(tail.length);
-        const place = at % bytes.length;
-        const damaged = cut ? bytes.subarray(0, place) : Buffer.from(bytes.map((byte, i) => (i === place ? byte ^ (1 << bit) : byte)));
-        writeFileSync(fileOf(path), damaged);
-        expect(() => reopen(path)).toThrow(/has lost records|is corrupt/);
-        expect(readFileSync(fileOf(path))).toEqual(damaged);
-      }),
+      fc.asyncProperty(
+        batches,
+        fc.uint8Array({ maxLength: 60 }),
+        fc.nat(),
+        fc.nat({ max: 7 }),
+        fc.boolean(),
+        async (all, tail, at, bit, cut) => {
+          const path = freshLog();
+          await write(path, all);
+          const bytes = readFileSync(fileOf(path));
+          writeFileSync(fileOf(path), Buffer.concat([bytes, tail]));
+          const { records, tornBytes } = reopen(path);
+          expect(records).toEqual(all.flat());
+          expect(tornBytes).toBe(tail.length);
+          const place = at % bytes.length;
+          const damaged = cut
+            ? bytes.subarray(0, place)
+            : Buffer.from(bytes.map((byte, i) => (i === place ? byte ^ (1 << bit) : byte)));
+          writeFileSync(fileOf(path), damaged);
+          expect(() => reopen(path)).toThrow(/has lost records|is corrupt/);
+          expect(readFileSync(fileOf(path))).toEqual(damaged);
+        },
+      ),
       { numRuns: 40 },
     );
   });
@@ -208,7 +277,10 @@ describe('the mark of what is durable', () => {
     await write(path, [[{ type: 'chosen', upTo: 1 }]]);
     const mark = readFileSync(markOf(path));
     for (let bit = 0; bit < mark.length * 8; bit++) {
-      writeFileSync(markOf(path), mark.map((byte, i) => (i === bit >> 3 ? byte ^ (1 << (bit & 7)) : byte)));
+      writeFileSync(
+        markOf(path),
+        mark.map((byte, i) => (i === bit >> 3 ? byte ^ (1 << (bit & 7)) : byte)),
+      );
       expect(() => reopen(path)).toThrow(/log\.mark|\.mark is damaged/);
     }
     writeFileSync(markOf(path), mark.subarray(0, 7));
@@ -230,7 +302,17 @@ describe('the durable copy', () => {
       const log = join(data, 'log-000000.wal');
       const batch: WalRecord[] = [{ type: 'chosen', upTo: life }];
       await new Promise<void>((resolve, reject) => {
-        const { wal } = Wal.open<WalRecord>(data, { files: nodeFiles, sleep, sync: true, from: 0, schema: walRecordsSchema, copy: folder.copy, onDurable: () => resolve(), onFull: () => undefined, onFailure: reject });
+        const { wal } = Wal.open<WalRecord>(data, {
+          files: nodeFiles,
+          sleep,
+          sync: true,
+          from: 0,
+          schema: walRecordsSchema,
+          copy: folder.copy,
+          onDurable: () => resolve(),
+          onFull: () => undefined,
+          onFailure: reject,
+        });
         expect(held('log.mark')).toBe(real('log.mark'));
         wal.append(1, batch);
       });
@@ -250,7 +332,17 @@ describe('the durable copy', () => {
     initDataFolder(tools, data, 'c', 1);
     const { copy } = openDataFolder(tools, data, 'c', 1, join(data, '.durable'));
     await new Promise<void>((resolve, reject) => {
-      const { wal } = Wal.open<WalRecord>(data, { files: nodeFiles, sleep, sync: false, from: 0, schema: walRecordsSchema, copy, onDurable: () => resolve(), onFull: () => undefined, onFailure: reject });
+      const { wal } = Wal.open<WalRecord>(data, {
+        files: nodeFiles,
+        sleep,
+        sync: false,
+        from: 0,
+        schema: walRecordsSchema,
+        copy,
+        onDurable: () => resolve(),
+        onFull: () => undefined,
+        onFailure: reject,
+      });
       wal.append(1, [{ type: 'chosen', upTo: 1 }]);
     });
     expect(readFileSync(join(data, 'log-000000.wal')).length).toBeGreaterThan(0);
@@ -259,7 +351,8 @@ describe('the durable copy', () => {
 });
 
 describe('the data folder', () => {
-  const open = (path: string, cluster = 'c', node = 1): ReturnType<typeof openDataFolder> => openDataFolder(tools, path, cluster, node);
+  const open = (path: string, cluster = 'c', node = 1): ReturnType<typeof openDataFolder> =>
+    openDataFolder(tools, path, cluster, node);
 
   const init = (): string => {
     const path = freshPath();
@@ -276,7 +369,10 @@ describe('the data folder', () => {
     }
   });
 
-  it.each([['another node', 'c', 2], ['another cluster', 'd', 1]])('refuses %s', (_, cluster, node) => {
+  it.each([
+    ['another node', 'c', 2],
+    ['another cluster', 'd', 1],
+  ])('refuses %s', (_, cluster, node) => {
     const path = init();
     expect(() => open(path, cluster, node)).toThrow(/belongs to node 1 of cluster c/);
   });
@@ -312,7 +408,10 @@ describe('the data folder', () => {
     const path = init();
     const text = readFileSync(join(path, 'identity.json'));
     for (let bit = 0; bit < text.length * 8; bit++) {
-      writeFileSync(join(path, 'identity.json'), text.map((byte, i) => (i === bit >> 3 ? byte ^ (1 << (bit & 7)) : byte)));
+      writeFileSync(
+        join(path, 'identity.json'),
+        text.map((byte, i) => (i === bit >> 3 ? byte ^ (1 << (bit & 7)) : byte)),
+      );
       expect(() => open(path)).toThrow(/cannot be understood/);
     }
   });

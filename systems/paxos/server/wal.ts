@@ -10,7 +10,10 @@ import { syncFolderLater } from './sync.js';
 import { encodeRecord, payloadsOf, scanLog, TYPE_RECORDS, type LogScan } from './wal-format.js';
 
 export interface WalCounters {
-  /** Persist effects, fsyncs, and bytes written. One fsync serves all effects that came while the one before was under way. */
+  /**
+   * Persist effects, fsyncs, and bytes written. One fsync serves all effects that came while the one before was under
+   * way.
+   */
   writes: number;
   fsyncs: number;
   bytes: number;
@@ -60,12 +63,15 @@ interface Batch {
   seq: number;
 }
 
-const REMEDY = 'This node may have forgotten what it promised, and must not vote. Replace it by a new node with an empty disk and a new id; keep the file for inspection.';
+const REMEDY =
+  'This node may have forgotten what it promised, and must not vote. ' +
+  'Replace it by a new node with an empty disk and a new id; keep the file for inspection.';
 
 /**
- * The write-ahead log: checksummed records, appended, with group commit. While one write and its fsync are under way, further
- * records collect; then they go out together. It is in pieces, each of which begins with a checkpoint, so that what lies before a snapshot can be removed; only the last is
- * written to, and it is begun when those before it are durable as a whole.
+ * The write-ahead log: checksummed records, appended, with group commit. While one write and its fsync are under way,
+ * further records collect; then they go out together. It is in pieces, each of which begins with a checkpoint, so that
+ * what lies before a snapshot can be removed; only the last is written to, and it is begun when those before it are
+ * durable as a whole.
  */
 export class Wal<R> {
   readonly counters: WalCounters = { writes: 0, fsyncs: 0, bytes: 0 };
@@ -94,11 +100,15 @@ export class Wal<R> {
     this.#generation = end.generation;
     this.#seq = end.seq;
     this.#options = options;
-    // Nothing is lost on a full disk: nobody is told that it is written, and a leader that waits for too long steps down.
+    // Nothing is lost on a full disk: nobody is told that it is written, and a leader that waits for too long steps
+    // down.
     this.#waiter = { onFull: options.onFull, sleep: options.sleep, over: () => this.#closed };
   }
 
-  /** Opens the pieces of the log and reads them. Throws ServerError (data) for corruption that is no torn tail, and for pieces that are missing. */
+  /**
+   * Opens the pieces of the log and reads them. Throws ServerError (data) for corruption that is no torn tail, and for
+   * pieces that are missing.
+   */
   static open<R>(folder: string, options: WalOptions<R>): OpenedWal<R> {
     const { files, from } = options;
     const durable = readMark(files, join(folder, FILES.mark));
@@ -134,8 +144,9 @@ export class Wal<R> {
   }
 
   /**
-   * Takes records over; `onDurable` tells when they are on disk, all of them. `begins`: they are the first of a new piece. What is too much for one record on disk goes into several, in order and
-   * in one batch. A torn write may then leave the first of them: like any prefix of what was appended, nobody was told of it.
+   * Takes records over; `onDurable` tells when they are on disk, all of them. `begins`: they are the first of a new
+   * piece. What is too much for one record on disk goes into several, in order and in one batch. A torn write may then
+   * leave the first of them: like any prefix of what was appended, nobody was told of it.
    */
   append(lsn: number, records: readonly R[], begins = false): void {
     if (this.#failed || this.#closed) return;
@@ -143,7 +154,8 @@ export class Wal<R> {
     if (begins) this.#generation++;
     if (begins) this.#seq = 0;
     const bytes: Buffer[] = [];
-    for (const payload of payloadsOf(records, this.#options.textOf)) bytes.push(encodeRecord(++this.#seq, TYPE_RECORDS, payload));
+    for (const payload of payloadsOf(records, this.#options.textOf))
+      bytes.push(encodeRecord(++this.#seq, TYPE_RECORDS, payload));
     const newest = this.#batches.at(-1);
     if (newest === undefined || begins) this.#batches.push({ bytes, begins, lsn, seq: this.#seq });
     else {
@@ -190,7 +202,8 @@ export class Wal<R> {
     if (!sync || batch.begins || idleMs > 0) return this.#follow(this.#writeInSteps(batch, bytes, 0), batch);
     this.#file.appendDurably(bytes, (error, written) => {
       if (error === undefined) return this.#written(batch, bytes);
-      if (written < bytes.length && isFull(error)) return this.#follow(this.#writeInSteps(batch, bytes, written, error), batch);
+      if (written < bytes.length && isFull(error))
+        return this.#follow(this.#writeInSteps(batch, bytes, written, error), batch);
       this.#fail(error);
     });
   }
@@ -211,7 +224,10 @@ export class Wal<R> {
 
   #follow(work: Promise<void>, batch: Batch): void {
     this.#options.stir?.();
-    work.then(() => this.#next(batch), (error: unknown) => this.#fail(error as Error));
+    work.then(
+      () => this.#next(batch),
+      (error: unknown) => this.#fail(error as Error),
+    );
   }
 
   /** After a failed fsync nobody knows what is on disk ("fsyncgate", 2018): never try again, stop. */
@@ -221,7 +237,10 @@ export class Wal<R> {
     this.#options.onFailure(error);
   }
 
-  /** A batch that begins a piece, or for which there was no space from an offset on (`failed`), or that is not synced at once. */
+  /**
+   * A batch that begins a piece, or for which there was no space from an offset on (`failed`), or that is not synced at
+   * once.
+   */
   async #writeInSteps(batch: Batch, bytes: Buffer, offset: number, failed?: Error): Promise<void> {
     const { files, sync, copy, skipFolderSync, sleep, idleMs = 0 } = this.#options;
     if (batch.begins) await whenThereIsSpace(() => this.#nextPiece(), this.#waiter);
@@ -285,46 +304,84 @@ export class Wal<R> {
   }
 }
 
-/** The highest of the pieces from one on, all of which must be there. Throws ServerError (data) for one that is missing. */
-function lastPiece(folder: string, mark: Mark | undefined, { files, from }: Pick<WalOptions<unknown>, 'files' | 'from'>): number {
+/**
+ * The highest of the pieces from one on, all of which must be there. Throws ServerError (data) for one that is missing.
+ */
+function lastPiece(
+  folder: string,
+  mark: Mark | undefined,
+  { files, from }: Pick<WalOptions<unknown>, 'files' | 'from'>,
+): number {
   const pieces = listData(files, folder).pieces.filter((piece) => piece >= from);
   const last = Math.max(pieces.at(-1) ?? from, mark?.generation ?? from);
   const missing = Array.from({ length: last - from + 1 }, (_, i) => from + i).find((piece) => !pieces.includes(piece));
   if (missing === undefined) return last;
-  throw new ServerError(SERVER_EXIT.data, `${join(folder, pieceName(missing))} is missing, and the log goes from piece ${from} to ${last}. ${REMEDY}`);
+  throw new ServerError(
+    SERVER_EXIT.data,
+    `${join(folder, pieceName(missing))} is missing, and the log goes from piece ${from} to ${last}. ${REMEDY}`,
+  );
 }
 
 /** The records of a piece that others follow. */
-function readWholePiece<R>(folder: string, generation: number, mark: Mark | undefined, { files, schema }: Pick<WalOptions<R>, 'files' | 'schema'>): readonly R[] {
+function readWholePiece<R>(
+  folder: string,
+  generation: number,
+  mark: Mark | undefined,
+  { files, schema }: Pick<WalOptions<R>, 'files' | 'schema'>,
+): readonly R[] {
   const path = join(folder, pieceName(generation));
   const bytes = files.read(path);
   const scan = scanLog(bytes);
   const end: Mark = { generation, seq: scan.records.length, bytes: scan.records.at(-1)?.end ?? 0 };
   refuseDamage(path, scan, end, mark);
-  if (scan.kind !== 'whole') throw new ServerError(SERVER_EXIT.data, `${path} ends in the middle of a record, and a later piece of the log was begun when it was whole. ${REMEDY}`);
+  if (scan.kind !== 'whole')
+    throw new ServerError(
+      SERVER_EXIT.data,
+      `${path} ends in the middle of a record, and a later piece of the log was begun when it was whole. ${REMEDY}`,
+    );
   return recordsOf(path, scan, schema);
 }
 
 /** Throws ServerError (data) unless the piece holds all that was durable. */
 function refuseDamage(path: string, scan: LogScan, end: Mark, mark: Mark | undefined): void {
-  if (scan.kind === 'corrupt') throw new ServerError(SERVER_EXIT.data, `${path} is corrupt: the record at byte ${scan.badOffset} is damaged, but record ${scan.laterSeq} after it is whole, so this is no torn write. ${REMEDY}`);
+  if (scan.kind === 'corrupt')
+    throw new ServerError(
+      SERVER_EXIT.data,
+      `${path} is corrupt: the record at byte ${scan.badOffset} is damaged, but record ${scan.laterSeq} after it ` +
+        `is whole, so this is no torn write. ${REMEDY}`,
+    );
   if (mark?.generation !== end.generation) return;
-  if (mark.seq > end.seq) throw new ServerError(SERVER_EXIT.data, `${path} has lost records: ${mark.seq} of them (${mark.bytes} bytes) were durable, and only ${end.seq} (${end.bytes} bytes) are whole, so this is no torn write. ${REMEDY}`);
+  if (mark.seq > end.seq)
+    throw new ServerError(
+      SERVER_EXIT.data,
+      `${path} has lost records: ${mark.seq} of them (${mark.bytes} bytes) were durable, ` +
+        `and only ${end.seq} (${end.bytes} bytes) are whole, so this is no torn write. ${REMEDY}`,
+    );
   const marked = mark.seq === 0 ? 0 : scan.records[mark.seq - 1]?.end;
-  if (marked !== mark.bytes) throw new ServerError(SERVER_EXIT.data, `${path} is not the log that its mark belongs to: record ${mark.seq} ended at byte ${mark.bytes}, and ends at byte ${marked} now. ${REMEDY}`);
+  if (marked !== mark.bytes)
+    throw new ServerError(
+      SERVER_EXIT.data,
+      `${path} is not the log that its mark belongs to: record ${mark.seq} ended at byte ${mark.bytes}, ` +
+        `and ends at byte ${marked} now. ${REMEDY}`,
+    );
 }
 
 function recordsOf<R>(path: string, scan: LogScan, schema: z.ZodType<R[]>): readonly R[] {
   return scan.records.flatMap(({ seq, payload }) => {
     const parsed = schema.safeParse(JSON.parse(payload.toString('utf8')));
     if (parsed.success) return parsed.data;
-    throw new ServerError(SERVER_EXIT.data, `${path}: record ${seq} has a right checksum and an unknown shape (${parsed.error.issues[0]?.message ?? ''}): it was written by another version of this program.`);
+    throw new ServerError(
+      SERVER_EXIT.data,
+      `${path}: record ${seq} has a right checksum and an unknown shape ` +
+        `(${parsed.error.issues[0]?.message ?? ''}): it was written by another version of this program.`,
+    );
   });
 }
 
 /**
- * Writes the same bytes again, from an offset on. After a failed fsync the kernel keeps what it could not write in its cache as clean: it is read as if it were there, and
- * the next fsync would succeed without writing it ("fsyncgate", 2018).
+ * Writes the same bytes again, from an offset on. After a failed fsync the kernel keeps what it could not write in its
+ * cache as clean: it is read as if it were there, and the next fsync would succeed without writing it ("fsyncgate",
+ * 2018).
  */
 function rewrite(files: FileSystem, path: string, bytes: Buffer, from: number): void {
   if (from >= bytes.length) return;

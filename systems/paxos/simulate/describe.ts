@@ -26,7 +26,10 @@ function detailOf(message: Message): string {
     case 'nack':
       return `${ballotText(message.ballot)}, promised ${ballotText(message.promised)}`;
     case 'accept':
-      return `${ballotText(message.ballot)} slot ${message.slot}: ${message.commands.map(commandText).join(', ')}; commit ${message.commit}`;
+      return (
+        `${ballotText(message.ballot)} slot ${message.slot}: ${message.commands.map(commandText).join(', ')}; ` +
+        `commit ${message.commit}`
+      );
     case 'accepted':
       return `${ballotText(message.ballot)} slots ${message.slots.map(([first, last]) => (first === last ? first : `${first}-${last}`)).join(', ')}`;
     case 'heartbeat':
@@ -36,7 +39,10 @@ function detailOf(message: Message): string {
     case 'fetch':
       return `from slot ${message.from}`;
     case 'learn':
-      return learnText(message.from, message.values.map(({ command }) => command));
+      return learnText(
+        message.from,
+        message.values.map(({ command }) => command),
+      );
     case 'snapshot-part':
       return `up to slot ${message.slot}, part ${message.part + 1} of ${message.of}`;
     case 'fetch-snapshot':

@@ -4,7 +4,10 @@ import type { DataFolderTools } from '../server/data-folder.js';
 import { lastWords } from '../server/failure.js';
 import type { Timers } from '../server/timers.js';
 
-/** Runs a program until it waits for something. Its exit code if it has come to its end, for instance by an error, which is written as the real program `name` would. */
+/**
+ * Runs a program until it waits for something. Its exit code if it has come to its end, for instance by an error, which
+ * is written as the real program `name` would.
+ */
 export function runProgram(name: string, machine: Machine, main: () => number | undefined): number | undefined {
   try {
     return main();
@@ -27,10 +30,14 @@ export function timersOf(machine: Machine): Timers {
     after: (ms, run) => machine.after(ms, run),
     every: (ms, run) => machine.every(ms, run),
     soon: (run) => machine.soon(run),
-    sleep: (ms) => new Promise((resolve) => void machine.after(ms, () => {
-      resolve();
-      machine.stir();
-    })),
+    sleep: (ms) =>
+      new Promise(
+        (resolve) =>
+          void machine.after(ms, () => {
+            resolve();
+            machine.stir();
+          }),
+      ),
     stir: () => machine.stir(),
   };
 }

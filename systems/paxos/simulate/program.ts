@@ -32,11 +32,18 @@ function serve(argv: readonly string[], machine: Machine): void {
   const options = parseOptions(argv, (data) => nodeIn(machine.files, data));
   if (options === 'help') return machine.exit(0);
   const log = makeLog(options.logLevel, options.id, wallTimeOf(machine), (line) => machine.write(line));
-  const watched: Log = { ...log, info: (message, fields) => {
-    if (message === 'role') machine.role(fields?.['established'] === true || fields?.['role'] !== 'leader' ? String(fields?.['role']) : 'candidate');
-    log.info(message, fields);
-  } };
-  if (options.bugs.includes('wiped-disk-rejoins') && !hasIdentity(machine.files, options.data)) initDataFolder(toolsOf(machine), options.data, options.cluster, options.id);
+  const watched: Log = {
+    ...log,
+    info: (message, fields) => {
+      if (message === 'role')
+        machine.role(
+          fields?.['established'] === true || fields?.['role'] !== 'leader' ? String(fields?.['role']) : 'candidate',
+        );
+      log.info(message, fields);
+    },
+  };
+  if (options.bugs.includes('wiped-disk-rejoins') && !hasIdentity(machine.files, options.data))
+    initDataFolder(toolsOf(machine), options.data, options.cluster, options.id);
   const folder = openDataFolder(toolsOf(machine), options.data, options.cluster, options.id);
   const host = new Host({
     server: options,
@@ -50,16 +57,33 @@ function serve(argv: readonly string[], machine: Machine): void {
       machine.exit(exitCode);
     },
   });
-  host.join(new SimTransport<Message>(machine, options, host.genesis, (from, message) => host.receive(from, [message])));
-  machine.onTerminate(() => void host.handOver(HAND_OVER_MS).then(() => {
-    host.close();
-    machine.exit(0);
-  }));
+  host.join(
+    new SimTransport<Message>(machine, options, host.genesis, (from, message) => host.receive(from, [message])),
+  );
+  machine.onTerminate(
+    () =>
+      void host.handOver(HAND_OVER_MS).then(() => {
+        host.close();
+        machine.exit(0);
+      }),
+  );
   machine.serve((request, answer) => respond(request, answer, host, options, machine, folder.identity.incarnation));
 }
 
-function respond({ method, path, body }: SimulatedRequest, answer: (answer: SimulatedAnswer) => void, host: Host, { id, cluster }: ServerOptions, machine: Machine, incarnation: number): void {
-  if (method === 'GET') return answer(path === '/status' ? { status: 200, body: statusBody({ host, about: { id, cluster, incarnation } }, machine.wallMs()) } : { status: 404, body: {} });
+function respond(
+  { method, path, body }: SimulatedRequest,
+  answer: (answer: SimulatedAnswer) => void,
+  host: Host,
+  { id, cluster }: ServerOptions,
+  machine: Machine,
+  incarnation: number,
+): void {
+  if (method === 'GET')
+    return answer(
+      path === '/status'
+        ? { status: 200, body: statusBody({ host, about: { id, cluster, incarnation } }, machine.wallMs()) }
+        : { status: 404, body: {} },
+    );
   let request;
   try {
     request = requestOf(path, body);

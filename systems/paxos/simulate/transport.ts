@@ -27,14 +27,20 @@ export class SimTransport<M> implements PeerTransport<M> {
   readonly #hosts = new Map<NodeId, string>();
   #closed = false;
 
-  constructor(machine: Machine, options: Pick<ServerOptions, 'id' | 'cluster' | 'peers'>, genesis: string, onMessage: (from: NodeId, message: M) => void) {
+  constructor(
+    machine: Machine,
+    options: Pick<ServerOptions, 'id' | 'cluster' | 'peers'>,
+    genesis: string,
+    onMessage: (from: NodeId, message: M) => void,
+  ) {
     this.#machine = machine;
     this.#options = options;
     this.#genesis = genesis;
     for (const [peer, address] of options.peers) this.reach(peer, address);
     machine.receive((_, envelope) => {
       const { from, to, cluster, genesis: theirs, message } = envelope as Envelope<M>;
-      if (!this.#closed && to === options.id && cluster === options.cluster && theirs === genesis) onMessage(from, message);
+      if (!this.#closed && to === options.id && cluster === options.cluster && theirs === genesis)
+        onMessage(from, message);
     });
   }
 

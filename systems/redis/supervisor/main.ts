@@ -1,6 +1,7 @@
 /**
- * Runs several programs as the one program of a node. It writes the files that are missing from the working directory, starts the programs in its own process group, and ends with the first that
- * ends, or with its standard input. What signals the group signals them all.
+ * Runs several programs as the one program of a node. It writes the files that are missing from the working directory,
+ * starts the programs in its own process group, and ends with the first that ends, or with its standard input. What
+ * signals the group signals them all.
  */
 import { spawn } from 'node:child_process';
 import { existsSync, writeFileSync } from 'node:fs';

@@ -34,7 +34,8 @@ export const SYNOD_BUGS = [
   },
   {
     name: 'ballot-without-node-id',
-    meaning: 'Acceptors compare ballots by their rounds only: those of two nodes that chose the same round are one to them.',
+    meaning:
+      'Acceptors compare ballots by their rounds only: those of two nodes that chose the same round are one to them.',
     part: 'phase 1',
     faults: ['slow', 'pause', 'partition'],
     workloads: ['consensus'],
@@ -43,7 +44,9 @@ export const SYNOD_BUGS = [
   },
   {
     name: 'ballot-reuse-after-restart',
-    meaning: 'The round of the next ballot is kept in memory only: a node that is restarted may use a ballot of its earlier life again, or one lower than it has promised.',
+    meaning:
+      'The round of the next ballot is kept in memory only: a node that is restarted may use a ballot of its ' +
+      'earlier life again, or one lower than it has promised.',
     part: 'phase 1',
     faults: ['kill', 'packet'],
     workloads: ['consensus'],

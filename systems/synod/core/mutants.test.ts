@@ -1,6 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import type { Ballot } from '../../paxos/core/index.js';
-import { Synod, type SYNOD_BUGS, type SynodEffect, type SynodMessage, type SynodRecord, type SynodReply } from './index.js';
+import {
+  Synod,
+  type SYNOD_BUGS,
+  type SynodEffect,
+  type SynodMessage,
+  type SynodRecord,
+  type SynodReply,
+} from './index.js';
 
 type BugName = (typeof SYNOD_BUGS)[number]['name'];
 type SentTo<T extends SynodMessage['type']> = Extract<SynodMessage, { type: T }> & { readonly to: number };
@@ -16,7 +23,11 @@ class Solo {
   #lsn = 0;
 
   constructor(bugs: readonly string[], nodes: readonly number[], records: readonly SynodRecord[]) {
-    this.#synod = new Synod({ self: 1, nodes, retryMs: 20, requestTimeoutMs: 1000, seed: 7, bugs: new Set(bugs) }, records, 0);
+    this.#synod = new Synod(
+      { self: 1, nodes, retryMs: 20, requestTimeoutMs: 1000, seed: 7, bugs: new Set(bugs) },
+      records,
+      0,
+    );
   }
 
   receive(from: number, message: SynodMessage): void {
@@ -39,7 +50,9 @@ class Solo {
 
   /** Messages of a type that were sent since the last call for it. */
   taken<T extends SynodMessage['type']>(type: T): readonly SentTo<T>[] {
-    const found = this.#sent.filter(({ message }) => message.type === type).map(({ to, message }) => ({ to, ...message }) as SentTo<T>);
+    const found = this.#sent
+      .filter(({ message }) => message.type === type)
+      .map(({ to, message }) => ({ to, ...message }) as SentTo<T>);
     this.#sent = this.#sent.filter(({ message }) => message.type !== type);
     return found;
   }
@@ -61,8 +74,18 @@ class Solo {
 }
 
 /** The same interleaving without and with a bug: what comes out, in each case. */
-function both<T>(bug: BugName, run: (make: (nodes: number, records?: readonly SynodRecord[]) => Solo) => T): readonly [right: T, wrong: T] {
-  const maker = (bugs: readonly string[]) => (nodes: number, records: readonly SynodRecord[] = []) => new Solo(bugs, Array.from({ length: nodes }, (_, i) => i + 1), records);
+function both<T>(
+  bug: BugName,
+  run: (make: (nodes: number, records?: readonly SynodRecord[]) => Solo) => T,
+): readonly [right: T, wrong: T] {
+  const maker =
+    (bugs: readonly string[]) =>
+    (nodes: number, records: readonly SynodRecord[] = []) =>
+      new Solo(
+        bugs,
+        Array.from({ length: nodes }, (_, i) => i + 1),
+        records,
+      );
   return [run(maker([])), run(maker([bug]))];
 }
 
@@ -74,17 +97,27 @@ describe('acceptors: the rule, and what comes of dropping it', () => {
       solo.receive(2, { type: 'accept', key: 'k', ballot: b(5, 2), value: 'old' });
       return [solo.taken('promise').map(({ to }) => to), solo.taken('accepted').map(({ to }) => to)];
     });
-    expect(ran).toEqual([[[3], []], [[3, 2], [2]]]);
+    expect(ran).toEqual([
+      [[3], []],
+      [[3, 2], [2]],
+    ]);
   });
 
   it('ballot-without-node-id: of two ballots of one round an acceptor keeps to the higher', () => {
     const ran = both('ballot-without-node-id', (make) => {
       const solo = make(3);
       for (const node of [3, 2]) solo.receive(node, { type: 'prepare', key: 'k', ballot: b(5, node) });
-      for (const node of [2, 3]) solo.receive(node, { type: 'accept', key: 'k', ballot: b(5, node), value: `of ${node}` });
+      for (const node of [2, 3])
+        solo.receive(node, { type: 'accept', key: 'k', ballot: b(5, node), value: `of ${node}` });
       return [solo.taken('promise').map(({ to }) => to), solo.taken('accepted').map(({ to }) => to)];
     });
-    expect(ran).toEqual([[[3], [3]], [[3, 2], [2, 3]]]);
+    expect(ran).toEqual([
+      [[3], [3]],
+      [
+        [3, 2],
+        [2, 3],
+      ],
+    ]);
   });
 
   it.each([
@@ -109,7 +142,10 @@ describe('proposers: the rule, and what comes of dropping it', () => {
       const used = first.propose('a');
       return [used, make(3, first.written).propose('b')];
     });
-    expect(ran).toEqual([[b(1, 1), b(2, 1)], [b(1, 1), b(1, 1)]]);
+    expect(ran).toEqual([
+      [b(1, 1), b(2, 1)],
+      [b(1, 1), b(1, 1)],
+    ]);
   });
 
   it('count-acks-not-nodes: a value is chosen when a majority of nodes has accepted it, however often each says so', () => {
@@ -136,6 +172,9 @@ describe('proposers: the rule, and what comes of dropping it', () => {
       for (const node of [2, 3]) solo.receive(node, { type: 'accepted', key: 'k', ballot: early });
       return [solo.taken('accept').at(-1)?.value, solo.replies];
     });
-    expect(ran).toEqual([['of 4', []], ['of 4', [{ ok: true, value: 'of 4' }]]]);
+    expect(ran).toEqual([
+      ['of 4', []],
+      ['of 4', [{ ok: true, value: 'of 4' }]],
+    ]);
   });
 });

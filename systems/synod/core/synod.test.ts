@@ -1,7 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { CoreRandom } from '../../paxos/core/random.js';
 import { SYNOD_BUGS } from './bugs.js';
-import { Synod, type SynodEffect, type SynodEvent, type SynodMessage, type SynodRecord, type SynodReply } from './index.js';
+import {
+  Synod,
+  type SynodEffect,
+  type SynodEvent,
+  type SynodMessage,
+  type SynodRecord,
+  type SynodReply,
+} from './index.js';
 
 interface Node {
   readonly id: number;
@@ -32,8 +39,20 @@ interface Outcome {
   readonly preemptions: number;
 }
 
-/** Nodes whose messages arrive in any order, at any time, once, twice or never, and which crash and start again with what is on their disks. */
-function chaos({ seed, nodes = 3, bugs = [], crashes = 1, losses = 3, copies = 3, steps = 1500, stepsPerMs = 4 }: Chaos): Outcome {
+/**
+ * Nodes whose messages arrive in any order, at any time, once, twice or never, and which crash and start again with
+ * what is on their disks.
+ */
+function chaos({
+  seed,
+  nodes = 3,
+  bugs = [],
+  crashes = 1,
+  losses = 3,
+  copies = 3,
+  steps = 1500,
+  stepsPerMs = 4,
+}: Chaos): Outcome {
   const random = new CoreRandom(seed);
   const below = (n: number): number => Math.floor(random.float() * n);
   const ids = Array.from({ length: nodes }, (_, i) => i + 1);
@@ -46,7 +65,18 @@ function chaos({ seed, nodes = 3, bugs = [], crashes = 1, losses = 3, copies = 3
   let requests = 0;
   let preemptions = 0;
   const start = (node: Node): void => {
-    node.synod = new Synod({ self: node.id, nodes: ids, retryMs: 20, requestTimeoutMs: 1000, seed: seed * 31 + node.id * 7 + node.life++, bugs: new Set(bugs) }, node.disk, now);
+    node.synod = new Synod(
+      {
+        self: node.id,
+        nodes: ids,
+        retryMs: 20,
+        requestTimeoutMs: 1000,
+        seed: seed * 31 + node.id * 7 + node.life++,
+        bugs: new Set(bugs),
+      },
+      node.disk,
+      now,
+    );
   };
   const give = (node: Node, event: SynodEvent): void => {
     for (const effect of node.synod?.step(event) ?? []) carryOut(node, effect);
@@ -98,7 +128,9 @@ function chaos({ seed, nodes = 3, bugs = [], crashes = 1, losses = 3, copies = 3
 
 /** Keys for which clients were told different values, or one that nobody proposed. */
 function splits({ answers, proposed }: Outcome): readonly string[] {
-  return [...answers].filter(([, values]) => new Set(values).size > 1 || values.some((value) => !proposed.has(value))).map(([key]) => key);
+  return [...answers]
+    .filter(([, values]) => new Set(values).size > 1 || values.some((value) => !proposed.has(value)))
+    .map(([key]) => key);
 }
 
 /** Those that need several things to come together: mutants.test.ts has the interleavings. */
@@ -115,30 +147,42 @@ const SURROUNDINGS: Readonly<Record<string, Partial<Chaos>>> = {
 const SEEDS = Array.from({ length: 150 }, (_, i) => i + 1);
 
 describe('single-decree Paxos', () => {
-  it.each([1, 2, 3, 4, 5])('of %d nodes decides each key once, whatever is lost, repeated, reordered and crashes', (nodes) => {
-    let decided = 0;
-    for (const seed of SEEDS) {
-      const outcome = chaos({ seed, nodes });
-      expect([seed, splits(outcome)]).toEqual([seed, []]);
-      decided += outcome.answers.size;
-    }
-    expect(decided).toBeGreaterThan(300);
-  });
+  it.each([1, 2, 3, 4, 5])(
+    'of %d nodes decides each key once, whatever is lost, repeated, reordered and crashes',
+    (nodes) => {
+      let decided = 0;
+      for (const seed of SEEDS) {
+        const outcome = chaos({ seed, nodes });
+        expect([seed, splits(outcome)]).toEqual([seed, []]);
+        decided += outcome.answers.size;
+      }
+      expect(decided).toBeGreaterThan(300);
+    },
+  );
 
   it('is safe, and gets on, when proposers duel', () => {
     const duel = { nodes: 5, crashes: 0, losses: 0, copies: 0, steps: 4000, stepsPerMs: 20 };
     const run = (bugs: readonly string[]): { readonly decided: number; readonly preemptions: number } => {
       const outcomes = SEEDS.slice(0, 40).map((seed) => chaos({ ...duel, seed, bugs }));
       for (const outcome of outcomes) expect(splits(outcome)).toEqual([]);
-      return { decided: outcomes.reduce((sum, { answers }) => sum + answers.size, 0), preemptions: outcomes.reduce((sum, outcome) => sum + outcome.preemptions, 0) };
+      return {
+        decided: outcomes.reduce((sum, { answers }) => sum + answers.size, 0),
+        preemptions: outcomes.reduce((sum, outcome) => sum + outcome.preemptions, 0),
+      };
     };
     const [paused, headlong] = [run([]), run(['no-backoff'])];
     expect(paused.decided).toBeGreaterThan(2 * headlong.decided);
     expect(headlong.preemptions).toBeGreaterThan(2 * paused.preemptions);
   });
 
-  it.each(SYNOD_BUGS.filter(({ name, kind }) => kind === 'safety' && !DIRECTED.has(name)).map(({ name }) => name))('%s shows itself to clients', (name) => {
-    const shown = Array.from({ length: 3000 }, (_, i) => i + 1).some((seed) => splits(chaos({ seed, nodes: seed % 2 === 0 ? 3 : 4, bugs: [name], ...SURROUNDINGS[name] })).length > 0);
-    expect(shown).toBe(true);
-  });
+  it.each(SYNOD_BUGS.filter(({ name, kind }) => kind === 'safety' && !DIRECTED.has(name)).map(({ name }) => name))(
+    '%s shows itself to clients',
+    (name) => {
+      const shown = Array.from({ length: 3000 }, (_, i) => i + 1).some(
+        (seed) =>
+          splits(chaos({ seed, nodes: seed % 2 === 0 ? 3 : 4, bugs: [name], ...SURROUNDINGS[name] })).length > 0,
+      );
+      expect(shown).toBe(true);
+    },
+  );
 });

@@ -1,6 +1,8 @@
 /**
- * Paxos for single decrees, as Lamport's "Paxos Made Simple" has it: every key is decided once, by a run of the protocol of its own. No leader, no log: a node at which a client
- * proposes is a proposer of the key until it is decided. As in the core of Multi-Paxos nothing in here reads a clock, draws from a shared source of randomness or touches a socket or a disk.
+ * Paxos for single decrees, as Lamport's "Paxos Made Simple" has it: every key is decided once, by a run of the
+ * protocol of its own. No leader, no log: a node at which a client proposes is a proposer of the key until it is
+ * decided. As in the core of Multi-Paxos nothing in here reads a clock, draws from a shared source of randomness or
+ * touches a socket or a disk.
  */
 import { compareBallots, NO_BALLOT, sameBallot, type Ballot, type Json, type NodeId } from '../../paxos/core/index.js';
 import { CoreRandom } from '../../paxos/core/random.js';
@@ -52,7 +54,15 @@ interface Decree {
 
 /** A node: acceptor of all keys, proposer of those that its clients propose for. */
 export class Synod {
-  readonly counters: SynodCounters = { prepares: 0, nacks: 0, preemptions: 0, retransmissions: 0, adopted: 0, decided: 0, unknownReplies: 0 };
+  readonly counters: SynodCounters = {
+    prepares: 0,
+    nacks: 0,
+    preemptions: 0,
+    retransmissions: 0,
+    adopted: 0,
+    decided: 0,
+    unknownReplies: 0,
+  };
   readonly #config: SynodConfig;
   readonly #random: CoreRandom;
   readonly #decrees = new Map<string, Decree>();
@@ -64,7 +74,9 @@ export class Synod {
   #durable = 0;
   #deferred: { readonly lsn: number; readonly run: () => void }[] = [];
 
-  /** A node as it is after a start: all it knows are the records of its disk, in the order in which they were written. */
+  /**
+   * A node as it is after a start: all it knows are the records of its disk, in the order in which they were written.
+   */
   constructor(config: SynodConfig, records: readonly SynodRecord[], now: number) {
     this.#config = config;
     this.#random = new CoreRandom(config.seed);
@@ -118,15 +130,21 @@ export class Synod {
 
   /** An acceptor promises a ballot that is higher than all it has promised. */
   #onPrepare(decree: Decree, from: NodeId, ballot: Ballot): void {
-    if (this.#rank(ballot, decree.promised) < 0 && !this.#has('promise-lower-ballot')) return this.#refuse(decree, from, ballot);
+    if (this.#rank(ballot, decree.promised) < 0 && !this.#has('promise-lower-ballot'))
+      return this.#refuse(decree, from, ballot);
     const { accepted } = decree;
-    this.#whenDurable(this.#promise(decree, ballot), () => this.#send(from, { type: 'promise', key: decree.key, ballot, ...(accepted === undefined ? {} : { accepted }) }));
+    this.#whenDurable(this.#promise(decree, ballot), () =>
+      this.#send(from, { type: 'promise', key: decree.key, ballot, ...(accepted === undefined ? {} : { accepted }) }),
+    );
   }
 
   /** It accepts in every ballot but those that are lower than its promise. */
   #onAccept(decree: Decree, from: NodeId, ballot: Ballot, value: Json): void {
-    if (this.#rank(ballot, decree.promised) < 0 && !this.#has('accept-below-promise')) return this.#refuse(decree, from, ballot);
-    this.#whenDurable(this.#accept(decree, ballot, value), () => this.#send(from, { type: 'accepted', key: decree.key, ballot }));
+    if (this.#rank(ballot, decree.promised) < 0 && !this.#has('accept-below-promise'))
+      return this.#refuse(decree, from, ballot);
+    this.#whenDurable(this.#accept(decree, ballot, value), () =>
+      this.#send(from, { type: 'accepted', key: decree.key, ballot }),
+    );
   }
 
   /** The order of ballots as an acceptor sees it. */
@@ -164,9 +182,18 @@ export class Synod {
 
   /** Phase 1, with a ballot that was never used: the own promise is durable before anybody hears of it. */
   #begin(decree: Decree): void {
-    const above = this.#has('ballot-reuse-after-restart') ? decree.highestRound : Math.max(decree.highestRound, decree.promised.round);
+    const above = this.#has('ballot-reuse-after-restart')
+      ? decree.highestRound
+      : Math.max(decree.highestRound, decree.promised.round);
     const ballot: Ballot = { round: above + 1, node: this.#config.self };
-    const proposal: Proposal = { ballot, promises: new Map(), value: undefined, accepted: new Set(), acks: 0, sentAt: this.#now };
+    const proposal: Proposal = {
+      ballot,
+      promises: new Map(),
+      value: undefined,
+      accepted: new Set(),
+      acks: 0,
+      sentAt: this.#now,
+    };
     decree.proposal = proposal;
     decree.retryAt = undefined;
     this.counters.prepares++;
@@ -178,7 +205,9 @@ export class Synod {
     });
   }
 
-  /** With promises of a majority: proposes what was accepted in the highest ballot, or else what a client here wants. */
+  /**
+   * With promises of a majority: proposes what was accepted in the highest ballot, or else what a client here wants.
+   */
   #onPromise(decree: Decree, from: NodeId, ballot: Ballot, accepted: Vote | undefined): void {
     const { proposal } = decree;
     if (proposal === undefined || !sameBallot(proposal.ballot, ballot) || proposal.value !== undefined) return;
@@ -199,7 +228,8 @@ export class Synod {
   /** A value is chosen when a majority has accepted it in one ballot. */
   #onAccepted(decree: Decree, from: NodeId, ballot: Ballot): void {
     const { proposal } = decree;
-    if (proposal?.value === undefined || (!sameBallot(proposal.ballot, ballot) && !this.#has('tally-across-ballots'))) return;
+    if (proposal?.value === undefined || (!sameBallot(proposal.ballot, ballot) && !this.#has('tally-across-ballots')))
+      return;
     proposal.accepted.add(from);
     proposal.acks++;
     const tally = this.#has('count-acks-not-nodes') ? proposal.acks : proposal.accepted.size;
@@ -212,7 +242,10 @@ export class Synod {
     if (decree.proposal !== undefined && sameBallot(decree.proposal.ballot, ballot)) this.#preempted(decree);
   }
 
-  /** Two proposers can preempt each other for ever: a random pause, which doubles with every failure, lets one of them through. */
+  /**
+   * Two proposers can preempt each other for ever: a random pause, which doubles with every failure, lets one of them
+   * through.
+   */
   #preempted(decree: Decree): void {
     this.counters.preemptions++;
     decree.proposal = undefined;
@@ -243,7 +276,8 @@ export class Synod {
     const late = decree.waiters.filter(({ deadline }) => this.#now >= deadline);
     decree.waiters = decree.waiters.filter((waiter) => !late.includes(waiter));
     this.counters.unknownReplies += late.length;
-    for (const { requestId } of late) this.#reply(requestId, { ok: false, message: `not decided within ${this.#config.requestTimeoutMs} ms` });
+    for (const { requestId } of late)
+      this.#reply(requestId, { ok: false, message: `not decided within ${this.#config.requestTimeoutMs} ms` });
     if (decree.waiters.length === 0) return this.#abandon(decree);
     const { proposal, retryAt } = decree;
     if (retryAt !== undefined && this.#now >= retryAt) this.#begin(decree);
@@ -256,8 +290,11 @@ export class Synod {
     if (!promises.has(this.#config.self)) return;
     proposal.sentAt = this.#now;
     this.counters.retransmissions++;
-    const message: SynodMessage = value === undefined ? { type: 'prepare', key, ballot } : { type: 'accept', key, ballot, value };
-    for (const node of this.#config.nodes) if (node !== this.#config.self && !(value === undefined ? promises.has(node) : accepted.has(node))) this.#send(node, message);
+    const message: SynodMessage =
+      value === undefined ? { type: 'prepare', key, ballot } : { type: 'accept', key, ballot, value };
+    for (const node of this.#config.nodes)
+      if (node !== this.#config.self && !(value === undefined ? promises.has(node) : accepted.has(node)))
+        this.#send(node, message);
   }
 
   #highest(votes: readonly (Vote | undefined)[]): Vote | undefined {
@@ -274,7 +311,17 @@ export class Synod {
   #decree(key: string): Decree {
     let decree = this.#decrees.get(key);
     if (decree === undefined) {
-      decree = { key, promised: NO_BALLOT, accepted: undefined, decided: undefined, highestRound: 0, proposal: undefined, waiters: [], failures: 0, retryAt: undefined };
+      decree = {
+        key,
+        promised: NO_BALLOT,
+        accepted: undefined,
+        decided: undefined,
+        highestRound: 0,
+        proposal: undefined,
+        waiters: [],
+        failures: 0,
+        retryAt: undefined,
+      };
       this.#decrees.set(key, decree);
     }
     return decree;

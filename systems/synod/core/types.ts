@@ -1,6 +1,9 @@
 import type { Ballot, Json, NodeId } from '../../paxos/core/index.js';
 
-/** Messages of one decree, which is named by a key. Every one is plain JSON. The transport may lose, delay, repeat and reorder them. */
+/**
+ * Messages of one decree, which is named by a key. Every one is plain JSON. The transport may lose, delay, repeat and
+ * reorder them.
+ */
 export type SynodMessage =
   /** Phase 1a. */
   | { readonly type: 'prepare'; readonly key: string; readonly ballot: Ballot }
@@ -44,7 +47,13 @@ export type SynodEvent =
   | { readonly kind: 'tick'; readonly now: number }
   | { readonly kind: 'message'; readonly now: number; readonly from: NodeId; readonly message: SynodMessage }
   /** A client proposes a value for a key; the reply is the value that is chosen. */
-  | { readonly kind: 'propose'; readonly now: number; readonly requestId: number; readonly key: string; readonly value: Json }
+  | {
+      readonly kind: 'propose';
+      readonly now: number;
+      readonly requestId: number;
+      readonly key: string;
+      readonly value: Json;
+    }
   /** All persist effects up to this lsn are durable. */
   | { readonly kind: 'persisted'; readonly now: number; readonly upTo: number };
 

@@ -17,7 +17,8 @@ export function runSynodServer(argv: readonly string[], machine: Machine): numbe
       serve(command.options, machine);
       return undefined;
     }
-    if (command.kind === 'init') initDataFolder(toolsOf(machine), command.owner.data, command.owner.cluster, command.owner.id);
+    if (command.kind === 'init')
+      initDataFolder(toolsOf(machine), command.owner.data, command.owner.cluster, command.owner.id);
     return 0;
   });
 }
@@ -36,11 +37,19 @@ function serve(options: SynodServerOptions, machine: Machine): void {
       machine.exit(exitCode);
     },
   });
-  host.join(new SimTransport<SynodMessage>(machine, options, host.genesis, (from, message) => host.receive(from, [message])));
+  host.join(
+    new SimTransport<SynodMessage>(machine, options, host.genesis, (from, message) => host.receive(from, [message])),
+  );
   machine.onTerminate(() => {
     host.close();
     machine.exit(0);
   });
-  const service: SynodService = { host, about: { node: options.id, incarnation: folder.identity.incarnation }, wallMs: () => machine.wallMs() };
-  machine.serve(({ method, path, body }, answer) => respond({ method, path, body: (body as Json | undefined) ?? undefined }, service, answer));
+  const service: SynodService = {
+    host,
+    about: { node: options.id, incarnation: folder.identity.incarnation },
+    wallMs: () => machine.wallMs(),
+  };
+  machine.serve(({ method, path, body }, answer) =>
+    respond({ method, path, body: (body as Json | undefined) ?? undefined }, service, answer),
+  );
 }

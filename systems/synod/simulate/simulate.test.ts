@@ -2,12 +2,16 @@ import { describe, expect, it } from 'vitest';
 import { runOnce } from '../../../src/search/run-once.js';
 import { calmPlan } from '../../../src/search/testing/calm-plan.js';
 
-const planOf = (seed: number): ReturnType<typeof calmPlan> => calmPlan({ system: 'synod', workload: 'consensus', seed }, { core: true });
+const planOf = (seed: number): ReturnType<typeof calmPlan> =>
+  calmPlan({ system: 'synod', workload: 'consensus', seed }, { core: true });
 const never = new AbortController().signal;
 
 describe('the single decree in a simulation', () => {
   it('is told the same twice by the same plan, and messages say what they carry', { timeout: 30_000 }, async () => {
-    const [once, again] = [await runOnce(planOf(1), never, { trace: true }), await runOnce(planOf(1), never, { trace: true })];
+    const [once, again] = [
+      await runOnce(planOf(1), never, { trace: true }),
+      await runOnce(planOf(1), never, { trace: true }),
+    ];
     expect(once.results.verdict).toBe('valid');
     expect([once.ops, once.trace]).toEqual([again.ops, again.trace]);
     const words = once.trace.flatMap((event) => (event.kind === 'message' ? [`${event.sort} ${event.detail}`] : []));

@@ -5,7 +5,14 @@ import type { PeerTransport } from '../../paxos/server/host.js';
 import type { Log } from '../../paxos/server/log.js';
 import type { Timers } from '../../paxos/server/timers.js';
 import { Wal } from '../../paxos/server/wal.js';
-import { Synod, type SynodEffect, type SynodEvent, type SynodMessage, type SynodRecord, type SynodReply } from '../core/index.js';
+import {
+  Synod,
+  type SynodEffect,
+  type SynodEvent,
+  type SynodMessage,
+  type SynodRecord,
+  type SynodReply,
+} from '../core/index.js';
 import type { SynodServerOptions } from './options.js';
 import { recordsSchema } from './wire.js';
 
@@ -50,7 +57,18 @@ export class SynodHost {
       onFailure: (error) => this.#fatal(diskFailure(error)),
     });
     this.#wal = wal;
-    this.#synod = new Synod({ self: server.id, nodes: nodesOf(server), retryMs: server['retry-ms'], requestTimeoutMs: server['request-timeout-ms'], seed: options.seed, bugs: new Set<string>(server.bug) }, records, timers.monotonicMs());
+    this.#synod = new Synod(
+      {
+        self: server.id,
+        nodes: nodesOf(server),
+        retryMs: server['retry-ms'],
+        requestTimeoutMs: server['request-timeout-ms'],
+        seed: options.seed,
+        bugs: new Set<string>(server.bug),
+      },
+      records,
+      timers.monotonicMs(),
+    );
     log.info('recovered', { records: records.length, tornBytes });
   }
 
@@ -79,7 +97,12 @@ export class SynodHost {
 
   counters(): Readonly<Record<string, number>> {
     const { writes, fsyncs } = this.#wal.counters;
-    return { ...this.#synod.counters, walWrites: writes, walFsyncs: fsyncs, peerMessagesDropped: this.#transport?.dropped ?? 0 };
+    return {
+      ...this.#synod.counters,
+      walWrites: writes,
+      walFsyncs: fsyncs,
+      peerMessagesDropped: this.#transport?.dropped ?? 0,
+    };
   }
 
   get decisions(): number {

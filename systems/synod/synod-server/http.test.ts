@@ -7,7 +7,9 @@ function asked(request: SynodRequest): { readonly answer: SynodAnswer | undefine
   const keys: string[] = [];
   let answer: SynodAnswer | undefined;
   const host = { propose: (key: string) => keys.push(key) } as unknown as SynodHost;
-  respond(request, { host, about: { node: 1, incarnation: 1 }, wallMs: () => 0 }, (given) => { answer = given; });
+  respond(request, { host, about: { node: 1, incarnation: 1 }, wallMs: () => 0 }, (given) => {
+    answer = given;
+  });
   return { answer, keys };
 }
 

@@ -27,13 +27,38 @@ export interface SynodService {
   readonly wallMs: () => number;
 }
 
-/** Answers a request, once: `POST /decide/KEY` with the value that the key is decided to be, when it is known; `GET /status` at once. */
-export function respond({ method, path, body }: SynodRequest, { host, about, wallMs }: SynodService, answer: (answer: SynodAnswer) => void): void {
-  if (method === 'GET' && path === '/status') return answer({ status: 200, body: { ...about, decisions: host.decisions, wallMs: wallMs(), counters: host.counters() } });
+/**
+ * Answers a request, once: `POST /decide/KEY` with the value that the key is decided to be, when it is known;
+ * `GET /status` at once.
+ */
+export function respond(
+  { method, path, body }: SynodRequest,
+  { host, about, wallMs }: SynodService,
+  answer: (answer: SynodAnswer) => void,
+): void {
+  if (method === 'GET' && path === '/status')
+    return answer({
+      status: 200,
+      body: { ...about, decisions: host.decisions, wallMs: wallMs(), counters: host.counters() },
+    });
   const key = keyIn(path);
-  if (method !== 'POST' || key === undefined) return answer(refusal(404, 'no-such-path', 'nothing here; there are POST /decide/KEY and GET /status'));
-  if (body === undefined) return answer(refusal(400, 'bad-request', `the body is the value that is proposed: JSON, but not null, of at most ${MAX_BODY_BYTES} bytes`));
-  host.propose(key, body, (reply) => answer(reply.ok ? { status: 200, body: { value: reply.value } } : { status: 504, body: { error: { code: 'unknown', message: reply.message, definite: false } } }));
+  if (method !== 'POST' || key === undefined)
+    return answer(refusal(404, 'no-such-path', 'nothing here; there are POST /decide/KEY and GET /status'));
+  if (body === undefined)
+    return answer(
+      refusal(
+        400,
+        'bad-request',
+        `the body is the value that is proposed: JSON, but not null, of at most ${MAX_BODY_BYTES} bytes`,
+      ),
+    );
+  host.propose(key, body, (reply) =>
+    answer(
+      reply.ok
+        ? { status: 200, body: { value: reply.value } }
+        : { status: 504, body: { error: { code: 'unknown', message: reply.message, definite: false } } },
+    ),
+  );
 }
 
 function keyIn(path: string): string | undefined {

@@ -23,7 +23,8 @@ const tools = { files: nodeFiles, lock };
 async function main(argv: readonly string[]): Promise<void> {
   const command = parseCommand(argv);
   if (command.kind === 'help') return void process.stdout.write(USAGE);
-  if (command.kind === 'init') return initDataFolder(tools, command.owner.data, command.owner.cluster, command.owner.id);
+  if (command.kind === 'init')
+    return initDataFolder(tools, command.owner.data, command.owner.cluster, command.owner.id);
   const { options } = command;
   process.stdout.on('error', () => undefined);
   const log = makeLog('info', options.id, wallTime, (line) => process.stdout.write(line));
@@ -35,7 +36,18 @@ async function main(argv: readonly string[]): Promise<void> {
   };
   const host = new SynodHost({ server: options, folder, seed: randomInt(2 ** 31), timers: nodeTimers, log, onFatal });
   const { id, cluster, client, peer, peers } = options;
-  host.join(await Transport.open<SynodMessage>({ schema: messageSchema, self: id, cluster, genesis: host.genesis, listen: peer, peers, log, onMessages: (from, messages) => host.receive(from, messages) }));
+  host.join(
+    await Transport.open<SynodMessage>({
+      schema: messageSchema,
+      self: id,
+      cluster,
+      genesis: host.genesis,
+      listen: peer,
+      peers,
+      log,
+      onMessages: (from, messages) => host.receive(from, messages),
+    }),
+  );
   const end = (): void => {
     host.close();
     process.exit(0);
@@ -51,7 +63,9 @@ async function serve(service: SynodService, listen: Address): Promise<void> {
   const server = createServer((request, response) => {
     readBody(request, MAX_BODY_BYTES, (text) => {
       const body = text === undefined ? undefined : jsonIn(text);
-      respond({ method: request.method ?? '', path: request.url ?? '', body }, service, (answer) => send(response, answer));
+      respond({ method: request.method ?? '', path: request.url ?? '', body }, service, (answer) =>
+        send(response, answer),
+      );
     });
   });
   server.keepAliveTimeout = 60_000;

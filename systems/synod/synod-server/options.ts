@@ -24,17 +24,23 @@ export const USAGE = `usage: synod-server --id N --client HOST:PORT --peer HOST:
   --retry-ms N (50)  --request-timeout-ms N (900)  --bug NAME  --durable-copy DIR  --exit-with-stdin
 `;
 
-const whole = z.string().regex(/^[1-9]\d*$/, 'not a number from 1').transform(Number);
+const whole = z
+  .string()
+  .regex(/^[1-9]\d*$/, 'not a number from 1')
+  .transform(Number);
 const address = z.string().transform((text, context): Address => {
   const parsed = addressOf(text, new Map());
   if (parsed === undefined) context.addIssue('not HOST:PORT');
   return parsed ?? { host: '', port: 0 };
 });
 const peers = z.string().transform((text, context): ReadonlyMap<number, Address> => {
-  const pairs = text.split(',').filter((part) => part !== '').map((part) => {
-    const [, id, at = ''] = /^([1-9]\d*)=(.+)$/.exec(part) ?? [];
-    return [Number(id), addressOf(at, new Map())] as const;
-  });
+  const pairs = text
+    .split(',')
+    .filter((part) => part !== '')
+    .map((part) => {
+      const [, id, at = ''] = /^([1-9]\d*)=(.+)$/.exec(part) ?? [];
+      return [Number(id), addressOf(at, new Map())] as const;
+    });
   if (pairs.some(([id, at]) => Number.isNaN(id) || at === undefined)) context.addIssue('not ID=HOST:PORT,...');
   return new Map(pairs.flatMap(([id, at]) => (at === undefined ? [] : [[id, at] as const])));
 });
@@ -55,11 +61,21 @@ export type SynodOwner = z.infer<typeof owner>;
 export type SynodServerOptions = z.infer<typeof serving>;
 
 /** What the program is to do. Throws ServerError (usage) that names the flag. */
-export function parseCommand(argv: readonly string[]): { readonly kind: 'help' } | { readonly kind: 'init'; readonly owner: SynodOwner } | { readonly kind: 'serve'; readonly options: SynodServerOptions } {
+export function parseCommand(
+  argv: readonly string[],
+):
+  | { readonly kind: 'help' }
+  | { readonly kind: 'init'; readonly owner: SynodOwner }
+  | { readonly kind: 'serve'; readonly options: SynodServerOptions } {
   const init = argv[0] === 'init';
   let values: Record<string, unknown>;
   try {
-    values = parseArgs({ args: argv.slice(init ? 1 : 0), options: FLAGS, strict: true, allowPositionals: false }).values;
+    values = parseArgs({
+      args: argv.slice(init ? 1 : 0),
+      options: FLAGS,
+      strict: true,
+      allowPositionals: false,
+    }).values;
   } catch (error) {
     throw new ServerError(SERVER_EXIT.usage, (error as Error).message);
   }
@@ -72,5 +88,10 @@ function parsed<T>(schema: z.ZodType<T>, values: Readonly<Record<string, unknown
   if (result.success) return result.data;
   const issue = result.error.issues[0];
   const flag = String(issue?.path[0] ?? '');
-  throw new ServerError(SERVER_EXIT.usage, values[flag] === undefined ? `--${flag} is missing (--help shows all options)` : `--${flag}: ${JSON.stringify(values[flag])} will not do: ${issue?.message ?? ''} (--help shows all options)`);
+  throw new ServerError(
+    SERVER_EXIT.usage,
+    values[flag] === undefined
+      ? `--${flag} is missing (--help shows all options)`
+      : `--${flag}: ${JSON.stringify(values[flag])} will not do: ${issue?.message ?? ''} (--help shows all options)`,
+  );
 }

@@ -19,5 +19,8 @@ export const messageSchema = z.discriminatedUnion('type', [
 
 /** The payload of a record of the log. */
 export const recordsSchema = z.array(
-  z.discriminatedUnion('type', [z.strictObject({ type: z.literal('promised'), key, ballot }), z.strictObject({ type: z.literal('accepted'), key, ballot, value })]),
+  z.discriminatedUnion('type', [
+    z.strictObject({ type: z.literal('promised'), key, ballot }),
+    z.strictObject({ type: z.literal('accepted'), key, ballot, value }),
+  ]),
 ) satisfies z.ZodType<SynodRecord[]>;

@@ -34,7 +34,11 @@ export class TestNetwork implements AsyncDisposable {
   }
 
   /** `config` goes to every agent; `path` is searched for commands before the system's. */
-  static async start({ size = 2, config = {}, path = '' }: { readonly size?: number; readonly config?: object; readonly path?: string } = {}): Promise<TestNetwork> {
+  static async start({
+    size = 2,
+    config = {},
+    path = '',
+  }: { readonly size?: number; readonly config?: object; readonly path?: string } = {}): Promise<TestNetwork> {
     const prefix = `fla${process.pid}x${made++}`;
     const root = await mkdtemp(join(tmpdir(), 'faultline-agent-'));
     const names = Array.from({ length: size }, (_, i) => `n${i + 1}`);
@@ -42,9 +46,28 @@ export class TestNetwork implements AsyncDisposable {
     const network = new TestNetwork([], namespaces, root);
     try {
       await wire(prefix, names);
-      const nodes = names.map((name, i) => startAgent({ name, address: `10.77.0.${i + 1}`, mac: macOf(i), namespace: `${prefix}${name}`, root, config, path }));
+      const nodes = names.map((name, i) =>
+        startAgent({
+          name,
+          address: `10.77.0.${i + 1}`,
+          mac: macOf(i),
+          namespace: `${prefix}${name}`,
+          root,
+          config,
+          path,
+        }),
+      );
       await Promise.all(nodes.map(({ agent }) => agent.prepare()));
-      await Promise.all(nodes.map(({ agent, name }) => agent.setup({ peers: nodes.filter((other) => other.name !== name).map(({ name: peer, address, mac }) => ({ name: peer, address, mac })), peerPorts: [7001] })));
+      await Promise.all(
+        nodes.map(({ agent, name }) =>
+          agent.setup({
+            peers: nodes
+              .filter((other) => other.name !== name)
+              .map(({ name: peer, address, mac }) => ({ name: peer, address, mac })),
+            peerPorts: [7001],
+          }),
+        ),
+      );
       return new TestNetwork(nodes, namespaces, root);
     } catch (error) {
       await network[Symbol.asyncDispose]();
@@ -61,12 +84,14 @@ export class TestNetwork implements AsyncDisposable {
   /** Brings all links into force at all agents: those named as given, the others open. */
   async apply(faults: Readonly<Record<string, Partial<Omit<Incoming, 'from'>>>>): Promise<void> {
     const open = { delayMs: 0, jitterMs: 0, lossRate: 0, duplicateRate: 0, reorderRate: 0 };
-    await Promise.all(this.nodes.map(({ name, agent }) => {
-      const others = this.nodes.filter((other) => other.name !== name).map((other) => other.name);
-      const incoming: Incoming[] = others.map((from) => ({ ...open, ...faults[`${from}>${name}`], from }));
-      const outgoing: Outgoing[] = others.map((to) => ({ ...open, ...faults[`${name}>${to}`], to }));
-      return agent.applyLinks({ incoming, outgoing });
-    }));
+    await Promise.all(
+      this.nodes.map(({ name, agent }) => {
+        const others = this.nodes.filter((other) => other.name !== name).map((other) => other.name);
+        const incoming: Incoming[] = others.map((from) => ({ ...open, ...faults[`${from}>${name}`], from }));
+        const outgoing: Outgoing[] = others.map((to) => ({ ...open, ...faults[`${name}>${to}`], to }));
+        return agent.applyLinks({ incoming, outgoing });
+      }),
+    );
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -92,7 +117,9 @@ export async function inside(node: TestNode, ...argv: readonly string[]): Promis
 /** Kills the programs of this name in a node's namespace; gives how many. */
 export async function killInside(node: TestNode, program: string): Promise<number> {
   const { stdout } = await exec('ip', ['netns', 'pids', node.namespace], { env: ENV });
-  const pids = stdout.split('\n').filter((line) => line !== '' && readFileSync(`/proc/${line}/comm`, 'utf8').trim() === program);
+  const pids = stdout
+    .split('\n')
+    .filter((line) => line !== '' && readFileSync(`/proc/${line}/comm`, 'utf8').trim() === program);
   for (const pid of pids) tryKill(Number(pid));
   return pids.length;
 }
@@ -106,7 +133,22 @@ async function wire(prefix: string, names: readonly string[]): Promise<void> {
   for (const [i, name] of names.entries()) {
     const own = `${prefix}${name}`;
     await ip('netns', 'add', own);
-    await ip('-n', own, 'link', 'add', 'eth0', 'address', macOf(i), 'type', 'veth', 'peer', 'name', `p${i}`, 'netns', hub);
+    await ip(
+      '-n',
+      own,
+      'link',
+      'add',
+      'eth0',
+      'address',
+      macOf(i),
+      'type',
+      'veth',
+      'peer',
+      'name',
+      `p${i}`,
+      'netns',
+      hub,
+    );
     await ip('-n', own, 'addr', 'add', `10.77.0.${i + 1}/24`, 'dev', 'eth0');
     for (const device of ['lo', 'eth0']) await ip('-n', own, 'link', 'set', device, 'up');
     await ip('-n', hub, 'link', 'set', `p${i}`, 'master', 'br0', 'up');
@@ -125,13 +167,34 @@ function startAgent({ name, address, mac, namespace, root, config, path }: Agent
   const folder = join(root, name);
   // `ip netns exec` gives a mount namespace too: the small disk goes with its last process.
   const script = 'mkdir -p "$1" && mount -t tmpfs -o size=8m tmpfs "$1" && exec "$2" "$3" "$4"';
-  const child = spawn('ip', ['netns', 'exec', namespace, 'sh', '-c', script, 'sh', folder, process.execPath, AGENT_BUNDLE, JSON.stringify({ runId: 'test', self: name, root: folder, ...config })], {
-    env: { PATH: path === '' ? SYSTEM_PATH : `${path}:${SYSTEM_PATH}` },
-    stdio: 'pipe',
-  });
+  const child = spawn(
+    'ip',
+    [
+      'netns',
+      'exec',
+      namespace,
+      'sh',
+      '-c',
+      script,
+      'sh',
+      folder,
+      process.execPath,
+      AGENT_BUNDLE,
+      JSON.stringify({ runId: 'test', self: name, root: folder, ...config }),
+    ],
+    {
+      env: { PATH: path === '' ? SYSTEM_PATH : `${path}:${SYSTEM_PATH}` },
+      stdio: 'pipe',
+    },
+  );
   child.stderr.resume();
   const events: Readonly<Record<string, unknown>>[] = [];
-  const agent = new AgentClient({ name, input: child.stdin, output: child.stdout, onEvent: (event) => events.push(event) });
+  const agent = new AgentClient({
+    name,
+    input: child.stdin,
+    output: child.stdout,
+    onEvent: (event) => events.push(event),
+  });
   return { name, address, mac, namespace, agent, process: child, events };
 }
 

@@ -9,7 +9,8 @@ export const SYSTEM_PATH = '/usr/local/sbin:/usr/sbin:/sbin:/usr/bin:/bin';
 
 /** What is missing for tests in network namespaces, in one line; undefined: nothing. */
 export function namespaceObstacle(): string | undefined {
-  const works = (file: string, ...args: readonly string[]): boolean => spawnSync(file, args, { env: { PATH: SYSTEM_PATH } }).status === 0;
+  const works = (file: string, ...args: readonly string[]): boolean =>
+    spawnSync(file, args, { env: { PATH: SYSTEM_PATH } }).status === 0;
   const missing = [
     ...(process.getuid?.() === 0 ? [] : ['root']),
     ...(works('ip', 'netns', 'list') ? [] : ['ip netns']),
@@ -24,7 +25,9 @@ export function namespaceObstacle(): string | undefined {
 /** Why namespaces of this kernel have no IPv6, in one line; undefined: they have. */
 export function ipv6Obstacle(): string | undefined {
   if (!existsSync('/proc/net/if_inet6')) return 'missing: IPv6 in this kernel';
-  return spawnSync('ip6tables', ['--version'], { env: { PATH: SYSTEM_PATH } }).status === 0 ? undefined : 'missing: ip6tables';
+  return spawnSync('ip6tables', ['--version'], { env: { PATH: SYSTEM_PATH } }).status === 0
+    ? undefined
+    : 'missing: ip6tables';
 }
 
 /** The title of a group of tests that need namespaces: says why they are skipped. */

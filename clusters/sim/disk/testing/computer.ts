@@ -12,7 +12,12 @@ export class Computer {
   files: FileSystem;
 
   constructor(seed: number, model: Partial<DiskModel> = {}) {
-    this.disk = new SimDisk({ node: 'n1', folder: FOLDER, model: { ...DISK_MODEL, ...model }, random: Random.fromSeed(seed) });
+    this.disk = new SimDisk({
+      node: 'n1',
+      folder: FOLDER,
+      model: { ...DISK_MODEL, ...model },
+      random: Random.fromSeed(seed),
+    });
     this.life = this.machine.begin();
     this.files = this.disk.mount(this.life);
     this.files.makeFolder(FOLDER);

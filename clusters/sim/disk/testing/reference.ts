@@ -39,7 +39,8 @@ export class ReferenceDisk {
 
   rename(from: string, to: string): void {
     const file = this.names.get(from);
-    if (file !== undefined && from !== to) this.#change([...[...this.names].filter(([name]) => name !== from && name !== to), [to, file]]);
+    if (file !== undefined && from !== to)
+      this.#change([...[...this.names].filter(([name]) => name !== from && name !== to), [to, file]]);
   }
 
   remove(name: string): void {
@@ -79,14 +80,22 @@ function problemOf(names: Names, left: ReadonlyMap<string, Buffer>): string | un
 /** The durable bytes, each as it was at some time since; behind them a beginning of what was added, or zeros. */
 function contentProblem(versions: readonly Buffer[], left: Buffer): string | undefined {
   const lengths = versions.map((version) => version.length);
-  if (left.length < Math.min(...lengths) || left.length > Math.max(...lengths)) return `${left.length} bytes long, which it never was since it was ${lengths[0]}`;
+  if (left.length < Math.min(...lengths) || left.length > Math.max(...lengths))
+    return `${left.length} bytes long, which it never was since it was ${lengths[0]}`;
   const durable = versions[0] as Buffer;
-  const strange = [...left].findIndex((byte, i) => !versions.some((version) => version[i] === byte) && !(byte === 0 && i >= Math.min(...lengths)));
+  const strange = [...left].findIndex(
+    (byte, i) => !versions.some((version) => version[i] === byte) && !(byte === 0 && i >= Math.min(...lengths)),
+  );
   if (strange >= 0) return `byte ${strange} never was ${left[strange]}`;
   const last = versions.at(-1) as Buffer;
-  const grows = versions.every((version, i) => i === 0 || version.subarray(0, versions[i - 1]?.length).equals(versions[i - 1] as Buffer));
+  const grows = versions.every(
+    (version, i) => i === 0 || version.subarray(0, versions[i - 1]?.length).equals(versions[i - 1] as Buffer),
+  );
   if (!grows) return undefined;
-  if (!left.subarray(0, durable.length).equals(durable)) return 'it was only added to, and what was durable is not there';
+  if (!left.subarray(0, durable.length).equals(durable))
+    return 'it was only added to, and what was durable is not there';
   const added = [...left].findIndex((byte, i) => byte !== last[i]);
-  return added >= 0 && left.subarray(added).some((byte) => byte !== 0) ? `there is more than zeros behind byte ${added}, where it is torn` : undefined;
+  return added >= 0 && left.subarray(added).some((byte) => byte !== 0)
+    ? `there is more than zeros behind byte ${added}, where it is torn`
+    : undefined;
 }

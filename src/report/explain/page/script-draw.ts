@@ -1,4 +1,7 @@
-/** Second part of the page's script: the diagram. Bars are made once for a width; points and highlights anew at every change. */
+/**
+ * Second part of the page's script: the diagram. Bars are made once for a width; points and highlights anew at every
+ * change.
+ */
 export const SCRIPT_DRAW = String.raw`
 const AXIS = 30, LANE = 48, BAR = 24, TOP = 6, BADGE = 8, EDGE = 14, STATE = 34, CHAR = 6.7;
 let xs = [], overlay = null, underlay = null, bars = new Map(), openLabels = [], pictureWidth = 0;

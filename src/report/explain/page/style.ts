@@ -1,4 +1,7 @@
-/** What the page adds to the report's style sheet. Nothing is told by color alone: outlines, dashes, signs and numbers tell it too. */
+/**
+ * What the page adds to the report's style sheet. Nothing is told by color alone: outlines, dashes, signs and numbers
+ * tell it too.
+ */
 export const EXPLAIN_STYLE = String.raw`
 :root{--point:#1b1f24;--on-point:#fff;--now:#0550ae;--on-now:#fff;--ok-fill:#e3f0fa;--core:#b3261e;--core-fill:#fde7e4;--before:#c8d5ff;--after:#ffe9ae;--strip:#eef1f4;--strip-now:#cfe4fb}
 @media (prefers-color-scheme:dark){:root{--point:#e6edf3;--on-point:#0d1117;--now:#79c0ff;--on-now:#0d1117;--ok-fill:#10273a;--core:#ff8b80;--core-fill:#421c1a;--before:#23346b;--after:#4f3f10;--strip:#1b222b;--strip-now:#12395c}}

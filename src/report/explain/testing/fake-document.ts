@@ -9,13 +9,18 @@ export class FakeElement {
   readonly style = {};
   readonly clientWidth = 800;
   readonly classes = new Set<string>();
-  readonly classList = { toggle: (name: string, on: boolean): unknown => (on ? this.classes.add(name) : this.classes.delete(name)) };
+  readonly classList = {
+    toggle: (name: string, on: boolean): unknown => (on ? this.classes.add(name) : this.classes.delete(name)),
+  };
   className = '';
   scrollTop = 0;
   scrollLeft = 0;
   hidden = true;
 
-  constructor(readonly name: string, text = '') {
+  constructor(
+    readonly name: string,
+    text = '',
+  ) {
     if (text !== '') this.children.push(text);
   }
 
@@ -61,7 +66,12 @@ export interface RanPage {
 export function runPage(page: string, address = ''): RanPage {
   const data = /<script type="application\/json" id="data">([^<]*)<\/script>/.exec(page)?.[1] ?? '';
   const script = /<script>([\s\S]*?)<\/script>/.exec(page)?.[1] ?? '';
-  const elements = new Map([...page.matchAll(/<(\w+)[^>]*? id="([\w-]+)"/g)].map(([, name = '', id = '']) => [id, new FakeElement(name, id === 'data' ? data : '')]));
+  const elements = new Map(
+    [...page.matchAll(/<(\w+)[^>]*? id="([\w-]+)"/g)].map(([, name = '', id = '']) => [
+      id,
+      new FakeElement(name, id === 'data' ? data : ''),
+    ]),
+  );
   const listeners = new Map<string, (event: unknown) => void>();
   let hash = address;
   new Script(script).runInNewContext({
@@ -72,9 +82,19 @@ export function runPage(page: string, address = ''): RanPage {
       addEventListener: (type: string, listener: (event: unknown) => void) => listeners.set(type, listener),
     },
     window: { addEventListener: () => undefined },
-    location: { get hash() { return hash; } },
-    history: { replaceState: (_: unknown, __: string, to: string) => { hash = to; } },
-    ResizeObserver: class { observe(): void {} },
+    location: {
+      get hash() {
+        return hash;
+      },
+    },
+    history: {
+      replaceState: (_: unknown, __: string, to: string) => {
+        hash = to;
+      },
+    },
+    ResizeObserver: class {
+      observe(): void {}
+    },
     URLSearchParams,
   });
   return {

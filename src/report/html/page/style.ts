@@ -1,7 +1,11 @@
 /** Colors on white paper; s0 to s4 are those of lines that stand beside each other. */
-const LIGHT = '--paper:#fff;--panel:#f6f8fa;--ink:#1b1f24;--soft:#57606a;--rule:#d0d7de;--link:#0550ae;--ok:#0072b2;--fail:#8a5f00;--unknown:#b83700;--open:#b83700;--bad:#b3261e;--good:#1a6e33;--warn:#7d5700;--pale:#c9d1d9;--phase:#dfe3e8;--leader:#cfe3d4;--fault:#dccff0;--killed:#1b1f24;--paused:#6e7781;--cutoff:#b79be6;--partly:#dccff0;--disturbed:#f2dfb3;--s0:#0072b2;--s1:#c23b00;--s2:#00805c;--s3:#a8467f;--s4:#8a6200';
+const LIGHT =
+  '--paper:#fff;--panel:#f6f8fa;--ink:#1b1f24;--soft:#57606a;--rule:#d0d7de;--link:#0550ae;--ok:#0072b2;--fail:#8a5f00;--unknown:#b83700;--open:#b83700;--bad:#b3261e;--good:#1a6e33;--warn:#7d5700;--pale:#c9d1d9;--phase:#dfe3e8;--leader:#cfe3d4;--fault:#dccff0;--killed:#1b1f24;--paused:#6e7781;--cutoff:#b79be6;--partly:#dccff0;--disturbed:#f2dfb3;--s0:#0072b2;--s1:#c23b00;--s2:#00805c;--s3:#a8467f;--s4:#8a6200';
 
-/** The page's style sheet, light and dark. Colors of outcomes after Okabe and Ito (2008), at a contrast of 4.5 to 1 or more for text. */
+/**
+ * The page's style sheet, light and dark. Colors of outcomes after Okabe and Ito (2008), at a contrast of 4.5 to 1 or
+ * more for text.
+ */
 export const PAGE_STYLE = `
 :root{color-scheme:light dark;${LIGHT}}
 @media (prefers-color-scheme:dark){:root{--paper:#0d1117;--panel:#161b22;--ink:#e6edf3;--soft:#9aa4af;--rule:#30363d;--link:#79b8ff;

@@ -1,4 +1,7 @@
-/** The page's only script: what is pointed at is lit, at both its ends, and told in full; arrow keys walk through the messages. A closure, so that it leaves no global name. */
+/**
+ * The page's only script: what is pointed at is lit, at both its ends, and told in full; arrow keys walk through the
+ * messages. A closure, so that it leaves no global name.
+ */
 export const MESSAGES_SCRIPT = String.raw`(() => {
 'use strict';
 const said = document.getElementById('said');

@@ -1,4 +1,7 @@
-/** What the page of messages adds to the report's style sheet. The page as a whole scrolls, also sideways; its texts stay where they can be read. */
+/**
+ * What the page of messages adds to the report's style sheet. The page as a whole scrolls, also sideways; its texts
+ * stay where they can be read.
+ */
 export const MESSAGES_STYLE = String.raw`
 header.messages,main.messages,footer.messages{max-width:none;margin:0;padding:0 20px}
 header.messages,main.messages .text,footer.messages{position:sticky;left:0;width:min(1240px,100vw - 24px)}header.messages{padding:22px 20px 0}main.messages section{width:max-content;min-width:100%}

@@ -20,8 +20,9 @@ export interface WantedRun {
 type Unplaced = Omit<Op, 'index'>;
 
 /**
- * A run of Multi-Paxos with a bug: n1 leads; it is cut off with its client; n3 is elected and a write is chosen without n1; then n1, which still takes itself for the leader,
- * answers a read from its own state. The anomaly names that write and that read. Written down event by event: no Paxos is carried out.
+ * A run of Multi-Paxos with a bug: n1 leads; it is cut off with its client; n3 is elected and a write is chosen without
+ * n1; then n1, which still takes itself for the leader, answers a read from its own state. The anomaly names that write
+ * and that read. Written down event by event: no Paxos is carried out.
  */
 export function staleRead(wanted: WantedRun): MessagesInput {
   const script = new Script(wanted);
@@ -32,7 +33,15 @@ export function staleRead(wanted: WantedRun): MessagesInput {
   script.elect('n3', '2.3', 290);
   script.write({ client: 2, leader: 'n3', ballot: '2.3', key: 'x', value: 7, at: 330 });
   script.localRead(1, 'n1', 'x', 3, 365);
-  for (let i = 0; i < (wanted.busy ?? 0); i++) script.write({ client: 10 + i, leader: i % 5 < 2 ? 'n1' : 'n3', ballot: i % 5 < 2 ? '1.1' : '2.3', key: 'y', value: i, at: i % 5 < 2 ? 60 + i * 1.5 : 320 + i * 0.9 });
+  for (let i = 0; i < (wanted.busy ?? 0); i++)
+    script.write({
+      client: 10 + i,
+      leader: i % 5 < 2 ? 'n1' : 'n3',
+      ballot: i % 5 < 2 ? '1.1' : '2.3',
+      key: 'y',
+      value: i,
+      at: i % 5 < 2 ? 60 + i * 1.5 : 320 + i * 0.9,
+    });
   script.beat('n1', 20, 420);
   script.beat('n3', 310, 470);
   return script.end();
@@ -65,8 +74,28 @@ class Script {
     this.#state(node, 'role', 'leader', this.#majority(back));
   }
 
-  write({ client, leader, ballot, key, value, at }: { readonly client: number; readonly leader: string; readonly ballot: string; readonly key: string; readonly value: number; readonly at: number }): void {
-    const call = { process: client, f: 'write', key, value: this.#hostile === '' ? value : `${this.#hostile}${value}`, node: leader };
+  write({
+    client,
+    leader,
+    ballot,
+    key,
+    value,
+    at,
+  }: {
+    readonly client: number;
+    readonly leader: string;
+    readonly ballot: string;
+    readonly key: string;
+    readonly value: number;
+    readonly at: number;
+  }): void {
+    const call = {
+      process: client,
+      f: 'write',
+      key,
+      value: this.#hostile === '' ? value : `${this.#hostile}${value}`,
+      node: leader,
+    };
     const what = `write ${key} ${value}`;
     const asked = this.#send(String(client), leader, at, 'request', what) ?? at;
     const slot = ++this.#slot;
@@ -87,13 +116,20 @@ class Script {
     this.#note(node, asked, `answers from its own state: ${key} = ${value}`);
     const answered = this.#send(node, String(client), asked, 'reply', String(value)) ?? asked;
     this.#op({ process: client, f: 'read', key, value: null, node, type: 'invoke' }, at);
-    this.#op({ process: client, f: 'read', key, value: this.#hostile === '' ? value : this.#hostile, node, type: 'ok' }, answered);
+    this.#op(
+      { process: client, f: 'read', key, value: this.#hostile === '' ? value : this.#hostile, node, type: 'ok' },
+      answered,
+    );
   }
 
   isolate(node: string, from: number, to: number): void {
     this.#cut = { node, from, to };
     const others = this.#others(node);
-    const value = { kind: this.#hostile === '' ? 'isolate-leader' : this.#hostile, targets: [node], grudge: { [node]: others, ...Object.fromEntries(others.map((other) => [other, [node]])) } };
+    const value = {
+      kind: this.#hostile === '' ? 'isolate-leader' : this.#hostile,
+      targets: [node],
+      grudge: { [node]: others, ...Object.fromEntries(others.map((other) => [other, [node]])) },
+    };
     this.#fault('partition', value, from, to);
   }
 
@@ -106,28 +142,54 @@ class Script {
     this.#state(last, 'process', 'stopped', 345);
     this.#state(last, 'process', 'running', 360);
     this.#state(last, 'role', 'follower', 360);
-    this.#trace.push({ kind: 'message', from: 'n3', to: last, sentNs: 350 * NS_PER_MS, lost: 'down', sort: 'accept', detail: '2.3 slot 2 again' });
+    this.#trace.push({
+      kind: 'message',
+      from: 'n3',
+      to: last,
+      sentNs: 350 * NS_PER_MS,
+      lost: 'down',
+      sort: 'accept',
+      detail: '2.3 slot 2 again',
+    });
   }
 
   beat(leader: string, from: number, to: number): void {
-    for (let at = from; at < to; at += 20) for (const other of this.#others(leader)) this.#send(leader, other, at, 'heartbeat', undefined, true);
+    for (let at = from; at < to; at += 20)
+      for (const other of this.#others(leader)) this.#send(leader, other, at, 'heartbeat', undefined, true);
   }
 
   end(): MessagesInput {
     const ops = [...this.#ops].sort((a, b) => a.time - b.time).map((op, index): Op => ({ index, ...op }));
     const write = ops.filter(({ process }) => process === 2);
     const read = ops.filter(({ process }) => process === 1);
-    const message = `read 3 (#${read[0]?.index}, process 1) saw a value that write 7 (#${write[0]?.index}, process 2) had replaced: that had ended at #${write[1]?.index}, before it began.${this.#hostile}`;
-    return { trace: this.#trace, ops, nodes: this.#nodes, anomalies: [{ kind: 'stale-read', message, ops: [...write, ...read].map(({ index }) => index), key: 'x' }] };
+    const message =
+      `read 3 (#${read[0]?.index}, process 1) saw a value that write 7 (#${write[0]?.index}, ` +
+      `process 2) had replaced: that had ended at #${write[1]?.index}, before it began.${this.#hostile}`;
+    return {
+      trace: this.#trace,
+      ops,
+      nodes: this.#nodes,
+      anomalies: [{ kind: 'stale-read', message, ops: [...write, ...read].map(({ index }) => index), key: 'x' }],
+    };
   }
 
   #send(from: string, to: string, at: number, sort: string, detail?: string, routine?: true): number | undefined {
     const sent = Math.round(at * NS_PER_MS);
-    const isCut = this.#cut !== undefined && at >= this.#cut.from && at < this.#cut.to && [from, to].includes(this.#cut.node) && this.#nodes.includes(from) && this.#nodes.includes(to);
+    const isCut =
+      this.#cut !== undefined &&
+      at >= this.#cut.from &&
+      at < this.#cut.to &&
+      [from, to].includes(this.#cut.node) &&
+      this.#nodes.includes(from) &&
+      this.#nodes.includes(to);
     const took = 0.4 + this.#random.exponential(0.9);
     const arrives = at + took;
     this.#trace.push({
-      kind: 'message', from, to, sentNs: sent, sort,
+      kind: 'message',
+      from,
+      to,
+      sentNs: sent,
+      sort,
       ...(isCut ? { lost: 'cut' } : { arrivedNs: Math.round(arrives * NS_PER_MS) }),
       ...(detail === undefined ? {} : { detail: `${detail}${this.#hostile}` }),
       ...(routine === undefined ? {} : { routine }),
@@ -156,7 +218,10 @@ class Script {
   }
 
   #fault(nemesis: string, value: Readonly<Record<string, unknown>>, from: number, to: number): void {
-    for (const [f, at] of [['start', from], ['stop', to]] as const) {
+    for (const [f, at] of [
+      ['start', from],
+      ['stop', to],
+    ] as const) {
       for (const type of ['invoke', 'info'] as const) this.#op({ process: `nemesis/${nemesis}`, f, type, value }, at);
     }
   }

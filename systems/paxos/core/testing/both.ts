@@ -6,6 +6,9 @@ export type SoloMaker = (changes?: Parameters<typeof soloConfig>[0], records?: r
 
 /** The same interleaving without and with a bug: what comes out, in each case. */
 export function both<T>(bug: CoreBugName, run: (make: SoloMaker) => T): { readonly right: T; readonly wrong: T } {
-  const maker = (bugs: readonly string[]): SoloMaker => (changes = {}, records = []) => new Solo({ ...changes, bugs: new Set(bugs) }, records);
+  const maker =
+    (bugs: readonly string[]): SoloMaker =>
+    (changes = {}, records = []) =>
+      new Solo({ ...changes, bugs: new Set(bugs) }, records);
   return { right: run(maker([])), wrong: run(maker([bug])) };
 }

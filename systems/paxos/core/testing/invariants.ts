@@ -1,4 +1,7 @@
-/** The invariants of Multi-Paxos, checked from outside after every step (paxos.md 2; the numbers are those of that list). */
+/**
+ * The invariants of Multi-Paxos, checked from outside after every step (paxos.md 2; the numbers are those of that
+ * list).
+ */
 import {
   ballotText,
   compareBallots,
@@ -75,7 +78,10 @@ export class InvariantChecker implements SimObserver {
 
   started(node: NodeId, state: ReplicaState): void {
     const acceptor = this.#acceptor(node);
-    this.#check(compareBallots(state.promised, acceptor.told) >= 0, `I2: node ${node} forgot its promise ${ballotText(acceptor.told)}`);
+    this.#check(
+      compareBallots(state.promised, acceptor.told) >= 0,
+      `I2: node ${node} forgot its promise ${ballotText(acceptor.told)}`,
+    );
     acceptor.memory = state.promised;
     acceptor.applied = 0;
     this.#checkApplied(node, acceptor, state);
@@ -92,7 +98,10 @@ export class InvariantChecker implements SimObserver {
 
   /** I12: a snapshot holds what the chosen commands up to its slot make. */
   saved(node: NodeId, { slot, parts }: NonNullable<Recovered['snapshot']>): void {
-    this.#check(machineText(machineOf({ slot, parts }, 'first-reply')) === this.#foldTo(slot), `I12: the snapshot of node ${node} at slot ${slot} is not what was chosen up to there`);
+    this.#check(
+      machineText(machineOf({ slot, parts }, 'first-reply')) === this.#foldTo(slot),
+      `I12: the snapshot of node ${node} at slot ${slot} is not what was chosen up to there`,
+    );
   }
 
   /** Also checks leases, which concern several nodes at a moment. */
@@ -114,7 +123,10 @@ export class InvariantChecker implements SimObserver {
     }
   }
 
-  /** I11: while a leader may answer by its lease nobody else leads with a barrier that is chosen. By the nodes' own clocks, at one moment of true time. */
+  /**
+   * I11: while a leader may answer by its lease nobody else leads with a barrier that is chosen. By the nodes' own
+   * clocks, at one moment of true time.
+   */
   #checkLease(node: NodeId, state: ReplicaState): void {
     const cluster = this.#cluster;
     if (cluster === undefined || !isEstablished(state)) return;
@@ -124,7 +136,11 @@ export class InvariantChecker implements SimObserver {
       const [low, high] = compareBallots(rival.role.ballot, ballotOf(state)) < 0 ? [rival, state] : [state, rival];
       if (low.role.kind !== 'leader') continue;
       const left = leaseUntil(low, low.role) - cluster.clockOf(low.config.self);
-      this.#check(left <= 0, `I11: node ${low.config.self} has a lease for ${left} ms, and node ${high.config.self} leads with a higher ballot`);
+      this.#check(
+        left <= 0,
+        `I11: node ${low.config.self} has a lease for ${left} ms, and node ${high.config.self} leads ` +
+          'with a higher ballot',
+      );
     }
   }
 
@@ -138,19 +154,29 @@ export class InvariantChecker implements SimObserver {
     let vote = votes.get(name);
     if (vote === undefined) votes.set(name, (vote = { value, nodes: new Set() }));
     this.#check(vote.value === value, `I4: two values in slot ${slot}, ballot ${name}`);
-    this.#check(this.#proposed.get(`${name}/${slot}`) === value, `I5: slot ${slot}, ballot ${name} was never proposed like this`);
+    this.#check(
+      this.#proposed.get(`${name}/${slot}`) === value,
+      `I5: slot ${slot}, ballot ${name} was never proposed like this`,
+    );
     vote.nodes.add(node);
     const membership = this.#memberships[epochOf(ballot)];
-    this.#check(membership !== undefined, `I13: slot ${slot} is accepted in ballot ${name}, and the members of that epoch are not chosen yet`);
+    this.#check(
+      membership !== undefined,
+      `I13: slot ${slot} is accepted in ballot ${name}, and the members of that epoch are not chosen yet`,
+    );
     if (membership === undefined || countVoters(membership, vote.nodes) < membership.q2) return;
     const end = this.#ends[membership.epoch];
-    this.#check(end === undefined || slot <= end, `I13: slot ${slot} is chosen in ballot ${name}, and epoch ${membership.epoch} has ended with slot ${end}`);
+    this.#check(
+      end === undefined || slot <= end,
+      `I13: slot ${slot} is chosen in ballot ${name}, and epoch ${membership.epoch} has ended with slot ${end}`,
+    );
     const known = this.#chosenText.get(slot);
     this.#check(known === undefined || known === value, `I1: slot ${slot} is chosen twice: ${known} and ${value}`);
     if (known !== undefined) return;
     this.#chosenText.set(slot, value);
     this.chosen.set(slot, record.command);
-    if (record.command.kind === 'reconfigure' && record.command.membership.epoch === this.#memberships.length) this.#begin(slot, record.command.membership);
+    if (record.command.kind === 'reconfigure' && record.command.membership.epoch === this.#memberships.length)
+      this.#begin(slot, record.command.membership);
     if (record.command.kind === 'operation') this.#chosenUpdates.add(updateName(record.command));
   }
 
@@ -163,14 +189,17 @@ export class InvariantChecker implements SimObserver {
   #checkMessage(node: NodeId, acceptor: Acceptor, message: Message, firstKept: Slot): void {
     switch (message.type) {
       case 'accept':
-        return message.commands.forEach((command, i) => this.#checkProposal(node, message.ballot, message.slot + i, command));
+        return message.commands.forEach((command, i) =>
+          this.#checkProposal(node, message.ballot, message.slot + i, command),
+        );
       case 'promise':
         this.#tell(node, acceptor, message.ballot);
         this.#remember(node, message);
         return message.accepted.forEach(({ slot, ballot }) => this.#checkVoted(node, slot, ballot, 'promise'));
       case 'accepted':
         for (const [first, last] of message.slots) {
-          for (let slot = Math.max(first, firstKept); slot <= last; slot++) this.#checkVoted(node, slot, message.ballot, 'acknowledgement');
+          for (let slot = Math.max(first, firstKept); slot <= last; slot++)
+            this.#checkVoted(node, slot, message.ballot, 'acknowledgement');
         }
         return;
       case 'heartbeat-ack':
@@ -193,13 +222,19 @@ export class InvariantChecker implements SimObserver {
   }
 
   #tell(node: NodeId, acceptor: Acceptor, ballot: Ballot): void {
-    this.#check(compareBallots(ballot, acceptor.durable) <= 0, `I7: node ${node} told of promise ${ballotText(ballot)} before it was durable`);
+    this.#check(
+      compareBallots(ballot, acceptor.durable) <= 0,
+      `I7: node ${node} told of promise ${ballotText(ballot)} before it was durable`,
+    );
     if (compareBallots(ballot, acceptor.told) > 0) acceptor.told = ballot;
   }
 
   #checkVoted(node: NodeId, slot: Slot, ballot: Ballot, where: string): void {
     const durable = this.#votes.get(slot)?.get(ballotText(ballot))?.nodes.has(node) === true;
-    this.#check(durable, `I7: ${where} of node ${node} tells of slot ${slot}, ballot ${ballotText(ballot)} before it was durable`);
+    this.#check(
+      durable,
+      `I7: ${where} of node ${node} tells of slot ${slot}, ballot ${ballotText(ballot)} before it was durable`,
+    );
   }
 
   #remember(node: NodeId, message: PromiseReport): void {
@@ -218,7 +253,10 @@ export class InvariantChecker implements SimObserver {
     if (before !== undefined) return;
     this.#proposed.set(name, value);
     this.ballots.add(ballotText(ballot));
-    this.#check(this.#isJustified(node, ballot, slot, value), `I6: no quorum of promises justifies ${value} for ${name}`);
+    this.#check(
+      this.#isJustified(node, ballot, slot, value),
+      `I6: no quorum of promises justifies ${value} for ${name}`,
+    );
   }
 
   /** Whether some phase-1 quorum of promises has this value as that of the highest ballot, or has no value. */
@@ -228,13 +266,15 @@ export class InvariantChecker implements SimObserver {
     const membership = this.#memberships[epochOf(ballot)];
     if (membership === undefined) return false;
     const own = this.#acceptor(node).accepted.get(slot);
-    const heeded = own !== undefined && epochOf(own.ballot) === epochOf(ballot) ? own : { ballot: NO_BALLOT, value: undefined };
+    const heeded =
+      own !== undefined && epochOf(own.ballot) === epochOf(ballot) ? own : { ballot: NO_BALLOT, value: undefined };
     if (isMember(membership, node)) reports.push(heeded);
     for (const [voter, promise] of this.#promises.get(ballotText(ballot)) ?? []) {
       if (!isMember(membership, voter)) continue;
       if (promise.chosenUpTo >= slot) continue;
       const report = promise.accepted.find((accepted) => accepted.slot === slot);
-      if (report === undefined || epochOf(report.ballot) < epochOf(ballot)) reports.push({ ballot: NO_BALLOT, value: undefined });
+      if (report === undefined || epochOf(report.ballot) < epochOf(ballot))
+        reports.push({ ballot: NO_BALLOT, value: undefined });
       else reports.push({ ballot: report.ballot, value: JSON.stringify(report.command) });
     }
     const highest = reports
@@ -246,11 +286,17 @@ export class InvariantChecker implements SimObserver {
   #checkApplied(node: NodeId, acceptor: Acceptor, state: ReplicaState): void {
     // What is compacted came with a snapshot.
     if (state.log.first > acceptor.applied + 1) {
-      this.#check(machineText(state.machine) === this.#foldTo(state.applied), `I8: the state of node ${node} at slot ${state.applied} is not what was chosen up to there`);
+      this.#check(
+        machineText(state.machine) === this.#foldTo(state.applied),
+        `I8: the state of node ${node} at slot ${state.applied} is not what was chosen up to there`,
+      );
     }
     for (let slot = Math.max(acceptor.applied + 1, state.log.first); slot <= state.applied; slot++) {
       const value = JSON.stringify(state.log.get(slot)?.command);
-      this.#check(this.#chosenText.get(slot) === value, `I8: node ${node} applied ${value} in slot ${slot}, chosen is ${this.#chosenText.get(slot)}`);
+      this.#check(
+        this.#chosenText.get(slot) === value,
+        `I8: node ${node} applied ${value} in slot ${slot}, chosen is ${this.#chosenText.get(slot)}`,
+      );
     }
     this.#check(state.applied >= acceptor.applied, `I8: node ${node} took back what it had applied`);
     acceptor.applied = state.applied;
@@ -273,7 +319,10 @@ export class InvariantChecker implements SimObserver {
   #checkReply(requestId: number): void {
     const request = this.#requests.get(requestId);
     if (request?.kind !== 'operation' || request.op.f === 'read') return;
-    this.#check(this.#chosenUpdates.has(updateName(request)), `I9: ${JSON.stringify(request)} was acknowledged and is not chosen`);
+    this.#check(
+      this.#chosenUpdates.has(updateName(request)),
+      `I9: ${JSON.stringify(request)} was acknowledged and is not chosen`,
+    );
   }
 
   #acceptor(node: NodeId): Acceptor {
@@ -298,7 +347,10 @@ function countVoters(membership: Membership, nodes: ReadonlySet<NodeId>): number
   return membership.voters.filter(({ id }) => nodes.has(id)).length;
 }
 
-function updateName(update: { readonly op: unknown; readonly session?: { readonly id: number; readonly seq: number } }): string {
+function updateName(update: {
+  readonly op: unknown;
+  readonly session?: { readonly id: number; readonly seq: number };
+}): string {
   return update.session === undefined ? JSON.stringify(update.op) : `${update.session.id}/${update.session.seq}`;
 }
 

@@ -28,9 +28,17 @@ export class ReferenceModel {
     return history.flatMap((entry) => {
       if (entry.session === undefined || entry.op.f === 'read' || entry.outcome === 'info') return [];
       const expected = this.#outcomes.get(`${entry.session.id}/${entry.session.seq}`);
-      if (expected === undefined) return entry.outcome === 'ok' ? [`${JSON.stringify(entry.op)} succeeded, but was never executed`] : [];
-      const same = expected.ok ? entry.outcome === 'ok' && jsonEqual(expected.value, entry.value) : entry.outcome === 'fail';
-      return same ? [] : [`${JSON.stringify(entry.op)}: told ${JSON.stringify(entry.reply)}, the log says ${JSON.stringify(expected)}`];
+      if (expected === undefined)
+        return entry.outcome === 'ok' ? [`${JSON.stringify(entry.op)} succeeded, but was never executed`] : [];
+      const same = expected.ok
+        ? entry.outcome === 'ok' && jsonEqual(expected.value, entry.value)
+        : entry.outcome === 'fail';
+      return same
+        ? []
+        : [
+            `${JSON.stringify(entry.op)}: told ${JSON.stringify(entry.reply)}, ` +
+              `the log says ${JSON.stringify(expected)}`,
+          ];
     });
   }
 

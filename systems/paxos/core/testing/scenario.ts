@@ -58,7 +58,9 @@ export function runScenario(options: ScenarioOptions): ScenarioResult {
   cluster.run(durationMs);
   cluster.healAll();
   cluster.run(cluster.now + 1000);
-  const live = cluster.members().every((id) => askUntil(cluster, id, write(`final-${id}`), cluster.now + healMs) !== undefined);
+  const live = cluster
+    .members()
+    .every((id) => askUntil(cluster, id, write(`final-${id}`), cluster.now + healMs) !== undefined);
   const finals = live ? finalReads(cluster, healMs) : undefined;
   cluster.run(cluster.now + 300);
   const { bugs = [] } = options;
@@ -82,7 +84,12 @@ export function runScenario(options: ScenarioOptions): ScenarioResult {
 }
 
 /** Repeats a request at a node until it succeeds; undefined if it does not until then. */
-export function askUntil(cluster: SimCluster, id: NodeId, request: Request, untilMs: number): Extract<Reply, { ok: true }> | undefined {
+export function askUntil(
+  cluster: SimCluster,
+  id: NodeId,
+  request: Request,
+  untilMs: number,
+): Extract<Reply, { ok: true }> | undefined {
   let success: Extract<Reply, { ok: true }> | undefined;
   while (cluster.now < untilMs && success === undefined) {
     let answered = false;
@@ -170,7 +177,12 @@ function makeFault(cluster: SimCluster, fault: FaultKind | undefined, untilMs: n
       return;
     }
     case 'transfer':
-      if (leader !== undefined) cluster.request(leader, { kind: 'transfer', ...(random.float() < 0.5 ? { to: others[0] as NodeId } : {}) }, () => undefined);
+      if (leader !== undefined)
+        cluster.request(
+          leader,
+          { kind: 'transfer', ...(random.float() < 0.5 ? { to: others[0] as NodeId } : {}) },
+          () => undefined,
+        );
       return;
     case 'members':
       return changeMembers(cluster, untilMs);
@@ -183,13 +195,21 @@ function makeFault(cluster: SimCluster, fault: FaultKind | undefined, untilMs: n
   }
 }
 
-/** Adds a new node, removes one or two, or both at once; asks again until it is done or was tried nine times. Who is removed goes on for a while, and is then taken away. */
+/**
+ * Adds a new node, removes one or two, or both at once; asks again until it is done or was tried nine times. Who is
+ * removed goes on for a while, and is then taken away.
+ */
 function changeMembers(cluster: SimCluster, untilMs: number): void {
   const { random } = cluster;
   const members = [...cluster.members()].sort(() => random.float() - 0.5);
   const dice = random.float();
   const add = members.length < 4 || (members.length < 7 && dice < 0.6) ? [cluster.addNode()] : [];
-  const remove = add.length === 0 ? members.slice(0, members.length > 4 && dice < 0.8 ? 2 : 1) : dice < 0.3 ? members.slice(0, 1) : [];
+  const remove =
+    add.length === 0
+      ? members.slice(0, members.length > 4 && dice < 0.8 ? 2 : 1)
+      : dice < 0.3
+        ? members.slice(0, 1)
+        : [];
   const request: Request = { kind: 'reconfigure', add: add.map((id) => ({ id, at: `place-${id}` })), remove };
   const ask = (tries: number): void => {
     let answered = false;
@@ -201,7 +221,9 @@ function changeMembers(cluster: SimCluster, untilMs: number): void {
     cluster.queue.at(cluster.now + 400, next);
     cluster.request(known[Math.floor(random.float() * known.length)] as NodeId, request, (reply) => {
       if (reply.ok || reply.code === 'bad-request') answered = true;
-      if (reply.ok) for (const id of remove) cluster.queue.at(cluster.now + random.between(100, 1500), () => retireWhenSafe(cluster, id));
+      if (reply.ok)
+        for (const id of remove)
+          cluster.queue.at(cluster.now + random.between(100, 1500), () => retireWhenSafe(cluster, id));
     });
   };
   ask(8);
@@ -211,7 +233,10 @@ function changeMembers(cluster: SimCluster, untilMs: number): void {
 function retireWhenSafe(cluster: SimCluster, id: NodeId): void {
   const leader = cluster.leader();
   const state = leader === undefined ? undefined : cluster.state(leader);
-  const safe = state?.role.kind === 'leader' && state.log.chosenUpTo >= state.role.barrier && state.membership.voters.every((voter) => voter.id !== id);
+  const safe =
+    state?.role.kind === 'leader' &&
+    state.log.chosenUpTo >= state.role.barrier &&
+    state.membership.voters.every((voter) => voter.id !== id);
   if (safe) cluster.retire(id);
   else cluster.queue.at(cluster.now + 50, () => retireWhenSafe(cluster, id));
 }

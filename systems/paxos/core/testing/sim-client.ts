@@ -78,7 +78,9 @@ export class SimClient {
 
   #invoke(op: Operation): void {
     const session =
-      this.#session === undefined ? {} : { session: { id: this.#session, seq: ++this.#seq, firstUnacked: this.#firstUnacked } };
+      this.#session === undefined
+        ? {}
+        : { session: { id: this.#session, seq: ++this.#seq, firstUnacked: this.#firstUnacked } };
     const entry: HistoryOp = {
       client: this.#options.id,
       op,
@@ -89,14 +91,20 @@ export class SimClient {
       ...session,
     };
     this.#history.push(entry);
-    this.#attempt(entry, { kind: 'operation', op, ...session, ...(this.#options.via === undefined ? {} : { via: this.#options.via }) }, this.#home, this.#options.retries);
+    this.#attempt(
+      entry,
+      { kind: 'operation', op, ...session, ...(this.#options.via === undefined ? {} : { via: this.#options.via }) },
+      this.#home,
+      this.#options.retries,
+    );
   }
 
   #attempt(entry: HistoryOp, request: Request, node: NodeId, retriesLeft: number): void {
     this.#ask(node, request, (reply) => {
       if (reply?.ok === true) return this.#complete(entry, reply, 'ok');
       const first = retriesLeft === this.#options.retries;
-      if (reply?.definite === true && (first || reply.code === 'cas-mismatch')) return this.#complete(entry, reply, 'fail');
+      if (reply?.definite === true && (first || reply.code === 'cas-mismatch'))
+        return this.#complete(entry, reply, 'fail');
       if (retriesLeft > 0) {
         const other = this.#cluster.ids[Math.floor(this.#cluster.random.float() * this.#cluster.ids.length)] as NodeId;
         return this.#later(() => this.#attempt(entry, request, other, retriesLeft - 1));

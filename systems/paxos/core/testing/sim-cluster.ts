@@ -5,7 +5,8 @@
 import {
   createReplica,
   step,
-  idleUntil, wantsFlush,
+  idleUntil,
+  wantsFlush,
   type CoreConfig,
   type Effect,
   type Event,
@@ -32,7 +33,9 @@ export interface SimOptions {
   readonly tickMs?: number;
   readonly config?: Partial<CoreConfig>;
   readonly observer?: SimObserver;
-  /** Whether every node's clock has a zero and a rate of its own, the rate wrong by up to the configured clockErrorRate. */
+  /**
+   * Whether every node's clock has a zero and a rate of its own, the rate wrong by up to the configured clockErrorRate.
+   */
   readonly skewedClocks?: boolean;
   /** Hosts look at the clock only when they tick (the bug lease-cached-clock). */
   readonly cachedClocks?: boolean;
@@ -136,7 +139,9 @@ export class SimCluster {
     return this.queue.now;
   }
 
-  /** Runs until a virtual time, or until a condition holds that is looked at every few milliseconds. Whether it held. */
+  /**
+   * Runs until a virtual time, or until a condition holds that is looked at every few milliseconds. Whether it held.
+   */
   run(untilMs: number, done?: () => boolean): boolean {
     while (this.now < untilMs) {
       if (done?.() === true) return true;
@@ -187,18 +192,31 @@ export class SimCluster {
     this.#arrive(id, { kind: 'request', now: this.now, requestId, request });
   }
 
-  /** Kills a node: its memory and what is not durable are gone, except that a write under way may have got part of its records down. */
+  /**
+   * Kills a node: its memory and what is not durable are gone, except that a write under way may have got part of its
+   * records down.
+   */
   crash(id: NodeId): void {
     const node = this.#nodes.get(id);
     if (node?.state === undefined) return;
-    let left = node.writing ? Math.floor(this.#diskRandom.float() * (node.writes.reduce((sum, { records }) => sum + records.length, 0) + 1)) : 0;
+    let left = node.writing
+      ? Math.floor(this.#diskRandom.float() * (node.writes.reduce((sum, { records }) => sum + records.length, 0) + 1))
+      : 0;
     for (const write of node.writes) {
       if (left <= 0) break;
       this.#makeDurable(node, write.records.slice(0, left), write.checkpoint);
       left -= write.records.length;
     }
     node.life++;
-    Object.assign(node, { state: undefined, paused: false, inbox: [], writes: [], writing: false, parts: [], replies: new Map() });
+    Object.assign(node, {
+      state: undefined,
+      paused: false,
+      inbox: [],
+      writes: [],
+      writing: false,
+      parts: [],
+      replies: new Map(),
+    });
     this.network.forget(id);
   }
 
@@ -298,7 +316,8 @@ export class SimCluster {
         const idle = event.kind === 'tick' && this.#nowAt(node) < idleUntil(state);
         const wanted = wantsFlush(state);
         const did = this.#step(node, state, { ...event, now: this.#nowAt(node) });
-        if (idle && did && !wanted) throw new Error(`node ${node.id} had something to do at a tick, and said that it would be idle`);
+        if (idle && did && !wanted)
+          throw new Error(`node ${node.id} had something to do at a tick, and said that it would be idle`);
       }
       const wanted = wantsFlush(state);
       const did = this.#step(node, state, { kind: 'flush', now: this.#nowAt(node) });
@@ -362,7 +381,10 @@ export class SimCluster {
     if (records.length > 0) this.#options.observer?.durable?.(node.id, records);
   }
 
-  /** Once all parts are there, a while later, the snapshot is durable. Its checkpoint was written before, since that was asked for first. */
+  /**
+   * Once all parts are there, a while later, the snapshot is durable. Its checkpoint was written before, since that was
+   * asked for first.
+   */
   #saveSnapshot(node: SimNode, { slot, parts, last }: Extract<Effect, { kind: 'save-snapshot' }>): void {
     node.parts.push(...parts);
     if (!last) return;

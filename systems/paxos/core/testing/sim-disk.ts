@@ -1,6 +1,9 @@
 import type { Recovered, WalRecord } from '../index.js';
 
-/** What of a node survives a crash: pieces of the log, each begun by a checkpoint, and the snapshots that belong to them. */
+/**
+ * What of a node survives a crash: pieces of the log, each begun by a checkpoint, and the snapshots that belong to
+ * them.
+ */
 export class SimDisk {
   /** By generation: the piece, and the snapshot to start from before it. */
   readonly #pieces: { readonly generation: number; readonly records: WalRecord[] }[] = [{ generation: 0, records: [] }];
@@ -27,7 +30,9 @@ export class SimDisk {
   /** What a start finds. */
   recover(): Recovered {
     const newest = this.#snapshots.at(-1);
-    const records = this.#pieces.filter(({ generation }) => generation >= (newest?.generation ?? 0)).flatMap((piece) => piece.records);
+    const records = this.#pieces
+      .filter(({ generation }) => generation >= (newest?.generation ?? 0))
+      .flatMap((piece) => piece.records);
     return newest === undefined ? { records } : { snapshot: newest.snapshot, records };
   }
 }

@@ -1,4 +1,17 @@
-import { createReplica, step, type CoreConfig, type Effect, type Member, type Message, type NodeId, type Reply, type Recovered, type ReplicaState, type Request, type WalRecord } from '../index.js';
+import {
+  createReplica,
+  step,
+  type CoreConfig,
+  type Effect,
+  type Member,
+  type Message,
+  type NodeId,
+  type Reply,
+  type Recovered,
+  type ReplicaState,
+  type Request,
+  type WalRecord,
+} from '../index.js';
 
 /** A message that a replica sent. */
 export interface Sent<M extends Message = Message> {
@@ -45,7 +58,11 @@ export class Solo {
   #lsn = 0;
   #requests = 0;
 
-  constructor(changes: Partial<CoreConfig> = {}, records: readonly WalRecord[] = [], snapshot?: NonNullable<Recovered['snapshot']>) {
+  constructor(
+    changes: Partial<CoreConfig> = {},
+    records: readonly WalRecord[] = [],
+    snapshot?: NonNullable<Recovered['snapshot']>,
+  ) {
     this.state = createReplica(soloConfig(changes), snapshot === undefined ? { records } : { records, snapshot }, 0);
   }
 
@@ -63,7 +80,7 @@ export class Solo {
 
   /** Moves time in small steps, as a host does. */
   wait(ms: number): void {
-    for (const end = this.now + ms; this.now < end; ) {
+    for (const end = this.now + ms; this.now < end;) {
       this.now = Math.min(end, this.now + 5);
       this.#take(step(this.state, { kind: 'tick', now: this.now }));
     }
@@ -102,7 +119,14 @@ export class Solo {
   campaign(): { readonly round: number; readonly node: NodeId } {
     this.wait(401);
     const asked = this.take('pre-vote').at(-1);
-    if (asked !== undefined) for (const peer of this.state.peers) this.receive(peer, { type: 'pre-vote-reply', attempt: asked.message.attempt, granted: true, promised: { round: 0, node: 0 } });
+    if (asked !== undefined)
+      for (const peer of this.state.peers)
+        this.receive(peer, {
+          type: 'pre-vote-reply',
+          attempt: asked.message.attempt,
+          granted: true,
+          promised: { round: 0, node: 0 },
+        });
     this.sync();
     const prepare = this.take('prepare').at(-1);
     if (prepare === undefined) throw new Error('no prepare');

@@ -5,14 +5,15 @@ const BITS = 31;
 export function numbersIn(words: readonly number[], first: number): readonly number[] {
   const numbers: number[] = [];
   for (let word = first; word < words.length; word++) {
-    for (let rest = words[word] as number; rest !== 0; rest &= rest - 1) numbers.push((word - first) * BITS + 31 - Math.clz32(rest & -rest));
+    for (let rest = words[word] as number; rest !== 0; rest &= rest - 1)
+      numbers.push((word - first) * BITS + 31 - Math.clz32(rest & -rest));
   }
   return numbers;
 }
 
 /** Whether a number is in the words from `first` on. */
 export function hasNumber(words: readonly number[], first: number, number: number): boolean {
-  return (((words[first + Math.floor(number / BITS)] ?? 0) >>> number % BITS) & 1) === 1;
+  return (((words[first + Math.floor(number / BITS)] ?? 0) >>> (number % BITS)) & 1) === 1;
 }
 
 /** Adds numbers to the words from `first` on, in place. */
@@ -20,6 +21,6 @@ export function addNumbers(words: number[], first: number, numbers: readonly num
   for (const number of numbers) {
     const word = first + Math.floor(number / BITS);
     while (words.length <= word) words.push(0);
-    words[word] = (words[word] as number) | (1 << number % BITS);
+    words[word] = (words[word] as number) | (1 << (number % BITS));
   }
 }

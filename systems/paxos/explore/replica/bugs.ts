@@ -4,7 +4,10 @@ import type { ReplicaScope } from './scope.js';
 /** What a scope must have for a bug to show, where that is more than the default. */
 export type Needs = Partial<Pick<ReplicaScope, 'nodes' | 'elections' | 'commands' | 'retries' | 'crashes'>>;
 
-/** The bugs of the core that show in this model, and the smallest scope known in which clients could notice them. The others have to do with reads, leases, snapshots, members or time. */
+/**
+ * The bugs of the core that show in this model, and the smallest scope known in which clients could notice them. The
+ * others have to do with reads, leases, snapshots, members or time.
+ */
 const NEEDS: Partial<Readonly<Record<CoreBugName, Needs>>> = {
   'own-value-after-prepare': {},
   'forget-promise': { crashes: 1 },

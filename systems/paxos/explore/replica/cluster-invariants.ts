@@ -28,7 +28,10 @@ export class ClusterInvariants {
     readonly locals: Locals,
   ) {}
 
-  /** What is violated, in one sentence. `nodes`: the numbers of their states are the first words; `first`: the facts are the words from there on. */
+  /**
+   * What is violated, in one sentence. `nodes`: the numbers of their states are the first words; `first`: the facts are
+   * the words from there on.
+   */
   violation(words: readonly number[], first: number): string | undefined {
     const { election, agreeing, commands } = this.#knownOf(words, first);
     if (election.agreement !== undefined) return election.agreement;
@@ -51,10 +54,13 @@ export class ClusterInvariants {
   #knownOf(words: readonly number[], first: number): Known {
     this.#sort();
     let name = '';
-    for (let word = first; word < words.length; word++) name += `${(words[word] as number) & (this.#votes[word - first] ?? 0)},`;
+    for (let word = first; word < words.length; word++)
+      name += `${(words[word] as number) & (this.#votes[word - first] ?? 0)},`;
     let known = this.#known.get(name);
     if (known === undefined) {
-      const votes = numbersIn(words, first).map((number) => this.facts.at(number)).filter((fact) => fact.kind === 'vote');
+      const votes = numbersIn(words, first)
+        .map((number) => this.facts.at(number))
+        .filter((fact) => fact.kind === 'vote');
       const election = count(votes, this.scope.q2);
       known = { election, agreeing: new Set(), commands: new Set([...election.chosen.values()].map(commandNumber)) };
       this.#known.set(name, known);
@@ -70,8 +76,10 @@ export class ClusterInvariants {
       const fact = this.facts.at(number);
       if (fact.kind !== 'acknowledged' && fact.kind !== 'refused') continue;
       const isChosen = commands.has(Math.ceil(fact.request / (1 + retries)));
-      if (fact.kind === 'acknowledged' && !isChosen) return `Acknowledged: request ${fact.request} is acknowledged, and not chosen`;
-      if (fact.kind === 'refused' && isChosen && retries === 0) return `Refused: request ${fact.request} was said never to take effect, and is chosen`;
+      if (fact.kind === 'acknowledged' && !isChosen)
+        return `Acknowledged: request ${fact.request} is acknowledged, and not chosen`;
+      if (fact.kind === 'refused' && isChosen && retries === 0)
+        return `Refused: request ${fact.request} was said never to take effect, and is chosen`;
     }
     return undefined;
   }
@@ -88,7 +96,11 @@ export class ClusterInvariants {
 function misapplied(node: number, applied: ReadonlyMap<Slot, string>, { chosen }: Election): string | undefined {
   for (const [slot, command] of applied) {
     const value = chosen.get(slot);
-    if (value === undefined || JSON.stringify(value) !== command) return `Applied: node ${node} has applied slot ${slot}, where ${value === undefined ? 'nothing' : commandText(value)} is chosen`;
+    if (value === undefined || JSON.stringify(value) !== command)
+      return (
+        `Applied: node ${node} has applied slot ${slot}, ` +
+        `where ${value === undefined ? 'nothing' : commandText(value)} is chosen`
+      );
   }
   return undefined;
 }

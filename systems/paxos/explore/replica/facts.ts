@@ -8,10 +8,18 @@ export type Fact =
   /** Where messages arrive once only: it did. */
   | { readonly kind: 'arrived'; readonly message: number }
   /** A node's disk has held an accepted value. */
-  | { readonly kind: 'vote'; readonly node: NodeId; readonly slot: Slot; readonly ballot: Ballot; readonly command: Command }
+  | {
+      readonly kind: 'vote';
+      readonly node: NodeId;
+      readonly slot: Slot;
+      readonly ballot: Ballot;
+      readonly command: Command;
+    }
   | { readonly kind: 'asked' | 'acknowledged' | 'refused'; readonly request: number };
 
-/** Gives every fact a number, from 0 in the order in which they are first met, so that a set of facts is a set of bits. */
+/**
+ * Gives every fact a number, from 0 in the order in which they are first met, so that a set of facts is a set of bits.
+ */
 export class Facts {
   readonly #facts: Fact[] = [];
   readonly #labels: (string | undefined)[] = [];
@@ -48,7 +56,9 @@ export class Facts {
 }
 
 function arrivalText(fact: Fact): string {
-  return fact.kind === 'sent' ? `node ${fact.to} receives from node ${fact.from}: ${messageText(fact.message)}` : fact.kind;
+  return fact.kind === 'sent'
+    ? `node ${fact.to} receives from node ${fact.from}: ${messageText(fact.message)}`
+    : fact.kind;
 }
 
 /** A fact in words, as a change that a step makes; undefined: not worth a line. */

@@ -1,9 +1,19 @@
 /**
- * The nodes of a cluster, each by itself. What a node does depends on its own past alone, so every state that a node can be in gets a number, and every step from there is taken once, by
- * the real core, however many states of the cluster it occurs in. The core changes its state in place and keeps actions for later in closures: nothing of that is ever copied. A replica is
- * built again from what its start found on the disk and the turns since, whenever a new step is to be taken from it.
+ * The nodes of a cluster, each by itself. What a node does depends on its own past alone, so every state that a node
+ * can be in gets a number, and every step from there is taken once, by the real core, however many states of the
+ * cluster it occurs in. The core changes its state in place and keeps actions for later in closures: nothing of that is
+ * ever copied. A replica is built again from what its start found on the disk and the turns since, whenever a new step
+ * is to be taken from it.
  */
-import { compareBallots, createReplica, type Ballot, type NodeId, type ReplicaState, type Slot, type WalRecord } from '../../core/index.js';
+import {
+  compareBallots,
+  createReplica,
+  type Ballot,
+  type NodeId,
+  type ReplicaState,
+  type Slot,
+  type WalRecord,
+} from '../../core/index.js';
 import { compact, highestBallot } from './disk.js';
 import type { Facts } from './facts.js';
 import { brokenByNode, brokenByStage } from './node-invariants.js';
@@ -77,7 +87,10 @@ export class Locals {
     return this.#start(node, life + 1, disk);
   }
 
-  /** Takes an event in: the turn to its end first, then every way in which the node crashes before a write of the turn is done. */
+  /**
+   * Takes an event in: the turn to its end first, then every way in which the node crashes before a write of the turn
+   * is done.
+   */
   take(number: number, input: Input): readonly Outcome[] {
     const local = this.at(number);
     const { node, life, start } = local;
@@ -88,12 +101,35 @@ export class Locals {
     try {
       stages = takeTurn(replica, input);
     } catch (error) {
-      return [{ to: this.#down(node, life, local.disk, `Assertion of the core: ${(error as Error).message}`), facts: [], crashedAfter: undefined }];
+      return [
+        {
+          to: this.#down(node, life, local.disk, `Assertion of the core: ${(error as Error).message}`),
+          facts: [],
+          crashedAfter: undefined,
+        },
+      ];
     }
-    const broken = this.#internal(local.broken ?? (compareBallots(replica.promised, before) < 0 ? `Promises: node ${node} lowers its promise` : undefined) ?? brokenByStage(node, local.disk, stages));
+    const broken = this.#internal(
+      local.broken ??
+        (compareBallots(replica.promised, before) < 0 ? `Promises: node ${node} lowers its promise` : undefined) ??
+        brokenByStage(node, local.disk, stages),
+    );
     const records = stages.flatMap((stage) => stage.records);
-    const whole = this.#up(node, life, { records: start.records, inputs: [...start.inputs, input] }, compact([...local.disk, ...records]), replica, broken);
-    const ways: Outcome[] = [{ to: whole, facts: stages.flatMap((stage) => this.#factsOf(node, stage.said, stage.records)), crashedAfter: undefined }];
+    const whole = this.#up(
+      node,
+      life,
+      { records: start.records, inputs: [...start.inputs, input] },
+      compact([...local.disk, ...records]),
+      replica,
+      broken,
+    );
+    const ways: Outcome[] = [
+      {
+        to: whole,
+        facts: stages.flatMap((stage) => this.#factsOf(node, stage.said, stage.records)),
+        crashedAfter: undefined,
+      },
+    ];
     stages.forEach((_, i) => ways.push(...this.#torn(local, stages.slice(0, i + 1), broken)));
     return ways;
   }
@@ -107,7 +143,10 @@ export class Locals {
       const part = last.records.slice(0, kept);
       return {
         to: this.#down(node, life, compact([...disk, ...durable, ...part]), broken),
-        facts: [...done.flatMap((stage) => this.#factsOf(node, stage.said, stage.records)), ...this.#factsOf(node, last.said, part)],
+        facts: [
+          ...done.flatMap((stage) => this.#factsOf(node, stage.said, stage.records)),
+          ...this.#factsOf(node, last.said, part),
+        ],
         crashedAfter: durable.length + kept,
       };
     });
@@ -115,33 +154,68 @@ export class Locals {
 
   #start(node: NodeId, life: number, records: readonly WalRecord[]): number {
     const replica = createReplica(configOf(this.scope, node, life), { records }, 0);
-    const forgot = compareBallots(replica.promised, highestBallot(records)) < 0 ? `Promises: node ${node} has forgotten at its start what it had promised` : undefined;
+    const forgot =
+      compareBallots(replica.promised, highestBallot(records)) < 0
+        ? `Promises: node ${node} has forgotten at its start what it had promised`
+        : undefined;
     return this.#up(node, life, { records, inputs: [] }, records, replica, this.#internal(forgot));
   }
 
-  #up(node: NodeId, life: number, start: NonNullable<Local['start']>, disk: readonly WalRecord[], replica: ReplicaState, before: string | undefined): number {
+  #up(
+    node: NodeId,
+    life: number,
+    start: NonNullable<Local['start']>,
+    disk: readonly WalRecord[],
+    replica: ReplicaState,
+    before: string | undefined,
+  ): number {
     const { role, log } = replica;
     const wrong = brokenByNode(replica);
     const broken = wrong.outcome ?? before ?? this.#internal(wrong.internal);
     // What a leader remembers of requests that were passed on to it cannot be read: those that came tell as much.
-    const forwards = start.inputs.flatMap((input) => (input.kind === 'message' && input.message.type === 'forward' ? [JSON.stringify([input.from, input.message])] : [])).sort();
-    const applied = new Map(log.acceptedFrom(log.first).filter(({ slot }) => slot <= replica.applied).map(({ slot, command }) => [slot, JSON.stringify(command)]));
-    return this.#number(JSON.stringify([node, life, disk, replicaText(replica), [...new Set(forwards)], broken]), () => ({
-      node,
-      life,
-      start,
-      disk,
-      summary: replicaSummary(replica),
-      own: role.kind === 'leader' || role.kind === 'candidate' ? { kind: role.kind, ballot: role.ballot } : undefined,
-      chosenUpTo: log.chosenUpTo,
-      stands: role.kind === 'follower' || role.kind === 'pre-candidate',
-      applied,
-      broken,
-    }));
+    const forwards = start.inputs
+      .flatMap((input) =>
+        input.kind === 'message' && input.message.type === 'forward'
+          ? [JSON.stringify([input.from, input.message])]
+          : [],
+      )
+      .sort();
+    const applied = new Map(
+      log
+        .acceptedFrom(log.first)
+        .filter(({ slot }) => slot <= replica.applied)
+        .map(({ slot, command }) => [slot, JSON.stringify(command)]),
+    );
+    return this.#number(
+      JSON.stringify([node, life, disk, replicaText(replica), [...new Set(forwards)], broken]),
+      () => ({
+        node,
+        life,
+        start,
+        disk,
+        summary: replicaSummary(replica),
+        own: role.kind === 'leader' || role.kind === 'candidate' ? { kind: role.kind, ballot: role.ballot } : undefined,
+        chosenUpTo: log.chosenUpTo,
+        stands: role.kind === 'follower' || role.kind === 'pre-candidate',
+        applied,
+        broken,
+      }),
+    );
   }
 
   #down(node: NodeId, life: number, disk: readonly WalRecord[], broken: string | undefined): number {
-    return this.#number(JSON.stringify([node, life, disk, broken]), () => ({ node, life, start: undefined, disk, summary: 'down', own: undefined, chosenUpTo: 0, stands: false, applied: new Map(), broken }));
+    return this.#number(JSON.stringify([node, life, disk, broken]), () => ({
+      node,
+      life,
+      start: undefined,
+      disk,
+      summary: 'down',
+      own: undefined,
+      chosenUpTo: 0,
+      stands: false,
+      applied: new Map(),
+      broken,
+    }));
   }
 
   #factsOf(node: NodeId, said: Stage['said'], records: readonly WalRecord[]): readonly number[] {
@@ -150,11 +224,22 @@ export class Locals {
       if (effect.kind === 'reply') {
         const { reply, requestId: request } = effect;
         if (reply.ok) facts.push(this.facts.numberOf({ kind: 'acknowledged', request }));
-        else if (reply.definite && reply.code !== 'cas-mismatch') facts.push(this.facts.numberOf({ kind: 'refused', request }));
-      } else if (this.#mayArrive(effect.message.type)) facts.push(this.facts.numberOf({ kind: 'sent', from: node, to: effect.to, message: effect.message }));
+        else if (reply.definite && reply.code !== 'cas-mismatch')
+          facts.push(this.facts.numberOf({ kind: 'refused', request }));
+      } else if (this.#mayArrive(effect.message.type))
+        facts.push(this.facts.numberOf({ kind: 'sent', from: node, to: effect.to, message: effect.message }));
     }
     for (const record of records) {
-      if (record.type === 'accepted') facts.push(this.facts.numberOf({ kind: 'vote', node, slot: record.slot, ballot: record.ballot, command: record.command }));
+      if (record.type === 'accepted')
+        facts.push(
+          this.facts.numberOf({
+            kind: 'vote',
+            node,
+            slot: record.slot,
+            ballot: record.ballot,
+            command: record.command,
+          }),
+        );
     }
     return facts;
   }

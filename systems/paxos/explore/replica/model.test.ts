@@ -10,7 +10,11 @@ interface Options {
 }
 
 function run({ numbers = {}, switches = [], bug }: Options): ExploreResult {
-  const begun = replicaExploration.begin({ numbers, switches: new Set(switches), ...(bug === undefined ? {} : { bug }) });
+  const begun = replicaExploration.begin({
+    numbers,
+    switches: new Set(switches),
+    ...(bug === undefined ? {} : { bug }),
+  });
   return exploreToEnd(begun.run({ maxStates: 500_000 }, { now: () => 0, memoryBytes: () => 0 }));
 }
 
@@ -55,10 +59,13 @@ const SHORTEST: Readonly<Record<string, number>> = {
 };
 
 describe('a bug of the core', () => {
-  it.each(REPLICA_BUGS.map(({ name }) => name).filter((name) => name in SHORTEST))('%s: clients could notice, after so many steps and not before', (bug) => {
-    const { outcome, counterexample } = run({ bug, switches: ['outcomesOnly'] });
-    expect([outcome, counterexample?.steps.length]).toEqual(['violated', SHORTEST[bug]]);
-  });
+  it.each(REPLICA_BUGS.map(({ name }) => name).filter((name) => name in SHORTEST))(
+    '%s: clients could notice, after so many steps and not before',
+    (bug) => {
+      const { outcome, counterexample } = run({ bug, switches: ['outcomesOnly'] });
+      expect([outcome, counterexample?.steps.length]).toEqual(['violated', SHORTEST[bug]]);
+    },
+  );
 
   it.each([
     ['forget-promise', /^Promises: node \d has forgotten at its start/],
@@ -76,7 +83,9 @@ describe('a bug of the core', () => {
     const { counterexample } = run({ bug: 'own-value-after-prepare', switches: ['outcomesOnly'] });
     const text = counterexample?.steps.map(({ label, changes }) => [label, ...changes].join('\n')).join('\n') ?? '';
     expect(text).toMatch(/node 1 stands for election/);
-    expect(text).toMatch(/node 2 receives from node 1: prepare 1\.1 from slot 1\nnode 2: follower, promised 1\.1, log empty\nnode 2 -> node 1: promise 1\.1/);
+    expect(text).toMatch(
+      /node 2 receives from node 1: prepare 1\.1 from slot 1\nnode 2: follower, promised 1\.1, log empty\nnode 2 -> node 1: promise 1\.1/,
+    );
     expect(text).toMatch(/a client asks node \d for x = 1 \(request 1\)/);
     expect(text).toMatch(/slot 2: x = 1 is chosen/);
   });

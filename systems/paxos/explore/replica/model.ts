@@ -1,7 +1,8 @@
 /**
- * A cluster of replicas of the real core. A state is what every node is in, by number, and the set of everything that has happened for good: messages sent, values accepted, requests
- * asked and answered. Messages may arrive at any time, in any order, again and again, or never; a node may crash between any two turns, or in one before its write is done, and starts again
- * from its disk.
+ * A cluster of replicas of the real core. A state is what every node is in, by number, and the set of everything that
+ * has happened for good: messages sent, values accepted, requests asked and answered. Messages may arrive at any time,
+ * in any order, again and again, or never; a node may crash between any two turns, or in one before its write is done,
+ * and starts again from its disk.
  */
 import type { Emit, Fingerprint, Model } from '../../../../src/index.js';
 import { addNumbers, hasNumber, numbersIn } from './bits.js';
@@ -13,7 +14,10 @@ import { SpentMessages } from './spent.js';
 import { commandText } from './text.js';
 import type { Input } from './turn.js';
 
-/** By node the number of its state; then the elections begun and the crashes so far; then the numbers of all facts, as a set of bits. */
+/**
+ * By node the number of its state; then the elections begun and the crashes so far; then the numbers of all facts, as a
+ * set of bits.
+ */
 export type ClusterState = readonly number[];
 
 /** The model for a scope. */
@@ -56,7 +60,25 @@ class ReplicaModel implements Model<ClusterState> {
   initial(): readonly ClusterState[] {
     const nodes = Array.from({ length: this.scope.nodes }, (_, i) => i + 1);
     const state = [...nodes.map((node) => this.#locals.first(node)), 0, 0];
-    addNumbers(state, this.#first, nodes.flatMap((node) => firstRecords(this.scope).flatMap((record) => (record.type === 'accepted' ? [this.#facts.numberOf({ kind: 'vote', node, slot: record.slot, ballot: record.ballot, command: record.command })] : []))));
+    addNumbers(
+      state,
+      this.#first,
+      nodes.flatMap((node) =>
+        firstRecords(this.scope).flatMap((record) =>
+          record.type === 'accepted'
+            ? [
+                this.#facts.numberOf({
+                  kind: 'vote',
+                  node,
+                  slot: record.slot,
+                  ballot: record.ballot,
+                  command: record.command,
+                }),
+              ]
+            : [],
+        ),
+      ),
+    );
     return [state];
   }
 
@@ -91,12 +113,21 @@ class ReplicaModel implements Model<ClusterState> {
     const { elections, crashes, proposers } = this.scope;
     const number = state[node - 1] as number;
     const local = this.#locals.at(number);
-    if (local.start === undefined) return emit(this.#settle(replaced(state, node - 1, this.#locals.restart(number))), `node ${node} starts again from its disk`);
+    if (local.start === undefined)
+      return emit(
+        this.#settle(replaced(state, node - 1, this.#locals.restart(number))),
+        `node ${node} starts again from its disk`,
+      );
     if (node <= proposers && local.stands && (state[this.#elections] as number) < elections) {
       const begun = replaced(state, this.#elections, (state[this.#elections] as number) + 1);
-      this.#take(begun, { node, name: -1, input: () => ({ kind: 'stand' }), label: `node ${node} stands for election`, makes: -1 }, emit);
+      this.#take(
+        begun,
+        { node, name: -1, input: () => ({ kind: 'stand' }), label: `node ${node} stands for election`, makes: -1 },
+        emit,
+      );
     }
-    if ((state[this.#crashes] as number) < crashes) emit(this.#crashed(this.#settle(replaced(state, node - 1, this.#locals.crash(number)))), `node ${node} crashes`);
+    if ((state[this.#crashes] as number) < crashes)
+      emit(this.#crashed(this.#settle(replaced(state, node - 1, this.#locals.crash(number)))), `node ${node} crashes`);
   }
 
   /** A message arrives, if the fact is one. */
@@ -106,22 +137,43 @@ class ReplicaModel implements Model<ClusterState> {
     const makes = this.scope.once ? this.#facts.numberOf({ kind: 'arrived', message: name }) : -1;
     if (makes >= 0 && hasNumber(state, this.#first, makes)) return;
     const { from, to, message } = fact;
-    this.#take(state, { node: to, name, input: () => ({ kind: 'message', now: 0, from, message }), label: this.#facts.labelOf(name), makes }, emit);
+    this.#take(
+      state,
+      {
+        node: to,
+        name,
+        input: () => ({ kind: 'message', now: 0, from, message }),
+        label: this.#facts.labelOf(name),
+        makes,
+      },
+      emit,
+    );
   }
 
-  /** Clients ask nodes that lead. Commands are alike, so the first is asked for first; a client asks again as often as the scope allows. */
+  /**
+   * Clients ask nodes that lead. Commands are alike, so the first is asked for first; a client asks again as often as
+   * the scope allows.
+   */
   #requests(state: ClusterState, emit: Emit<ClusterState>): void {
     const { nodes, commands, retries } = this.scope;
     for (let command = 1; command <= commands; command++) {
       const requests = Array.from({ length: 1 + retries }, (_, i) => (command - 1) * (1 + retries) + i + 1);
-      const requestId = requests.find((request) => !hasNumber(state, this.#first, this.#facts.numberOf({ kind: 'asked', request })));
+      const requestId = requests.find(
+        (request) => !hasNumber(state, this.#first, this.#facts.numberOf({ kind: 'asked', request })),
+      );
       if (requestId === undefined) continue;
       const request = requestOf(this.scope, command);
       const name = this.#facts.numberOf({ kind: 'asked', request: requestId });
       for (let node = 1; node <= nodes; node++) {
         if (this.#locals.at(state[node - 1] as number).own?.kind !== 'leader') continue;
-        const label = `a client asks node ${node} for ${commandText({ kind: 'operation', op: request.op })} (request ${requestId})`;
-        this.#take(state, { node, name, input: () => ({ kind: 'request', now: 0, requestId, request }), label, makes: name }, emit);
+        const label =
+          `a client asks node ${node} for ${commandText({ kind: 'operation', op: request.op })} ` +
+          `(request ${requestId})`;
+        this.#take(
+          state,
+          { node, name, input: () => ({ kind: 'request', now: 0, requestId, request }), label, makes: name },
+          emit,
+        );
       }
       if (requestId === requests[0]) return;
     }
@@ -144,7 +196,8 @@ class ReplicaModel implements Model<ClusterState> {
   }
 
   #settle(state: number[]): number[] {
-    for (let node = 0; node < this.scope.nodes; node++) this.#spent.remove(state, this.#first, state[node] as number, this.#locals.at(state[node] as number));
+    for (let node = 0; node < this.scope.nodes; node++)
+      this.#spent.remove(state, this.#first, state[node] as number, this.#locals.at(state[node] as number));
     return state;
   }
 

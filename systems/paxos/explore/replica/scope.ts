@@ -31,9 +31,10 @@ const SESSION_SLOT = 1;
 const NEVER_MS = 1e9;
 
 /**
- * A replica's configuration. Time stands still: every event has `now` 0, and no tick is given. So nothing is decided by how much time has passed: what a time-out would do (an election,
- * a message sent again) is either a step of its own or adds nothing, since messages can arrive at any time and again and again. The seed tells the lives of a node apart, as a
- * host's does; what is drawn from it are time-outs only.
+ * A replica's configuration. Time stands still: every event has `now` 0, and no tick is given. So nothing is decided by
+ * how much time has passed: what a time-out would do (an election, a message sent again) is either a step of its own or
+ * adds nothing, since messages can arrive at any time and again and again. The seed tells the lives of a node apart, as
+ * a host's does; what is drawn from it are time-outs only.
  */
 export function configOf({ nodes, q1, q2, bug }: ReplicaScope, self: NodeId, life: number): CoreConfig {
   return {
@@ -56,7 +57,10 @@ export function configOf({ nodes, q1, q2, bug }: ReplicaScope, self: NodeId, lif
   };
 }
 
-/** What is on every disk at first: nothing, or, if clients ask again, the session that their commands belong to, chosen in a ballot of the last node. */
+/**
+ * What is on every disk at first: nothing, or, if clients ask again, the session that their commands belong to, chosen
+ * in a ballot of the last node.
+ */
 export function firstRecords({ nodes, retries }: ReplicaScope): readonly WalRecord[] {
   if (retries === 0) return [];
   const command: Command = { kind: 'open-session', nonce: 'before' };
@@ -66,13 +70,24 @@ export function firstRecords({ nodes, retries }: ReplicaScope): readonly WalReco
   ];
 }
 
-/** A client's request for command 1, 2 ...: to set x to that number, or, in a session, to add it to x, so that an execution too many shows. */
+/**
+ * A client's request for command 1, 2 ...: to set x to that number, or, in a session, to add it to x, so that an
+ * execution too many shows.
+ */
 export function requestOf({ retries }: ReplicaScope, command: number): Extract<Request, { kind: 'operation' }> {
   if (retries === 0) return { kind: 'operation', op: { f: 'write', key: 'x', value: command } };
-  return { kind: 'operation', op: { f: 'add', key: 'x', value: command }, session: { id: SESSION_SLOT, seq: command, firstUnacked: 1 } };
+  return {
+    kind: 'operation',
+    op: { f: 'add', key: 'x', value: command },
+    session: { id: SESSION_SLOT, seq: command, firstUnacked: 1 },
+  };
 }
 
 /** The client's command that a slot holds, from 1; undefined: none. */
 export function commandNumber(command: Command): number | undefined {
-  return command.kind === 'operation' && (command.op.f === 'write' || command.op.f === 'add') && typeof command.op.value === 'number' ? command.op.value : undefined;
+  return command.kind === 'operation' &&
+    (command.op.f === 'write' || command.op.f === 'add') &&
+    typeof command.op.value === 'number'
+    ? command.op.value
+    : undefined;
 }

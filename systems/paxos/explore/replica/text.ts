@@ -46,9 +46,18 @@ export function messageText(message: Message): string {
 
 /** A replica in a line: what it does, has promised, and holds. */
 export function replicaSummary({ role, promised, log }: ReplicaState): string {
-  const part = role.kind === 'leader' || role.kind === 'candidate' ? `${role.kind} of ${ballotText(role.ballot)}` : role.kind;
-  const entries = log.acceptedFrom(log.first).map(({ slot, ballot, command }) => `${slotText(slot, command, ballotText(ballot))}${slot <= log.chosenUpTo ? ' (chosen)' : ''}`);
-  return `${part}, promised ${promised.round === 0 ? 'nothing' : ballotText(promised)}, log ${entries.join(', ') || 'empty'}`;
+  const part =
+    role.kind === 'leader' || role.kind === 'candidate' ? `${role.kind} of ${ballotText(role.ballot)}` : role.kind;
+  const entries = log
+    .acceptedFrom(log.first)
+    .map(
+      ({ slot, ballot, command }) =>
+        `${slotText(slot, command, ballotText(ballot))}${slot <= log.chosenUpTo ? ' (chosen)' : ''}`,
+    );
+  return (
+    `${part}, promised ${promised.round === 0 ? 'nothing' : ballotText(promised)}, ` +
+    `log ${entries.join(', ') || 'empty'}`
+  );
 }
 
 function slotText(slot: Slot, command: Command, ballot?: string): string {

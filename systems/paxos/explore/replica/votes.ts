@@ -1,4 +1,12 @@
-import { ballotText, compareBallots, sameBallot, type Ballot, type Command, type NodeId, type Slot } from '../../core/index.js';
+import {
+  ballotText,
+  compareBallots,
+  sameBallot,
+  type Ballot,
+  type Command,
+  type NodeId,
+  type Slot,
+} from '../../core/index.js';
 import type { Fact } from './facts.js';
 import { commandText } from './text.js';
 
@@ -6,7 +14,10 @@ import { commandText } from './text.js';
 export interface Election {
   /** By slot, the value that was chosen with the lowest ballot. */
   readonly chosen: ReadonlyMap<Slot, Command>;
-  /** What must not be, in one sentence: `agreement` two values chosen in a slot, `ballot` two values accepted in one ballot. */
+  /**
+   * What must not be, in one sentence: `agreement` two values chosen in a slot, `ballot` two values accepted in one
+   * ballot.
+   */
   readonly agreement: string | undefined;
   readonly ballot: string | undefined;
 }
@@ -33,12 +44,14 @@ export function count(votes: readonly Extract<Fact, { kind: 'vote' }>[], q2: num
   let agreement: string | undefined;
   let ballotTwice: string | undefined;
   for (const { slot, ballot, values } of tallies) {
-    if (values.size > 1) ballotTwice ??= `One value a ballot: ${[...values.values()].map(({ command }) => commandText(command)).join(' and ')} are accepted in slot ${slot}, ballot ${ballotText(ballot)}`;
+    if (values.size > 1)
+      ballotTwice ??= `One value a ballot: ${[...values.values()].map(({ command }) => commandText(command)).join(' and ')} are accepted in slot ${slot}, ballot ${ballotText(ballot)}`;
     for (const { command, nodes } of values.values()) {
       if (nodes.size < q2) continue;
       const before = chosen.get(slot);
       if (before === undefined) chosen.set(slot, command);
-      else if (JSON.stringify(before) !== JSON.stringify(command)) agreement ??= `Agreement: both ${commandText(before)} and ${commandText(command)} are chosen in slot ${slot}`;
+      else if (JSON.stringify(before) !== JSON.stringify(command))
+        agreement ??= `Agreement: both ${commandText(before)} and ${commandText(command)} are chosen in slot ${slot}`;
     }
   }
   return { chosen, agreement, ballot: ballotTwice };

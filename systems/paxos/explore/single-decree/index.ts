@@ -6,7 +6,9 @@ import type { SynodScope } from './scope.js';
 /** `single-decree`: Lamport's specification of Paxos. */
 export const synodExploration: Exploration = {
   name: 'single-decree',
-  description: 'Paxos for one value as Lamport specifies it (Paxos.tla), with messages that may be lost, repeated and reordered. Checked: at most one value is chosen.',
+  description:
+    'Paxos for one value as Lamport specifies it (Paxos.tla), with messages that may be lost, ' +
+    'repeated and reordered. Checked: at most one value is chosen.',
   numbers: {
     acceptors: { help: 'number of acceptors', min: 1, max: 8, defaultText: '3' },
     values: { help: 'number of values', min: 1, max: 15, defaultText: '2' },

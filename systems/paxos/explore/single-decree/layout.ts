@@ -1,8 +1,10 @@
 import { WORD_BITS, type SynodScope } from './scope.js';
 
 /**
- * A state of the single-decree model as 32-bit words. First a word for each acceptor; then the set of all messages ever sent, a bit for each message that is possible. Bits that are
- * looked at together (a field) lie in one word: the promises of one acceptor in one ballot; the values proposed in one ballot; the acceptors that have accepted one proposal.
+ * A state of the single-decree model as 32-bit words. First a word for each acceptor; then the set of all messages ever
+ * sent, a bit for each message that is possible. Bits that are looked at together (a field) lie in one word: the
+ * promises of one acceptor in one ballot; the values proposed in one ballot; the acceptors that have accepted one
+ * proposal.
  */
 export type SynodState = readonly number[];
 
@@ -30,7 +32,10 @@ export interface Layout {
   readonly words: number;
   /** A bit for each ballot. */
   readonly prepares: Field;
-  /** By acceptor and ballot: bit 0 for a promise that reports nothing, bit 1 + b * values + v for one that reports v accepted in b. */
+  /**
+   * By acceptor and ballot: bit 0 for a promise that reports nothing, bit 1 + b * values + v for one that reports v
+   * accepted in b.
+   */
   readonly promises: readonly (readonly Field[])[];
   /** By ballot: a bit for each value. */
   readonly proposals: readonly Field[];
@@ -64,7 +69,13 @@ export function bitsOf(state: SynodState, { word, shift }: Field): number {
 }
 
 /** The state with one bit of a field set, and an acceptor's word replaced if one is given. */
-export function withBit(state: SynodState, { word, shift }: Field, bit: number, acceptor = -1, acceptorWord = 0): SynodState {
+export function withBit(
+  state: SynodState,
+  { word, shift }: Field,
+  bit: number,
+  acceptor = -1,
+  acceptorWord = 0,
+): SynodState {
   const next = state.slice();
   next[word] = (next[word] as number) | (1 << (shift + bit));
   if (acceptor >= 0) next[acceptor] = acceptorWord;

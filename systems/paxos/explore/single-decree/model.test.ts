@@ -7,7 +7,9 @@ import type { SynodScope } from './scope.js';
 const SMALL: SynodScope = { acceptors: 3, values: 2, ballots: 2, q1: 2, q2: 2, owned: false };
 
 function run(scope: Partial<SynodScope>, symmetry = false): ExploreResult {
-  return exploreToEnd(explore(synodModel({ ...SMALL, ...scope }, symmetry), {}, { now: () => 0, memoryBytes: () => 0 }));
+  return exploreToEnd(
+    explore(synodModel({ ...SMALL, ...scope }, symmetry), {}, { now: () => 0, memoryBytes: () => 0 }),
+  );
 }
 
 function counts(scope: Partial<SynodScope>, symmetry = false): readonly (string | number)[] {
@@ -15,7 +17,7 @@ function counts(scope: Partial<SynodScope>, symmetry = false): readonly (string 
   return [outcome, distinct, generated, depth];
 }
 
-describe('the states of Lamport\'s Paxos.tla, counted as TLC counts them', () => {
+describe("the states of Lamport's Paxos.tla, counted as TLC counts them", () => {
   it.each<[string, Partial<SynodScope>, readonly number[]]>([
     ['as published: 3 acceptors, 2 values, 2 ballots', {}, [3921, 23_563, 17]],
     ['1 value', { values: 1 }, [1681, 9903, 17]],
@@ -30,17 +32,28 @@ describe('the states of Lamport\'s Paxos.tla, counted as TLC counts them', () =>
     expect(counts(scope)).toEqual(['complete', ...golden]);
   });
 
-  it.each<[number, readonly number[]]>([[2, [443, 2697, 17]], [3, [17_153, 127_002, 25]]])('%i ballots, acceptors and values alike', (ballots, golden) => {
+  it.each<[number, readonly number[]]>([
+    [2, [443, 2697, 17]],
+    [3, [17_153, 127_002, 25]],
+  ])('%i ballots, acceptors and values alike', (ballots, golden) => {
     expect(counts({ ballots }, true)).toEqual(['complete', ...golden]);
   });
 });
 
 describe('flexible quorums', () => {
-  it.each([[3, 3, 1], [4, 3, 2], [5, 4, 2]])('%i acceptors: quorums of %i and %i meet', (acceptors, q1, q2) => {
+  it.each([
+    [3, 3, 1],
+    [4, 3, 2],
+    [5, 4, 2],
+  ])('%i acceptors: quorums of %i and %i meet', (acceptors, q1, q2) => {
     expect(run({ acceptors, q1, q2, owned: true }).outcome).toBe('complete');
   });
 
-  it.each([[3, 2, 1, 10], [3, 1, 2, 10], [4, 2, 2, 12]])('%i acceptors: quorums of %i and %i need not meet, which shows after %i steps', (acceptors, q1, q2, steps) => {
+  it.each([
+    [3, 2, 1, 10],
+    [3, 1, 2, 10],
+    [4, 2, 2, 12],
+  ])('%i acceptors: quorums of %i and %i need not meet, which shows after %i steps', (acceptors, q1, q2, steps) => {
     const { outcome, counterexample } = run({ acceptors, q1, q2, owned: true });
     expect([outcome, counterexample?.steps.length]).toEqual(['violated', steps]);
   });
@@ -62,15 +75,22 @@ const SHORTEST: Readonly<Record<SynodMutant, number>> = {
 };
 
 describe('a clause dropped', () => {
-  it.each(SYNOD_MUTANTS)('$name is found with $ballots ballots, by a counterexample that is as short as there is', ({ name: mutant, ballots }) => {
-    const { outcome, counterexample } = run({ owned: true, ballots, mutant });
-    expect([outcome, counterexample?.steps.length]).toEqual(['violated', SHORTEST[mutant]]);
-    expect(counterexample?.violated).toMatch(/^Agreement: both v[01] and v[01] are chosen$/);
-  });
+  it.each(SYNOD_MUTANTS)(
+    '$name is found with $ballots ballots, by a counterexample that is as short as there is',
+    ({ name: mutant, ballots }) => {
+      const { outcome, counterexample } = run({ owned: true, ballots, mutant });
+      expect([outcome, counterexample?.steps.length]).toEqual(['violated', SHORTEST[mutant]]);
+      expect(counterexample?.violated).toMatch(/^Agreement: both v[01] and v[01] are chosen$/);
+    },
+  );
 
   it('what needs three ballots is safe with two', () => {
     const needy = SYNOD_MUTANTS.filter(({ ballots }) => ballots === 3);
-    expect(needy.map(({ name: mutant }) => run({ owned: true, mutant }).outcome)).toEqual(['complete', 'complete', 'complete']);
+    expect(needy.map(({ name: mutant }) => run({ owned: true, mutant }).outcome)).toEqual([
+      'complete',
+      'complete',
+      'complete',
+    ]);
     expect(run({ owned: true, mutant: 'accept-no-promise-bump' }).distinct).toBe(4189);
   });
 
@@ -86,7 +106,9 @@ describe('a counterexample', () => {
     const { counterexample } = run({ owned: true, q1: 1 });
     const text = counterexample?.steps.map(({ label, changes }) => [label, ...changes].join('; ')) ?? [];
     expect(text).toContain('p1 -> all acceptors: prepare ballot 0 (1a)');
-    expect(text.join('\n')).toMatch(/a\d -> p1: promise ballot 0, nothing accepted \(1b\); a\d: promised nothing, accepted nothing -> promised 0, accepted nothing/);
+    expect(text.join('\n')).toMatch(
+      /a\d -> p1: promise ballot 0, nothing accepted \(1b\); a\d: promised nothing, accepted nothing -> promised 0, accepted nothing/,
+    );
     expect(text.at(-1)).toMatch(/accepted v\d in ballot \d \(2b\);.*v\d is chosen in ballot \d$/);
   });
 });

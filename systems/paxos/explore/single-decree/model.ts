@@ -1,8 +1,10 @@
 /**
- * Single-decree Paxos as Lamport specifies it (tlaplus/Examples, PaxosHowToWinATuringAward/Paxos.tla): acceptors, and a set of messages that never shrinks. A message in it may be received
- * at any time, again and again, or never: so loss, repetition and any order are covered. Proposers have no state: what they may do is decided by the messages sent.
+ * Single-decree Paxos as Lamport specifies it (tlaplus/Examples, PaxosHowToWinATuringAward/Paxos.tla): acceptors, and a
+ * set of messages that never shrinks. A message in it may be received at any time, again and again, or never: so loss,
+ * repetition and any order are covered. Proposers have no state: what they may do is decided by the messages sent.
  *
- * The steps are counted as TLC counts them: one for each way in which an action's existential quantifiers can be met, also where several lead to the same state.
+ * The steps are counted as TLC counts them: one for each way in which an action's existential quantifiers can be met,
+ * also where several lead to the same state.
  */
 import type { Emit, Fingerprint, Model } from '../../../../src/index.js';
 import { changesBetween } from './describe.js';
@@ -12,7 +14,10 @@ import { proposable, quorumsOf, type Quorum } from './proposable.js';
 import { scopeProblem, type SynodScope } from './scope.js';
 import { symmetryOf } from './symmetry.js';
 
-/** The model for a scope. `symmetry`: states that differ only by the names of acceptors (and of values, unless ballots own them) count as one. Throws FaultlineError (usage) for a scope that does not fit. */
+/**
+ * The model for a scope. `symmetry`: states that differ only by the names of acceptors (and of values, unless ballots
+ * own them) count as one. Throws FaultlineError (usage) for a scope that does not fit.
+ */
 export function synodModel(scope: SynodScope, symmetry = false): Model<SynodState> {
   const problem = scopeProblem(scope);
   if (problem !== undefined) throw problem;
@@ -68,7 +73,8 @@ class SynodModel implements Model<SynodState> {
     for (let ballot = 0; ballot < ballots; ballot++) {
       const fields = this.layout.acceptances[ballot] as Layout['acceptances'][number];
       for (let value = 0; value < values; value++) {
-        if (this.#isQuorum[bitsOf(state, fields[value] as (typeof fields)[number]) & mask] !== true || chosen === value) continue;
+        if (this.#isQuorum[bitsOf(state, fields[value] as (typeof fields)[number]) & mask] !== true || chosen === value)
+          continue;
         if (chosen >= 0) return `Agreement: both v${chosen} and v${value} are chosen`;
         chosen = value;
       }
@@ -86,7 +92,9 @@ class SynodModel implements Model<SynodState> {
     const field = this.layout.proposals[ballot] as Layout['proposals'][number];
     if (mutant !== 'two-values-per-ballot' && (bitsOf(state, field) & ((1 << values) - 1)) !== 0) return;
     const labels = this.#labels.propose[ballot] as readonly string[];
-    proposable(this.scope, this.layout, this.#quorums, state, ballot, (value) => emit(withBit(state, field, value), labels[value] as string));
+    proposable(this.scope, this.layout, this.#quorums, state, ballot, (value) =>
+      emit(withBit(state, field, value), labels[value] as string),
+    );
   }
 
   /** Phase 1b. */
@@ -101,7 +109,10 @@ class SynodModel implements Model<SynodState> {
     for (let ballot = mutant === 'promise-lower' ? 0 : promised + 1; ballot < ballots; ballot++) {
       if ((prepared & (1 << ballot)) === 0 || ballot === promised) continue;
       const field = this.layout.promises[acceptor]?.[ballot] as Layout['proposals'][number];
-      emit(withBit(state, field, report, acceptor, packAcceptor(ballot, acceptedIn, value)), this.#labels.promise[acceptor]?.[ballot]?.[report] as string);
+      emit(
+        withBit(state, field, report, acceptor, packAcceptor(ballot, acceptedIn, value)),
+        this.#labels.promise[acceptor]?.[ballot]?.[report] as string,
+      );
     }
   }
 
@@ -115,14 +126,20 @@ class SynodModel implements Model<SynodState> {
       for (let value = 0; value < values; value++) {
         if ((proposed & (1 << value)) === 0) continue;
         const field = this.layout.acceptances[ballot]?.[value] as Layout['proposals'][number];
-        emit(withBit(state, field, acceptor, acceptor, packAcceptor(raised, ballot, value)), this.#labels.accept[acceptor]?.[ballot]?.[value] as string);
+        emit(
+          withBit(state, field, acceptor, acceptor, packAcceptor(raised, ballot, value)),
+          this.#labels.accept[acceptor]?.[ballot]?.[value] as string,
+        );
       }
     }
   }
 }
 
 /** What is left of an acceptor's word, with the mutants that lose state. */
-function forgettingOf({ mutant, acceptors }: SynodScope): ((state: SynodState, acceptor: number) => number) | undefined {
+function forgettingOf({
+  mutant,
+  acceptors,
+}: SynodScope): ((state: SynodState, acceptor: number) => number) | undefined {
   switch (mutant) {
     case 'forget-promise':
       return (state, acceptor) => (state[acceptor] as number) & ~0xff;
@@ -139,7 +156,9 @@ function forgettingOf({ mutant, acceptors }: SynodScope): ((state: SynodState, a
 
 function highestOf(words: readonly number[]): number {
   const promised = Math.max(...words.map((word) => word & 0xff));
-  const accepted = words.map((word) => word >>> 8).reduce((high, word) => ((word & 0xff) > (high & 0xff) ? word : high), 0);
+  const accepted = words
+    .map((word) => word >>> 8)
+    .reduce((high, word) => ((word & 0xff) > (high & 0xff) ? word : high), 0);
   return promised | (accepted << 8);
 }
 

@@ -9,7 +9,10 @@ export interface SynodScope {
   /** Sizes of the quorums of phase 1 and 2. */
   readonly q1: number;
   readonly q2: number;
-  /** Whether ballot b belongs to proposer b mod `values`, which has value b mod `values` and proposes no other of its own; else every ballot may begin with every value. */
+  /**
+   * Whether ballot b belongs to proposer b mod `values`, which has value b mod `values` and proposes no other of its
+   * own; else every ballot may begin with every value.
+   */
   readonly owned: boolean;
   readonly mutant?: SynodMutant;
 }
@@ -22,9 +25,22 @@ const MAX_ACCEPTORS = 8;
 
 /** What cannot be explored, as an error with the remedy; undefined: it can. */
 export function scopeProblem({ acceptors, values, ballots, q1, q2 }: SynodScope): FaultlineError | undefined {
-  const problem = (message: string, hint: string): FaultlineError => new FaultlineError('bad-option', message, { kind: 'usage', hint });
-  if (acceptors > MAX_ACCEPTORS) return problem(`${acceptors} acceptors are more than the ${MAX_ACCEPTORS} that a state has room for`, 'Give fewer --acceptors.');
-  if (ballots > MAX_BALLOTS || ballots * values + 1 > WORD_BITS) return problem(`${ballots} ballots with ${values} values are more than a state has room for`, `Give at most ${MAX_BALLOTS} --ballots, and --ballots times --values at most ${WORD_BITS - 1}.`);
-  if (q1 > acceptors || q2 > acceptors) return problem(`a quorum of ${Math.max(q1, q2)} needs as many acceptors, and there are ${acceptors}`, 'Give a smaller --q1 or --q2, or more --acceptors.');
+  const problem = (message: string, hint: string): FaultlineError =>
+    new FaultlineError('bad-option', message, { kind: 'usage', hint });
+  if (acceptors > MAX_ACCEPTORS)
+    return problem(
+      `${acceptors} acceptors are more than the ${MAX_ACCEPTORS} that a state has room for`,
+      'Give fewer --acceptors.',
+    );
+  if (ballots > MAX_BALLOTS || ballots * values + 1 > WORD_BITS)
+    return problem(
+      `${ballots} ballots with ${values} values are more than a state has room for`,
+      `Give at most ${MAX_BALLOTS} --ballots, and --ballots times --values at most ${WORD_BITS - 1}.`,
+    );
+  if (q1 > acceptors || q2 > acceptors)
+    return problem(
+      `a quorum of ${Math.max(q1, q2)} needs as many acceptors, and there are ${acceptors}`,
+      'Give a smaller --q1 or --q2, or more --acceptors.',
+    );
   return undefined;
 }

@@ -10,11 +10,15 @@ interface Renaming {
 }
 
 /**
- * Gives, of all states that renaming makes of one, the lexicographically smallest. Acceptors are alike; values are unless every ballot owns one.
- * Cost: acceptors! times values! renamings of the whole state.
+ * Gives, of all states that renaming makes of one, the lexicographically smallest. Acceptors are alike; values are
+ * unless every ballot owns one. Cost: acceptors! times values! renamings of the whole state.
  */
 export function symmetryOf(scope: SynodScope, layout: Layout): (state: SynodState) => SynodState {
-  const renamings = permutations(scope.acceptors).flatMap((acceptors) => (scope.owned ? [identity(scope.values)] : permutations(scope.values)).map((values) => renamingOf(scope, layout, acceptors, values)));
+  const renamings = permutations(scope.acceptors).flatMap((acceptors) =>
+    (scope.owned ? [identity(scope.values)] : permutations(scope.values)).map((values) =>
+      renamingOf(scope, layout, acceptors, values),
+    ),
+  );
   const others = renamings.slice(1);
   return (state) => {
     let smallest = state;
@@ -26,20 +30,34 @@ export function symmetryOf(scope: SynodScope, layout: Layout): (state: SynodStat
   };
 }
 
-function renamingOf({ ballots, values: valueCount, acceptors: count }: SynodScope, layout: Layout, acceptors: readonly number[], values: readonly number[]): Renaming {
+function renamingOf(
+  { ballots, values: valueCount, acceptors: count }: SynodScope,
+  layout: Layout,
+  acceptors: readonly number[],
+  values: readonly number[],
+): Renaming {
   const at = ({ word, shift }: Field, bit: number): Field => ({ word, shift: shift + bit });
-  const valueBit = (bit: number): number => (bit === 0 ? 0 : 1 + Math.floor((bit - 1) / valueCount) * valueCount + (values[(bit - 1) % valueCount] ?? 0));
-  const moves: Renaming['moves'][number][] = [{ from: layout.prepares, bits: identity(ballots).map((ballot) => at(layout.prepares, ballot)) }];
+  const valueBit = (bit: number): number =>
+    bit === 0 ? 0 : 1 + Math.floor((bit - 1) / valueCount) * valueCount + (values[(bit - 1) % valueCount] ?? 0);
+  const moves: Renaming['moves'][number][] = [
+    { from: layout.prepares, bits: identity(ballots).map((ballot) => at(layout.prepares, ballot)) },
+  ];
   for (const ballot of identity(ballots)) {
     const proposals = layout.proposals[ballot] as Field;
     moves.push({ from: proposals, bits: values.map((value) => at(proposals, value)) });
     for (const acceptor of identity(count)) {
       const target = layout.promises[acceptors[acceptor] as number]?.[ballot] as Field;
-      moves.push({ from: layout.promises[acceptor]?.[ballot] as Field, bits: identity(1 + ballots * valueCount).map((bit) => at(target, valueBit(bit))) });
+      moves.push({
+        from: layout.promises[acceptor]?.[ballot] as Field,
+        bits: identity(1 + ballots * valueCount).map((bit) => at(target, valueBit(bit))),
+      });
     }
     for (const value of identity(valueCount)) {
       const target = layout.acceptances[ballot]?.[values[value] as number] as Field;
-      moves.push({ from: layout.acceptances[ballot]?.[value] as Field, bits: acceptors.map((acceptor) => at(target, acceptor)) });
+      moves.push({
+        from: layout.acceptances[ballot]?.[value] as Field,
+        bits: acceptors.map((acceptor) => at(target, acceptor)),
+      });
     }
   }
   return { acceptors, values, moves };
@@ -76,6 +94,10 @@ function identity(count: number): readonly number[] {
 /** All orders of 0 .. count - 1, the identity first. */
 function permutations(count: number): readonly (readonly number[])[] {
   const extend = (chosen: readonly number[]): readonly (readonly number[])[] =>
-    chosen.length === count ? [chosen] : identity(count).filter((next) => !chosen.includes(next)).flatMap((next) => extend([...chosen, next]));
+    chosen.length === count
+      ? [chosen]
+      : identity(count)
+          .filter((next) => !chosen.includes(next))
+          .flatMap((next) => extend([...chosen, next]));
   return extend([]);
 }

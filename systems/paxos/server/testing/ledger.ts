@@ -55,14 +55,18 @@ export class Ledger {
 
   /** What is wrong with what a start has found; undefined: nothing, and from then on it is what there is. */
   problemWith({ snapshot, records }: Recovered): string | undefined {
-    const held = new Map<Slot, string>((JSON.parse(snapshot?.parts.join('') ?? '[]') as readonly string[]).map((value, i) => [i + 1, value]));
+    const held = new Map<Slot, string>(
+      (JSON.parse(snapshot?.parts.join('') ?? '[]') as readonly string[]).map((value, i) => [i + 1, value]),
+    );
     if (held.size !== (snapshot?.slot ?? 0)) return `the snapshot of slot ${snapshot?.slot} holds ${held.size} slots`;
     let round = 0;
     for (const record of records) {
       if (record.type === 'promised') round = Math.max(round, record.ballot.round);
       if (record.type === 'accepted') held.set(record.slot, valueOf(record.command));
     }
-    for (const [slot, value] of held) if (value !== this.#values[slot - 1]) return `slot ${slot} holds ${value.slice(0, 40)}, which is not what was accepted`;
+    for (const [slot, value] of held)
+      if (value !== this.#values[slot - 1])
+        return `slot ${slot} holds ${value.slice(0, 40)}, which is not what was accepted`;
     const lost = [...this.#slots].find((slot) => !held.has(slot));
     if (lost !== undefined) return `slot ${lost} was acknowledged, and is lost`;
     if (round < this.#round || round > this.#rounds) return `ballot ${this.#round} was promised, and ${round} is found`;
@@ -74,10 +78,17 @@ export class Ledger {
   }
 
   #accepted(slot: Slot): WalRecord {
-    return { type: 'accepted', slot, ballot: BALLOT, command: { kind: 'operation', op: { f: 'write', key: 'k', value: this.#values[slot - 1] ?? '' } } };
+    return {
+      type: 'accepted',
+      slot,
+      ballot: BALLOT,
+      command: { kind: 'operation', op: { f: 'write', key: 'k', value: this.#values[slot - 1] ?? '' } },
+    };
   }
 }
 
 function valueOf(command: Command): string {
-  return command.kind === 'operation' && command.op.f === 'write' && typeof command.op.value === 'string' ? command.op.value : `a ${command.kind}`;
+  return command.kind === 'operation' && command.op.f === 'write' && typeof command.op.value === 'string'
+    ? command.op.value
+    : `a ${command.kind}`;
 }

@@ -9,7 +9,15 @@ import type { Ledger } from './ledger.js';
 const GAP_MS = 2;
 
 /** What may happen to a node's storage. */
-export type Event = 'a start cut short' | 'a torn write' | 'a snapshot' | 'a full disk' | 'a disk that failed' | 'bytes lost' | 'names lost' | 'damage';
+export type Event =
+  | 'a start cut short'
+  | 'a torn write'
+  | 'a snapshot'
+  | 'a full disk'
+  | 'a disk that failed'
+  | 'bytes lost'
+  | 'names lost'
+  | 'damage';
 
 export interface SimulatedLifeOptions {
   readonly files: FileSystem;
@@ -95,7 +103,9 @@ export class SimulatedLife {
     if (this.#saving?.learned === true) return;
     if (this.#saving === undefined && choice < 0.15) return this.#begin(random.int(ledger.last + 1), false);
     if (this.#saving === undefined && choice < 0.18 && learns) return this.#learn();
-    const records = Array.from({ length: 1 + random.int(3) }, () => (random.float() < 0.2 ? [ledger.promise()] : ledger.accept(this.#value())));
+    const records = Array.from({ length: 1 + random.int(3) }, () =>
+      random.float() < 0.2 ? [ledger.promise()] : ledger.accept(this.#value()),
+    );
     this.#append(records.flat(), false);
   }
 
@@ -112,7 +122,9 @@ export class SimulatedLife {
     const { ledger, random } = this.#options;
     this.#append(ledger.checkpoint(slot), true);
     const text = ledger.snapshot(slot);
-    const cuts = [0, ...Array.from({ length: random.int(3) }, () => random.int(text.length)), text.length].sort((a, b) => a - b);
+    const cuts = [0, ...Array.from({ length: random.int(3) }, () => random.int(text.length)), text.length].sort(
+      (a, b) => a - b,
+    );
     this.#saving = { slot, learned, parts: cuts.slice(1).map((cut, i) => text.slice(cuts[i], cut)) };
   }
 

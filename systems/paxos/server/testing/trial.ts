@@ -34,7 +34,10 @@ export interface Verdict {
 
 type Problem = Pick<Verdict, 'kind' | 'why'>;
 
-/** Lets a node's storage live and die on a simulated disk, as a seed decides, until its last life or the first start that does not find all that it should. */
+/**
+ * Lets a node's storage live and die on a simulated disk, as a seed decides, until its last life or the first start
+ * that does not find all that it should.
+ */
 export async function trial(seed: number, options: TrialOptions): Promise<Verdict> {
   return new Trial(seed, options).run();
 }
@@ -61,7 +64,8 @@ class Trial {
   async run(): Promise<Verdict> {
     for (let life = 0; life < LIVES; life++) {
       const problem = await this.#live();
-      if (problem !== undefined) return { ...problem, why: `${problem.why} (after: ${this.#ends.join('; ')})`, seen: this.#seen };
+      if (problem !== undefined)
+        return { ...problem, why: `${problem.why} (after: ${this.#ends.join('; ')})`, seen: this.#seen };
     }
     return { kind: 'kept', why: '', seen: this.#seen };
   }
@@ -76,8 +80,20 @@ class Trial {
     const { bugs = [], sync = true, damage = false } = this.#options;
     try {
       if (this.#incarnation === 0) this.#init(files);
-      const life = new SimulatedLife({ files, folder: FOLDER, machine: this.#machine, host, ledger: this.#ledger, random, bugs, sync, learns: !damage, seen: (event) => this.#seen.add(event) });
-      if (life.incarnation <= this.#incarnation) throw new Lost(`life ${life.incarnation} follows life ${this.#incarnation}`);
+      const life = new SimulatedLife({
+        files,
+        folder: FOLDER,
+        machine: this.#machine,
+        host,
+        ledger: this.#ledger,
+        random,
+        bugs,
+        sync,
+        learns: !damage,
+        seen: (event) => this.#seen.add(event),
+      });
+      if (life.incarnation <= this.#incarnation)
+        throw new Lost(`life ${life.incarnation} follows life ${this.#incarnation}`);
       this.#incarnation = life.incarnation;
       fuse.remove();
       life.work();
@@ -111,15 +127,23 @@ class Trial {
 
   #strain(random: Random): Promise<DiskFault> {
     const { outside } = this.#disk;
-    return random.pick([() => outside.fill(), () => outside.slow(random.pick([20, Infinity])), () => outside.failSync()])();
+    return random.pick([
+      () => outside.fill(),
+      () => outside.slow(random.pick([20, Infinity])),
+      () => outside.failSync(),
+    ])();
   }
 
   #problemOf(error: unknown, fuse: Fuse): Problem | undefined {
     if (fuse.blown) return void this.#seen.add('a start cut short');
     // A server would have ended, and would be started again.
-    if (this.#strains.length > 0 && (isFull(error) || (error as NodeJS.ErrnoException).code === 'EIO')) return undefined;
+    if (this.#strains.length > 0 && (isFull(error) || (error as NodeJS.ErrnoException).code === 'EIO'))
+      return undefined;
     const kind = error instanceof Lost ? 'lost' : error instanceof ServerError ? 'refused' : 'crashed';
-    return { kind, why: error instanceof Error && kind === 'crashed' ? (error.stack ?? error.message) : messageOf(error) };
+    return {
+      kind,
+      why: error instanceof Error && kind === 'crashed' ? (error.stack ?? error.message) : messageOf(error),
+    };
   }
 
   async #end(random: Random): Promise<void> {
