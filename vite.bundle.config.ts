@@ -8,14 +8,14 @@ import { defineConfig } from 'vite';
  * share one copy of everything. Entries stand where their relative URLs look for them.
  */
 const ENTRIES = {
-  faultline: 'dist/src/cli/process.js',
+  faultline: 'dist/app/cli/process.js',
   index: 'dist/src/index.js',
   checkers: 'dist/checkers/library.js',
   ...systemPrograms(),
   'docker-agent': 'dist/clusters/docker/agent/main.js',
   'docker-clocks': 'dist/clusters/docker/clocks/main.js',
   'ssh-host': 'dist/clusters/ssh/host/main.js',
-  'run-worker': 'dist/src/search/run-worker.js',
+  'run-worker': 'dist/app/search/run-worker.js',
   'search-worker': 'dist/checkers/linearizable/search-worker.js',
 };
 

@@ -8,7 +8,7 @@ export default defineConfig({
     outDir: 'dist/bundle',
     emptyOutDir: false,
     lib: {
-      entry: 'src/report/viewer/main.ts',
+      entry: 'app/report/viewer/main.ts',
       formats: ['iife'],
       name: 'faultlineReport',
       fileName: () => 'report-viewer.js',

@@ -14,11 +14,11 @@ import {
   type OpFunction,
   type Source,
 } from '../src/generator/index.js';
-import { JournalWriter, readHistory } from '../src/history/journal.js';
+import { JournalWriter, readHistory } from '../app/formats/journal.js';
 import type { Op } from '../src/history/op.js';
-import type { Call, Client, Outcome } from '../src/runner/client.js';
-import { interpret } from '../src/runner/interpreter.js';
-import { Recorder } from '../src/runner/recorder.js';
+import type { Call, Client, Outcome } from '../src/plugin/client.js';
+import { interpret } from '../app/run/record/interpreter.js';
+import { Recorder } from '../app/run/record/recorder.js';
 import { realClock } from '../src/time/clock.js';
 
 const THREADS = 10;

@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { browserApp } from '../src/server/index.js';
-import { storeRuns } from '../src/server/testing/stored-runs.js';
+import { browserApp } from '../app/server/index.js';
+import { storeRuns } from '../app/server/testing/stored-runs.js';
 import { realClock } from '../src/time/clock.js';
 
 const RUNS = 10_000;

@@ -1,8 +1,8 @@
 import { availableParallelism } from 'node:os';
-import { nemeses } from '../src/registry.js';
-import { Pool } from '../src/search/pool.js';
-import { runOnce } from '../src/search/run-once.js';
-import type { StoredPlan } from '../src/store/schema.js';
+import { nemeses } from '../app/registry/built-ins.js';
+import { Pool } from '../app/search/pool.js';
+import { runOnce } from '../app/run/run-once.js';
+import type { StoredPlan } from '../app/store/schema.js';
 import { timeByArea, type Areas } from './time-by-area.js';
 
 const SECONDS = 30;
@@ -24,13 +24,13 @@ const AREAS: Areas = [
   ['/clusters/sim/', 'simulated network and machines'],
   ['/src/generator/', 'generator'],
   ['/workloads/', 'generator'],
-  ['/src/runner/monitor', 'monitor'],
-  ['/src/runner/state-fingerprint', 'monitor'],
-  ['/src/runner/counter-totals', 'monitor'],
-  ['/src/runner/', 'interpreter'],
+  ['/app/run/record/monitor', 'monitor'],
+  ['/app/run/record/state-fingerprint', 'monitor'],
+  ['/app/run/record/counter-totals', 'monitor'],
+  ['/app/run/record/', 'interpreter'],
   ['/nemeses/', 'nemeses'],
   ['/checkers/', 'checkers'],
-  ['/src/judge/', 'checkers'],
+  ['/app/run/judge/', 'checkers'],
 ];
 
 type Print = (line: string) => void;

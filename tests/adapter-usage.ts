@@ -66,11 +66,11 @@ export const withSchema = defineSystem({
   }),
 });
 
-// @ts-expect-error: it has no such option
 defineSystem({
   name: 'typo',
   workloads: [],
   options: { speed: 1 },
+  // @ts-expect-error: it has no such option
   start: (_node, { systemOptions }) => [String(systemOptions.sped)],
   client: defineClient({ connect: () => 1, operations: { read: () => 1 } }),
 });

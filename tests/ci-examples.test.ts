@@ -6,8 +6,8 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { z } from 'zod';
-import { main } from '../src/cli/main.js';
-import { SCHEMAS, schemaText } from '../src/cli/schema.js';
+import { main } from '../app/cli/main.js';
+import { SCHEMAS, schemaText } from '../app/cli/schema.js';
 
 const EXAMPLES = fileURLToPath(new URL('../examples/ci/', import.meta.url));
 const results = mkdtempSync(join(tmpdir(), 'faultline-ci-'));

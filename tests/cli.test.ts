@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { referenceText } from '../src/cli/reference.js';
-import { main } from '../src/cli/main.js';
+import { referenceText } from '../app/cli/reference.js';
+import { main } from '../app/cli/main.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'faultline-cli-'));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it, vi } from 'vitest';
-import { main } from '../src/cli/main.js';
-import { FORMATS, openHistory, type HistoryFormat } from '../src/history/import/index.js';
+import { main } from '../app/cli/main.js';
+import { FORMATS, openHistory, type HistoryFormat } from '../app/formats/import/index.js';
 import type { Op } from '../src/history/op.js';
 
 const DATA = fileURLToPath(new URL('../../shared/data/', import.meta.url));

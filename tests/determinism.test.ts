@@ -5,14 +5,14 @@ import { Worker } from 'node:worker_threads';
 import { describe, expect, it } from 'vitest';
 import { SimClock } from '../clusters/sim/clock.js';
 import { ORDERS } from '../clusters/sim/setting.js';
-import { planOf } from '../src/cli/plan-of.js';
-import { parseFlags } from '../src/config/load.js';
-import { TEST_OPTIONS } from '../src/config/test-options.js';
-import { nemeses, systems } from '../src/registry.js';
-import { runTest } from '../src/runner/test-run.js';
-import { partsOf } from '../src/search/resolve.js';
-import { runOnce } from '../src/search/run-once.js';
-import type { StoredPlan } from '../src/store/schema.js';
+import { planOf } from '../app/run/plan/plan-of.js';
+import { parseFlags } from '../app/shared/load-options.js';
+import { TEST_OPTIONS } from '../src/options/test-options.js';
+import { nemeses, systems } from '../app/registry/built-ins.js';
+import { runTest } from '../app/run/record/test-run.js';
+import { partsOf } from '../app/run/plan/resolve.js';
+import { runOnce } from '../app/run/run-once.js';
+import type { StoredPlan } from '../app/store/schema.js';
 
 const never = new AbortController().signal;
 
@@ -97,12 +97,12 @@ async function hashesOf(plan: StoredPlan): Promise<Hashes> {
 }
 
 /** What was built. */
-const BUILT = new URL('../dist/src/', import.meta.url);
+const BUILT = new URL('../dist/app/', import.meta.url);
 
 /** The same in another thread or process, by what was built: of `plans`, told to `tell`. */
 const ELSEWHERE = `
   const { createHash } = await import('node:crypto');
-  const { runOnce } = await import('${BUILT.href}search/run-once.js');
+  const { runOnce } = await import('${BUILT.href}run/run-once.js');
   const hash = (value) => createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 32);
   const hashes = [];
   for (const plan of plans) {
@@ -144,8 +144,8 @@ const BUSY = `
 function askedOfNode(event: string): string {
   return `
   const { createHook } = await import('node:async_hooks');
-  const { runTest } = await import('${BUILT.href}runner/test-run.js');
-  const { partsOf } = await import('${BUILT.href}search/resolve.js');
+  const { runTest } = await import('${BUILT.href}run/record/test-run.js');
+  const { partsOf } = await import('${BUILT.href}run/plan/resolve.js');
   const counts = {};
   // The clock lets the process take a breath now and then.
   const ofClock = (type) => type === 'Immediate' && new Error().stack.includes('/sim/clock.js');
@@ -160,7 +160,7 @@ function askedOfNode(event: string): string {
 
 describe('a seed in virtual time', { timeout: 120_000 }, () => {
   it('was chosen so that all of them have everything', () => {
-    expect(existsSync(new URL('search/run-once.js', BUILT)), 'npm run build').toBe(true);
+    expect(existsSync(new URL('run/run-once.js', BUILT)), 'npm run build').toBe(true);
     expect(new Set(PLANS.flatMap((plan) => plan.nemeses))).toEqual(new Set(Object.keys(nemeses)));
     expect(new Set(PLANS.map(({ workload }) => workload))).toEqual(new Set(systems['paxos']?.workloads));
     expect(

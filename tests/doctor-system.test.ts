@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
-import type { Finding } from '../src/conformance/finding.js';
+import type { Finding } from '../app/doctor/finding.js';
 
 const BIN = fileURLToPath(new URL('../bin/faultline.js', import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), 'faultline-doctor-test-'));

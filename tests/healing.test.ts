@@ -1,8 +1,8 @@
 import { expect, it, vi } from 'vitest';
-import { planOf } from '../src/cli/plan-of.js';
+import { planOf } from '../app/run/plan/plan-of.js';
 import { gen, type FaultEnd, type Nemesis, type Op } from '../src/index.js';
-import { runTest } from '../src/runner/test-run.js';
-import { partsOf } from '../src/search/resolve.js';
+import { runTest } from '../app/run/record/test-run.js';
+import { partsOf } from '../app/run/plan/resolve.js';
 
 it('heals again what could not be healed while a node was down that nobody had to start, and judges that node as any other then', async () => {
   const { plan } = planOf({ cluster: 'sim', nodes: 3, time: 3000, nemesis: ['none'] }, 1, 0);

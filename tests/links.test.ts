@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
-import type { Finding } from '../src/conformance/finding.js';
-import type { StoredResults } from '../src/store/schema.js';
+import type { Finding } from '../app/doctor/finding.js';
+import type { StoredResults } from '../app/store/schema.js';
 
 const BIN = fileURLToPath(new URL('../bin/faultline.js', import.meta.url));
 const SYSTEM = ['--plugin', fileURLToPath(new URL('gossip/adapter.mjs', import.meta.url)), '--system', 'gossip'];

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { systems } from '../src/registry.js';
+import { systems } from '../app/registry/built-ins.js';
 
 it('docs/mutants.md has a row for every bug and every control, in the order of the list', () => {
   const rows = readFileSync(new URL('../docs/mutants.md', import.meta.url), 'utf8')

@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { z } from 'zod';
-import { runOnce } from '../src/search/run-once.js';
-import { planSchema } from '../src/store/schema.js';
+import { runOnce } from '../app/run/run-once.js';
+import { planSchema } from '../app/store/schema.js';
 
 const FOLDER = new URL('regressions/', import.meta.url);
 const caseSchema = z.strictObject({ why: z.string(), plan: planSchema });

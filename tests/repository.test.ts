@@ -17,7 +17,7 @@ function tracked(): readonly string[] {
  * replace them.
  */
 const CLOCKS =
-  /^src\/(time|random)\/|^systems\/paxos\/server\/|^clusters\/shared\/agent\/|^bench\/|\.test\.ts$|\/testing\/|^src\/report\/html\/page/;
+  /^src\/(time|random)\/|^systems\/paxos\/server\/|^clusters\/shared\/agent\/|^bench\/|\.test\.ts$|\/testing\//;
 
 describe('the repository', () => {
   it('reads no clock and rolls no dice outside src/time and src/random', () => {
@@ -42,7 +42,8 @@ describe('the repository', () => {
     const culprits = tracked()
       .filter(
         (name) =>
-          /^(src\/runner|nemeses|workloads|systems)\/.*\.ts$/.test(name) && !/\.test\.ts$|\/testing\//.test(name),
+          /^(src\/plugin|app\/run\/record|nemeses|workloads|systems)\/.*\.ts$/.test(name) &&
+          !/\.test\.ts$|\/testing\//.test(name),
       )
       .filter((name) => /(?<![.\w])within\(|(?<![.\w])wallClock\(/.test(readFileSync(join(ROOT, name), 'utf8')));
     expect(culprits).toEqual([]);

@@ -3,10 +3,10 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { browserApp } from '../src/server/app.js';
-import { RunFolder } from '../src/store/run-folder.js';
-import { readIndex, storedRuns } from '../src/store/run-index.js';
-import type { StoredResults } from '../src/store/schema.js';
+import { browserApp } from '../app/server/app.js';
+import { RunFolder } from '../app/store/run-folder.js';
+import { readIndex, storedRuns } from '../app/store/run-index.js';
+import type { StoredResults } from '../app/store/schema.js';
 import { realClock } from '../src/time/clock.js';
 
 const BIN = join(import.meta.dirname, '../bin/faultline.js');

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { planOf } from '../src/cli/plan-of.js';
-import { runTest } from '../src/runner/test-run.js';
-import { partsOf } from '../src/search/resolve.js';
+import { planOf } from '../app/run/plan/plan-of.js';
+import { runTest } from '../app/run/record/test-run.js';
+import { partsOf } from '../app/run/plan/resolve.js';
 
 const never = new AbortController().signal;
 

@@ -2,8 +2,8 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { SimClock } from '../clusters/sim/clock.js';
 import { gen, type Op, type Run, type Workload } from '../src/index.js';
-import { interpret } from '../src/runner/interpreter.js';
-import { Recorder } from '../src/runner/recorder.js';
+import { interpret } from '../app/run/record/interpreter.js';
+import { Recorder } from '../app/run/record/recorder.js';
 import { appendWorkload, lockWorkload, registerWorkload, setWorkload } from '../workloads/index.js';
 
 /**

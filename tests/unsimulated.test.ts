@@ -1,9 +1,9 @@
 import { Readable } from 'node:stream';
 import { describe, expect, it, vi } from 'vitest';
-import { main } from '../src/cli/main.js';
-import type * as Registry from '../src/registry.js';
+import { main } from '../app/cli/main.js';
+import type * as Registry from '../app/registry/built-ins.js';
 
-vi.mock('../src/registry.js', async (original) => {
+vi.mock('../app/registry/built-ins.js', async (original) => {
   const registry = await original<typeof Registry>();
   const { simulate: _, ...bare } = { ...registry.systems['paxos'], name: 'bare' };
   return { ...registry, systems: { ...registry.systems, bare } };

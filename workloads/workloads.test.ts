@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { gen, History, type Key, type Op, type Run, type Verdict, type Workload } from '../src/index.js';
-import { checkerOf } from '../src/registry.js';
+import { checkerOf } from '../app/registry/built-ins.js';
 import { lockWorkload, setWorkload } from './index.js';
 
 const CONCURRENCY = 6;

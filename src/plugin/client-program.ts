@@ -5,8 +5,8 @@ import type { Node } from '../control/cluster.js';
 import { FaultlineError, messageOf } from '../errors.js';
 import { withoutBigints } from '../history/data.js';
 import { jsonOf, parseJson } from '../history/json.js';
-import type { Call, Client, Outcome } from '../runner/client.js';
-import type { Run } from '../runner/run-context.js';
+import type { Call, Client, Outcome } from './client.js';
+import type { Run } from './run-context.js';
 import type { CommandLine } from './define-system.js';
 
 /** An answer as a line of JSON. `error` is a short code in kebab-case. */

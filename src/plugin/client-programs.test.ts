@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Node } from '../control/cluster.js';
-import type { Run } from '../runner/run-context.js';
+import type { Run } from './run-context.js';
 import { realClock, type Clock } from '../time/clock.js';
 import { ClientPrograms } from './client-programs.js';
 

@@ -1,7 +1,7 @@
 import type { Node } from '../control/cluster.js';
 import { EXIT, FaultlineError, messageOf } from '../errors.js';
-import type { Client } from '../runner/client.js';
-import type { Run } from '../runner/run-context.js';
+import type { Client } from './client.js';
+import type { Run } from './run-context.js';
 import { NS_PER_MS } from '../time/clock.js';
 import { ClientProgram } from './client-program.js';
 import type { CommandLine } from './define-system.js';

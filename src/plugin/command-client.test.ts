@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Node } from '../control/cluster.js';
 import { parseJson } from '../history/json.js';
-import type { Client } from '../runner/client.js';
-import type { Run } from '../runner/run-context.js';
+import type { Client } from './client.js';
+import type { Run } from './run-context.js';
 import { defineCommandClient } from './command-client.js';
 
 const logged: string[] = [];

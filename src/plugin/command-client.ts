@@ -1,5 +1,5 @@
-import type { ClientAdapter } from '../runner/client.js';
-import type { Run } from '../runner/run-context.js';
+import type { ClientAdapter } from './client.js';
+import type { Run } from './run-context.js';
 import { ClientPrograms } from './client-programs.js';
 import type { CommandLine } from './define-system.js';
 

@@ -1,7 +1,7 @@
 import { FaultlineError } from '../errors.js';
 import { notData } from '../history/data.js';
-import type { Call, Client, ClientAdapter, ClientContext, Outcome } from '../runner/client.js';
-import type { Run } from '../runner/run-context.js';
+import type { Call, Client, ClientAdapter, ClientContext, Outcome } from './client.js';
+import type { Run } from './run-context.js';
 import { Failed, isSlip, messageWithPlace, opErrorOf } from './client-errors.js';
 
 /** What the built-in workloads write and append: whole numbers of 32 bits, no two operations of a run the same. */

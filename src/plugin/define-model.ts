@@ -1,7 +1,7 @@
 import { FaultlineError } from '../errors.js';
 import { canonical } from '../history/canonical.js';
 import { notData } from '../history/data.js';
-import type { ModelOp, SequentialModel } from '../runner/model.js';
+import type { ModelOp, SequentialModel } from './model.js';
 
 /** What every model of one's own says. */
 interface ModelParts<S> {

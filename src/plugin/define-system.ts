@@ -1,10 +1,10 @@
 import { z } from 'zod';
 import type { ExecResult, Node, StopSignal } from '../control/cluster.js';
 import { FaultlineError, messageOf } from '../errors.js';
-import type { ClientAdapter } from '../runner/client.js';
-import { whyUnreachable } from '../runner/reach.js';
-import type { Run } from '../runner/run-context.js';
-import type { System } from '../runner/system.js';
+import type { ClientAdapter } from './client.js';
+import { whyUnreachable } from './reach.js';
+import type { Run } from './run-context.js';
+import type { System } from './system.js';
 import { isSlip, messageWithPlace } from './client-errors.js';
 import { defineClient, type ClientParts } from './define-client.js';
 import { checked } from './define.js';

@@ -1,9 +1,9 @@
 import { z } from 'zod';
 import { STOP_SIGNALS } from '../control/cluster.js';
 import { FaultlineError } from '../errors.js';
-import type { Checker } from '../runner/checker.js';
-import type { Nemesis } from '../runner/nemesis.js';
-import type { Workload } from '../runner/workload.js';
+import type { Checker } from './checker.js';
+import type { Nemesis } from './nemesis.js';
+import type { Workload } from './workload.js';
 import { marked, type PluginKind } from './kinds.js';
 
 const NAME = z.string().regex(/^[a-z][a-z0-9-]{0,39}$/, 'a name of small letters, digits and dashes is needed');

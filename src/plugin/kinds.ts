@@ -1,8 +1,8 @@
 import type { ClusterProvider } from '../control/cluster.js';
-import type { Checker } from '../runner/checker.js';
-import type { Nemesis } from '../runner/nemesis.js';
-import type { System } from '../runner/system.js';
-import type { Workload } from '../runner/workload.js';
+import type { Checker } from './checker.js';
+import type { Nemesis } from './nemesis.js';
+import type { System } from './system.js';
+import type { Workload } from './workload.js';
 
 /** What a plug-in can bring, by kind. */
 export interface PluginKinds {

@@ -1,6 +1,6 @@
-import type { Run } from '../runner/run-context.js';
-import type { NodeStatus, System } from '../runner/system.js';
-import { compareTerms } from '../runner/terms.js';
+import type { Run } from './run-context.js';
+import type { NodeStatus, System } from './system.js';
+import { compareTerms } from './terms.js';
 import { heeding } from '../time/within.js';
 
 /** Roles by which a node says that it leads. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { runOnce } from '../../src/search/run-once.js';
-import { calmPlan } from '../../src/search/testing/calm-plan.js';
+import { runOnce } from '../../app/run/run-once.js';
+import { calmPlan } from '../../app/search/testing/calm-plan.js';
 import { PAXOS_CONTROLS } from './controls.js';
 import { PAXOS_BUGS } from './server/bugs.js';
 

@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { main } from '../../src/cli/main.js';
-import { listen } from '../../src/server/index.js';
-import { storeRuns } from '../../src/server/testing/stored-runs.js';
-import { RunFolder } from '../../src/store/run-folder.js';
+import { main } from '../../app/cli/main.js';
+import { listen } from '../../app/server/index.js';
+import { storeRuns } from '../../app/server/testing/stored-runs.js';
+import { RunFolder } from '../../app/store/run-folder.js';
 import { axeSerious, chromiumPath, launch, screenshot, watchErrors } from './browser.js';
 
 const NAME = `the results browser${chromiumPath === undefined ? ' (skipped: no chromium on PATH, none in FAULTLINE_CHROMIUM)' : ''}`;

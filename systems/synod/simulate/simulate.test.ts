@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { runOnce } from '../../../src/search/run-once.js';
-import { calmPlan } from '../../../src/search/testing/calm-plan.js';
+import { runOnce } from '../../../app/run/run-once.js';
+import { calmPlan } from '../../../app/search/testing/calm-plan.js';
 
 const planOf = (seed: number): ReturnType<typeof calmPlan> =>
   calmPlan({ system: 'synod', workload: 'consensus', seed }, { core: true });

@@ -1,0 +1,18 @@
+import { describe, expect, it } from 'vitest';
+import { parseFlags } from '../shared/load-options.js';
+import { TEST_OPTIONS } from '../../src/options/test-options.js';
+import { itemsOf } from './batch-item.js';
+
+const items = (flags: Record<string, unknown>) =>
+  itemsOf({ name: 'paxos-register', options: parseFlags(TEST_OPTIONS, flags), seeds: [1], expected: 'valid' });
+
+describe('runs of one command', () => {
+  it('are called by their workloads, or as they are told to be', () => {
+    expect(items({ workload: 'register,append', runs: '3' }).map(({ name }) => name)).toEqual([
+      'paxos-register #1',
+      'paxos-append #2',
+      'paxos-register #3',
+    ]);
+    expect(items({ runs: '2' }).map(({ name }) => name)).toEqual(['paxos-register #1', 'paxos-register #2']);
+  });
+});

@@ -1,0 +1,66 @@
+import type { TestOptions } from '../../src/options/test-options.js';
+import type { HostReport } from '../../src/control/host-report.js';
+import { clusters } from '../registry/built-ins.js';
+import type { Expectation } from '../../src/options/suite-schema.js';
+import { planOf, type PlannedRun } from '../run/plan/plan-of.js';
+
+/** A run, or a search of many in virtual time, that one command carries out among others. */
+export interface BatchItem {
+  /** Unique in the batch, and the same from night to night. */
+  readonly name: string;
+  /** The entry of a suite that it belongs to. */
+  readonly entry?: string;
+  readonly options: TestOptions;
+  readonly expected: Expectation;
+  readonly searches: boolean;
+  /** The plan of its n-th run, from 0. Only a search has more than one. */
+  readonly planned: (number: number) => PlannedRun;
+}
+
+/** What the runs of some options have in common. */
+export interface ItemsWanted {
+  readonly name: string;
+  readonly entry?: string;
+  readonly options: TestOptions;
+  /** `--runs` runs begin at each of them, each run with the next seed. */
+  readonly seeds: readonly number[];
+  readonly expected: Expectation;
+  readonly host?: HostReport;
+}
+
+/**
+ * The runs that options ask for, one by one; those in virtual time together, as one search. Workloads take turns over
+ * all of them.
+ */
+export function itemsOf({ name, entry, options, seeds, expected, host }: ItemsWanted): readonly BatchItem[] {
+  const runs = options.runs ?? 1;
+  const searches = isSearch(options);
+  const common = { ...(entry === undefined ? {} : { entry }), options, expected, searches };
+  const each = searches
+    ? seeds.map((seed) => (number: number) => planOf(options, seed, number, host))
+    : seeds.flatMap((seed, start) =>
+        Array.from({ length: runs }, (_, run) => () => nth(options, seed + run, start * runs + run, host)),
+      );
+  // Runs of several workloads are each called by their own, unless a name was given.
+  const differ =
+    entry === undefined &&
+    options.name === undefined &&
+    !searches &&
+    options.workload !== undefined &&
+    (options.workload.length > 1 || options.workload[0] === 'all');
+  return each.map((planned, index) => ({
+    ...common,
+    name: each.length === 1 ? name : `${differ ? planned(0).plan.suite : name} #${index + 1}`,
+    planned,
+  }));
+}
+
+/** Whether the runs of these options are one search. */
+export function isSearch(options: Pick<TestOptions, 'cluster' | 'runs'>): boolean {
+  return (options.runs ?? 1) > 1 && clusters[options.cluster ?? 'local']?.virtual !== undefined;
+}
+
+/** The n-th run, with a certain seed. */
+function nth(options: TestOptions, seed: number, number: number, host: HostReport | undefined): PlannedRun {
+  return planOf(options, (seed - number + 2 ** 32) % 2 ** 32, number, host);
+}

@@ -1,0 +1,63 @@
+import { optionText } from '../../shared/load-options.js';
+import type { SuiteEntry } from '../../../src/options/suite-schema.js';
+
+type Values = Readonly<Record<string, unknown>>;
+
+/** One combination of the values of a matrix. */
+export interface Combination {
+  /**
+   * `registers (append, kill)`: the entry's name and the values, numbers and switches with the name of their option.
+   */
+  readonly name: string;
+  readonly values: Values;
+}
+
+export interface Combinations {
+  readonly chosen: readonly Combination[];
+  /** Positions of the items of `exclude` that fit no combination. */
+  readonly idle: readonly number[];
+}
+
+/**
+ * Every combination of an entry's matrix but the excluded ones, the last option varying first; without a matrix the
+ * entry itself. What is given at the call (`given`) takes the place of a whole list, so that nothing runs twice.
+ */
+export function combinationsOf(
+  { name, matrix = {}, exclude = [] }: Pick<SuiteEntry, 'name' | 'matrix' | 'exclude'>,
+  given: Values = {},
+): Combinations {
+  const lists = Object.entries(matrix).flatMap(([key, values]) =>
+    values === undefined ? [] : [[key, values as readonly unknown[]] as const],
+  );
+  const all = product(lists.map(([key, values]) => [key, given[key] === undefined ? values : [given[key]]]));
+  return {
+    chosen: all
+      .filter((values) => !exclude.some((item) => fits(item, values)))
+      .map((values) => ({
+        name: lists.length === 0 ? name : `${name} (${Object.entries(values).map(label).join(', ')})`,
+        values,
+      })),
+    idle: exclude.flatMap((item, index) => (product(lists).some((values) => fits(item, values)) ? [] : [index])),
+  };
+}
+
+function product(lists: readonly (readonly [string, readonly unknown[]])[]): readonly Values[] {
+  return lists.reduce<readonly Values[]>(
+    (made, [key, values]) => made.flatMap((before) => values.map((value) => ({ ...before, [key]: value }))),
+    [{}],
+  );
+}
+
+/** Whether a combination has all the values of an item. */
+function fits(item: Values, values: Values): boolean {
+  const wanted = Object.entries(item);
+  return (
+    wanted.length > 0 && wanted.every(([key, value]) => key in values && optionText(values[key]) === optionText(value))
+  );
+}
+
+function label([key, value]: readonly [string, unknown]): string {
+  return typeof value === 'number' || typeof value === 'boolean'
+    ? `${key} ${String(value)}`
+    : optionText(value).replaceAll(',', '+');
+}

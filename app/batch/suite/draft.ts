@@ -1,0 +1,146 @@
+import {
+  fileLayer,
+  givenLayers,
+  layeredOptions,
+  type OptionLayer,
+  type OptionSources,
+} from '../../shared/load-options.js';
+import { optionKey } from '../../../src/options/option-spec.js';
+import { TEST_OPTIONS, type TestOptions } from '../../../src/options/test-options.js';
+import { FaultlineError, messageOf } from '../../../src/errors.js';
+import { combinationsOf } from './combinations.js';
+import { place, type Mistake } from './mistakes.js';
+import type { SuiteSource } from './read-file.js';
+import type { Suite, SuiteEntry } from '../../../src/options/suite-schema.js';
+
+/**
+ * These say something else of a suite as a whole than of an entry: where open seeds come from, and when no run begins
+ * any more.
+ */
+const OF_THE_SUITE: readonly string[] = ['seed', 'budget'];
+
+export interface SuiteSources extends OptionSources {
+  /** Where seeds come from that the file leaves open. */
+  readonly seed: number;
+}
+
+/** An entry of a suite, or one combination of its matrix, with its options read. */
+export interface Draft {
+  readonly name: string;
+  readonly entry: SuiteEntry;
+  readonly options: TestOptions;
+  /** Where its runs begin: `runs` of them at each. */
+  readonly seeds: readonly number[];
+  /** Options that were given at the call, and so say nothing of the file. */
+  readonly overridden: readonly string[];
+  /** The file and line of a key of the entry. */
+  readonly at: (key: string) => string;
+  /** The place at which an option was given, in words; undefined: nowhere. */
+  readonly whence: (key: string) => string | undefined;
+}
+
+/** What was read, and what was wrong with it. */
+export interface Drafts {
+  readonly drafts: readonly Draft[];
+  readonly mistakes: readonly Mistake[];
+}
+
+/**
+ * Reads the options of an entry: what is given at the call over what the entry says, over the suite's defaults, over
+ * faultline.json.
+ */
+export function draftsOf(source: SuiteSource, suite: Suite, entry: SuiteEntry, sources: SuiteSources): Drafts {
+  const path = ['entries', suite.entries.indexOf(entry)];
+  const given = givenLayers(sources).map(
+    (layer): OptionLayer =>
+      (spec) =>
+        OF_THE_SUITE.includes(optionKey(spec)) ? undefined : layer(spec),
+  );
+  const overriding = valuesOf(given);
+  const { chosen, idle } = combinationsOf(entry, overriding);
+  const mistakes: Mistake[] = idle.map((item) => ({
+    message: `${place(source, [...path, 'exclude', item])}: no combination of the matrix has all these values`,
+    hint: 'Write the values as they stand in the matrix.',
+  }));
+  if (chosen.length === 0)
+    mistakes.push({
+      message: `${place(source, [...path, 'exclude'])}: every combination of the matrix is left out`,
+      hint: 'Leave fewer of them out.',
+    });
+  const drafts = chosen.map(({ name, values }): Draft => {
+    const layers = [
+      ...given,
+      layerOf(values, (key) => place(source, [...path, 'matrix', key])),
+      layerOf(entry, (key) => place(source, [...path, key])),
+      layerOf(suite.defaults ?? {}, (key) => place(source, ['defaults', key])),
+      fileLayer(TEST_OPTIONS, sources.configFile),
+    ];
+    const read = readOptions(layers);
+    mistakes.push(...read.mistakes);
+    const seeds = seedsOf(entry, read.options, sources.seed);
+    return {
+      name,
+      entry,
+      options: { ...read.options, name: read.options.name ?? suite.name },
+      seeds,
+      overridden: Object.keys(overriding),
+      at: (key) => place(source, [...path, key]),
+      whence: (key) => whence(layers, key),
+    };
+  });
+  return { drafts, mistakes };
+}
+
+/** A usage error as a mistake of the file. Anything else is thrown again. */
+export function mistakeOf(error: unknown): Mistake {
+  if (error instanceof FaultlineError) return { message: messageOf(error), hint: error.hint };
+  throw error;
+}
+
+function valuesOf(layers: readonly OptionLayer[]): Readonly<Record<string, unknown>> {
+  return Object.fromEntries(
+    Object.values(TEST_OPTIONS).flatMap((spec) =>
+      layers
+        .flatMap((layer) => layer(spec) ?? [])
+        .slice(0, 1)
+        .map(({ value }) => [optionKey(spec), value]),
+    ),
+  );
+}
+
+/** What an object of a suite file says of options. Its other keys (matrix, seeds ...) are none; nor is the name. */
+function layerOf(values: Readonly<Record<string, unknown>>, at: (key: string) => string): OptionLayer {
+  return (spec) => {
+    const key = optionKey(spec);
+    const value = key === 'name' ? undefined : values[key];
+    return value === undefined ? undefined : { value, source: at(key) };
+  };
+}
+
+function whence(layers: readonly OptionLayer[], key: string): string | undefined {
+  const spec = Object.values(TEST_OPTIONS).find((other) => optionKey(other) === key);
+  return spec === undefined ? undefined : layers.flatMap((layer) => layer(spec) ?? [])[0]?.source;
+}
+
+/** One by one, so that each mistake is found. */
+function readOptions(layers: readonly OptionLayer[]): {
+  readonly options: TestOptions;
+  readonly mistakes: readonly Mistake[];
+} {
+  const mistakes: Mistake[] = [];
+  const read = Object.entries(TEST_OPTIONS).flatMap(([name, spec]) => {
+    try {
+      return Object.entries(layeredOptions({ [name]: spec }, layers));
+    } catch (error) {
+      mistakes.push(mistakeOf(error));
+      return [];
+    }
+  });
+  return { options: Object.fromEntries(read) as TestOptions, mistakes };
+}
+
+function seedsOf({ seeds = 1 }: SuiteEntry, options: TestOptions, open: number): readonly number[] {
+  if (typeof seeds !== 'number') return seeds;
+  const first = options.seed ?? open;
+  return Array.from({ length: Math.max(0, seeds) }, (_, start) => (first + start * (options.runs ?? 1)) % 2 ** 32);
+}

@@ -1,0 +1,109 @@
+import type { z } from 'zod';
+import { optionKey } from '../../../src/options/option-spec.js';
+import { TEST_OPTIONS } from '../../../src/options/test-options.js';
+import { FaultlineError } from '../../../src/errors.js';
+import { guess } from '../../shared/suggest.js';
+import { clip } from '../../shared/text.js';
+import type { SuiteSource } from './read-file.js';
+import { SUITE_OPTION_KEYS, suiteSchema, type Suite } from '../../../src/options/suite-schema.js';
+
+/** Something wrong in a suite file, with its place, and what to do about it. */
+export interface Mistake {
+  readonly message: string;
+  readonly hint?: string | undefined;
+}
+
+/** The suite that a file holds. Throws FaultlineError (usage) that tells all mistakes in its shape. */
+export function parseSuite(source: SuiteSource): Suite {
+  const parsed = suiteSchema.safeParse(source.value);
+  // As it was read, since that is in the order of the file: the schema changes nothing else.
+  if (parsed.success) return source.value as Suite;
+  throw mistaken(
+    source.file,
+    parsed.error.issues.flatMap((issue) => mistakesOf(issue, source)),
+  );
+}
+
+/**
+ * One error for all mistakes of a file, in the order of its lines; what several entries have in common is told once.
+ */
+export function mistaken(file: string, mistakes: readonly Mistake[]): FaultlineError {
+  const line = ({ message }: Mistake): number => Number(/^:(\d+):/.exec(message.slice(file.length))?.[1] ?? 0);
+  const told = [...new Map(mistakes.map((mistake) => [mistake.message, mistake])).values()].sort(
+    (a, b) => line(a) - line(b),
+  );
+  const [only] = told;
+  if (only !== undefined && told.length === 1)
+    return new FaultlineError('bad-suite', only.message, {
+      kind: 'usage',
+      ...(only.hint === undefined ? {} : { hint: only.hint }),
+    });
+  // Who is told which name was meant needs no list of all the others.
+  const lines = told.flatMap(({ message, hint }) => [
+    `  ${message}`,
+    ...(hint === undefined || message.includes('Did you mean') ? [] : [`    ${hint}`]),
+  ]);
+  return new FaultlineError('bad-suite', `${told.length} mistakes in ${file}; nothing was run\n${lines.join('\n')}`, {
+    kind: 'usage',
+  });
+}
+
+/** `nightly.suite.yaml:7: entry "registers": time` */
+export function place(source: SuiteSource, path: readonly PropertyKey[]): string {
+  const line = source.line(path);
+  const [first, number, ...rest] = path;
+  const name = first === 'entries' && typeof number === 'number' ? nameOf(source.value, number) : undefined;
+  const where = name === undefined ? path : rest;
+  return [
+    `${source.file}${line === undefined ? '' : `:${line}`}`,
+    ...(name === undefined ? [] : [name]),
+    ...(where.length === 0 ? [] : [where.map(String).join('.')]),
+  ].join(': ');
+}
+
+function nameOf(value: unknown, number: number): string {
+  const name = valueAt(value, ['entries', number, 'name']);
+  return typeof name === 'string' && name !== '' ? `entry "${name}"` : `entry ${number + 1}`;
+}
+
+function mistakesOf(issue: z.core.$ZodIssue, source: SuiteSource): readonly Mistake[] {
+  const { path } = issue;
+  if (issue.code === 'unrecognized_keys') return issue.keys.map((key) => unknownKey(source, path, key));
+  const found = valueAt(source.value, path);
+  const what =
+    found === undefined ? 'is missing' : found === null ? 'is empty' : `is ${clip(JSON.stringify(found), 60)}`;
+  return [{ message: `${place(source, path)} ${what}, and has to be ${issue.message}` }];
+}
+
+function unknownKey(source: SuiteSource, around: readonly PropertyKey[], key: string): Mistake {
+  const at = place(source, [...around, key]);
+  const ofCommand = Object.values(TEST_OPTIONS).find((spec) => optionKey(spec) === key);
+  if (ofCommand !== undefined && !SUITE_OPTION_KEYS.some((own) => own === key))
+    return {
+      message: `${at}: this is an option of the command, not of a run`,
+      hint: `Give it to faultline test: ${ofCommand.flag}`,
+    };
+  const known = knownAt(around);
+  return { message: `${at}: there is no such key.${guess(key, known)}`, hint: `Known are: ${known.join(', ')}.` };
+}
+
+/** The keys that may stand in the object at a path. */
+function knownAt(path: readonly PropertyKey[]): readonly string[] {
+  if (path.length === 0) return Object.keys(suiteSchema.shape).filter((key) => key !== '$schema');
+  return path[0] === 'entries' && path.length === 2
+    ? Object.keys(suiteSchema.shape.entries.element.shape).sort(ownFirst)
+    : SUITE_OPTION_KEYS;
+}
+
+/** What only an entry has comes before the options. */
+function ownFirst(a: string, b: string): number {
+  const isOption = (key: string): number => (SUITE_OPTION_KEYS.some((own) => own === key) ? 1 : 0);
+  return isOption(a) - isOption(b);
+}
+
+function valueAt(value: unknown, path: readonly PropertyKey[]): unknown {
+  return path.reduce<unknown>(
+    (at, step) => (typeof at === 'object' && at !== null ? (at as Record<PropertyKey, unknown>)[step] : undefined),
+    value,
+  );
+}

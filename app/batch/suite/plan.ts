@@ -1,0 +1,99 @@
+import type { TestOptions } from '../../../src/options/test-options.js';
+import type { HostReport } from '../../../src/control/host-report.js';
+import { EXIT, FaultlineError, messageOf } from '../../../src/errors.js';
+import { mistaken, parseSuite, type Mistake } from './mistakes.js';
+import { readSuiteFile } from './read-file.js';
+import { itemsOf, type BatchItem } from '../batch-item.js';
+import { planOf } from '../../run/plan/plan-of.js';
+import { draftsOf, mistakeOf, type Draft, type SuiteSources } from './draft.js';
+import { senseless } from './sense.js';
+
+/** A suite with all its choices made. */
+export interface PlannedSuite {
+  readonly name: string;
+  readonly items: readonly BatchItem[];
+}
+
+/**
+ * Reads a suite file and plans every run of it; `examine` tells what the host of the nodes can do. Throws
+ * FaultlineError (usage) that tells all mistakes at once.
+ */
+export async function planSuite(
+  file: string,
+  sources: SuiteSources,
+  examine: (options: TestOptions) => Promise<HostReport>,
+): Promise<PlannedSuite> {
+  const source = await readSuiteFile(file);
+  const suite = parseSuite(source);
+  const read = suite.entries.map((entry) => draftsOf(source, suite, entry, sources));
+  const drafts = read.flatMap((entry) => entry.drafts);
+  refuse(file, [
+    ...read.flatMap(({ mistakes }) => mistakes),
+    ...twins(drafts),
+    ...drafts.flatMap((draft) => [...planMistakes(draft), ...senseless(draft)]),
+  ]);
+  const hosted = [];
+  for (const draft of drafts)
+    hosted.push({ draft, host: await examine(draft.options).catch((error: unknown) => refuseHost(draft, error)) });
+  refuse(
+    file,
+    hosted.flatMap(({ draft, host }) => planMistakes(draft, host)),
+  );
+  return {
+    name: suite.name,
+    items: hosted.flatMap(({ draft: { name, options, seeds, entry }, host }) =>
+      itemsOf({ name, entry: name, options, seeds, expected: entry.expect ?? 'valid', host }),
+    ),
+  };
+}
+
+function refuse(file: string, mistakes: readonly Mistake[]): void {
+  if (mistakes.length > 0) throw mistaken(file, mistakes);
+}
+
+/** The host cannot be had at all: it is told which entry wants it. */
+function refuseHost({ whence, at }: Draft, error: unknown): never {
+  if (!(error instanceof FaultlineError)) throw error;
+  const { code, message, hint, exitCode } = error;
+  throw new FaultlineError(code, `${whence('cluster') ?? at('name')}: ${message}`, {
+    cause: error,
+    kind: exitCode === EXIT.usage ? 'usage' : 'crash',
+    ...(hint === undefined ? {} : { hint }),
+  });
+}
+
+/** Names that nobody knows are told one after the other: the rest is looked at without them. */
+function planMistakes({ options, seeds, whence, at }: Draft, host?: HostReport): readonly Mistake[] {
+  const found: Mistake[] = [];
+  for (let rest = options; ;) {
+    try {
+      planOf(rest, seeds[0] ?? 0, 0, host);
+      return found;
+    } catch (error) {
+      const { message, hint } = mistakeOf(error);
+      const key = optionNamed(messageOf(error)) ?? '';
+      found.push({ message: `${whence(key) ?? at('name')}: ${message}`, hint });
+      if ((key !== 'workload' && key !== 'nemesis' && key !== 'bug') || rest[key] === undefined) return found;
+      rest = { ...rest, [key]: undefined };
+    }
+  }
+}
+
+/** The key of the option that a refused plan complains of, if it begins with one. */
+function optionNamed(message: string): string | undefined {
+  const [, flag, noun] = /^(?:--([a-z-]+)|unknown (\w+))/.exec(message) ?? [];
+  return flag === undefined
+    ? message.startsWith('-o ')
+      ? 'option'
+      : noun
+    : flag.replace(/-([a-z])/g, (_, letter: string) => letter.toUpperCase());
+}
+
+/** Reports, and the history of verdicts, tell entries by their names. */
+function twins(drafts: readonly Draft[]): readonly Mistake[] {
+  return drafts.flatMap(({ name, at }, index) =>
+    drafts.findIndex((other) => other.name === name) < index
+      ? [{ message: `${at('name')}: there is another entry "${name}"`, hint: 'Give each entry a name of its own.' }]
+      : [],
+  );
+}

@@ -1,0 +1,93 @@
+import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { usageError } from '../../src/options/option-spec.js';
+import { examineSystem } from '../doctor/examine-system.js';
+import type { Finding } from '../doctor/finding.js';
+import { EXIT } from '../../src/errors.js';
+import { lookUp } from '../shared/suggest.js';
+import { clusters } from '../registry/built-ins.js';
+import type { CliContext } from '../shared/context.js';
+import { planOf } from '../run/plan/plan-of.js';
+import { wrap } from '../shared/columns.js';
+
+/** What `faultline doctor --system` is asked. */
+export interface AdapterOptions {
+  readonly system: string;
+  readonly cluster?: readonly string[] | undefined;
+  readonly nodes?: number | undefined;
+  readonly workload?: readonly string[] | undefined;
+  readonly option?: Readonly<Record<string, unknown>> | undefined;
+  readonly json?: boolean | undefined;
+}
+
+const MARKS = { ok: 'ok', failed: 'FAILED', 'not-checked': '–' } as const;
+
+/**
+ * Checks the adapter of a system with each of its workloads, and tells each finding when it is made. The exit code is 1
+ * if a check failed.
+ */
+export async function examineAdapter(asked: AdapterOptions, context: CliContext): Promise<number> {
+  const { cluster = ['local'], json = false } = asked;
+  const provider = lookUp('cluster', cluster[0] ?? 'local', clusters);
+  if (cluster.length !== 1 || provider.virtual !== undefined)
+    throw usageError(
+      `--cluster ${cluster.join(',')}: an adapter is checked on real nodes, of one cluster`,
+      'Take --cluster local or docker.',
+    );
+  const options = {
+    system: asked.system,
+    cluster: provider.name,
+    nemesis: ['none'],
+    ...(asked.option === undefined ? {} : { option: asked.option }),
+  };
+  const count = planOf({ ...options, workload: asked.workload ?? ['all'] }, 1, 0).parts.system.workloads.length;
+  const names = new Set(
+    Array.from(
+      { length: count },
+      (_, number) => planOf({ ...options, workload: asked.workload ?? ['all'] }, 1, number).plan.workload,
+    ),
+  );
+  let failures = 0;
+  for (const name of names) {
+    const { system, systemOptions, workload } = planOf({ ...options, workload: [name] }, 1, 0).parts;
+    const nodeCount = asked.nodes ?? system.nodes ?? 3;
+    const dir = mkdtempSync(join(tmpdir(), 'faultline-doctor-'));
+    // The system's program may run as another user, whose folder lies below.
+    chmodSync(dir, 0o711);
+    if (!json)
+      context.out(
+        `${system.name}, workload ${name}, ${nodeCount === 1 ? 'one node' : `${nodeCount} nodes`} (${provider.name})\n`,
+      );
+    let failed = 0;
+    for await (const finding of examineSystem({
+      system,
+      systemOptions,
+      workload,
+      provider,
+      nodeCount,
+      dir,
+      signal: context.signal,
+    })) {
+      if (finding.status === 'failed') failed++;
+      context.out(json ? `${JSON.stringify(finding)}\n` : lineOf(finding, context.columns));
+    }
+    failures += failed;
+    if (failed === 0) rmSync(dir, { recursive: true, force: true });
+    else context.err(`The data and logs of the nodes are in ${dir}\n`);
+  }
+  if (!json)
+    context.out(
+      failures === 0 ? `Nothing is wrong with it: faultline test --system ${asked.system} puts it under faults.\n` : '',
+    );
+  return failures === 0 ? EXIT.valid : EXIT.invalid;
+}
+
+function lineOf({ check, status, detail, remedy }: Finding, columns: number): string {
+  const indent = ' '.repeat(22);
+  const lines = [
+    ...wrap(detail, Math.max(40, columns - indent.length)),
+    ...(remedy === undefined ? [] : wrap(`-> ${remedy}`, Math.max(40, columns - indent.length))),
+  ];
+  return `  ${MARKS[status].padEnd(7)} ${check.padEnd(12)}${lines.join(`\n${indent}`)}\n`;
+}

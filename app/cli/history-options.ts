@@ -1,0 +1,33 @@
+import { flag, text, type OptionSpec } from '../../src/options/option-spec.js';
+import { FORMAT_EXAMPLES, FORMATS, type HistoryFormat } from '../formats/import/index.js';
+import { models } from '../registry/built-ins.js';
+import { lookUp } from '../shared/suggest.js';
+
+/** How a history file is to be read: what `check` and `convert` share. */
+export const formatOption: OptionSpec<string> = {
+  flag: '--format <name>',
+  help: `of the file: ${FORMATS.join(', ')}`,
+  defaultText: 'told by its beginning',
+  parse: text,
+};
+
+export const keyedOption: OptionSpec<boolean> = {
+  flag: '--keyed',
+  help: 'values are [key value] tuples, as jepsen.independent writes them',
+  parse: flag,
+};
+
+const OPERATIONS: ReadonlySet<string> = new Set(
+  Object.values(models).flatMap(({ operations }) => Object.keys(operations)),
+);
+
+/** Whether clients do something of that name, in any model: a nemesis does not. */
+export function isOperation(f: string): boolean {
+  return OPERATIONS.has(f);
+}
+
+/** The format of a name. Throws a usage error that lists them. */
+export function formatNamed(name: string): HistoryFormat {
+  lookUp('format', name, FORMAT_EXAMPLES);
+  return name as HistoryFormat;
+}

@@ -1,0 +1,50 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { join, relative, resolve, sep } from 'node:path';
+import { usageError } from '../../src/options/option-spec.js';
+import { packageFolder } from '../shared/package-folder.js';
+import { version } from '../shared/version.js';
+
+/**
+ * The files of a project that tests a system, by their path from here, and what to do with them. Throws FaultlineError
+ * (usage) for a name that is none, or a folder that is there.
+ */
+export function adapterProject(name: string | undefined): {
+  readonly files: Readonly<Record<string, string>>;
+  readonly next: string;
+} {
+  if (name === undefined)
+    throw usageError('init adapter: it needs the name of the system', 'For example: faultline init adapter mydb');
+  if (!/^[a-z][a-z0-9-]{0,39}$/.test(name))
+    throw usageError(
+      `init adapter: "${name}" cannot be the name of a system`,
+      'Take small letters, digits and dashes.',
+    );
+  if (existsSync(name))
+    throw usageError(`${name} is there already, and is left as it is`, 'Take another name, or move it away.');
+  const example = (path: string): string => readFileSync(join(packageFolder(), 'examples/adapter', path), 'utf8');
+  const template = (path: string): string =>
+    example(`project/${path}`).replaceAll('NAME', name).replaceAll('VERSION', dependencyFrom(name));
+  const adapter = example('kv.mjs')
+    .replace('--plugin examples/adapter/kv.mjs --system kv', `--plugin ./adapter.mjs --system ${name}`)
+    .replace('kv-server.mjs', 'server.mjs')
+    .replace("name: 'kv'", `name: '${name}'`);
+  const files = {
+    'adapter.mjs': adapter,
+    'server.mjs': example('kv-server.mjs'),
+    'adapter.test.mjs': template('adapter.test.mjs'),
+    'package.json': template('package.json'),
+    'README.md': template('README.md'),
+  };
+  return {
+    files: Object.fromEntries(Object.entries(files).map(([path, text]) => [join(name, path), text])),
+    next:
+      `faultline doctor --plugin ${name}/adapter.mjs --system ${name}   checks it. It talks to ${name}/server.mjs, ` +
+      'an example: put your own database in its place.',
+  };
+}
+
+/** What npm is to install: this version, or the folder where this is a clone. */
+function dependencyFrom(folder: string): string {
+  const own = packageFolder();
+  return own.includes(`${sep}node_modules${sep}`) ? `^${version()}` : `file:${relative(resolve(folder), own)}`;
+}

@@ -1,0 +1,53 @@
+import { statSync } from 'node:fs';
+import type { Command } from 'commander';
+import { parseFlags } from '../shared/load-options.js';
+import { integer, text, type OptionSpec } from '../../src/options/option-spec.js';
+import { EXIT, FaultlineError } from '../../src/errors.js';
+import type { CliContext } from '../shared/context.js';
+import { commandWith } from './options.js';
+
+const OPTIONS = {
+  results: {
+    flag: '--results <dir>',
+    help: 'folder of stored runs',
+    defaultText: 'results',
+    parse: text,
+  } satisfies OptionSpec<string>,
+  port: {
+    flag: '--port <n>',
+    help: 'port to listen on; 0 takes one that is free',
+    defaultText: '8420',
+    parse: integer(0, 65_535),
+  } satisfies OptionSpec<number>,
+  host: {
+    flag: '--host <address>',
+    help: 'address to listen on; any but loopback lets others read the results',
+    defaultText: '127.0.0.1',
+    parse: text,
+  } satisfies OptionSpec<string>,
+} as const;
+
+/** `faultline serve`: the stored runs in a browser, until it is interrupted. */
+export function serveCommand(context: CliContext, done: (code: number) => void): Command {
+  return commandWith(
+    'serve',
+    'shows the stored runs in a browser: lists, trends, comparisons, runs in progress',
+    OPTIONS,
+  ).action(async (flags: Record<string, unknown>) => {
+    const { results: root = 'results', port = 8420, host = '127.0.0.1' } = parseFlags(OPTIONS, flags);
+    if (statSync(root, { throwIfNoEntry: false })?.isDirectory() !== true)
+      throw new FaultlineError('no-results', `${root} is no folder`, {
+        kind: 'usage',
+        hint: 'Give --results the folder of the stored runs; faultline test makes one.',
+      });
+    // Loaded here: no other command needs it.
+    const { listen } = await import('../server/index.js');
+    const { url, local, ended } = await listen({ root, host, port, signal: context.signal });
+    if (!local)
+      context.err(`faultline: whoever reaches ${host} can read all results in ${root}; there is no password\n`);
+    context.out(`${url}\n`);
+    context.err('Ctrl-C ends it.\n');
+    await ended;
+    done(EXIT.valid);
+  });
+}

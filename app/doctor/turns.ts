@@ -1,0 +1,52 @@
+import { ask, tell, withThread } from '../../src/generator/ask.js';
+import type { Generator, GeneratorContext, Next } from '../../src/generator/types.js';
+import type { Op } from '../../src/history/op.js';
+
+/** A generator that is gone on with later: where it stands. */
+export interface Bookmark {
+  current: Generator;
+}
+
+/** Which of a generator's operations are done now. */
+export interface TurnOptions {
+  readonly count: number;
+  /** All by this thread; left out: the threads take turns. */
+  readonly thread?: number;
+  /** Without waiting for each other. */
+  readonly together?: boolean;
+}
+
+/**
+ * The next operations of a generator, one after the other, each by another client; the next call goes on where this one
+ * ended, so that unique values stay unique.
+ */
+export function turns(bookmark: Bookmark, options: TurnOptions): Generator {
+  return new Turns(bookmark, bookmark.current, options, 0);
+}
+
+class Turns implements Generator {
+  constructor(
+    private readonly bookmark: Bookmark,
+    private readonly generator: Generator,
+    private readonly options: TurnOptions,
+    private readonly done: number,
+  ) {}
+
+  next(context: GeneratorContext): Next {
+    const { count, thread, together = false } = this.options;
+    this.bookmark.current = this.generator;
+    if (this.done >= count) return { kind: 'done' };
+    const { free, threads } = context;
+    const whose = thread ?? threads[this.done % threads.length] ?? 0;
+    if (together ? !free.includes(whose) : free.length < threads.length) return { kind: 'pending', rest: this };
+    const next = ask(this.generator, context);
+    if (next.kind === 'done') return next;
+    const rest = new Turns(this.bookmark, next.rest, this.options, this.done + (next.kind === 'op' ? 1 : 0));
+    return next.kind === 'op' ? { ...next, op: withThread(next.op, whose), rest } : { ...next, rest };
+  }
+
+  update(context: GeneratorContext, event: Op): Generator {
+    const told = tell(this.generator, context, event);
+    return told === this.generator ? this : new Turns(this.bookmark, told, this.options, this.done);
+  }
+}

@@ -1,0 +1,107 @@
+import { exactNumber, isNumber } from '../../../src/history/exact-number.js';
+import type { OpError, OpType, ProcessId } from '../../../src/history/op.js';
+import type { ForeignEvent } from './assemble.js';
+import { formatError, type Place } from './text-error.js';
+
+const HINT =
+  'An event has a type, a process, the name f of its operation and a value: {:type :invoke, :f :write, :value 3, ' +
+  ':process 0} in EDN, {"type":"invoke","f":"write","value":3,"process":0} in JSON.';
+
+/** An operation type's name. Throws FaultlineError `history-format` (usage). */
+export function opType(name: string, source: string, place: Place): OpType {
+  if (name === 'invoke' || name === 'ok' || name === 'fail' || name === 'info') return name;
+  throw formatError(source, place, `"${name}" is not a type of event: expected invoke, ok, fail or info`, HINT);
+}
+
+/** A client's number or another's name; undefined if there is none. Throws FaultlineError `history-format` (usage). */
+export function processOf(process: unknown, source: string, place: Place): ProcessId | undefined {
+  if (process === undefined || process === null) return undefined;
+  if (Number.isSafeInteger(process) && (process as number) >= 0) return process as number;
+  if (typeof process === 'string' && /\D/.test(process)) return process;
+  throw formatError(
+    source,
+    place,
+    `process: expected a whole number from 0 up, or a name, found ${JSON.stringify(process)}`,
+    HINT,
+  );
+}
+
+/** The event of a map's fields. Throws FaultlineError `history-format` (usage). */
+export function eventOf(fields: Readonly<Record<string, unknown>>, source: string, place: Place): ForeignEvent {
+  const { type, f, key, node, value } = fields;
+  if (type === undefined) throw formatError(source, place, 'an event without a type', HINT);
+  if (typeof type !== 'string')
+    throw formatError(source, place, `type: expected invoke, ok, fail or info, found ${JSON.stringify(type)}`, HINT);
+  if (!(f === undefined || f === null || (typeof f === 'string' && f !== '')))
+    throw formatError(source, place, `f: expected the name of an operation, found ${JSON.stringify(f)}`, HINT);
+  const index = numberIn(fields, 'index', source, place);
+  const time = numberIn(fields, 'time', source, place);
+  const error = errorOf(fields.error);
+  return {
+    type: opType(type, source, place),
+    // Elle's histories leave the name out: all that they have are transactions.
+    f: f ?? 'txn',
+    value: value ?? null,
+    process: processOf(fields.process, source, place),
+    place,
+    ...(typeof key === 'string' || isNumber(key) ? { key } : {}),
+    ...(index === undefined ? {} : { index }),
+    ...(time === undefined ? {} : { time }),
+    ...(typeof node === 'string' ? { node } : {}),
+    ...(error === undefined ? {} : { error }),
+  };
+}
+
+/**
+ * What an event says of its place: a number from 0 up, or a text of one, or for a time a date. Jepsen has -1 for what
+ * it does not know. Throws FaultlineError `history-format` (usage).
+ */
+function numberIn(
+  fields: Readonly<Record<string, unknown>>,
+  name: 'index' | 'time',
+  source: string,
+  place: Place,
+): number | undefined {
+  const field = fields[name];
+  if (field === undefined || field === null || field === -1) return undefined;
+  const number =
+    typeof field !== 'string'
+      ? field
+      : /^\d+(\.\d+)?$/.test(field)
+        ? exactNumber(field)
+        : name === 'time'
+          ? nanosecondsOf(field)
+          : undefined;
+  if (isNumber(number) && number >= 0) return number;
+  throw formatError(
+    source,
+    place,
+    `${name}: expected ${name === 'time' ? 'nanoseconds' : 'a whole number'} from 0 up, found ${JSON.stringify(field)}`,
+    'Leave it out if the order of the events is right.',
+  );
+}
+
+/** Nanoseconds since 1970 of a date such as 2026-01-31T12:00:00.000000001Z; undefined: it is none. */
+function nanosecondsOf(date: string): number | undefined {
+  const [, day, clock, fraction = '', zone = 'Z'] =
+    /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?(Z|[+-]\d\d:?\d\d)?$/.exec(date) ?? [];
+  const ms = day === undefined ? NaN : Date.parse(`${day}T${clock}${zone}`);
+  return ms > 0 ? exactNumber(`${ms / 1000}${fraction.padEnd(9, '0')}`) : undefined;
+}
+
+/**
+ * Jepsen's errors are keywords, texts, or vectors [:code "message"]; ours are {code, message}. What is neither is kept
+ * as text.
+ */
+export function errorOf(error: unknown): OpError | undefined {
+  if (error === undefined || error === null) return undefined;
+  if (typeof error === 'string') return { code: error };
+  const fields = Array.isArray(error)
+    ? error.length === 2
+      ? { code: error[0] as unknown, message: error[1] as unknown }
+      : {}
+    : (error as { readonly code?: unknown; readonly message?: unknown });
+  const { code, message } = fields;
+  if (typeof code === 'string' && typeof message === 'string') return { code, message };
+  return { code: typeof code === 'string' && !Array.isArray(error) ? code : JSON.stringify(error) };
+}

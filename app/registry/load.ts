@@ -1,0 +1,68 @@
+import { existsSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { extname, resolve } from 'node:path';
+import { FaultlineError, messageOf } from '../../src/errors.js';
+import { importModule } from './import-module.js';
+import { kindOf, type PluginKind, type PluginKinds } from '../../src/plugin/kinds.js';
+
+/** Something that a plug-in brings. */
+export type Brought = { readonly [K in PluginKind]: { readonly kind: K; readonly thing: PluginKinds[K] } }[PluginKind];
+
+/**
+ * Loads a plug-in, a file or an installed package, and gives what it exports of what the define functions have made; a
+ * list or an object of them counts as well. Throws FaultlineError `bad-plugin` (usage) that names it.
+ */
+export async function loadPlugin(name: string): Promise<readonly Brought[]> {
+  const module = await imported(name);
+  const found = new Set<unknown>();
+  for (const value of Object.values(module)) gather(value, found);
+  const brought = [...found].map((thing) => ({ kind: kindOf(thing), thing }) as Brought);
+  if (brought.length > 0) return brought;
+  throw badPlugin(
+    `--plugin ${name}: it exports nothing that faultline can use`,
+    'Export what defineSystem, defineWorkload, defineNemesis or defineChecker gives.',
+  );
+}
+
+function gather(value: unknown, found: Set<unknown>): void {
+  if (kindOf(value) !== undefined) found.add(value);
+  else if (typeof value === 'object' && value !== null)
+    for (const one of Object.values(value)) if (kindOf(one) !== undefined) found.add(one);
+}
+
+async function imported(name: string): Promise<Readonly<Record<string, unknown>>> {
+  const path = pathOf(name);
+  try {
+    return await importModule(path);
+  } catch (error) {
+    if (error instanceof FaultlineError)
+      throw new FaultlineError(error.code, `--plugin ${name}: ${error.message}`, {
+        kind: 'usage',
+        cause: error,
+        ...(error.hint === undefined ? {} : { hint: error.hint }),
+      });
+    throw badPlugin(
+      `--plugin ${name} cannot be loaded: ${messageOf(error)}`,
+      'It has to be a module that Node can import.',
+      error,
+    );
+  }
+}
+
+/** A path that exists is a file; anything else a package, looked for from the working directory. */
+function pathOf(name: string): string {
+  if (existsSync(name) && extname(name) !== '') return resolve(name);
+  try {
+    return createRequire(resolve('package.json')).resolve(name);
+  } catch (error) {
+    throw badPlugin(
+      `--plugin ${name}: there is no such file, and no such package is installed here`,
+      'Give the path of a module, such as ./mydb.mjs, or the name of an installed package.',
+      error,
+    );
+  }
+}
+
+function badPlugin(message: string, hint: string, cause?: unknown): FaultlineError {
+  return new FaultlineError('bad-plugin', message, { kind: 'usage', hint, ...(cause === undefined ? {} : { cause }) });
+}

@@ -1,0 +1,143 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { afterAll, describe, expect, it } from 'vitest';
+import type { Node } from '../../src/control/cluster.js';
+import type { Run } from '../../src/plugin/run-context.js';
+import { realClock } from '../../src/time/clock.js';
+import { defineWorkload } from '../../src/plugin/define.js';
+import { defineSystem, type SystemDraft } from '../../src/plugin/define-system.js';
+import { kindOf } from '../../src/plugin/kinds.js';
+import { loadPlugin } from './load.js';
+
+const RUN = { clock: realClock() } as Run;
+const NODE = { name: 'n1' } as Node;
+
+describe('what is defined', () => {
+  const client = { connect: () => null, operations: { read: async () => null } };
+  const mydb: SystemDraft = { name: 'mydb', workloads: ['register'], start: () => ['mydb', '--fast'], client };
+
+  it('has what most systems have in common', () => {
+    const system = defineSystem(mydb);
+    expect(system).toMatchObject({
+      description: 'mydb',
+      ports: ['client'],
+      peerPorts: [],
+      client: { operations: ['read'] },
+    });
+    expect(system.options.safeParse({ typo: 1 }).success).toBe(false);
+    expect(kindOf(system)).toBe('system');
+    expect(defineSystem({ ...mydb, ports: ['client', 'peer'] }).peerPorts).toEqual(['peer']);
+  });
+
+  it('has options by their defaults', () => {
+    const { options } = defineSystem({ ...mydb, options: { fsync: true, shards: 4, version: 'latest' } });
+    expect(options.parse({ shards: 2, version: 5 })).toEqual({ fsync: true, shards: 2, version: '5' });
+    expect(options.safeParse({ fsync: 'yes' }).success).toBe(false);
+  });
+
+  it('starts the program that it names', async () => {
+    const started: unknown[] = [];
+    await defineSystem(mydb).start({ ...NODE, start: async (spec) => void started.push(spec) }, RUN);
+    await defineSystem({ ...mydb, stopSignal: 'SIGINT' }).start(
+      { ...NODE, start: async (spec) => void started.push(spec) },
+      RUN,
+    );
+    expect(started).toEqual([
+      { argv: ['mydb', '--fast'], logFile: 'mydb.log' },
+      { argv: ['mydb', '--fast'], logFile: 'mydb.log', stopSignal: 'SIGINT' },
+    ]);
+  });
+
+  it('is not installed if a command of that failed', async () => {
+    const install = (exitCode: number) => async () => ({
+      exitCode,
+      stdout: '',
+      stderr: 'initdb: cannot be run as root\n',
+    });
+    await expect(defineSystem({ ...mydb, install: install(1) }).install?.(NODE, RUN)).rejects.toThrow(
+      /^system "mydb": install: n1: a command ended with exit code 1: initdb: cannot be run as root/,
+    );
+    await expect(defineSystem({ ...mydb, install: install(0) }).install?.(NODE, RUN)).resolves.toBeUndefined();
+  });
+
+  it('asks a node until it answers, and then says why it did not', async () => {
+    let asked = 0;
+    const ready = async (): Promise<void> => {
+      if (++asked < 3) throw new Error('not yet');
+    };
+    await defineSystem({ ...mydb, ready }).ready(NODE, RUN, AbortSignal.timeout(10_000));
+    expect(asked).toBe(3);
+    const stop = new AbortController();
+    const silent = (): Promise<void> => {
+      setImmediate(() => stop.abort());
+      return Promise.reject(new Error('status 500'));
+    };
+    await expect(defineSystem({ ...mydb, ready: silent }).ready(NODE, RUN, stop.signal)).rejects.toThrow('status 500');
+  });
+
+  it('names itself and the part when that does not work', async () => {
+    const slip = (): never => (NODE as unknown as { lissten(): never }).lissten();
+    await expect(defineSystem({ ...mydb, start: slip }).start(NODE, RUN)).rejects.toThrow(
+      /^system "mydb": start: .*lissten is not a function \(plugin.test.ts:\d+\)$/,
+    );
+    await expect(defineSystem({ ...mydb, ready: slip }).ready(NODE, RUN, AbortSignal.timeout(10_000))).rejects.toThrow(
+      /^system "mydb": ready: .*lissten is not a function/,
+    );
+  });
+
+  it.each([
+    [{ ...mydb, start: undefined }, 'system "mydb": start is missing'],
+    [
+      { ...mydb, name: 'My DB' },
+      'system "My DB": name is not right: a name of small letters, digits and dashes is needed',
+    ],
+    [{ ...mydb, client: undefined }, 'system "mydb": client is missing'],
+    [{ ...mydb, client: { operations: client.operations } }, 'system "mydb": client: connect is missing'],
+    [
+      { ...mydb, client: { ...client, operations: { read: 3 } } },
+      'system "mydb": client: the operation read is no function',
+    ],
+    [{ ...mydb, stopSignal: 'SIGKILL' }, 'system "mydb": stopSignal is not right'],
+    [{ ...mydb, workloads: [] }, 'system "mydb": workloads is not right'],
+    [{ ...mydb, options: { limit: [1] } }, 'system "mydb": the option limit has the default 1'],
+  ])('is refused by name if a part is wrong', (draft, message) => {
+    expect(() => defineSystem(draft as unknown as SystemDraft)).toThrow(message);
+    expect(() => defineWorkload({ name: 'w' } as never)).toThrow('workload "w": description is missing');
+  });
+});
+
+describe('a plug-in', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'faultline-plugin-'));
+  afterAll(() => rmSync(folder, { recursive: true, force: true }));
+  const source = (path: string): string => pathToFileURL(fileURLToPath(new URL(path, import.meta.url))).href;
+  const write = (name: string, text: string): string => {
+    const file = join(folder, name);
+    writeFileSync(file, text);
+    return file;
+  };
+
+  it('is looked through for what was defined, each once', async () => {
+    const file = write(
+      'mydb.mjs',
+      `import { defineSystem } from '${source('../../src/plugin/define-system.ts')}';
+      const system = defineSystem({ name: 'mydb', workloads: ['register'], start() {}, client: { open() {} } });
+      export default system; export const all = [system, 3]; export const limit = 4;`,
+    );
+    expect((await loadPlugin(file)).map(({ kind, thing }) => [kind, thing.name])).toEqual([['system', 'mydb']]);
+  });
+
+  it.each([
+    ['empty.mjs', 'export const x = 1;', 'exports nothing that faultline can use'],
+    ['broken.mjs', 'throw new Error("no such luck");', 'cannot be loaded: no such luck'],
+  ])('%s is refused with the reason', async (name, text, message) => {
+    await expect(loadPlugin(write(name, text))).rejects.toThrow(message);
+  });
+
+  it('that is nowhere is named', async () => {
+    await expect(loadPlugin('./nowhere.mjs')).rejects.toThrow(
+      '--plugin ./nowhere.mjs: there is no such file, and no such package is installed here',
+    );
+  });
+});

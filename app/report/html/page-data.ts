@@ -1,0 +1,161 @@
+import { deflateSync } from 'node:zlib';
+import type { Op } from '../../../src/history/op.js';
+import { NS_PER_MS } from '../../../src/time/clock.js';
+import type { StoredResults } from '../../store/schema.js';
+import type { LogLine } from '../log-lines.js';
+import { clocksNote } from '../notes.js';
+import { NODE_STATES, stateUnder, stateWords, type Spans } from '../spans.js';
+import { showValue } from '../../shared/text.js';
+import type { ClockLine, LogColumns, RunData, Track } from '../viewer/format.js';
+import { operationsAt, outcomeOf, OUTCOME_NAMES, resultOf, type Operations } from './operations.js';
+
+/** Longest text of a value in the timeline's data, characters. */
+const VALUE_CHARS = 120;
+
+/** Lines of logs, in order of time, and by source how many were left out of them. */
+export interface PlacedLogs {
+  readonly lines: readonly LogLine[];
+  readonly omitted: Readonly<Record<string, number>>;
+}
+
+/** Gathers what the page's charts and lists show. */
+export function pageData(
+  ops: readonly Op[],
+  operations: Operations,
+  spans: Spans,
+  results: StoredResults,
+  logs: PlacedLogs,
+): RunData {
+  const strings = new Strings();
+  const { list } = operations;
+  const nodes = results.nodes.map(({ name }) => name);
+  const start = list.map(({ invoke }) => micros(invoke.time));
+  const log = logColumns(logs, strings);
+  return {
+    end: micros(spans.end),
+    nodes,
+    invoke: differences(list.map(({ invoke }) => invoke.index)),
+    span: list.map(({ invoke, completion }) => (completion === undefined ? 0 : completion.index - invoke.index)),
+    start: differences(start),
+    took: list.map(({ completion }, i) => micros(completion?.time ?? spans.end) - (start[i] ?? 0)),
+    client: operations.lanes,
+    process: list.map(({ invoke }) => strings.id(String(invoke.process))),
+    f: list.map(({ invoke }) => strings.id(invoke.f)),
+    outcome: list.map((operation) => OUTCOME_NAMES.indexOf(outcomeOf(operation))),
+    key: list.map(({ invoke }) => strings.id(invoke.key === undefined ? '' : String(invoke.key))),
+    node: list.map(({ invoke, completion }) => strings.id(completion?.node ?? invoke.node ?? '')),
+    argument: list.map(({ invoke }) => strings.id(invoke.value === null ? '' : showValue(invoke.value, VALUE_CHARS))),
+    result: list.map((operation) => strings.id(resultOf(operation, VALUE_CHARS))),
+    tracks: tracksOf(spans, nodes),
+    anomalies: results.checkers.flatMap(({ anomalies }) =>
+      anomalies.map((anomaly) => operationsAt(operations, anomaly)),
+    ),
+    clocks: clockLines(ops),
+    log,
+    strings: strings.list,
+  };
+}
+
+/** The data as the page carries it: deflated JSON in base64, a fifth of its size. */
+export function packed(data: RunData): string {
+  return deflateSync(JSON.stringify(data)).toString('base64');
+}
+
+/** Every text once. */
+class Strings {
+  readonly list: string[] = [];
+  readonly #ids = new Map<string, number>();
+
+  /** The number of a text; -1 of the empty one. */
+  id(text: string): number {
+    if (text === '') return -1;
+    const known = this.#ids.get(text);
+    if (known !== undefined) return known;
+    this.#ids.set(text, this.list.length);
+    return this.list.push(text) - 1;
+  }
+}
+
+function tracksOf(spans: Spans, nodes: readonly string[]): readonly Track[] {
+  const nemeses = [...new Set(spans.faults.map(({ nemesis }) => nemesis))].sort();
+  const tracks: Track[] = [
+    {
+      label: 'phase',
+      group: 'phase',
+      spans: spans.phases.map(({ from, to, label }) => [micros(from), micros(to), label, 'phase']),
+    },
+    {
+      label: 'leader',
+      group: 'leader',
+      spans: spans.leaders.map(({ from, to, label }) => [micros(from), micros(to), label, 'leader']),
+    },
+    ...nemeses.map((name): Track => ({
+      label: name,
+      group: 'fault',
+      spans: spans.faults
+        .filter(({ nemesis }) => nemesis === name)
+        .map(({ from, to, label, ended }) => [
+          micros(from),
+          micros(to),
+          ended ? label : `${label}, never ended`,
+          'fault',
+        ]),
+    })),
+    ...nodes.map((name): Track => ({ label: name, group: 'node', spans: nodeSpans(spans, name, nodes) })),
+  ];
+  return tracks.filter(({ group, spans: own }) => group === 'node' || own.length > 0);
+}
+
+/** Whether it leads, and what it suffers: milder states first, the worse are drawn over them. */
+function nodeSpans({ faults, leaders }: Spans, node: string, nodes: readonly string[]): Track['spans'] {
+  const found = faults.flatMap((fault) => {
+    const state = stateUnder(fault, node, nodes);
+    return state === undefined ? [] : [{ state, fault }];
+  });
+  const severity = (state: (typeof NODE_STATES)[number]): number => NODE_STATES.indexOf(state);
+  return [
+    ...leaders
+      .filter((leader) => leader.node === node)
+      .map(({ from, to, label }): Track['spans'][number] => [micros(from), micros(to), `leads, ${label}`, 'leading']),
+    ...found
+      .sort((a, b) => severity(b.state) - severity(a.state))
+      .flatMap(({ state, fault }): Track['spans'] => {
+        const { from, to, ending, nemesis, label } = fault;
+        const words = stateWords(nemesis, state);
+        if (state !== 'killed' || ending >= to) return [[micros(from), micros(to), `${words} (${label})`, state]];
+        return [
+          [micros(from), micros(ending), `${words} (${label})`, state],
+          [micros(ending), micros(to), `starting (${label})`, 'starting'],
+        ];
+      }),
+  ];
+}
+
+/** A line for every node that ever told its clock. */
+function clockLines(ops: readonly Op[]): readonly ClockLine[] {
+  const notes = ops.flatMap((op) => {
+    const note = clocksNote(op);
+    return note === undefined ? [] : [{ time: micros(op.time), note }];
+  });
+  const nodes = [...new Set(notes.flatMap(({ note }) => Object.keys(note)))].sort((a, b) =>
+    a.localeCompare(b, 'en', { numeric: true }),
+  );
+  return nodes.map((node) => ({ node, points: notes.map(({ time, note }) => [time, note[node] ?? null] as const) }));
+}
+
+function logColumns({ lines, omitted }: PlacedLogs, strings: Strings): LogColumns {
+  return {
+    time: differences(lines.map(({ time }) => micros(time))),
+    source: lines.map(({ source }) => strings.id(source)),
+    text: lines.map(({ text }) => text),
+    omitted,
+  };
+}
+
+function differences(column: readonly number[]): readonly number[] {
+  return column.map((value, i) => value - (column[i - 1] ?? 0));
+}
+
+function micros(ns: number): number {
+  return Math.round((ns * 1000) / NS_PER_MS);
+}

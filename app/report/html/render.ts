@@ -1,0 +1,131 @@
+import { createHash } from 'node:crypto';
+import type { Op } from '../../../src/history/op.js';
+import type { LogFile } from '../../store/node-logs.js';
+import { faultNames } from '../../store/fault-names.js';
+import type { StoredPlan, StoredResults, StoredRun } from '../../store/schema.js';
+import { placeLines } from '../log-lines.js';
+import { spansOf } from '../spans.js';
+import { plural, showCount, showMs } from '../../shared/text.js';
+import { verdictWords } from '../verdict.js';
+import { findingsSection } from './anomalies.js';
+import { html, Markup } from './escape.js';
+import { latenciesSection } from './latencies.js';
+import { operationsOf } from './operations.js';
+import { packed, pageData } from './page-data.js';
+import { PAGE_STYLE } from './page/style.js';
+import { exercisedSection, faultsSection, filesSection, nodesSection, planSection } from './tables.js';
+import { timelineSection } from './timeline.js';
+import { viewerScript } from './viewer-script.js';
+
+/** A stored run: all that a report is made of. */
+export interface ReportInput {
+  readonly plan: StoredPlan;
+  readonly run: StoredRun;
+  readonly results: StoredResults;
+  /** The whole history. */
+  readonly ops: readonly Op[];
+  /** What the bugs do that are switched on. */
+  readonly bugs?: readonly { readonly name: string; readonly meaning: string }[];
+  /** What the nodes and the runner logged; left out: nothing. */
+  readonly logs?: readonly LogFile[];
+  /** Name of the page beside the report that explains the findings; undefined: there is none. */
+  readonly explanation?: string;
+  /** Name of the page beside the report that shows who sent what to whom; undefined: there is none. */
+  readonly messages?: string;
+}
+
+/**
+ * The report of a run as one HTML file that needs no network. Its content security policy lets only the style and the
+ * script written here run, by their hash. Throws FaultlineError `history-pairing` for a history that is none,
+ * `no-viewer` if the build is not complete.
+ */
+export function renderHtml({
+  plan,
+  run,
+  results,
+  ops,
+  bugs = [],
+  logs = [],
+  explanation,
+  messages,
+}: ReportInput): string {
+  const operations = operationsOf(ops);
+  const spans = spansOf(ops);
+  const { lines, undated } = placeLines(logs, ops, results.zeroWallMs ?? Date.parse(run.started));
+  const omitted = Object.fromEntries(logs.flatMap((log) => (log.omitted === 0 ? [] : [[log.source, log.omitted]])));
+  const data = pageData(ops, operations, spans, results, { lines, omitted });
+  const body = html`${head(results, plan, run, operations.list.length, bugs)}<main>
+${troubles(results)}${findingsSection(results, operations, { spans, nodes: data.nodes, log: lines }, { explanation, messages })}
+${timelineSection(data, undated)}
+${latenciesSection(operations, results)}
+${faultsSection(results)}
+${nodesSection(results)}
+${exercisedSection(results)}
+${planSection(plan, run, results)}
+${filesSection({ explanation, messages }, data.clocks.length > 0)}
+</main><footer>faultline ${run.version}. This page holds the whole history and needs no network.</footer>
+<script type="text/plain" id="data">${new Markup(packed(data))}</script>
+<script>${new Markup(viewerScript())}</script>`;
+  return page(`${verdictWords(results)} – ${plan.workload}, seed ${plan.seed}`, body);
+}
+
+function page(title: string, body: Markup): string {
+  const policy =
+    `default-src 'none'; style-src ${hash(PAGE_STYLE)}; script-src ${hash(viewerScript())}; ` +
+    `base-uri 'none'; form-action 'none'`;
+  return html`<!doctype html>
+<html lang="en"><head><meta charset="utf-8">
+<meta http-equiv="Content-Security-Policy" content="${new Markup(policy)}">
+<meta name="viewport" content="width=device-width, initial-scale=1"><meta name="color-scheme" content="light dark"><meta name="referrer" content="no-referrer">
+<title>${title}</title><style>${new Markup(PAGE_STYLE)}</style></head>
+<body>${body}</body></html>
+`.text;
+}
+
+function hash(text: string): string {
+  return `'sha256-${createHash('sha256').update(text).digest('base64')}'`;
+}
+
+function head(
+  results: StoredResults,
+  plan: StoredPlan,
+  run: StoredRun,
+  operations: number,
+  bugs: NonNullable<ReportInput['bugs']>,
+): Markup {
+  const bit = results.faults.filter(({ effect }) => effect?.observed === true).length;
+  const facts: readonly (readonly [string, string])[] = [
+    [showCount(operations), 'operations'],
+    [showCount(results.operations.reduce((sum, { info }) => sum + info, 0)), 'of unknown outcome'],
+    [`${bit} of ${results.faults.length}`, 'faults with effect'],
+    [showCount(results.leaderChanges), 'leader changes'],
+    [showMs(results.durationMs), 'in all'],
+  ];
+  const links = [
+    ['findings', 'Findings'],
+    ['timeline', 'Over time'],
+    ['latencies', 'Latencies'],
+    ['faults', 'Faults'],
+    ['nodes', 'Nodes'],
+    ['plan', 'Plan'],
+    ['files', 'Files'],
+  ] as const;
+  return html`<header><div class="verdict ${results.verdict}"><h1>${verdictWords(results)}</h1><p>${results.headline}</p>
+<p class="meta">${plan.workload} on ${plural(plan.nodes, 'node')} (${plan.system}, ${plan.cluster}), faults: ${faultNames(plan).join(', ') || 'none'}, seed ${plan.seed}${plan.bugs.length === 0 || bugs.length > 0 ? '' : `, bugs switched on: ${plan.bugs.join(', ')}`}. Started ${run.started}.</p>${bugs.map(({ name, meaning }) => html`<p class="meta"><b>${name}</b> is switched on: ${meaning}</p>`)}${endedEarly(results)}
+<p class="repeat">Run it again: <code id="command">${plan.command}</code> <button type="button" class="copy" data-copies="command" hidden>Copy</button></p></div>
+<div class="facts">${facts.map(([figure, words]) => html`<div><b>${figure}</b><span>${words}</span></div>`)}</div>
+<nav aria-label="Parts of the report">${links.map(([id, words]) => html`<a href="#${id}">${words}</a>`)}</nav></header>`;
+}
+
+function endedEarly({ endedEarly: early }: StoredResults): Markup | undefined {
+  return early === undefined
+    ? undefined
+    : html`<p class="meta" id="ended-early">Ended early by --fail-fast, at event #${early.event}: the first violation that was proven while the run went on.</p>`;
+}
+
+function troubles({ troubles, interrupted }: StoredResults): Markup | undefined {
+  const all = [...(interrupted ? ['The run was interrupted: it is shorter than planned.'] : []), ...troubles];
+  return all.length === 0
+    ? undefined
+    : html`<section id="troubles"><h2>Trouble around the run</h2><ul>${all.map((trouble) => html`<li>${trouble}</li>`)}</ul></section>`;
+}

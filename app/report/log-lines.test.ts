@@ -1,0 +1,101 @@
+import { describe, expect, it } from 'vitest';
+import type { Op } from '../../src/history/op.js';
+import { NS_PER_MS } from '../../src/time/clock.js';
+import { placeLines } from './log-lines.js';
+
+const ZERO = Date.parse('2026-12-18T01:00:00.000Z');
+const iso = (ms: number): string => new Date(ZERO + ms).toISOString();
+
+/** A history of 20 s in which the monitor asks the clocks every 200 ms. */
+function watched(offsetAt: (ms: number) => number | undefined): readonly Op[] {
+  return Array.from({ length: 101 }, (_, index) => {
+    const offset = offsetAt(index * 200);
+    return {
+      index,
+      time: index * 200 * NS_PER_MS,
+      process: 'monitor',
+      type: 'info' as const,
+      f: 'clocks',
+      value: offset === undefined ? {} : { n1: offset },
+    };
+  });
+}
+
+function placed(
+  lines: readonly string[],
+  ops = watched(() => 0),
+  node: string | undefined = 'n1',
+): readonly (readonly [number, string])[] {
+  return placeLines(
+    [{ source: node ?? 'runner', ...(node === undefined ? {} : { node }), lines, omitted: 0 }],
+    ops,
+    ZERO,
+  ).lines.map(({ time, text }) => [Math.round(time / NS_PER_MS), text]);
+}
+
+describe('lines of logs', () => {
+  it.each([
+    [
+      '{"time":"2026-12-18T01:00:01.500Z","level":"info","node":1,"message":"role","role":"leader"}',
+      'role role=leader',
+    ],
+    [
+      '{"level":"warn","ts":"2026-12-18T01:00:01.500000Z","caller":"raft.go:1","msg":"lost leader"}',
+      'WARN lost leader caller=raft.go:1',
+    ],
+    [`{"ts":${(ZERO + 1500) / 1000},"msg":"in seconds"}`, 'in seconds'],
+    ['2026-12-18 01:00:01.500 UTC [7] LOG:  checkpoint', '7] LOG:  checkpoint'],
+    ['7:M 18 Dec 2026 01:00:01.500 # Server started', '7:M  # Server started'],
+  ])('of many systems are put at their time: %s', (line, text) => {
+    expect(placed([line])).toEqual([[1500, text]]);
+  });
+
+  it('of the runner tell their time in seconds of the run', () => {
+    expect(placed(['    1.500 phase load', 'and no time'], undefined, undefined)).toEqual([
+      [1500, 'phase load'],
+      [1500, 'and no time'],
+    ]);
+  });
+
+  it('without a time belong to the one before, such as those of a stack', () => {
+    expect(placed([`${iso(3000)} panic: no quorum`, '  at decide (core.js:1)'])).toEqual([
+      [3000, 'panic: no quorum'],
+      [3000, '  at decide (core.js:1)'],
+    ]);
+  });
+
+  it('without a time at the beginning belong to the first that has one', () => {
+    expect(placed(['a banner', `${iso(3000)} ready`, 'a remark', `${iso(4000)} busy`])).toEqual([
+      [3000, 'a banner'],
+      [3000, 'ready'],
+      [3000, 'a remark'],
+      [4000, 'busy'],
+    ]);
+  });
+
+  it('of a log that never says when are at no time', () => {
+    const files = [
+      { source: 'n1', node: 'n1', lines: ['serving on 127.0.0.1:1', 'serving on 127.0.0.1:1'], omitted: 0 },
+      { source: 'n2', node: 'n2', lines: [], omitted: 0 },
+    ];
+    expect(
+      placeLines(
+        files,
+        watched(() => 0),
+        ZERO,
+      ),
+    ).toEqual({ lines: [], undated: [{ source: 'n1', lines: ['serving on 127.0.0.1:1', 'serving on 127.0.0.1:1'] }] });
+  });
+
+  it('of a node whose clock was set wrong are put right, and no line goes back in time', () => {
+    const offset = (ms: number): number =>
+      ms >= 6000 && ms < 9000 ? 90_000 : ms >= 12_000 && ms < 15_000 ? -45_000 : 0;
+    const times = [100, 5900, 6500, 8900, 9500, 11_900, 12_500, 14_700, 15_500, 19_000];
+    const lines = times.map((ms) => `${iso(ms + offset(ms))} something`);
+    const found = placed(
+      lines,
+      watched((ms) => (ms >= 16_000 && ms < 17_000 ? undefined : offset(ms))),
+    ).map(([ms]) => ms);
+    expect(found).toEqual(times);
+  });
+});

@@ -1,0 +1,48 @@
+import { z } from 'zod';
+import type { History } from '../../../src/history/history.js';
+import type { Operation } from '../../../src/history/op.js';
+import { NS_PER_MS } from '../../../src/time/clock.js';
+import type { Judgement } from '../../registry/built-ins.js';
+import type { StoredResults } from '../../store/schema.js';
+
+/** What the liveness checker measured. */
+const measured = z.object({
+  recoveryMs: z.record(z.string(), z.number()).exactOptional(),
+  availability: z.object({ okDuringFaults: z.number(), okOtherwise: z.number() }).exactOptional(),
+});
+
+/** The figures by which runs are compared: of the load phase, and how long the system took to come back after it. */
+export function figuresOf(history: History, { outcomes }: Judgement): NonNullable<StoredResults['figures']> {
+  const phase = (name: string): number | undefined =>
+    history.ops.find((op) => op.process === 'runner' && op.f === 'phase' && op.value === name)?.time;
+  const from = phase('load') ?? 0;
+  const to = phase('heal') ?? phase('final') ?? history.ops.at(-1)?.time ?? from;
+  const latencies = latenciesOf(
+    history
+      .clientOperations()
+      .filter(({ completion }) => completion?.type === 'ok' && completion.time >= from && completion.time <= to),
+  );
+  const quantile = (q: number): number | null =>
+    latencies[Math.min(latencies.length - 1, Math.floor(q * latencies.length))] ?? null;
+  const liveness = outcomes.find(({ name }) => name === 'liveness');
+  const { recoveryMs = {}, availability } =
+    measured.safeParse(liveness?.status === 'judged' ? liveness.result.details : undefined).data ?? {};
+  const recovered = Object.values(recoveryMs);
+  const recovers = liveness?.status === 'judged' && liveness.result.valid === true && recovered.length > 0;
+  return {
+    okPerSecond: to > from ? Math.round((latencies.length / (to - from)) * 1e10) / 10 : null,
+    p50Ms: quantile(0.5),
+    p99Ms: quantile(0.99),
+    okDuringFaults: availability?.okDuringFaults ?? null,
+    okOtherwise: availability?.okOtherwise ?? null,
+    recoveryMs: recovers ? Math.max(...recovered) : null,
+  };
+}
+
+/** How long completed operations took, milliseconds, the shortest first. */
+export function latenciesOf(operations: readonly Operation[]): Float64Array {
+  return Float64Array.from(
+    operations,
+    ({ invoke, completion }) => ((completion?.time ?? invoke.time) - invoke.time) / NS_PER_MS,
+  ).sort();
+}

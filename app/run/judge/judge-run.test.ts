@@ -1,0 +1,97 @@
+import { describe, expect, it } from 'vitest';
+import { EXIT } from '../../../src/errors.js';
+import type { Op } from '../../../src/history/op.js';
+import { workloads } from '../../registry/built-ins.js';
+import { earlyEndNote } from '../record/fail-fast.js';
+import type { StoredPlan, StoredResults } from '../../store/schema.js';
+import { exitCodeOf, judgeRun } from './judge-run.js';
+
+const PLAN: StoredPlan = {
+  format: 1,
+  seed: 1,
+  suite: 's',
+  system: 'paxos',
+  systemOptions: {},
+  bugs: [],
+  cluster: 'local',
+  nodes: 1,
+  workload: 'register',
+  nemeses: [],
+  timeMs: 1000,
+  concurrency: 1,
+  rate: 10,
+  callTimeoutMs: 1000,
+  livenessBoundMs: 1000,
+  keepData: false,
+  failFast: true,
+  command: '',
+};
+
+/** A register is written and read; then the runner notes that it found a violation. */
+async function judged(
+  seen: number,
+  over: Partial<StoredPlan> = {},
+  faults: readonly Omit<Op, 'index' | 'time'>[] = [],
+): Promise<StoredResults> {
+  const client = { process: 0, key: 'k' };
+  const events: readonly Omit<Op, 'index' | 'time'>[] = [
+    { ...client, type: 'invoke', f: 'write', value: 1 },
+    { ...client, type: 'ok', f: 'write', value: 1 },
+    ...faults,
+    { ...client, type: 'invoke', f: 'read', value: null },
+    { ...client, type: 'ok', f: 'read', value: seen },
+    { process: 'runner', type: 'info', ...earlyEndNote({ event: 3, message: 'read 2' }) },
+  ];
+  const ops = events.map((op, index): Op => ({ ...op, index, time: index }));
+  const workload = workloads['register'];
+  if (workload === undefined) throw new Error('no workload');
+  const outcome = { nodes: [], troubles: [], interrupted: false };
+  return judgeRun(
+    { ...PLAN, ...over },
+    workload,
+    ops,
+    { runId: 'r', outcome, durationMs: 1, now: () => 0 },
+    { timeLimitMs: 10_000, memoryLimitBytes: 2 ** 28 },
+  );
+}
+
+describe('a system that need not go on', () => {
+  it('is not judged by whether it does', async () => {
+    expect((await judged(1)).checkers.map(({ name }) => name)).toContain('liveness');
+    const { checkers } = await judged(1, { progress: false });
+    expect(checkers.map(({ name }) => name)).not.toContain('liveness');
+    expect(checkers.some(({ judges }) => judges === 'safety')).toBe(true);
+  });
+});
+
+describe('the headline of a valid run', () => {
+  it('says how many faults bit, if there were any', async () => {
+    const value = { kind: 'one', targets: ['n1'], effect: { observed: true, evidence: 'it stood still' } };
+    const pause = ['start', 'stop'].flatMap((f) =>
+      (['invoke', 'info'] as const).map((type) => ({ process: 'nemesis/pause', type, f, value })),
+    );
+    expect((await judged(1, { progress: false })).headline).toBe(
+      '2 operations without faults: nothing that a correct system could not have answered.',
+    );
+    expect((await judged(1, { progress: false }, pause)).headline).toMatch(/^2 operations under 1 fault that bit: /);
+  });
+});
+
+describe('a run that ended early', () => {
+  it('is invalid if the final check agrees', async () => {
+    const results = await judged(2);
+    expect(results).toMatchObject({
+      verdict: 'invalid',
+      kind: 'safety',
+      endedEarly: { event: 3, message: 'read 2' },
+      troubles: [],
+    });
+    expect(exitCodeOf(results)).toBe(EXIT.invalid);
+  });
+
+  it('is a bug of faultline, said loudly, if the final check finds nothing', async () => {
+    const results = await judged(1);
+    expect(results.troubles).toEqual([expect.stringMatching(/BUG IN FAULTLINE.*#3/)]);
+    expect(exitCodeOf(results)).toBe(EXIT.crash);
+  });
+});

@@ -1,0 +1,91 @@
+import { describe, expect, it } from 'vitest';
+import { nemeses, systems } from '../../registry/built-ins.js';
+import type { System } from '../../../src/plugin/system.js';
+import { askedFaults, refuseKinds } from './asked-faults.js';
+import { planOf } from './plan-of.js';
+
+describe('kinds of fault that are asked for', () => {
+  it('are those of their nemesis, in the order of asking, and none if the whole of it is wanted too', () => {
+    expect(askedFaults(['partition/leader', 'kill', 'partition/one-node'], nemeses)).toEqual({
+      names: ['partition', 'kill'],
+      kinds: { partition: ['leader', 'one-node'] },
+    });
+    expect(askedFaults(['partition/leader', 'partition'], nemeses)).toEqual({ names: ['partition'], kinds: {} });
+  });
+
+  it.each([
+    ['partition/leadr', /unknown kind of partition "leadr"\. Did you mean leader\?/],
+    ['partitoin/leader', /unknown nemesis "partitoin"\. Did you mean partition\?/],
+    ['kill/', /unknown kind of kill ""/],
+  ])('are refused if there is no %s', (word, message) => {
+    expect(() => askedFaults([word], nemeses)).toThrow(message);
+  });
+
+  it.each([
+    [
+      'on fewer nodes than they take',
+      { nodes: 3, nemesis: ['partition/majority-minority'] },
+      /it takes 5 nodes, and there are 3/,
+    ],
+    [
+      'where the system does not stand them',
+      { system: 'etcd', nemesis: ['disk/lost-directory'] },
+      /etcd does not promise to stand it/,
+    ],
+  ])('are refused %s', (_, options, message) => {
+    expect(() => planOf(options, 1, 0)).toThrow(message);
+  });
+
+  it('are refused on a host that cannot make them', () => {
+    const host = {
+      provider: 'local',
+      capabilities: new Map([
+        ['full-disk' as const, { ok: false as const, why: 'it is not root', remedy: 'Be root.' }],
+      ]),
+    };
+    expect(() => refuseKinds({ disk: ['full-disk'] }, nemeses, systems['paxos'] as System, 3, host as never)).toThrow(
+      /--nemesis disk\/full-disk: it would have to .*, but it is not root/,
+    );
+  });
+
+  it.each(['local', 'sim'])('are repeated by the command of a run on the cluster %s', (cluster) => {
+    expect(planOf({ cluster, nemesis: ['partition/leader', 'kill'] }, 1, 0).plan.command).toContain(
+      '--nemesis partition/leader,kill',
+    );
+  });
+
+  it('are the only ones of their nemesis, however many nodes the seed would take', () => {
+    for (let seed = 0; seed < 20; seed++) {
+      const { paces, nodes } = planOf(
+        { cluster: 'sim', nemesis: ['partition/majority-minority', 'kill'] },
+        seed,
+        0,
+      ).plan;
+      expect([paces?.['partition']?.kinds, nodes]).toEqual([['majority-minority'], 5]);
+    }
+  });
+});
+
+describe('a nemesis that has nothing to do on so few nodes', () => {
+  it('is left out, or refused if it was asked for', () => {
+    expect(planOf({ nodes: 1 }, 1, 0).plan.nemeses).toEqual([
+      'kill',
+      'pause',
+      'terminate',
+      'memory',
+      'clock',
+      'power',
+      'disk',
+    ]);
+    expect(() => planOf({ nodes: 1, nemesis: ['kill', 'partition'] }, 1, 0)).toThrow(
+      /--nemesis partition: it takes 2 nodes, and there is 1/,
+    );
+    expect(() => planOf({ nodes: 2, nemesis: ['members'] }, 1, 0)).toThrow(
+      /--nemesis members: it takes 3 nodes, and there are 2/,
+    );
+  });
+
+  it('may be had in virtual time, where the seed draws how many there are', () => {
+    expect(planOf({ cluster: 'sim', nemesis: ['members'] }, 1, 0).plan.nodes).toBeGreaterThanOrEqual(3);
+  });
+});

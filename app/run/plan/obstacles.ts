@@ -1,0 +1,80 @@
+import type { HostReport } from '../../../src/control/host-report.js';
+import { CAPABILITIES, type Capability } from '../../../src/control/capability.js';
+import { nodeCountOf } from '../../../src/options/host-options.js';
+import { usageError } from '../../../src/options/option-spec.js';
+import type { TestOptions } from '../../../src/options/test-options.js';
+import type { ClusterProvider } from '../../../src/control/cluster.js';
+import type { FaultlineError } from '../../../src/errors.js';
+import { leastNodes, type Nemesis } from '../../../src/plugin/nemesis.js';
+import type { System } from '../../../src/plugin/system.js';
+
+/** Something that a nemesis needs and that neither the host nor the system gives. */
+export interface Obstacle {
+  readonly capability: Capability;
+  readonly why: string;
+  readonly remedy?: string;
+}
+
+/** Why a nemesis, or a kind of it with these needs, cannot be had here; empty if it can. */
+export function obstacles(nemesis: Pick<Nemesis, 'needs'>, host: HostReport, system: System): readonly Obstacle[] {
+  return nemesis.needs.flatMap((capability): readonly Obstacle[] => {
+    const senseless = whySenseless(capability, system);
+    if (senseless !== undefined) return [{ capability, ...senseless }];
+    if (system.capabilities?.includes(capability) === true) return [];
+    const support = host.capabilities.get(capability);
+    if (support?.ok === true) return [];
+    if (support === undefined)
+      return [{ capability, why: `neither the ${host.provider} cluster nor ${system.name} can` }];
+    return [{ capability, why: support.why, ...(support.remedy === undefined ? {} : { remedy: support.remedy }) }];
+  });
+}
+
+/**
+ * How many nodes a run will have; undefined if its seed is to say: in virtual time, unless somebody asked for so many.
+ */
+export function settledNodes(
+  options: Partial<Pick<TestOptions, 'nodes' | 'hosts'>>,
+  provider: ClusterProvider,
+  system: System,
+): number | undefined {
+  return provider.virtual === undefined || options.nodes !== undefined ? nodeCountOf(options, system.nodes) : undefined;
+}
+
+/** Says that a nemesis has nothing to do on so few nodes; undefined if they are enough. */
+export function tooFew(nemesis: Nemesis, nodes: number | undefined): string | undefined {
+  const least = leastNodes(nemesis);
+  return nodes === undefined || nodes >= least
+    ? undefined
+    : `it takes ${least} nodes, and there ${nodes === 1 ? 'is 1' : `are ${nodes}`}`;
+}
+
+/** What would show nothing of a system, whatever the host can do. */
+function whySenseless(
+  capability: Capability,
+  { name, durable, peerPorts }: System,
+): Pick<Obstacle, 'why' | 'remedy'> | undefined {
+  if (durable === false && ['kill', 'terminate', 'out-of-memory', 'power-loss', 'disk-damage'].includes(capability))
+    return {
+      why: `${name} keeps nothing when its program ends`,
+      remedy: 'Take durable: false out of its adapter if it is to survive that.',
+    };
+  if (peerPorts.length === 0 && capability.startsWith('link'))
+    return {
+      why: `the nodes of ${name} do not talk to each other`,
+      remedy: "If they do, name the port: ports: ['client', 'peer'], and let them reach each other by node.peer.",
+    };
+  return undefined;
+}
+
+/** The refusal of a nemesis that was asked for by name. */
+export function unable(nemesis: Nemesis, host: HostReport, system: System): FaultlineError {
+  const found = obstacles(nemesis, host, system);
+  const reasons = found
+    .map(({ capability, why }) => `it would have to ${CAPABILITIES[capability]}, but ${why}`)
+    .join('; ');
+  const remedies = found.flatMap(({ remedy }) => remedy ?? []);
+  return usageError(
+    `--nemesis ${nemesis.name} cannot be had on the ${host.provider} cluster: ${reasons}`,
+    [...new Set(remedies), `faultline doctor --cluster ${host.provider} shows what can.`].join(' '),
+  );
+}

@@ -1,0 +1,163 @@
+import { Random } from '../../../src/random/random.js';
+import type { RunMatter } from '../../../src/control/machine.js';
+import { nemeses as allNemeses } from '../../registry/built-ins.js';
+import { kindsOn, type Nemesis } from '../../../src/plugin/nemesis.js';
+import type { TestParts } from '../record/test-run.js';
+import type { StoredPace, StoredPlan } from '../../store/schema.js';
+import { drawStyle, MATTERS, type Style } from './matters.js';
+
+/** What was asked for explicitly, and is not drawn. */
+export interface Pinned {
+  readonly nodes: boolean;
+  readonly nemeses: boolean;
+  readonly time: boolean;
+  readonly rate: boolean;
+  /** Names of options of the system. */
+  readonly options: readonly string[];
+  /** What the run is to be about. */
+  readonly about?: RunMatter;
+}
+
+/** In a run with everything a nemesis takes part with this probability, if nobody says which do. */
+const SHARE = 0.4;
+
+/**
+ * Expands the seed of a plan in virtual time into a full configuration (swarm testing, Groce et al., ISSTA 2012): the
+ * world, which nemeses take part, at what pace and with which kinds of fault, how many nodes, how long, and options of
+ * the system. What was pinned stays as it is. Every draw has a stream of its own, so that pinning one changes no other.
+ */
+export function swarm(plan: StoredPlan, parts: TestParts, pinned: Pinned): StoredPlan {
+  const random = Random.fromSeed(plan.seed).fork('swarm');
+  const style = pinned.about ?? drawStyle(random.fork('style'), parts.system.simulate?.matters);
+  const matter = style === 'everything' || style === 'focused' ? undefined : style;
+  const asked = Object.fromEntries(
+    Object.entries(plan.paces ?? {}).flatMap(([name, { kinds }]) => (kinds === undefined ? [] : [[name, kinds]])),
+  );
+  const drawnNodes = pinned.nodes
+    ? plan.nodes
+    : random
+        .fork('nodes')
+        .pick(matter === undefined || matter === 'leaders' || matter === 'members' ? [3, 3, 3, 5, 5] : [3, 3, 3, 3, 5]);
+  const nodes = Math.max(
+    drawnNodes,
+    ...Object.entries(asked).flatMap(([name, kinds]) => kinds.map((kind) => allNemeses[name]?.kindNodes?.[kind] ?? 1)),
+  );
+  const perNode = plan.concurrency / plan.nodes;
+  const traits = matter === undefined ? undefined : MATTERS[matter];
+  const keys = random.fork('keys').pick(traits?.keys ?? [undefined]);
+  const together = random.fork('together').pick(traits?.together ?? [1]);
+  const names = pinned.nemeses ? plan.nemeses : drawNemeses(plan.nemeses, random.fork('nemeses'), style);
+  const drawn =
+    parts.system.simulate?.draw?.(random.fork('options'), { nodes, ...(matter === undefined ? {} : { matter }) }) ?? {};
+  const free = Object.fromEntries(Object.entries(drawn).filter(([name]) => !pinned.options.includes(name)));
+  return {
+    ...plan,
+    nodes,
+    concurrency: Number.isInteger(perNode) ? perNode * nodes : plan.concurrency,
+    nemeses: [...names],
+    timeMs: pinned.time ? plan.timeMs : random.fork('time').pick([3000, 5000, 8000]),
+    rate: pinned.rate ? plan.rate : random.fork('rate').pick(traits?.rates ?? [25, 25, 50, 100, 200]),
+    ...(together === 1 ? {} : { together }),
+    ...(keys === undefined ? {} : { keys }),
+    ...(matter === 'duels' ? { progress: false } : {}),
+    systemOptions: { ...free, ...plan.systemOptions },
+    world: parts.provider.virtual?.draw(random.fork('world'), matter),
+    paces: Object.fromEntries(
+      names.flatMap((name) => {
+        const nemesis = allNemeses[name];
+        if (nemesis === undefined) return [];
+        const pace = drawPace(nemesis, random.fork(`pace ${name}`), style, parts);
+        return [
+          [
+            name,
+            asked[name] === undefined
+              ? onNodes(nodes, pace, nemesis, random.fork(`instead ${name}`))
+              : { ...pace, kinds: asked[name] },
+          ],
+        ];
+      }),
+    ),
+    core: random.fork('core').float() < 0.7 && matter !== 'duels' && matter !== 'time',
+  };
+}
+
+/**
+ * What a focused run takes more often than the rest: most failures of distributed systems need a partition or a crash
+ * (Alquraan et al., OSDI 2018; Yuan et al., OSDI 2014); and cuts that change by themselves show more in a run than
+ * those that stand.
+ */
+const WEIGHTS: Readonly<Record<string, number>> = {
+  partition: 10,
+  kill: 5,
+  pause: 4,
+  power: 4,
+  disk: 5,
+  members: 4,
+  slow: 2,
+  packet: 2,
+  terminate: 2,
+  memory: 2,
+  clock: 2,
+  transfer: 2,
+  moving: 5,
+  'leader-after-leader': 5,
+};
+
+/** So many of these, those with more weight more often. */
+function drawFew(names: readonly string[], count: number, random: Random): readonly string[] {
+  const left = [...names];
+  const few: string[] = [];
+  while (few.length < count && left.length > 0) {
+    const lots = left.flatMap((name) => Array.from({ length: WEIGHTS[name] ?? 1 }, () => name));
+    const name = random.pick(lots);
+    few.push(name);
+    left.splice(left.indexOf(name), 1);
+  }
+  return names.filter((name) => few.includes(name));
+}
+
+/** Some of them, but at least one: any, or up to three. */
+function drawNemeses(names: readonly string[], random: Random, style: Style): readonly string[] {
+  const some = names.filter(() => random.float() < SHARE);
+  if (style === 'everything') return some.length > 0 || names.length === 0 ? some : [random.pick(names)];
+  const [main, ...others] = style === 'focused' ? names : MATTERS[style].nemeses.filter((name) => names.includes(name));
+  if (style === 'focused' || main !== MATTERS[style].nemeses[0])
+    return drawFew(names, random.pick([1, 1, 2, 2, 3]), random);
+  const few = [main, ...random.shuffle(others).slice(0, random.pick(MATTERS[style].others))];
+  return names.filter((name) => few.includes(name));
+}
+
+/** Quick and short, or slow and long, and often with some kinds only. */
+function drawPace({ name, kinds }: Nemesis, random: Random, style: Style, { system }: TestParts): StoredPace {
+  const all = Object.keys(kinds);
+  const few = drawFew(all, random.pick([1, 1, 1, 2, 3]), random);
+  const some = all.filter(() => random.float() < 0.5);
+  const aimed = random.pick([0, 0.5, 0.9]);
+  const traits = style === 'everything' || style === 'focused' ? undefined : MATTERS[style];
+  const sets = traits?.kinds[name];
+  if (sets !== undefined) {
+    const known = system.primaries === undefined && name === 'partition' ? [['moving']] : sets;
+    return {
+      quiet: random.pick([0.05, 0.2]),
+      length: random.pick(traits?.lengths[name] ?? [0.2, 0.5, 1.5]),
+      kinds: [...random.pick(known)],
+      aimed: name === 'kill' || name === 'power' ? aimed : Math.max(0, aimed - 0.5),
+    };
+  }
+  const kept =
+    style !== 'everything' && style !== 'disks' ? few : random.float() < 0.5 || some.length === 0 ? undefined : some;
+  return {
+    quiet: random.pick(style === 'everything' ? [0.1, 0.4, 1] : [0.05, 0.1, 0.3]),
+    length: random.pick(style === 'everything' ? [0.15, 0.5, 1, 2] : [0.1, 0.25, 0.6, 1.5]),
+    ...(kept === undefined ? {} : { kinds: [...kept] }),
+    aimed,
+  };
+}
+
+/** Without the kinds that take more nodes than there are; if none is left, with another. */
+function onNodes(nodes: number, pace: StoredPace, nemesis: Nemesis, random: Random): StoredPace {
+  const possible = kindsOn(nodes, nemesis);
+  if (pace.kinds === undefined || possible.length === 0) return pace;
+  const kinds = pace.kinds.filter((kind) => possible.includes(kind));
+  return { ...pace, kinds: kinds.length > 0 ? kinds : [...drawFew(possible, 1, random)] };
+}

@@ -1,0 +1,104 @@
+import { describe, expect, it } from 'vitest';
+import type { LinkFault } from '../../../src/control/links.js';
+import { Random } from '../../../src/random/random.js';
+import { AILMENTS, CorePhase, drawCore, type Ailment } from './core-phase.js';
+import type { Run } from '../../../src/plugin/run-context.js';
+
+/** A run of which only the nodes matter, with what is done to them. */
+function runOf(
+  count: number,
+  { quorum, slowDisks = true }: { readonly quorum?: number; readonly slowDisks?: boolean } = {},
+): { readonly run: Run; readonly done: string[] } {
+  const done: string[] = [];
+  const node = (name: string) => ({
+    name,
+    signal: async (signal: string) => void done.push(`${signal} ${name}`),
+    disk: {
+      slow: async () => {
+        done.push(`slow ${name}`);
+        return { end: async () => void done.push(`fast ${name}`) };
+      },
+    },
+  });
+  const net = {
+    apply: async (owner: string, faults: readonly LinkFault[]) =>
+      void done.push(`${owner}: ${faults.map(({ from, to, drop }) => `${from}>${to} ${drop}`).join(', ')}`),
+    clear: async (owner: string) => void done.push(`${owner} cleared`),
+  };
+  const nodes = Array.from({ length: count }, (_, i) => node(`n${i + 1}`));
+  const cluster = { nodes, net, supports: () => slowDisks };
+  return {
+    run: { cluster, system: quorum === undefined ? {} : { quorum: () => quorum }, systemOptions: {} } as unknown as Run,
+    done,
+  };
+}
+
+describe('a quorum that is to be left alone', () => {
+  const plans = (leader?: string, options: Parameters<typeof runOf>[1] = {}, count = 5) =>
+    Array.from({ length: 300 }, (_, seed) => {
+      const plan = drawCore(runOf(count, options).run, Random.fromSeed(seed), leader);
+      if (plan === undefined) throw new Error('no plan');
+      return plan;
+    });
+
+  it('is a majority, or as large as the system says, and everybody else ails', () => {
+    for (const [options, size] of [
+      [{}, 3],
+      [{ quorum: 4 }, 4],
+      [{ quorum: 2 }, 2],
+    ] as const) {
+      for (const { core, ailments } of plans(undefined, options)) {
+        expect(core.length).toBe(size);
+        expect([...core, ...Object.keys(ailments)].sort()).toEqual(['n1', 'n2', 'n3', 'n4', 'n5']);
+      }
+    }
+  });
+
+  it('is not drawn where it is everybody', () => {
+    expect(drawCore(runOf(5, { quorum: 5 }).run, Random.fromSeed(1), 'n1')).toBeUndefined();
+    expect(drawCore(runOf(2).run, Random.fromSeed(1), 'n1')).toBeUndefined();
+  });
+
+  it('is any, and what ails the others is anything that the cluster can do', () => {
+    expect(new Set(plans().map(({ core }) => core.join())).size).toBe(10);
+    expect(new Set(plans().flatMap(({ ailments }) => Object.values(ailments)))).toEqual(new Set(AILMENTS));
+    expect(new Set(plans(undefined, { slowDisks: false }).flatMap(({ ailments }) => Object.values(ailments)))).toEqual(
+      new Set(AILMENTS.filter((ailment) => ailment !== 'disk')),
+    );
+  });
+
+  it('often has to do without the leader of before, and sometimes has it', () => {
+    const without = plans('n2').filter(({ core }) => !core.includes('n2')).length / 300;
+    // In seven of ten by intent, and in two fifths of the others by chance.
+    expect(without).toBeGreaterThan(0.72);
+    expect(without).toBeLessThan(0.92);
+  });
+});
+
+describe('leaving it alone', () => {
+  const cases: readonly (readonly [Ailment, readonly string[], readonly string[]])[] = [
+    ['cut', ['core: n1>n3 stall, n2>n3 stall, n3>n1 stall, n3>n2 stall'], ['core cleared']],
+    ['deaf', ['core: n1>n3 stall, n2>n3 stall'], ['core cleared']],
+    ['mute', ['core: n3>n1 stall, n3>n2 stall'], ['core cleared']],
+    ['paused', ['SIGSTOP n3'], ['core cleared', 'SIGCONT n3']],
+    ['killed', ['SIGKILL n3'], ['core cleared']],
+    ['disk', ['slow n3'], ['core cleared', 'fast n3']],
+  ];
+
+  it.each(cases)('puts into force and ends: %s', async (ailment, begun, ended) => {
+    const { run, done } = runOf(3);
+    const phase = new CorePhase(run, { core: ['n1', 'n2'], ailments: { n3: ailment } });
+    await phase.begin();
+    expect(done).toEqual(begun);
+    await phase.end();
+    expect(done.slice(begun.length)).toEqual(ended);
+  });
+
+  it('has all links in force at once', async () => {
+    const { run, done } = runOf(5);
+    await new CorePhase(run, { core: ['n1', 'n2', 'n3'], ailments: { n4: 'deaf', n5: 'mute' } }).begin();
+    expect(done).toEqual([
+      'core: n1>n4 stall, n2>n4 stall, n3>n4 stall, n5>n4 stall, n5>n1 stall, n5>n2 stall, n5>n3 stall, n5>n4 stall',
+    ]);
+  });
+});

@@ -1,0 +1,164 @@
+import { describe, expect, it } from 'vitest';
+import { realClock, wallClock } from '../../../src/time/clock.js';
+import { ClockNotes, offsetMs, type ClocksNote } from './clock-notes.js';
+import { Monitor, type LeaderNote } from './monitor.js';
+import type { Run } from '../../../src/plugin/run-context.js';
+import type { NodeStatus } from '../../../src/plugin/system.js';
+
+/** A run of which only the nodes' names, their statuses and the time matter. */
+function runOf(statusOf: (node: string) => NodeStatus | undefined, nowNs: () => number): Run {
+  const nodes = ['n1', 'n2'].map((name) => ({ name }));
+  return {
+    cluster: { nodes },
+    clock: { ...realClock(), now: nowNs },
+    system: { status: async ({ name }: { readonly name: string }) => statusOf(name) },
+  } as unknown as Run;
+}
+
+describe('the monitor', () => {
+  it('notes clocks that it is asked to watch: at first, when one moves or is lost, and once a second', async () => {
+    const moved: Record<string, number | undefined> = { n1: 0, n2: 0 };
+    let ms = 0;
+    const notes: ClocksNote[] = [];
+    const run = runOf(
+      (name) => (moved[name] === undefined ? undefined : { wallMs: wallClock().getTime() + moved[name] }),
+      () => ms * 1e6,
+    );
+    const monitor = new Monitor(run, { leader: () => undefined, clocks: (note) => notes.push(note) });
+    const poll = async (): Promise<number> => {
+      ms += 200;
+      await monitor.poll();
+      return notes.length;
+    };
+    expect(await poll()).toBe(1);
+    expect(await poll()).toBe(1);
+    moved['n2'] = -60_000;
+    expect(await poll()).toBe(2);
+    expect(notes[1]?.['n2']).toBeCloseTo(-60_000, -2);
+    expect(Object.keys(notes[1] ?? {})).toEqual(['n1', 'n2']);
+    moved['n1'] = undefined;
+    expect(await poll()).toBe(3);
+    expect(notes[2]).not.toHaveProperty('n1');
+    ms += 1000;
+    expect(await poll()).toBe(4);
+  });
+
+  it('notes leaders and no clocks if it is not asked to', async () => {
+    const leaders: LeaderNote[] = [];
+    const monitor = new Monitor(
+      runOf(
+        () => ({ leader: 'n2', term: '1.2', wallMs: 5 }),
+        () => 0,
+      ),
+      { leader: (note) => leaders.push(note) },
+    );
+    await monitor.poll();
+    await monitor.poll();
+    expect(leaders).toEqual([{ node: 'n2', term: '1.2' }]);
+  });
+
+  it('has the node read the clock of a program whose status has none, if it can', async () => {
+    const notes: ClocksNote[] = [];
+    const run = runOf(
+      () => ({ role: 'follower' }),
+      () => 0,
+    );
+    Object.assign(run.cluster.nodes[0] ?? {}, { programWallMs: async () => wallClock().getTime() + 60_000 });
+    await new Monitor(run, { leader: () => undefined, clocks: (note) => notes.push(note) }).poll();
+    expect(Object.keys(notes[0] ?? {})).toEqual(['n1']);
+    expect(notes[0]?.['n1']).toBeCloseTo(60_000, -2);
+  });
+
+  it('numbers leaders that tell no term, also while one that was deposed has not heard of it', async () => {
+    const leaders: LeaderNote[] = [];
+    let leading: readonly string[] = ['n1'];
+    const monitor = new Monitor(
+      runOf(
+        (name) => ({ leader: leading.includes(name) ? name : 'n3' }),
+        () => 0,
+      ),
+      { leader: (note) => leaders.push(note) },
+    );
+    for (leading of [['n1'], ['n1'], ['n1', 'n2'], ['n2'], ['n1']]) await monitor.poll();
+    expect(leaders).toEqual([
+      { node: 'n1', term: '1' },
+      { node: 'n2', term: '2' },
+      { node: 'n1', term: '3' },
+    ]);
+  });
+
+  it('counts leaders by primaries as long as no status tells of one', async () => {
+    const leaders: LeaderNote[] = [];
+    let [leading, status]: [readonly string[], NodeStatus] = [['n1'], { role: 'follower' }];
+    const run = runOf(
+      () => status,
+      () => 0,
+    );
+    Object.assign(run.system, { primaries: async () => leading });
+    const monitor = new Monitor(run, { leader: (note) => leaders.push(note) });
+    for (leading of [['n1'], [], ['n1'], ['n9', 'n2', 'n1'], ['n1']]) await monitor.poll();
+    expect(leaders).toEqual([
+      { node: 'n1', term: '1' },
+      { node: 'n2', term: '2' },
+      { node: 'n1', term: '3' },
+    ]);
+    for (const term of ['1.5', '1.6']) {
+      status = { leader: 'n1', term };
+      await monitor.poll();
+    }
+    expect(leaders.slice(3)).toEqual([{ node: 'n1', term: '1.6' }]);
+  });
+
+  it('tells of nodes that run and give their status too late, whether they heed the signal or not', async () => {
+    const run = runOf(
+      () => undefined,
+      () => 0,
+    );
+    const states: Record<string, string> = { n1: 'running', n2: 'paused' };
+    for (const node of run.cluster.nodes) Object.assign(node, { state: async () => states[node.name] });
+    Object.assign(run.system, { name: 'mydb', statusMs: 20, status: () => new Promise(() => undefined) });
+    const monitor = new Monitor(run, { leader: () => undefined });
+    await monitor.poll();
+    expect(monitor.slow()).toBeUndefined();
+    await monitor.poll();
+    expect(monitor.slow()).toBe('n1 gave no status within 20 ms: statusMs in the system mydb allows more');
+  });
+
+  it('works with systems whose status has no clock', async () => {
+    const notes: ClocksNote[] = [];
+    const monitor = new Monitor(
+      runOf(
+        () => ({ role: 'follower' }),
+        () => 0,
+      ),
+      { leader: () => undefined, clocks: (note) => notes.push(note) },
+    );
+    await monitor.poll();
+    expect(notes).toEqual([]);
+  });
+});
+
+describe('ClockNotes', () => {
+  it('takes no notice of changes that slow answers explain, however they add up between notes', () => {
+    const notes = new ClockNotes();
+    expect(notes.due({ n1: 0 }, 0)).toBe(true);
+    expect(notes.due({ n1: 4 }, 1e8)).toBe(false);
+    expect(notes.due({ n1: 5.1 }, 2e8)).toBe(true);
+    expect(notes.due({ n1: 5.1 }, 11e8)).toBe(false);
+    expect(notes.due({ n1: 5.1 }, 12e8)).toBe(true);
+  });
+
+  it('says nothing while no node has ever answered', () => {
+    const notes = new ClockNotes();
+    expect(notes.due({}, 0)).toBe(false);
+    expect(notes.due({ n1: 0 }, 1)).toBe(true);
+    expect(notes.due({}, 2)).toBe(true);
+  });
+});
+
+describe('offsetMs', () => {
+  it('takes the middle of the question, to a tenth', () => {
+    expect(offsetMs(1500, 1000, 1001)).toBe(499.5);
+    expect(offsetMs(1000, 1000, 1010)).toBe(-5);
+  });
+});

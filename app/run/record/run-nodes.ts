@@ -1,0 +1,126 @@
+import { EXIT, FaultlineError, messageOf } from '../../../src/errors.js';
+import type { Node } from '../../../src/control/cluster.js';
+import { startLimitMs, whySilent } from '../../../src/plugin/limits.js';
+import { whyUnreachable } from '../../../src/plugin/reach.js';
+import type { Run } from '../../../src/plugin/run-context.js';
+
+/** So long it has, after the deadline, to say what was wrong, milliseconds. */
+const LAST_WORD_MS = 500;
+
+/**
+ * Installs and starts the system on every node, and waits until each answers. Throws FaultlineError `node-start` that
+ * names the node and quotes its log.
+ */
+export async function startNodes(run: Run, signal: AbortSignal): Promise<void> {
+  await Promise.all(run.cluster.nodes.map((node) => startNode(node, run, signal)));
+}
+
+/** Lets the client prepare the database, once its nodes answer. Throws FaultlineError `setup` with what went wrong. */
+export async function setUp(run: Run, signal: AbortSignal): Promise<void> {
+  const { name, client } = run.system;
+  try {
+    await client.setup?.(run, signal);
+  } catch (error) {
+    signal.throwIfAborted();
+    if (error instanceof FaultlineError && error.exitCode === EXIT.usage) throw error;
+    throw new FaultlineError('setup', `the client of ${name}: setup failed: ${messageOf(error)}`, {
+      cause: error,
+      hint:
+        'It is called as soon as every node is ready. If the database was still starting, define ready: ' +
+        'it has to throw until the database serves what setup asks for.',
+    });
+  }
+}
+
+async function startNode(node: Node, run: Run, signal: AbortSignal): Promise<void> {
+  const { system } = run;
+  await system.install?.(node, run);
+  signal.throwIfAborted();
+  await system.start(node, run);
+  const ready = new AbortController();
+  const stop = run.clock.within(startLimitMs(system), signal, ready.signal);
+  try {
+    await Promise.race([system.ready(node, run, stop), deathOf(node, run, stop)]);
+  } catch (error) {
+    signal.throwIfAborted();
+    if (error instanceof FaultlineError && error.exitCode === EXIT.usage) throw error;
+    throw endOf(node, run, 'as soon as it was started') ?? (await silence(node, run, error));
+  } finally {
+    ready.abort();
+  }
+}
+
+/** That a node's program has ended though nobody ended it, with its last words; undefined: it has not. */
+export function endOf(node: Node, { cluster }: Run, when: string): FaultlineError | undefined {
+  const exit = cluster.unexpectedExits().findLast(({ node: name }) => name === node.name);
+  if (exit === undefined) return undefined;
+  const how = exit.signal === null ? `exit code ${exit.code}` : exit.signal;
+  const what = `${node.name} ended ${when} (${how}). Its last words:\n${indent(exit.tail)}`;
+  return new FaultlineError('node-start', what, { hint: `Its whole log is in ${node.logDir}.` });
+}
+
+/** What is known of a node that runs and does not answer: that it cannot be reached, or that it can. */
+async function silence(node: Node, run: Run, cause: unknown): Promise<FaultlineError> {
+  const [port] = run.system.ports;
+  const endpoint = port === undefined ? undefined : node.endpoint(port);
+  const why = endpoint === undefined || run.cluster.exchange !== undefined ? undefined : await whyUnreachable(endpoint);
+  const where = endpoint === undefined ? '' : ` at ${endpoint.host}:${endpoint.port}`;
+  const limitS = startLimitMs(run.system) / 1000;
+  const limit = `within ${limitS} s after its start`;
+  const more = `startMs: ${2000 * limitS} gives it ${2 * limitS} s`;
+  const longer = `If it only needs longer, say so in the system ${run.system.name}: ${more}.`;
+  const log = `Its log is in ${node.logDir}.`;
+  if (why !== undefined) {
+    const hint = `${longer} Otherwise: does it run, and does a firewall or a name stand between? ${log}`;
+    return new FaultlineError('node-start', `${node.name} cannot be reached${where} ${limit}: ${why}`, { cause, hint });
+  }
+  const what = `${node.name} does not answer${where} ${limit}, though it takes connections: ${messageOf(cause)}`;
+  return new FaultlineError('node-start', what, { cause, hint: `${longer} ${log}` });
+}
+
+/** Rejects when the node's program has ended by itself. */
+async function deathOf(node: Node, run: Run, signal: AbortSignal): Promise<never> {
+  for (;;) {
+    if (run.cluster.unexpectedExits().some(({ node: name }) => name === node.name))
+      throw new FaultlineError('node-died', `${node.name} has ended`);
+    // Whoever waits for an answer knows more about why there is none: it has the first word.
+    await run.clock.sleep(50, signal).catch(() => run.clock.sleep(LAST_WORD_MS).then(() => signal.throwIfAborted()));
+  }
+}
+
+/**
+ * Starts every program that is not running, at the end of the faults, and waits until each answers. With `mayEnd` a
+ * program may end again by itself. Returns what could not be started, in words.
+ */
+export async function reviveNodes(
+  run: Run,
+  signal: AbortSignal,
+  options: { readonly mayEnd?: boolean } = {},
+): Promise<readonly string[]> {
+  const failures = await Promise.all(
+    run.cluster.nodes.map(async (node) => {
+      let inTime = signal;
+      try {
+        const state = await node.state();
+        if (state === 'paused') await node.signal('SIGCONT');
+        if (state === 'stopped') await node.restart(options);
+        inTime = run.clock.within(startLimitMs(run.system), signal);
+        await run.system.ready(node, run, inTime);
+        // It may have been started before with leave to end.
+        if (options.mayEnd !== true) node.expectEnd(false);
+        return [];
+      } catch (error) {
+        return [`${node.name}: ${whySilent(error, inTime, signal, run.system)}`];
+      }
+    }),
+  );
+  return failures.flat();
+}
+
+function indent(text: string): string {
+  return text
+    .trimEnd()
+    .split('\n')
+    .map((line) => `    ${line}`)
+    .join('\n');
+}

@@ -1,0 +1,66 @@
+import { describe, expect, it } from 'vitest';
+import { any, clients, flipFlop, onNemesis, repeat, simulate, stagger } from '../../../src/generator/index.js';
+import { inTurn, stopsPrograms } from './turns.js';
+
+const S = 1e9;
+const NAMES = ['kill', 'pause', 'disk'];
+
+interface Fault {
+  readonly name: string;
+  readonly from: number;
+  readonly to: number;
+}
+
+/**
+ * The faults of three nemeses that want to begin one every moment; the service is served again `backS` seconds after
+ * the end of each, and never after `deadS`.
+ */
+function faultsOf(backS: number, deadS = Infinity): readonly Fault[] {
+  const turns = { names: NAMES, timeMs: 30_000, patienceMs: 5000, startNs: 0 };
+  const faults = NAMES.map((name) =>
+    inTurn(name, onNemesis(name, stagger(500, flipFlop(repeat({ f: 'start' }), repeat({ f: 'stop' })))), turns),
+  );
+  let backNs = 0;
+  const { ops } = simulate(any(clients(stagger(50, repeat({ f: 'read' }))), ...faults), {
+    threads: 2,
+    nemeses: NAMES,
+    seed: 1,
+    maxMs: 60_000,
+    model: ({ f, time }) => {
+      if (f === 'start') backNs = Infinity;
+      if (f === 'stop') backNs = time > deadS * S ? Infinity : time + backS * S;
+      return { type: f !== 'read' ? 'info' : time > backNs ? 'ok' : 'fail', latencyMs: 1 };
+    },
+  });
+  const of = (name: string, f: string, type: string): readonly number[] =>
+    ops.filter((op) => op.process === `nemesis/${name}` && op.f === f && op.type === type).map(({ time }) => time / S);
+  return NAMES.flatMap((name) =>
+    of(name, 'start', 'invoke').map((from, i) => ({ name, from, to: of(name, 'stop', 'info')[i] ?? Infinity })),
+  ).sort((a, b) => a.from - b.from);
+}
+
+const gaps = (faults: readonly Fault[]): readonly number[] =>
+  faults.slice(1).map(({ from }, i) => from - (faults[i]?.to ?? Infinity));
+
+describe('nemeses that take turns', () => {
+  it('have one fault at a time, with time between them, and as many each', () => {
+    const faults = faultsOf(0.2);
+    expect(faults.length).toBeGreaterThan(15);
+    expect(Math.min(...gaps(faults))).toBeGreaterThan(1.199);
+    const counts = NAMES.map((name) => faults.filter((fault) => fault.name === name).length);
+    expect(Math.max(...counts) - Math.min(...counts)).toBeLessThanOrEqual(2);
+  });
+
+  it('wait until the service is back, but not for ever', () => {
+    expect(Math.min(...gaps(faultsOf(3)))).toBeGreaterThanOrEqual(3);
+    const late = faultsOf(0.2, 10).filter(({ from }) => from > 15);
+    expect(late.length).toBeGreaterThan(3);
+    expect(Math.min(...gaps(late))).toBeGreaterThanOrEqual(5);
+  });
+
+  it('are those that keep programs from working', () => {
+    expect(
+      [['pause'], ['kill', 'disk-damage'], ['clock'], ['links']].map((needs) => stopsPrograms({ needs } as never)),
+    ).toEqual([true, true, false, false]);
+  });
+});

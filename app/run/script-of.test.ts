@@ -1,0 +1,36 @@
+import { describe, expect, it } from 'vitest';
+import { planOf } from './plan/plan-of.js';
+import { isClientOp, type Op } from '../../src/history/op.js';
+import { RUN_MATTERS } from '../../src/control/machine.js';
+import { phaseOf } from './record/phases.js';
+import { runOnce } from './run-once.js';
+import { scriptOf } from './script-of.js';
+
+const never = new AbortController().signal;
+
+const TIME_MS = 2000;
+
+/**
+ * What clients did, and were told, under load. What is still open when its time is up waits for healing, which is
+ * another matter.
+ */
+function load(ops: readonly Op[]): readonly unknown[] {
+  const begun = ops.find((op) => phaseOf(op) === 'load')?.time ?? 0;
+  const end = ops.findIndex((op) => phaseOf(op) === 'heal');
+  return ops
+    .slice(0, end)
+    .filter((op) => isClientOp(op) && op.time < begun + TIME_MS * 1e6)
+    .map(({ index: _, ...op }) => op);
+}
+
+describe('the script of a run in virtual time', { timeout: 60_000 }, () => {
+  it.each(RUN_MATTERS)('about %s does all of it again, faults that had waited for a moment too', async (about) => {
+    for (let number = 0; number < 4; number++) {
+      const { plan } = planOf({ cluster: 'sim', about, time: TIME_MS, workload: ['all'] }, 11, number);
+      const { ops } = await runOnce(plan, never);
+      const again = await runOnce({ ...plan, script: scriptOf(plan, ops) }, never);
+      expect(load(ops).length).toBeGreaterThan(10);
+      expect(load(again.ops), `seed ${plan.seed}`).toEqual(load(ops));
+    }
+  });
+});

@@ -1,0 +1,12 @@
+/** A thread of a search: gets plans, and answers each with what came of it. */
+import { parentPort, workerData } from 'node:worker_threads';
+import { usePlugins } from '../registry/registered.js';
+import type { StoredPlan } from '../store/schema.js';
+import { summarize } from './summarize.js';
+
+const never = new AbortController().signal;
+const ready = usePlugins((workerData as { readonly plugins?: readonly string[] } | null)?.plugins ?? []);
+
+parentPort?.on('message', (plan: StoredPlan) => {
+  void ready.then(() => summarize(plan, never)).then((summary) => parentPort?.postMessage(summary));
+});

@@ -1,0 +1,41 @@
+import { Hono } from 'hono';
+import type { Clock } from '../../src/time/clock.js';
+import { ASSETS } from './assets/index.js';
+import { RunCatalog } from './catalog.js';
+import { guard } from './guard.js';
+import { LiveRuns } from './live/live-runs.js';
+import { messagePage } from './pages/message.js';
+import { addPages } from './routes/pages.js';
+import { addStored } from './routes/stored.js';
+
+export interface BrowserOptions {
+  /** The results folder. */
+  readonly root: string;
+  /** Whether only this machine can reach the server. */
+  readonly local: boolean;
+  readonly clock: Clock;
+  /** Ends what is still being sent. */
+  readonly signal: AbortSignal;
+}
+
+/** The results browser as a function of requests. It reads the results folder and changes nothing. */
+export function browserApp({ root, local, clock, signal }: BrowserOptions): Hono {
+  const app = new Hono();
+  const catalog = new RunCatalog(root);
+  // The long way, where there is no index, is gone before anybody waits for a page.
+  catalog.list();
+  app.use('*', guard(local));
+  addPages(app, { root, catalog, live: new LiveRuns(), clock, signal });
+  addStored(app, { root, signal });
+  for (const [url, { type, text }] of ASSETS)
+    app.get(
+      url,
+      () =>
+        new Response(text, {
+          headers: { 'Content-Type': type, 'Cache-Control': 'private, max-age=31536000, immutable' },
+        }),
+    );
+  app.notFound((c) => c.html(messagePage('Not found', 'There is nothing here, or it is there no more.'), 404));
+  app.onError((error, c) => c.html(messagePage('That did not work', error.message), 500));
+  return app;
+}

@@ -1,0 +1,160 @@
+import { showCount, showMs, showValue } from '../shared/text.js';
+import type { StoredPlan, StoredResults } from '../store/schema.js';
+import { showRate } from './run-columns.js';
+import type { RunFiles } from './run-files.js';
+
+/** A line of a comparison: what is compared, and how it is in each run. */
+export interface ComparedRow {
+  readonly name: string;
+  readonly values: readonly [string, string];
+  readonly differs: boolean;
+  /** How the second figure stands to the first: `+12%`, `×21`. */
+  readonly change?: string;
+}
+
+/** What was not there, or not measured. */
+const NONE = '–';
+/** From here on a percentage says less than a factor. */
+const MANY_TIMES = 5;
+/** They differ in every pair of runs, or say the same as others. */
+const NOT_COMPARED = ['format', 'command', 'origin', 'script'];
+
+/** What was planned. */
+export function comparePlans(first: StoredPlan | undefined, second: StoredPlan | undefined): readonly ComparedRow[] {
+  const [one, other] = [plannedOf(first ?? {}), plannedOf(second ?? {})];
+  return [...new Set([...one.keys(), ...other.keys()])].map((name) =>
+    row(name, one.get(name) ?? NONE, other.get(name) ?? NONE),
+  );
+}
+
+/** Figures of the runs, with the change from the first to the second. */
+export function compareFigures(
+  first: StoredResults | undefined,
+  second: StoredResults | undefined,
+): readonly ComparedRow[] {
+  const figure = (
+    name: string,
+    show: (value: number) => string,
+    of: (results: StoredResults) => number | null | undefined,
+  ): ComparedRow => measured(name, show, first && of(first), second && of(second));
+  const share = (value: number): string => `${(value * 100).toFixed(0)}%`;
+  return [
+    figure('ok a second', showRate, ({ figures }) => figures?.okPerSecond),
+    figure('p50', showMs, ({ figures }) => figures?.p50Ms),
+    figure('p99', showMs, ({ figures }) => figures?.p99Ms),
+    figure('ok while faults were in force', share, ({ figures }) => figures?.okDuringFaults),
+    figure('ok otherwise', share, ({ figures }) => figures?.okOtherwise),
+    figure('recovery after healing', showMs, ({ figures }) => figures?.recoveryMs),
+    figure('changes of leader', showCount, ({ leaderChanges }) => leaderChanges),
+    figure('events', showCount, ({ events }) => events),
+    figure('duration', showMs, ({ durationMs }) => durationMs),
+    figure('time to judge', showMs, ({ checkMs }) => checkMs),
+  ];
+}
+
+/** Operations by function: how many ended how. */
+export function compareOperations(
+  first: StoredResults | undefined,
+  second: StoredResults | undefined,
+): readonly ComparedRow[] {
+  const counts = (results: StoredResults | undefined): ReadonlyMap<string, number> =>
+    new Map(
+      results?.operations.flatMap(({ f, ok, fail, info }) => [
+        [`${f} ok`, ok],
+        [`${f} fail`, fail],
+        [`${f} unknown`, info],
+      ]),
+    );
+  return compareCounts(counts(first), counts(second));
+}
+
+/** Faults by nemesis and kind: how many of them, and how many had an effect that was seen. */
+export function compareFaults(
+  first: StoredResults | undefined,
+  second: StoredResults | undefined,
+): readonly ComparedRow[] {
+  const [one, other] = [faultsOf(first), faultsOf(second)];
+  return [...new Set([...one.keys(), ...other.keys()])]
+    .sort()
+    .map((name) => row(name, one.get(name) ?? NONE, other.get(name) ?? NONE));
+}
+
+/** What the nodes counted. */
+export function compareExercised(
+  first: StoredResults | undefined,
+  second: StoredResults | undefined,
+): readonly ComparedRow[] {
+  return compareCounts(
+    new Map(Object.entries(first?.exercised ?? {})),
+    new Map(Object.entries(second?.exercised ?? {})),
+  );
+}
+
+/** What each checker said. */
+export function compareCheckers({ results: first }: RunFiles, { results: second }: RunFiles): readonly ComparedRow[] {
+  const words = (results: StoredResults | undefined, name: string): string => {
+    const found = results?.checkers.find((checker) => checker.name === name);
+    return found === undefined
+      ? NONE
+      : `${found.valid === true ? 'ok' : found.valid === false ? 'failed' : found.valid}: ${found.summary}`;
+  };
+  const names = new Set([...(first?.checkers ?? []), ...(second?.checkers ?? [])].map(({ name }) => name));
+  return [...names].map((name) => row(name, words(first, name), words(second, name)));
+}
+
+function compareCounts(
+  first: ReadonlyMap<string, number>,
+  second: ReadonlyMap<string, number>,
+): readonly ComparedRow[] {
+  return [...new Set([...first.keys(), ...second.keys()])].map((name) =>
+    measured(name, showCount, first.get(name), second.get(name)),
+  );
+}
+
+function faultsOf(results: StoredResults | undefined): ReadonlyMap<string, string> {
+  const counts = new Map<string, { all: number; bit: number }>();
+  for (const { nemesis, kind, effect } of results?.faults ?? []) {
+    const name = `${nemesis} ${kind}`;
+    const { all, bit } = counts.get(name) ?? { all: 0, bit: 0 };
+    counts.set(name, { all: all + 1, bit: bit + (effect?.observed === true ? 1 : 0) });
+  }
+  return new Map([...counts].map(([name, { all, bit }]) => [name, `${all}, ${bit} with effect`]));
+}
+
+function measured(
+  name: string,
+  show: (value: number) => string,
+  first: number | null | undefined,
+  second: number | null | undefined,
+): ComparedRow {
+  const shown = (value: number | null | undefined): string =>
+    value === null || value === undefined ? NONE : show(value);
+  const compared = row(name, shown(first), shown(second));
+  if (!compared.differs || !first || second === null || second === undefined) return compared;
+  if (second / first >= MANY_TIMES) return { ...compared, change: `×${showCount(second / first)}` };
+  const percent = Math.round((second / first - 1) * 100);
+  return percent === 0
+    ? compared
+    : { ...compared, change: `${percent > 0 ? '+' : '−'}${showCount(Math.abs(percent))}%` };
+}
+
+function row(name: string, first: string, second: string): ComparedRow {
+  return { name, values: [first, second], differs: first !== second };
+}
+
+/** Everything that a plan says, also what lies deeper in it: `systemOptions.reads`. */
+function plannedOf(plan: object, above = ''): ReadonlyMap<string, string> {
+  const entries = Object.entries(plan).filter(([name]) => above !== '' || !NOT_COMPARED.includes(name));
+  return new Map(
+    entries.flatMap(([name, value]: [string, unknown]) =>
+      typeof value === 'object' && value !== null && !Array.isArray(value)
+        ? [...plannedOf(value, `${above}${name}.`)]
+        : [[`${above}${name}`, showPlanned(value)] as const],
+    ),
+  );
+}
+
+function showPlanned(value: unknown): string {
+  if (Array.isArray(value) && value.every((item) => typeof item === 'string')) return value.join(', ') || 'none';
+  return typeof value === 'string' ? value : showValue(value, 300);
+}

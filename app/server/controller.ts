@@ -1,0 +1,62 @@
+import { readFileSync, statSync } from 'node:fs';
+import { uptime } from 'node:os';
+import { RunFolder } from '../store/run-folder.js';
+import { wallClock } from '../../src/time/clock.js';
+
+/** A history that grew so lately is still being written, wherever its controller is: milliseconds. */
+const GROWING_MS = 10_000;
+/** Ticks a second in which Linux gives the start of a process. */
+const TICKS_PER_SECOND = 100;
+/** Clocks are read one after the other, and rounded: milliseconds. */
+const SLACK_MS = 5_000;
+
+/** Which process carries a run out, and since when (ISO 8601). */
+export interface Controller {
+  readonly pid: number;
+  readonly started: string;
+}
+
+/** Who carries out a run, as its folder says; undefined if that cannot be read. */
+export function controllerOf(dir: string): Controller | undefined {
+  try {
+    const { controllerPid, started } = RunFolder.open(dir).run();
+    return { pid: controllerPid, started };
+  } catch {
+    return undefined;
+  }
+}
+
+/**
+ * Whether a run without results still goes on: its controller lives on this machine, or its history has just grown (a
+ * controller elsewhere, a shared folder).
+ */
+export function goesOn(controller: Controller | undefined, historyPath: string): boolean {
+  return (controller !== undefined && isController(controller)) || grewLately(historyPath);
+}
+
+/** Whether the process lives and is no later one with the same id: the controller was there before its run. */
+function isController({ pid, started }: Controller): boolean {
+  try {
+    process.kill(pid, 0);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'EPERM') return false;
+  }
+  const since = startOf(pid);
+  return since === undefined || since <= Date.parse(started) + SLACK_MS;
+}
+
+/** When a process began, milliseconds since 1970; undefined where the system does not tell. */
+function startOf(pid: number): number | undefined {
+  try {
+    const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
+    const ticks = Number(stat.slice(stat.lastIndexOf(')') + 2).split(' ')[19]);
+    return wallClock().getTime() - (uptime() - ticks / TICKS_PER_SECOND) * 1000;
+  } catch {
+    return undefined;
+  }
+}
+
+function grewLately(path: string): boolean {
+  const found = statSync(path, { throwIfNoEntry: false });
+  return found !== undefined && wallClock().getTime() - found.mtimeMs < GROWING_MS;
+}

@@ -1,0 +1,106 @@
+import { appendFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import type { Op } from '../../../src/history/op.js';
+import { syntheticRun } from '../../report/testing/synthetic-run.js';
+import { NS_PER_S } from '../../../src/time/clock.js';
+import { TestResults } from '../testing/results-folder.js';
+import { Tail } from './tail.js';
+
+const { plan, run, results } = syntheticRun({ seed: 1, operations: 10 });
+const RUN = 's/1';
+
+/** The events of a stream, one after the other. */
+async function* eventsOf(response: Response): AsyncGenerator<{ readonly name: string; readonly data: string }> {
+  let text = '';
+  for await (const chunk of response.body ?? []) {
+    text += Buffer.from(chunk).toString();
+    for (let end = text.indexOf('\n\n'); end >= 0; end = text.indexOf('\n\n')) {
+      const [, name = '', data = ''] = /^event: (.*)\ndata: (.*)$/.exec(text.slice(0, end)) ?? [];
+      yield { name, data: JSON.parse(data) as string };
+      text = text.slice(end + 2);
+    }
+  }
+}
+
+/** Reads on until an event has the text. */
+async function until(
+  events: AsyncGenerator<{ readonly name: string; readonly data: string }>,
+  wanted: string,
+): Promise<string> {
+  for (;;) {
+    const next = await events.next();
+    if (next.done === true) throw new Error(`the events ended without ${wanted}`);
+    if (next.value.data.includes(wanted) || next.value.name === wanted) return next.value.data;
+  }
+}
+
+function store(folder: TestResults, controllerPid: number): (...ops: readonly Partial<Op>[]) => void {
+  folder.write(`${RUN}/plan.json`, plan);
+  folder.write(`${RUN}/run.json`, { ...run, controllerPid, started: new Date().toISOString() });
+  return (...ops) =>
+    appendFileSync(
+      join(folder.root, RUN, 'history.ndjson'),
+      ops
+        .map((op) => `${JSON.stringify({ time: NS_PER_S, process: 0, type: 'ok', f: 'read', value: 1, ...op })}\n`)
+        .join(''),
+    );
+}
+
+it('follows a run from its first event to its report', async () => {
+  using folder = new TestResults();
+  const append = store(folder, process.pid);
+  const events = eventsOf(await folder.app().request(`/events/${RUN}`));
+  await until(events, 'not begun');
+  append({ process: 'runner', type: 'info', f: 'phase', value: 'load' }, {}, {});
+  expect(await until(events, '<b>load</b>')).toContain('<b>2</b><span>ok</span>');
+  append({
+    process: 'nemesis/kill',
+    type: 'info',
+    f: 'start',
+    value: { kind: 'leader', targets: ['n3'] },
+    time: 7 * NS_PER_S,
+  });
+  expect(await until(events, 'kill leader: n3')).toContain('7.0 s: begins');
+  append({ type: 'info', error: { code: 'timeout' }, time: 8 * NS_PER_S });
+  await until(events, '<b>1</b><span>unknown</span>');
+  folder.write(`${RUN}/results.json`, results);
+  await until(events, 'The report is being drawn');
+  folder.write(`${RUN}/report.html`, '');
+  expect(await until(events, 'The run has ended')).toContain(`/files/${RUN}/report.html`);
+  await until(events, 'end');
+  expect((await events.next()).done).toBe(true);
+});
+
+it('says of a run whose controller is gone how to judge it', async () => {
+  using folder = new TestResults();
+  store(folder, 2 ** 22 + 1);
+  const events = eventsOf(await folder.app().request(`/events/${RUN}`));
+  expect(await until(events, 'Cut short')).toContain(`faultline check ${join(folder.root, RUN)}`);
+  await until(events, 'end');
+});
+
+it('ends with the server', async () => {
+  using folder = new TestResults();
+  store(folder, process.pid);
+  const events = eventsOf(await folder.app().request(`/events/${RUN}`));
+  await until(events, 'state');
+  folder.end();
+  while ((await events.next()).done !== true);
+});
+
+it('reads a line that comes in parts once, when it is whole', async () => {
+  using folder = new TestResults();
+  const path = join(folder.root, 'history.ndjson');
+  const tail = new Tail(path);
+  const read = async (text: string | Uint8Array): Promise<readonly string[]> => {
+    appendFileSync(path, text);
+    return (await tail.read()).lines;
+  };
+  expect((await tail.read()).lines).toEqual([]);
+  const sign = Buffer.from('ü');
+  expect(await read('one\ntw')).toEqual(['one']);
+  expect(await read(sign.subarray(0, 1))).toEqual([]);
+  expect(await read(Buffer.concat([sign.subarray(1), Buffer.from('o\n\n')]))).toEqual(['twüo', '']);
+  expect(await read('')).toEqual([]);
+});

@@ -1,0 +1,97 @@
+import { join } from 'node:path';
+import type { Op } from '../../../src/history/op.js';
+import { parseOpLine } from '../../formats/parse-op.js';
+import { Tally } from '../../report/console/tally.js';
+import { FILES } from '../../store/run-folder.js';
+import { NS_PER_S } from '../../../src/time/clock.js';
+import { Tail } from './tail.js';
+
+/** The rate shown is that of so many seconds. */
+const RECENT_SECONDS = 5;
+/** So many seconds are drawn. */
+const DRAWN_SECONDS = 120;
+
+/** What a run in progress has done so far, from its history. */
+export class LiveRun {
+  readonly tally = new Tally();
+  /** The phase that it is in; undefined: the history has not begun. */
+  phase: string | undefined;
+  /** Whether the history holds more than was read so far. */
+  behind = true;
+  readonly #tail: Tail;
+  /** Successful operations by second of the run. */
+  readonly #ok = new Map<number, number>();
+  #reading: Promise<void> | undefined;
+
+  /** Takes the run's folder. */
+  constructor(dir: string) {
+    this.#tail = new Tail(join(dir, FILES.history));
+  }
+
+  /** Reads on. Whoever asks meanwhile waits for the same. */
+  async update(): Promise<void> {
+    this.#reading ??= this.#read().finally(() => (this.#reading = undefined));
+    await this.#reading;
+  }
+
+  /** Successful operations in each of the last seconds that are over, oldest first. */
+  rates(): readonly number[] {
+    const now = Math.floor(this.tally.time / NS_PER_S);
+    const count = Math.min(now, DRAWN_SECONDS);
+    return Array.from({ length: count }, (_, i) => this.#ok.get(now - count + i) ?? 0);
+  }
+
+  /** Successful operations a second of late; null: not long enough to tell. */
+  okPerSecond(): number | null {
+    const recent = this.rates().slice(-RECENT_SECONDS);
+    return recent.length === 0 ? null : recent.reduce((sum, rate) => sum + rate, 0) / recent.length;
+  }
+
+  async #read(): Promise<void> {
+    const { lines, more } = await this.#tail.read();
+    for (const line of lines) this.#take(line);
+    this.behind = more;
+  }
+
+  #take(line: string): void {
+    const op = parse(line);
+    if (op === undefined) return;
+    this.tally.add(op);
+    if (op.process === 'runner' && op.f === 'phase' && typeof op.value === 'string') this.phase = op.value;
+    if (op.type !== 'ok' || typeof op.process !== 'number') return;
+    const second = Math.floor(op.time / NS_PER_S);
+    this.#ok.set(second, (this.#ok.get(second) ?? 0) + 1);
+    if (this.#ok.size > 2 * DRAWN_SECONDS)
+      for (const old of this.#ok.keys()) if (old < second - DRAWN_SECONDS) this.#ok.delete(old);
+  }
+}
+
+/** A line that is no event is passed over: this shows, and judges nothing. */
+function parse(line: string): Op | undefined {
+  try {
+    const {
+      index = 0,
+      time = 0,
+      process,
+      type,
+      f,
+      value,
+      key,
+      node,
+      error,
+    } = parseOpLine(line, { file: FILES.history, line: 0 });
+    return {
+      index,
+      time,
+      process,
+      type,
+      f,
+      value,
+      ...(key === undefined ? {} : { key }),
+      ...(node === undefined ? {} : { node }),
+      ...(error === undefined ? {} : { error }),
+    };
+  } catch {
+    return undefined;
+  }
+}

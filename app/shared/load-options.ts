@@ -1,0 +1,145 @@
+import { readFileSync } from 'node:fs';
+import { z } from 'zod';
+import { FaultlineError, messageOf } from '../../src/errors.js';
+import {
+  optionKey,
+  optionVariable,
+  usageError,
+  type OptionSpec,
+  type OptionTable,
+  type OptionValues,
+} from '../../src/options/option-spec.js';
+
+/** The file that is read from the working directory if there is one and --config names none. */
+export const DEFAULT_CONFIG_FILE = 'faultline.json';
+
+const fileSchema = z.record(
+  z.string(),
+  z.union([z.string(), z.number(), z.boolean(), z.array(z.union([z.string(), z.number()]))]),
+);
+
+export interface OptionSources {
+  /** Texts by option key, as the command line gave them. */
+  readonly flags: Readonly<Record<string, unknown>>;
+  readonly environment: Readonly<Record<string, string | undefined>>;
+  /** A configuration file's path, or undefined to take faultline.json if it is there. */
+  readonly configFile?: string;
+}
+
+/**
+ * One place that options come from: what it says of an option, and the words that name the spot in an error. Undefined:
+ * nothing.
+ */
+export type OptionLayer = (
+  spec: OptionSpec<unknown>,
+) => { readonly value: unknown; readonly source: string } | undefined;
+
+/**
+ * Reads the options of a table: flags over environment over file over defaults.
+ * Throws FaultlineError (usage) that names the flag, the variable or the file and key at fault.
+ */
+export function loadOptions<T extends OptionTable>(table: T, sources: OptionSources): OptionValues<T> {
+  return layeredOptions(table, [...givenLayers(sources), fileLayer(table, sources.configFile)]);
+}
+
+/** Reads the options of a command that has only flags. Throws FaultlineError (usage) that names the flag. */
+export function parseFlags<T extends OptionTable>(table: T, flags: Readonly<Record<string, unknown>>): OptionValues<T> {
+  return layeredOptions(table, givenLayers({ flags, environment: {} }));
+}
+
+/** Each option from the first layer that has it. Throws what the option's parser throws. */
+export function layeredOptions<T extends OptionTable>(table: T, layers: readonly OptionLayer[]): OptionValues<T> {
+  return Object.fromEntries(
+    Object.entries(table).map(([name, spec]) => [name, optionValue(spec, layers)]),
+  ) as OptionValues<T>;
+}
+
+/** What the user gives at the call: flags over environment. */
+export function givenLayers({
+  flags,
+  environment,
+}: Pick<OptionSources, 'flags' | 'environment'>): readonly OptionLayer[] {
+  return [
+    (spec) => layered(flags[optionKey(spec)], spec.flag.replace(/^-\w, /, '').split(' ')[0] ?? spec.flag),
+    (spec) => layered(environment[optionVariable(spec)], optionVariable(spec)),
+  ];
+}
+
+/**
+ * A configuration file; undefined: faultline.json, if it is there. Throws FaultlineError (usage) for one that is not
+ * understood.
+ */
+export function fileLayer(table: OptionTable, path: string | undefined): OptionLayer {
+  const file = readConfigFile(path);
+  const known = Object.values(table).map(optionKey);
+  for (const key of Object.keys(file.values)) {
+    if (!known.includes(key))
+      throw usageError(`${file.path}: unknown option "${key}"`, `Known are: ${known.join(', ')}.`);
+  }
+  return (spec) => layered(file.values[optionKey(spec)], `${file.path}: ${optionKey(spec)}`);
+}
+
+function layered(value: unknown, source: string): ReturnType<OptionLayer> {
+  return value === undefined ? undefined : { value, source };
+}
+
+function optionValue(spec: OptionSpec<unknown>, layers: readonly OptionLayer[]): unknown {
+  for (const layer of layers) {
+    const given = layer(spec);
+    if (given !== undefined) return spec.parse(optionText(given.value), given.source);
+  }
+  return undefined;
+}
+
+/** The text of an option as the command line would give it: lists and objects are joined by commas. */
+export function optionText(value: unknown): string {
+  if (Array.isArray(value)) return value.map(String).join(',');
+  return typeof value === 'object' && value !== null
+    ? Object.entries(value)
+        .map(([key, own]) => `${key}=${String(own)}`)
+        .join(',')
+    : String(value);
+}
+
+/** A configuration file, read. */
+export interface ConfigFile {
+  readonly path: string;
+  readonly values: z.infer<typeof fileSchema>;
+}
+
+/** What a configuration file says, by option. Throws FaultlineError (usage) for one that is not understood. */
+export function readConfigFile(path: string | undefined): ConfigFile {
+  const name = path ?? DEFAULT_CONFIG_FILE;
+  let source: string;
+  try {
+    source = readFileSync(name, 'utf8');
+  } catch (error) {
+    if (path === undefined && (error as NodeJS.ErrnoException).code === 'ENOENT') return { path: name, values: {} };
+    throw new FaultlineError('bad-config', `cannot read the configuration file ${name}: ${messageOf(error)}`, {
+      kind: 'usage',
+      hint: 'Give --config the path of a readable JSON file.',
+    });
+  }
+  return { path: name, values: parseConfig(name, source) };
+}
+
+function parseConfig(name: string, source: string): ConfigFile['values'] {
+  let json: unknown;
+  try {
+    json = JSON.parse(source);
+  } catch (error) {
+    throw new FaultlineError('bad-config', `${name}: not JSON: ${messageOf(error)}`, {
+      kind: 'usage',
+      hint: 'Write an object of options, e.g. {"nodes": 3, "time": "10s"}.',
+    });
+  }
+  const parsed = fileSchema.safeParse(json);
+  if (!parsed.success) {
+    const issue = parsed.error.issues[0];
+    throw new FaultlineError('bad-config', `${name}: ${issue?.path.join('.') ?? ''}: ${issue?.message ?? 'invalid'}`, {
+      kind: 'usage',
+      hint: 'Write an object of options, e.g. {"nodes": 3, "time": "10s"}.',
+    });
+  }
+  return parsed.data;
+}
