@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { checkOperations, checkTable, modelOf } from '../checkers/linearizable/index.js';
 import { longRun, type Service } from '../checkers/testing/long-run.js';
 import { History, TableBuilder, type Op, type OpTable } from '../src/index.js';
-import { readJepsenLog } from '../app/formats/import/index.js';
+import { readJepsenLog } from '../app/formats/import/jepsen-lines.js';
 import { generate, nameOf, type HistorySpec } from './histories.js';
 import * as services from './services.js';
 import { runCommand } from './whole-process.js';

@@ -6,7 +6,8 @@ import { Readable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it, vi } from 'vitest';
 import { main } from '../app/cli/main.js';
-import { FORMATS, openHistory, type HistoryFormat } from '../app/formats/import/index.js';
+import { FORMAT_NAMES, type HistoryFormat } from '../app/formats/formats.js';
+import { openHistory } from '../app/formats/import/open-history.js';
 import type { Op } from '../src/history/op.js';
 
 const DATA = fileURLToPath(new URL('../../shared/data/', import.meta.url));
@@ -96,7 +97,7 @@ async function opsOf(text: string, options: { readonly keyed?: boolean } = {}): 
   return ops;
 }
 
-const PAIRS = FORMATS.flatMap((from) => (['ndjson', 'edn'] as const).map((to) => [from, to] as const));
+const PAIRS = FORMAT_NAMES.flatMap((from) => (['ndjson', 'edn'] as const).map((to) => [from, to] as const));
 
 describe('faultline convert', () => {
   it.each(PAIRS)('reads %s and writes %s, to a file and to standard output', async (from, to) => {
@@ -207,7 +208,7 @@ describe('faultline convert', () => {
   it('names the formats that it knows', async () => {
     const reading = await run(['convert', '-', '--format', 'xml'], STALE.edn);
     expect(reading).toMatchObject({ code: 254 });
-    for (const format of FORMATS) expect(reading.err).toContain(format);
+    for (const format of FORMAT_NAMES) expect(reading.err).toContain(format);
     expect((await run(['convert', '-', '--to', 'json'], STALE.edn)).err).toMatch(
       /unknown format to write "json".*\n.*ndjson, edn/,
     );
@@ -362,7 +363,7 @@ function named(one: string, other: string, value: number): Readonly<Record<Histo
 
 describe('clients that have names', () => {
   it.each(
-    FORMATS.flatMap((format) =>
+    FORMAT_NAMES.flatMap((format) =>
       [
         ['worker-1', 'worker-2'],
         ['worker-1', '1'],
@@ -444,7 +445,7 @@ describe('numbers', () => {
   ] as const;
 
   it.each(
-    FORMATS.flatMap((format) => [
+    FORMAT_NAMES.flatMap((format) => [
       ...apart.map((pair) => [format, 'apart', ...pair] as const),
       ...alike.map((pair) => [format, 'alike', ...pair] as const),
     ]),
@@ -484,7 +485,7 @@ describe('numbers', () => {
 });
 
 describe('faultline check', () => {
-  it.each(FORMATS)('gives the verdict on %s, from a file and from standard input', async (format) => {
+  it.each(FORMAT_NAMES)('gives the verdict on %s, from a file and from standard input', async (format) => {
     const direct = await run([
       'check',
       file(`judged.${format}`, STALE[format]),
@@ -563,7 +564,7 @@ describe('docs/formats.md', () => {
     const found = [...DOCUMENT.matchAll(/^## `([a-z-]+)`.*\n\n((?: {4}.*\n)+)/gm)].map(
       ([, format = '', example = '']) => ({ format, text: example.replace(/^ {4}/gm, '') }),
     );
-    expect(found.map(({ format }) => format)).toEqual([...FORMATS]);
+    expect(found.map(({ format }) => format)).toEqual([...FORMAT_NAMES]);
     for (const { format, text } of found) {
       const opened = await openHistory(Readable.from([Buffer.from(text)]), { name: format });
       const ops: Op[] = [];

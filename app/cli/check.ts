@@ -6,7 +6,8 @@ import { duration, flag, text, usageError, type OptionSpec, type OptionValues } 
 import { parseSize } from '../shared/size.js';
 import { EXIT, FaultlineError } from '../../src/errors.js';
 import { readHistory, type ReadResult } from '../formats/journal.js';
-import { detectFormat, openHistory, SAMPLE_BYTES, type HistoryFormat } from '../formats/import/index.js';
+import { detectFormat, SAMPLE_BYTES, type HistoryFormat } from '../formats/formats.js';
+import { openHistory } from '../formats/import/open-history.js';
 import { jsonOf, parseJson } from '../../src/history/json.js';
 import { scanHistory } from '../formats/scan/scan-history.js';
 import { TableBuilder, type OpTable } from '../../src/history/table/index.js';

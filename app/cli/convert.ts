@@ -3,8 +3,8 @@ import type { Command } from 'commander';
 import { parseFlags } from '../shared/load-options.js';
 import { flag, text, usageError, type OptionSpec } from '../../src/options/option-spec.js';
 import { EXIT, messageOf } from '../../src/errors.js';
-import { ednLine, ndjsonLine } from '../formats/export/index.js';
-import { openHistory } from '../formats/import/index.js';
+import { FORMATS } from '../formats/formats.js';
+import { openHistory } from '../formats/import/open-history.js';
 import type { Op } from '../../src/history/op.js';
 import type { CliContext } from '../shared/context.js';
 import { formatNamed, formatOption, isOperation, keyedOption } from './history-options.js';
@@ -12,7 +12,9 @@ import { commandWith } from './options.js';
 import { readProgress } from './read-progress.js';
 import { lookUp } from '../shared/suggest.js';
 
-const WRITERS: Readonly<Record<string, (op: Op) => string>> = { ndjson: ndjsonLine, edn: ednLine };
+const WRITERS = Object.fromEntries(
+  Object.entries(FORMATS).flatMap(([name, { writer }]) => (writer === undefined ? [] : [[name, writer] as const])),
+);
 
 const OPTIONS = {
   to: {
@@ -42,7 +44,11 @@ export function convertCommand(context: CliContext, done: (code: number) => void
     .argument('<file>', 'a history file, or -')
     .action(async (source: string, flags: Record<string, unknown>) => {
       const { to, out, force, format, keyed } = parseFlags(OPTIONS, flags);
-      const write = lookUp('format to write', to ?? (out?.endsWith('.edn') === true ? 'edn' : 'ndjson'), WRITERS);
+      const write = await lookUp(
+        'format to write',
+        to ?? (out?.endsWith('.edn') === true ? 'edn' : 'ndjson'),
+        WRITERS,
+      )();
       if (out !== undefined && existsSync(out) && force !== true)
         throw usageError(`${out} is there already`, 'Give another name, or --force to replace it.');
       const name = source === '-' ? 'standard input' : source;

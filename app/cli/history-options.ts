@@ -1,12 +1,12 @@
 import { flag, text, type OptionSpec } from '../../src/options/option-spec.js';
-import { FORMAT_EXAMPLES, FORMATS, type HistoryFormat } from '../formats/import/index.js';
+import { FORMATS, FORMAT_NAMES, type HistoryFormat } from '../formats/formats.js';
 import { models } from '../registry/built-ins.js';
 import { lookUp } from '../shared/suggest.js';
 
 /** How a history file is to be read: what `check` and `convert` share. */
 export const formatOption: OptionSpec<string> = {
   flag: '--format <name>',
-  help: `of the file: ${FORMATS.join(', ')}`,
+  help: `of the file: ${FORMAT_NAMES.join(', ')}`,
   defaultText: 'told by its beginning',
   parse: text,
 };
@@ -28,6 +28,6 @@ export function isOperation(f: string): boolean {
 
 /** The format of a name. Throws a usage error that lists them. */
 export function formatNamed(name: string): HistoryFormat {
-  lookUp('format', name, FORMAT_EXAMPLES);
+  lookUp('format', name, FORMATS);
   return name as HistoryFormat;
 }

@@ -2,7 +2,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { usageError } from '../../src/options/option-spec.js';
 import { messageOf } from '../../src/errors.js';
-import { openHistory, type OpenOptions } from '../formats/import/index.js';
+import { openHistory, type OpenOptions } from '../formats/import/open-history.js';
 import type { Op } from '../../src/history/op.js';
 import type { Explained, ExplainOptions } from '../report/explain/index.js';
 import { plural } from '../shared/text.js';

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { History, type Op } from '../../src/index.js';
-import { readJepsenEdn, readJepsenLog } from '../../app/formats/import/index.js';
+import { readJepsenEdn } from '../../app/formats/import/jepsen-edn.js';
+import { readJepsenLog } from '../../app/formats/import/jepsen-lines.js';
 import { corporaPresent, manifest, overCorpora, recorded, type ManifestEntry } from '../testing/corpora.js';
 import { checkOperations } from './check.js';
 

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { ednOf } from '../export/index.js';
+import { ednOf } from '../write-edn.js';
 import { OrdinaryForms } from './edn-ordinary.js';
 import { plain, readEdn } from './edn.js';
 

@@ -2,9 +2,13 @@ import { existsSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { ednLine, ndjsonLine } from '../export/index.js';
+import { ednLine } from '../write-edn.js';
+import { ndjsonLine } from '../formats.js';
 import type { Op } from '../../../src/history/op.js';
-import { detectFormat, openHistory, readJepsenEdn, readJepsenLog, type OpenOptions } from './index.js';
+import { detectFormat } from '../formats.js';
+import { openHistory, type OpenOptions } from './open-history.js';
+import { readJepsenEdn } from './jepsen-edn.js';
+import { readJepsenLog } from './jepsen-lines.js';
 
 const DATA = fileURLToPath(new URL('../../../../shared/data/', import.meta.url));
 const present = existsSync(DATA);

@@ -1,14 +1,9 @@
 import { createReadStream, statSync } from 'node:fs';
 import { FaultlineError, messageOf } from '../../../src/errors.js';
-import { readLines } from '../lines.js';
 import type { Op } from '../../../src/history/op.js';
-import { readBatches, type ReadResult } from '../read-history.js';
+import type { ReadResult } from '../read-history.js';
 import type { IsOperation } from '../../../src/history/table/index.js';
-import { Assembler, type ImportOptions } from './assemble.js';
-import { detectFormat, SAMPLE_BYTES, type HistoryFormat } from './detect.js';
-import { EdnEvents } from './jepsen-edn.js';
-import { JsonEvents } from './jepsen-json.js';
-import { logEvents, textEvents, type LineEvents } from './jepsen-lines.js';
+import { detectFormat, FORMATS, SAMPLE_BYTES, type HistoryFormat } from '../formats.js';
 
 /** How a history is to be opened. */
 export interface OpenOptions {
@@ -51,8 +46,9 @@ export async function openHistory(
   );
   const { sample, all } = await peeked(chunks[Symbol.asyncIterator]());
   const format = options.format ?? detectFormat(sample, options.name);
-  const result: { torn: ReadResult['torn'] } = { torn: undefined };
-  return { format, batches: batchesOf(all, format, options, result), torn: () => result.torn };
+  let torn: ReadResult['torn'];
+  const batches = await FORMATS[format].open(all, { ...options, source: options.name }, (line) => (torn = line));
+  return { format, batches, torn: () => torn };
 }
 
 function sizeOf(path: string): number {
@@ -109,68 +105,4 @@ async function peeked(
     for (let next = await chunks.next(); next.done !== true; next = await chunks.next()) yield next.value;
   }
   return { sample: Buffer.concat(first).subarray(0, SAMPLE_BYTES), all: all() };
-}
-
-function batchesOf(
-  chunks: AsyncIterable<Uint8Array>,
-  format: HistoryFormat,
-  options: OpenOptions,
-  result: { torn: ReadResult['torn'] },
-): AsyncIterable<readonly Op[]> {
-  const how: ImportOptions = {
-    source: options.name,
-    ...(options.keyed === undefined ? {} : { keyed: options.keyed }),
-    ...(options.isOperation === undefined ? {} : { isOperation: options.isOperation }),
-  };
-  switch (format) {
-    case 'ndjson': {
-      const batches = readBatches(chunks, options.name, (torn) => (result.torn = torn));
-      return options.keyed === true ? split(batches, how) : batches;
-    }
-    case 'edn':
-      return piecewise(chunks, new EdnEvents(how), options.name);
-    case 'json':
-      return piecewise(chunks, new JsonEvents(how), options.name);
-    case 'jepsen-log':
-      return linewise(chunks, logEvents(how), options.name);
-    case 'jepsen-txt':
-      return linewise(chunks, textEvents(how), options.name);
-  }
-}
-
-/** Takes the keys out of the values. */
-async function* split(batches: AsyncIterable<readonly Op[]>, how: ImportOptions): AsyncGenerator<readonly Op[]> {
-  const assembler = new Assembler(how);
-  for await (const batch of batches) yield batch.map((op) => assembler.add({ ...op, place: { line: op.index + 1 } }));
-}
-
-async function* piecewise(
-  chunks: AsyncIterable<Uint8Array>,
-  events: EdnEvents | JsonEvents,
-  name: string,
-): AsyncGenerator<readonly Op[]> {
-  const decoder = new TextDecoder('utf-8', { fatal: true });
-  const decode = (chunk?: Uint8Array): string => {
-    try {
-      return decoder.decode(chunk, { stream: chunk !== undefined });
-    } catch (error) {
-      throw new FaultlineError('history-encoding', `${name}: not UTF-8 text`, {
-        kind: 'usage',
-        cause: error,
-        hint: 'A history is UTF-8 text.',
-      });
-    }
-  };
-  for await (const chunk of chunks) yield [...events.feed(decode(chunk), false)];
-  yield [...events.feed(decode(), true)];
-}
-
-async function* linewise(
-  chunks: AsyncIterable<Uint8Array>,
-  events: LineEvents,
-  name: string,
-): AsyncGenerator<readonly Op[]> {
-  for await (const lines of readLines(chunks, name))
-    yield lines.flatMap((line) => events.read(line.text, line.number) ?? []);
-  events.end();
 }

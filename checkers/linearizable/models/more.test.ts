@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { History, tableOf, type Op } from '../../../src/index.js';
-import { readJepsenEdn } from '../../../app/formats/import/index.js';
+import { readJepsenEdn } from '../../../app/formats/import/jepsen-edn.js';
 import { historyOf, operationsOf, type Machine } from '../../testing/arbitrary.js';
 import { bruteObject } from '../../testing/brute-object.js';
 import { corporaPresent, overCorpora, recorded } from '../../testing/corpora.js';

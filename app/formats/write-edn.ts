@@ -1,5 +1,5 @@
-import { ExactNumber } from '../../../src/history/exact-number.js';
-import type { Op } from '../../../src/history/op.js';
+import { ExactNumber } from '../../src/history/exact-number.js';
+import type { Op } from '../../src/history/op.js';
 
 /** A name that EDN can hold as a keyword. */
 const KEYWORD = /^[A-Za-z*!_?$%&=<>.+-][A-Za-z0-9*!_?$%&=<>.+#/-]*$/;

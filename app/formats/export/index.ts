@@ -1,2 +1,0 @@
-export { ednLine, ednOf } from './edn.js';
-export { ndjsonLine } from './ndjson.js';

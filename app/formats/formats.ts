@@ -1,0 +1,154 @@
+import { FaultlineError } from '../../src/errors.js';
+import { jsonOf } from '../../src/history/json.js';
+import type { Op } from '../../src/history/op.js';
+import type { ImportOptions } from './import/assemble.js';
+import type { LineEvents } from './import/jepsen-lines.js';
+import { readLines } from './lines.js';
+import type { ReadResult } from './read-history.js';
+
+/** The beginning of a file, by which its format is detected. */
+interface Sample {
+  readonly name: string;
+  readonly text: string;
+  /** The text after leading white space, commas and EDN comments. */
+  readonly start: string;
+}
+
+type Batches = AsyncIterable<readonly Op[]>;
+
+/** A history format. Its reader and writer are imported on demand, to keep the start of `check` short. */
+interface Format {
+  /** Shown when no format matches a file. */
+  readonly example: string;
+  readonly looksLike: (sample: Sample) => boolean;
+  /** Reads events as a stream. `onTorn` receives a last line that was cut off while it was written. */
+  readonly open: (
+    chunks: AsyncIterable<Uint8Array>,
+    options: ImportOptions,
+    onTorn: (torn: ReadResult['torn']) => void,
+  ) => Promise<Batches>;
+  /** Loads the function that writes one event as a line. Without it, `convert --to` does not offer the format. */
+  readonly writer?: () => Promise<(op: Op) => string>;
+}
+
+const isNdjson = ({ start, name }: Sample): boolean =>
+  /^\{\s*"/.test(start) || (/^(\{\s*\}|$)/.test(start) && !name.endsWith('.edn'));
+const isJson = ({ start, name }: Sample): boolean =>
+  /^\[\s*\{\s*"/.test(start) || (/^\[\s*\]/.test(start) && name.endsWith('.json'));
+const isJepsenLog = ({ text }: Sample): boolean => /^INFO\s+jepsen\.util\s+-\s/m.test(text);
+
+const TABLE = {
+  ndjson: {
+    example: '{"process":0,"type":"invoke","f":"write","value":3}, one a line',
+    looksLike: isNdjson,
+    open: async (chunks, options, onTorn) => {
+      const batches = (await import('./read-history.js')).readBatches(chunks, options.source, onTorn);
+      return options.keyed === true ? withKeys(batches, options) : batches;
+    },
+    writer: async () => ndjsonLine,
+  },
+  json: {
+    example: '[{"process":0,"type":"invoke","f":"write","value":3}, ...]',
+    looksLike: isJson,
+    open: async (chunks, options) => {
+      const { JsonEvents } = await import('./import/jepsen-json.js');
+      return piecewise(chunks, new JsonEvents(options), options.source);
+    },
+  },
+  edn: {
+    example:
+      '{:process 0, :type :invoke, :f :write, :value 3}, one after the other or in one vector; or [0 :invoke :write 3]',
+    looksLike: (sample) => /^([{[(#^]|$)/.test(sample.start) && !isNdjson(sample) && !isJson(sample),
+    open: async (chunks, options) => {
+      const { EdnEvents } = await import('./import/jepsen-edn.js');
+      return piecewise(chunks, new EdnEvents(options), options.source);
+    },
+    writer: async () => (await import('./write-edn.js')).ednLine,
+  },
+  'jepsen-log': {
+    example: 'INFO  jepsen.util - 0 :invoke :write 3, among other lines',
+    looksLike: isJepsenLog,
+    open: async (chunks, options) => {
+      const { logEvents } = await import('./import/jepsen-lines.js');
+      return linewise(chunks, logEvents(options), options.source);
+    },
+  },
+  'jepsen-txt': {
+    example: '0 :invoke :write 3, one a line',
+    looksLike: (sample) => /^[\w:"]\S*\s+:[a-z]+\s+:\S/.test(sample.start) && !isJepsenLog(sample),
+    open: async (chunks, options) => {
+      const { textEvents } = await import('./import/jepsen-lines.js');
+      return linewise(chunks, textEvents(options), options.source);
+    },
+  },
+} satisfies Record<string, Format>;
+
+export type HistoryFormat = keyof typeof TABLE;
+
+/** The history formats by name. If several match a file, the last one wins: add a more specific format at the end. */
+export const FORMATS: Readonly<Record<HistoryFormat, Format>> = TABLE;
+export const FORMAT_NAMES = Object.keys(FORMATS) as readonly HistoryFormat[];
+
+/** How much of a file the detection looks at. */
+export const SAMPLE_BYTES = 64 * 1024;
+
+/** Detects the format of a history by its first bytes. Throws FaultlineError `history-format` (usage). */
+export function detectFormat(sample: Uint8Array, name: string): HistoryFormat {
+  if ((sample[0] === 0x1f && sample[1] === 0x8b) || (sample[0] === 0x28 && sample[1] === 0xb5)) {
+    throw new FaultlineError('history-format', `${name}: the file is compressed`, {
+      kind: 'usage',
+      hint: 'Unpack it first, or pipe it: zcat FILE | faultline check - ...',
+    });
+  }
+  const text = Buffer.from(sample)
+    .toString('utf8')
+    .replace(/^\uFEFF/, '');
+  const start = text.replace(/^(\s|,|;[^\n]*\n)+/, '');
+  const detected = FORMAT_NAMES.findLast((format) => FORMATS[format].looksLike({ name, text, start }));
+  if (detected !== undefined) return detected;
+  const known = FORMAT_NAMES.map((format) => `${format}: ${FORMATS[format].example}`).join('; ');
+  throw new FaultlineError(
+    'history-format',
+    `${name}: not a history of a known format, it begins with ${JSON.stringify(start.slice(0, 40))}`,
+    { kind: 'usage', hint: `Say which one it is by --format. Known are ${known}.` },
+  );
+}
+
+/** An event as one JSON object, its fields always in the same order. */
+export function ndjsonLine({ index, time, process, type, f, value, key, node, error }: Op): string {
+  return jsonOf({ index, time, process, type, f, value, key, node, error });
+}
+
+/** Splits [key, value] tuples into key and value. */
+async function* withKeys(batches: Batches, options: ImportOptions): Batches {
+  const { Assembler } = await import('./import/assemble.js');
+  const assembler = new Assembler(options);
+  for await (const batch of batches) yield batch.map((op) => assembler.add({ ...op, place: { line: op.index + 1 } }));
+}
+
+async function* piecewise(
+  chunks: AsyncIterable<Uint8Array>,
+  events: { feed(text: string, last: boolean): Iterable<Op> },
+  name: string,
+): Batches {
+  const decoder = new TextDecoder('utf-8', { fatal: true });
+  const decode = (chunk?: Uint8Array): string => {
+    try {
+      return decoder.decode(chunk, { stream: chunk !== undefined });
+    } catch (error) {
+      throw new FaultlineError('history-encoding', `${name}: not UTF-8 text`, {
+        kind: 'usage',
+        cause: error,
+        hint: 'A history is UTF-8 text.',
+      });
+    }
+  };
+  for await (const chunk of chunks) yield [...events.feed(decode(chunk), false)];
+  yield [...events.feed(decode(), true)];
+}
+
+async function* linewise(chunks: AsyncIterable<Uint8Array>, events: LineEvents, name: string): Batches {
+  for await (const lines of readLines(chunks, name))
+    yield lines.flatMap((line) => events.read(line.text, line.number) ?? []);
+  events.end();
+}
