@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { flag, type OptionSpec } from '../../src/options/option-spec.js';
 import { parseFlags } from '../shared/load-options.js';
-import { systems } from '../registry/built-ins.js';
+import { bugCatalogues } from '../registry/bug-catalogues.js';
 import type { BugInfo, ControlInfo } from '../../src/plugin/system.js';
 import type { CliContext } from '../shared/context.js';
 import { commandWith } from './options.js';
@@ -13,26 +13,24 @@ const OPTIONS = {
 
 /** `faultline bugs`: the bugs that can be switched on in bundled systems, and the settings that must hide some. */
 export function bugsCommand(context: CliContext, done: (code: number) => void): Command {
-  return commandWith('bugs', 'lists the bugs that --bug switches on in the bundled systems', OPTIONS).action(
-    (flags: Record<string, unknown>) => {
-      const { json } = parseFlags(OPTIONS, flags);
-      const rows = Object.values(systems).flatMap((system) =>
-        (system.bugs ?? []).map((bug) => ({ system: system.name, ...bug })),
+  return commandWith('bugs', OPTIONS).action((flags: Record<string, unknown>) => {
+    const { json } = parseFlags(OPTIONS, flags);
+    const rows = [...bugCatalogues.values()].flatMap((system) =>
+      (system.bugs ?? []).map((bug) => ({ system: system.name, ...bug })),
+    );
+    const controls = [...bugCatalogues.values()].flatMap((system) =>
+      (system.controls ?? []).map((control) => ({ system: system.name, ...control })),
+    );
+    if (json === true) context.out(`${JSON.stringify([...rows, ...controls], null, 2)}\n`);
+    else
+      context.out(
+        [
+          ...rows.map((row) => bugText(row, context.columns)),
+          ...controls.map((control) => controlText(control, context.columns)),
+        ].join(''),
       );
-      const controls = Object.values(systems).flatMap((system) =>
-        (system.controls ?? []).map((control) => ({ system: system.name, ...control })),
-      );
-      if (json === true) context.out(`${JSON.stringify([...rows, ...controls], null, 2)}\n`);
-      else
-        context.out(
-          [
-            ...rows.map((row) => bugText(row, context.columns)),
-            ...controls.map((control) => controlText(control, context.columns)),
-          ].join(''),
-        );
-      done(0);
-    },
-  );
+    done(0);
+  });
 }
 
 function bugText(bug: BugInfo & { readonly system: string }, columns: number): string {

@@ -2,16 +2,15 @@ import { closeSync, existsSync, openSync, readSync, statSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import type { Command } from 'commander';
 import { parseFlags } from '../shared/load-options.js';
-import { duration, flag, text, usageError, type OptionSpec, type OptionValues } from '../../src/options/option-spec.js';
+import { duration, flag, text, usageError, option, type OptionValues } from '../../src/options/option-spec.js';
 import { parseSize } from '../shared/size.js';
 import { EXIT, FaultlineError } from '../../src/errors.js';
-import { readHistory, type ReadResult } from '../formats/journal.js';
+import type { ReadResult } from '../formats/read-history.js';
 import { detectFormat, SAMPLE_BYTES, type HistoryFormat } from '../formats/formats.js';
 import { openHistory } from '../formats/import/open-history.js';
 import { jsonOf, parseJson } from '../../src/history/json.js';
 import { scanHistory } from '../formats/scan/scan-history.js';
 import { TableBuilder, type OpTable } from '../../src/history/table/index.js';
-import { summaryText } from '../report/console/index.js';
 import { plural } from '../shared/text.js';
 import {
   checkHistory,
@@ -22,30 +21,21 @@ import {
   PROMISES,
   unjudgedWords,
   unlessMistyped,
-  workloads,
+  DEFAULT_LIMITS,
+  type JudgeLimits,
   type AnyModel,
   type Evidence,
-  type Level,
-} from '../registry/built-ins.js';
+} from '../registry/models.js';
 import type { CheckResult } from '../../src/plugin/checker.js';
-import type { Workload } from '../../src/plugin/workload.js';
-import { FILES, RunFolder } from '../store/run-folder.js';
 import { NS_PER_MS, realClock } from '../../src/time/clock.js';
-import { usePlugins } from '../registry/registered.js';
 import type { CliContext } from '../shared/context.js';
-import { canPromiseLess } from '../run/plan/promised.js';
-import { DEFAULT_LIMITS, exitCodeOf, judgeRun, type JudgeLimits } from '../run/judge/judge-run.js';
-import { explainOptionsOf, explainTarget, writeExplanation } from '../run/explain-file.js';
-import { formatNamed, formatOption, isOperation, keyedOption } from './history-options.js';
+import { explainTarget, writeExplanation } from '../run/explain-file.js';
+import { formatNamed, formatOption, isOperation, keyedOption, levelNamed, warnOfTornLine } from './history-options.js';
 import { tellNamed } from './named-clients.js';
 import { commandWith } from './options.js';
 import { readProgress } from './read-progress.js';
 import { lookUp } from '../shared/suggest.js';
 import { wrap } from '../shared/columns.js';
-
-function option<T>(spec: OptionSpec<T>): OptionSpec<T> {
-  return spec;
-}
 
 const OPTIONS = {
   model: option({
@@ -86,11 +76,11 @@ const OPTIONS = {
   json: option({ flag: '--json', help: 'one JSON document on standard output', parse: flag }),
 } as const;
 
-type CheckOptions = OptionValues<typeof OPTIONS>;
+export type CheckOptions = OptionValues<typeof OPTIONS>;
 
 /** `faultline check`: judges a stored run again, or a bare history by a model. */
 export function checkCommand(context: CliContext, done: (code: number) => void): Command {
-  return commandWith('check', 'judges a stored run again, or a history file (- for standard input) by a model', OPTIONS)
+  return commandWith('check', OPTIONS)
     .argument('<run or file>', 'a folder below results/ (results/latest), a history file, or -')
     .action(async (source: string, flags: Record<string, unknown>) => {
       const options = parseFlags(OPTIONS, flags);
@@ -112,79 +102,15 @@ export function checkCommand(context: CliContext, done: (code: number) => void):
         }
         explainTarget(options.explain);
       }
-      const isRun = source !== '-' && statSync(source).isDirectory();
-      done(
-        await (isRun && options.model === undefined
-          ? checkRun(source, options, limits, context)
-          : checkFile(isRun ? RunFolder.open(source).path(FILES.history) : source, options, limits, context)),
-      );
+      if (source === '-' || !statSync(source).isDirectory()) done(await checkFile(source, options, limits, context));
+      else if (options.model === undefined) {
+        const { checkRun } = await import('./check-run.js');
+        done(await checkRun(source, options, limits, context));
+      } else {
+        const { FILES, RunFolder } = await import('../store/run-folder.js');
+        done(await checkFile(RunFolder.open(source).path(FILES.history), options, limits, context));
+      }
     });
-}
-
-/**
- * A stored run gets the verdict that it got when it was performed: the same checkers see the same history. Nothing in
- * it is changed.
- */
-async function checkRun(
-  path: string,
-  options: CheckOptions,
-  limits: JudgeLimits,
-  context: CliContext,
-): Promise<number> {
-  const folder = RunFolder.open(path);
-  assertOfRuns(options, path);
-  const stored = folder.plan();
-  await usePlugins(stored.plugins ?? []);
-  const workload = lookUp('workload', stored.workload, workloads);
-  const plan = options.level === undefined ? stored : { ...stored, promise: promiseOf(options.level, workload) };
-  const { ops, torn } = await readHistory(folder.path(FILES.history));
-  tellTorn(torn, context);
-  const clock = realClock();
-  const before = folder.has(FILES.results) ? folder.results() : undefined;
-  const outcome = {
-    nodes: before?.nodes.map(({ name, unexpectedExits }) => ({ name, unexpectedExits })) ?? [],
-    troubles: [],
-    interrupted: before?.interrupted ?? false,
-    ...(before?.zeroWallMs === undefined ? {} : { zeroWallMs: before.zeroWallMs }),
-    ...(before?.exercised === undefined ? {} : { exercised: before.exercised }),
-  };
-  const results = await judgeRun(
-    plan,
-    workload,
-    ops,
-    { runId: folder.run().id, outcome, durationMs: before?.durationMs ?? 0, now: () => clock.now() / NS_PER_MS },
-    limits,
-  );
-  if (options.json === true) context.out(`${JSON.stringify(results, null, 2)}\n`);
-  else
-    context.out(
-      summaryText(results, plan, {
-        columns: context.columns,
-        color: false,
-        reportPath: folder.path(FILES.report),
-        runDir: folder.dir,
-      }),
-    );
-  if (options.explain !== undefined) await writeExplanation(options.explain, results, explainOptionsOf(plan), context);
-  return exitCodeOf(results);
-}
-
-/** Refuses options that would have no effect on a stored run. */
-function assertOfRuns({ init, format, keyed }: CheckOptions, path: string): void {
-  if (init !== undefined) {
-    const hint = 'Leave it out, or give --model to check only the history of the run.';
-    throw usageError(`--init: ${path} is a stored run, whose workload defines the initial values`, hint);
-  }
-  const given = format !== undefined ? '--format' : keyed === true ? '--keyed' : undefined;
-  if (given === undefined) return;
-  throw usageError(`${given}: ${path} is a stored run, whose format is known`, 'Leave it out.');
-}
-
-function promiseOf(name: string, workload: Workload): Level {
-  const level = levelNamed(name);
-  if (canPromiseLess(workload)) return level;
-  const why = `only registers have weaker promises, and this run has the workload ${workload.name}`;
-  throw usageError(`--promise ${level}: ${why}`, 'Leave it out.');
 }
 
 async function checkFile(
@@ -208,7 +134,7 @@ async function checkFile(
   const clock = realClock();
   const { table, torn } = await readTable(source, options, context);
   assertUnkeyed(table, model, source === '-' ? 'standard input' : source);
-  tellTorn(torn, context);
+  warnOfTornLine(torn, context);
   if (options.init !== undefined) assertBegins(options.init.value, model);
   const initial = options.init === undefined ? {} : { initial: options.init.value };
   const evidence = evidenceIn(table, [model]);
@@ -257,11 +183,6 @@ function weighed(result: CheckResult, { missing, failed, echoes }: Evidence): Ch
   const without =
     failed === 0 ? [] : [`${plural(failed, 'operation')} failed and ${failed === 1 ? 'is' : 'are'} left out`];
   return { ...result, valid, summary: [summary, ...without, ...unjudgedWords(echoes)].join('; ') };
-}
-
-function levelNamed(name: string): Level {
-  lookUp('promise', name, PROMISES);
-  return name as Level;
 }
 
 /**
@@ -346,11 +267,6 @@ function resultText(source: string, operations: number, result: CheckResult, ms:
     ...anomalies,
     '',
   ].join('\n');
-}
-
-function tellTorn(torn: ReadResult['torn'], context: CliContext): void {
-  if (torn !== undefined)
-    context.err(`faultline: line ${torn.line} was cut off while it was written; judging what comes before it\n`);
 }
 
 /** Wrapped, so that a given null is told from nothing given. */

@@ -26,11 +26,7 @@ const OPTIONS = {
 
 /** `faultline clean`: removes what runs whose controller is gone left behind. Stored results are not touched. */
 export function cleanCommand(context: CliContext, done: (code: number) => void): Command {
-  return commandWith(
-    'clean',
-    'removes what runs left behind whose controller was killed: processes, containers, networks, volumes',
-    OPTIONS,
-  ).action(async (flags: Record<string, unknown>) => {
+  return commandWith('clean', OPTIONS).action(async (flags: Record<string, unknown>) => {
     const options = parseFlags(OPTIONS, flags);
     let count = 0;
     const failures: unknown[] = [];

@@ -36,11 +36,7 @@ const OPTIONS = {
 
 /** `faultline convert`: reads a history of any known format and writes it in another, as a stream. */
 export function convertCommand(context: CliContext, done: (code: number) => void): Command {
-  return commandWith(
-    'convert',
-    'reads a history of any known format (- for standard input) and writes it as ndjson or edn',
-    OPTIONS,
-  )
+  return commandWith('convert', OPTIONS)
     .argument('<file>', 'a history file, or -')
     .action(async (source: string, flags: Record<string, unknown>) => {
       const { to, out, force, format, keyed } = parseFlags(OPTIONS, flags);

@@ -54,11 +54,7 @@ const OPTIONS = {
  * 0 if every cluster asked about can be used.
  */
 export function doctorCommand(context: CliContext, done: (code: number) => void): Command {
-  return commandWith(
-    'doctor',
-    'says what this host can do, and what is missing; with --system: whether an adapter tells the truth',
-    OPTIONS,
-  ).action(async (flags: Record<string, unknown>) => {
+  return commandWith('doctor', OPTIONS).action(async (flags: Record<string, unknown>) => {
     const options = parseFlags(OPTIONS, flags);
     if (options.system !== undefined)
       return done(await examineAdapter({ ...options, system: options.system }, context));

@@ -56,7 +56,7 @@ const OPTIONS = {
 /** `faultline explore`: explores a model exhaustively, or lists the models. */
 export function exploreCommand(context: CliContext, done: (code: number) => void): Command {
   const scope = scopeOptions(Object.values(explorations));
-  return commandWith('explore', 'explores every state of a model within bounds, or lists the models', {
+  return commandWith('explore', {
     ...scope,
     ...OPTIONS,
   })

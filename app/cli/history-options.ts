@@ -1,6 +1,8 @@
 import { flag, text, type OptionSpec } from '../../src/options/option-spec.js';
 import { FORMATS, FORMAT_NAMES, type HistoryFormat } from '../formats/formats.js';
-import { models } from '../registry/built-ins.js';
+import { models, PROMISES, type Level } from '../registry/models.js';
+import type { ReadResult } from '../formats/read-history.js';
+import type { CliContext } from '../shared/context.js';
 import { lookUp } from '../shared/suggest.js';
 
 /** How a history file is to be read: what `check` and `convert` share. */
@@ -30,4 +32,16 @@ export function isOperation(f: string): boolean {
 export function formatNamed(name: string): HistoryFormat {
   lookUp('format', name, FORMATS);
   return name as HistoryFormat;
+}
+
+/** The promise of a name. Throws a usage error that lists them. */
+export function levelNamed(name: string): Level {
+  lookUp('promise', name, PROMISES);
+  return name as Level;
+}
+
+/** Says that the last line of a history is incomplete and is not judged. */
+export function warnOfTornLine(torn: ReadResult['torn'], context: CliContext): void {
+  if (torn !== undefined)
+    context.err(`faultline: line ${torn.line} was cut off while it was written; judging what comes before it\n`);
 }

@@ -41,7 +41,7 @@ type Done = (code: number) => void;
 
 /** `faultline image build | list | remove`: the image that Docker nodes run in. */
 export function imageCommand(context: CliContext, done: Done): Command {
-  const command = new Command('image').description('builds, lists and removes the image of Docker nodes');
+  const command = new Command('image');
   for (const sub of [buildCommand(context, done), listCommand(context, done), removeCommand(context, done)]) {
     command.addCommand(
       sub
@@ -54,51 +54,53 @@ export function imageCommand(context: CliContext, done: Done): Command {
 }
 
 function buildCommand(context: CliContext, done: Done): Command {
-  return commandWith(
-    'build',
-    'builds the image unless it is there: from a registry if one answers, or else from Debian packages',
-    BUILD_OPTIONS,
-  ).action(async (flags: Record<string, unknown>) => {
-    const options = parseFlags(BUILD_OPTIONS, flags);
-    if (options.offline === true && options.online === true)
-      throw usageError('--offline and --online exclude each other');
-    const mode: ImageMode = options.offline === true ? 'offline' : options.online === true ? 'online' : 'auto';
-    const names = options.system?.includes('all') === true ? Object.keys(systems) : (options.system ?? []);
-    const packages = names.flatMap((name) => lookUp('system', name, systems).packages ?? []);
-    const engine = await connectEngine(context.environment);
-    const image = await ensureImage({
-      engine,
-      mode,
-      packages,
-      force: options.force === true,
-      signal: context.signal,
-      log: (line) => context.err(`${line}\n`),
+  return commandWith('build', BUILD_OPTIONS)
+    .description('builds the image unless it is there: from a registry if one answers, or else from Debian packages')
+    .action(async (flags: Record<string, unknown>) => {
+      const options = parseFlags(BUILD_OPTIONS, flags);
+      if (options.offline === true && options.online === true)
+        throw usageError('--offline and --online exclude each other');
+      const mode: ImageMode = options.offline === true ? 'offline' : options.online === true ? 'online' : 'auto';
+      const names = options.system?.includes('all') === true ? Object.keys(systems) : (options.system ?? []);
+      const packages = names.flatMap((name) => lookUp('system', name, systems).packages ?? []);
+      const engine = await connectEngine(context.environment);
+      const image = await ensureImage({
+        engine,
+        mode,
+        packages,
+        force: options.force === true,
+        signal: context.signal,
+        log: (line) => context.err(`${line}\n`),
+      });
+      context.out(`${image.tag} ${image.built ? 'was built' : 'is there'} (${image.id.slice(0, 19)})\n`);
+      done(EXIT.valid);
     });
-    context.out(`${image.tag} ${image.built ? 'was built' : 'is there'} (${image.id.slice(0, 19)})\n`);
-    done(EXIT.valid);
-  });
 }
 
 function listCommand(context: CliContext, done: Done): Command {
-  return commandWith('list', "lists faultline's images on the engine", {}).action(async () => {
-    const { docker } = await connectEngine(context.environment);
-    const images = await listImages(docker);
-    if (images.length === 0) context.out('There are no images of faultline. `faultline image build` makes one.\n');
-    else
-      for (const line of columns([['KIND', 'IMAGE', 'SIZE', 'MADE', 'USED BY'], ...images.map(rowOf)]))
-        context.out(`${line}\n`);
-    done(EXIT.valid);
-  });
+  return commandWith('list', {})
+    .description("lists faultline's images on the engine")
+    .action(async () => {
+      const { docker } = await connectEngine(context.environment);
+      const images = await listImages(docker);
+      if (images.length === 0) context.out('There are no images of faultline. `faultline image build` makes one.\n');
+      else
+        for (const line of columns([['KIND', 'IMAGE', 'SIZE', 'MADE', 'USED BY'], ...images.map(rowOf)]))
+          context.out(`${line}\n`);
+      done(EXIT.valid);
+    });
 }
 
 function removeCommand(context: CliContext, done: Done): Command {
-  return commandWith('remove', "removes faultline's images that no container uses", {}).action(async () => {
-    const { docker } = await connectEngine(context.environment);
-    const lines = await removeImages(docker);
-    for (const line of lines) context.out(`${line}\n`);
-    if (lines.length === 0) context.out('There are no images of faultline.\n');
-    done(EXIT.valid);
-  });
+  return commandWith('remove', {})
+    .description("removes faultline's images that no container uses")
+    .action(async () => {
+      const { docker } = await connectEngine(context.environment);
+      const lines = await removeImages(docker);
+      for (const line of lines) context.out(`${line}\n`);
+      if (lines.length === 0) context.out('There are no images of faultline.\n');
+      done(EXIT.valid);
+    });
 }
 
 function rowOf(image: OwnImage): readonly string[] {

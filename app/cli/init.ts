@@ -34,12 +34,7 @@ const FILES = {
 
 /** `faultline init`: writes a suite file, or the job that carries it out every night. Never replaces a file. */
 export function initCommand(context: CliContext, done: (code: number) => void): Command {
-  return commandWith(
-    'init',
-    'writes a suite file with comments (faultline.suite.yaml), the nightly job for it (init github, init gitlab), ' +
-      'or a project that tests your own database (init adapter NAME)',
-    {},
-  )
+  return commandWith('init', {})
     .argument('[what]', `${Object.keys(FILES).join(', ')}, adapter`, 'suite')
     .argument('[name]', 'with adapter: the name of your database')
     .action((what: string, name: string | undefined) => {

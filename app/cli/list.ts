@@ -21,7 +21,7 @@ const OPTIONS = {
 
 /** `faultline list`: the stored runs, oldest first. */
 export function listCommand(context: CliContext, done: (code: number) => void): Command {
-  return commandWith('list', 'lists the stored runs', OPTIONS).action((flags: Record<string, unknown>) => {
+  return commandWith('list', OPTIONS).action((flags: Record<string, unknown>) => {
     const options = parseFlags(OPTIONS, flags);
     const root = options.results ?? 'results';
     const { rows, damaged } = storedRuns(root);

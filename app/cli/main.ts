@@ -1,25 +1,9 @@
 import { Command, CommanderError } from 'commander';
 import { EXIT } from '../../src/errors.js';
-import { usePlugins } from '../registry/registered.js';
-import { bugsCommand } from './bugs.js';
-import { checkCommand } from './check.js';
-import { cleanCommand } from './clean.js';
-import { convertCommand } from './convert.js';
-import { doctorCommand } from './doctor.js';
-import { exploreCommand } from './explore.js';
-import { imageCommand } from './image.js';
+import { COMMANDS } from './commands.js';
 import type { CliContext } from '../shared/context.js';
-import { initCommand } from './init.js';
-import { listCommand } from './list.js';
-import { planCommand, testCommand } from './test.js';
 import { reportFailure } from '../shared/failure.js';
-import { mutantsCommand } from './mutants.js';
 import { pluginsNamed } from './plugins.js';
-import { referenceCommand } from './reference.js';
-import { replayCommand } from './replay.js';
-import { schemaCommand } from './schema.js';
-import { serveCommand } from './serve.js';
-import { shrinkCommand } from './shrink.js';
 import { version } from '../shared/version.js';
 
 const EPILOGUE = `
@@ -37,46 +21,40 @@ export async function main(argv: readonly string[], context: CliContext): Promis
     .showSuggestionAfterError()
     .exitOverride()
     .configureOutput({ writeOut: (text) => context.out(text), writeErr: (text) => context.err(text) })
+    .configureHelp({ subcommandTerm })
     .addHelpText('after', EPILOGUE);
   const done = (code: number): void => {
     exitCode = code;
   };
-  for (const make of [
-    testCommand,
-    planCommand,
-    checkCommand,
-    replayCommand,
-    shrinkCommand,
-    mutantsCommand,
-    exploreCommand,
-    convertCommand,
-    bugsCommand,
-    listCommand,
-    serveCommand,
-    doctorCommand,
-    imageCommand,
-    cleanCommand,
-    initCommand,
-    schemaCommand,
-    referenceCommand,
-  ]) {
-    program.addCommand(
-      make(context, done)
-        .exitOverride()
-        .configureOutput({ writeOut: (text) => context.out(text), writeErr: (text) => context.err(text) })
-        .showSuggestionAfterError(),
-    );
-  }
+  const [first, second] = argv.filter((word) => !word.startsWith('-'));
+  const called = COMMANDS.find(({ name }) => name === (first === 'help' ? second : first));
   try {
+    for (const row of COMMANDS) {
+      const command = row === called ? (await row.load())(context, done) : new Command(row.name);
+      program.addCommand(
+        command
+          .description(row.summary)
+          .exitOverride()
+          .configureOutput(program.configureOutput())
+          .showSuggestionAfterError(),
+      );
+    }
     if (argv.length === 0) {
       context.err(program.helpInformation() + EPILOGUE + '\n');
       return EXIT.usage;
     }
-    await usePlugins(pluginsNamed(argv, context));
+    const plugins = called === undefined || called.withoutPlugins ? [] : pluginsNamed(argv, context);
+    if (plugins.length > 0) await (await import('../registry/registered.js')).usePlugins(plugins);
     await program.parseAsync([...argv], { from: 'user' });
     return exitCode;
   } catch (error) {
     if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.valid : EXIT.usage;
     return reportFailure(error, context);
   }
+}
+
+/** The left column of the help. It comes from the table, because the commands are not loaded. */
+function subcommandTerm(command: Command): string {
+  const usage = COMMANDS.find(({ name }) => name === command.name())?.usage ?? command.usage();
+  return `${command.name()} ${usage}`.trim();
 }

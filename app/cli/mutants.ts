@@ -8,7 +8,7 @@ import {
   list,
   oneOf,
   usageError,
-  type OptionSpec,
+  option,
   type OptionValues,
 } from '../../src/options/option-spec.js';
 import type { HostReport } from '../../src/control/host-report.js';
@@ -28,10 +28,6 @@ import type { CliContext } from '../shared/context.js';
 import { mutantsMarkdown, rowText, scoreText, HEADER, type Control } from './mutants-text.js';
 import { commandWith } from './options.js';
 import { planOf } from '../run/plan/plan-of.js';
-
-function option<T>(spec: OptionSpec<T>): OptionSpec<T> {
-  return spec;
-}
 
 const OPTIONS = {
   only: option({ flag: '--only <names>', help: 'only these bugs', defaultText: 'all', parse: list, repeatable: true }),
@@ -104,11 +100,7 @@ type MutantsOptions = OptionValues<typeof OPTIONS>;
  * beside them.
  */
 export function mutantsCommand(context: CliContext, done: (code: number) => void): Command {
-  return commandWith(
-    'mutants',
-    'the score of the tester: which switchable bugs it finds, how fast, and that it accuses no correct system',
-    OPTIONS,
-  ).action(async (flags: Record<string, unknown>) => {
+  return commandWith('mutants', OPTIONS).action(async (flags: Record<string, unknown>) => {
     const options = parseFlags(OPTIONS, flags);
     const cluster = options.cluster ?? 'sim';
     if (cluster !== 'sim' && options.only === undefined)

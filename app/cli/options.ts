@@ -6,8 +6,8 @@ import type { CliContext } from '../shared/context.js';
 const TAKES_PLUGINS = ['check', 'replay', 'shrink', 'doctor', 'bugs', 'reference', 'clean'];
 
 /** Makes a command of a commander, with the options of a table. */
-export function commandWith(name: string, description: string, table: OptionTable): Command {
-  const command = new Command(name).description(description);
+export function commandWith(name: string, table: OptionTable): Command {
+  const command = new Command(name);
   // Read before the command is: see plugins.ts.
   if (!Object.hasOwn(table, 'plugin') && TAKES_PLUGINS.includes(name))
     command.option(

@@ -22,11 +22,7 @@ import { commandWith } from './options.js';
 
 /** `faultline reference`: docs/reference.md, made from the code; a test fails when the stored page is stale. */
 export function referenceCommand(context: CliContext, done: (code: number) => void): Command {
-  return commandWith(
-    'reference',
-    'prints the reference of options, workloads, nemeses, checkers and bugs (Markdown)',
-    {},
-  ).action(() => {
+  return commandWith('reference', {}).action(() => {
     context.out(referenceText());
     done(EXIT.valid);
   });

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { Command } from 'commander';
 import { parseFlags } from '../shared/load-options.js';
-import { flag, integer, text, usageError, type OptionSpec, type OptionValues } from '../../src/options/option-spec.js';
+import { flag, integer, text, usageError, option, type OptionValues } from '../../src/options/option-spec.js';
 import { EXIT } from '../../src/errors.js';
 import { readHistory, withoutFormat } from '../formats/journal.js';
 import { exitCodeOf, worstExitCode } from '../run/judge/judge-run.js';
@@ -15,10 +15,6 @@ import type { CliContext } from '../shared/context.js';
 import { commandWith } from './options.js';
 import { performRun } from '../run/perform.js';
 import { version } from '../shared/version.js';
-
-function option<T>(spec: OptionSpec<T>): OptionSpec<T> {
-  return spec;
-}
 
 const OPTIONS = {
   times: option({
@@ -36,11 +32,7 @@ const OPTIONS = {
  * same faults come at the same times.
  */
 export function replayCommand(context: CliContext, done: (code: number) => void): Command {
-  return commandWith(
-    'replay',
-    'does a stored run again: to the byte in virtual time, its faults at their times on real nodes',
-    OPTIONS,
-  )
+  return commandWith('replay', OPTIONS)
     .argument('<run>', 'a folder below results/ (results/latest)')
     .action(async (path: string, flags: Record<string, unknown>) => {
       const options = parseFlags(OPTIONS, flags);

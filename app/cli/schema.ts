@@ -27,7 +27,7 @@ export const SCHEMAS = {
  * by it; a test fails when they are stale.
  */
 export function schemaCommand(context: CliContext, done: (code: number) => void): Command {
-  return commandWith('schema', `prints the JSON schema of a file: ${Object.keys(SCHEMAS).join(', ')}`, {})
+  return commandWith('schema', {})
     .argument('<file>', Object.keys(SCHEMAS).join(', '))
     .action((name: string) => {
       lookUp('file', name, SCHEMAS);

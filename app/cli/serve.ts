@@ -29,11 +29,7 @@ const OPTIONS = {
 
 /** `faultline serve`: the stored runs in a browser, until it is interrupted. */
 export function serveCommand(context: CliContext, done: (code: number) => void): Command {
-  return commandWith(
-    'serve',
-    'shows the stored runs in a browser: lists, trends, comparisons, runs in progress',
-    OPTIONS,
-  ).action(async (flags: Record<string, unknown>) => {
+  return commandWith('serve', OPTIONS).action(async (flags: Record<string, unknown>) => {
     const { results: root = 'results', port = 8420, host = '127.0.0.1' } = parseFlags(OPTIONS, flags);
     if (statSync(root, { throwIfNoEntry: false })?.isDirectory() !== true)
       throw new FaultlineError('no-results', `${root} is no folder`, {

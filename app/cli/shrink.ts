@@ -1,15 +1,7 @@
 import { availableParallelism } from 'node:os';
 import type { Command } from 'commander';
 import { parseFlags } from '../shared/load-options.js';
-import {
-  duration,
-  flag,
-  integer,
-  text,
-  usageError,
-  type OptionSpec,
-  type OptionValues,
-} from '../../src/options/option-spec.js';
+import { duration, flag, integer, text, usageError, option, type OptionValues } from '../../src/options/option-spec.js';
 import { EXIT } from '../../src/errors.js';
 import { readHistory } from '../formats/journal.js';
 import type { Op } from '../../src/history/op.js';
@@ -30,10 +22,6 @@ import { usePlugins } from '../registry/registered.js';
 import type { CliContext } from '../shared/context.js';
 import { commandWith } from './options.js';
 import { performRun } from '../run/perform.js';
-
-function option<T>(spec: OptionSpec<T>): OptionSpec<T> {
-  return spec;
-}
 
 const OPTIONS = {
   timeLimit: option({
@@ -62,11 +50,7 @@ type ShrinkOptions = OptionValues<typeof OPTIONS>;
 
 /** `faultline shrink`: makes a failing run smaller and stores a run of what is left, with its report. */
 export function shrinkCommand(context: CliContext, done: (code: number) => void): Command {
-  return commandWith(
-    'shrink',
-    'makes a failing run smaller: few operations, few faults, few nodes, the same kind of failure',
-    OPTIONS,
-  )
+  return commandWith('shrink', OPTIONS)
     .argument('<run>', 'a folder below results/ (results/latest)')
     .action(async (path: string, flags: Record<string, unknown>) => {
       const options = parseFlags(OPTIONS, flags);

@@ -26,9 +26,7 @@ type Flags = Readonly<Record<string, unknown>>;
 
 /** `faultline test`: carries out one run, several, or those of a suite, and judges them. */
 export function testCommand(context: CliContext, done: (code: number) => void): Command {
-  return withConfig(
-    commandWith('test', 'tests a system: load under faults, healing, verdict, report', TEST_OPTIONS),
-  ).action(async (flags: Flags) => {
+  return withConfig(commandWith('test', TEST_OPTIONS)).action(async (flags: Flags) => {
     const options = optionsOf(flags, context);
     const batch = await batchOf(options, flags, context);
     done(await (options.dryRun === true ? showBatch(batch, context) : runBatch(batch, context)));
@@ -37,9 +35,7 @@ export function testCommand(context: CliContext, done: (code: number) => void): 
 
 /** `faultline plan`: what `test` with the same options would do. */
 export function planCommand(context: CliContext, done: (code: number) => void): Command {
-  return withConfig(
-    commandWith('plan', 'prints what a seed would do, and does nothing (test --dry-run)', TEST_OPTIONS),
-  ).action(async (flags: Flags) => {
+  return withConfig(commandWith('plan', TEST_OPTIONS)).action(async (flags: Flags) => {
     done(await showBatch(await batchOf({ ...optionsOf(flags, context), dryRun: true }, flags, context), context));
   });
 }

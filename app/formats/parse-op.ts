@@ -1,4 +1,3 @@
-import { z } from 'zod';
 import { FaultlineError } from '../../src/errors.js';
 import type { Op, OpError, OpType } from '../../src/history/op.js';
 import { ORDER_HINT, type EventOrder } from './event-order.js';
@@ -33,37 +32,18 @@ export interface LinePlace {
   readonly line: number;
 }
 
-const natural = (what: string): z.ZodType<number> =>
-  z
-    .number({ error: `expected ${what}` })
-    .int(`expected ${what}`)
-    .nonnegative(`expected ${what}`);
-const text = (what: string): z.ZodString => z.string({ error: `expected ${what}` }).min(1, `expected ${what}`);
-
-/**
- * The format of a line, documented by its messages. Parsing takes the quick path below; this says what is wrong with a
- * line that did not pass it.
- */
-const LINE = z.looseObject({
-  index: natural('a whole number from 0 up').optional(),
-  time: z.number({ error: 'expected nanoseconds from 0 up' }).nonnegative('expected nanoseconds from 0 up').optional(),
-  process: z
-    .unknown()
-    .refine(
-      isProcess,
-      'expected a whole number from 0 up for a client (without quotes), ' +
-        'or a name such as "nemesis/partition" for another',
-    ),
-  type: z.enum(['invoke', 'ok', 'fail', 'info'], { error: 'expected "invoke", "ok", "fail" or "info"' }),
-  f: text('the name of the operation, such as "read"'),
-  key: z.union([z.string(), z.number()], { error: 'expected a text or a number' }).optional(),
-  node: z.string({ error: 'expected the name of a node' }).optional(),
-  error: z
-    .union([z.string(), z.looseObject({ code: z.string(), message: z.string().optional() })], {
-      error: 'expected {"code": text, "message": text} or a text',
-    })
-    .optional(),
-});
+/** What each field of a line must hold, for messages. */
+const EXPECTED = {
+  index: 'a whole number from 0 up',
+  time: 'nanoseconds from 0 up',
+  process: 'a whole number from 0 up for a client (without quotes), or a name such as "nemesis/partition" for another',
+  type: '"invoke", "ok", "fail" or "info"',
+  f: 'the name of the operation, such as "read"',
+  key: 'a text or a number',
+  node: 'the name of a node',
+  error: '{"code": text, "message": text} or a text',
+  value: 'the result of the operation; null for none',
+} as const;
 
 /**
  * One line, not blank. Throws FaultlineError (usage) `history-json` or `history-line` that names file, line, column and
@@ -83,7 +63,11 @@ export function parseOpLine(line: string, place: LinePlace): OpLine {
     );
   }
   if (place.line === 1) assertKnownFormat(raw, line, place);
-  return quickly(raw) ?? slowly(raw, line, place);
+  if (!isRecord(raw) || Array.isArray(raw)) throw lineError('history-line', place, 1, 'expected a JSON object');
+  const result = lineOrWrongField(raw);
+  if (typeof result !== 'string') return result;
+  const found = raw[result] === undefined ? 'it is missing' : `found ${JSON.stringify(raw[result])}`;
+  throw lineError('history-line', place, columnOf(result, line), `${result}: expected ${EXPECTED[result]}, ${found}`);
 }
 
 /** A stored history starts with an event of the runner. In other files, `format` may mean anything. */
@@ -126,39 +110,20 @@ const FORMAT_HINT =
   'A history has one JSON object a line: {"process":0,"type":"invoke","f":"write","value":1}; ' +
   'key, index, time, node and error are optional.';
 
-/** The line if it is right, checked by hand: this is where a gigabyte spends its time. */
-function quickly(raw: unknown): OpLine | undefined {
-  if (typeof raw !== 'object' || raw === null || Array.isArray(raw)) return undefined;
-  const { index, time, process, type, f, value, key, node, error } = raw as Readonly<Record<string, unknown>>;
-  if (!isProcess(process)) return undefined;
-  if (!(type === 'invoke' || type === 'ok' || type === 'fail' || type === 'info')) return undefined;
-  if (typeof f !== 'string' || f === '' || (value === undefined && type === 'ok')) return undefined;
-  if (!(index === undefined || isNatural(index)) || !(time === undefined || (isNumber(time) && time >= 0)))
-    return undefined;
-  if (
-    !(key === undefined || typeof key === 'string' || isNumber(key)) ||
-    !(node === undefined || typeof node === 'string')
-  )
-    return undefined;
-  const problem = opError(error);
-  if (error !== undefined && problem === undefined) return undefined;
-  return { index, time, process, type, f, value: value ?? null, key, node, error: problem };
-}
-
-/** Finds out what is wrong, and says so. */
-function slowly(raw: unknown, line: string, place: LinePlace): never {
-  if (typeof raw !== 'object' || raw === null || Array.isArray(raw))
-    throw lineError('history-line', place, 1, 'expected a JSON object');
-  const issue = LINE.safeParse(raw).error?.issues[0];
-  const field = String(issue?.path[0] ?? 'value');
-  const found = (raw as Readonly<Record<string, unknown>>)[field];
-  const message = issue?.message ?? 'expected the result of the operation; null for none';
-  throw lineError(
-    'history-line',
-    place,
-    columnOf(field, line),
-    `${field}: ${message}, ${found === undefined ? 'it is missing' : `found ${JSON.stringify(found)}`}`,
-  );
+/** Validates without a schema library: reading a large history spends most of its time here. */
+function lineOrWrongField(raw: Readonly<Record<string, unknown>>): OpLine | keyof OpLine {
+  const { index, time, process, type, f, value, key, node } = raw;
+  if (index !== undefined && !isNatural(index)) return 'index';
+  if (time !== undefined && !(isNumber(time) && time >= 0)) return 'time';
+  if (!isProcess(process)) return 'process';
+  if (type !== 'invoke' && type !== 'ok' && type !== 'fail' && type !== 'info') return 'type';
+  if (typeof f !== 'string' || f === '') return 'f';
+  if (key !== undefined && typeof key !== 'string' && !isNumber(key)) return 'key';
+  if (node !== undefined && typeof node !== 'string') return 'node';
+  const error = opError(raw.error);
+  if (raw.error !== undefined && error === undefined) return 'error';
+  if (value === undefined && type === 'ok') return 'value';
+  return { index, time, process, type, f, value: value ?? null, key, node, error };
 }
 
 /** Column of a field's name in the line, or of the line's beginning if it is not there. */

@@ -74,19 +74,10 @@ export const checkers: Readonly<Record<string, CheckerFactory>> = checkerFactori
 
 export {
   checkerOf,
-  checkHistory,
-  evidenceIn,
   judge,
-  judgeLevel,
   models,
-  operationsIn,
   PROMISES,
   standardCheckers,
-  unjudgedWords,
-  unlessMistyped,
-  type AnyModel,
-  type Evidence,
-  type Level,
   type CheckerOutcome,
   type Judgement,
 } from '../../checkers/index.js';

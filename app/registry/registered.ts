@@ -1,4 +1,5 @@
 import { FaultlineError } from '../../src/errors.js';
+import { bugCatalogues } from './bug-catalogues.js';
 import { checkers, clusters, nemeses, systems, workloads } from './built-ins.js';
 import type { PluginKind } from '../../src/plugin/kinds.js';
 import { loadPlugin } from './load.js';
@@ -41,4 +42,5 @@ function register(kind: PluginKind, thing: { readonly name: string }, plugin: st
     });
   }
   table[thing.name] = kind === 'checker' ? () => thing : thing;
+  if (kind === 'system') bugCatalogues.set(thing.name, thing);
 }

@@ -19,7 +19,8 @@ import { NS_PER_MS, realClock, wallClock, type Clock } from '../../src/time/cloc
 import type { CliContext } from '../shared/context.js';
 import { faultLengthText, shortLoadText } from './plan/fault-length.js';
 import { explainOptionsOf } from './explain-file.js';
-import { DEFAULT_LIMITS, judgeRun } from './judge/judge-run.js';
+import { DEFAULT_LIMITS } from '../registry/models.js';
+import { judgeRun } from './judge/judge-run.js';
 import type { PlannedRun } from './plan/plan-of.js';
 import { promisedCheckers } from './plan/promised.js';
 import { version } from '../shared/version.js';

@@ -1,6 +1,7 @@
 import type { Op } from '../../src/history/op.js';
 import type { TraceEvent } from '../../src/history/trace.js';
-import { DEFAULT_LIMITS, judgeRun } from './judge/judge-run.js';
+import { DEFAULT_LIMITS } from '../registry/models.js';
+import { judgeRun } from './judge/judge-run.js';
 import { runTest } from './record/test-run.js';
 import type { StoredPlan, StoredResults } from '../store/schema.js';
 import { NS_PER_MS, realClock } from '../../src/time/clock.js';

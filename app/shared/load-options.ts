@@ -1,5 +1,4 @@
 import { readFileSync } from 'node:fs';
-import { z } from 'zod';
 import { FaultlineError, messageOf } from '../../src/errors.js';
 import {
   optionKey,
@@ -12,11 +11,6 @@ import {
 
 /** The file that is read from the working directory if there is one and --config names none. */
 export const DEFAULT_CONFIG_FILE = 'faultline.json';
-
-const fileSchema = z.record(
-  z.string(),
-  z.union([z.string(), z.number(), z.boolean(), z.array(z.union([z.string(), z.number()]))]),
-);
 
 export interface OptionSources {
   /** Texts by option key, as the command line gave them. */
@@ -104,7 +98,7 @@ export function optionText(value: unknown): string {
 /** A configuration file, read. */
 export interface ConfigFile {
   readonly path: string;
-  readonly values: z.infer<typeof fileSchema>;
+  readonly values: Readonly<Record<string, string | number | boolean | readonly (string | number)[]>>;
 }
 
 /** What a configuration file says, by option. Throws FaultlineError (usage) for one that is not understood. */
@@ -123,23 +117,21 @@ export function readConfigFile(path: string | undefined): ConfigFile {
   return { path: name, values: parseConfig(name, source) };
 }
 
+/** Validates without zod, which would slow the start of every command. */
 function parseConfig(name: string, source: string): ConfigFile['values'] {
+  const hint = 'Write an object of options, e.g. {"nodes": 3, "time": "10s"}.';
+  const refusal = (message: string) => new FaultlineError('bad-config', `${name}: ${message}`, { kind: 'usage', hint });
   let json: unknown;
   try {
     json = JSON.parse(source);
   } catch (error) {
-    throw new FaultlineError('bad-config', `${name}: not JSON: ${messageOf(error)}`, {
-      kind: 'usage',
-      hint: 'Write an object of options, e.g. {"nodes": 3, "time": "10s"}.',
-    });
+    throw refusal(`not JSON: ${messageOf(error)}`);
   }
-  const parsed = fileSchema.safeParse(json);
-  if (!parsed.success) {
-    const issue = parsed.error.issues[0];
-    throw new FaultlineError('bad-config', `${name}: ${issue?.path.join('.') ?? ''}: ${issue?.message ?? 'invalid'}`, {
-      kind: 'usage',
-      hint: 'Write an object of options, e.g. {"nodes": 3, "time": "10s"}.',
-    });
+  if (typeof json !== 'object' || json === null || Array.isArray(json)) throw refusal('expected a JSON object');
+  const isItem = (value: unknown): boolean => typeof value === 'string' || Number.isFinite(value);
+  for (const [key, value] of Object.entries(json)) {
+    if (typeof value === 'boolean' || [value].flat().every(isItem)) continue;
+    throw refusal(`${key}: expected a text, a number, true, false, or a list of texts and numbers`);
   }
-  return parsed.data;
+  return json as ConfigFile['values'];
 }

@@ -16,6 +16,11 @@ export interface OptionSpec<T> {
   readonly repeatable?: boolean;
 }
 
+/** Declares an option; its type follows from its parser. */
+export function option<T>(spec: OptionSpec<T>): OptionSpec<T> {
+  return spec;
+}
+
 export type OptionTable = Readonly<Record<string, OptionSpec<unknown>>>;
 
 /** The values that a table's options parse to. */

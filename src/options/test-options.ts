@@ -8,13 +8,9 @@ import {
   oneOf,
   text,
   usageError,
-  type OptionSpec,
+  option,
   type OptionValues,
 } from './option-spec.js';
-
-function option<T>(spec: OptionSpec<T>): OptionSpec<T> {
-  return spec;
-}
 
 /** `10`, or `2n` for twice the number of nodes. */
 export interface Concurrency {

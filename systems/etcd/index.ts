@@ -2,7 +2,8 @@ import { defineSystem, exchangerFor, waitUntil } from '../../src/index.js';
 import { etcdClients } from './client.js';
 import { addressOf, etcdProgram } from './command.js';
 import { etcdMembers, transferLeadership } from './members.js';
-import { ETCD_BUGS, etcdOptions } from './options.js';
+import { ETCD_BUGS } from './bugs.js';
+import { etcdOptions } from './options.js';
 import { askStatus, leadersOf, nodeStatusOf } from './status.js';
 
 /** etcd, as it is installed on the nodes: 3.4 or newer. */

@@ -1,7 +1,8 @@
 import { defineSystem, majoritySize } from '../../src/index.js';
 import { natsClients } from './client.js';
 import { natsProgram } from './command.js';
-import { NATS_BUGS, natsOptions, replicasOf } from './options.js';
+import { NATS_BUGS } from './bugs.js';
+import { natsOptions, replicasOf } from './options.js';
 import { leadersOf, statusOf } from './status.js';
 
 /** NATS with JetStream, as it is installed on the nodes: 2.9 or newer. */

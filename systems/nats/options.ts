@@ -1,20 +1,5 @@
 import { z } from 'zod';
-import type { BugInfo } from '../../src/index.js';
-
-/** Ways to use JetStream that break what a user may take for granted. */
-export const NATS_BUGS = [
-  {
-    name: 'direct-reads',
-    meaning:
-      'Clients read by direct get, as buckets of NATS do by default, and take what they get for the latest state: ' +
-      'any replica answers from its own copy, which may be behind.',
-    part: 'reads',
-    faults: ['partition', 'pause'],
-    workloads: ['register'],
-    symptom: 'stale reads at nodes that are cut off or slow',
-    kind: 'safety',
-  },
-] as const satisfies readonly BugInfo[];
+import { NATS_BUGS } from './bugs.js';
 
 /** The options of NATS, as `faultline test --system nats -o name=value` gives them. */
 export const natsOptions = z.strictObject({

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { Script } from 'node:vm';
 import { describe, expect, it } from 'vitest';
-import { checkHistory, models } from '../../registry/built-ins.js';
+import { checkHistory, models } from '../../registry/models.js';
 import { TableBuilder } from '../../../src/history/table/index.js';
 import type { Op } from '../../../src/history/op.js';
 import { renderHtml } from '../html/index.js';

@@ -10,15 +10,8 @@ import type { StoredChecker, StoredFault, StoredPlan, StoredResults } from '../.
 import { plural } from '../../shared/text.js';
 import { faultsIn } from './faults-in.js';
 import { figuresOf, latenciesOf } from './figures.js';
+import type { JudgeLimits } from '../../registry/models.js';
 import { promisedCheckers } from '../plan/promised.js';
-
-/** Limits of the checkers. */
-export interface JudgeLimits {
-  readonly timeLimitMs: number;
-  readonly memoryLimitBytes: number;
-}
-
-export const DEFAULT_LIMITS: JudgeLimits = { timeLimitMs: 60_000, memoryLimitBytes: 2 * 1024 ** 3 };
 
 /** What is known of a run besides its history. */
 export interface RunFacts {

@@ -1,0 +1,83 @@
+import { usageError } from '../../src/options/option-spec.js';
+import { readHistory } from '../formats/journal.js';
+import { summaryText } from '../report/console/index.js';
+import { type JudgeLimits, type Level } from '../registry/models.js';
+import { workloads } from '../registry/built-ins.js';
+import type { Workload } from '../../src/plugin/workload.js';
+import { FILES, RunFolder } from '../store/run-folder.js';
+import { NS_PER_MS, realClock } from '../../src/time/clock.js';
+import { usePlugins } from '../registry/registered.js';
+import type { CliContext } from '../shared/context.js';
+import { canPromiseLess } from '../run/plan/promised.js';
+import { exitCodeOf, judgeRun } from '../run/judge/judge-run.js';
+import { explainOptionsOf, writeExplanation } from '../run/explain-file.js';
+import { levelNamed, warnOfTornLine } from './history-options.js';
+import { lookUp } from '../shared/suggest.js';
+
+import type { CheckOptions } from './check.js';
+
+/**
+ * A stored run gets the verdict that it got when it was performed: the same checkers see the same history. Nothing in
+ * it is changed.
+ */
+export async function checkRun(
+  path: string,
+  options: CheckOptions,
+  limits: JudgeLimits,
+  context: CliContext,
+): Promise<number> {
+  const folder = RunFolder.open(path);
+  assertOfRuns(options, path);
+  const stored = folder.plan();
+  await usePlugins(stored.plugins ?? []);
+  const workload = lookUp('workload', stored.workload, workloads);
+  const plan = options.level === undefined ? stored : { ...stored, promise: promiseOf(options.level, workload) };
+  const { ops, torn } = await readHistory(folder.path(FILES.history));
+  warnOfTornLine(torn, context);
+  const clock = realClock();
+  const before = folder.has(FILES.results) ? folder.results() : undefined;
+  const outcome = {
+    nodes: before?.nodes.map(({ name, unexpectedExits }) => ({ name, unexpectedExits })) ?? [],
+    troubles: [],
+    interrupted: before?.interrupted ?? false,
+    ...(before?.zeroWallMs === undefined ? {} : { zeroWallMs: before.zeroWallMs }),
+    ...(before?.exercised === undefined ? {} : { exercised: before.exercised }),
+  };
+  const results = await judgeRun(
+    plan,
+    workload,
+    ops,
+    { runId: folder.run().id, outcome, durationMs: before?.durationMs ?? 0, now: () => clock.now() / NS_PER_MS },
+    limits,
+  );
+  if (options.json === true) context.out(`${JSON.stringify(results, null, 2)}\n`);
+  else
+    context.out(
+      summaryText(results, plan, {
+        columns: context.columns,
+        color: false,
+        reportPath: folder.path(FILES.report),
+        runDir: folder.dir,
+      }),
+    );
+  if (options.explain !== undefined) await writeExplanation(options.explain, results, explainOptionsOf(plan), context);
+  return exitCodeOf(results);
+}
+
+/** Refuses options that would have no effect on a stored run. */
+function assertOfRuns({ init, format, keyed }: CheckOptions, path: string): void {
+  if (init !== undefined) {
+    const hint = 'Leave it out, or give --model to check only the history of the run.';
+    throw usageError(`--init: ${path} is a stored run, whose workload defines the initial values`, hint);
+  }
+  const flag = format !== undefined ? '--format' : keyed === true ? '--keyed' : undefined;
+  if (flag === undefined) return;
+  throw usageError(`${flag}: ${path} is a stored run, whose format is known`, 'Leave it out.');
+}
+
+function promiseOf(name: string, workload: Workload): Level {
+  const level = levelNamed(name);
+  if (canPromiseLess(workload)) return level;
+  const why = `only registers have weaker promises, and this run has the workload ${workload.name}`;
+  throw usageError(`--promise ${level}: ${why}`, 'Leave it out.');
+}

@@ -1,0 +1,14 @@
+import type { System } from '../src/index.js';
+import { ETCD_BUGS } from './etcd/bugs.js';
+import { NATS_BUGS } from './nats/bugs.js';
+import { PAXOS_CONTROLS } from './paxos/controls.js';
+import { PAXOS_BUGS } from './paxos/server/bugs.js';
+import { SYNOD_BUGS } from './synod/core/bugs.js';
+
+/** The switchable bugs of the built-in systems as plain data, which `faultline bugs` lists without loading a system. */
+export const BUG_CATALOGUES: readonly Pick<System, 'name' | 'bugs' | 'controls'>[] = [
+  { name: 'paxos', bugs: PAXOS_BUGS, controls: PAXOS_CONTROLS },
+  { name: 'synod', bugs: SYNOD_BUGS },
+  { name: 'etcd', bugs: ETCD_BUGS },
+  { name: 'nats', bugs: NATS_BUGS },
+];
