@@ -1,11 +1,11 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { importsOf, violations } from './import-rules.js';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
-const FOLDERS = ['src', 'clusters', 'systems', 'nemeses', 'workloads', 'checkers', 'bench'];
+const FOLDERS = ['src', 'app', 'clusters', 'systems', 'nemeses', 'workloads', 'checkers', 'bench'];
 
 function sources(): readonly string[] {
   return FOLDERS.flatMap((folder) =>
@@ -25,19 +25,35 @@ describe('import rules', () => {
     expect(files.flatMap((file) => violations(file, readFileSync(join(ROOT, file), 'utf8')))).toEqual([]);
   });
 
+  it('leave nothing in src/ that plug-ins cannot reach from src/index.ts', () => {
+    const reached = new Set(['src/index.ts']);
+    for (const file of reached) {
+      const relative = importsOf(readFileSync(join(ROOT, file), 'utf8')).filter((name) => name.startsWith('.'));
+      for (const name of relative) reached.add(posix.join(posix.dirname(file), name).replace(/\.js$/, '.ts'));
+    }
+    expect(sources().filter((file) => file.startsWith('src/') && !reached.has(file))).toEqual([]);
+  });
+
   it.each([
     ['systems/paxos/core/replica.ts', "import { z } from 'zod';"],
     ['systems/paxos/core/replica.ts', "import { readFileSync } from 'node:fs';"],
     ['systems/paxos/core/replica.ts', "import type { Op } from '../../../src/history/op.js';"],
     ['systems/paxos/client.ts', "import { History } from '../../src/history/history.js';"],
-    ['checkers/append/index.ts', "export * from '../../src/runner/checker.js';"],
+    ['checkers/append/index.ts', "export * from '../../src/plugin/checker.js';"],
     ['clusters/local/cluster.ts', "import { DockerNode } from '../docker/node.js';"],
-    ['src/history/journal.ts', "import { op } from '../generator/types.js';"],
-    ['src/report/console.ts', "const x = await import('../runner/interpreter.js');"],
+    ['src/history/history.ts', "import { op } from '../generator/types.js';"],
+    ['src/index.ts', "export * from '../app/store/schema.js';"],
+    ['systems/paxos/core/replica.ts', "import { Host } from '../server/host.js';"],
+    ['app/report/console.ts', "const x = await import('../run/record/interpreter.js');"],
+    ['app/report/console.ts', "import { models } from '../registry/models.js';"],
+    ['app/server/app.ts', "import { run } from '../run/run.js';"],
+    ['app/search/search.ts', "import { runBatch } from '../batch/batch.js';"],
+    ['app/cli/image.ts', "import { build } from '../../clusters/docker/index.js';"],
+    ['app/new-folder/file.ts', ''],
     ['src/explore/explore.ts', "import { realClock } from '../time/clock.js';"],
     ['systems/paxos/explore/index.ts', "import { readFileSync } from 'node:fs';"],
-    ['src/runner/test-run.ts', "import { main } from '../cli/main.js';"],
-    ['src/runner/test-run.ts', "import { paxosSystem } from '../../systems/paxos/index.js';"],
+    ['app/run/run.ts', "import { main } from '../cli/main.js';"],
+    ['app/run/run.ts', "import { paxosSystem } from '../../systems/paxos/index.js';"],
   ])('forbid in %s: %s', (file, source) => {
     expect(violations(file, source)).toHaveLength(1);
   });
@@ -51,7 +67,7 @@ describe('import rules', () => {
     ],
     ['nemeses/kill/index.ts', "import { FaultlineError } from '../../src/index.js';"],
     ['clusters/local/cluster.ts', "import { LocalNode } from '../shared/process/node.js';"],
-    ['src/cli/main.ts', "import { registry } from '../registry.js';"],
+    ['app/cli/main.ts', "import { registry } from '../registry/built-ins.js';"],
   ])('allow in %s: %s', (file, source) => {
     expect(violations(file, source)).toEqual([]);
   });

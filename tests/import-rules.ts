@@ -12,42 +12,51 @@ export interface ImportRule {
   readonly pure?: readonly string[];
 }
 
-const PURE_DATA = ['src/history/', 'src/random/', 'src/time/', 'src/errors.ts'];
-const ENGINE = [...PURE_DATA, 'src/generator/', 'src/runner/', 'src/control/', 'src/store/'];
+const DATA = ['src/errors.ts', 'src/history/', 'src/random/', 'src/time/'];
+const PLUGINS = ['clusters/', 'systems/', 'nemeses/', 'workloads/', 'checkers/'];
+
+/** The folders of the program from the bottom up. Each may import `src/` and the lines before its own. */
+const APP_LAYERS = [
+  ['app/shared/'],
+  ['app/store/', 'app/formats/', 'app/registry/'],
+  ['app/report/'],
+  ['app/run/', 'app/server/'],
+  ['app/search/', 'app/doctor/'],
+  ['app/batch/'],
+  ['app/cli/'],
+];
 
 export const IMPORT_RULES: readonly ImportRule[] = [
-  { from: 'systems/paxos/core/', to: [], pure: [] },
-  { from: 'systems/synod/core/', to: ['systems/paxos/core/'], pure: [] },
-  { from: 'systems/paxos/explore/', to: ['systems/paxos/core/', 'src/index.ts'], pure: [] },
   { from: 'src/errors.ts', to: [], pure: [] },
-  { from: 'src/history/', to: ['src/random/', 'src/time/', 'src/errors.ts'] },
+  { from: 'src/history/', to: DATA },
   { from: 'src/random/', to: ['src/errors.ts'] },
   { from: 'src/time/', to: ['src/errors.ts'] },
   { from: 'src/generator/', to: ['src/history/', 'src/random/', 'src/errors.ts'] },
   { from: 'src/explore/', to: ['src/errors.ts'], pure: [] },
-  { from: 'src/runner/', to: ENGINE },
-  { from: 'src/control/', to: ENGINE },
-  { from: 'src/store/', to: ENGINE },
-  { from: 'src/report/', to: ['src/history/', 'src/store/', 'src/errors.ts', 'src/time/'] },
-  { from: 'src/server/', to: ['src/history/', 'src/store/', 'src/report/', 'src/errors.ts', 'src/time/'] },
-  { from: 'src/config/', to: ['src/errors.ts', 'src/store/', 'src/random/', 'src/time/'] },
-  {
-    from: 'src/suite/',
-    to: ['src/config/', 'src/judge/', 'src/plugin/import-module.ts', 'src/report/', 'src/errors.ts'],
-  },
-  { from: 'src/plugin/', to: ['src/'] },
+  { from: 'src/control/', to: DATA },
+  { from: 'src/options/', to: DATA },
+  { from: 'src/plugin/', to: [...DATA, 'src/generator/', 'src/control/'] },
   { from: 'src/index.ts', to: ['src/'] },
-  { from: 'src/registry.ts', to: ['src/index.ts', 'clusters/', 'systems/', 'nemeses/', 'workloads/', 'checkers/'] },
-  { from: 'src/judge/', to: ['src/', 'checkers/'] },
-  { from: 'src/search/', to: ['src/'] },
-  { from: 'src/conformance/', to: ['src/'] },
-  { from: 'src/cli/', to: ['src/', 'clusters/', 'systems/', 'nemeses/', 'workloads/', 'checkers/'] },
-  { from: 'clusters/', to: ['src/index.ts', 'clusters/shared/'] },
-  { from: 'systems/', to: ['src/index.ts'] },
-  { from: 'nemeses/', to: ['src/index.ts'] },
-  { from: 'workloads/', to: ['src/index.ts'] },
-  { from: 'checkers/', to: ['src/index.ts'] },
-  { from: 'bench/', to: ['src/', 'systems/', 'checkers/', 'workloads/', 'clusters/', 'nemeses/'] },
+
+  { from: 'systems/paxos/core/', to: [], pure: [] },
+  { from: 'systems/synod/core/', to: ['systems/paxos/core/'], pure: [] },
+  { from: 'systems/paxos/explore/', to: ['systems/paxos/core/', 'src/index.ts'], pure: [] },
+  ...['shared', 'local', 'docker', 'ssh', 'sim'].map((name) => ({
+    from: `clusters/${name}/`,
+    to: ['src/index.ts', 'clusters/shared/'],
+  })),
+  { from: 'clusters/index.ts', to: ['clusters/'] },
+  ...['systems/', 'nemeses/', 'workloads/', 'checkers/'].map((from) => ({ from, to: ['src/index.ts'] })),
+
+  { from: 'app/registry/', to: ['src/', 'app/shared/', ...PLUGINS] },
+  // Reports and the results browser read stored runs. They run no checker and know no plug-in.
+  { from: 'app/report/', to: [...DATA, 'app/shared/', 'app/store/', 'app/formats/'] },
+  { from: 'app/server/', to: [...DATA, 'app/shared/', 'app/store/', 'app/formats/', 'app/report/'] },
+  // Recording works with the parts that it is handed.
+  { from: 'app/run/record/', to: ['src/', 'app/shared/', 'app/store/', 'app/formats/'] },
+  ...APP_LAYERS.flatMap((layer, i) => layer.map((from) => ({ from, to: ['src/', ...APP_LAYERS.slice(0, i).flat()] }))),
+
+  { from: 'bench/', to: ['src/', ...APP_LAYERS.slice(0, -1).flat(), ...PLUGINS] },
 ];
 
 /** The modules that a source text imports, static, dynamic and type imports alike. */
@@ -71,18 +80,8 @@ export function violations(
         : [`${file}: imports ${name}, but ${rule.from} is pure`];
     }
     const target = posix.join(posix.dirname(file), name).replace(/\.js$/, '.ts');
-    if (target.startsWith('src/cli/') && !file.startsWith('src/cli/'))
-      return [`${file}: imports ${target}; nothing may import the command line`];
-    return isAllowed(file, target, rule)
+    return [rule.from, ...rule.to].some((prefix) => target.startsWith(prefix))
       ? []
       : [`${file}: imports ${target}; ${rule.from} may import ${rule.to.join(', ') || 'nothing'}`];
   });
-}
-
-function isAllowed(file: string, target: string, rule: ImportRule): boolean {
-  const plugin = /^(clusters|systems|nemeses|workloads|checkers)\/([^/]+)\//.exec(file);
-  // A plug-in's own folder is its subfolder; what lies beside the subfolders is shared by the built-ins of that kind.
-  // Clusters have `shared` for that, and know nothing of each other.
-  const own = plugin === null ? rule.from : plugin[1] === 'clusters' ? `clusters/${plugin[2]}/` : `${plugin[1]}/`;
-  return target.startsWith(own) || rule.to.some((prefix) => target.startsWith(prefix));
 }

@@ -1,17 +1,17 @@
 import { Command } from 'commander';
-import { connectEngine } from '../../clusters/docker/engine/connect.js';
+import { parseFlags } from '../shared/load-options.js';
+import { flag, list, usageError, type OptionSpec } from '../../src/options/option-spec.js';
+import { EXIT } from '../../src/errors.js';
+import { lookUp } from '../shared/suggest.js';
 import {
+  systems,
+  connectEngine,
   ensureImage,
   listImages,
   removeImages,
   type ImageMode,
   type OwnImage,
-} from '../../clusters/docker/image/index.js';
-import { parseFlags } from '../shared/load-options.js';
-import { flag, list, usageError, type OptionSpec } from '../../src/options/option-spec.js';
-import { EXIT } from '../../src/errors.js';
-import { lookUp } from '../shared/suggest.js';
-import { systems } from '../registry/built-ins.js';
+} from '../registry/built-ins.js';
 import type { CliContext } from '../shared/context.js';
 import { commandWith } from './options.js';
 import { columns } from '../shared/columns.js';

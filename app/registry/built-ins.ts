@@ -81,6 +81,14 @@ export {
   type CheckerOutcome,
   type Judgement,
 } from '../../checkers/index.js';
+export {
+  connectEngine,
+  ensureImage,
+  listImages,
+  removeImages,
+  type ImageMode,
+  type OwnImage,
+} from '../../clusters/index.js';
 
 function byName<T extends { readonly name: string }>(plugins: readonly T[]): Readonly<Record<string, T>> {
   return Object.fromEntries(plugins.map((plugin) => [plugin.name, plugin]));
