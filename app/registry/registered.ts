@@ -7,9 +7,13 @@ import { loadPlugin } from './load.js';
 /** Plug-ins of this process by the name they were loaded by, in order. */
 const loaded = new Set<string>();
 
+/** The parts that plug-ins provide, by kind and name: `nemesis kill`. */
+const parts = new Map<string, { readonly part: object; readonly plugin: string; readonly replaces: boolean }>();
+
 /**
- * Loads plug-ins and puts what they bring beside the built-in parts; one that is loaded already is passed over. Throws
- * FaultlineError `bad-plugin` (usage), also for a name that is taken.
+ * Loads each plug-in once and registers its parts. A part replaces a built-in one of the same name, so that a new
+ * built-in never breaks a user's plug-in. Throws FaultlineError `bad-plugin` (usage), also if two plug-ins use one
+ * name.
  */
 export async function usePlugins(names: readonly string[]): Promise<void> {
   for (const name of names) {
@@ -24,6 +28,13 @@ export function pluginsInUse(): readonly string[] {
   return [...loaded];
 }
 
+/** One sentence for each built-in part that a plug-in replaces, for the header of a run. */
+export function replacedParts(): readonly string[] {
+  return [...parts]
+    .filter(([, { replaces }]) => replaces)
+    .map(([label, { plugin }]) => `the ${label} of ${plugin} replaces the built-in one`);
+}
+
 /** The registry's tables, to add to. */
 const TABLES: Readonly<Record<PluginKind, Record<string, unknown>>> = {
   cluster: clusters,
@@ -35,12 +46,16 @@ const TABLES: Readonly<Record<PluginKind, Record<string, unknown>>> = {
 
 function register(kind: PluginKind, thing: { readonly name: string }, plugin: string): void {
   const table = TABLES[kind];
-  if (Object.hasOwn(table, thing.name) && table[thing.name] !== thing) {
+  const label = `${kind} ${thing.name}`;
+  const earlier = parts.get(label);
+  if (earlier?.part === thing) return;
+  if (earlier !== undefined) {
     throw new FaultlineError('bad-plugin', `--plugin ${plugin}: there is a ${kind} "${thing.name}" already`, {
       kind: 'usage',
-      hint: 'Give it another name.',
+      hint: `It comes from ${earlier.plugin}. Rename one of them.`,
     });
   }
+  parts.set(label, { part: thing, plugin, replaces: Object.hasOwn(table, thing.name) });
   table[thing.name] = kind === 'checker' ? () => thing : thing;
   if (kind === 'system') bugCatalogues.set(thing.name, thing);
 }
