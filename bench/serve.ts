@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { browserApp } from '../app/server/index.js';
+import { browserApp } from '../app/server/app.js';
 import { storeRuns } from '../app/server/testing/stored-runs.js';
 import { realClock } from '../src/time/clock.js';
 

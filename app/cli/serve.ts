@@ -37,7 +37,7 @@ export function serveCommand(context: CliContext, done: (code: number) => void):
         hint: 'Give --results the folder of the stored runs; faultline test makes one.',
       });
     // Loaded here: no other command needs it.
-    const { listen } = await import('../server/index.js');
+    const { listen } = await import('../server/listen.js');
     const { url, local, ended } = await listen({ root, host, port, signal: context.signal });
     if (!local)
       context.err(`faultline: whoever reaches ${host} can read all results in ${root}; there is no password\n`);

@@ -3,8 +3,8 @@ import type { Clock } from '../../src/time/clock.js';
 import { ASSETS } from './assets/index.js';
 import { RunCatalog } from './catalog.js';
 import { guard } from './guard.js';
-import { LiveRuns } from './live/live-runs.js';
-import { messagePage } from './pages/message.js';
+import { LiveRuns } from './live/live-run.js';
+import { messagePage } from './pages/layout.js';
 import { addPages } from './routes/pages.js';
 import { addStored } from './routes/stored.js';
 

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { messageOf } from '../../src/errors.js';
 import { FILES, RunFolder } from '../store/run-folder.js';
 import type { StoredPlan, StoredResults, StoredRun } from '../store/schema.js';
-import { filesBelow } from './archive.js';
+import { filesBelow } from './stored-file.js';
 
 /** What a run's own files say; what could not be read is missing, and `troubles` tells why. */
 export interface RunFiles {
@@ -47,7 +47,7 @@ export async function fileEntries(path: string): Promise<readonly FileEntry[]> {
 }
 
 /** The files that lie in a folder itself, in order, with their sizes. */
-export function ownFiles(path: string): readonly FileEntry[] {
+export function topLevelFiles(path: string): readonly FileEntry[] {
   return withSizes(
     path,
     readdirSync(path, { withFileTypes: true })

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { flakyOf, neighbours, seriesOf, turnOf } from './series.js';
 import { stateOf, type ListedRun } from './state.js';
 
-function run(number: number, given: Partial<ListedRun> = {}): ListedRun {
+function run(number: number, overrides: Partial<ListedRun> = {}): ListedRun {
   const row = {
     dir: `nightly/${number}`,
     suite: 'nightly',
@@ -24,7 +24,7 @@ function run(number: number, given: Partial<ListedRun> = {}): ListedRun {
     p50Ms: 1,
     p99Ms: 1,
     recoveryMs: null,
-    ...given,
+    ...overrides,
   };
   return { ...row, state: stateOf(row) };
 }
@@ -38,7 +38,7 @@ it('puts runs of one entry together, and those without an entry by their setting
     run(5),
     run(6, { suite: 'other', entry: 'a' }),
   ];
-  expect(seriesOf(runs).map(({ suite, runs: own }) => [suite, own.map(({ seed }) => seed)])).toEqual([
+  expect(seriesOf(runs).map(({ suite, runs: members }) => [suite, members.map(({ seed }) => seed)])).toEqual([
     ['nightly', [1, 3]],
     ['nightly', [2, 5]],
     ['nightly', [4]],
@@ -72,7 +72,7 @@ it('calls a revision flaky whose finished runs ended differently, safe but stuck
     run(7),
     run(8, { verdict: 'invalid' }),
   ];
-  expect(flakyOf({ runs }).map(({ revision, runs: own }) => [revision, own.map(({ state }) => state)])).toEqual([
-    ['flaky', ['valid', 'stuck']],
-  ]);
+  expect(flakyOf({ runs }).map(({ revision, runs: members }) => [revision, members.map(({ state }) => state)])).toEqual(
+    [['flaky', ['valid', 'stuck']]],
+  );
 });

@@ -46,9 +46,9 @@ export function neighbours(
   run: ListedRun,
 ): { readonly previous?: ListedRun; readonly next?: ListedRun } {
   const name = seriesName(run);
-  const own = runs.filter((other) => other.suite === run.suite && seriesName(other) === name);
-  const at = own.findIndex(({ dir }) => dir === run.dir);
-  const [previous, next] = [own[at - 1], own[at + 1]];
+  const series = runs.filter((other) => other.suite === run.suite && seriesName(other) === name);
+  const at = series.findIndex(({ dir }) => dir === run.dir);
+  const [previous, next] = [series[at - 1], series[at + 1]];
   return { ...(previous === undefined ? {} : { previous }), ...(next === undefined ? {} : { next }) };
 }
 

@@ -5,7 +5,7 @@ import { Readable } from 'node:stream';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { main } from '../../app/cli/main.js';
-import { listen } from '../../app/server/index.js';
+import { listen } from '../../app/server/listen.js';
 import { storeRuns } from '../../app/server/testing/stored-runs.js';
 import { RunFolder } from '../../app/store/run-folder.js';
 import { axeSerious, chromiumPath, launch, screenshot, watchErrors } from './browser.js';

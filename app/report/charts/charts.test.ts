@@ -2,7 +2,9 @@ import { describe, expect, it } from 'vitest';
 import type { Op } from '../../../src/history/op.js';
 import { syntheticRun } from '../testing/synthetic-run.js';
 import { isWellFormed } from '../testing/well-formed.js';
-import { clockChart, latencyChart, throughputChart } from './index.js';
+import { clockChart } from './clock.js';
+import { latencyChart } from './latency.js';
+import { throughputChart } from './throughput.js';
 
 const run = syntheticRun({ seed: 4, operations: 20_000, hostile: '</svg><script>&' });
 

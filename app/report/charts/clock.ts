@@ -61,11 +61,11 @@ export function clockChart(ops: readonly Op[]): string | undefined {
   const y = scaleFor(chart, [...readings.values()].flat());
   drawScale(chart, y);
   nameFaults(chart, faults);
-  [...readings.values()].forEach((own, i) =>
+  [...readings.values()].forEach((nodeReadings, i) =>
     chart.svg
       .append('path')
       .attr('class', `series ${seriesClass(i)}`)
-      .attr('d', lineOf(chart, y, own)),
+      .attr('d', lineOf(chart, y, nodeReadings)),
   );
   drawTags(chart, y, readings, faults);
   legend(chart, [...readings.keys()]);
@@ -180,8 +180,8 @@ function drawTags(
 ): void {
   for (const { from, to } of faults) {
     if (x(to) - x(from) < 5 * CHAR_PX) continue;
-    const furthest = [...readings].flatMap(([name, own], number) => {
-      const { time, offsetMs = 0 } = furthestOf(own.filter((one) => one.time >= from && one.time <= to));
+    const furthest = [...readings].flatMap(([name, nodeReadings], number) => {
+      const { time, offsetMs = 0 } = furthestOf(nodeReadings.filter((one) => one.time >= from && one.time <= to));
       return Math.abs(offsetMs) < TAGGED_MS
         ? []
         : [

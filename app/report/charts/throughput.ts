@@ -57,8 +57,8 @@ export function throughputChart(ops: readonly Op[]): string {
 /** The last window may be short: its rate is of the time that it has, if that is enough to tell. */
 function ratesOf(completed: readonly Completed[], outcome: Outcome, windowNs: number, end: number): readonly number[] {
   const counts = Array.from({ length: Math.max(1, Math.ceil(end / windowNs)) }, () => 0);
-  for (const { outcome: own, ended } of completed) {
-    if (own !== outcome) continue;
+  for (const { outcome: actual, ended } of completed) {
+    if (actual !== outcome) continue;
     const at = Math.min(counts.length - 1, Math.floor(ended / windowNs));
     counts[at] = (counts[at] ?? 0) + 1;
   }

@@ -2,8 +2,10 @@ import { spawnSync } from 'node:child_process';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { ReportedBatch, ReportedRun } from '../batch.js';
-import { batchSummaryText } from '../console/index.js';
-import { githubAnnotation, githubLog, gitlabLog, junitXml, stepSummary } from './index.js';
+import { batchSummaryText } from '../console/batch-summary.js';
+import { githubAnnotation, githubLog, gitlabLog } from './log.js';
+import { junitXml } from './junit.js';
+import { stepSummary } from './step-summary.js';
 
 const RUN: ReportedRun = {
   name: 'registers #2',

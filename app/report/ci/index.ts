@@ -1,5 +1,5 @@
-export { githubAnnotation, githubLog } from './github.js';
-export { gitlabLog } from './gitlab.js';
+export { githubAnnotation, githubLog } from './log.js';
+export { gitlabLog } from './log.js';
 export { junitXml } from './junit.js';
 export { plainLog, type CiLog } from './log.js';
 export { stepSummary } from './step-summary.js';

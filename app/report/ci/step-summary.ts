@@ -1,6 +1,6 @@
 import { flakyWords } from '../../store/flaky.js';
 import { complaint, flakinessOf, type ReportedBatch, type ReportedRun } from '../batch.js';
-import { countsOf } from '../console/index.js';
+import { countsOf } from '../console/batch-summary.js';
 import { printable, showMs } from '../../shared/text.js';
 
 const MARKS: Readonly<Record<ReportedRun['outcome'], string>> = {
@@ -45,10 +45,10 @@ export function stepSummary(batch: ReportedBatch): string {
 
 function row(run: ReportedRun, batch: ReportedBatch): string {
   const { outcome, name, verdict, expected, seed, durationMs } = run;
-  const told =
+  const details =
     `${expected === 'valid' ? verdict : `${verdict} (expected: ${expected})`}` +
     `${flakinessOf(run, batch) === undefined ? '' : ', flaky'}`;
-  return `| ${MARKS[outcome]} | ${inline(name)} | ${told} | ${seed} | ${showMs(durationMs)} |`;
+  return `| ${MARKS[outcome]} | ${inline(name)} | ${details} | ${seed} | ${showMs(durationMs)} |`;
 }
 
 function finding(run: ReportedRun): readonly string[] {

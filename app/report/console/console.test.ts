@@ -3,7 +3,9 @@ import fc from 'fast-check';
 import { realClock, type Clock } from '../../../src/time/clock.js';
 import { syntheticRun } from '../testing/synthetic-run.js';
 import { wrap } from '../../shared/text.js';
-import { isLive, Progress, summaryText, wantsColor } from './index.js';
+import { isLive, wantsColor } from './style.js';
+import { Progress } from './progress.js';
+import { summaryText } from './summary.js';
 
 const OPTIONS = { columns: 80, color: false, reportPath: 'results/latest/report.html', runDir: 'results/my run' };
 const ESCAPE = '\u001b';

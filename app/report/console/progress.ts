@@ -52,7 +52,7 @@ export class Progress {
   #phase: ProgressPhase | undefined;
   #phaseStarted = 0;
   readonly #started: number;
-  #told: number;
+  #lastPrinted: number;
   #drawn = 0;
   #rate = 0;
   #sample = { time: 0, done: 0 };
@@ -62,7 +62,7 @@ export class Progress {
     this.#options = options;
     this.#clock = options.clock ?? realClock();
     this.#paint = painter(options.color);
-    this.#started = this.#told = this.#clock.now();
+    this.#started = this.#lastPrinted = this.#clock.now();
     this.#timer = setInterval(() => this.#tick(), REDRAW_MS);
     this.#timer.unref();
   }
@@ -91,7 +91,7 @@ export class Progress {
     this.#measure();
     if (!this.#options.terminal) {
       if (!this.#isDue()) return;
-      this.#told = this.#clock.now();
+      this.#lastPrinted = this.#clock.now();
       this.#options.write(`${this.#line(this.#phase)}\n`);
       return;
     }
@@ -102,7 +102,9 @@ export class Progress {
 
   #isDue(): boolean {
     const now = this.#clock.now();
-    return now - this.#told >= Math.min(PLAIN_MOST_NS, Math.max(PLAIN_LEAST_NS, (now - this.#started) * PLAIN_SHARE));
+    return (
+      now - this.#lastPrinted >= Math.min(PLAIN_MOST_NS, Math.max(PLAIN_LEAST_NS, (now - this.#started) * PLAIN_SHARE))
+    );
   }
 
   #measure(): void {

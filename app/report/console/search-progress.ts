@@ -28,19 +28,19 @@ export class SearchProgressLine {
   readonly #options: SearchProgressOptions;
   readonly #clock: Clock;
   readonly #started: number;
-  #told: number;
+  #lastPrinted: number;
 
   constructor(options: SearchProgressOptions) {
     this.#options = options;
     this.#clock = options.clock ?? realClock();
-    this.#started = this.#told = this.#clock.now();
+    this.#started = this.#lastPrinted = this.#clock.now();
   }
 
   update(state: SearchState): void {
     const now = this.#clock.now();
     const { terminal, columns } = this.#options;
-    if (now - this.#told < (terminal ? TERMINAL_NS : PLAIN_NS)) return;
-    this.#told = now;
+    if (now - this.#lastPrinted < (terminal ? TERMINAL_NS : PLAIN_NS)) return;
+    this.#lastPrinted = now;
     const text = this.#text(state, (now - this.#started) / NS_PER_S);
     this.#options.write(terminal ? `\r\u001b[2K${clip(text, columns - 1)}` : `${text}\n`);
   }

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { realClock, type Clock } from '../../../src/time/clock.js';
-import { SearchProgressLine, searchSummaryText } from './index.js';
+import { SearchProgressLine } from './search-progress.js';
+import { searchSummaryText } from './search-summary.js';
 
 const STATE = { runs: 1234, failures: 0, states: 5678, virtualMs: 3_600_000, operations: 98_765 };
 const OUTCOME = {

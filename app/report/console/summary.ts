@@ -18,7 +18,7 @@ export interface SummaryOptions {
 const WIDEST = 110;
 const NARROWEST = 40;
 /** So many anomalies are told; the report has them all. */
-const TOLD = 3;
+const MOST_LISTED = 3;
 const STYLES: Readonly<Record<StoredResults['verdict'], Style>> = { valid: 'green', invalid: 'red', unknown: 'yellow' };
 const MARKS: Readonly<Record<StoredResults['verdict'], string>> = { valid: '✓', invalid: '✗', unknown: '?' };
 
@@ -99,23 +99,23 @@ function checkerLine({ name, valid, summary }: StoredChecker, { width, paint }: 
 
 function anomaliesOf({ valid, anomalies }: StoredChecker, headline: string, { width, paint }: Page): readonly string[] {
   if (valid !== false) return [];
-  const told = anomalies.slice(0, TOLD).flatMap((anomaly) => {
+  const listed = anomalies.slice(0, MOST_LISTED).flatMap((anomaly) => {
     const body = anomaly.message === headline ? 'as told above' : anomaly.message;
     return [
       ...wrap(printable(`${anomalyName(anomaly)}: ${body}`), width - 10),
       ...wrap(eventsOf(anomaly), width - 10),
     ].map((line) => `${' '.repeat(10)}${line}`);
   });
-  const more = anomalies.length - TOLD;
+  const more = anomalies.length - MOST_LISTED;
   return more > 0
     ? [
-        ...told,
+        ...listed,
         paint(
           'dim',
           `${' '.repeat(10)}and ${showCount(more)} more ${more === 1 ? 'anomaly' : 'anomalies'}: see the report`,
         ),
       ]
-    : told;
+    : listed;
 }
 
 function anomalyName({ kind, key }: StoredAnomaly): string {
@@ -147,11 +147,11 @@ function operations({ operations, events, leaderChanges }: StoredResults, { widt
 function faults({ faults }: StoredResults, { width, paint }: Page): readonly string[] {
   if (faults.length === 0) return ['No fault was injected.'];
   const kinds = grouped(faults);
-  const rows = [...kinds].map(([name, own]) => [
+  const rows = [...kinds].map(([name, ofKind]) => [
     printable(name),
-    showCount(own.length),
-    showCount(own.filter(({ effect }) => effect?.observed === true).length),
-    showCount(own.filter(({ healed }) => healed?.observed === true).length),
+    showCount(ofKind.length),
+    showCount(ofKind.filter(({ effect }) => effect?.observed === true).length),
+    showCount(ofKind.filter(({ healed }) => healed?.observed === true).length),
   ]);
   const [title = '', ...lines] = table([['fault', 'count', 'with effect', 'healed'], ...rows], {
     right: [1, 2, 3],

@@ -194,7 +194,7 @@ function placesOf(
   for (const { steps } of orders) {
     const points = new Map<number, number>();
     for (const { at } of steps) points.set(Math.floor(at), (points.get(Math.floor(at)) ?? 0) + 1);
-    for (const [gap, own] of points) gaps[gap] = Math.max(gaps[gap] ?? 0, (own + 1) * POINT_PX);
+    for (const [gap, inGap] of points) gaps[gap] = Math.max(gaps[gap] ?? 0, (inGap + 1) * POINT_PX);
   }
   const places: number[] = [0];
   for (let rank = 1; rank < count; rank++) {

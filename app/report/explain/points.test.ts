@@ -13,15 +13,15 @@ const orders = fc
     }),
     { maxLength: 20 },
   )
-  .map((wanted) => {
-    const events = wanted
+  .map((specs) => {
+    const events = specs
       .flatMap(({ start, length }, i) => [
         { i, at: start + i / 100 },
         { i, at: start + length + i / 100 },
       ])
       .sort((a, b) => a.at - b.at);
     const ranks = (i: number): readonly number[] => events.flatMap((event, rank) => (event.i === i ? [rank] : []));
-    const order = wanted.map(({ open, wish }, i) => {
+    const order = specs.map(({ open, wish }, i) => {
       const [begin = 0, end = 0] = ranks(i);
       return { point: begin + wish * (end - begin), interval: (open ? { begin } : { begin, end }) satisfies Interval };
     });

@@ -111,3 +111,6 @@ function page(title: string, body: Markup): string {
 function hash(text: string): string {
   return `'sha256-${createHash('sha256').update(text).digest('base64')}'`;
 }
+
+/** Name of the page beside the report of a run. */
+export const EXPLAIN_FILE = 'explain.html';

@@ -6,7 +6,7 @@ import { clip, plural, showValue } from '../../shared/text.js';
 import { html, Markup } from './escape.js';
 import { operationsAt, outcomeOf, resultOf, type Operations } from './operations.js';
 import { decisive, meanwhile, meanwhileWords, type Circumstances } from './meanwhile.js';
-import type { PagesBeside } from './pages-beside.js';
+import type { PagesBeside } from './tables.js';
 import { spaceTimeDiagram, type Shown } from './space-time.js';
 
 /** So many anomalies get a table and a diagram, all but the first folded up; the others a line. */
@@ -133,10 +133,10 @@ function chosen(positions: readonly number[], anomaly: StoredAnomaly, { list }: 
   const from = Math.min(...named.map(({ invoke }) => invoke.index));
   const to = Math.max(...named.map(({ invoke, completion }) => completion?.index ?? invoke.index));
   const keys = new Set(anomaly.key === undefined ? named.map(({ invoke }) => invoke.key) : [anomaly.key]);
-  const own = new Set(named);
+  const atFault = new Set(named);
   const others = list.filter(
     (operation) =>
-      !own.has(operation) &&
+      !atFault.has(operation) &&
       outcomeOf(operation) !== 'fail' &&
       keys.has(operation.invoke.key) &&
       operation.invoke.index < to,

@@ -14,7 +14,7 @@ import {
 import { html, type Markup } from './escape.js';
 
 /** So many faults and lines are told. */
-const TOLD = 4;
+const MOST_LISTED = 4;
 /** What a node had come back from so lately may matter still; and so old may its last words be. */
 const LATELY_NS = 3 * NS_PER_S;
 const LAST_WORDS_NS = 10 * NS_PER_S;
@@ -65,7 +65,7 @@ export function meanwhile(operation: Operation, { spans: { faults, leaders }, no
   const to = completion?.type === 'ok' ? completion.time : invoke.time;
   const stateOf = (fault: FaultSpan): NodeState | undefined =>
     node === undefined ? undefined : stateUnder(fault, node, nodes);
-  const told = (fault: FaultSpan): FaultThen => ({ ...fault, words: sufferedWords(fault, nodes) });
+  const withWords = (fault: FaultSpan): FaultThen => ({ ...fault, words: sufferedWords(fault, nodes) });
   // A node that is being started again answers already before its nemesis is sure of it.
   const over = (fault: FaultSpan): number => (stateOf(fault) === 'killed' ? fault.ending : fault.to);
   const inForce = faults.filter((fault) => fault.from <= to && over(fault) >= from);
@@ -82,13 +82,13 @@ export function meanwhile(operation: Operation, { spans: { faults, leaders }, no
   return {
     operation,
     node,
-    faults: inForce.sort((a, b) => severity(a) - severity(b)).map(told),
-    lately: lately === undefined ? undefined : told({ ...lately, to: over(lately) }),
+    faults: inForce.sort((a, b) => severity(a) - severity(b)).map(withWords),
+    lately: lately === undefined ? undefined : withWords({ ...lately, to: over(lately) }),
     leader: leaders.findLast((leader) => leader.from <= to && leader.to >= from),
     isLed: leaders.length > 0,
     lastWords: log
       .filter(({ source, time }) => source === node && time <= to && time > from - LAST_WORDS_NS)
-      .slice(-TOLD),
+      .slice(-MOST_LISTED),
   };
 }
 
@@ -145,8 +145,8 @@ export function meanwhileWords({
 
 function faultsWords(faults: readonly FaultThen[]): Markup {
   if (faults.length === 0) return html`no fault was in force`;
-  const more = faults.length > TOLD ? `, and ${faults.length - TOLD} more` : '';
-  return html`${faults.slice(0, TOLD).map(({ words, from }, n) => html`${n === 0 ? '' : '; '}<b>${words}</b>, since ${seconds(from)}`)}${more}`;
+  const more = faults.length > MOST_LISTED ? `, and ${faults.length - MOST_LISTED} more` : '';
+  return html`${faults.slice(0, MOST_LISTED).map(({ words, from }, n) => html`${n === 0 ? '' : '; '}<b>${words}</b>, since ${seconds(from)}`)}${more}`;
 }
 
 function showLength(ns: number): string {

@@ -103,7 +103,7 @@ function tracksOf(spans: Spans, nodes: readonly string[]): readonly Track[] {
     })),
     ...nodes.map((name): Track => ({ label: name, group: 'node', spans: nodeSpans(spans, name, nodes) })),
   ];
-  return tracks.filter(({ group, spans: own }) => group === 'node' || own.length > 0);
+  return tracks.filter((track) => track.group === 'node' || track.spans.length > 0);
 }
 
 /** Whether it leads, and what it suffers: milder states first, the worse are drawn over them. */

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import fc from 'fast-check';
 import { syntheticRun } from '../testing/synthetic-run.js';
 import { isWellFormed } from '../testing/well-formed.js';
-import { renderHtml } from './index.js';
+import { renderHtml } from './render.js';
 import { escapeHtml, scriptJson } from './escape.js';
 import type { RunData } from '../viewer/format.js';
 import { runOf, type Run } from '../viewer/load.js';
@@ -58,9 +58,9 @@ describe('renderHtml', () => {
 
   it('has the operations of every anomaly in its data, at the place of their events', () => {
     const data = runIn(page);
-    const wanted = parts.results.checkers.flatMap(({ anomalies }) => anomalies);
-    expect(data.anomalies).toHaveLength(wanted.length);
-    wanted.forEach(({ ops }, number) => {
+    const expected = parts.results.checkers.flatMap(({ anomalies }) => anomalies);
+    expect(data.anomalies).toHaveLength(expected.length);
+    expected.forEach(({ ops }, number) => {
       const events = (data.anomalies[number] ?? []).flatMap((position) => [
         data.invoke[position],
         data.completion[position],

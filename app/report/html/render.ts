@@ -9,11 +9,17 @@ import { plural, showCount, showMs } from '../../shared/text.js';
 import { verdictWords } from '../verdict.js';
 import { findingsSection } from './anomalies.js';
 import { html, Markup } from './escape.js';
-import { latenciesSection } from './latencies.js';
+import {
+  latenciesSection,
+  exercisedSection,
+  faultsSection,
+  filesSection,
+  nodesSection,
+  planSection,
+} from './tables.js';
 import { operationsOf } from './operations.js';
 import { packed, pageData } from './page-data.js';
 import { PAGE_STYLE } from './page/style.js';
-import { exercisedSection, faultsSection, filesSection, nodesSection, planSection } from './tables.js';
 import { timelineSection } from './timeline.js';
 import { viewerScript } from './viewer-script.js';
 

@@ -1,7 +1,6 @@
 import type { PlacedLines } from '../log-lines.js';
 import { plural } from '../../shared/text.js';
-import type { RunData } from '../viewer/format.js';
-import { clockOrder } from './clock-key.js';
+import type { RunData, ClockLine } from '../viewer/format.js';
 import { html, type Markup } from './escape.js';
 import { OUTCOME_NAMES } from './operations.js';
 
@@ -80,4 +79,9 @@ function undatedLog({ source, lines }: PlacedLines['undated'][number]): Markup {
       ? `the last ${shown.length} of ${plural(lines.length, 'line')}`
       : plural(lines.length, 'line');
   return html`<details class="note"><summary>The log of ${source} tells no times: ${which}, in the order of the file</summary><pre>${shown.join('\n')}</pre></details>`;
+}
+
+/** The key of the clocks' chart: colors in order, then dashes, as the viewer draws them. */
+export function clockOrder(clocks: readonly ClockLine[]): Markup {
+  return html`${clocks.map(({ node }, n) => html`<span><i class="line s${n % 5}${['', ' dashed', ' dotted'][Math.floor(n / 5) % 3] ?? ''}"></i>${node}</span>`)}`;
 }

@@ -52,11 +52,11 @@ export function arrowCandidates(arrow: Arrow, lanes: readonly PlacedLane[], bold
   const stretch = Math.hypot(1, slope);
   return fromSender.flatMap(([from, to], order) => {
     const room = (to - from - 2 * BESIDE_LANE) * stretch;
-    return [messageText(arrow), printable(message.sort)].flatMap((wanted, shorter) => {
-      const text = fit(wanted, room, font);
+    return [messageText(arrow), printable(message.sort)].flatMap((wording, shorter) => {
+      const text = fit(wording, room, font);
       if (text === '') return [];
       const spare = (room - widthOf(text, font)) / stretch / 2;
-      const cut = text === wanted ? 0 : 2.5;
+      const cut = text === wording ? 0 : 2.5;
       return [0, -0.6, 0.6, -1, 1].flatMap((shift) =>
         [-4, 12].map((off, side) => {
           const x = (from + to) / 2 + spare * shift;

@@ -2,7 +2,6 @@ import { html, type Markup } from '../html/escape.js';
 import { faultWords } from '../notes.js';
 import { printable, wrap } from '../../shared/text.js';
 import { round } from './draw-lanes.js';
-import { linksText } from './links.js';
 import { msText, SIZE, type FaultBand, type Scene } from './scene.js';
 
 const LINE = 13;
@@ -57,4 +56,28 @@ function columnsOf(bands: readonly FaultBand[]): readonly number[] {
     until[column] = y2;
     return column;
   });
+}
+
+/**
+ * Which links a fault cuts, in few words: the groups that a partition leaves (`n1 | n2 n3`), or who does not hear whom.
+ * Empty: it cuts none.
+ */
+export function linksText(
+  grudge: Readonly<Record<string, readonly string[]>> | undefined,
+  nodes: readonly string[],
+): string {
+  if (grudge === undefined) return '';
+  const cut = (from: string, to: string): boolean => grudge[to]?.includes(from) === true;
+  const deaf = nodes.filter((to) => nodes.some((from) => cut(from, to)));
+  if (deaf.length === 0) return '';
+  const groups: string[][] = [];
+  for (const node of nodes) {
+    const group = groups.find(([first]) => first !== undefined && !cut(first, node) && !cut(node, first));
+    if (group === undefined) groups.push([node]);
+    else group.push(node);
+  }
+  const groupOf = (node: string): number => groups.findIndex((group) => group.includes(node));
+  const isPartition = nodes.every((a) => nodes.every((b) => a === b || cut(a, b) === (groupOf(a) !== groupOf(b))));
+  if (isPartition) return groups.map((group) => group.join(' ')).join(' | ');
+  return deaf.map((to) => `${to} does not hear ${nodes.filter((from) => cut(from, to)).join(' ')}`).join('; ');
 }

@@ -57,17 +57,17 @@ export function labelsOf(scene: Scene): Labels {
   const labels: Label[] = [];
   let unplaced = 0;
   const place = (
-    wanted: Pick<Label, 'kind' | 'arrows' | 'full' | 'carries'>,
+    label: Pick<Label, 'kind' | 'arrows' | 'full' | 'carries'>,
     candidates: readonly Candidate[],
   ): void => {
-    const best = cheapest(candidates, taken, new Set(wanted.arrows));
+    const best = cheapest(candidates, taken, new Set(label.arrows));
     if (best === undefined) {
-      if (wanted.kind !== 'loss') unplaced++;
+      if (label.kind !== 'loss') unplaced++;
       return;
     }
     for (const box of best.boxes) taken.texts.add(box, 'label');
     const { text, x, y, angle, anchor } = best;
-    labels.push({ ...wanted, text, x, y, angle, anchor });
+    labels.push({ ...label, text, x, y, angle, anchor });
   };
   const news = scene.story.lives.filter((life) => life.news !== '');
   for (const life of news)
@@ -143,13 +143,17 @@ interface Taken {
   readonly thick: ReadonlySet<string>;
 }
 
-function cheapest(candidates: readonly Candidate[], taken: Taken, own: ReadonlySet<string>): Candidate | undefined {
+function cheapest(
+  candidates: readonly Candidate[],
+  taken: Taken,
+  labelledArrows: ReadonlySet<string>,
+): Candidate | undefined {
   let best: { readonly candidate: Candidate; readonly cost: number } | undefined;
   for (const candidate of candidates) {
     if (best !== undefined && candidate.cost >= best.cost) continue;
     const boxes: readonly Box[] = candidate.boxes;
     if (taken.texts.owners(boxes).size > 0) continue;
-    const crossed = [...taken.lines.owners(boxes)].filter((id) => !own.has(id));
+    const crossed = [...taken.lines.owners(boxes)].filter((id) => !labelledArrows.has(id));
     const cost = candidate.cost + crossed.reduce((sum, id) => sum + (taken.thick.has(id) ? 2.5 : 1), 0);
     if (best === undefined || cost < best.cost) best = { candidate, cost };
   }

@@ -16,14 +16,14 @@ export interface Life {
 
 /** What a node lived through in a window, in order, without gaps. `states`: those of the run in order of time. */
 export function livesOf(states: readonly TracedState[], node: string, { fromNs, toNs }: Window): readonly Life[] {
-  const own = states.filter((state) => state.node === node && state.atNs <= toNs);
+  const nodeStates = states.filter((state) => state.node === node && state.atNs <= toNs);
   const isBefore = ({ atNs }: TracedState): boolean => atNs < fromNs;
   const last = (aspect: TracedState['aspect']): string | undefined =>
-    own.filter(isBefore).findLast((state) => state.aspect === aspect)?.value;
+    nodeStates.filter(isBefore).findLast((state) => state.aspect === aspect)?.value;
   const lives: Life[] = [
     { node, fromNs, toNs, process: last('process') ?? 'running', role: last('role') ?? '', news: '' },
   ];
-  for (const { aspect, value, atNs } of own) {
+  for (const { aspect, value, atNs } of nodeStates) {
     const now = lives.at(-1);
     if (atNs < fromNs || now === undefined || now[aspect] === value) continue;
     const news = now.role === '' && aspect === 'role' && now.news === '' && atNs === fromNs ? '' : value;

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { Script } from 'node:vm';
 import { describe, expect, it } from 'vitest';
 import { isWellFormed } from '../testing/well-formed.js';
-import { messagesHtml } from './index.js';
+import { messagesHtml } from './render.js';
 import { MESSAGES_SCRIPT } from './page/script.js';
 import { staleRead } from './testing/stale-read.js';
 

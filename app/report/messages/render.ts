@@ -7,7 +7,7 @@ import { drawScene, drawStickyHead } from './diagram.js';
 import { eventTable } from './event-list.js';
 import type { MessagesInput } from './input.js';
 import { observations } from './observations.js';
-import { legend } from './page/legend.js';
+import { legend } from './legend.js';
 import { MESSAGES_SCRIPT } from './page/script.js';
 import { MESSAGES_STYLE } from './page/style.js';
 import { msText, sceneOf, type Scene } from './scene.js';
@@ -90,3 +90,6 @@ function page(title: string, body: Markup): string {
 function hash(text: string): string {
   return `'sha256-${createHash('sha256').update(text).digest('base64')}'`;
 }
+
+/** Name of the page beside the report of a run. */
+export const MESSAGES_FILE = 'messages.html';

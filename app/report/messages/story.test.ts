@@ -2,10 +2,11 @@ import { describe, expect, it } from 'vitest';
 import type { TracedMessage } from '../../../src/history/trace.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { messagesBetween } from './causal.js';
-import { linksText } from './links.js';
+import { linksText } from './draw-faults.js';
 import { livesOf } from './lives.js';
 import { storyOf } from './story.js';
 import { staleRead } from './testing/stale-read.js';
+import { observations } from './observations.js';
 
 const ms = (ns: number): number => ns / NS_PER_MS;
 
@@ -121,5 +122,15 @@ describe('linksText', () => {
     expect(linksText({ a: ['b'] }, ['a', 'b', 'c'])).toBe('a does not hear b');
     expect(linksText({}, ['a', 'b'])).toBe('');
     expect(linksText(undefined, ['a', 'b'])).toBe('');
+  });
+});
+
+describe('observations', () => {
+  it('say in words what went wrong', () => {
+    const input = staleRead({ seed: 1 });
+    const facts = observations(storyOf(input, input.anomalies[0]));
+    expect(facts[0]).toMatch(/^n1 and n3 both take themselves for leader from/);
+    expect(facts.find((fact) => fact.startsWith('#6 read x'))).toContain('only n1 had a part in it');
+    expect(facts.at(-1)).toMatch(/did not arrive: 3 cut/);
   });
 });

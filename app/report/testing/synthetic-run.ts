@@ -32,25 +32,25 @@ const NODES = ['n1', 'n2', 'n3', 'n4', 'n5'];
  * A run of a register service that looks like a real one, from a seed: for tests of what is drawn and told, not of
  * verdicts.
  */
-export function syntheticRun(wanted: SyntheticRun): StoredParts {
-  const random = Random.fromSeed(wanted.seed);
+export function syntheticRun(options: SyntheticRun): StoredParts {
+  const random = Random.fromSeed(options.seed);
   const events = [
-    ...clients(wanted, random.fork('clients')),
-    ...faults(wanted, random.fork('faults')),
+    ...clients(options, random.fork('clients')),
+    ...faults(options, random.fork('faults')),
     ...notes(),
-    ...(wanted.clocks === true ? clocks(wanted) : []),
+    ...(options.clocks === true ? clocks(options) : []),
   ];
   const ops = events.sort((a, b) => a.time - b.time).map((event, index) => ({ index, ...event }));
-  const plan = planOf(wanted);
+  const plan = planOf(options);
   const run: StoredRun = {
     format: 1,
-    id: `fl-${wanted.seed}`,
+    id: `fl-${options.seed}`,
     version: '0.1.0',
     started: '2026-01-02T03:04:05.678Z',
     controllerPid: 4711,
     argv: ['test'],
   };
-  return { plan, run, results: resultsOf(wanted, ops), ops };
+  return { plan, run, results: resultsOf(options, ops), ops };
 }
 
 function clients({ operations, hostile }: SyntheticRun, random: Random): readonly Unplaced[] {
@@ -221,13 +221,13 @@ function planOf({ seed, hostile }: SyntheticRun): StoredPlan {
 function resultsOf({ verdict = 'valid', hostile }: SyntheticRun, ops: readonly Op[]): StoredResults {
   const invalid = verdict === 'invalid';
   const key = ops.find((op) => op.key !== undefined)?.key ?? 0;
-  const own = ops.filter((op) => op.key === key);
-  const middle = Math.floor(own.length / 2);
+  const onKey = ops.filter((op) => op.key === key);
+  const middle = Math.floor(onKey.length / 2);
   const message =
     hostile ??
     'read 3 (#12, process 4) saw a value that write 4 (#9, process 2) had replaced: ' +
       'that had ended at #11, before it began.';
-  const anomaly = { kind: 'stale-read', message, ops: own.slice(middle, middle + 6).map(({ index }) => index), key };
+  const anomaly = { kind: 'stale-read', message, ops: onKey.slice(middle, middle + 6).map(({ index }) => index), key };
   const seen = { observed: true, evidence: hostile ?? 'n3: gone' };
   return {
     format: 1,
@@ -242,7 +242,7 @@ function resultsOf({ verdict = 'valid', hostile }: SyntheticRun, ops: readonly O
         valid: !invalid,
         summary: invalid ? '1 of 8 keys is not linearizable' : 'all 8 keys are linearizable',
         anomalies: invalid
-          ? [anomaly, { ...anomaly, kind: 'lost-update', ops: own.slice(-4).map(({ index }) => index) }]
+          ? [anomaly, { ...anomaly, kind: 'lost-update', ops: onKey.slice(-4).map(({ index }) => index) }]
           : [],
       },
       {

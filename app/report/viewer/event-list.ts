@@ -39,9 +39,9 @@ export class EventList {
       faults: isChecked('show-faults'),
       logs: isChecked('show-logs'),
     };
-    const wanted = JSON.stringify([view.from, view.to, view.filter, shown]);
-    if (wanted !== this.#made) {
-      this.#made = wanted;
+    const query = JSON.stringify([view.from, view.to, view.filter, shown]);
+    if (query !== this.#made) {
+      this.#made = query;
       this.#visible = visibleEvents(this.#events, view, shown);
       this.#space.style.height = `${Math.min(TALLEST, this.#visible.length * LINE)}px`;
       byId('events-count').textContent = `${this.#visible.length.toLocaleString('en')} in the time that is seen above`;

@@ -32,9 +32,9 @@ export interface Entry {
 export function eventsOf(run: Run): Events {
   const spans: { readonly label: string; readonly group: string; readonly words: string }[] = [];
   const others: { readonly time: number; readonly kind: number; readonly of: number }[] = [];
-  for (const { label, group, spans: own } of run.tracks) {
+  for (const { label, group, spans: trackSpans } of run.tracks) {
     if (group === 'node') continue;
-    for (const [from, to, words] of own) {
+    for (const [from, to, words] of trackSpans) {
       others.push({ time: from, kind: KINDS.begins, of: spans.length });
       if (group === 'fault' && to < run.end) others.push({ time: to, kind: KINDS.ends, of: spans.length });
       spans.push({ label, group, words });

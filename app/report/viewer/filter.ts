@@ -25,9 +25,9 @@ export function isEmpty(filter: Filter): boolean {
 export function matchesOf(run: Run, filter: Filter): Uint8Array {
   const matches = new Uint8Array(run.total).fill(1);
   if (isEmpty(filter)) return matches;
-  const same = (wanted: string): ((id: number) => boolean) => {
-    const wantedId = run.strings.indexOf(wanted);
-    return wanted === '' ? () => true : (id) => id === wantedId && id !== -1;
+  const same = (expected: string): ((id: number) => boolean) => {
+    const expectedId = run.strings.indexOf(expected);
+    return expected === '' ? () => true : (id) => id === expectedId && id !== -1;
   };
   const [f, key, process] = [same(filter.f), same(filter.key), same(filter.process)];
   const outcome = OUTCOMES.findIndex((name) => name === filter.outcome);

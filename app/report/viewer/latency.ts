@@ -89,14 +89,14 @@ function drawPoints(plot: Plot, { y }: Scale): readonly (Uint32Array | undefined
     const left = x(start) - LEFT;
     const height = y((run.stop[i] ?? start) - start);
     const cell = Math.floor(height / CELL) * across + Math.floor(left / CELL);
-    const own = cells[outcome];
-    if (own !== undefined) own[cell] = Math.min(65_535, (own[cell] ?? 0) + 1);
+    const outcomeCells = cells[outcome];
+    if (outcomeCells !== undefined) outcomeCells[cell] = Math.min(65_535, (outcomeCells[cell] ?? 0) + 1);
     if (outcome !== 0) continue;
     const window = (windows[Math.min(windows.length - 1, Math.floor(left / WINDOW))] ??= new Uint32Array(STEPS + 1));
     const step = Math.max(0, Math.min(STEPS, Math.round((height - TOP) * 2)));
     window[step] = (window[step] ?? 0) + 1;
   }
-  cells.forEach((own, outcome) => drawCells(plot, own, across, outcome));
+  cells.forEach((outcomeCells, outcome) => drawCells(plot, outcomeCells, across, outcome));
   return windows;
 }
 

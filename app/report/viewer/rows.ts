@@ -27,16 +27,16 @@ export interface Arrangement {
  */
 export function arrange(run: Run, grouping: Grouping, matches: Uint8Array): Arrangement {
   const groups = new Map<string, number[]>();
-  const wanted = new Set<string>();
+  const matchingGroups = new Set<string>();
   for (let i = 0; i < run.total; i++) {
     const name = groupOf(run, grouping, i);
-    if (matches[i] === 1) wanted.add(name);
+    if (matches[i] === 1) matchingGroups.add(name);
     const group = groups.get(name);
     if (group === undefined) groups.set(name, [i]);
     else group.push(i);
   }
   const rows = [...groups]
-    .filter(([name]) => wanted.has(name))
+    .filter(([name]) => matchingGroups.has(name))
     .sort(([a], [b]) => a.localeCompare(b, 'en', { numeric: true }))
     .flatMap(([name, operations]) =>
       packed(run, operations).map((row, n): Row => ({ label: name, first: n === 0, operations: Int32Array.from(row) })),

@@ -26,12 +26,12 @@ async function* eventsOf(response: Response): AsyncGenerator<{ readonly name: st
 /** Reads on until an event has the text. */
 async function until(
   events: AsyncGenerator<{ readonly name: string; readonly data: string }>,
-  wanted: string,
+  expected: string,
 ): Promise<string> {
   for (;;) {
     const next = await events.next();
-    if (next.done === true) throw new Error(`the events ended without ${wanted}`);
-    if (next.value.data.includes(wanted) || next.value.name === wanted) return next.value.data;
+    if (next.done === true) throw new Error(`the events ended without ${expected}`);
+    if (next.value.data.includes(expected) || next.value.name === expected) return next.value.data;
   }
 }
 

@@ -1,6 +1,6 @@
 import type { Clock } from '../../../src/time/clock.js';
 import { liveView } from '../pages/live.js';
-import type { RunPlace } from '../run-place.js';
+import type { RunPlace } from '../inside.js';
 import type { LiveRun } from './live-run.js';
 import { progressOf } from './progress.js';
 

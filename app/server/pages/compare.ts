@@ -11,7 +11,7 @@ import {
   type ComparedRow,
 } from '../comparison.js';
 import type { RunFiles } from '../run-files.js';
-import type { RunPlace } from '../run-place.js';
+import type { RunPlace } from '../inside.js';
 import { showStarted } from '../run-columns.js';
 import { compareUrl, fileUrl, runUrl } from '../urls.js';
 import { pageHtml, scrolling } from './layout.js';

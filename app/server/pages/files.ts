@@ -10,9 +10,9 @@ const MOST_LISTED = 100;
 /** The files of a run: logs of its nodes first, since they are what people look for. */
 export function filesSection(dir: string, entries: readonly FileEntry[]): Markup {
   const logs = entries.filter(({ name }) => /^nodes\/[^/]+\/log\//.test(name));
-  const own = entries.filter(({ name }) => !name.includes('/'));
-  const others = entries.length - logs.length - own.length;
-  return html`<section class="pair"><div><h2>Files</h2>${table(dir, own)}${others === 0 ? undefined : html`<p class="meta"><a href="${fileUrl(`${dir}/nodes`)}/">${plural(others, 'file')} more</a> below nodes/.</p>`}</div>
+  const topLevel = entries.filter(({ name }) => !name.includes('/'));
+  const others = entries.length - logs.length - topLevel.length;
+  return html`<section class="pair"><div><h2>Files</h2>${table(dir, topLevel)}${others === 0 ? undefined : html`<p class="meta"><a href="${fileUrl(`${dir}/nodes`)}/">${plural(others, 'file')} more</a> below nodes/.</p>`}</div>
 <div><h2>Logs of the nodes</h2>${logs.length === 0 ? html`<p class="meta">None.</p>` : table(dir, logs)}</div></section>`;
 }
 

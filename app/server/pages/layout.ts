@@ -32,3 +32,8 @@ export function scrolling(label: string, content: Markup): Markup {
 export function command(text: string): Markup {
   return html`<div class="command"><pre><code>${text}</code></pre><button type="button" class="copy" hidden>Copy</button></div>`;
 }
+
+/** A page that only says something. */
+export function messagePage(title: string, message: string): string {
+  return pageHtml({ title, body: html`<h1>${title}</h1><p>${message}</p><p><a href="/">All runs</a></p>` });
+}

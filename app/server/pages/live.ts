@@ -8,7 +8,7 @@ import type { Progress } from '../live/progress.js';
 import { showRate } from '../run-columns.js';
 import { stateMark } from '../state.js';
 import { fileUrl, runUrl } from '../urls.js';
-import type { RunPlace } from '../run-place.js';
+import type { RunPlace } from '../inside.js';
 import { command } from './layout.js';
 
 /** So many of the last happenings are shown. */

@@ -4,7 +4,7 @@ import { verdictWords } from '../../report/verdict.js';
 import { faultNames } from '../../store/fault-names.js';
 import type { StoredChecker, StoredResults } from '../../store/schema.js';
 import type { FileEntry, RunFiles } from '../run-files.js';
-import type { RunPlace } from '../run-place.js';
+import type { RunPlace } from '../inside.js';
 import { showRate, showStarted } from '../run-columns.js';
 import { seriesName } from '../series.js';
 import type { ListedRun } from '../state.js';

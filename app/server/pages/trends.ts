@@ -27,14 +27,14 @@ export interface TrendsQuery {
 export function trendsPage(all: readonly Series[], query: TrendsQuery): string {
   const latestFirst = [...all].sort((a, b) => (lastStart(a) > lastStart(b) ? -1 : 1));
   const suite = query.suite ?? latestFirst[0]?.suite;
-  const own = latestFirst.filter((series) => series.suite === suite);
-  const shown = own.filter(({ name }) => query.series === undefined || name === query.series).slice(0, MOST_SERIES);
+  const ofSuite = latestFirst.filter((series) => series.suite === suite);
+  const shown = ofSuite.filter(({ name }) => query.series === undefined || name === query.series).slice(0, MOST_SERIES);
   const suites = [...new Set(all.map((series) => series.suite))];
   const body = html`<h1>Trends${suite === undefined ? undefined : html` of ${suite}`}</h1>
 ${suites.length < 2 ? undefined : html`<nav class="links" aria-label="Suites">${suites.map((name) => html`<a href="${trendsUrl(name)}"${name === suite ? html` aria-current="true"` : undefined}>${name}</a>`)}</nav>`}
 ${query.series === undefined || suite === undefined ? undefined : html`<p><a href="${trendsUrl(suite)}">All of ${suite}</a></p>`}
 ${shown.length === 0 ? html`<p>No runs yet.</p>` : shown.map((series) => seriesSection(series, query.series === undefined ? MOST_RUNS : MOST_ALONE))}
-${query.series === undefined && own.length > shown.length ? html`<p class="meta">${plural(own.length - shown.length, 'series')} more without a run as late as these.</p>` : undefined}`;
+${query.series === undefined && ofSuite.length > shown.length ? html`<p class="meta">${plural(ofSuite.length - shown.length, 'series')} more without a run as late as these.</p>` : undefined}`;
   return pageHtml({ title: suite === undefined ? 'Trends' : `Trends of ${suite}`, part: 'trends', body });
 }
 

@@ -3,15 +3,15 @@ import type { Clock } from '../../../src/time/clock.js';
 import { within } from '../../../src/time/within.js';
 import type { RunCatalog } from '../catalog.js';
 import { liveEvents } from '../live/events.js';
-import type { LiveRuns } from '../live/live-runs.js';
+import type { LiveRuns } from '../live/live-run.js';
 import { progressOf } from '../live/progress.js';
 import { chooseTwoPage, comparePage, type ComparedRun } from '../pages/compare.js';
 import { liveView } from '../pages/live.js';
 import { runPage } from '../pages/run.js';
 import { runsPage } from '../pages/runs.js';
 import { trendsPage } from '../pages/trends.js';
-import { fileEntries, ownFiles, readRunFiles } from '../run-files.js';
-import { findRun, runAt, type RunPlace } from '../run-place.js';
+import { fileEntries, topLevelFiles, readRunFiles } from '../run-files.js';
+import { findRun, runAt, type RunPlace } from '../inside.js';
 import { parseQuery } from '../run-query.js';
 import { neighbours, seriesOf } from '../series.js';
 import { runUrl } from '../urls.js';
@@ -84,5 +84,7 @@ async function runPageOf(place: RunPlace, { catalog, live }: PageSources): Promi
 
 function comparedRun(root: string, dir: string): ComparedRun | undefined {
   const place = findRun(root, dir.split('/'));
-  return place === undefined ? undefined : { place, files: readRunFiles(place.path), entries: ownFiles(place.path) };
+  return place === undefined
+    ? undefined
+    : { place, files: readRunFiles(place.path), entries: topLevelFiles(place.path) };
 }

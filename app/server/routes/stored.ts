@@ -1,11 +1,9 @@
 import { readdirSync } from 'node:fs';
 import type { Hono } from 'hono';
-import { archiveOf } from '../archive.js';
-import { findInside, namesOf } from '../inside.js';
+import { archiveOf, fileResponse } from '../stored-file.js';
+import { findInside, namesOf, runAt } from '../inside.js';
 import { folderPage } from '../pages/files.js';
-import { ownFiles } from '../run-files.js';
-import { runAt } from '../run-place.js';
-import { fileResponse } from '../stored-file.js';
+import { topLevelFiles } from '../run-files.js';
 
 export interface StoredSources {
   readonly root: string;
@@ -22,7 +20,7 @@ export function addStored(app: Hono, { root, signal }: StoredSources): void {
     const folders = readdirSync(found.path, { withFileTypes: true })
       .filter((entry) => entry.isDirectory())
       .map(({ name }) => name);
-    return c.html(folderPage(found.names, folders.sort(), ownFiles(found.path)));
+    return c.html(folderPage(found.names, folders.sort(), topLevelFiles(found.path)));
   });
   app.get('/zip/*', async (c) => {
     const place = runAt(root, c.req.url, '/zip/', '.zip');

@@ -6,7 +6,7 @@ import { INDEX_FILE } from '../../store/run-index.js';
 import { runRow } from '../../store/run-row.js';
 import type { StoredPlan, StoredResults, StoredRun } from '../../store/schema.js';
 
-export interface WantedRuns {
+export interface StoredRunsOptions {
   readonly count: number;
   readonly seed?: number;
   /** Whether the index has them, too. Default: yes. */
@@ -27,7 +27,7 @@ const DAY_MS = 24 * 3_600_000;
  * Writes runs of many nights, from a seed, and gives their folders: for tests and measurements of lists, with figures
  * that look like real ones and no histories.
  */
-export function storeRuns(root: string, { count, seed = 1, index = true }: WantedRuns): readonly string[] {
+export function storeRuns(root: string, { count, seed = 1, index = true }: StoredRunsOptions): readonly string[] {
   const random = Random.fromSeed(seed).fork('stored runs');
   const rows: string[] = [];
   const dirs = Array.from({ length: count }, (_, number) => {

@@ -5,7 +5,7 @@ import { NS_PER_MS } from '../../../../src/time/clock.js';
 import type { MessagesInput } from '../input.js';
 
 /** What a synthetic run is to be like. */
-export interface WantedRun {
+export interface StaleReadOptions {
   readonly seed: number;
   /** 3 or more; 5 if left out. */
   readonly nodes?: number;
@@ -24,16 +24,16 @@ type Unplaced = Omit<Op, 'index'>;
  * n1; then n1, which still takes itself for the leader, answers a read from its own state. The anomaly names that write
  * and that read. Written down event by event: no Paxos is carried out.
  */
-export function staleRead(wanted: WantedRun): MessagesInput {
-  const script = new Script(wanted);
+export function staleRead(options: StaleReadOptions): MessagesInput {
+  const script = new Script(options);
   script.elect('n1', '1.1', 4);
   script.write({ client: 0, leader: 'n1', ballot: '1.1', key: 'x', value: 3, at: 40 });
   script.isolate('n1', 200, 420);
-  if (wanted.more === true) script.trouble();
+  if (options.more === true) script.trouble();
   script.elect('n3', '2.3', 290);
   script.write({ client: 2, leader: 'n3', ballot: '2.3', key: 'x', value: 7, at: 330 });
   script.localRead(1, 'n1', 'x', 3, 365);
-  for (let i = 0; i < (wanted.busy ?? 0); i++)
+  for (let i = 0; i < (options.busy ?? 0); i++)
     script.write({
       client: 10 + i,
       leader: i % 5 < 2 ? 'n1' : 'n3',
@@ -56,7 +56,7 @@ class Script {
   #cut: { readonly node: string; readonly from: number; readonly to: number } | undefined;
   #slot = 0;
 
-  constructor({ seed, nodes = 5, hostile = '' }: WantedRun) {
+  constructor({ seed, nodes = 5, hostile = '' }: StaleReadOptions) {
     this.#random = Random.fromSeed(seed);
     this.#nodes = Array.from({ length: nodes }, (_, i) => `n${i + 1}`);
     this.#hostile = hostile;

@@ -1,4 +1,4 @@
-import { html, Markup } from '../../html/escape.js';
+import { html, Markup } from '../html/escape.js';
 
 /** A sample in a box of 34 by 18 pixels, drawn as the diagram draws it, and what it means. */
 const ENTRIES: readonly (readonly [string, string])[] = [
