@@ -1,9 +1,14 @@
-/** The built-in systems under test. */
-export { etcdSystem } from './etcd/index.js';
-export { natsSystem } from './nats/index.js';
-export { paxosSystem } from './paxos/index.js';
-export { redisSystem } from './redis/index.js';
-export { synodSystem } from './synod/index.js';
+import type { System } from '../src/index.js';
+import { etcdSystem } from './etcd/index.js';
+import { natsSystem } from './nats/index.js';
+import { paxosSystem } from './paxos/index.js';
+import { redisSystem } from './redis/index.js';
+import { synodSystem } from './synod/index.js';
+
+/** The built-in systems under test. One with switchable bugs is also listed in bugs.ts. */
+export const SYSTEMS: readonly System[] = [paxosSystem, synodSystem, etcdSystem, redisSystem, natsSystem];
+export { etcdSystem, natsSystem, paxosSystem, redisSystem, synodSystem };
 
 /** What can be explored exhaustively. */
-export { replicaExploration, synodExploration } from './paxos/explore/index.js';
+export { replicaExploration } from './paxos/explore/replica/index.js';
+export { synodExploration } from './paxos/explore/single-decree/index.js';

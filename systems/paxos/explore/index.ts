@@ -1,2 +1,0 @@
-export { synodExploration } from './single-decree/index.js';
-export { replicaExploration } from './replica/index.js';
