@@ -20,15 +20,47 @@
  *   fault is in force any more, unless the evidence says that a node could not be started or does not go on. Those are
  *   tried again by the next stop and by heal.
  */
-export { clockNemesis } from './clock/index.js';
-export { diskNemesis } from './disk/index.js';
-export { killNemesis } from './kill/index.js';
-export { membersNemesis } from './members/index.js';
-export { memoryNemesis } from './memory/index.js';
-export { packetNemesis } from './packet/index.js';
-export { partitionNemesis } from './partition/index.js';
-export { pauseNemesis } from './pause/index.js';
-export { powerNemesis } from './power/index.js';
-export { slowNemesis } from './slow/index.js';
-export { terminateNemesis } from './terminate/index.js';
-export { transferNemesis } from './transfer/index.js';
+import type { Nemesis } from '../src/index.js';
+import { clockNemesis } from './clock/index.js';
+import { diskNemesis } from './disk/index.js';
+import { killNemesis } from './kill/index.js';
+import { membersNemesis } from './members/index.js';
+import { memoryNemesis } from './memory/index.js';
+import { packetNemesis } from './packet/index.js';
+import { partitionNemesis } from './partition/index.js';
+import { pauseNemesis } from './pause/index.js';
+import { powerNemesis } from './power/index.js';
+import { slowNemesis } from './slow/index.js';
+import { terminateNemesis } from './terminate/index.js';
+import { transferNemesis } from './transfer/index.js';
+
+/** Add a new one at the end: what a seed draws depends on the order. */
+export const NEMESES: readonly Nemesis[] = [
+  partitionNemesis,
+  killNemesis,
+  pauseNemesis,
+  slowNemesis,
+  terminateNemesis,
+  memoryNemesis,
+  packetNemesis,
+  clockNemesis,
+  powerNemesis,
+  diskNemesis,
+  membersNemesis,
+  transferNemesis,
+];
+
+export {
+  partitionNemesis,
+  killNemesis,
+  pauseNemesis,
+  slowNemesis,
+  terminateNemesis,
+  memoryNemesis,
+  packetNemesis,
+  clockNemesis,
+  powerNemesis,
+  diskNemesis,
+  membersNemesis,
+  transferNemesis,
+};

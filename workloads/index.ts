@@ -1,7 +1,20 @@
 /** The built-in workloads. */
-export { appendWorkload } from './append/index.js';
-export { consensusWorkload } from './consensus/index.js';
-export { counterWorkload } from './counter/index.js';
-export { lockWorkload } from './lock/index.js';
-export { registerWorkload } from './register/index.js';
-export { setWorkload } from './set/index.js';
+import type { Workload } from '../src/index.js';
+import { appendWorkload } from './append/index.js';
+import { consensusWorkload } from './consensus/index.js';
+import { counterWorkload } from './counter/index.js';
+import { lockWorkload } from './lock/index.js';
+import { registerWorkload } from './register/index.js';
+import { setWorkload } from './set/index.js';
+
+/** Add a new one at the end. */
+export const WORKLOADS: readonly Workload[] = [
+  registerWorkload,
+  appendWorkload,
+  counterWorkload,
+  setWorkload,
+  lockWorkload,
+  consensusWorkload,
+];
+
+export { registerWorkload, appendWorkload, counterWorkload, setWorkload, lockWorkload, consensusWorkload };

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import {
+  anyInForce,
   detourWords,
   NS_PER_S,
   type Anomaly,
@@ -7,8 +8,9 @@ import {
   type Checker,
   type CheckResult,
   type History,
+  faultsOf,
+  type RecordedFault,
 } from '../../src/index.js';
-import { faultsOf, type RecordedFault } from '../shared/faults.js';
 import { count, listOf } from '../shared/words.js';
 import { isAnswered } from '../stats/evidence.js';
 
@@ -164,7 +166,7 @@ function idle(faults: readonly RecordedFault[], history: History, { nodes }: Che
     ({ effect, targets, from, to }) =>
       effect?.observed === true && to - from >= GET_OVER_NS && targets.length > 0 && targets.length * 2 < nodes.length,
   );
-  const during = (time: number): boolean => bearable.some(({ from, to }) => from <= time && time <= to);
+  const during = (time: number): boolean => anyInForce(bearable, time);
   const tried = history.clientOperations().filter(({ invoke }) => during(invoke.time));
   if (
     tried.length === 0 ||

@@ -11,8 +11,9 @@ import {
   type Key,
   type Operation,
   type ServedInPart,
+  anyInForce,
+  faultsOf,
 } from '../../src/index.js';
-import { faultsOf, inForce } from '../shared/faults.js';
 import { groupBy, outcomesOf, reasonOf } from '../shared/figures.js';
 import { count, listOf } from '../shared/words.js';
 
@@ -306,8 +307,8 @@ function availabilityOf(history: History): Readonly<Record<string, number>> {
     .sort((a, b) => a - b);
   const gaps = times.map((time, i) => time - (times[i - 1] ?? time));
   return {
-    okDuringFaults: share(load.filter(({ invoke }) => inForce(faults, invoke.time))),
-    okOtherwise: share(load.filter(({ invoke }) => !inForce(faults, invoke.time))),
+    okDuringFaults: share(load.filter(({ invoke }) => anyInForce(faults, invoke.time))),
+    okOtherwise: share(load.filter(({ invoke }) => !anyInForce(faults, invoke.time))),
     longestGapMs: Math.round(gaps.reduce((a, b) => Math.max(a, b), 0) / NS_PER_MS),
   };
 }

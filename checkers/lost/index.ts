@@ -1,14 +1,15 @@
 import {
   tableOf,
   type Anomaly,
+  type CheckContext,
   type Checker,
   type CheckResult,
   type History,
   type Key,
   type Operation,
+  faultsOf,
 } from '../../src/index.js';
 import { canonical } from '../shared/canonical.js';
-import { faultsOf } from '../shared/faults.js';
 import { typeSlips } from '../shared/type-slips.js';
 import { count } from '../shared/words.js';
 import { lossesOf, tellLoss } from './losses.js';
@@ -34,16 +35,16 @@ export const lost: Checker = {
     'Sets and lists that only grow: no acknowledged element is missing in the end. ' +
     'Says who had acknowledged what is lost, when, and under which fault.',
   judges: 'safety',
-  check: async (history) => check(history),
+  check: async (history, context) => check(history, context),
 };
 
-function check(history: History): CheckResult {
+function check(history: History, { nemesisTraits }: CheckContext): CheckResult {
   const additions = history
     .clientOperations()
     .filter(isAddition)
     .filter(({ completion }) => completion?.type === 'ok');
   const elements = lostElements(history);
-  const losses = lossesOf(elements, faultsOf(history).faults, history);
+  const losses = lossesOf(elements, faultsOf(history, nemesisTraits).faults, history);
   const slips = typeSlips(tableOf(history.clientOperations()), undefined);
   const anomalies = losses.map((loss): Anomaly =>
     slips({ kind: 'lost-acknowledged', message: tellLoss(loss), ops: loss.ops }),

@@ -1,6 +1,4 @@
-import { NS_PER_S, type History } from '../../src/index.js';
-import { z } from 'zod';
-import type { RecordedFault } from '../shared/faults.js';
+import { NS_PER_S, type History, isRecord, type RecordedFault } from '../../src/index.js';
 import { count, eventsOf, listOf, showValue } from '../shared/words.js';
 import type { LostElement } from './index.js';
 
@@ -85,9 +83,6 @@ export function tellLoss({ elements, node, fault, successor }: Loss): string {
   return `${what}: no node has ${one ? 'it' : 'them'} in the end. ${who}${under}.${next}${seen}`;
 }
 
-/** Nemeses that take from a node what it had not written down. */
-const FORGETTING: readonly string[] = ['kill', 'terminate', 'power', 'memory', 'disk', 'members'];
-
 /**
  * Of the faults in force at a time, one that cut the node off or was about it. Else the nearest: the one that made the
  * node forget next, or what had been in force last.
@@ -99,8 +94,8 @@ function blamed(faults: readonly RecordedFault[], time: number, node: string | u
   );
   if (about !== undefined) return about;
   const next = faults.find(
-    ({ nemesis, from, targets }) =>
-      from > time && FORGETTING.includes(nemesis) && (node === undefined || targets.includes(node)),
+    ({ harm, from, targets }) =>
+      from > time && harm.losesData === true && (node === undefined || targets.includes(node)),
   );
   const last = then.at(-1) ?? faults.findLast(({ ending }) => ending < time);
   if (next === undefined || last === undefined) return next ?? last;
@@ -109,7 +104,8 @@ function blamed(faults: readonly RecordedFault[], time: number, node: string | u
 
 function sufferedBy(node: string | undefined, fault: RecordedFault, time: number): string {
   const cut = node === undefined ? undefined : cutOff(node, fault);
-  const name = `${fault.nemesis} ${fault.kind}${cut === undefined && fault.targets.length > 0 ? ` of ${listOf(fault.targets)}` : ''}`;
+  const whom = cut === undefined && fault.targets.length > 0 ? ` of ${listOf(fault.targets)}` : '';
+  const name = `${fault.nemesis} ${fault.kind}${whom}`;
   if (fault.from > time) return `before a fault (${name}, from ${seconds(fault.from)})`;
   if (fault.ending < time)
     return `after ${cut === undefined ? 'a fault' : `a time when ${cut}`} (${name}, until ${seconds(fault.ending)})`;
@@ -122,7 +118,7 @@ function sufferedBy(node: string | undefined, fault: RecordedFault, time: number
 /**
  * Whom a node could not talk to under a fault, in words; undefined: it is not one that says so, or not about this node.
  */
-function cutOff(node: string, { grudge }: RecordedFault): string | undefined {
+function cutOff(node: string, { grudge = {} }: RecordedFault): string | undefined {
   const unheard = grudge[node] ?? [];
   const deaf = Object.keys(grudge).filter((other) => grudge[other]?.includes(node) === true);
   if (unheard.length === 0 && deaf.length === 0) return undefined;
@@ -131,13 +127,11 @@ function cutOff(node: string, { grudge }: RecordedFault): string | undefined {
   return `it was cut off from ${listOf([...new Set([...unheard, ...deaf])].sort())}`;
 }
 
-const leaderNote = z.looseObject({ node: z.string() });
-
 /** Every change of leader that the monitor noted. */
 function leadersOf(history: History): readonly { readonly node: string; readonly time: number }[] {
   return history.ops.flatMap((op) => {
-    const note = op.process === 'monitor' && op.f === 'leader' ? leaderNote.safeParse(op.value) : undefined;
-    return note?.success === true ? [{ node: note.data.node, time: op.time }] : [];
+    const node = op.process === 'monitor' && op.f === 'leader' && isRecord(op.value) ? op.value['node'] : undefined;
+    return typeof node === 'string' ? [{ node, time: op.time }] : [];
   });
 }
 

@@ -35,6 +35,7 @@ export const clockNemesis: Nemesis = {
   name: 'clock',
   description: 'Moves wall clocks: jumps, strobes, drifts.',
   needs: ['clock'],
+  stateLabel: 'clock set wrong',
   kinds: KINDS,
   create: (run) =>
     new FaultLifecycle({

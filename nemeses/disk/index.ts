@@ -43,6 +43,7 @@ export const diskNemesis: Nemesis = {
     'Damages the files of nodes (a minority at most unless asked for more, undone afterwards), leaves torn writes, ' +
     'fills disks, slows down fsync and lets it fail.',
   needs: ['kill', 'disk-damage'],
+  stateLabel: 'disk damaged',
   kinds: KINDS,
   // Destroyed data must leave a majority whole.
   kindNodes: Object.fromEntries(

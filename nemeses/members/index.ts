@@ -15,6 +15,7 @@ export const membersNemesis: Nemesis = {
     'Takes nodes out of the cluster, which go on running, and takes them in again under a new identity, ' +
     'with an empty disk; or replaces a node that has lost its disk.',
   needs: ['membership', 'kill'],
+  stateLabel: 'taken out',
   kinds: Object.fromEntries(Object.entries(CHANGES).map(([name, { description }]) => [name, description])),
   kindNodes: Object.fromEntries(Object.entries(CHANGES).map(([name, { minNodes }]) => [name, minNodes])),
   create: (run) =>

@@ -13,6 +13,7 @@ export const memoryNemesis = downingNemesis({
     'Lets nodes run out of memory (the kernel kills them) and starts them again on their data, with their old limit.',
   verb: 'Starves',
   needs: ['out-of-memory'],
+  stateLabel: 'out of memory',
   way: (run) => ({
     past: 'starved',
     down: async (node, signal) => {

@@ -37,6 +37,7 @@ export const packetNemesis: Nemesis = {
   name: 'packet',
   description: 'Loses, duplicates or reorders packets between nodes.',
   needs: ['link-loss'],
+  stateLabel: 'losing packets',
   kinds: Object.fromEntries(Object.entries(PACKET_KINDS).map(([name, kind]) => [name, kind.description])),
   kindNeeds: Object.fromEntries(Object.entries(PACKET_KINDS).map(([name, { sort }]) => [name, NEEDS[sort]])),
   kindNodes: Object.fromEntries(Object.keys(PACKET_KINDS).map((name) => [name, 2])),

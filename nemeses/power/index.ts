@@ -12,6 +12,7 @@ export const powerNemesis = downingNemesis({
     'a torn write may be left; then they are started again.',
   verb: 'Takes the power from',
   needs: ['kill', 'power-loss'],
+  stateLabel: 'without power',
   way: (run) => ({
     past: 'unpowered',
     down: async (node) => {

@@ -32,14 +32,14 @@ export function downingNemesis(spec: {
   readonly name: string;
   readonly description: string;
   readonly verb: string;
+  readonly stateLabel?: string;
   readonly needs: readonly Capability[];
   readonly way: (run: Run) => WayDown;
 }): Nemesis {
-  const { name, description, verb, needs, way } = spec;
+  const { name, verb, way, ...rest } = spec;
   return {
     name,
-    description,
-    needs,
+    ...rest,
     kinds: describeKinds(verb),
     kindNodes: TARGET_KIND_NODES,
     create: (run) =>

@@ -37,6 +37,7 @@ export const slowNemesis: Nemesis = {
   name: 'slow',
   description: 'Slows links between nodes: delay with jitter, or little bandwidth.',
   needs: ['link-delay'],
+  stateLabel: 'slow',
   kinds: Object.fromEntries(Object.entries(SLOW_KINDS).map(([name, kind]) => [name, kind.description])),
   kindNeeds: Object.fromEntries(Object.entries(SLOW_KINDS).map(([name, { sort }]) => [name, NEEDS[sort]])),
   kindNodes: Object.fromEntries(Object.keys(SLOW_KINDS).map((name) => [name, 2])),

@@ -10,6 +10,7 @@ export const terminateNemesis = downingNemesis({
     'SIGKILL for those that do not heed it) and starts them again on their data.',
   verb: 'Ends',
   needs: ['terminate'],
+  stateLabel: 'shut down',
   way: () => ({
     past: 'ended',
     down: async (node) => {

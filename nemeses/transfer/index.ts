@@ -28,6 +28,7 @@ export const transferNemesis: Nemesis = {
   name: 'transfer',
   description: "Asks the leader to hand leadership over to another node, by the system's own command.",
   needs: ['transfer'],
+  stateLabel: 'asked to hand over',
   kinds: KINDS,
   kindNodes: { any: 2, 'to-one': 2 },
   create: (run) =>

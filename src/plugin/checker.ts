@@ -1,4 +1,5 @@
 import type { Key, Op, Verdict } from '../history/op.js';
+import type { TraitsByNemesis } from '../history/harm.js';
 import type { History } from '../history/history.js';
 import type { SequentialModel } from './model.js';
 
@@ -32,6 +33,8 @@ export interface CheckContext {
   readonly nodes: readonly string[];
   /** Names of the nemeses that the run asked for; empty for none. */
   readonly nemeses: readonly string[];
+  /** What each of them declares about itself, if the plan says so. */
+  readonly nemesisTraits?: TraitsByNemesis | undefined;
   /** By nemesis: the kinds of fault that it was to keep to, where the run asked for some only. */
   readonly kinds?: Readonly<Record<string, readonly string[]>>;
   /**

@@ -34,7 +34,10 @@ export interface NemesisCall {
 export interface Nemesis {
   readonly name: string;
   readonly description: string;
+  /** What all its faults use. This also decides how they are paced, shown in reports and blamed for lost data. */
   readonly needs: readonly Capability[];
+  /** What reports call a node under one of its faults: "without power". Default: "killed", "paused" ... by `needs`. */
+  readonly stateLabel?: string;
   /**
    * Kinds of fault it chooses from, with what each does. Its generator keeps to those in `run.paces[name].kinds`, if
    * there are any: nobody else sees to it.

@@ -1,5 +1,6 @@
 import type { Capability } from '../control/capability.js';
 import type { Cluster } from '../control/cluster.js';
+import type { TraitsByNemesis } from '../history/harm.js';
 import type { Random } from '../random/random.js';
 import type { Clock } from '../time/clock.js';
 import type { System } from './system.js';
@@ -29,6 +30,8 @@ export interface Run<Options = unknown> {
   readonly concurrency: number;
   /** Names of the nemeses at work. */
   readonly nemeses: readonly string[];
+  /** What each of them declares about itself, if the plan says so. */
+  readonly nemesisTraits?: TraitsByNemesis | undefined;
   /** What they will use of the cluster and the system. */
   readonly needs: readonly Capability[];
   /** Length of the load phase, milliseconds. */

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { pairFaults } from './fault-pairs.js';
+import { pairFaults } from './faults.js';
 import type { Op, Operation } from './op.js';
 
 let index = 0;

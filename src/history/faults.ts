@@ -1,0 +1,208 @@
+import { harmByName, type Harm, type TraitsByNemesis } from './harm.js';
+import type { History } from './history.js';
+import { isRecord } from './is-record.js';
+import type { Operation } from './op.js';
+
+/** Whether something was seen to happen, with the evidence for people. */
+export interface Observation {
+  readonly observed: boolean;
+  readonly evidence: string;
+}
+
+/** What the value of a start or stop says about a fault. A detail of the wrong type counts as missing. */
+export interface FaultNote {
+  /** The kind that it counts as: see `kindHit`. */
+  readonly kind: string;
+  /** If it was aimed at the leader and missed: whether the leader was known, and why it was not hit. */
+  readonly astray: { readonly known: boolean; readonly why: string } | undefined;
+  readonly targets: readonly string[];
+  /** By node: whom it did not hear, if links were cut and stayed so. */
+  readonly grudge: Readonly<Record<string, readonly string[]>> | undefined;
+  /** The nodes whose programs it ended, if the nemesis lists them apart from its targets. */
+  readonly down: readonly string[] | undefined;
+  readonly effect: Observation | undefined;
+  readonly healed: Observation | undefined;
+  /** The value as it was recorded. */
+  readonly details: Readonly<Record<string, unknown>>;
+}
+
+/** A fault in a history. Times are nanoseconds of the run; Infinity means that it never happened. */
+export interface RecordedFault extends FaultNote {
+  readonly nemesis: string;
+  readonly harm: Harm;
+  /** Indices of the invocation of its start and of the completion of its stop. */
+  readonly startIndex: number;
+  readonly endIndex: number | undefined;
+  /** It was in force from the completion of its start to the completion of its stop. */
+  readonly from: number;
+  readonly to: number;
+  /** When that stop was invoked: from then on the fault may be gone already. */
+  readonly ending: number;
+  /** When the nemesis began to undo it. Earlier than `ending` if the stop had to be repeated or never succeeded. */
+  readonly undoing: number;
+}
+
+/** An attempt to start or stop a fault that threw. */
+export interface FailedFault {
+  readonly nemesis: string;
+  readonly index: number;
+  readonly message: string;
+}
+
+/** A fault as its nemesis began and ended it. */
+export interface FaultPair {
+  readonly nemesis: string;
+  readonly start: Operation;
+  /** The latest end: what was not seen to be gone is ended again. Undefined: none was recorded. */
+  readonly stop: Operation | undefined;
+}
+
+export interface FaultPairs {
+  /** In order of their starts. */
+  readonly faults: readonly FaultPair[];
+  /** Starts and stops that threw. */
+  readonly failed: readonly Operation[];
+}
+
+/** The nemesis that an operation belongs to. */
+export function nemesisOf({ invoke: { process } }: Operation): string | undefined {
+  return typeof process === 'string' && process.startsWith('nemesis/') ? process.slice('nemesis/'.length) : undefined;
+}
+
+/** What the record of a fault says of its aim. */
+export interface FaultAim {
+  readonly kind: string;
+  readonly targets?: readonly string[] | undefined;
+  /** The node that led when it began; null: none was known. Left out: it did not matter. */
+  readonly leader?: string | null | undefined;
+}
+
+/**
+ * The kind that a fault counts as. One that was to hit the leader and hit another node, because the leader was not
+ * known or was down already, is a fault at any node: `leader-deaf` becomes `node-deaf`.
+ */
+export function kindHit({ kind, targets, leader }: FaultAim): string {
+  const isHit = leader !== null && (leader === undefined || targets?.includes(leader) !== false);
+  return isHit ? kind : kind.replaceAll('leader', 'node');
+}
+
+/**
+ * Joins the starts and stops of nemeses to faults. A nemesis has one fault in force at a time; its next start or stop
+ * ends it. A stop when none is in force belongs to the latest, if that was not seen to be gone and this one says what
+ * became of it.
+ */
+export function pairFaults(operations: readonly Operation[]): FaultPairs {
+  const { faults, failed } = trackFaults(operations);
+  return { faults: faults.map(({ nemesis, start, stop }) => ({ nemesis, start, stop })), failed };
+}
+
+/** The faults of a history in order of their starts, and the failed attempts. `traits`: those of its run. */
+export function faultsOf(
+  history: History,
+  traits?: TraitsByNemesis,
+): { readonly faults: readonly RecordedFault[]; readonly failed: readonly FailedFault[] } {
+  const { faults, failed } = trackFaults(history.operations);
+  return { faults: faults.flatMap((fault) => recordedFault(fault, traits) ?? []), failed: failed.map(failedFault) };
+}
+
+/** Whether any of the faults was in force at a time (nanoseconds). */
+export function anyInForce(faults: readonly RecordedFault[], time: number): boolean {
+  return faults.some(({ from, to }) => from <= time && time <= to);
+}
+
+/** Reads the value of a completed start or stop. Undefined if it does not describe a fault. */
+export function faultNote(value: unknown): FaultNote | undefined {
+  if (!isRecord(value)) return undefined;
+  const { kind: aimedKind, leader, note, grudge, killed, ended, unpowered, starved } = value;
+  if (typeof aimedKind !== 'string') return undefined;
+  const targets = isNames(value['targets']) ? value['targets'] : undefined;
+  const known = typeof leader === 'string';
+  const kind = kindHit({ kind: aimedKind, targets, leader: known || leader === null ? leader : undefined });
+  const why =
+    typeof note === 'string' ? note : `${known ? leader : 'nobody'} led, and was down or had by another fault`;
+  const down = [killed, ended, unpowered, starved].filter(isNames);
+  return {
+    kind,
+    astray: kind === aimedKind ? undefined : { known, why },
+    targets: targets ?? [],
+    grudge: isGrudge(grudge) ? grudge : undefined,
+    down: down.length === 0 ? undefined : down.flat(),
+    effect: observationIn(value, 'effect'),
+    healed: observationIn(value, 'healed'),
+    details: value,
+  };
+}
+
+interface TrackedFault extends FaultPair {
+  stop: Operation | undefined;
+  undoing: number;
+}
+
+function trackFaults(operations: readonly Operation[]): { faults: TrackedFault[]; failed: Operation[] } {
+  const faults: TrackedFault[] = [];
+  const failed: Operation[] = [];
+  for (const operation of operations) {
+    const nemesis = nemesisOf(operation);
+    if (nemesis === undefined) continue;
+    const { invoke, completion } = operation;
+    const succeeded = completion !== undefined && completion.error === undefined;
+    if (completion?.error !== undefined) failed.push(operation);
+    if (invoke.f === 'start' && succeeded && typeof completion.value === 'object' && completion.value !== null)
+      faults.push({ nemesis, start: operation, stop: undefined, undoing: Infinity });
+    const fault = invoke.f === 'stop' ? faults.findLast((each) => each.nemesis === nemesis) : undefined;
+    if (fault === undefined) continue;
+    if (fault.stop === undefined) fault.undoing = invoke.time;
+    const isRetry = wasHealed(fault.stop) === false && wasHealed(operation) !== undefined;
+    if (succeeded && (fault.stop === undefined || isRetry)) fault.stop = operation;
+  }
+  return { faults, failed };
+}
+
+function recordedFault(
+  { nemesis, start, stop, undoing }: TrackedFault,
+  traits?: TraitsByNemesis,
+): RecordedFault | undefined {
+  const note = faultNote(start.completion?.value);
+  if (note === undefined) return undefined;
+  return {
+    ...note,
+    nemesis,
+    harm: harmByName(nemesis, traits),
+    startIndex: start.invoke.index,
+    endIndex: stop?.completion?.index,
+    from: start.completion?.time ?? Infinity,
+    to: stop?.completion?.time ?? Infinity,
+    ending: stop?.invoke.time ?? Infinity,
+    undoing,
+    effect: observationIn(stop?.completion?.value, 'effect'),
+    healed: observationIn(stop?.completion?.value, 'healed'),
+  };
+}
+
+function failedFault(operation: Operation): FailedFault {
+  const { index, error } = operation.completion ?? operation.invoke;
+  return { nemesis: nemesisOf(operation) ?? '', index, message: error?.message ?? error?.code ?? '' };
+}
+
+/** Whether a stop says that the fault was seen to be gone, with or without evidence. */
+function wasHealed(stop: Operation | undefined): boolean | undefined {
+  const observed = field(field(stop?.completion?.value, 'healed'), 'observed');
+  return typeof observed === 'boolean' ? observed : undefined;
+}
+
+function observationIn(value: unknown, name: 'effect' | 'healed'): Observation | undefined {
+  const [observed, evidence] = ['observed', 'evidence'].map((part) => field(field(value, name), part));
+  return typeof observed === 'boolean' && typeof evidence === 'string' ? { observed, evidence } : undefined;
+}
+
+function field(value: unknown, name: string): unknown {
+  return isRecord(value) ? value[name] : undefined;
+}
+
+function isNames(value: unknown): value is readonly string[] {
+  return Array.isArray(value) && value.every((name) => typeof name === 'string');
+}
+
+function isGrudge(value: unknown): value is NonNullable<FaultNote['grudge']> {
+  return isRecord(value) && Object.values(value).every(isNames);
+}

@@ -1,0 +1,75 @@
+/** What a nemesis declares about itself. `plan.json` stores it, so that a run can be read without its plug-ins. */
+export interface NemesisTraits {
+  /** The capabilities that all its faults need. */
+  readonly needs: readonly string[];
+  /** What reports call a node under one of its faults: "without power". */
+  readonly stateLabel?: string;
+}
+
+/** The traits of a run's nemeses, by name. */
+export type TraitsByNemesis = Readonly<Record<string, NemesisTraits>>;
+
+/** What the faults of a nemesis do to their targets. */
+export interface Harm {
+  /** The part of the cluster that suffers, if it is one of these. */
+  readonly part?: 'programs' | 'links' | 'clocks';
+  readonly state: 'killed' | 'paused' | 'partly cut' | 'disturbed';
+  /** What reports say instead of `state`. */
+  readonly stateLabel?: string;
+  /** A target loses what it had not saved. */
+  readonly losesData?: true;
+}
+
+/** The first row with a capability that a nemesis needs describes it. A test checks that every capability has a row. */
+export const HARMS: readonly (readonly [capabilities: readonly string[], harm: Harm])[] = [
+  // These kill a program only to work on its files. It runs during most of the fault.
+  [['disk-damage', 'membership'], { part: 'programs', state: 'disturbed', losesData: true }],
+  [['kill', 'terminate', 'out-of-memory', 'power-loss'], { part: 'programs', state: 'killed', losesData: true }],
+  [['pause'], { part: 'programs', state: 'paused' }],
+  [['links'], { part: 'links', state: 'partly cut' }],
+  [
+    ['link-delay', 'link-bandwidth', 'link-loss', 'link-duplicate', 'link-reorder'],
+    { part: 'links', state: 'disturbed' },
+  ],
+  [['clock'], { part: 'clocks', state: 'disturbed' }],
+  [['full-disk', 'slow-disk', 'transfer'], { state: 'disturbed' }],
+];
+
+/** For runs whose plan has no traits. A new nemesis needs no row here. */
+export const TRAITS_OF_OLD_RUNS: TraitsByNemesis = {
+  partition: { needs: ['links'] },
+  kill: { needs: ['kill'] },
+  pause: { needs: ['pause'] },
+  slow: { needs: ['link-delay'], stateLabel: 'slow' },
+  terminate: { needs: ['terminate'], stateLabel: 'shut down' },
+  memory: { needs: ['out-of-memory'], stateLabel: 'out of memory' },
+  packet: { needs: ['link-loss'], stateLabel: 'losing packets' },
+  clock: { needs: ['clock'], stateLabel: 'clock set wrong' },
+  power: { needs: ['kill', 'power-loss'], stateLabel: 'without power' },
+  disk: { needs: ['kill', 'disk-damage'], stateLabel: 'disk damaged' },
+  members: { needs: ['membership', 'kill'], stateLabel: 'taken out' },
+  transfer: { needs: ['transfer'], stateLabel: 'asked to hand over' },
+};
+
+/** What a nemesis harms, derived from what it needs. */
+export function harmOf({ needs = [], stateLabel }: Partial<NemesisTraits> = {}): Harm {
+  const row = HARMS.find(([capabilities]) => capabilities.some((capability) => needs.includes(capability)));
+  return { state: 'disturbed', ...row?.[1], ...(stateLabel === undefined ? {} : { stateLabel }) };
+}
+
+/** What the nemesis of this name harms in a run with these traits. */
+export function harmByName(nemesis: string, traits = TRAITS_OF_OLD_RUNS): Harm {
+  return harmOf(traits[nemesis]);
+}
+
+/** The traits of nemeses as plain data, for a plan. */
+export function traitsOf(
+  nemeses: readonly (NemesisTraits & { readonly name: string })[],
+): Record<string, { needs: string[]; stateLabel?: string }> {
+  return Object.fromEntries(
+    nemeses.map(({ name, needs, stateLabel }) => [
+      name,
+      { needs: [...needs], ...(stateLabel === undefined ? {} : { stateLabel }) },
+    ]),
+  );
+}
