@@ -117,13 +117,13 @@ function reportText(report: HostReport, system: System): string {
       ? []
       : Object.values(nemeses).map((nemesis) => {
           const found = obstacles(nemesis, report, system);
-          const own = found.length === 0 ? helpOf(nemesis, report) : [];
-          if (own.length > 0)
+          const fromSystem = found.length === 0 ? helpOf(nemesis, report) : [];
+          if (fromSystem.length > 0)
             return [
               'if',
               `nemesis ${nemesis.name}`,
-              `the system itself can ${own.map((capability) => CAPABILITIES[capability]).join(' and ')}, ` +
-                `as ${ableTo(own).join(' and ')} can`,
+              `the system itself can ${fromSystem.map((capability) => CAPABILITIES[capability]).join(' and ')}, ` +
+                `as ${ableTo(fromSystem).join(' and ')} can`,
             ];
           return [
             mark(found.length === 0),
@@ -145,9 +145,9 @@ function helpOf({ needs }: Nemesis, report: HostReport): readonly Capability[] {
   return needs.filter((capability) => report.capabilities.get(capability)?.ok !== true);
 }
 
-function ableTo(wanted: readonly Capability[]): readonly string[] {
+function ableTo(needs: readonly Capability[]): readonly string[] {
   return Object.values(systems)
-    .filter(({ capabilities = [] }) => wanted.every((capability) => capabilities.includes(capability)))
+    .filter(({ capabilities = [] }) => needs.every((capability) => capabilities.includes(capability)))
     .map(({ name }) => name);
 }
 

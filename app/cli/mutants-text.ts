@@ -52,18 +52,20 @@ function shrunkText({ shrunk }: MutantScore): string {
 
 /** The last lines: the score. */
 export function scoreText(rows: readonly MutantScore[], controls: readonly Control[], seconds: number): string {
-  const wanted = rows.filter(({ expected }) => expected === 'found');
-  const missed = wanted.filter(({ found }) => !found);
-  const told = wanted.filter(({ found, foundBlind }) => found && foundBlind === 0);
+  const bugs = rows.filter(({ expected }) => expected === 'found');
+  const missed = bugs.filter(({ found }) => !found);
+  const hinted = bugs.filter(({ found, foundBlind }) => found && foundBlind === 0);
   const survivors = rows.filter(({ expected }) => expected === 'survives');
   const accused = survivors.filter(({ found }) => found);
   const shrunk = rows.flatMap((row) => row.shrunk ?? []);
   return [
     '',
-    `${wanted.length - missed.length} of ${plural(wanted.length, 'bug')} found${missed.length === 0 ? '' : `; not found: ${missed.map(({ name }) => name).join(', ')}`}.`,
-    ...(told.length === 0
+    `${bugs.length - missed.length} of ${plural(bugs.length, 'bug')} found${missed.length === 0 ? '' : `; not found: ${missed.map(({ name }) => name).join(', ')}`}.`,
+    ...(hinted.length === 0
       ? []
-      : [`${told.length} of them only in runs about their own matter: ${told.map(({ name }) => name).join(', ')}.`]),
+      : [
+          `${hinted.length} of them only in runs about their own matter: ${hinted.map(({ name }) => name).join(', ')}.`,
+        ]),
     `${survivors.length - accused.length} of ${plural(survivors.length, 'honest control')} survived${accused.length === 0 ? '' : `; found all the same: ${accused.map(({ name }) => name).join(', ')}`}.`,
     ...(shrunk.length === 0
       ? []

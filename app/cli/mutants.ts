@@ -124,7 +124,7 @@ export function mutantsCommand(context: CliContext, done: (code: number) => void
         seeds,
         runs: options.runs ?? (cluster === 'sim' ? 1000 : 5),
         budgetMs: options.budget ?? 30_000,
-        toldMs: options.told ?? 60_000,
+        hintedMs: options.told ?? 60_000,
         shrinkMs: options.shrink ?? 0,
         signal: context.signal,
         nowMs: () => clock.now() / 1e6,
@@ -155,8 +155,8 @@ export function mutantsCommand(context: CliContext, done: (code: number) => void
  * was accused.
  */
 function asExpected(rows: readonly MutantScore[], controls: readonly Control[], atLeast: number | undefined): boolean {
-  const wanted = rows.filter(({ expected }) => expected === 'found');
-  const enough = wanted.filter(({ found }) => found).length >= (atLeast ?? wanted.length);
+  const bugs = rows.filter(({ expected }) => expected === 'found');
+  const enough = bugs.filter(({ found }) => found).length >= (atLeast ?? bugs.length);
   return (
     enough &&
     rows.every(({ found, expected }) => expected === 'found' || !found) &&
@@ -181,9 +181,9 @@ function mutantsOf(options: MutantsOptions, cluster: string, host: HostReport): 
     [...all.map(({ bug }) => bug.name), ...hidden.map(({ bug }) => bug.name)].map((name) => [name, name]),
   );
   for (const name of options.only ?? []) lookUp('bug', name, table);
-  const wanted = (name: string): boolean => options.only?.includes(name) ?? true;
+  const isSelected = (name: string): boolean => options.only?.includes(name) ?? true;
   const shown: readonly Mutant[] = all
-    .filter(({ bug }) => wanted(bug.name))
+    .filter(({ bug }) => isSelected(bug.name))
     .map(({ system, bug }): Mutant => ({
       system,
       bug,
@@ -192,11 +192,11 @@ function mutantsOf(options: MutantsOptions, cluster: string, host: HostReport): 
       ...(bug.about === undefined || cluster !== 'sim'
         ? {}
         : {
-            toldPlanOf: (seed: number, number: number) =>
+            hintedPlanOf: (seed: number, number: number) =>
               planOf({ ...testOptions(system, bug, cluster), about: bug.about }, seed, number, host).plan,
           }),
     }));
-  return [...shown, ...hidden.filter(({ bug }) => wanted(bug.name))];
+  return [...shown, ...hidden.filter(({ bug }) => isSelected(bug.name))];
 }
 
 /** A bug in a setting that hides it: a calm world, its nemeses and no others, and no quorum that is left alone. */

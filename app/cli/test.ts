@@ -88,10 +88,10 @@ async function batchOf(options: TestOptions, flags: Flags, context: CliContext):
  */
 function refuseSearchOptions(options: TestOptions): void {
   const searches = isSearch(options);
-  const given = [options.jobs === undefined ? [] : '--jobs', options.keepGoing === true ? '--keep-going' : []].flat();
-  if (!searches && given.length > 0)
+  const flags = [options.jobs === undefined ? [] : '--jobs', options.keepGoing === true ? '--keep-going' : []].flat();
+  if (!searches && flags.length > 0)
     throw usageError(
-      `${given.join(', ')}: only for many runs in virtual time`,
+      `${flags.join(', ')}: only for many runs in virtual time`,
       'Give --cluster sim and --runs 2 or more, or leave it out.',
     );
   if (options.budget !== undefined && (options.runs ?? 1) === 1)

@@ -18,14 +18,14 @@ export const WRONG = 'the answers were wrong before any fault';
 export async function checkOperations(trial: Trial, workload: Workload): Promise<Finding> {
   const completions = await trial.perform({ count: OPERATIONS });
   const known = trial.run.system.client.operations;
-  const wanted = Object.keys(workload.operations).filter(
+  const required = Object.keys(workload.operations).filter(
     (f) => workload.optional?.includes(f) !== true || known?.includes(f) !== false,
   );
-  const never = wanted.filter((f) => !completions.some((op) => op.f === f && op.type === 'ok'));
+  const never = required.filter((f) => !completions.some((op) => op.f === f && op.type === 'ok'));
   if (never.length === 0)
     return ok(
       'operations',
-      wanted.map((f) => `${f} ${completions.filter((op) => op.f === f && op.type === 'ok').length}`).join(', ') +
+      required.map((f) => `${f} ${completions.filter((op) => op.f === f && op.type === 'ok').length}`).join(', ') +
         ' succeeded',
     );
   const error = completions.find((op) => never.includes(op.f))?.error;

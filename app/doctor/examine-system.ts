@@ -49,26 +49,27 @@ const CHECKS = [
  * operation, and whether its programs can be stopped and started. What could not be checked is said, with the reason.
  * Rejects only if the signal is aborted.
  */
-export async function* examineSystem(wanted: SystemExamination): AsyncGenerator<Finding> {
-  const told = new Set<string>(wanted.nodeCount === 1 ? ['links'] : []);
-  if (!hasLeader(wanted)) told.add('leader');
+export async function* examineSystem(examination: SystemExamination): AsyncGenerator<Finding> {
+  const reported = new Set<string>(examination.nodeCount === 1 ? ['links'] : []);
+  if (!hasLeader(examination)) reported.add('leader');
   let why = 'what comes before it has to work first';
   try {
-    for await (const finding of findings(wanted)) {
-      told.add(finding.check);
-      yield { workload: wanted.workload.name, ...finding };
+    for await (const finding of findings(examination)) {
+      reported.add(finding.check);
+      yield { workload: examination.workload.name, ...finding };
     }
   } catch (error) {
-    wanted.signal.throwIfAborted();
-    const check = CHECKS.find((name) => !told.has(name)) ?? 'removal';
-    told.add(check);
+    examination.signal.throwIfAborted();
+    const check = CHECKS.find((name) => !reported.has(name)) ?? 'removal';
+    reported.add(check);
     why = 'an error came before it';
     yield {
-      workload: wanted.workload.name,
+      workload: examination.workload.name,
       ...failure(check, messageOf(error), error instanceof FaultlineError ? error.hint : undefined),
     };
   }
-  for (const check of CHECKS) if (!told.has(check)) yield { workload: wanted.workload.name, ...notChecked(check, why) };
+  for (const check of CHECKS)
+    if (!reported.has(check)) yield { workload: examination.workload.name, ...notChecked(check, why) };
 }
 
 /** Whether there is a leader to be found among several nodes. */
@@ -76,9 +77,9 @@ function hasLeader({ system, nodeCount }: Pick<SystemExamination, 'system' | 'no
   return nodeCount > 1 && system.primaries !== undefined;
 }
 
-async function* findings(wanted: SystemExamination): AsyncGenerator<Finding> {
-  const { workload, signal } = wanted;
-  const run = await provision(wanted);
+async function* findings(examination: SystemExamination): AsyncGenerator<Finding> {
+  const { workload, signal } = examination;
+  const run = await provision(examination);
   let disposed = false;
   try {
     await startNodes(run, signal);

@@ -46,7 +46,7 @@ class Turns implements Generator {
   }
 
   update(context: GeneratorContext, event: Op): Generator {
-    const told = tell(this.generator, context, event);
-    return told === this.generator ? this : new Turns(this.bookmark, told, this.options, this.done);
+    const updated = tell(this.generator, context, event);
+    return updated === this.generator ? this : new Turns(this.bookmark, updated, this.options, this.done);
   }
 }

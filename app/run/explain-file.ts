@@ -68,7 +68,7 @@ async function timed(
   file: string,
   format: Omit<OpenOptions, 'name'>,
 ): Promise<readonly Explained[]> {
-  const wanted = new Set(
+  const indices = new Set(
     explained.flatMap(({ operations }) =>
       operations.flatMap(({ begin, end }) => (end === undefined ? [begin] : [begin, end])),
     ),
@@ -76,8 +76,8 @@ async function timed(
   const events = new Map<number, Op>();
   const { batches } = await openHistory(file, { name: file, ...format });
   for await (const batch of batches) {
-    for (const op of batch) if (wanted.has(op.index)) events.set(op.index, op);
-    if (events.size === wanted.size) break;
+    for (const op of batch) if (indices.has(op.index)) events.set(op.index, op);
+    if (events.size === indices.size) break;
   }
   const timeOf = (index: number): number => events.get(index)?.time ?? index;
   return explained.map((one) => ({

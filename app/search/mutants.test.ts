@@ -45,7 +45,7 @@ function scored(
     seeds: [1],
     runs: 10,
     budgetMs: 1e6,
-    toldMs: 0,
+    hintedMs: 0,
     shrinkMs: 0,
     signal: new AbortController().signal,
     nowMs: () => 0,
@@ -84,19 +84,23 @@ describe('the score of a mutant', () => {
   });
 
   it('that was not found is looked for once more, by one who is told what it is about', async () => {
-    const told: Mutant = { ...MUTANT, toldPlanOf: (seed, number) => basePlan(seed + number) };
-    const limits = { budgetMs: 150, toldMs: 1e6 };
-    expect(await scored([VALID, VALID, VALID, STALE], told, limits)).toMatchObject({
+    const hinted: Mutant = { ...MUTANT, hintedPlanOf: (seed, number) => basePlan(seed + number) };
+    const limits = { budgetMs: 150, hintedMs: 1e6 };
+    expect(await scored([VALID, VALID, VALID, STALE], hinted, limits)).toMatchObject({
       found: true,
       foundWith: 1,
       foundBlind: 0,
       runs: 4,
       seconds: 0.4,
     });
-    expect(await scored([STALE], told, limits)).toMatchObject({ found: true, foundBlind: 1, runs: 1 });
-    expect(await scored([STUCK, VALID, STALE], told, limits)).toMatchObject({ kind: 'safety', foundBlind: 0, runs: 3 });
-    expect(await scored([STUCK, VALID], told, limits)).toMatchObject({ kind: 'liveness', foundBlind: 1, runs: 1 });
-    expect(await scored([VALID, VALID, STALE], told, { ...limits, toldMs: 0 })).toMatchObject({
+    expect(await scored([STALE], hinted, limits)).toMatchObject({ found: true, foundBlind: 1, runs: 1 });
+    expect(await scored([STUCK, VALID, STALE], hinted, limits)).toMatchObject({
+      kind: 'safety',
+      foundBlind: 0,
+      runs: 3,
+    });
+    expect(await scored([STUCK, VALID], hinted, limits)).toMatchObject({ kind: 'liveness', foundBlind: 1, runs: 1 });
+    expect(await scored([VALID, VALID, STALE], hinted, { ...limits, hintedMs: 0 })).toMatchObject({
       found: false,
       runs: 2,
     });

@@ -16,7 +16,7 @@ export interface Mutant {
   /** The plan of the n-th run of a seed. */
   readonly planOf: (seed: number, number: number) => StoredPlan;
   /** The same in runs about the bug's own matter; left out: it has none. */
-  readonly toldPlanOf?: (seed: number, number: number) => StoredPlan;
+  readonly hintedPlanOf?: (seed: number, number: number) => StoredPlan;
 }
 
 /** How the tester did on a mutant: a row of the scoreboard. */
@@ -56,7 +56,7 @@ export interface ScoreOptions {
   /** Processor time for one seed at most, milliseconds. */
   readonly budgetMs: number;
   /** The same for another search, in runs about the bug's own matter, if it was not found; 0: there is none. */
-  readonly toldMs: number;
+  readonly hintedMs: number;
   /** Time for making the first find smaller, milliseconds; 0: that is not done. */
   readonly shrinkMs: number;
   readonly signal: AbortSignal;
@@ -70,7 +70,7 @@ export interface Attempt {
   readonly runs: number;
   readonly ms: number;
   /** The tester was told what the bug is about. */
-  readonly told?: true;
+  readonly hinted?: true;
 }
 
 /** Looks for a mutant with each seed, until it is found or the budget is spent. */
@@ -104,7 +104,7 @@ export function scoreOf({ system, bug: { name, part }, survives }: Mutant, attem
     runs: median(attempts.map(({ runs }) => runs)),
     seconds: Math.round(median(attempts.map(({ ms }) => ms)) / 10) / 100,
     foundWith: hits.length,
-    foundBlind: attempts.filter(({ hit, told }) => hit !== undefined && told !== true).length,
+    foundBlind: attempts.filter(({ hit, hinted }) => hit !== undefined && hinted !== true).length,
     seeds: attempts.length,
     shrunk: null,
   };
@@ -117,15 +117,20 @@ async function lookTwice(
   options: ScoreOptions,
 ): Promise<Attempt & { readonly hit: RunSummary | undefined }> {
   const { spent, ...blind } = await look(mutant, seed, options);
-  const { toldPlanOf } = mutant;
-  if (blind.hit?.kind === mutant.bug.kind || toldPlanOf === undefined || options.toldMs === 0 || options.signal.aborted)
+  const { hintedPlanOf } = mutant;
+  if (
+    blind.hit?.kind === mutant.bug.kind ||
+    hintedPlanOf === undefined ||
+    options.hintedMs === 0 ||
+    options.signal.aborted
+  )
     return blind;
-  const { hit, runs, ms } = await look({ ...mutant, planOf: toldPlanOf }, seed, {
+  const { hit, runs, ms } = await look({ ...mutant, planOf: hintedPlanOf }, seed, {
     ...options,
-    budgetMs: options.toldMs,
+    budgetMs: options.hintedMs,
   });
   if (hit?.kind !== mutant.bug.kind && blind.hit !== undefined) return blind;
-  return { hit, runs: spent.runs + runs, ms: spent.ms + ms, told: true };
+  return { hit, runs: spent.runs + runs, ms: spent.ms + ms, hinted: true };
 }
 
 /**

@@ -13,7 +13,7 @@ export class Pool implements AsyncDisposable {
   readonly #idle: Worker[] = [];
   readonly #workers = new Set<Worker>();
   readonly #program: URL;
-  #wanted: ((worker: Worker) => void)[] = [];
+  #waiting: ((worker: Worker) => void)[] = [];
   #over = false;
 
   /** Starts so many workers, which run a program that answers each plan with its summary. */
@@ -32,7 +32,7 @@ export class Pool implements AsyncDisposable {
   async run(plan: StoredPlan, signal: AbortSignal): Promise<RunSummary> {
     signal.throwIfAborted();
     if (this.#idle.length === 0 && this.#workers.size < this.size) this.#start();
-    const worker = this.#idle.pop() ?? (await new Promise<Worker>((resolve) => this.#wanted.push(resolve)));
+    const worker = this.#idle.pop() ?? (await new Promise<Worker>((resolve) => this.#waiting.push(resolve)));
     if (signal.aborted) this.#free(worker);
     signal.throwIfAborted();
     let summary: RunSummary;
@@ -49,7 +49,7 @@ export class Pool implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#over = true;
-    this.#wanted = [];
+    this.#waiting = [];
     await Promise.all([...this.#workers].map((worker) => worker.terminate()));
   }
 
@@ -66,11 +66,11 @@ export class Pool implements AsyncDisposable {
     this.#workers.delete(worker);
     const at = this.#idle.indexOf(worker);
     if (at >= 0) this.#idle.splice(at, 1);
-    if (!this.#over && this.#wanted.length > 0) this.#start();
+    if (!this.#over && this.#waiting.length > 0) this.#start();
   }
 
   #free(worker: Worker): void {
-    const next = this.#wanted.shift();
+    const next = this.#waiting.shift();
     if (next === undefined) this.#idle.push(worker);
     else next(worker);
   }

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { flakyEntries, flakyWords } from './flaky.js';
 import type { RunRow } from './run-row.js';
 
-function row(day: number, given: Partial<RunRow> = {}): RunRow {
+function row(day: number, changes: Partial<RunRow> = {}): RunRow {
   return {
     dir: `nightly/${day}`,
     suite: 'nightly',
@@ -26,7 +26,7 @@ function row(day: number, given: Partial<RunRow> = {}): RunRow {
     recoveryMs: null,
     revision: 'abc',
     entry: 'registers',
-    ...given,
+    ...changes,
   };
 }
 
@@ -49,7 +49,7 @@ describe('flaky entries', () => {
     ['another suite', { suite: 'weekly' }],
     ['a run that still goes on', { verdict: 'unfinished' as const }],
     ['a run that was interrupted', { interrupted: true }],
-  ])('are not made by %s', (_, given) => {
-    expect(flakyEntries([row(1), row(2, { verdict: 'invalid', ...given })], 'nightly', 'abc')).toEqual([]);
+  ])('are not made by %s', (_, changes) => {
+    expect(flakyEntries([row(1), row(2, { verdict: 'invalid', ...changes })], 'nightly', 'abc')).toEqual([]);
   });
 });

@@ -22,8 +22,8 @@ export function flakyEntries(rows: Iterable<RunRow>, suite: string, revision: st
       continue;
     seen.set(row.entry, [...(seen.get(row.entry) ?? []), row]);
   }
-  return [...seen].flatMap(([entry, own]) => {
-    const verdicts = own.sort((a, b) => (a.started < b.started ? -1 : 1)).map(verdictWord);
+  return [...seen].flatMap(([entry, runs]) => {
+    const verdicts = runs.sort((a, b) => (a.started < b.started ? -1 : 1)).map(verdictWord);
     return new Set(verdicts).size > 1 ? [{ entry, revision, verdicts }] : [];
   });
 }

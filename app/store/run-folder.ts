@@ -161,9 +161,9 @@ export class RunFolder {
   }
 }
 
-function makeFresh(wanted: string): string {
+function makeFresh(path: string): string {
   for (let suffix = 0; ; suffix++) {
-    const dir = suffix === 0 ? wanted : `${wanted}-${suffix}`;
+    const dir = suffix === 0 ? path : `${path}-${suffix}`;
     try {
       mkdirSync(dir);
       return resolve(dir);

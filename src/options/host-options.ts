@@ -43,13 +43,13 @@ export function accessOf({
   | { readonly hosts: readonly string[]; readonly key?: string; readonly jump?: string; readonly knownHosts?: string }
   | undefined {
   if (hosts === undefined) {
-    const given = [
+    const flags = [
       sshKey === undefined ? [] : '--ssh-key',
       sshJump === undefined ? [] : '--ssh-jump',
       sshKnownHosts === undefined ? [] : '--ssh-known-hosts',
     ].flat();
-    if (given.length > 0)
-      throw usageError(`${given.join(', ')}: there is no host to reach`, 'Name some: --hosts user@h1,user@h2,user@h3.');
+    if (flags.length > 0)
+      throw usageError(`${flags.join(', ')}: there is no host to reach`, 'Name some: --hosts user@h1,user@h2,user@h3.');
     return undefined;
   }
   return {

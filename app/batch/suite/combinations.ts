@@ -20,16 +20,16 @@ export interface Combinations {
 
 /**
  * Every combination of an entry's matrix but the excluded ones, the last option varying first; without a matrix the
- * entry itself. What is given at the call (`given`) takes the place of a whole list, so that nothing runs twice.
+ * entry itself. What is given at the call (`overrides`) takes the place of a whole list, so that nothing runs twice.
  */
 export function combinationsOf(
   { name, matrix = {}, exclude = [] }: Pick<SuiteEntry, 'name' | 'matrix' | 'exclude'>,
-  given: Values = {},
+  overrides: Values = {},
 ): Combinations {
   const lists = Object.entries(matrix).flatMap(([key, values]) =>
     values === undefined ? [] : [[key, values as readonly unknown[]] as const],
   );
-  const all = product(lists.map(([key, values]) => [key, given[key] === undefined ? values : [given[key]]]));
+  const all = product(lists.map(([key, values]) => [key, overrides[key] === undefined ? values : [overrides[key]]]));
   return {
     chosen: all
       .filter((values) => !exclude.some((item) => fits(item, values)))
@@ -50,9 +50,10 @@ function product(lists: readonly (readonly [string, readonly unknown[]])[]): rea
 
 /** Whether a combination has all the values of an item. */
 function fits(item: Values, values: Values): boolean {
-  const wanted = Object.entries(item);
+  const conditions = Object.entries(item);
   return (
-    wanted.length > 0 && wanted.every(([key, value]) => key in values && optionText(values[key]) === optionText(value))
+    conditions.length > 0 &&
+    conditions.every(([key, value]) => key in values && optionText(values[key]) === optionText(value))
   );
 }
 

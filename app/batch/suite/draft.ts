@@ -51,12 +51,12 @@ export interface Drafts {
  */
 export function draftsOf(source: SuiteSource, suite: Suite, entry: SuiteEntry, sources: SuiteSources): Drafts {
   const path = ['entries', suite.entries.indexOf(entry)];
-  const given = givenLayers(sources).map(
+  const callLayers = givenLayers(sources).map(
     (layer): OptionLayer =>
       (spec) =>
         OF_THE_SUITE.includes(optionKey(spec)) ? undefined : layer(spec),
   );
-  const overriding = valuesOf(given);
+  const overriding = valuesOf(callLayers);
   const { chosen, idle } = combinationsOf(entry, overriding);
   const mistakes: Mistake[] = idle.map((item) => ({
     message: `${place(source, [...path, 'exclude', item])}: no combination of the matrix has all these values`,
@@ -69,7 +69,7 @@ export function draftsOf(source: SuiteSource, suite: Suite, entry: SuiteEntry, s
     });
   const drafts = chosen.map(({ name, values }): Draft => {
     const layers = [
-      ...given,
+      ...callLayers,
       layerOf(values, (key) => place(source, [...path, 'matrix', key])),
       layerOf(entry, (key) => place(source, [...path, key])),
       layerOf(suite.defaults ?? {}, (key) => place(source, ['defaults', key])),

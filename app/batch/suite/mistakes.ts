@@ -29,23 +29,27 @@ export function parseSuite(source: SuiteSource): Suite {
  */
 export function mistaken(file: string, mistakes: readonly Mistake[]): FaultlineError {
   const line = ({ message }: Mistake): number => Number(/^:(\d+):/.exec(message.slice(file.length))?.[1] ?? 0);
-  const told = [...new Map(mistakes.map((mistake) => [mistake.message, mistake])).values()].sort(
+  const distinct = [...new Map(mistakes.map((mistake) => [mistake.message, mistake])).values()].sort(
     (a, b) => line(a) - line(b),
   );
-  const [only] = told;
-  if (only !== undefined && told.length === 1)
+  const [only] = distinct;
+  if (only !== undefined && distinct.length === 1)
     return new FaultlineError('bad-suite', only.message, {
       kind: 'usage',
       ...(only.hint === undefined ? {} : { hint: only.hint }),
     });
   // Who is told which name was meant needs no list of all the others.
-  const lines = told.flatMap(({ message, hint }) => [
+  const lines = distinct.flatMap(({ message, hint }) => [
     `  ${message}`,
     ...(hint === undefined || message.includes('Did you mean') ? [] : [`    ${hint}`]),
   ]);
-  return new FaultlineError('bad-suite', `${told.length} mistakes in ${file}; nothing was run\n${lines.join('\n')}`, {
-    kind: 'usage',
-  });
+  return new FaultlineError(
+    'bad-suite',
+    `${distinct.length} mistakes in ${file}; nothing was run\n${lines.join('\n')}`,
+    {
+      kind: 'usage',
+    },
+  );
 }
 
 /** `nightly.suite.yaml:7: entry "registers": time` */
@@ -78,7 +82,7 @@ function mistakesOf(issue: z.core.$ZodIssue, source: SuiteSource): readonly Mist
 function unknownKey(source: SuiteSource, around: readonly PropertyKey[], key: string): Mistake {
   const at = place(source, [...around, key]);
   const ofCommand = Object.values(TEST_OPTIONS).find((spec) => optionKey(spec) === key);
-  if (ofCommand !== undefined && !SUITE_OPTION_KEYS.some((own) => own === key))
+  if (ofCommand !== undefined && !SUITE_OPTION_KEYS.some((name) => name === key))
     return {
       message: `${at}: this is an option of the command, not of a run`,
       hint: `Give it to faultline test: ${ofCommand.flag}`,
@@ -91,13 +95,13 @@ function unknownKey(source: SuiteSource, around: readonly PropertyKey[], key: st
 function knownAt(path: readonly PropertyKey[]): readonly string[] {
   if (path.length === 0) return Object.keys(suiteSchema.shape).filter((key) => key !== '$schema');
   return path[0] === 'entries' && path.length === 2
-    ? Object.keys(suiteSchema.shape.entries.element.shape).sort(ownFirst)
+    ? Object.keys(suiteSchema.shape.entries.element.shape).sort(optionsLast)
     : SUITE_OPTION_KEYS;
 }
 
 /** What only an entry has comes before the options. */
-function ownFirst(a: string, b: string): number {
-  const isOption = (key: string): number => (SUITE_OPTION_KEYS.some((own) => own === key) ? 1 : 0);
+function optionsLast(a: string, b: string): number {
+  const isOption = (key: string): number => (SUITE_OPTION_KEYS.some((name) => name === key) ? 1 : 0);
   return isOption(a) - isOption(b);
 }
 

@@ -121,8 +121,8 @@ describe('a suite file', () => {
 });
 
 describe('a matrix', () => {
-  const names = (...given: Parameters<typeof combinationsOf>): readonly string[] =>
-    combinationsOf(...given).chosen.map(({ name }) => name);
+  const names = (...args: Parameters<typeof combinationsOf>): readonly string[] =>
+    combinationsOf(...args).chosen.map(({ name }) => name);
 
   it('gives every combination but the excluded ones', () => {
     const matrix = { workload: ['register', 'append'], nemesis: ['kill', ['kill', 'pause']], nodes: [3] };

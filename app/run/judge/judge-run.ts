@@ -208,8 +208,9 @@ function leaderChangesOf({ outcomes }: Judgement): number {
 function operationCounts(operations: readonly Operation[]): StoredResults['operations'] {
   const names = [...new Set(operations.map(({ invoke }) => invoke.f))].sort();
   return names.map((f) => {
-    const own = operations.filter(({ invoke }) => invoke.f === f);
-    const ended = (type: Op['type']): readonly Operation[] => own.filter(({ completion }) => completion?.type === type);
+    const calls = operations.filter(({ invoke }) => invoke.f === f);
+    const ended = (type: Op['type']): readonly Operation[] =>
+      calls.filter(({ completion }) => completion?.type === type);
     const latencies = latenciesOf(ended('ok'));
     const quantile = (q: number): number | null =>
       latencies[Math.min(latencies.length - 1, Math.floor(q * latencies.length))] ?? null;
@@ -217,7 +218,7 @@ function operationCounts(operations: readonly Operation[]): StoredResults['opera
       f,
       ok: latencies.length,
       fail: ended('fail').length,
-      info: own.length - latencies.length - ended('fail').length,
+      info: calls.length - latencies.length - ended('fail').length,
       p50Ms: quantile(0.5),
       p99Ms: quantile(0.99),
       maxMs: latencies.at(-1) ?? null,

@@ -56,13 +56,18 @@ class Breather implements Generator {
 
   update(context: GeneratorContext, event: Op): Generator {
     const { faults, patienceMs, state } = this;
-    const told = faults.update?.(context, event) ?? faults;
+    const updated = faults.update?.(context, event) ?? faults;
     const { servedNs, held, holds } = state;
     if (event.type !== 'ok' || !isClientOp(event) || event.time - servedNs <= (OUTAGE_MS / 10) * NS_PER_MS)
-      return told === faults ? this : new Breather(told, patienceMs, state);
+      return updated === faults ? this : new Breather(updated, patienceMs, state);
     const ended = held && event.time - servedNs > OUTAGE_MS * NS_PER_MS;
     const fromNs = ended ? event.time + context.at(1).draw(holds) * SPREAD_MS * NS_PER_MS : state.fromNs;
-    return new Breather(told, patienceMs, { ...state, servedNs: event.time, fromNs, holds: ended ? holds + 1 : holds });
+    return new Breather(updated, patienceMs, {
+      ...state,
+      servedNs: event.time,
+      fromNs,
+      holds: ended ? holds + 1 : holds,
+    });
   }
 
   /** Undefined: a fault may begin now. */

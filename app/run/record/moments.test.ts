@@ -12,12 +12,12 @@ const MOMENT: Moment = { sort: 'promise', was: 'sent', from: 'n2', to: 'n3', lat
 function scene(moment: Moment | undefined | 'nobody can tell'): {
   readonly run: Run;
   readonly nemesis: RunningNemesis;
-  readonly told: NemesisCall[];
+  readonly calls: NemesisCall[];
 } {
   let nowNs = 0;
-  const told: NemesisCall[] = [];
+  const calls: NemesisCall[] = [];
   const invoke = async (call: NemesisCall): Promise<FaultValue> => {
-    told.push(call);
+    calls.push(call);
     return { kind: 'one' };
   };
   const cluster =
@@ -32,7 +32,7 @@ function scene(moment: Moment | undefined | 'nobody can tell'): {
   return {
     run: { clock: { now: () => nowNs }, cluster } as unknown as Run,
     nemesis: { invoke } as unknown as RunningNemesis,
-    told,
+    calls,
   };
 }
 
@@ -42,11 +42,11 @@ describe('a fault that waits for a moment', () => {
   it('says what it waited for, and how long, and begins with a node of that message often', async () => {
     const firsts = new Set<string | undefined>();
     for (let seed = 0; seed < 50; seed++) {
-      const { run, nemesis, told } = scene(MOMENT);
+      const { run, nemesis, calls } = scene(MOMENT);
       const value = await atMoment(run, nemesis, START, { share: 1, onDisk: 0 }, Random.fromSeed(seed), never);
       const { first, ...rest } = momentOf(value) ?? {};
       expect(rest).toEqual({ ...MOMENT, waitedMs: 40 });
-      expect(told).toEqual([{ f: 'start', value: first === undefined ? START.value : withFirst(START.value, first) }]);
+      expect(calls).toEqual([{ f: 'start', value: first === undefined ? START.value : withFirst(START.value, first) }]);
       firsts.add(first);
     }
     expect(firsts).toEqual(new Set([undefined, 'n2', 'n3']));
@@ -64,12 +64,12 @@ describe('a fault that waits for a moment', () => {
   });
 
   it('says how long it waited when no message came', async () => {
-    const { run, nemesis, told } = scene(undefined);
+    const { run, nemesis, calls } = scene(undefined);
     expect(await atMoment(run, nemesis, START, { share: 1, onDisk: 0 }, Random.fromSeed(1), never)).toEqual({
       kind: 'one',
       moment: { waitedMs: 40 },
     });
-    expect(told).toEqual([START]);
+    expect(calls).toEqual([START]);
   });
 
   it('is as rare as asked for, and begins at once where nobody can tell', async () => {

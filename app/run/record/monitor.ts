@@ -76,8 +76,8 @@ export class Monitor implements AsyncDisposable {
     const ask = system.status?.bind(system);
     if (ask !== undefined) await this.#askAll(ask);
     // In a simulation every question changes the run, and status tells enough.
-    const isTold = this.#term !== undefined && this.#primary === undefined;
-    if (cluster.exchange === undefined && !isTold) await this.#notePrimary();
+    const isKnownFromStatus = this.#term !== undefined && this.#primary === undefined;
+    if (cluster.exchange === undefined && !isKnownFromStatus) await this.#notePrimary();
   }
 
   async #askAll(ask: NonNullable<System['status']>): Promise<void> {
@@ -131,10 +131,10 @@ export class Monitor implements AsyncDisposable {
 
   /** A node that is down or paused is not slow. */
   async #notePunctuality(node: Node, answered: boolean, isLate: boolean): Promise<void> {
-    const own = this.#punctuality.get(node.name) ?? { inTime: 0, late: 0 };
-    if (answered) own.inTime += 1;
-    else if (isLate && (await node.state()) === 'running') own.late += 1;
-    this.#punctuality.set(node.name, own);
+    const counts = this.#punctuality.get(node.name) ?? { inTime: 0, late: 0 };
+    if (answered) counts.inTime += 1;
+    else if (isLate && (await node.state()) === 'running') counts.late += 1;
+    this.#punctuality.set(node.name, counts);
   }
 
   #note(node: string, status: NodeStatus): void {
@@ -150,8 +150,8 @@ export class Monitor implements AsyncDisposable {
     if (wallMs !== undefined) return offsetMs(wallMs, askedMs, clock.wallMs());
     if (this.#notes.clocks === undefined) return undefined;
     const nowMs = clock.wallMs();
-    const toldMs = await node.programWallMs?.().catch(() => undefined);
-    return toldMs === undefined ? undefined : offsetMs(toldMs, nowMs, clock.wallMs());
+    const programMs = await node.programWallMs?.().catch(() => undefined);
+    return programMs === undefined ? undefined : offsetMs(programMs, nowMs, clock.wallMs());
   }
 
   async #watch(): Promise<void> {
