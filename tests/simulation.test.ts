@@ -152,10 +152,10 @@ describe('faultline test --cluster sim', { timeout: 120_000 }, () => {
       '--time',
       '2s',
     );
-    let [told, asked] = ['', false];
+    let [messages, asked] = ['', false];
     search.stderr?.on('data', (text: Buffer) => {
-      told += text.toString();
-      if (asked || !/[1-9]\d* failed/.test(told)) return;
+      messages += text.toString();
+      if (asked || !/[1-9]\d* failed/.test(messages)) return;
       asked = true;
       search.kill('SIGINT');
     });

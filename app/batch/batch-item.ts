@@ -1,4 +1,4 @@
-import type { TestOptions } from '../../src/options/test-options.js';
+import type { TestOptions, Shard } from '../../src/options/test-options.js';
 import type { HostReport } from '../../src/control/host-report.js';
 import { clusters } from '../registry/built-ins.js';
 import type { Expectation } from '../../src/options/suite-schema.js';
@@ -63,4 +63,12 @@ export function isSearch(options: Pick<TestOptions, 'cluster' | 'runs'>): boolea
 /** The n-th run, with a certain seed. */
 function nth(options: TestOptions, seed: number, number: number, host: HostReport | undefined): PlannedRun {
   return planOf(options, (seed - number + 2 ** 32) % 2 ** 32, number, host);
+}
+
+/**
+ * The part of a list that one of several machines takes: every n-th item. The parts are disjoint, together they are the
+ * list, and their lengths differ by one at most.
+ */
+export function shardOf<T>(items: readonly T[], shard: Shard | undefined): readonly T[] {
+  return shard === undefined ? items : items.filter((_, index) => index % shard.of === shard.part - 1);
 }

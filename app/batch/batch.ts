@@ -1,6 +1,6 @@
 import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { formatDuration } from '../../src/options/duration.js';
+import { formatDuration } from '../../src/options/option-spec.js';
 import type { TestOptions } from '../../src/options/test-options.js';
 import { EXIT, messageOf } from '../../src/errors.js';
 import { worstExitCode } from '../run/judge/judge-run.js';
@@ -17,7 +17,6 @@ import {
 } from '../report/ci/index.js';
 import { batchSummaryText, runLine } from '../report/console/index.js';
 import { flakyEntries } from '../store/flaky.js';
-import { revisionIn } from '../store/revision.js';
 import { readIndex } from '../store/run-index.js';
 import { NS_PER_MS, realClock, wallClock } from '../../src/time/clock.js';
 import type { BatchItem } from './batch-item.js';
@@ -173,4 +172,23 @@ function orSay(what: string, context: CliContext, write: () => void): void {
   } catch (error) {
     context.err(`faultline: ${what} cannot be written: ${messageOf(error)}\n`);
   }
+}
+
+/** Where CI services name the commit that they build. */
+const VARIABLES = [
+  'GITHUB_SHA',
+  'CI_COMMIT_SHA',
+  'BUILDKITE_COMMIT',
+  'CIRCLE_SHA1',
+  'GIT_COMMIT',
+  'BUILD_SOURCEVERSION',
+  'BITBUCKET_COMMIT',
+  'DRONE_COMMIT_SHA',
+  'SEMAPHORE_GIT_SHA',
+  'TRAVIS_COMMIT',
+] as const;
+
+/** What is being tested, as the CI service names it; undefined outside of one. */
+export function revisionIn(environment: Readonly<Record<string, string | undefined>>): string | undefined {
+  return VARIABLES.map((name) => environment[name]).find((value) => value !== undefined && value !== '');
 }

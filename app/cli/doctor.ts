@@ -11,7 +11,7 @@ import type { Nemesis } from '../../src/plugin/nemesis.js';
 import type { System } from '../../src/plugin/system.js';
 import type { CliContext } from '../shared/context.js';
 import { examineAdapter } from './doctor-system.js';
-import { obstacles } from '../run/plan/obstacles.js';
+import { obstacles } from '../run/plan/nemeses.js';
 import { commandWith } from './options.js';
 import { lookUp } from '../shared/suggest.js';
 import { columns } from '../shared/columns.js';

@@ -7,7 +7,7 @@ import { readHistory, withoutFormat } from '../formats/journal.js';
 import { exitCodeOf, worstExitCode } from '../run/judge/judge-run.js';
 import { clusters } from '../registry/built-ins.js';
 import { partsOf } from '../run/plan/resolve.js';
-import { faultsOf } from '../run/script-of.js';
+import { faultsOf } from '../run/record/script.js';
 import { FILES, RunFolder } from '../store/run-folder.js';
 import type { StoredPlan, StoredResults } from '../store/schema.js';
 import { usePlugins } from '../registry/registered.js';

@@ -6,10 +6,17 @@ import { setUp, startNodes } from '../run/record/run-nodes.js';
 import type { System } from '../../src/plugin/system.js';
 import type { Workload } from '../../src/plugin/workload.js';
 import { realClock } from '../../src/time/clock.js';
-import { checkAnswers } from './answers.js';
-import { checkClosing, checkOperations, checkRestart, checkTimeouts, checkUnreachable, WRONG } from './checks.js';
+import {
+  checkAnswers,
+  checkClosing,
+  checkOperations,
+  checkRestart,
+  checkTimeouts,
+  checkUnreachable,
+  WRONG,
+  checkLeader,
+} from './checks.js';
 import { failure, notChecked, ok, type Finding } from './finding.js';
-import { checkLeader } from './leader.js';
 import { checkLinks, watchLinks } from './links.js';
 import { Trial } from './trial.js';
 

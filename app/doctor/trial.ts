@@ -15,8 +15,9 @@ import type { Run } from '../../src/plugin/run-context.js';
 import { endOf } from '../run/record/run-nodes.js';
 import { closeWithin } from '../run/record/worker.js';
 import type { Workload } from '../../src/plugin/workload.js';
-import { unserved } from './unserved.js';
 import { turns, type Bookmark, type TurnOptions } from './turns.js';
+import { commonestError } from '../../src/history/commonest-error.js';
+import { plural } from '../shared/text.js';
 
 /** As in a run. */
 export const CALL_TIMEOUT_MS = 2000;
@@ -222,4 +223,23 @@ export class Trial {
     this.#ops.push(op);
     if (isClientOp(op) && op.type !== 'invoke' && this.#busy.has(Number(op.process))) this.unheeded.add(op.f);
   }
+}
+
+/**
+ * What never succeeded, in words and with the error, where everything was tried until it does; undefined: all did.
+ * Operations count by their name and node.
+ */
+export function unserved(completions: readonly Op[]): string | undefined {
+  const served = new Set(completions.flatMap((op) => (op.type === 'ok' ? placeOf(op) : [])));
+  const attempts = completions.filter((op) => !served.has(placeOf(op)));
+  if (attempts.length === 0) return undefined;
+  const error = commonestError(attempts);
+  return (
+    `${[...new Set(attempts.map(placeOf))].join(', ')} never succeeded, ` +
+    `in ${plural(attempts.length, 'attempt')}${error === undefined ? '' : `: ${error.text}`}`
+  );
+}
+
+function placeOf({ f, node }: Op): string {
+  return node === undefined ? f : `${f} at ${node}`;
 }

@@ -5,7 +5,8 @@ import type { Pool } from './pool.js';
 import { runOnce } from '../run/run-once.js';
 import { search } from './search.js';
 import { shrinkRun } from './shrink/shrink-run.js';
-import type { RunSummary } from './summary.js';
+import { type RunSummary, decisiveAnomaly } from './summary.js';
+import { liveRun } from './live-trials.js';
 
 /** A bug that the tester is tried on. */
 export interface Mutant {
@@ -187,4 +188,25 @@ async function smaller(
 export function median(values: readonly number[]): number {
   const sorted = [...values].sort((a, b) => a - b);
   return sorted[Math.floor((sorted.length - 1) / 2)] ?? 0;
+}
+
+/** Looks for a mutant on real nodes, run after run. The seconds are those of the clock. */
+export async function liveScore(
+  mutant: Mutant,
+  { seeds, runs, signal, nowMs }: Pick<ScoreOptions, 'seeds' | 'runs' | 'signal' | 'nowMs'>,
+): Promise<MutantScore> {
+  const attempts: Attempt[] = [];
+  for (const seed of seeds) {
+    const startMs = nowMs();
+    let number = 0;
+    let hit: Attempt['hit'];
+    while (number < runs && hit === undefined && !signal.aborted) {
+      const results = await liveRun(mutant.planOf(seed, number), `mutant-${seed}-${number}`, signal);
+      number++;
+      if (results.verdict === 'invalid')
+        hit = { ...decisiveAnomaly(results), ...(results.kind === undefined ? {} : { kind: results.kind }) };
+    }
+    attempts.push({ hit, runs: number, ms: nowMs() - startMs });
+  }
+  return scoreOf(mutant, attempts);
 }

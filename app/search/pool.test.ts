@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { StoredPlan } from '../store/schema.js';
 import { Pool } from './pool.js';
-import { summarize } from './summarize.js';
+import { summarize } from './summary.js';
 import { basePlan, shortPlan } from './testing/plans.js';
 
 const never = new AbortController().signal;

@@ -2,7 +2,7 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { usePlugins } from '../registry/registered.js';
 import type { StoredPlan } from '../store/schema.js';
-import { summarize } from './summarize.js';
+import { summarize } from './summary.js';
 
 const never = new AbortController().signal;
 const ready = usePlugins((workerData as { readonly plugins?: readonly string[] } | null)?.plugins ?? []);

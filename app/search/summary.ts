@@ -1,5 +1,7 @@
 import type { Key } from '../../src/history/op.js';
-import type { StoredPlan } from '../store/schema.js';
+import type { StoredPlan, StoredResults } from '../store/schema.js';
+import { messageOf } from '../../src/errors.js';
+import { runOnce, type RunOnce } from '../run/run-once.js';
 
 /**
  * What is kept of a run in a search: enough to tell what it found and what it reached. Plain data, so that it crosses
@@ -32,4 +34,132 @@ export interface RunSummary {
  */
 export function isFailure({ verdict, kind }: Pick<RunSummary, 'verdict' | 'kind'>): boolean {
   return verdict === 'failed' || verdict === 'invalid' || (verdict === 'unknown' && kind !== 'coverage');
+}
+
+/**
+ * Carries out a plan in virtual time and keeps what a search needs. Never rejects but at the signal: a run that cannot
+ * be carried out is a finding too.
+ */
+export async function summarize(plan: StoredPlan, signal: AbortSignal): Promise<RunSummary> {
+  const before = process.cpuUsage();
+  const cpuMs = (): number => {
+    const { user, system } = process.cpuUsage(before);
+    return (user + system) / 1000;
+  };
+  try {
+    const run = await runOnce(plan, signal);
+    signal.throwIfAborted();
+    return { ...summaryOf(plan, run), cpuMs: cpuMs() };
+  } catch (error) {
+    signal.throwIfAborted();
+    return {
+      plan,
+      verdict: 'failed',
+      headline: messageOf(error),
+      operations: 0,
+      virtualMs: 0,
+      cpuMs: cpuMs(),
+      exercised: {},
+      faults: 0,
+      states: [],
+    };
+  }
+}
+
+function summaryOf(plan: StoredPlan, { ops, results, states }: RunOnce): Omit<RunSummary, 'cpuMs'> {
+  const decisive = decisiveAnomaly(results);
+  return {
+    plan,
+    verdict: results.verdict,
+    ...(results.kind === undefined ? {} : { kind: results.kind }),
+    ...decisive,
+    headline: results.headline,
+    operations: results.operations.reduce((sum, { ok, fail, info }) => sum + ok + fail + info, 0),
+    virtualMs: (ops.at(-1)?.time ?? 0) / 1e6,
+    exercised: results.exercised ?? {},
+    faults: results.faults.length,
+    states,
+  };
+}
+
+/** The checker that decided the verdict, and the kind of its first anomaly, and its key. */
+export function decisiveAnomaly({ checkers, kind }: Pick<StoredResults, 'checkers' | 'kind'>): {
+  readonly checker?: string;
+  readonly anomaly?: string;
+  readonly key?: Key;
+} {
+  const decisive = checkers.find(({ judges, valid }) => judges === kind && valid !== true);
+  if (decisive === undefined) return {};
+  const anomaly = decisive.anomalies[0];
+  return {
+    checker: decisive.name,
+    ...(anomaly === undefined ? {} : { anomaly: anomaly.kind }),
+    ...(anomaly?.key === undefined ? {} : { key: anomaly.key }),
+  };
+}
+
+/** What a search as a whole has done. */
+export interface SearchFigures {
+  readonly operations: number;
+  readonly faults: number;
+  readonly virtualMs: number;
+  readonly cpuMs: number;
+  /** By verdict; `unknown` are those that showed too little. */
+  readonly verdicts: Readonly<Record<string, number>>;
+  /** By counter: in how many runs it was above 0, and its sum. */
+  readonly exercised: Readonly<Record<string, { readonly runs: number; readonly sum: number }>>;
+}
+
+/** Adds up the runs of a search. */
+export class Totals {
+  #runs = 0;
+  #operations = 0;
+  #faults = 0;
+  #virtualMs = 0;
+  #cpuMs = 0;
+  readonly #verdicts = new Map<string, number>();
+  readonly #exercised = new Map<string, { runs: number; sum: number }>();
+
+  add(summary: RunSummary): void {
+    this.#runs++;
+    this.#operations += summary.operations;
+    this.#faults += summary.faults;
+    this.#virtualMs += summary.virtualMs;
+    this.#cpuMs += summary.cpuMs;
+    const verdict = isFailure(summary)
+      ? summary.kind === 'liveness'
+        ? 'safe but stuck'
+        : summary.verdict
+      : summary.verdict;
+    this.#verdicts.set(verdict, (this.#verdicts.get(verdict) ?? 0) + 1);
+    for (const [name, count] of Object.entries(summary.exercised)) {
+      const total = this.#exercised.get(name) ?? { runs: 0, sum: 0 };
+      total.sum += count;
+      total.runs += count > 0 ? 1 : 0;
+      this.#exercised.set(name, total);
+    }
+  }
+
+  get runs(): number {
+    return this.#runs;
+  }
+
+  get operations(): number {
+    return this.#operations;
+  }
+
+  get virtualMs(): number {
+    return this.#virtualMs;
+  }
+
+  figures(): SearchFigures {
+    return {
+      operations: this.#operations,
+      faults: this.#faults,
+      virtualMs: Math.round(this.#virtualMs),
+      cpuMs: Math.round(this.#cpuMs),
+      verdicts: Object.fromEntries([...this.#verdicts].sort()),
+      exercised: Object.fromEntries([...this.#exercised].sort(([a], [b]) => (a < b ? -1 : 1))),
+    };
+  }
 }

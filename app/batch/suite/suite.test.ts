@@ -10,7 +10,7 @@ import { defineSuite } from '../../../src/options/define-suite.js';
 import { parseSuite } from './mistakes.js';
 import { readSuiteFile } from './read-file.js';
 import { SUITE_OPTION_KEYS } from '../../../src/options/suite-schema.js';
-import { shardOf } from './shard.js';
+import { shardOf } from '../batch-item.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'faultline-suite-'));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -1,4 +1,4 @@
-import { formatDuration } from '../../../src/options/duration.js';
+import { formatDuration } from '../../../src/options/option-spec.js';
 import { leastLoadMs, LONGEST_FAULT } from '../../../src/plugin/limits.js';
 import type { StoredPlan } from '../../store/schema.js';
 

@@ -8,7 +8,7 @@ import type { ThreadId } from '../../../src/generator/types.js';
 import type { Op, ProcessId } from '../../../src/history/op.js';
 import type { Clock } from '../../../src/time/clock.js';
 import type { Client } from '../../../src/plugin/client.js';
-import { Alarm } from './interpreter-alarm.js';
+import { Alarm } from './deadlines.js';
 import { StatsCounter, type InterpreterStats } from './interpreter-stats.js';
 import type { Unrecorded } from './recorder.js';
 import { ClientWorker } from './worker-client.js';

@@ -1,13 +1,12 @@
 import { FaultlineError } from '../../../src/errors.js';
-import { ClockNotes, offsetMs, type ClocksNote } from './clock-notes.js';
-import { CounterTotals } from './counter-totals.js';
 import { leaderLimitMs } from '../../../src/plugin/limits.js';
-import { fingerprintOf } from './state-fingerprint.js';
 import { compareTerms } from '../../../src/plugin/terms.js';
 import type { Node } from '../../../src/control/cluster.js';
 import type { NodeStatus, System } from '../../../src/plugin/system.js';
 import type { Run } from '../../../src/plugin/run-context.js';
 import { heeding } from '../../../src/time/within.js';
+import { NS_PER_S } from '../../../src/time/clock.js';
+import { hashString } from '../../../src/random/random.js';
 
 /** How often the monitor asks every node who leads, and how long it waits if the system does not say, milliseconds. */
 const INTERVAL_MS = 200;
@@ -195,4 +194,122 @@ export class Monitor implements AsyncDisposable {
     if (this.#notes.clocks !== undefined && this.#clockNotes.due(offsets, this.#run.clock.now()))
       this.#notes.clocks(offsets);
   }
+}
+
+/** A smaller change is as likely a slow answer as a moved clock, milliseconds. */
+const CHANGE_MS = 5;
+const SILENCE_NS = NS_PER_S;
+
+/**
+ * How far the wall clock of each node is ahead of the controller's, milliseconds; nodes that gave no answer are left
+ * out. What the monitor notes in the history.
+ */
+export type ClocksNote = Readonly<Record<string, number>>;
+
+/**
+ * The offset that an answer shows, milliseconds to a tenth: the clock was read when the question had gone half of its
+ * way, give or take the other half.
+ */
+export function offsetMs(wallMs: number, askedMs: number, answeredMs: number): number {
+  return Math.round((wallMs - (askedMs + answeredMs) / 2) * 10) / 10;
+}
+
+/**
+ * Keeps the history short: a note of the clocks is due when one has moved, was lost or came back, and otherwise once a
+ * second.
+ */
+export class ClockNotes {
+  #noted: ClocksNote | undefined;
+  #notedNs = 0;
+
+  /**
+   * Whether to note these offsets now, nanoseconds of the run; if so, they are what the next ones are compared with.
+   */
+  due(offsets: ClocksNote, nowNs: number): boolean {
+    if (
+      this.#noted === undefined
+        ? Object.keys(offsets).length === 0
+        : nowNs - this.#notedNs < SILENCE_NS && !hasChanged(this.#noted, offsets)
+    )
+      return false;
+    this.#noted = offsets;
+    this.#notedNs = nowNs;
+    return true;
+  }
+}
+
+function hasChanged(before: ClocksNote, after: ClocksNote): boolean {
+  return [...Object.keys(before), ...Object.keys(after)].some(
+    (node) => !(Math.abs((before[node] ?? NaN) - (after[node] ?? NaN)) <= CHANGE_MS),
+  );
+}
+
+type Counters = Readonly<Record<string, number>>;
+
+/** Counters of the nodes, summed over all nodes and all their lives, as far as they were seen. */
+export class CounterTotals {
+  /** What each node said last, in its present life. */
+  readonly #latest = new Map<string, { readonly life: string | undefined; readonly counters: Counters }>();
+  /** Of lives that are over. */
+  readonly #past: Counters[] = [];
+
+  /**
+   * Takes in what a node says of itself. Counters begin at 0 in each of its lives; where it does not name its life, a
+   * counter that has sunk tells of a new one.
+   */
+  note(node: string, counters: Counters, life?: string): void {
+    const last = this.#latest.get(node);
+    if (last !== undefined && (last.life !== life || (life === undefined && hasSunk(counters, last.counters))))
+      this.#past.push(last.counters);
+    this.#latest.set(node, { life, counters });
+  }
+
+  /**
+   * By name, in the order of the alphabet. At least so much: what a node counted after it was last seen alive is lost
+   * with it.
+   */
+  totals(): Counters {
+    const totals = new Map<string, number>();
+    for (const counters of [...this.#past, ...[...this.#latest.values()].map((last) => last.counters)]) {
+      for (const [name, value] of Object.entries(counters)) totals.set(name, (totals.get(name) ?? 0) + value);
+    }
+    return Object.fromEntries([...totals].sort(([a], [b]) => (a < b ? -1 : 1)));
+  }
+}
+
+function hasSunk(now: Counters, before: Counters): boolean {
+  return Object.entries(now).some(([name, value]) => value < (before[name] ?? 0));
+}
+
+/**
+ * A hash of what the nodes' statuses have in common with others of the same sort: the role of each, whether it takes
+ * itself for the leader, and the ranks of its term and its gauges among those of all nodes, whoever is who. Undefined:
+ * a node that gave none. Two clusters in the same abstract state have the same hash; what was never seen before is
+ * worth going on from (after Mallory, CCS 2023, and ModelFuzz, OOPSLA 2025).
+ */
+export function fingerprintOf(statuses: readonly (NodeStatus | undefined)[]): number {
+  const present = statuses.filter((status) => status !== undefined);
+  const names = [...new Set(present.flatMap(({ gauges = {} }) => Object.keys(gauges)))].sort();
+  const terms = ranks(
+    present.map(({ term = '' }) => term),
+    (a, b) => compareTerms(a, b) || (a < b ? -1 : 1),
+  );
+  const gauged = names.map((name) =>
+    ranks(
+      present.map(({ gauges }) => gauges?.[name] ?? -1),
+      (a, b) => a - b,
+    ),
+  );
+  const words = present.map(
+    ({ role = '', leader }, i) =>
+      `${role} ${leader === undefined ? 'none' : 'some'} ${[terms, ...gauged].map((each) => each[i]).join(' ')}`,
+  );
+  for (let silent = present.length; silent < statuses.length; silent++) words.push('silent');
+  return hashString(words.sort().join('|'));
+}
+
+/** The rank of each value among the different ones. */
+function ranks<T>(values: readonly T[], compare: (a: T, b: T) => number): readonly number[] {
+  const order = [...new Set(values)].sort(compare);
+  return values.map((value) => order.indexOf(value));
 }

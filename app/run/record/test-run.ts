@@ -10,8 +10,7 @@ import {
   type Generator,
   type ThreadId,
 } from '../../../src/generator/index.js';
-import { withBreathers } from './breather.js';
-import { inTurn, stopsPrograms } from './turns.js';
+import { withBreathers, inTurn, stopsPrograms } from './fault-spacing.js';
 import { CorePhase, drawCore, type CorePlan } from './core-phase.js';
 import { isClientOp, type Key, type Op } from '../../../src/history/op.js';
 import type { TraceEvent } from '../../../src/history/trace.js';
@@ -20,9 +19,8 @@ import { NS_PER_MS, realClock, type Clock } from '../../../src/time/clock.js';
 import type { HistoryMonitor } from '../../../src/plugin/checker.js';
 import { earlyEndNote, FailFast } from './fail-fast.js';
 import { interpret } from './interpreter.js';
-import { unhealthyLinks } from './link-health.js';
+import { unhealthyLinks, LinkUse } from './links.js';
 import { slowStartMs } from '../../../src/plugin/limits.js';
-import { LinkUse } from './link-use.js';
 import { Monitor } from './monitor.js';
 import { aiming, atMoment } from './moments.js';
 import {
@@ -33,9 +31,8 @@ import {
   type NemesisCall,
   type RunningNemesis,
 } from '../../../src/plugin/nemesis.js';
-import type { Phase } from './phases.js';
+import { type Phase, Recorder } from './recorder.js';
 import type { StoredPlan as TestPlan } from '../../store/schema.js';
-import { Recorder } from './recorder.js';
 import { timedFaults, timedOps } from './script.js';
 import type { Run } from '../../../src/plugin/run-context.js';
 import { reviveNodes, setUp, startNodes } from './run-nodes.js';

@@ -3,9 +3,8 @@ import type { AssignedDraft } from '../../../src/generator/ask.js';
 import { withBigints } from '../../../src/history/data.js';
 import type { ProcessId } from '../../../src/history/op.js';
 import type { Client, Outcome } from '../../../src/plugin/client.js';
-import type { Completion, Worker, WorkerHost } from './worker.js';
-import { Deadline, SignalSource, started } from './worker-call.js';
-import { checkedOutcome, thrownError } from './worker-outcome.js';
+import { type Completion, type Worker, type WorkerHost, checkedOutcome, thrownError } from './worker.js';
+import { Deadline, SignalSource, started } from './deadlines.js';
 
 export interface ClientWorkerOptions {
   /** What messages call the client. */

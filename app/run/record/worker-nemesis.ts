@@ -1,9 +1,8 @@
 import { FaultlineError } from '../../../src/errors.js';
 import type { AssignedDraft } from '../../../src/generator/ask.js';
 import type { OpError, ProcessId } from '../../../src/history/op.js';
-import type { Worker, WorkerHost } from './worker.js';
-import { Deadline, started } from './worker-call.js';
-import { thrownError } from './worker-outcome.js';
+import { type Worker, type WorkerHost, thrownError } from './worker.js';
+import { Deadline, started } from './deadlines.js';
 
 /** Does what a nemesis was told; the result is the completion's value. */
 export type NemesisInvoke = (

@@ -3,7 +3,7 @@ import { Random } from '../../../src/random/random.js';
 import type { StoredPlan, StoredScript, StoredTimedFault } from '../../store/schema.js';
 import type { LiveTrials } from '../live-trials.js';
 import type { Pool } from '../pool.js';
-import { faultsOf, scriptOf } from '../../run/script-of.js';
+import { faultsOf, scriptOf } from '../../run/record/script.js';
 import type { RunSummary } from '../summary.js';
 import { ddmin } from './ddmin.js';
 import { fitted, type ScriptedPlan } from './script-edit.js';

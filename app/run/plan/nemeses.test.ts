@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { nemeses, systems } from '../../registry/built-ins.js';
 import type { System } from '../../../src/plugin/system.js';
-import { askedFaults, refuseKinds } from './asked-faults.js';
+import { askedFaults, refuseKinds } from './nemeses.js';
 import { planOf } from './plan-of.js';
 
 describe('kinds of fault that are asked for', () => {

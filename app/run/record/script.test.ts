@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { planOf } from './plan/plan-of.js';
-import { isClientOp, type Op } from '../../src/history/op.js';
-import { RUN_MATTERS } from '../../src/control/machine.js';
-import { phaseOf } from './record/phases.js';
-import { runOnce } from './run-once.js';
-import { scriptOf } from './script-of.js';
+import { planOf } from '../plan/plan-of.js';
+import { isClientOp, type Op } from '../../../src/history/op.js';
+import { RUN_MATTERS } from '../../../src/control/machine.js';
+import { phaseOf } from './recorder.js';
+import { runOnce } from '../run-once.js';
+import { scriptOf } from './script.js';
 
 const never = new AbortController().signal;
 

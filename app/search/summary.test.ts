@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { decisiveAnomaly } from './summarize.js';
+import { decisiveAnomaly, Totals } from './summary.js';
 import { basePlan, valid } from './testing/plans.js';
-import { Totals } from './totals.js';
 
 describe('the totals of a search', () => {
   it('add up what its runs did, and count verdicts as they are told', () => {

@@ -1,8 +1,9 @@
 import { expect, it } from 'vitest';
 import type { LinkName, LinkProbe } from '../../../src/control/links.js';
 import { realClock } from '../../../src/time/clock.js';
-import { unhealthyLinks } from './link-health.js';
+import { unhealthyLinks, LinkUse } from './links.js';
 import type { Run } from '../../../src/plugin/run-context.js';
+import type { Cluster } from '../../../src/control/cluster.js';
 
 const LINKS: readonly LinkName[] = [
   { from: 'n1', to: 'n2' },
@@ -46,4 +47,12 @@ it('names the links that carry nothing, and says why none could be probed', asyn
     cluster: { net: { probe: () => Promise.reject(new Error('no agent')) } },
   } as unknown as Run;
   expect(await unhealthyLinks(broken, new AbortController().signal)).toBe('the links could not be probed: no agent');
+});
+
+it('survives a search for connections that fails, and says why only when asked', async () => {
+  const detours = async (): Promise<never> => Promise.reject(new Error('too many open files'));
+  const cluster = { net: { stats: async () => [] }, detours } as unknown as Cluster;
+  const links = await LinkUse.begin(cluster, realClock());
+  await expect(links.seen()).rejects.toThrow('too many open files');
+  await links[Symbol.asyncDispose]();
 });
