@@ -21,8 +21,8 @@ const BENCHES: Readonly<Record<string, () => Promise<unknown>>> = {
 };
 
 /** `npm run bench [-- names]`: prints figures; ratios within one run are what can be compared between machines. */
-const given = process.argv.slice(2).filter((argument) => !argument.startsWith('--'));
-const names = given.length > 0 ? given : Object.keys(BENCHES);
+const selected = process.argv.slice(2).filter((argument) => !argument.startsWith('--'));
+const names = selected.length > 0 ? selected : Object.keys(BENCHES);
 for (const name of names) {
   const bench = BENCHES[name];
   if (bench === undefined) {

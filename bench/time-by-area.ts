@@ -50,13 +50,13 @@ function areaByNode(nodes: readonly Profiler.ProfileNode[], areas: Areas): Reado
     id,
     callFrame: { url, functionName },
   } of nodes) {
-    const own =
+    const frameArea =
       functionName === '(idle)'
         ? IDLE
         : functionName === '(garbage collector)'
           ? 'garbage collector'
           : areas.find(([fragment]) => url.includes(fragment))?.[1];
-    found.set(id, own ?? found.get(parents.get(id) ?? -1) ?? 'event loop of Node');
+    found.set(id, frameArea ?? found.get(parents.get(id) ?? -1) ?? 'event loop of Node');
   }
   return found;
 }

@@ -45,6 +45,8 @@ export function adapterProject(name: string | undefined): {
 
 /** What npm is to install: this version, or the folder where this is a clone. */
 function dependencyFrom(folder: string): string {
-  const own = packageFolder();
-  return own.includes(`${sep}node_modules${sep}`) ? `^${version()}` : `file:${relative(resolve(folder), own)}`;
+  const installed = packageFolder();
+  return installed.includes(`${sep}node_modules${sep}`)
+    ? `^${version()}`
+    : `file:${relative(resolve(folder), installed)}`;
 }

@@ -79,8 +79,8 @@ function layered(value: unknown, source: string): ReturnType<OptionLayer> {
 
 function optionValue(spec: OptionSpec<unknown>, layers: readonly OptionLayer[]): unknown {
   for (const layer of layers) {
-    const given = layer(spec);
-    if (given !== undefined) return spec.parse(optionText(given.value), given.source);
+    const setting = layer(spec);
+    if (setting !== undefined) return spec.parse(optionText(setting.value), setting.source);
   }
   return undefined;
 }
@@ -90,7 +90,7 @@ export function optionText(value: unknown): string {
   if (Array.isArray(value)) return value.map(String).join(',');
   return typeof value === 'object' && value !== null
     ? Object.entries(value)
-        .map(([key, own]) => `${key}=${String(own)}`)
+        .map(([key, field]) => `${key}=${String(field)}`)
         .join(',')
     : String(value);
 }

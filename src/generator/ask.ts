@@ -41,16 +41,16 @@ export function tellAll<T extends Generator | undefined>(
   context: GeneratorContext,
   event: Op,
 ): readonly T[] {
-  let told: T[] | undefined;
+  let updatedChildren: T[] | undefined;
   for (let i = 0; i < children.length; i++) {
     const child = children[i];
     if (child?.update === undefined) continue;
     const updated = child.update(context.at(i), event);
     if (updated === child) continue;
-    told ??= [...children];
-    told[i] = updated as T;
+    updatedChildren ??= [...children];
+    updatedChildren[i] = updated as T;
   }
-  return told ?? children;
+  return updatedChildren ?? children;
 }
 
 /** An operation whose thread is fixed. */

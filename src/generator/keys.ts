@@ -55,8 +55,8 @@ function divide(threadsPerKey: number, threads: readonly ThreadId[]): readonly T
     );
   }
   return Array.from({ length: count }, (_, group) => {
-    const own = new Set<ThreadId>(available.filter((_thread, position) => position % count === group));
-    return (thread) => own.has(thread);
+    const groupThreads = new Set<ThreadId>(available.filter((_thread, position) => position % count === group));
+    return (thread) => groupThreads.has(thread);
   });
 }
 
@@ -87,11 +87,11 @@ class ConcurrentKeys implements Generator {
     if (this.assignments === undefined) return this.begin(groups.length).next(context);
     const assignments = this.assignments;
     const branches = groups.map((group, i): Branch => {
-      const own = context.on(group);
+      const groupContext = context.on(group);
       return {
         generator: assignments[i]?.generator,
-        context: own.at(assignments[i]?.index ?? 0),
-        weight: own.threads.length,
+        context: groupContext.at(assignments[i]?.index ?? 0),
+        weight: groupContext.threads.length,
       };
     });
     const result = soonest(branches, () => context.draw(2 * this.draws));

@@ -59,11 +59,11 @@ class Reserve implements Generator {
   next(context: GeneratorContext): Next {
     const parts = this.split(context.threads);
     const branches = this.children.map((generator, i): Branch => {
-      const own = context.on(parts[i] ?? none);
+      const partContext = context.on(parts[i] ?? none);
       return {
-        generator: own.threads.length === 0 ? undefined : generator,
-        context: own.at(i),
-        weight: own.threads.length,
+        generator: partContext.threads.length === 0 ? undefined : generator,
+        context: partContext.at(i),
+        weight: partContext.threads.length,
       };
     });
     // Two draws each: which part, and which of its threads.

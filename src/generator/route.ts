@@ -32,13 +32,13 @@ export function nemeses(source: Source): Generator {
  * Asking throws FaultlineError `generator-no-thread` if the run has no such nemesis.
  */
 export function onNemesis(name: string, source: Source): Generator {
-  const own = nemesisThread(name);
+  const threadId = nemesisThread(name);
   const missing = (): Next => {
     throw new FaultlineError('generator-no-thread', `onNemesis: this run has no nemesis "${name}"`, {
       hint: 'Give it to the interpreter, or leave its generator out.',
     });
   };
-  return new OnThreads({ threads: (thread) => thread === own, missing }, lift(source), 0);
+  return new OnThreads({ threads: (thread) => thread === threadId, missing }, lift(source), 0);
 }
 
 /** The thread of a nemesis: `nemesis/partition`. */
@@ -68,13 +68,13 @@ class OnThreads implements Generator {
   ) {}
 
   next(context: GeneratorContext): Next {
-    const own = context.on(this.route.threads);
-    if (own.threads.length === 0) return this.route.missing();
-    const next = ask(this.child, own.at(0));
+    const narrowed = context.on(this.route.threads);
+    if (narrowed.threads.length === 0) return this.route.missing();
+    const next = ask(this.child, narrowed.at(0));
     if (next.kind === 'done') return DONE;
     if (next.kind === 'pending')
       return pending(next.rest === this.child ? this : new OnThreads(this.route, next.rest, this.draws), next.until);
-    const op = assign(next.op, own, this.draws);
+    const op = assign(next.op, narrowed, this.draws);
     return op === undefined
       ? pending(this)
       : { kind: 'op', op, rest: new OnThreads(this.route, next.rest, this.draws + 1) };
@@ -97,11 +97,11 @@ class OnProcesses implements Generator {
   ) {}
 
   next(context: GeneratorContext): Next {
-    const own = this.narrow(context);
-    const next = ask(this.child, own.at(0));
+    const narrowed = this.narrow(context);
+    const next = ask(this.child, narrowed.at(0));
     if (next.kind === 'done') return DONE;
     if (next.kind === 'pending') return pending(new OnProcesses(this.processes, next.rest, this.draws), next.until);
-    const op = assign(next.op, own, this.draws);
+    const op = assign(next.op, narrowed, this.draws);
     return op === undefined
       ? pending(this)
       : { kind: 'op', op, rest: new OnProcesses(this.processes, next.rest, this.draws + 1) };

@@ -168,9 +168,9 @@ describe('keys', () => {
           expect(made).toHaveLength(keys * 10);
           const groups = Math.floor(threads / perKey);
           for (let key = 0; key < keys; key++) {
-            const own = made.filter((op) => op.key === key);
-            expect(own).toHaveLength(10);
-            expect(new Set(own.map((op) => Number(op.process) % groups)).size).toBe(1);
+            const opsOfKey = made.filter((op) => op.key === key);
+            expect(opsOfKey).toHaveLength(10);
+            expect(new Set(opsOfKey.map((op) => Number(op.process) % groups)).size).toBe(1);
           }
         },
       ),
@@ -186,7 +186,7 @@ describe('keys', () => {
     );
     run(source);
     expect(heard.length).toBeGreaterThan(6);
-    expect(heard.every(([own, other]) => own === other)).toBe(true);
+    expect(heard.every(([listenerKey, other]) => listenerKey === other)).toBe(true);
     expect(() => run(clients(concurrentKeys(4, ['x'], () => r)))).toThrow(/4 threads a key/);
   });
 });

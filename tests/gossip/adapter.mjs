@@ -25,20 +25,20 @@ export default defineSystem({
   options: { tells: 'announced', agents: 'lasting' },
   start: (node, { cluster, systemOptions: { tells, agents } }) => {
     const { port } = node.listen('peer');
-    const own = textOf(
+    const advertised = textOf(
       tells === 'announced'
         ? announcedBy(node, 'peer', cluster.nodes)
         : tells === 'alias'
           ? { host: node.alias.host, port }
           : node.listen('peer'),
     );
-    const seed = node.name === 'n1' || tells === 'nothing' ? own : textOf(node.peer('n1', 'peer'));
+    const seed = node.name === 'n1' || tells === 'nothing' ? advertised : textOf(node.peer('n1', 'peer'));
     return [
       process.execPath,
       SERVER,
       String(node.listen('client').port),
       String(node.listen('peer').port),
-      own,
+      advertised,
       seed,
       agents,
       ...(tells === 'announced' && node.source !== undefined ? [node.source] : []),

@@ -3,9 +3,9 @@
 import { Agent, createServer, request } from 'node:http';
 import { setInterval } from 'node:timers';
 
-const [clientPort, peerPort, own, seed, agents, localAddress] = process.argv.slice(2);
+const [clientPort, peerPort, advertised, seed, agents, localAddress] = process.argv.slice(2);
 const agent = new Agent({ keepAlive: agents === 'lasting' });
-const members = new Set([own]);
+const members = new Set([advertised]);
 /** Members that have not answered yet. */
 const asked = new Set();
 const registers = new Map();
@@ -41,6 +41,6 @@ createServer(async (call, response) => {
 }).listen(Number(clientPort), '127.0.0.1');
 
 setInterval(() => {
-  if (members.size === 1 && seed !== own) tell(seed);
-  for (const member of members) if (member !== own) tell(member);
+  if (members.size === 1 && seed !== advertised) tell(seed);
+  for (const member of members) if (member !== advertised) tell(member);
 }, 50);

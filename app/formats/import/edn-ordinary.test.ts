@@ -59,8 +59,8 @@ describe('OrdinaryForms', () => {
         const found = forms.read(text, 0);
         if (found === undefined) return;
         read++;
-        const own = text.slice(0, forms.end);
-        expect(readEdn(own, 'h').map(plain)).toEqual([found]);
+        const consumed = text.slice(0, forms.end);
+        expect(readEdn(consumed, 'h').map(plain)).toEqual([found]);
       }),
       { numRuns: 20_000 },
     );

@@ -110,9 +110,9 @@ describe('openHistory', () => {
   });
 
   it('tells how far it is', async () => {
-    const told: (readonly [number, number | undefined])[] = [];
-    await read(pieces(SAMPLES[0]?.[1] ?? '', [50]), { onProgress: (bytes, total) => told.push([bytes, total]) });
-    expect(told.at(-1)).toEqual([Buffer.byteLength(SAMPLES[0]?.[1] ?? ''), undefined]);
+    const reports: (readonly [number, number | undefined])[] = [];
+    await read(pieces(SAMPLES[0]?.[1] ?? '', [50]), { onProgress: (bytes, total) => reports.push([bytes, total]) });
+    expect(reports.at(-1)).toEqual([Buffer.byteLength(SAMPLES[0]?.[1] ?? ''), undefined]);
   });
 });
 
