@@ -11,7 +11,7 @@ import type { CliContext } from '../shared/context.js';
 import { canPromiseLess } from '../run/plan/promised.js';
 import { exitCodeOf, judgeRun } from '../run/judge/judge-run.js';
 import { explainOptionsOf, writeExplanation } from '../run/explain-file.js';
-import { levelNamed, warnOfTornLine } from './history-options.js';
+import { levelNamed, warnOfTornLine } from './history-input.js';
 import { lookUp } from '../shared/suggest.js';
 
 import type { CheckOptions } from './check.js';

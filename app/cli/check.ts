@@ -30,10 +30,17 @@ import type { CheckResult } from '../../src/plugin/checker.js';
 import { NS_PER_MS, realClock } from '../../src/time/clock.js';
 import type { CliContext } from '../shared/context.js';
 import { explainTarget, writeExplanation } from '../run/explain-file.js';
-import { formatNamed, formatOption, isOperation, keyedOption, levelNamed, warnOfTornLine } from './history-options.js';
+import {
+  formatNamed,
+  formatOption,
+  isOperation,
+  keyedOption,
+  levelNamed,
+  warnOfTornLine,
+  readProgress,
+} from './history-input.js';
 import { tellNamed } from './named-clients.js';
 import { commandWith } from './options.js';
-import { readProgress } from './read-progress.js';
 import { lookUp } from '../shared/suggest.js';
 import { wrap } from '../shared/columns.js';
 

@@ -7,9 +7,8 @@ import { FORMATS } from '../formats/formats.js';
 import { openHistory } from '../formats/import/open-history.js';
 import type { Op } from '../../src/history/op.js';
 import type { CliContext } from '../shared/context.js';
-import { formatNamed, formatOption, isOperation, keyedOption } from './history-options.js';
+import { formatNamed, formatOption, isOperation, keyedOption, readProgress } from './history-input.js';
 import { commandWith } from './options.js';
-import { readProgress } from './read-progress.js';
 import { lookUp } from '../shared/suggest.js';
 
 const WRITERS = Object.fromEntries(

@@ -8,7 +8,7 @@ const TAKES_PLUGINS = ['check', 'replay', 'shrink', 'doctor', 'bugs', 'reference
 /** Makes a command of a commander, with the options of a table. */
 export function commandWith(name: string, table: OptionTable): Command {
   const command = new Command(name);
-  // Read before the command is: see plugins.ts.
+  // Read before the command is: see main.ts.
   if (!Object.hasOwn(table, 'plugin') && TAKES_PLUGINS.includes(name))
     command.option(
       '--plugin <path|package>',

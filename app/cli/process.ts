@@ -1,7 +1,7 @@
-import { EXIT } from '../../src/errors.js';
+import { EXIT, FaultlineError } from '../../src/errors.js';
 import type { CliContext } from '../shared/context.js';
 import { main } from './main.js';
-import { unhandledError } from './unhandled.js';
+import { messageWithPlace } from '../../src/plugin/client-errors.js';
 
 /**
  * The command as a process: signals, streams, exit code. Of a command that asks for `signal` the first SIGINT or
@@ -74,5 +74,22 @@ function flushed(stream: NodeJS.WriteStream): Promise<void> {
   return new Promise((resolve) => {
     if (stream.destroyed) resolve();
     else stream.write('', () => resolve());
+  });
+}
+
+/** An error that reached nobody, in words: most often a client library emits one, and the adapter does not listen. */
+function unhandledError(error: unknown): FaultlineError {
+  const frames =
+    error instanceof Error
+      ? (error.stack ?? '').split('\n').filter((line) => /^\s+at .*:\d+:\d+\)?$/.test(line) && !line.includes('node:'))
+      : [];
+  const ours =
+    frames.length > 0 && frames.every((line) => /[/\\]dist[/\\]/.test(line) && !line.includes('node_modules'));
+  return new FaultlineError('unhandled', `nobody handled this error: ${messageWithPlace(error)}`, {
+    cause: error,
+    hint: ours
+      ? 'This looks like a defect of faultline. FAULTLINE_DEBUG=1 shows where it happened.'
+      : "A client that emits errors needs somebody who listens: client.on('error', () => {}). " +
+        'FAULTLINE_DEBUG=1 shows where it came from.',
   });
 }

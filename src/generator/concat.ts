@@ -1,8 +1,7 @@
 import { FaultlineError } from '../errors.js';
 import type { Op } from '../history/op.js';
 import { ask, DONE, pending, tell } from './ask.js';
-import { lift, type Source } from './source.js';
-import { lazily } from './lazily.js';
+import { lift, type Source, lazily } from './source.js';
 import type { Generator, GeneratorContext, Next } from './types.js';
 
 /** So many empty sources in a row count as an endless search. */
@@ -53,5 +52,31 @@ class Concat implements Generator {
     if (this.current === undefined) return this;
     const current = tell(this.current, context.at(this.index), event);
     return current === this.current ? this : new Concat(this.item, this.index, current);
+  }
+}
+
+/** Waits until all threads that it may use are free, then is the source. */
+export function synchronize(source: Source): Generator {
+  return new Synchronize(lift(source));
+}
+
+/** One source after the other, each when everything before has completed. */
+export function phases(...sources: readonly Source[]): Generator {
+  return concat(...sources.map(synchronize));
+}
+
+/**
+ * The first, and when all its operations have completed the second. (Not `then`: a module with that export could not be
+ * awaited.)
+ */
+export function andThen(first: Source, second: Source): Generator {
+  return concat(first, synchronize(second));
+}
+
+class Synchronize implements Generator {
+  constructor(private readonly child: Generator) {}
+
+  next(context: GeneratorContext): Next {
+    return context.free.length === context.threads.length ? this.child.next(context) : pending(this);
   }
 }

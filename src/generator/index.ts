@@ -60,15 +60,12 @@
 export type { Generator, GeneratorContext, Next, OpDraft, ThreadId, ThreadPredicate } from './types.js';
 export { fromFunction, lift, op, type OpFunction, type OpSpec, type Source } from './source.js';
 export { ask, assign, pending, soonest, tell, tellAll, type AssignedDraft, type Branch, type Soonest } from './ask.js';
-export { concat, fromArray, fromIterable } from './concat.js';
+export { concat, fromArray, fromIterable, andThen, phases, synchronize } from './concat.js';
 export { cycle, repeat } from './cycle.js';
-export { limit, processLimit } from './limit.js';
-export { timeLimit } from './time-limit.js';
-export { delay, stagger } from './pace.js';
-export { sleep } from './sleep.js';
-export { mix } from './mix.js';
+export { limit, processLimit, timeLimit } from './limit.js';
+export { delay, stagger, sleep } from './pace.js';
+export { mix, flipFlop } from './mix.js';
 export { any } from './any.js';
-export { flipFlop } from './flip-flop.js';
 export { filter } from './filter.js';
 export { map } from './map.js';
 export {
@@ -83,7 +80,6 @@ export {
 } from './route.js';
 export { reserve } from './reserve.js';
 export { eachProcess, eachThread } from './each.js';
-export { andThen, phases, synchronize } from './synchronize.js';
 export { untilOk } from './until-ok.js';
 export { onUpdate, withState } from './state.js';
 export { concurrentKeys, sequentialKeys } from './keys.js';

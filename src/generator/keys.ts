@@ -2,10 +2,9 @@ import { FaultlineError } from '../errors.js';
 import type { Key, Op } from '../history/op.js';
 import { assign, DONE, pending, soonest, tell, withKey, type Branch } from './ask.js';
 import { fromIterable } from './concat.js';
-import { lazily } from './lazily.js';
+import { lazily, type Source } from './source.js';
 import { map } from './map.js';
 import { isClientThread } from './route.js';
-import type { Source } from './source.js';
 import type { Generator, GeneratorContext, Next, ThreadId, ThreadPredicate } from './types.js';
 
 /** One key after the other, all threads on one: every operation of `source(key)` gets the key. Keys may be endless. */

@@ -82,3 +82,22 @@ class Paced implements Generator {
     return child === this.child ? this : new Paced(this.pace, this.due, this.draws, child);
   }
 }
+
+/** Nothing for `ms` milliseconds from when it is first asked, then done. Occupies no thread. */
+export function sleep(ms: number): Generator {
+  return new Sleep(ms * NS_PER_MS, undefined);
+}
+
+class Sleep implements Generator {
+  constructor(
+    private readonly durationNs: number,
+    /** Undefined: not asked yet. */
+    private readonly end: number | undefined,
+  ) {}
+
+  next(context: GeneratorContext): Next {
+    const end = this.end ?? context.time + this.durationNs;
+    if (context.time >= end) return DONE;
+    return pending(this.end === undefined ? new Sleep(this.durationNs, end) : this, end);
+  }
+}

@@ -1,9 +1,17 @@
 import type { FaultlineError } from '../../../src/errors.js';
-import { atomOf, characterOf, endsToken, isBlank } from './edn-atoms.js';
-import { EdnName, inNamespace, type EdnMap, type EdnValue } from './edn-value.js';
+import {
+  atomOf,
+  characterOf,
+  endsToken,
+  isBlank,
+  EdnName,
+  inNamespace,
+  type EdnMap,
+  type EdnValue,
+} from './edn-atoms.js';
 import { formatError, Places, type Place } from './text-error.js';
 
-export { EdnName, plain, type EdnMap, type EdnValue } from './edn-value.js';
+export { EdnName, plain, type EdnMap, type EdnValue } from './edn-atoms.js';
 
 const HINT = 'The text must be EDN as Jepsen writes it: a vector of maps, or one map after the other.';
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', t: '\t', r: '\r', b: '\b', f: '\f', '"': '"', '\\': '\\' };
