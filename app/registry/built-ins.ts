@@ -1,74 +1,20 @@
 import { checkers as checkerFactories, type CheckerFactory } from '../../checkers/index.js';
 import { dockerProvider, localProvider, simProvider, sshProvider } from '../../clusters/index.js';
-import {
-  clockNemesis,
-  diskNemesis,
-  killNemesis,
-  membersNemesis,
-  memoryNemesis,
-  packetNemesis,
-  partitionNemesis,
-  pauseNemesis,
-  powerNemesis,
-  slowNemesis,
-  terminateNemesis,
-  transferNemesis,
-} from '../../nemeses/index.js';
-import {
-  etcdSystem,
-  natsSystem,
-  paxosSystem,
-  redisSystem,
-  replicaExploration,
-  synodExploration,
-  synodSystem,
-} from '../../systems/index.js';
-import {
-  appendWorkload,
-  consensusWorkload,
-  counterWorkload,
-  lockWorkload,
-  registerWorkload,
-  setWorkload,
-} from '../../workloads/index.js';
+import { NEMESES } from '../../nemeses/index.js';
+import { SYSTEMS, replicaExploration, synodExploration } from '../../systems/index.js';
+import { WORKLOADS } from '../../workloads/index.js';
 import type { ClusterProvider, Exploration, Nemesis, System, Workload } from '../../src/index.js';
 
-/** The built-in plug-ins by name. The only file that knows the plug-in folders. */
+/** The built-in plug-ins by name. */
 export const clusters: Readonly<Record<string, ClusterProvider>> = byName([
   localProvider,
   dockerProvider,
   sshProvider,
   simProvider,
 ]);
-export const systems: Readonly<Record<string, System>> = byName([
-  paxosSystem,
-  synodSystem,
-  etcdSystem,
-  redisSystem,
-  natsSystem,
-]);
-export const workloads: Readonly<Record<string, Workload>> = byName([
-  registerWorkload,
-  appendWorkload,
-  counterWorkload,
-  setWorkload,
-  lockWorkload,
-  consensusWorkload,
-]);
-export const nemeses: Readonly<Record<string, Nemesis>> = byName([
-  partitionNemesis,
-  killNemesis,
-  pauseNemesis,
-  slowNemesis,
-  terminateNemesis,
-  memoryNemesis,
-  packetNemesis,
-  clockNemesis,
-  powerNemesis,
-  diskNemesis,
-  membersNemesis,
-  transferNemesis,
-]);
+export const systems: Readonly<Record<string, System>> = byName(SYSTEMS);
+export const workloads: Readonly<Record<string, Workload>> = byName(WORKLOADS);
+export const nemeses: Readonly<Record<string, Nemesis>> = byName(NEMESES);
 export const explorations: Readonly<Record<string, Exploration>> = byName([synodExploration, replicaExploration]);
 export const checkers: Readonly<Record<string, CheckerFactory>> = checkerFactories;
 
