@@ -1,43 +1,10 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Readable } from 'node:stream';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { referenceText } from '../app/cli/reference.js';
-import { main } from '../app/cli/main.js';
+import { run, scratchFolder } from './command.js';
 
-const folder = mkdtempSync(join(tmpdir(), 'faultline-cli-'));
-afterAll(() => rmSync(folder, { recursive: true }));
-
-interface Ran {
-  readonly code: number;
-  readonly out: string;
-  readonly err: string;
-}
-
-async function run(
-  argv: readonly string[],
-  options: { readonly stdin?: string; readonly environment?: Record<string, string> } = {},
-): Promise<Ran> {
-  let out = '';
-  let err = '';
-  const code = await main(argv, {
-    out: (text) => void (out += text),
-    err: (text) => void (err += text),
-    environment: options.environment ?? {},
-    signal: new AbortController().signal,
-    terminal: false,
-    columns: 100,
-    stdin: Readable.from([Buffer.from(options.stdin ?? '')]),
-  });
-  return { code, out, err };
-}
-
-function file(name: string, text: string): string {
-  const path = join(folder, name);
-  writeFileSync(path, text);
-  return path;
-}
+const { folder, file } = scratchFolder();
 
 const STALE = [
   '{"process":0,"type":"invoke","f":"write","value":1}',
@@ -56,7 +23,7 @@ describe('faultline check of a bare history', () => {
   });
 
   it('reads standard input and gives JSON', async () => {
-    const { code, out } = await run(['check', '-', '--model', 'register', '--init', '0', '--json'], { stdin: STALE });
+    const { code, out } = await run(['check', '-', '--model', 'register', '--init', '0', '--json'], STALE);
     expect(code).toBe(1);
     const document = JSON.parse(out) as { valid: boolean; anomalies: unknown[] };
     expect(document.valid).toBe(false);
@@ -64,16 +31,18 @@ describe('faultline check of a bare history', () => {
   });
 
   it('accepts it with another initial value that nobody contradicts', async () => {
-    const { code } = await run(['check', '-', '--model', 'register', '--init', 'null'], {
-      stdin: STALE.replace('"value":0', '"value":1'),
-    });
+    const { code } = await run(
+      ['check', '-', '--model', 'register', '--init', 'null'],
+      STALE.replace('"value":0', '"value":1'),
+    );
     expect(code).toBe(0);
   });
 
   it('calls a history without operations unknown: it proves nothing', async () => {
-    const { code, out } = await run(['check', '-', '--model', 'register'], {
-      stdin: '{"process":"nemesis/kill","type":"info","f":"start","value":null}\n',
-    });
+    const { code, out } = await run(
+      ['check', '-', '--model', 'register'],
+      '{"process":"nemesis/kill","type":"info","f":"start","value":null}\n',
+    );
     expect([code, out]).toEqual([2, expect.stringContaining('contains no client operation')]);
   });
 
@@ -101,7 +70,7 @@ describe('faultline check of a bare history', () => {
     );
     const { code, out } = await run(
       ['check', '-', '--model', 'register', '--init', '0', '--memory-limit', '1', '--time-limit', '1ms'],
-      { stdin: [...ops, ...reads].join('\n') },
+      [...ops, ...reads].join('\n'),
     );
     expect([0, 2]).toContain(code);
     if (code === 2) expect(out).toMatch(/^UNKNOWN/);
@@ -150,7 +119,7 @@ describe('faultline check judges only what is evidence:', () => {
   ])('%s', async (_, stdin, expected, message) => {
     for (const promise of [[], ['--promise', 'sequential']]) {
       const argv = ['check', '-', '--model', 'cas-register', ...promise];
-      const { code, out } = await run(argv, { stdin });
+      const { code, out } = await run(argv, stdin);
       expect([code, out]).toEqual([expected, expect.stringMatching(message)]);
       // A file is read by other means than standard input.
       const json = await run(['check', file('evidence.ndjson', stdin), ...argv.slice(2), '--json']);
@@ -163,23 +132,22 @@ describe('faultline check judges only what is evidence:', () => {
 
   it('says how much is left out', async () => {
     const argv = ['check', '-', '--model', 'cas-register'];
-    expect((await run(argv, { stdin: lines(...reads, ...refused()) })).out).toMatch(
-      /; 5 operations failed and\s+are left out/,
-    );
-    expect(JSON.parse((await run([...argv, '--json'], { stdin: lines(...reads, ...refused()) })).out)).toMatchObject({
+    expect((await run(argv, lines(...reads, ...refused()))).out).toMatch(/; 5 operations failed and\s+are left out/);
+    expect(JSON.parse((await run([...argv, '--json'], lines(...reads, ...refused()))).out)).toMatchObject({
       operations: 7,
       leftOut: { failed: 5, answersOf: [] },
     });
     const stray = { process: 'joe', type: 'invoke', f: 'wave', value: null };
-    expect(JSON.parse((await run([...argv, '--json'], { stdin: lines(...reads, stray) })).out)).toMatchObject({
+    expect(JSON.parse((await run([...argv, '--json'], lines(...reads, stray))).out)).toMatchObject({
       leftOut: { events: [{ process: 'joe', f: 'wave', events: 1 }] },
     });
   });
 
   it('says that additions which repeat what was added are not judged by that', async () => {
-    const { code, out } = await run(['check', '-', '--model', 'counter'], {
-      stdin: lines(...done('add', 2, 2), ...done('add', 1, 1), ...done('read', null, 3)),
-    });
+    const { code, out } = await run(
+      ['check', '-', '--model', 'counter'],
+      lines(...done('add', 2, 2), ...done('add', 1, 1), ...done('read', null, 3)),
+    );
     expect([code, out]).toEqual([
       0,
       expect.stringMatching(/results of add are not judged: they only\s+repeat\s+the\s+argument/),
@@ -236,13 +204,13 @@ describe('faultline check takes no option without effect:', () => {
   });
 
   it('--init is refused if the model makes nothing of it', async () => {
-    expect(await run(['check', '-', '--model', 'counter', '--init', '"5"'], { stdin: STALE })).toMatchObject({
+    expect(await run(['check', '-', '--model', 'counter', '--init', '"5"'], STALE)).toMatchObject({
       code: 254,
       err: expect.stringMatching(/--init: "5" is not a state of the model counter/) as string,
     });
     const dequeue = STALE.replace(/"f":"(read|write)","value":\w+/g, '"f":"dequeue","value":null');
-    expect((await run(['check', '-', '--model', 'fifo-queue', '--init', '[]'], { stdin: dequeue })).code).toBe(0);
-    expect((await run(['check', '-', '--model', 'fifo-queue', '--init', '[1]'], { stdin: dequeue })).code).toBe(1);
+    expect((await run(['check', '-', '--model', 'fifo-queue', '--init', '[]'], dequeue)).code).toBe(0);
+    expect((await run(['check', '-', '--model', 'fifo-queue', '--init', '[1]'], dequeue)).code).toBe(1);
   });
 
   it('--keyed takes keys out of values in ndjson too, and is asked for where it is missing', async () => {
@@ -349,7 +317,7 @@ describe('faultline', () => {
   });
 
   it('notices a variable that is no option', async () => {
-    expect((await run(['plan', '--seed', '1', '--time', '2s'], { environment: { FAULTLINE_NODSE: '3' } })).err).toMatch(
+    expect((await run(['plan', '--seed', '1', '--time', '2s'], '', { FAULTLINE_NODSE: '3' })).err).toMatch(
       /FAULTLINE_NODSE/,
     );
   });

@@ -1,22 +1,13 @@
 import { execa } from 'execa';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { browserApp } from '../app/server/app.js';
 import { RunFolder } from '../app/store/run-folder.js';
 import { readIndex, storedRuns } from '../app/store/run-index.js';
 import type { StoredResults } from '../app/store/schema.js';
 import { realClock } from '../src/time/clock.js';
-
-const BIN = join(import.meta.dirname, '../bin/faultline.js');
-const faultline = (...argv: string[]) => execa(process.execPath, [BIN, ...argv], { reject: false });
-
-function temporaryFolder(): string {
-  const folder = mkdtempSync(join(tmpdir(), 'faultline-stored-'));
-  afterAll(() => rmSync(folder, { recursive: true }));
-  return folder;
-}
+import { faultline, scratchFolder } from './command.js';
 
 // Never record the archive again: add another one for each new format.
 describe('runs that version 0.1.0 stored', () => {
@@ -27,7 +18,7 @@ describe('runs that version 0.1.0 stored', () => {
     ['paxos-register/20261218T175908.191Z-33', 0],
     ['synod-consensus/20261218T175913.322Z-34', 0],
   ] as const;
-  const root = temporaryFolder();
+  const root = scratchFolder().folder;
   beforeAll(async () => {
     await execa('tar', ['xzf', join(import.meta.dirname, 'regressions/runs-0.1.0.tgz'), '-C', root]);
   });
@@ -65,7 +56,7 @@ describe('runs that version 0.1.0 stored', () => {
 });
 
 describe('format numbers', () => {
-  const root = temporaryFolder();
+  const root = scratchFolder().folder;
   const run = join(root, 'latest');
   const history = join(run, 'history.ndjson');
   let journal = '';
@@ -73,7 +64,7 @@ describe('format numbers', () => {
     await faultline('test', '--cluster', 'sim', '--seed', '1', '--time', '1s', '--results', root);
     journal = readFileSync(history, 'utf8');
   });
-  const elsewhere = temporaryFolder();
+  const elsewhere = scratchFolder().folder;
 
   it('are in the first event only', () => {
     expect(JSON.parse(journal.slice(0, journal.indexOf('\n')))).toMatchObject({ index: 0, format: 1 });

@@ -1,0 +1,42 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Readable } from 'node:stream';
+import { execa } from 'execa';
+import { afterAll } from 'vitest';
+import { main } from '../app/cli/main.js';
+
+/** Runs a command line in this process. */
+export async function run(argv: readonly string[], stdin = '', environment: Record<string, string> = {}) {
+  let [out, err] = ['', ''];
+  const code = await main(argv, {
+    out: (text) => void (out += text),
+    err: (text) => void (err += text),
+    environment,
+    signal: new AbortController().signal,
+    terminal: false,
+    columns: 100,
+    stdin: Readable.from([Buffer.from(stdin)]),
+  });
+  return { code, out, err };
+}
+
+export const BIN = join(import.meta.dirname, '../bin/faultline.js');
+
+/** Runs the built command in a new process. */
+export const faultline = (...argv: string[]) => execa(process.execPath, [BIN, ...argv], { reject: false });
+
+/** A folder that is removed after the tests, and a function that writes a file into it and returns its path. */
+export function scratchFolder() {
+  const folder = mkdtempSync(join(tmpdir(), 'faultline-test-'));
+  afterAll(() => rmSync(folder, { recursive: true }));
+  const file = (name: string, text: string): string => {
+    writeFileSync(join(folder, name), text);
+    return join(folder, name);
+  };
+  return { folder, file };
+}
+
+export function lines(...all: readonly string[]): string {
+  return `${all.join('\n')}\n`;
+}
