@@ -1,6 +1,18 @@
-import { existsSync, readdirSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { defineConfig } from 'vite';
+import { defineConfig, type Plugin } from 'vite';
+
+/**
+ * A module that only re-exports src/index.ts. An entry is always loaded whole, so if that file were the entry itself,
+ * every checker that imports one function from it would load zod and the rest of the public API.
+ */
+const PUBLIC_API = 'virtual:public-api';
+const publicApi: Plugin = {
+  name: 'public-api',
+  resolveId: (id) => (id === PUBLIC_API ? id : undefined),
+  load: (id) =>
+    id === PUBLIC_API ? `export * from ${JSON.stringify(join(import.meta.dirname, 'dist/src/index.js'))};` : undefined,
+};
 
 /**
  * Puts what was compiled into few files: the command starts in half the time of some three hundred modules, and so does
@@ -9,7 +21,7 @@ import { defineConfig } from 'vite';
  */
 const ENTRIES = {
   faultline: 'dist/app/cli/process.js',
-  index: 'dist/src/index.js',
+  index: PUBLIC_API,
   checkers: 'dist/checkers/library.js',
   ...systemPrograms(),
   'docker-agent': 'dist/clusters/docker/agent/main.js',
@@ -39,8 +51,20 @@ function systemPrograms(): Readonly<Record<string, string>> {
 /** Packages that read files of their own, or are seldom needed. */
 const EXTERNAL = ['d3-node', 'dockerode', 'execa', 'ssh2', 'tar-stream'];
 
+/**
+ * Modules that share a file, each with its imports unless an earlier row took them. Node needs about a millisecond for
+ * every file, and `check` would otherwise load 40. tests/start-up.test.ts checks what the quick commands load.
+ */
+const CHUNKS = [
+  { name: 'base', test: /\/dist\/src\/(errors\.js|history\/|time\/)/ },
+  { name: 'cli', test: /\/node_modules\/commander\/|\/dist\/app\/(shared\/(?!entropy)|cli\/options\.js)/ },
+  { name: 'models', test: /\/dist\/checkers\/(check-history|stats\/evidence|linearizable\/mistyped)\.js$/ },
+  { name: 'formats', test: /\/dist\/app\/formats\/(import\/open-history|read-history|scan\/scan-history)\.js$/ },
+];
+
 export default defineConfig({
   logLevel: 'warn',
+  plugins: [publicApi],
   build: {
     ssr: true,
     target: 'node20',
@@ -48,25 +72,15 @@ export default defineConfig({
     minify: false,
     sourcemap: true,
     rollupOptions: {
-      input: Object.fromEntries(Object.entries(ENTRIES).filter(([, file]) => existsSync(file))),
+      input: ENTRIES,
       external: EXTERNAL,
       // None of our modules does anything when it is loaded, but for the entries: what an entry does not use is not
       // loaded with it.
       treeshake: { moduleSideEffects: (id) => !id.startsWith(join(import.meta.dirname, 'dist')) },
-      // What checks plug-ins loads zod; who only wants the checkers does not.
       output: {
         entryFileNames: '[name].js',
         chunkFileNames: '[name]-[hash].js',
-        codeSplitting: {
-          groups: [
-            {
-              name: 'base',
-              priority: 1,
-              test: /\/dist\/src\/(errors|history\/(canonical|data|exact-number|json)|time\/(clock|within))\.js$/,
-            },
-            { name: 'plugin', test: /\/src\/plugin\/(define|define-system|define-client|command-client)\.js$/ },
-          ],
-        },
+        codeSplitting: { groups: CHUNKS.map((chunk, i) => ({ ...chunk, priority: CHUNKS.length - i })) },
       },
     },
   },

@@ -6,9 +6,11 @@ import { benchInterpreter } from './interpreter.js';
 import { benchPaxos } from './paxos.js';
 import { benchServe } from './serve.js';
 import { benchSimulation } from './simulation.js';
+import { benchStartUp } from './start-up.js';
 import { benchVerdicts } from './verdicts.js';
 
 const BENCHES: Readonly<Record<string, () => Promise<unknown>>> = {
+  'start-up': async () => benchStartUp(),
   interpreter: () => benchInterpreter(),
   checkers: () => benchCheckers(),
   explore: async () => benchExplore(),

@@ -4,7 +4,7 @@ import type { Op } from '../../src/history/op.js';
 import type { ImportOptions } from './import/assemble.js';
 import type { LineEvents } from './import/jepsen-lines.js';
 import { readLines } from './lines.js';
-import type { ReadResult } from './read-history.js';
+import { readBatches, type ReadResult } from './read-history.js';
 
 /** The beginning of a file, by which its format is detected. */
 interface Sample {
@@ -16,7 +16,10 @@ interface Sample {
 
 type Batches = AsyncIterable<readonly Op[]>;
 
-/** A history format. Its reader and writer are imported on demand, to keep the start of `check` short. */
+/**
+ * A history format. Readers and writers of other tools' formats are imported on demand, to keep the start of `check`
+ * short.
+ */
 interface Format {
   /** Shown when no format matches a file. */
   readonly example: string;
@@ -42,7 +45,7 @@ const TABLE = {
     example: '{"process":0,"type":"invoke","f":"write","value":3}, one a line',
     looksLike: isNdjson,
     open: async (chunks, options, onTorn) => {
-      const batches = (await import('./read-history.js')).readBatches(chunks, options.source, onTorn);
+      const batches = readBatches(chunks, options.source, onTorn);
       return options.keyed === true ? withKeys(batches, options) : batches;
     },
     writer: async () => ndjsonLine,
