@@ -49,16 +49,21 @@ describe("an adapter of one's own", () => {
     writeFileSync(
       join(folder, 'theatre.mjs'),
       `import { defineModel, defineSystem, defineWorkload, gen } from 'faultline';
-      const theatre = defineModel({ name: 'theatre', operations: { book: 'a seat -> whether it was free' }, init: () => [],
-        apply: (booked, { argument: seat }) => ({ state: [...new Set([...booked, seat])].sort(), result: !booked.includes(seat) }) });
+      const theatre = defineModel({ name: 'theatre', operations: { book: 'a seat -> whether it was free' },
+        init: () => [],
+        apply: (booked, { argument: seat }) =>
+          ({ state: [...new Set([...booked, seat])].sort(), result: !booked.includes(seat) }) });
       export const seats = defineWorkload({ name: 'seats', description: 'Books seats.', operations: theatre.operations,
         generator: () => gen.repeat((context) => ({ f: 'book', value: Math.floor(context.draw(0) * 50) })),
         final: () => gen.eachThread({ f: 'book', value: 'last' }),
         checkers: [{ checker: 'linearizable', options: { model: theatre } }] });
       const booked = new Set();
       export const system = defineSystem({ name: 'theatre', workloads: ['seats'], nodes: 1, options: { greedy: false },
-        start: (node) => [process.execPath, '-e', \`require('net').createServer().listen(\${node.listen('client').port}, '\${node.listen('client').host}')\`],
-        client: { connect: (_, run) => run.systemOptions.greedy, operations: { book: (greedy, { value }) => { const free = !booked.has(value); booked.add(value); return greedy || free; } } } });`,
+        start: (node) => [process.execPath, '-e',
+          \`require('net').createServer().listen(\${node.listen('client').port}, '\${node.listen('client').host}')\`],
+        client: { connect: (_, run) => run.systemOptions.greedy,
+          operations: { book: (greedy, { value }) => {
+          const free = !booked.has(value); booked.add(value); return greedy || free; } } } });`,
     );
     const argv = [
       'test',
@@ -85,8 +90,12 @@ describe("an adapter of one's own", () => {
       `import { defineSystem } from 'faultline';
       import { EventEmitter } from 'node:events';
       export default defineSystem({ name: 'emits', workloads: ['set'], nodes: 1,
-        start: (node) => [process.execPath, '-e', \`require('net').createServer().listen(\${node.listen('client').port}, '\${node.listen('client').host}')\`, node.dataDir],
-        client: { connect: () => new EventEmitter(), operations: { read: () => [], add: (client) => { setTimeout(() => client.emit('error', new Error('the line went dead')), 300); } } } });`,
+        start: (node) => [process.execPath, '-e',
+          \`require('net').createServer().listen(\${node.listen('client').port}, '\${node.listen('client').host}')\`,
+          node.dataDir],
+        client: { connect: () => new EventEmitter(),
+          operations: { read: () => [],
+          add: (client) => { setTimeout(() => client.emit('error', new Error('the line went dead')), 300); } } } });`,
     );
     const { exitCode, stderr } = await faultline(
       'test',
@@ -101,14 +110,11 @@ describe("an adapter of one's own", () => {
       '--results',
       'emitted',
     );
-    expect([exitCode, stderr]).toEqual([
-      255,
-      expect.stringMatching(
-        /nobody handled this error: the line went dead \(emits\.mjs:\d+\)\n +A client that emits errors needs somebody who listens/,
-      ),
-    ]);
+    const error = /nobody handled this error: the line went dead \(emits\.mjs:\d+\)/.source;
+    const hint = 'A client that emits errors needs somebody who listens';
+    expect([exitCode, stderr]).toEqual([255, expect.stringMatching(new RegExp(`${error}\n +${hint}`))]);
     expect(readFileSync(join(folder, 'emitted/latest/report.html'), 'utf8')).toMatch(
-      /<li>It was ended by an error: nobody handled this error: the line went dead \(emits\.mjs:\d+\)\. A client that emits errors needs somebody who listens/,
+      new RegExp(`<li>It was ended by an error: ${error}\\. ${hint}`),
     );
     expect(spawnSync('pgrep', ['-f', realpathSync(join(folder, 'emitted'))]).stdout.toString()).toBe('');
   }, 110_000);
@@ -139,7 +145,8 @@ describe("an adapter of one's own", () => {
     writeFileSync(
       join(folder, 'half.mjs'),
       `import { defineSystem } from 'faultline';
-      export default defineSystem({ name: 'half', workloads: ['register'], start: () => ['true'], client: { connect: () => 1, operations: { write: () => 1 } } });`,
+      export default defineSystem({ name: 'half', workloads: ['register'], start: () => ['true'],
+        client: { connect: () => 1, operations: { write: () => 1 } } });`,
     );
     const { exitCode, stderr } = await faultline('test', '--plugin', './half.mjs', '--system', 'half');
     expect([exitCode, stderr]).toEqual([

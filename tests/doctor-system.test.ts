@@ -32,7 +32,8 @@ createServer(async (request, response) => {
 /** An adapter that makes the mistake that it is told to make. */
 const ADAPTER = `import { connect } from 'node:net';
 import { defineSystem, failed, neverConnected } from 'faultline';
-const ask = async ({ host, port }, key, method, body, signal) => (await fetch(\`http://\${host}:\${port}/\${key}\`, { method, body, signal })).json();
+const ask = async ({ host, port }, key, method, body, signal) =>
+  (await fetch(\`http://\${host}:\${port}/\${key}\`, { method, body, signal })).json();
 const waiting = (signal) => new Promise((_, reject) => signal.addEventListener('abort', () => reject(signal.reason)));
 let mistake;
 let added = 0;
@@ -45,7 +46,8 @@ export default defineSystem({
   start: (node, run) => {
     mistake = run.systemOptions.mistake;
     const { host, port } = node.listen('client');
-    return [process.execPath, ${JSON.stringify(join(folder, 'server.mjs'))}, String(port), host, mistake === 'forgets' ? 'nowhere' : node.dataDir + '/totals.json', String(mistake)];
+    return [process.execPath, ${JSON.stringify(join(folder, 'server.mjs'))}, String(port), host,
+      mistake === 'forgets' ? 'nowhere' : node.dataDir + '/totals.json', String(mistake)];
   },
   client: {
     setup: async (run) => {
@@ -60,9 +62,11 @@ export default defineSystem({
       add: async (server, { key, value }, signal) => {
         const add = (until) => ask(server, key, 'POST', String(value), until);
         if (mistake === 'fills' && ++added > 20) throw failed('53100', 'the disk is full');
-        if (mistake === 'retries') return add(AbortSignal.any([signal, AbortSignal.timeout(1500)])).catch((error) => (signal.aborted || neverConnected(error) ? Promise.reject(error) : add(signal)));
+        if (mistake === 'retries') return add(AbortSignal.any([signal, AbortSignal.timeout(1500)]))
+          .catch((error) => (signal.aborted || neverConnected(error) ? Promise.reject(error) : add(signal)));
         if (mistake === 'sleeps') return add();
-        if (mistake === 'queues') return add(signal).catch((error) => (neverConnected(error) ? waiting(signal) : Promise.reject(error)));
+        if (mistake === 'queues') return add(signal)
+          .catch((error) => (neverConnected(error) ? waiting(signal) : Promise.reject(error)));
         if (mistake === 'denies') return add(signal).catch(() => { throw failed('timeout', 'no answer'); });
         return add(signal);
       },
@@ -91,7 +95,9 @@ createServer(async (request, response) => {
 
 const REPLICAS = `import { join } from 'node:path';
 import { defineSystem, failed, neverConnected } from 'faultline';
-const ask = async (node, key, method, body, signal) => { const { host, port } = node.endpoint('client'); return (await fetch(\`http://\${host}:\${port}/\${key}\`, { method, body, signal })).json(); };
+const ask = async (node, key, method, body, signal) => {
+  const { host, port } = node.endpoint('client');
+  return (await fetch(\`http://\${host}:\${port}/\${key}\`, { method, body, signal })).json(); };
 export default defineSystem({
   name: 'replicas',
   workloads: ['register'],
@@ -100,10 +106,13 @@ export default defineSystem({
   start: (node, { cluster, systemOptions }) => {
     const { host, port } = node.listen('client');
     const file = (of) => join(of.dataDir, 'values.json');
-    return [process.execPath, ${JSON.stringify(join(folder, 'replica.mjs'))}, String(port), host, file(node), ...(node.name === 'n1' || systemOptions.apart ? [] : [file(cluster.nodes[0])])];
+    return [process.execPath, ${JSON.stringify(join(folder, 'replica.mjs'))}, String(port), host, file(node),
+      ...(node.name === 'n1' || systemOptions.apart ? [] : [file(cluster.nodes[0])])];
   },
   client: {
-    connect: ({ node }, { cluster, systemOptions }) => ({ own: node, first: systemOptions.apart ? node : cluster.nodes[0], refused: systemOptions.refuses && node.name !== 'n1' }),
+    connect: ({ node }, { cluster, systemOptions }) => ({
+      own: node, first: systemOptions.apart ? node : cluster.nodes[0],
+      refused: systemOptions.refuses && node.name !== 'n1' }),
     operations: {
       read: ({ own }, { key }, signal) => ask(own, key, 'GET', undefined, signal),
       write: ({ first, refused }, { key, value }, signal) => {

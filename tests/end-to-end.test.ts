@@ -71,7 +71,7 @@ function processesOf(suite: string): readonly string[] {
 
 describe('faultline test on real processes', () => {
   it(
-    'finds the correct service valid, stores the run, leaves nothing running, and checks it again with the same verdict',
+    'finds the correct service valid, stores the run, leaves nothing running, and gives the same verdict again',
     { timeout: 120_000 },
     async () => {
       const { exitCode, stdout, stderr } = await faultline(

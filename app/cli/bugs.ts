@@ -58,11 +58,9 @@ function controlText(
   columns: number,
 ): string {
   const width = widthOf(columns);
+  const allowed = faults.length === 0 ? 'no faults' : `no other faults than ${faults.join(', ')}`;
   return entry(name, [
-    ...wrap(
-      `The bug ${bug} where it is hidden: with ${faults.length === 0 ? 'no faults' : `no other faults than ${faults.join(', ')}`}.`,
-      width,
-    ),
+    ...wrap(`The bug ${bug} where it is hidden: with ${allowed}.`, width),
     ...wrap(`Must survive: ${survives}`, width),
     `faultline test --system ${system} --bug ${bug} --nemesis ${faults.join(',') || 'none'}`,
   ]);

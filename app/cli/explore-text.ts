@@ -24,7 +24,8 @@ export function exploreText(explored: Explored, result: ExploreResult, width: nu
     ...(result.outcome === 'complete' ? [] : [['states left', count(queue)]]),
     [
       'time',
-      `${(elapsedMs / 1000).toFixed(1)} s${elapsedMs < 1 ? '' : ` (${count(Math.round((1000 * distinct) / elapsedMs))} states a second)`}`,
+      `${(elapsedMs / 1000).toFixed(1)} s` +
+        (elapsedMs < 1 ? '' : ` (${count(Math.round((1000 * distinct) / elapsedMs))} states a second)`),
     ],
     [
       'fingerprints',

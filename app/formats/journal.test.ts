@@ -102,7 +102,10 @@ describe('JournalWriter and readHistory', () => {
     const module = new URL('./journal.ts', import.meta.url);
     const source = `const { JournalWriter } = await import(${JSON.stringify(await compiled(module.pathname))});
       const journal = new JournalWriter(${JSON.stringify(path)});
-      for (let index = 0; ; index++) { journal.append({ index, time: index, process: 0, type: 'invoke', f: 'write', value: 'x'.repeat(50) }); if (index % 50 === 0) await new Promise((r) => setTimeout(r, 1)); }`;
+      for (let index = 0; ; index++) {
+        journal.append({ index, time: index, process: 0, type: 'invoke', f: 'write', value: 'x'.repeat(50) });
+        if (index % 50 === 0) await new Promise((r) => setTimeout(r, 1));
+      }`;
     const child = spawn(process.execPath, ['--input-type=module', '-e', source], {
       stdio: ['ignore', 'ignore', 'inherit'],
     });

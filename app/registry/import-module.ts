@@ -17,12 +17,12 @@ function readOthersModules(): void {
   if (reading) return;
   reading = true;
   register(`data:text/javascript,${encodeURIComponent(HOOKS)}`, {
-    data: { own: ownAddresses(), esbuild: pathToFileURL(createRequire(import.meta.url).resolve('esbuild')).href },
+    data: { entries: entryUrls(), esbuild: pathToFileURL(createRequire(import.meta.url).resolve('esbuild')).href },
   });
 }
 
 /** Where our own entries are; none before they are built: what is installed beside the module will do. */
-function ownAddresses(): Readonly<Record<string, string>> {
+function entryUrls(): Readonly<Record<string, string>> {
   const { resolve } = createRequire(import.meta.url);
   try {
     return Object.fromEntries(
@@ -34,21 +34,22 @@ function ownAddresses(): Readonly<Record<string, string>> {
 }
 
 /**
- * Node runs these in a thread of their own, whence it asks them for every module (node:module, "Customization hooks").
- * As in TypeScript, `./other.js` may be `./other.ts`.
+ * Node runs these in a thread of their entries, whence it asks them for every module (node:module, "Customization
+ * hooks"). As in TypeScript, `./other.js` may be `./other.ts`.
  */
 const HOOKS = `
 import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 const TYPESCRIPT = /\\.[mc]?ts$/;
-let own, esbuild;
-export function initialize(data) { ({ own, esbuild } = data); }
+let entries, esbuild;
+export function initialize(data) { ({ entries, esbuild } = data); }
 export async function resolve(name, context, next) {
-  if (own[name] !== undefined) return { url: own[name], shortCircuit: true };
+  if (entries[name] !== undefined) return { url: entries[name], shortCircuit: true };
   try {
     return await next(name, context);
   } catch (error) {
-    if (error.code !== 'ERR_MODULE_NOT_FOUND' || !TYPESCRIPT.test(context.parentURL ?? '') || !/^\\.{1,2}\\/.*\\.[mc]?js$/.test(name)) throw error;
+    if (error.code !== 'ERR_MODULE_NOT_FOUND' || !TYPESCRIPT.test(context.parentURL ?? '')) throw error;
+    if (!/^\\.{1,2}\\/.*\\.[mc]?js$/.test(name)) throw error;
     return next(name.replace(/js$/, 'ts'), context);
   }
 }
@@ -56,6 +57,8 @@ export async function load(url, context, next) {
   if (!url.startsWith('file:') || !TYPESCRIPT.test(url) || url.includes('/node_modules/')) return next(url, context);
   const sourcefile = fileURLToPath(url);
   const { default: { transform } } = await import(esbuild);
-  const { code } = await transform(await readFile(sourcefile, 'utf8'), { loader: 'ts', format: 'esm', target: 'node20', sourcemap: 'inline', sourcefile, logLevel: 'silent' });
+  const { code } = await transform(await readFile(sourcefile, 'utf8'), {
+    loader: 'ts', format: 'esm', target: 'node20', sourcemap: 'inline', sourcefile, logLevel: 'silent',
+  });
   return { format: 'module', source: code, shortCircuit: true };
 }`;

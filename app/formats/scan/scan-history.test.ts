@@ -83,7 +83,9 @@ const lines = fc
         }).filter(([, field]) => field !== undefined);
         const turned = [...fields.slice(order % fields.length), ...fields.slice(0, order % fields.length)];
         out.push(
-          `{${gap}${turned.map(([name, field]) => `"${name}"${gap}:${gap}${jsonOf(field)}`).join(`${gap},${gap}`)}${gap}}${gap}`,
+          `{${gap}` +
+            turned.map(([name, field]) => `"${name}"${gap}:${gap}${jsonOf(field)}`).join(`${gap},${gap}`) +
+            `${gap}}${gap}`,
         );
       };
       line('invoke', argument);

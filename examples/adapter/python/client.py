@@ -1,4 +1,7 @@
-"""A client of the register service in ../kv-server.mjs. Calls come on standard input and answers go to standard output, a line of JSON each."""
+"""A client of the register service in ../kv-server.mjs.
+
+Calls come on standard input and answers go to standard output, a line of JSON each.
+"""
 import http.client
 import json
 import sys
