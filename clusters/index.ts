@@ -1,8 +1,12 @@
-/** The built-in cluster providers. */
-export { dockerProvider } from './docker/index.js';
-export { localProvider } from './local/index.js';
-export { simProvider } from './sim/index.js';
-export { sshProvider } from './ssh/index.js';
+import type { ClusterProvider } from '../src/index.js';
+import { dockerProvider } from './docker/index.js';
+import { localProvider } from './local/index.js';
+import { simProvider } from './sim/index.js';
+import { sshProvider } from './ssh/index.js';
+
+/** The built-in cluster providers, in the order in which they are listed. */
+export const CLUSTERS: readonly ClusterProvider[] = [localProvider, dockerProvider, sshProvider, simProvider];
+export { dockerProvider, localProvider, simProvider, sshProvider };
 
 /** What `faultline image` needs. */
 export { connectEngine } from './docker/engine/connect.js';

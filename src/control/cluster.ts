@@ -2,7 +2,7 @@ import type { Random } from '../random/random.js';
 import type { Clock } from '../time/clock.js';
 import type { Capability } from './capability.js';
 import type { Disk } from './disk.js';
-import type { AppliedFaults, Detour, LinkFault, LinkName, LinkProbe, LinkStats } from './links.js';
+import type { Detour, Net } from './links.js';
 import type { HostReport } from './host-report.js';
 import type { Exchange, Simulation, RunMatter } from './machine.js';
 import type { TraceEvent } from '../history/trace.js';
@@ -181,28 +181,6 @@ export interface ProgramEnd {
  */
 export type ClockSetting = { readonly offsetMs: number } | { readonly rate: number };
 
-/** The links between the nodes, as far as the controller can act on them. */
-export interface Net {
-  /**
-   * Replaces all faults that `owner` has in force, on all links as one. Faults of several owners add up: a link is cut
-   * if anyone cuts it, delays are summed. Says by what means; that stands in the history.
-   */
-  apply(owner: string, faults: readonly LinkFault[]): Promise<AppliedFaults>;
-  /** Removes all faults of `owner`. */
-  clear(owner: string): Promise<void>;
-  /** Removes the faults of all owners. Idempotent. */
-  heal(): Promise<void>;
-  /** Counters of every directed link since the start; what verifies that a fault bit and that it was healed. */
-  stats(): Promise<readonly LinkStats[]>;
-  /**
-   * Sends messages of our own along directed links (all if left out) under the faults in force, and says what became of
-   * them. Takes less than a second.
-   */
-  probe(links?: readonly LinkName[]): Promise<readonly LinkProbe[]>;
-  /** Whether any fault is in force on any link. */
-  faulty(): boolean;
-}
-
 /** The provisioned nodes. Disposal removes everything that was made for them, idempotently. */
 export interface Cluster extends AsyncDisposable {
   readonly provider: string;
@@ -231,7 +209,7 @@ export interface Cluster extends AsyncDisposable {
    * does something to its disk; which, and how soon after it, is drawn. Undefined: none came in `patienceMs`, nor
    * before the signal. Absent: nobody can tell.
    */
-  moment?(wanted: WantedMoment, signal: AbortSignal): Promise<Moment | undefined>;
+  moment?(request: WantedMoment, signal: AbortSignal): Promise<Moment | undefined>;
   /** In place of real connections: how clients reach the programs of a simulation. */
   exchange?(request: ExchangeRequest): Promise<Exchange>;
 }

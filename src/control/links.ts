@@ -1,3 +1,25 @@
+/** The links between the nodes, as far as the controller can act on them. */
+export interface Net {
+  /**
+   * Replaces all faults that `owner` has in force, on all links as one. Faults of several owners add up: a link is cut
+   * if anyone cuts it, delays are summed. Says by what means; that stands in the history.
+   */
+  apply(owner: string, faults: readonly LinkFault[]): Promise<AppliedFaults>;
+  /** Removes all faults of `owner`. */
+  clear(owner: string): Promise<void>;
+  /** Removes the faults of all owners. Idempotent. */
+  heal(): Promise<void>;
+  /** Counters of every directed link since the start; what verifies that a fault bit and that it was healed. */
+  stats(): Promise<readonly LinkStats[]>;
+  /**
+   * Sends messages of our own along directed links (all if left out) under the faults in force, and says what became of
+   * them. Takes less than a second.
+   */
+  probe(links?: readonly LinkName[]): Promise<readonly LinkProbe[]>;
+  /** Whether any fault is in force on any link. */
+  faulty(): boolean;
+}
+
 /** A directed link by its ends. */
 export interface LinkName {
   readonly from: string;
