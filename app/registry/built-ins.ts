@@ -1,17 +1,12 @@
 import { checkers as checkerFactories, type CheckerFactory } from '../../checkers/index.js';
-import { dockerProvider, localProvider, simProvider, sshProvider } from '../../clusters/index.js';
+import { CLUSTERS } from '../../clusters/index.js';
 import { NEMESES } from '../../nemeses/index.js';
 import { SYSTEMS, replicaExploration, synodExploration } from '../../systems/index.js';
 import { WORKLOADS } from '../../workloads/index.js';
 import type { ClusterProvider, Exploration, Nemesis, System, Workload } from '../../src/index.js';
 
 /** The built-in plug-ins by name. */
-export const clusters: Readonly<Record<string, ClusterProvider>> = byName([
-  localProvider,
-  dockerProvider,
-  sshProvider,
-  simProvider,
-]);
+export const clusters: Readonly<Record<string, ClusterProvider>> = byName(CLUSTERS);
 export const systems: Readonly<Record<string, System>> = byName(SYSTEMS);
 export const workloads: Readonly<Record<string, Workload>> = byName(WORKLOADS);
 export const nemeses: Readonly<Record<string, Nemesis>> = byName(NEMESES);

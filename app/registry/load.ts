@@ -20,7 +20,7 @@ export async function loadPlugin(name: string): Promise<readonly Brought[]> {
   if (brought.length > 0) return brought;
   throw badPlugin(
     `--plugin ${name}: it exports nothing that faultline can use`,
-    'Export what defineSystem, defineWorkload, defineNemesis or defineChecker gives.',
+    'Export what defineSystem, defineWorkload, defineNemesis, defineChecker or defineCluster gives.',
   );
 }
 
