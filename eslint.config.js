@@ -1,9 +1,28 @@
 import js from '@eslint/js';
 import tseslint from 'typescript-eslint';
 
+const VAGUE_NAME = 'Identifier[name=/^(told|own|given|wanted)$/i]';
+
 export default tseslint.config(
   { ignores: ['dist/', 'node_modules/', 'results/'] },
   js.configs.recommended,
+  {
+    rules: {
+      'no-restricted-syntax': [
+        'error',
+        {
+          selector: [
+            `:matches(VariableDeclarator, FunctionDeclaration) > ${VAGUE_NAME}.id`,
+            `:function > ${VAGUE_NAME}.params`,
+            `ArrayPattern > ${VAGUE_NAME}`,
+            `AssignmentPattern > ${VAGUE_NAME}.left`,
+            `ObjectPattern > Property > ${VAGUE_NAME}.value`,
+          ].join(', '),
+          message: 'Name the variable for what it holds.',
+        },
+      ],
+    },
+  },
   {
     files: ['**/*.ts'],
     extends: [...tseslint.configs.recommendedTypeChecked],
