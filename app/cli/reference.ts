@@ -18,6 +18,7 @@ import {
 import type { Nemesis } from '../../src/plugin/nemesis.js';
 import type { BugInfo } from '../../src/plugin/system.js';
 import type { CliContext } from '../shared/context.js';
+import { wrap } from '../shared/columns.js';
 import { commandWith } from './options.js';
 
 /** `faultline reference`: docs/reference.md, made from the code; a test fails when the stored page is stale. */
@@ -144,7 +145,9 @@ export function referenceText(): string {
     ...section('Fields of `defineSystem`', ['field', 'meaning'], fields(SYSTEM_FIELDS)),
     ...section('Fields of its `client`', ['field', 'meaning'], fields(CLIENT_FIELDS)),
     '',
-  ].join('\n');
+  ]
+    .flatMap((line) => (line.length <= 120 || line.startsWith('|') ? line : wrap(line, 120)))
+    .join('\n');
 }
 
 function fields(table: Readonly<Record<string, string>>): readonly (readonly string[])[] {

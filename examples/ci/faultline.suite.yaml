@@ -19,8 +19,8 @@ entries:
       workload: [register, append]
       nemesis: [partition, kill]
 
-  # Short runs in virtual time on all cores, a thousand of them or as many as five minutes allow. The first failure ends the search, and its seed
-  # repeats it to the byte.
+  # Short runs in virtual time on all cores, a thousand of them or as many as five minutes allow.
+  # The first failure ends the search, and its seed repeats it to the byte.
   - name: simulated
     cluster: sim
     time: 10s

@@ -34,7 +34,8 @@ jobs:
           restore-keys: faultline-${{ matrix.shard }}-
 
       # Begins no run after 45 minutes, and says what was left out.
-      - run: npx faultline test --suite faultline.suite.yaml --shard ${{ matrix.shard }}/${{ strategy.job-total }} --budget 45m --junit results/junit.xml
+      - run: npx faultline test --suite faultline.suite.yaml --shard ${{ matrix.shard }}/${{ strategy.job-total }}
+          --budget 45m --junit results/junit.xml
 
       - uses: actions/cache/save@v4
         if: always()

@@ -10,7 +10,8 @@ faultline:
   script:
     - npm ci
     # Begins no run after 45 minutes, and says what was left out.
-    - npx faultline test --suite faultline.suite.yaml --shard $CI_NODE_INDEX/$CI_NODE_TOTAL --budget 45m --junit junit.xml
+    - npx faultline test --suite faultline.suite.yaml --shard $CI_NODE_INDEX/$CI_NODE_TOTAL --budget 45m
+      --junit junit.xml
   cache:
     # The index of earlier nights, a line a run: without it nobody could tell what is flaky.
     key: faultline-$CI_NODE_INDEX
