@@ -1,4 +1,5 @@
 import {
+  canonical,
   tableOf,
   type Anomaly,
   type CheckContext,
@@ -9,7 +10,6 @@ import {
   type Operation,
   faultsOf,
 } from '../../src/index.js';
-import { canonical } from '../shared/canonical.js';
 import { typeSlips } from '../shared/type-slips.js';
 import { count } from '../shared/words.js';
 import { lossesOf, tellLoss } from './losses.js';

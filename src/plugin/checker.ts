@@ -48,13 +48,15 @@ export interface CheckContext {
   readonly models?: readonly SequentialModel<unknown>[];
 }
 
-/** Follows a history event by event while it happens, and so holds little of it. */
+/** Follows a history event by event while it happens. */
 export interface HistoryMonitor {
   /**
    * The next event. An anomaly is a theorem about the history so far, which no later event can mend; a monitor that
    * cannot tell says nothing.
    */
   observe(op: Op): Anomaly | undefined;
+  /** Index of the event that proved the anomaly, for a monitor that reports late. Default: the event just observed. */
+  readonly provenAt?: number | undefined;
   /** What it could not follow so far, in words; undefined: nothing. */
   readonly unfollowed?: string | undefined;
 }
