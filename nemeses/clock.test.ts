@@ -2,9 +2,8 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import fc from 'fast-check';
 import { FaultlineError, Random, type FaultEnd } from '../src/index.js';
 import { clockSupport } from '../clusters/shared/process/clock.js';
-import { readClock, type Reading } from './clock/observe.js';
-import { DriftWatch, OffsetWatch } from './clock/watch.js';
-import { clockNemesis } from './index.js';
+import { DriftWatch, OffsetWatch, readClock, type Reading } from './clock/observe.js';
+import { clockNemesis } from './clock/index.js';
 import { AtWork, TestRun } from './testing/run.js';
 
 const ORDER = ['n2', 'n3', 'n1'];

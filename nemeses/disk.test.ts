@@ -4,7 +4,9 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { Random, type Disk, type Node } from '../src/index.js';
 import { tracerSupport } from '../clusters/shared/process/tracer.js';
 import { drawLuck } from './disk/damage.js';
-import { diskNemesis, killNemesis, powerNemesis } from './index.js';
+import { diskNemesis } from './disk/index.js';
+import { killNemesis } from './kill/index.js';
+import { powerNemesis } from './power/index.js';
 import { AtWork, TestRun } from './testing/run.js';
 
 const ORDER = ['n2', 'n3', 'n1'];

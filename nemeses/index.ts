@@ -10,7 +10,7 @@
  *   in what follows, is said to be so in the evidence, and a fault that found nothing to bite has
  *   `effect.observed: false`.
  * - A node that `kill`, `terminate`, `memory`, `power` or `disk` brings down is in its hands from before that until it
- *   answers again (shared/lease.ts): none of the others touches it, so nobody starts a program on files that are being
+ *   answers again (`reserveNode`): none of the others touches it, so nobody starts a program on files that are being
  *   damaged or taken back. A node in other hands is said to be so in the evidence. `slow-fsync` ends no program, and
  *   leaves its node to everyone.
  * - `members` has a node in its hands from before it is taken out until it is a member again; its program goes on

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { partitionNemesis, slowNemesis } from './index.js';
+import { partitionNemesis } from './partition/index.js';
+import { slowNemesis } from './slow/index.js';
 import { PARTITION_KINDS } from './partition/kinds.js';
-import { SLOW_KINDS } from './slow/kinds.js';
 import { AtWork, TestRun } from './testing/run.js';
 
 const ORDER = ['n2', 'n3', 'n1'];
@@ -268,13 +268,13 @@ describe('partition', () => {
 });
 
 describe('slow', () => {
-  it.each(Object.keys(SLOW_KINDS))('%s bites and is gone', async (kind) => {
+  it.each(Object.keys(slowNemesis.kinds))('%s bites and is gone', async (kind) => {
     const slow = new AtWork(slowNemesis, test.run);
     test.primaries = async () => ['n1'];
-    const slowness = SLOW_KINDS[kind]?.sort === 'bandwidth' ? { bytesPerSecond: 100 } : { delayMs: 20, jitterMs: 20 };
+    const slowness = slowNemesis.kinds[kind]?.sort === 'bandwidth' ? { bytesPerSecond: 100 } : { delayMs: 20, jitterMs: 20 };
     const value = await slow.start({ kind, order: ORDER, ...slowness });
     expect(value).toMatchObject({ kind, ...slowness });
-    expect(value.targets?.[0]).toBe(SLOW_KINDS[kind]?.atLeader === true ? 'n1' : 'n2');
+    expect(value.targets?.[0]).toBe(slowNemesis.kinds[kind]?.atLeader === true ? 'n1' : 'n2');
     await test.eventually(
       'slowness',
       async () =>

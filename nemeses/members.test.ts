@@ -2,7 +2,8 @@ import { writeFile, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { Random, type GeneratorContext, type Members, type Node } from '../src/index.js';
-import { killNemesis, membersNemesis } from './index.js';
+import { killNemesis } from './kill/index.js';
+import { membersNemesis } from './members/index.js';
 import { AtWork, TestRun } from './testing/run.js';
 
 const ORDER = ['n2', 'n3', 'n1', 'n5', 'n4'];

@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { killNemesis, pauseNemesis } from './index.js';
+import { killNemesis } from './kill/index.js';
+import { pauseNemesis } from './pause/index.js';
 import { AtWork, TestRun } from './testing/run.js';
 
 const ORDER = ['n2', 'n3', 'n1'];

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { transferNemesis } from './index.js';
+import { transferNemesis } from './transfer/index.js';
 import { AtWork, TestRun } from './testing/run.js';
 
 const ORDER = ['n2', 'n3', 'n1'];

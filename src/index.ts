@@ -44,7 +44,11 @@ export * from './explore/index.js';
 export * from './plugin/model.js';
 export { assertModel, defineModel, type ModelByAnswers, type ModelBySteps } from './plugin/define-model.js';
 export { notData, withoutBigints } from './history/data.js';
-export { defineChecker, defineNemesis, defineWorkload } from './plugin/define.js';
+export { defineChecker, defineWorkload } from './plugin/define.js';
+export { defineNemesis, type FaultKind, type NemesisDraft, type StartedFault } from './plugin/define-nemesis.js';
+export type { Fault } from './plugin/fault-lifecycle.js';
+export { aimAtLeader, chooseTargets, releaseNode, reserveNode } from './plugin/fault-targets.js';
+export type { FaultStart, TargetRule } from './plugin/fault-targets.js';
 export { defineSystem, type CommandLine, type SystemDraft } from './plugin/define-system.js';
 export {
   defineClient,

@@ -1,18 +1,8 @@
-import {
-  messageOf,
-  minoritySize,
-  NS_PER_MS,
-  type FaultEnd,
-  type FaultValue,
-  type Node,
-  type Run,
-} from '../../src/index.js';
-import { aimAtLeader, type Aim } from '../shared/aim.js';
-import type { Fault } from '../shared/lifecycle.js';
-import { evidenceOf, worthFirst } from '../shared/targets.js';
-import { baselineOf, readClock, type Baseline } from './observe.js';
-import { Strobe } from './strobe.js';
-import { DriftWatch, OffsetWatch, type Watch } from './watch.js';
+import { chooseTargets, messageOf, minoritySize, NS_PER_MS } from '../../src/index.js';
+import type { Fault, FaultEnd, FaultStart, FaultValue, Node, Run } from '../../src/index.js';
+import { evidenceOf } from '../shared/node-fault.js';
+import { baselineOf, DriftWatch, OffsetWatch, readClock, type Baseline, type Watch } from './observe.js';
+
 
 /**
  * A fault is watched from its start, and at its end for so much longer if it was not seen yet; so is its healing,
@@ -25,7 +15,7 @@ const LONGEST_MS = 120_000;
 const PAUSES_MS = [7, 23, 13, 31, 19, 11];
 
 /** What the start of a clock fault carries. */
-export interface ClockAim extends Aim {
+export interface ClockAim extends FaultStart {
   /** For the nodes in the aim's order. */
   readonly offsetsMs: readonly number[];
   readonly rate?: number | undefined;
@@ -57,7 +47,8 @@ export class ClockFault implements Fault {
   #sinceNs = 0;
   #ending = false;
   #value: FaultValue;
-  #strobe: Strobe | undefined;
+  readonly #strobeOver = new AbortController();
+  #strobing: Promise<void> | undefined;
 
   constructor(run: Run, aim: ClockAim) {
     this.#run = run;
@@ -87,7 +78,7 @@ export class ClockFault implements Fault {
     }
     const { betweenMs, periodMs } = this.#aim;
     if (betweenMs !== undefined && periodMs !== undefined)
-      this.#strobe = Strobe.start(this.#run.clock, nodes, betweenMs, periodMs);
+      this.#strobing = this.#strobe(nodes, betweenMs, periodMs);
     this.#untilNs = this.#run.clock.now() + LONGEST_MS * NS_PER_MS;
     this.#watches = Promise.all(
       this.#targets.map(({ node, watch }) => this.#follow(node, watch, () => this.#untilNs, this.#watching.signal)),
@@ -101,7 +92,9 @@ export class ClockFault implements Fault {
     if (signal.aborted) this.#watching.abort();
     else signal.addEventListener('abort', () => this.#watching.abort(), { once: true });
     await this.#watches;
-    await this.#strobe?.end();
+    // No switch may be under way when the clocks are set right.
+    this.#strobeOver.abort();
+    await this.#strobing;
     const bitten = new Map(
       await Promise.all(
         this.#targets.map(
@@ -121,30 +114,22 @@ export class ClockFault implements Fault {
 
   /** The nodes that the aim means now, running ones first; those that are down or paused would not show anything. */
   async #resolve(signal: AbortSignal): Promise<readonly Node[]> {
-    const { kind, order, rate, betweenMs, periodMs } = this.#aim;
-    const leaderAim = kind.endsWith('-leader') ? await aimAtLeader(this.#run, order, signal) : undefined;
-    const targets = (await worthFirst(this.#run, leaderAim?.order ?? order, ['running'], undefined, signal)).slice(
-      0,
-      this.#count(),
-    );
+    const { kind, rate, betweenMs, periodMs } = this.#aim;
+    const rule = { atLeader: kind.endsWith('-leader'), count: (n: number) => this.#count(n) };
+    const { nodes, value } = await chooseTargets(this.#run, this.#aim, rule, signal);
+    const { targets = [] } = value;
     const how =
       rate !== undefined
         ? { rate }
         : betweenMs !== undefined
           ? { betweenMs, periodMs }
           : { offsets: Object.fromEntries(targets.map((name, i) => [name, this.#offsetOf(i)])) };
-    this.#value = {
-      kind,
-      targets,
-      ...how,
-      ...(leaderAim === undefined ? {} : { leader: leaderAim.leader }),
-      ...(leaderAim?.note === undefined ? {} : { note: leaderAim.note }),
-    };
-    return targets.flatMap((name) => this.#run.cluster.nodes.find((node) => node.name === name) ?? []);
+    // A replay compares bytes, so the order of fields matters: the leader comes last.
+    this.#value = Object.assign({ kind, targets, ...how }, value);
+    return nodes;
   }
 
-  #count(): number {
-    const n = this.#run.cluster.nodes.length;
+  #count(n: number): number {
     if (this.#aim.kind === 'scramble') return n;
     return this.#aim.kind === 'bump-minority' ? Math.max(1, minoritySize(n)) : 1;
   }
@@ -158,6 +143,22 @@ export class ClockFault implements Fault {
   #watchFor(offsetMs: number, baseline: Baseline): Watch {
     const { rate, betweenMs } = this.#aim;
     return rate === undefined ? new OffsetWatch('seen', baseline, betweenMs ?? [offsetMs], [0]) : new DriftWatch(rate);
+  }
+
+  /**
+   * Switches clocks between two offsets, of which the first is set already. Each lasts for `periodMs`, or as long as it
+   * takes to set. A failure to set a clock is ignored here: the readings show it.
+   */
+  async #strobe(nodes: readonly Node[], betweenMs: readonly [number, number], periodMs: number): Promise<void> {
+    const { clock } = this.#run;
+    const { signal } = this.#strobeOver;
+    let dueNs = clock.now();
+    for (let i = 1; !signal.aborted; i++) {
+      dueNs = Math.max(dueNs + periodMs * NS_PER_MS, clock.now());
+      await clock.sleep((dueNs - clock.now()) / NS_PER_MS, signal).catch(() => undefined);
+      if (signal.aborted) return;
+      await Promise.allSettled(nodes.map((node) => node.setClock({ offsetMs: betweenMs[i % 2] ?? 0 })));
+    }
   }
 
   async #reset(target: Target, after: Map<string, string>, signal: AbortSignal): Promise<boolean> {

@@ -1,9 +1,7 @@
 import { z } from 'zod';
-import type { Nemesis, Random, Run } from '../../src/index.js';
-import { aimFields, drawAim, nodeNames, parseStart } from '../shared/aim.js';
-import { FaultLifecycle } from '../shared/lifecycle.js';
-import { faultSchedule, paceFor } from '../shared/schedule.js';
+import { defineNemesis, Random, type Run } from '../../src/index.js';
 import { ClockFault } from './fault.js';
+
 
 const KINDS = {
   bump: 'Sets the clock of one node forward or back, by 50 ms to 5 minutes.',
@@ -15,8 +13,7 @@ const KINDS = {
   scramble: 'Sets the clocks of all nodes, each by its own offset.',
 } as const;
 
-const startSchema = z.object({
-  ...aimFields,
+const schema = z.object({
   offsetsMs: z.array(z.number()).min(1).readonly(),
   rate: z.number().positive().optional(),
   betweenMs: z.tuple([z.number(), z.number()]).readonly().optional(),
@@ -31,31 +28,21 @@ const LEAST_MS = 50;
 const MOST_MS = 5 * 60_000;
 
 /** Moves the wall clocks that nodes see; their monotonic clocks go on. */
-export const clockNemesis: Nemesis = {
+export const clockNemesis = defineNemesis({
   name: 'clock',
   description: 'Moves wall clocks: jumps, strobes, drifts.',
   needs: ['clock'],
   stateLabel: 'clock set wrong',
   kinds: KINDS,
-  create: (run) =>
-    new FaultLifecycle({
-      generator: (random) =>
-        faultSchedule({
-          random,
-          pace: paceFor(run, 'clock'),
-          kinds: Object.keys(KINDS).map((name) => ({ name })),
-          choose: (kind, random) => draw(run, kind, random),
-        }),
-      prepare: async (value) => new ClockFault(run, parseStart(run, 'clock', KINDS, startSchema, value)),
-    }),
-};
+parameters: { schema, draw },
+prepare: (start, run) => new ClockFault(run, start),
+});
 
 /** One offset for every node of the order; what a kind does not use is left out. */
-function draw(run: Run, kind: string, random: Random): unknown {
+function draw(kind: string, random: Random, run: Run): object {
   const drift = kind.startsWith('drift');
   return {
-    ...drawAim(run, kind, random),
-    offsetsMs: nodeNames(run).map(() => (drift ? 0 : drawOffset(random))),
+    offsetsMs: run.cluster.nodes.map(() => (drift ? 0 : drawOffset(random))),
     ...(drift ? { rate: drawRate(random) } : {}),
     ...(kind === 'strobe' ? { betweenMs: drawPair(random), periodMs: 10 + random.int(191) } : {}),
   };

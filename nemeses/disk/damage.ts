@@ -1,7 +1,22 @@
 import { z } from 'zod';
-import type { Disk, Node, Random, Run, System } from '../../src/index.js';
-import { dataFiles, type Damage } from './files.js';
-import { loseDirectory } from './lost-directory.js';
+import { Random, type Disk, type DiskFile, type Node, type Run, type System } from '../../src/index.js';
+
+
+/**
+ * Something to do to the files of a stopped node, settled before it is done: whatever cuts it short, it can be undone.
+ */
+export interface Damage {
+  /** Exactly what, for the history. */
+  readonly detail: Readonly<Record<string, unknown>>;
+  readonly words: string;
+  apply(): Promise<void>;
+  /**
+   * Puts the very bytes back, unless the program has written over them meanwhile; says which. Idempotent, also if it
+   * was not or half applied. Left out: it need not be undone.
+   */
+  undo?(): Promise<string>;
+}
+
 
 /**
  * What was drawn for one node: which file, where in it, how much of it (each from 0 to 1), which bit; and what a torn
@@ -57,10 +72,7 @@ export function drawLuck(kind: keyof typeof DAMAGES, random: Random): Partial<Lu
 }
 
 async function flipBit(disk: Disk, { file, place, bit }: Luck): Promise<Damage | undefined> {
-  const chosen = pick(
-    dataFiles(await disk.list()).filter(({ bytes }) => bytes > 0),
-    file,
-  );
+  const chosen = pick(nonEmpty(await disk.list()), file);
   if (chosen === undefined) return undefined;
   const { path, bytes } = chosen;
   const offset = Math.min(bytes - 1, Math.floor(place * bytes));
@@ -84,10 +96,7 @@ async function flipBit(disk: Disk, { file, place, bit }: Luck): Promise<Damage |
 
 /** Small cuts are likelier: the end is what a program is careless about. */
 async function truncate(disk: Disk, { file, place }: Luck): Promise<Damage | undefined> {
-  const chosen = pick(
-    dataFiles(await disk.list()).filter(({ bytes }) => bytes > 0),
-    file,
-  );
+  const chosen = pick(nonEmpty(await disk.list()), file);
   if (chosen === undefined) return undefined;
   const { path, bytes } = chosen;
   const length = bytes - Math.min(bytes, 1 + Math.floor(place ** 3 * bytes));
@@ -125,4 +134,62 @@ async function tearTail(disk: Disk, system: System, { file, tail = 1 }: Luck): P
 
 function pick<T>(from: readonly T[], luck: number): T | undefined {
   return from[Math.min(from.length - 1, Math.floor(luck * from.length))];
+}
+
+/** To move all that the data folder holds aside, into a folder with a dot. */
+async function loseDirectory(disk: Disk): Promise<Damage | undefined> {
+  const files = await disk.list();
+  const entries = topEntries(dataFiles(files).map(({ path }) => path));
+  if (entries.length === 0) return undefined;
+  const aside = freshName(topEntries(files.map(({ path }) => path)));
+  let back = false;
+  return {
+    detail: { files: entries },
+    words: `${entries.join(', ')} taken away`,
+    apply: async () => {
+      for (const entry of entries) await disk.rename(entry, `${aside}/${entry}`);
+    },
+    undo: async () => {
+      if (!back) await putBack(disk, aside, entries);
+      back = true;
+      return 'its files put back';
+    },
+  };
+}
+
+/** What the program has made meanwhile goes: two states of one node cannot be mixed. */
+async function putBack(disk: Disk, aside: string, entries: readonly string[]): Promise<void> {
+  const files = await disk.list();
+  const made = dataFiles(files).length > 0;
+  const gone = (entry: string): boolean =>
+    !files.some(({ path }) => path === `${aside}/${entry}` || path.startsWith(`${aside}/${entry}/`));
+  if (!made || entries.some(gone)) {
+    // Also after an attempt that was cut short: what is back already is left there.
+    for (const entry of entries) if (!gone(entry)) await disk.rename(`${aside}/${entry}`, entry);
+    return;
+  }
+  await disk.replace(
+    aside,
+    '.',
+    topEntries(files.map(({ path }) => path)).filter((entry) => entry.startsWith('.')),
+  );
+  // The copy that is left takes no space.
+  for (const { path } of files) if (path.startsWith(`${aside}/`)) await disk.truncate(path, 0);
+}
+
+function topEntries(paths: readonly string[]): readonly string[] {
+  return [...new Set(paths.map((path) => path.split('/')[0] ?? path))];
+}
+
+function freshName(taken: readonly string[]): string {
+  for (let i = 1; ; i++) if (!taken.includes(`.lost-${i}`)) return `.lost-${i}`;
+}
+
+/** What a program reads at its start: no folder or file with a dot before its name. */
+function dataFiles(files: readonly DiskFile[]): readonly DiskFile[] {
+  return files.filter(({ path }) => !path.split('/').some((part) => part.startsWith('.')));
+}
+
+function nonEmpty(files: readonly DiskFile[]): readonly DiskFile[] {
+return dataFiles(files).filter(({ bytes }) => bytes > 0);
 }

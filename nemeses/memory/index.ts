@@ -1,4 +1,6 @@
+import { within } from '../../src/index.js';
 import { downingNemesis } from '../shared/downing.js';
+
 
 /** The kernel gets this long to find a program that has run out of memory. */
 const KILL_MS = 6000;
@@ -14,11 +16,9 @@ export const memoryNemesis = downingNemesis({
   verb: 'Starves',
   needs: ['out-of-memory'],
   stateLabel: 'out of memory',
-  way: (run) => ({
     past: 'starved',
-    down: async (node, signal) => {
+    down: async (node, run, signal) => {
       await node.exhaustMemory(run.clock.within(KILL_MS, signal));
       return 'killed by the kernel, out of memory';
     },
-  }),
 });

@@ -1,91 +1,59 @@
 import { z } from 'zod';
-import type { Capability, FaultEnd, LinkProbe, Nemesis, Random, Run } from '../../src/index.js';
-import { aimFields, drawAim, parseStart } from '../shared/aim.js';
-import { kindsToBeHad } from '../shared/kinds.js';
-import { FaultLifecycle, type Fault } from '../shared/lifecycle.js';
-import { LinkDisturbance } from '../shared/link-disturbance.js';
-import { ALL } from '../shared/link-sets.js';
-import { sumOf } from '../shared/probes.js';
-import { faultSchedule, paceFor } from '../shared/schedule.js';
-import type { LinkChange } from '../shared/traffic.js';
-import { PACKET_KINDS, type PacketKind } from './kinds.js';
+import { defineNemesis, type FaultEnd, type FaultKind, type LinkProbe } from '../../src/index.js';
+import { ALL, LinkDisturbance, OF_LEADER, OF_ONE, ONE_WAY } from '../shared/link-disturbance.js';
+import { sumOf, type LinkChange } from '../shared/link-evidence.js';
 
-const OWNER = 'nemesis/packet';
 
-/**
- * The part of the packets that is hit, by sort: enough that a probe of twenty datagrams a link shows it on most links.
- */
-const RATES: Readonly<Record<PacketKind['sort'], readonly number[]>> = {
-  loss: [0.1, 0.25, 0.5],
-  duplicate: [0.25, 0.5, 1],
-  reorder: [0.1, 0.25, 0.5],
+/** What happens to packets. */
+interface Mishap extends Pick<FaultKind, 'needs'> {
+  readonly sort: 'loss' | 'duplicate' | 'reorder';
+  /** The share of packets that is hit: enough that a probe of twenty datagrams shows it on most links. */
+  readonly rates: readonly number[];
+}
+
+const LOSS: Mishap = { sort: 'loss', rates: [0.1, 0.25, 0.5] };
+const DUPLICATE: Mishap = { sort: 'duplicate', rates: [0.25, 0.5, 1], needs: ['link-duplicate'] };
+const REORDER: Mishap = { sort: 'reorder', rates: [0.1, 0.25, 0.5], needs: ['link-reorder'] };
+
+const PACKET_KINDS = {
+  'node-loss': { ...OF_ONE, ...LOSS, description: 'A part of the packets from and to one node is lost.' },
+  'leader-loss': { ...OF_LEADER, ...LOSS, description: 'A part of the packets from and to the leader is lost.' },
+  'one-way-loss': { ...ONE_WAY, ...LOSS, description: 'Between every two nodes one direction loses packets.' },
+  'all-loss': { ...ALL, ...LOSS, description: 'A part of all packets between nodes is lost.' },
+  'leader-duplicate': { ...OF_LEADER, ...DUPLICATE, description: 'A part of the packets from and to the leader arrives twice.' },
+  'all-duplicate': { ...ALL, ...DUPLICATE, description: 'A part of all packets between nodes arrives twice.' },
+  'one-way-reorder': { ...ONE_WAY, ...REORDER, description: 'Between every two nodes one direction has packets overtaken by later ones.' },
+  'all-reorder': { ...ALL, ...REORDER, description: 'A part of all packets between nodes is overtaken by later ones.' },
 };
 
-/** What each sort needs besides. */
-const NEEDS: Readonly<Record<PacketKind['sort'], readonly Capability[]>> = {
-  loss: [],
-  duplicate: ['link-duplicate'],
-  reorder: ['link-reorder'],
-};
-
-const rate = z.number().gt(0).max(1).optional();
-const startSchema = z.object({ ...aimFields, lossRate: rate, duplicateRate: rate, reorderRate: rate });
-type Start = z.infer<typeof startSchema>;
+const rate = z.number().gt(0).max(1).exactOptional();
 
 /** Loses, duplicates and reorders packets. TCP mends all three; what it cannot hide is the time that takes. */
-export const packetNemesis: Nemesis = {
+export const packetNemesis = defineNemesis({
   name: 'packet',
   description: 'Loses, duplicates or reorders packets between nodes.',
   needs: ['link-loss'],
   stateLabel: 'losing packets',
-  kinds: Object.fromEntries(Object.entries(PACKET_KINDS).map(([name, kind]) => [name, kind.description])),
-  kindNeeds: Object.fromEntries(Object.entries(PACKET_KINDS).map(([name, { sort }]) => [name, NEEDS[sort]])),
-  kindNodes: Object.fromEntries(Object.keys(PACKET_KINDS).map((name) => [name, 2])),
-  create: (run) =>
-    new FaultLifecycle({
-      generator: (random) =>
-        faultSchedule({
-          random,
-          pace: paceFor(run, 'packet'),
-          kinds: kindsToBeHad(run, packetNemesis).map((name) => ({ name })),
-          choose: (kind, random): Start => ({ ...drawAim(run, kind, random), ...drawRate(kind, random) }),
-        }),
-      prepare: async (value) => disturbanceOf(run, parseStart(run, 'packet', PACKET_KINDS, startSchema, value)),
-    }),
-};
-
-function drawRate(kind: string, random: Random): Omit<Start, 'kind' | 'order'> {
-  const sort = PACKET_KINDS[kind]?.sort ?? 'loss';
-  const value = random.pick(RATES[sort]);
-  return sort === 'loss'
-    ? { lossRate: value }
-    : sort === 'duplicate'
-      ? { duplicateRate: value }
-      : { reorderRate: value };
-}
-
-function disturbanceOf(run: Run, { kind, order, lossRate, duplicateRate, reorderRate }: Start): Fault {
-  return new LinkDisturbance(run, {
-    owner: OWNER,
-    aim: { kind, order },
-    on: PACKET_KINDS[kind] ?? ALL,
-    fault: {
-      ...(lossRate === undefined ? {} : { lossRate }),
-      ...(duplicateRate === undefined ? {} : { duplicateRate }),
-      ...(reorderRate === undefined ? {} : { reorderRate }),
-    },
-    effect: (probes, during) => effectOf(PACKET_KINDS[kind]?.sort ?? 'loss', probes, during),
+  kinds: PACKET_KINDS,
+  parameters: { schema: z.object({ lossRate: rate, duplicateRate: rate, reorderRate: rate }),
+    draw: (kind, random) => ({ [`${PACKET_KINDS[kind].sort}Rate`]: random.pick(PACKET_KINDS[kind].rates) }) },
+  prepare: ({ kind, order, ...fault }, run) => new LinkDisturbance(run, {
+      owner: 'nemesis/packet',
+      aim: { kind, order },
+      on: PACKET_KINDS[kind],
+      fault,
+      effect: (probes, during) => effectOf(PACKET_KINDS[kind].sort, probes, during),
     // Chance may spare or hit a few datagrams on a healthy link under other faults: what must be gone is the pattern.
     healthy: {
       what: 'carry packets whole',
       test: ({ sent, received, duplicates, reordered }) =>
         received >= sent * 0.9 && duplicates + reordered <= sent * 0.1,
     },
-  });
-}
+}),
+});
 
 const SEEN: Readonly<
-  Record<PacketKind['sort'], { readonly words: string; readonly of: (probe: LinkProbe) => number }>
+  Record<Mishap['sort'], { readonly words: string; readonly of: (probe: LinkProbe) => number }>
 > = {
   loss: { words: 'lost', of: ({ sent, received }) => sent - received },
   duplicate: { words: 'arrived twice', of: ({ duplicates }) => duplicates },
@@ -97,7 +65,7 @@ const SEEN: Readonly<
  * counts all that were held back for it, and our own messages show whether some were.
  */
 function effectOf(
-  sort: PacketKind['sort'],
+  sort: Mishap['sort'],
   probes: readonly LinkProbe[] | string,
   during: readonly LinkChange[],
 ): FaultEnd['effect'] {

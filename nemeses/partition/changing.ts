@@ -1,77 +1,53 @@
-import { messageOf, type FaultEnd, type FaultValue, type LinkFault, type LinkName, type Run } from '../../src/index.js';
-import { aimAtLeader } from '../shared/aim.js';
-import type { Fault } from '../shared/lifecycle.js';
-import { seenPassing, sumOf } from '../shared/probes.js';
-import { changes, snapshot, type Snapshot } from '../shared/traffic.js';
-import type { CourseKind, CourseStart } from './courses.js';
-import { Sequence } from './sequence.js';
+import { aimAtLeader, messageOf } from '../../src/index.js';
+import type { Fault, FaultEnd, FaultValue, LinkFault, LinkName, Run } from '../../src/index.js';
+import { changes, seenPassing, snapshot, sumOf, type Snapshot } from '../shared/link-evidence.js';
+import type { Course, CutStart } from './courses.js';
+import type { ChangingKind } from './kinds.js';
 
-export interface ChangingOptions {
-  readonly owner: string;
-  readonly kind: string;
-  readonly atLeader: boolean;
-  readonly order: readonly string[];
-  readonly drop: 'stall' | 'reset';
-  readonly start: CourseStart;
-  readonly course: CourseKind;
-  /** The nodes that the fault is about. */
-  readonly targets: (order: readonly string[]) => readonly string[];
-}
+
+/** The owner of every cut that this nemesis makes. */
+export const OWNER = 'nemesis/partition';
 
 /** A partition that changes by itself while it lasts. */
 export class ChangingPartition implements Fault {
-  readonly #run: Run;
-  readonly #options: ChangingOptions;
   readonly #cut = new Map<string, LinkName>();
   #value: FaultValue;
   #before: Snapshot = new Map();
-  #sequence: Sequence | undefined;
+  readonly #over = new AbortController();
+  #following: Promise<number | string> | undefined;
   inForce = false;
 
-  constructor(run: Run, options: ChangingOptions) {
-    this.#run = run;
-    this.#options = options;
-    this.#value = { kind: options.kind, drop: options.drop };
+  constructor(private readonly run: Run, private readonly start: CutStart, private readonly kind: ChangingKind) {
+    this.#value = { kind: start.kind, drop: start.drop };
   }
 
   async begin(signal: AbortSignal): Promise<FaultValue> {
-    const { kind, order, drop, start, course, targets, atLeader } = this.#options;
-    const aim = atLeader ? await aimAtLeader(this.#run, order, signal) : undefined;
-    const nodes = aim?.order ?? order;
-    const { first, steps } = course.course(start, nodes, drop, this.#run);
-    const { downMs, upMs, stepMs } = start;
+    const { run, start, kind } = this;
+    const { order, ...leader } = kind.atLeader === true ? await aimAtLeader(run, start.order, signal) : { order: start.order };
+    const { drop, downMs, upMs, stepMs } = start;
+    const { first, steps } = kind.course(start, order, drop, run);
     this.#value = {
-      kind,
-      targets: targets(nodes),
+      kind: start.kind,
+      targets: kind.targets(order),
       drop,
       ...(downMs === undefined ? {} : { downMs }),
       ...(upMs === undefined ? {} : { upMs }),
       ...(stepMs === undefined ? {} : { stepMs }),
-      ...(aim === undefined ? {} : { leader: aim.leader }),
-      ...(aim?.note === undefined ? {} : { note: aim.note }),
+...leader,
     };
-    this.#before = await snapshot(this.#run);
+    this.#before = await snapshot(this.run);
     this.inForce = true;
     this.#value = { ...this.#value, ...(await this.#apply(first)) };
-    this.#sequence = new Sequence(
-      this.#run.clock,
-      steps.map(({ afterMs, cut }) => ({
-        afterMs,
-        act: async (stop) => {
-          const faults = await cut(stop);
-          if (faults !== undefined) await this.#apply(faults);
-        },
-      })),
-    );
+this.#following = this.#follow(steps);
     return this.#value;
   }
 
   async end(signal: AbortSignal): Promise<FaultEnd> {
-    const made = await this.#sequence?.stop().catch(messageOf);
-    this.#sequence = undefined;
+this.#over.abort(new Error('no more steps'));
+const made = await this.#following;
     const links = [...this.#cut.values()];
-    const during = changes(links, this.#before, await snapshot(this.#run));
-    await this.#run.cluster.net.clear(this.#options.owner);
+    const during = changes(links, this.#before, await snapshot(this.run));
+    await this.run.cluster.net.clear(OWNER);
     this.inForce = false;
     const held = sumOf(during, 'stalledChunks') + sumOf(during, 'resets');
     const effect =
@@ -83,13 +59,32 @@ export class ChangingPartition implements Fault {
               `changed ${made ?? 0} times; ${held} chunks of the nodes ran into a cut, ` +
               `${sumOf(during, 'deliveredChunks')} came through when there was none`,
           };
-    return { ...this.#value, effect, healed: await seenPassing(this.#run, links, signal) };
+    return { ...this.#value, effect, healed: await seenPassing(this.run, links, signal) };
+  }
+
+  /** Repeats the steps until the fault is over. Returns how many it made, or why it could not go on. */
+  async #follow(steps: Course['steps']): Promise<number | string> {
+    const { signal } = this.#over;
+    let made = 0;
+    try {
+      while (!signal.aborted) {
+        for (const { afterMs, cut } of steps) {
+          await this.run.clock.sleep(afterMs, signal);
+          const faults = await cut(signal);
+          if (faults !== undefined) await this.#apply(faults);
+          made += 1;
+        }
+      }
+    } catch (error) {
+      if (!signal.aborted) return `the changes ended by themselves: ${messageOf(error)}`;
+    }
+    return made;
   }
 
   async #apply(
     faults: readonly LinkFault[],
   ): Promise<{ readonly by: string; readonly interval: readonly [number, number] }> {
     for (const { from, to } of faults) this.#cut.set(`${from}>${to}`, { from, to });
-    return this.#run.cluster.net.apply(this.#options.owner, faults);
+    return this.run.cluster.net.apply(OWNER, faults);
   }
 }

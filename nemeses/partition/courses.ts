@@ -1,25 +1,13 @@
 import { z } from 'zod';
-import {
-  bridge,
-  completeGrudge,
-  deafenFirst,
-  grudgeFaults,
-  halves,
-  isolateFirst,
-  muteFirst,
-  splitMinority,
-  type Grudge,
-  type LinkFault,
-  type LinkName,
-  type Random,
-  type Run,
-} from '../../src/index.js';
-import { aimAtLeader } from '../shared/aim.js';
+import { aimAtLeader, bridge, completeGrudge, deafenFirst, grudgeFaults, halves, isolateFirst, muteFirst, Random, splitMinority } from '../../src/index.js';
+import type { FaultStart, Grudge, LinkFault, LinkName, Run } from '../../src/index.js';
+
 
 /**
- * What the start of a partition that changes carries besides its kind and the order of nodes; times in milliseconds.
+ * What the start of a partition carries besides its kind and the order of nodes; times in milliseconds.
  */
-export const courseFields = {
+export const cutSchema = z.object({
+  drop: z.enum(['stall', 'reset']),
   downMs: z.number().min(10).optional(),
   upMs: z.number().min(10).optional(),
   stepMs: z.number().min(10).optional(),
@@ -38,9 +26,10 @@ export const courseFields = {
   /** Of one that swizzles: links, sender and receiver, in the order in which they stop, and in which they go on. */
   stops: z.array(z.array(z.string())).optional(),
   goesOn: z.array(z.array(z.string())).optional(),
-};
+});
 
-export type CourseStart = z.infer<z.ZodObject<typeof courseFields>>;
+export type CutStart = FaultStart & z.infer<typeof cutSchema>;
+type CourseStart = Omit<z.infer<typeof cutSchema>, 'drop'>;
 
 /** A cut that changes by itself: what is cut first, and what comes after, again and again. */
 export interface Course {

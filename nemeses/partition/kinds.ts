@@ -1,30 +1,22 @@
-import {
-  bridge,
-  deafenFirst,
-  halves,
-  isolateFirst,
-  majoritiesRing,
-  minoritySize,
-  muteFirst,
-  oneWay,
-  splitMinority,
-  type Grudge,
-} from '../../src/index.js';
+import { bridge, deafenFirst, halves, isolateFirst, majoritiesRing, minoritySize, muteFirst, oneWay, splitMinority } from '../../src/index.js';
+import type { FaultKind, Grudge } from '../../src/index.js';
 import { chases, flaps, moves, swizzles, type CourseKind } from './courses.js';
 
-/** A kind of partition: a shape, and who plays which part in it. */
-export interface PartitionKind {
-  readonly description: string;
+
+/** A kind of partition: a cut that keeps its `shape`, or one that follows a `course` while it lasts. */
+export type PartitionKind = FixedKind | ChangingKind;
+export type FixedKind = CutKind & { readonly shape: (order: readonly string[]) => Grudge };
+export type ChangingKind = CutKind & CourseKind;
+
+interface CutKind extends FaultKind {
   /** Fewer nodes leave nothing to cut, or the same as another kind. */
   readonly minNodes: number;
-  /** The leader of the moment is put first in the order of nodes. */
-  readonly atLeader?: true;
-  /** How the cut changes while it lasts; left out: it does not. */
-  readonly course?: CourseKind;
-  readonly shape: (order: readonly string[]) => Grudge;
   /** The nodes that the fault is about. */
   readonly targets: (order: readonly string[]) => readonly string[];
 }
+
+/** A cut that changes lasts longer: it is many cuts. */
+const changing = (course: CourseKind): CourseKind & { lengthFactor: number } => ({ ...course, lengthFactor: 2.5 });
 
 const first = (order: readonly string[]): readonly string[] => order.slice(0, 1);
 const minority = (order: readonly string[]): readonly string[] => order.slice(0, minoritySize(order.length));
@@ -32,12 +24,11 @@ const half = (order: readonly string[]): readonly string[] => order.slice(0, Mat
 const rest = (order: readonly string[], part: (order: readonly string[]) => readonly string[]): readonly string[] =>
   order.slice(part(order).length);
 
-export const PARTITION_KINDS: Readonly<Record<string, PartitionKind>> = {
+export const PARTITION_KINDS = {
   flapping: {
     description: 'One node is cut off and joined again, several times a second.',
     minNodes: 2,
-    course: flaps,
-    shape: isolateFirst,
+    ...changing(flaps),
     targets: first,
   },
   'one-node': { description: 'One node is cut off from all others.', minNodes: 2, shape: isolateFirst, targets: first },
@@ -97,23 +88,20 @@ export const PARTITION_KINDS: Readonly<Record<string, PartitionKind>> = {
   moving: {
     description: 'A minority of the nodes is cut off, and then others, without a pause.',
     minNodes: 3,
-    course: moves,
-    shape: splitMinority,
+    ...changing(moves),
     targets: (order) => order,
   },
   'leader-after-leader': {
     description: 'The leader is cut off, then the next one in its place, and so on.',
     minNodes: 3,
     atLeader: true,
-    course: chases,
-    shape: isolateFirst,
+    ...changing(chases),
     targets: (order) => order,
   },
   swizzle: {
     description: 'Single links stop one after the other, and go on in another order.',
     minNodes: 3,
-    course: swizzles,
-    shape: () => new Map(),
+    ...changing(swizzles),
     targets: (order) => order,
   },
-};
+} satisfies Record<string, PartitionKind>;

@@ -1,5 +1,7 @@
 import { FaultlineError } from '../../src/index.js';
 import { downingNemesis } from '../shared/downing.js';
+import { killForSure } from '../shared/node-fault.js';
+
 
 /**
  * Takes the power from nodes: what they had written and not synced is gone when they start again. SIGKILL alone leaves
@@ -13,9 +15,8 @@ export const powerNemesis = downingNemesis({
   verb: 'Takes the power from',
   needs: ['kill', 'power-loss'],
   stateLabel: 'without power',
-  way: (run) => ({
     past: 'unpowered',
-    down: async (node) => {
+    down: async (node, run) => {
       const { cluster, system } = run;
       if (cluster.powerCut !== undefined) return cluster.powerCut(node);
       if (system.powerLoss === undefined)
@@ -23,11 +24,7 @@ export const powerNemesis = downingNemesis({
           'no-power-loss',
           `${system.name} does not say what a power failure takes from its nodes`,
         );
-      await node.signal('SIGKILL');
-      // Its files are changed now: nobody may be writing to them.
-      if ((await node.state()) !== 'stopped')
-        throw new FaultlineError('still-running', `${node.name} runs after SIGKILL`);
+      await killForSure(node);
       return system.powerLoss(node, run);
     },
-  }),
 });

@@ -1,14 +1,46 @@
-import type { FaultEnd, FaultValue, LinkFault, LinkName, LinkProbe, Run } from '../../src/index.js';
-import { aimAtLeader, type Aim } from './aim.js';
-import type { Fault } from './lifecycle.js';
-import type { LinkSet } from './link-sets.js';
-import { seenPassing, startProbe, type Healthy, type ProbeLater } from './probes.js';
-import { changes, onceMet, snapshot, type LinkChange, type Snapshot } from './traffic.js';
+import { aimAtLeader } from '../../src/index.js';
+import type { Fault, FaultEnd, FaultKind, FaultStart, FaultValue, LinkFault, LinkName, LinkProbe, Run } from '../../src/index.js';
+import { changes, onceMet, seenPassing, snapshot, startProbe } from './link-evidence.js';
+import type { Healthy, LinkChange, ProbeLater, Snapshot } from './link-evidence.js';
+
+
+/** Which links a fault is on, and which nodes it is about, by the order of nodes. */
+export interface LinkSet extends Pick<FaultKind, 'atLeader' | 'minNodes'> {
+  readonly links: (order: readonly string[]) => readonly LinkName[];
+  readonly targets: (order: readonly string[]) => readonly string[];
+}
+
+/** All directed links. */
+export const ALL: LinkSet = { minNodes: 2, links: allLinks, targets: (order) => order };
+
+/** The links from and to the first node. */
+export const OF_ONE: LinkSet = { minNodes: 2, links: linksOfFirst, targets: (order) => order.slice(0, 1) };
+
+/** The links from and to the leader. */
+export const OF_LEADER: LinkSet = { ...OF_ONE, atLeader: true };
+
+/** The links to the leader. */
+export const TO_LEADER: LinkSet = { ...OF_LEADER,
+  links: (order) => linksOfFirst(order).filter(({ to }) => to === order[0]),
+};
+
+/** Of every pair the direction from the earlier to the later node in the order. */
+export const ONE_WAY: LinkSet = { ...ALL,
+  links: (order) => allLinks(order).filter((link) => order.indexOf(link.from) < order.indexOf(link.to)),
+};
+
+function allLinks(order: readonly string[]): readonly LinkName[] {
+  return order.flatMap((from) => order.filter((to) => to !== from).map((to) => ({ from, to })));
+}
+
+function linksOfFirst(order: readonly string[]): readonly LinkName[] {
+  return allLinks(order).filter((link) => link.from === order[0] || link.to === order[0]);
+}
 
 export interface LinkDisturbanceOptions {
   /** Whose fault it is: `nemesis/slow`. */
   readonly owner: string;
-  readonly aim: Aim;
+  readonly aim: FaultStart;
   readonly on: LinkSet;
   /** What happens to each of the links. */
   readonly fault: Omit<LinkFault, 'from' | 'to'>;
@@ -36,26 +68,14 @@ export class LinkDisturbance implements Fault {
 
   async begin(signal: AbortSignal): Promise<FaultValue> {
     const { owner, aim, on, fault } = this.#options;
-    const leaderAim = on.atLeader === true ? await aimAtLeader(this.#run, aim.order, signal) : undefined;
-    const nodes = leaderAim?.order ?? aim.order;
-    this.#links = on.links(nodes);
-    this.#value = {
-      kind: aim.kind,
-      targets: on.targets(nodes),
-      links: this.#links.map(({ from, to }) => [from, to]),
-      ...fault,
-      ...(leaderAim === undefined ? {} : { leader: leaderAim.leader }),
-      ...(leaderAim?.note === undefined ? {} : { note: leaderAim.note }),
-    };
+    const { order, ...leader } = on.atLeader === true ? await aimAtLeader(this.#run, aim.order, signal) : { order: aim.order };
+    this.#links = on.links(order);
+    const links = this.#links.map(({ from, to }) => [from, to]);
+    this.#value = { kind: aim.kind, targets: on.targets(order), links, ...fault, ...leader };
     this.#before = await snapshot(this.#run);
     this.inForce = true;
-    this.#value = {
-      ...this.#value,
-      ...(await this.#run.cluster.net.apply(
-        owner,
-        this.#links.map((link) => ({ ...link, ...fault })),
-      )),
-    };
+    const faults = this.#links.map((link) => ({ ...link, ...fault }));
+    this.#value = { ...this.#value, ...(await this.#run.cluster.net.apply(owner, faults)) };
     this.#probe = startProbe(this.#run, this.#links);
     return this.#value;
   }

@@ -1,16 +1,8 @@
 import { z } from 'zod';
-import type { Capability, FaultEnd, LinkFault, LinkProbe, Nemesis, Random, Run } from '../../src/index.js';
-import { aimFields, drawAim, parseStart } from '../shared/aim.js';
-import { kindsToBeHad } from '../shared/kinds.js';
-import { FaultLifecycle, type Fault } from '../shared/lifecycle.js';
-import { LinkDisturbance } from '../shared/link-disturbance.js';
-import { ALL } from '../shared/link-sets.js';
-import { sumOf } from '../shared/probes.js';
-import { faultSchedule, paceFor } from '../shared/schedule.js';
-import type { LinkChange } from '../shared/traffic.js';
-import { SLOW_KINDS, type SlowKind } from './kinds.js';
+import { defineNemesis, Random, type FaultEnd, type LinkProbe } from '../../src/index.js';
+import { ALL, LinkDisturbance, OF_LEADER, OF_ONE, ONE_WAY, TO_LEADER } from '../shared/link-disturbance.js';
+import { sumOf, type LinkChange } from '../shared/link-evidence.js';
 
-const OWNER = 'nemesis/slow';
 
 /** Milliseconds: from a neighbouring data centre to another continent. */
 const DELAYS = [20, 50, 100, 200, 500] as const;
@@ -19,67 +11,52 @@ const JITTERS = [0, 0.5, 1] as const;
 /** Bytes a second: too little for a leader's messages, just enough, and almost enough for everything. */
 const BANDWIDTHS = [2048, 8192, 24_576] as const;
 
-/** What each sort needs besides. */
-const NEEDS: Readonly<Record<SlowKind['sort'], readonly Capability[]>> = { delay: [], bandwidth: ['link-bandwidth'] };
-
-const slowness = {
-  delayMs: z.number().nonnegative(),
-  jitterMs: z.number().nonnegative(),
-  bytesPerSecond: z.number().positive(),
+const DELAY = {
+  draw: (random: Random) => {
+    const delayMs = random.pick(DELAYS);
+    return { delayMs, jitterMs: delayMs * random.pick(JITTERS) };
+  },
 };
-const startSchema = z
-  .object({ ...aimFields, ...slowness })
-  .partial({ delayMs: true, jitterMs: true, bytesPerSecond: true });
-type Start = z.infer<typeof startSchema>;
+const BANDWIDTH = { needs: ['link-bandwidth'], draw: (random: Random) => ({ bytesPerSecond: random.pick(BANDWIDTHS) }) } as const;
+
+const SLOW_KINDS = {
+  'node-delay': { ...OF_ONE, ...DELAY, description: 'Everything from and to one node is late.' },
+  'leader-delay': { ...OF_LEADER, ...DELAY, description: 'Everything from and to the leader is late.' },
+  'to-leader-delay': { ...TO_LEADER, ...DELAY, description: 'Everything to the leader is late, and nothing from it.' },
+  'one-way-delay': { ...ONE_WAY, ...DELAY, description: 'Between every two nodes one direction is late.' },
+  'all-delay': { ...ALL, ...DELAY, description: 'Everything between nodes is late.' },
+  'node-bandwidth': { ...OF_ONE, ...BANDWIDTH, description: 'The links from and to one node are narrow.' },
+  'leader-bandwidth': { ...OF_LEADER, ...BANDWIDTH, description: 'The links from and to the leader are narrow.' },
+};
+
+const schema = z.object({
+  delayMs: z.number().nonnegative().exactOptional(),
+  jitterMs: z.number().nonnegative().exactOptional(),
+  bytesPerSecond: z.number().positive().exactOptional(),
+});
 
 /** Slows links between nodes: delay with jitter, or little bandwidth. Nothing is lost and nothing overtakes. */
-export const slowNemesis: Nemesis = {
+export const slowNemesis = defineNemesis({
   name: 'slow',
   description: 'Slows links between nodes: delay with jitter, or little bandwidth.',
   needs: ['link-delay'],
   stateLabel: 'slow',
-  kinds: Object.fromEntries(Object.entries(SLOW_KINDS).map(([name, kind]) => [name, kind.description])),
-  kindNeeds: Object.fromEntries(Object.entries(SLOW_KINDS).map(([name, { sort }]) => [name, NEEDS[sort]])),
-  kindNodes: Object.fromEntries(Object.keys(SLOW_KINDS).map((name) => [name, 2])),
-  create: (run) =>
-    new FaultLifecycle({
-      generator: (random) =>
-        faultSchedule({
-          random,
-          pace: paceFor(run, 'slow'),
-          kinds: kindsToBeHad(run, slowNemesis).map((name) => ({ name })),
-          choose: (kind, random): Start => ({ ...drawAim(run, kind, random), ...drawSlowness(kind, random) }),
-        }),
-      prepare: async (value) => slownessOf(run, parseStart(run, 'slow', SLOW_KINDS, startSchema, value)),
-    }),
-};
-
-function drawSlowness(kind: string, random: Random): Omit<LinkFault, 'from' | 'to'> {
-  if (SLOW_KINDS[kind]?.sort === 'bandwidth') return { bytesPerSecond: random.pick(BANDWIDTHS) };
-  const delayMs = random.pick(DELAYS);
-  return { delayMs, jitterMs: delayMs * random.pick(JITTERS) };
-}
-
-function slownessOf(run: Run, { kind, order, ...fault }: Start): Fault {
-  const { delayMs, jitterMs, bytesPerSecond } = fault;
-  const slowness = {
-    ...(delayMs === undefined ? {} : { delayMs }),
-    ...(jitterMs === undefined ? {} : { jitterMs }),
-    ...(bytesPerSecond === undefined ? {} : { bytesPerSecond }),
-  };
-  return new LinkDisturbance(run, {
-    owner: OWNER,
-    aim: { kind, order },
-    on: SLOW_KINDS[kind] ?? ALL,
-    fault: slowness,
-    effect: (probes, during) => effectOf(probes, during, delayMs),
-    healthy: {
-      what: 'are quick',
-      test: ({ received, meanMs }) =>
-        received > 0 && (delayMs === undefined || (meanMs ?? Infinity) < delayMs + (jitterMs ?? 0) / 2),
-    },
-  });
-}
+  kinds: SLOW_KINDS,
+  parameters: { schema, draw: (kind, random) => SLOW_KINDS[kind].draw(random) },
+  prepare: ({ kind, order, ...fault }, run) => {
+    const { delayMs, jitterMs = 0 } = fault;
+    const isQuick = ({ received, meanMs }: LinkProbe): boolean =>
+      received > 0 && (delayMs === undefined || (meanMs ?? Infinity) < delayMs + jitterMs / 2);
+    return new LinkDisturbance(run, {
+      owner: 'nemesis/slow',
+      aim: { kind, order },
+      on: SLOW_KINDS[kind],
+      fault,
+      effect: (probes, during) => effectOf(probes, during, delayMs),
+      healthy: { what: 'are quick', test: isQuick },
+    });
+  },
+});
 
 /** What counts is that the nodes' messages were slowed. Ours show how much, but are too small to feel a narrow link. */
 function effectOf(

@@ -1,5 +1,6 @@
 import { downingNemesis } from '../shared/downing.js';
 
+
 /**
  * Ends nodes as an operator does, with SIGTERM or what the system says: they may say goodbye, hand over, close files.
  */
@@ -11,7 +12,6 @@ export const terminateNemesis = downingNemesis({
   verb: 'Ends',
   needs: ['terminate'],
   stateLabel: 'shut down',
-  way: () => ({
     past: 'ended',
     down: async (node) => {
       await node.signal('SIGTERM');
@@ -19,5 +19,4 @@ export const terminateNemesis = downingNemesis({
       if (end === undefined) return 'gone';
       return end.signal === null ? `ended with exit code ${end.code ?? '?'}` : `ended by ${end.signal}`;
     },
-  }),
 });

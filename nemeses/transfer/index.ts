@@ -1,60 +1,37 @@
-import { z } from 'zod';
-import {
-  messageOf,
-  waitUntil,
-  whoLeads,
-  type FaultEnd,
-  type FaultValue,
-  type Nemesis,
-  type Run,
-} from '../../src/index.js';
-import { aimFields, drawAim, parseStart, type Aim } from '../shared/aim.js';
-import { kindsToBeHad } from '../shared/kinds.js';
-import { FaultLifecycle, type Fault } from '../shared/lifecycle.js';
-import { faultSchedule, paceFor } from '../shared/schedule.js';
+import { defineNemesis, messageOf, waitUntil, whoLeads, within } from '../../src/index.js';
+import type { Fault, FaultEnd, FaultStart, FaultValue, Run } from '../../src/index.js';
 
-const startSchema = z.object(aimFields);
+
 
 /** So long somebody else may take to lead, milliseconds. */
 const LEADS_MS = 3000;
 
-const KINDS = {
-  any: 'The leader hands over to whom it likes.',
-  'to-one': 'The leader is told to hand over to a certain node, which may be down or cut off.',
-};
+/** There is nothing to wait for: a transfer is over when it has begun. */
+const BRIEF = { minNodes: 2, lengthFactor: 0.3 };
 
 /** Has the leader hand over to another node, as an operator or a balancer would, by the system's own command. */
-export const transferNemesis: Nemesis = {
+export const transferNemesis = defineNemesis({
   name: 'transfer',
   description: "Asks the leader to hand leadership over to another node, by the system's own command.",
   needs: ['transfer'],
   stateLabel: 'asked to hand over',
-  kinds: KINDS,
-  kindNodes: { any: 2, 'to-one': 2 },
-  create: (run) =>
-    new FaultLifecycle({
-      generator: (random) =>
-        faultSchedule({
-          random,
-          pace: paceFor(run, 'transfer'),
-          // There is nothing to wait for: it is over when it has begun.
-          kinds: kindsToBeHad(run, transferNemesis).map((name) => ({ name, lengthFactor: 0.3 })),
-          choose: (kind, chance) => drawAim(run, kind, chance),
-        }),
-      prepare: async (value) => new Transfer(run, parseStart(run, 'transfer', KINDS, startSchema, value)),
-    }),
-};
+  kinds: {
+  any: { ...BRIEF, description: 'The leader hands over to whom it likes.' },
+  'to-one': { ...BRIEF, description: 'The leader is told to hand over to a certain node, which may be down or cut off.' },
+  },
+  prepare: (start, run) => new Transfer(run, start),
+});
 
 /** It leaves nothing to undo: whoever leads afterwards leads. */
 class Transfer implements Fault {
   readonly #run: Run;
-  readonly #aim: Aim;
+  readonly #aim: FaultStart;
   #value: FaultValue;
   #before: string | null = null;
   #words = 'nobody was asked';
   inForce = false;
 
-  constructor(run: Run, aim: Aim) {
+  constructor(run: Run, aim: FaultStart) {
     this.#run = run;
     this.#aim = aim;
     this.#value = { kind: aim.kind };
@@ -79,11 +56,12 @@ class Transfer implements Fault {
 
   async end(signal: AbortSignal): Promise<FaultEnd> {
     const leads = await this.#leader(signal);
+const now = leads === null ? `nobody leads within ${LEADS_MS / 1000} s` : `${leads} leads`;
     return {
       ...this.#value,
       effect: {
         observed: this.#before !== null && leads !== null && leads !== this.#before,
-        evidence: `${this.#words}; ${leads === null ? `nobody leads within ${LEADS_MS / 1000} s` : `${leads} leads`}, and ${this.#before ?? 'nobody'} led before`,
+        evidence: `${this.#words}; ${now}, and ${this.#before ?? 'nobody'} led before`,
       },
       healed: { observed: true, evidence: 'nothing was left to heal' },
     };

@@ -4,10 +4,10 @@ import { FaultlineError } from '../errors.js';
 import type { Checker } from './checker.js';
 import type { Nemesis } from './nemesis.js';
 import type { Workload } from './workload.js';
-import { marked, type PluginKind } from './kinds.js';
+import { marked, type PluginKind, type PluginKinds } from './kinds.js';
 
 const NAME = z.string().regex(/^[a-z][a-z0-9-]{0,39}$/, 'a name of small letters, digits and dashes is needed');
-const METHOD = z.custom((value) => typeof value === 'function', 'a function is needed');
+export const METHOD = z.custom((value) => typeof value === 'function', 'a function is needed');
 const TEXTS = z.array(z.string());
 const SPAN = z.number('a number of milliseconds is needed').positive('a number of milliseconds is needed').optional();
 /** Functions that a system may have. */
@@ -50,7 +50,7 @@ const SHAPES = {
     final: METHOD,
     checkers: z.array(z.looseObject({})).min(1),
   }),
-  nemesis: z.looseObject({ name: NAME, description: z.string(), needs: TEXTS, kinds: NAMED, create: METHOD }),
+  nemesis: z.looseObject({ name: NAME, description: z.string(), needs: TEXTS, stateLabel: z.string().optional(), kinds: NAMED, create: METHOD }),
   checker: z.looseObject({
     name: NAME,
     description: z.string(),
@@ -66,6 +66,7 @@ const REMEDIES: Readonly<Record<string, string>> = {
     'start: (node) => ["mydb", "--port", String(node.listen("client").port)] gives the command line of a node.',
   'system.client': 'client: defineClient({ connect, operations }) says how a client talks to it.',
   'system.workloads': 'workloads: ["register"] names what clients can do with it; faultline reference lists them.',
+  'nemesis.create': 'Give it create, or the short form start: async ({ nodes }) => ({ stop }), which starts one fault.',
   'workload.final': 'final: (run, keys) => ... reads everything once more after healing.',
   'workload.checkers':
     'checkers: [{ checker: "linearizable", options: { model: "register" } }] says what judges the history.',
@@ -74,11 +75,6 @@ const REMEDIES: Readonly<Record<string, string>> = {
 /** What clients do, and what judges it. Throws FaultlineError `bad-plugin` (usage). */
 export function defineWorkload(workload: Workload): Workload {
   return checked('workload', workload);
-}
-
-/** A kind of fault. Throws FaultlineError `bad-plugin` (usage). */
-export function defineNemesis(nemesis: Nemesis): Nemesis {
-  return checked('nemesis', nemesis);
 }
 
 /** A judge of histories, for the `checkers` of a workload. Throws FaultlineError `bad-plugin` (usage). */
@@ -92,10 +88,16 @@ export function defineChecker(checker: Checker): Checker {
  */
 export function checked<K extends PluginKind>(
   kind: K,
-  thing: Parameters<typeof marked<K>>[1],
-): Parameters<typeof marked<K>>[1] {
-  const result = SHAPES[kind].safeParse(thing);
-  if (result.success) return marked(kind, thing);
+  thing: PluginKinds[K],
+): PluginKinds[K] {
+  assertShape(kind, SHAPES[kind], thing);
+  return marked(kind, thing);
+}
+
+/** Throws as `checked` does, unless a part of a plug-in has this shape. */
+export function assertShape(kind: PluginKind, shape: z.ZodType, thing: { readonly name: unknown }): void {
+  const result = shape.safeParse(thing);
+  if (result.success) return;
   const [issue] = result.error.issues;
   const part = issue?.path.join('.') ?? '';
   const missing =

@@ -1,12 +1,7 @@
-import {
-  FaultlineError,
-  type FaultEnd,
-  type FaultValue,
-  type Generator,
-  type NemesisCall,
-  type Random,
-  type RunningNemesis,
-} from '../../src/index.js';
+import { FaultlineError } from '../errors.js';
+import type { Generator } from '../generator/types.js';
+import type { Random } from '../random/random.js';
+import type { FaultEnd, FaultValue, NemesisCall, RunningNemesis } from './nemesis.js';
 
 /** One fault of a nemesis, from its start to its end. */
 export interface Fault {
@@ -32,13 +27,14 @@ export interface LifecycleOptions {
    * No fault may begin while something of an earlier one is left: together they would do more harm than one is meant
    * to.
    */
-  readonly oneAtATime?: true;
+  readonly oneAtATime?: true | undefined;
 }
 
 /** How often healing tries to end a fault. */
 const HEAL_TRIES = 3;
 
-const NOTHING: FaultEnd = {
+/** What a stop says when there was nothing to end. */
+export const NO_FAULT: FaultEnd = {
   kind: 'none',
   effect: { observed: false, evidence: 'no fault was in force' },
   healed: { observed: true, evidence: 'nothing was left to heal' },
@@ -84,7 +80,7 @@ export class FaultLifecycle implements RunningNemesis {
   /** The end of the current fault, or else of what is left of an earlier one. */
   async #stop(signal: AbortSignal): Promise<FaultEnd> {
     const [end] = await this.#endAll(signal);
-    return end ?? NOTHING;
+    return end ?? NO_FAULT;
   }
 
   /** What one fault leaves, another may have held up that ends at the same time: so what is left is tried again. */

@@ -1,5 +1,11 @@
-import { LONGEST_FAULT, NS_PER_MS } from '../../src/index.js';
-import type { FaultEnd, Generator, GeneratorContext, Next, Op, Random, Run } from '../../src/index.js';
+import type { Generator, GeneratorContext, Next } from '../generator/types.js';
+import { harmByName } from '../history/harm.js';
+import type { Op } from '../history/op.js';
+import type { Random } from '../random/random.js';
+import { NS_PER_MS } from '../time/clock.js';
+import { LONGEST_FAULT } from './limits.js';
+import type { FaultEnd } from './nemesis.js';
+import type { Run } from './run-context.js';
 
 /** How a nemesis keeps time, milliseconds. */
 export interface Pace {
@@ -25,17 +31,18 @@ const QUICKEST = 0.4;
 /** A fault needs so long to bite before the load ends. */
 const BITE_MS = 600;
 
-type Timing = Pick<Run, 'timeMs' | 'nemeses' | 'paces' | 'faultLengthMs'>;
+type Timing = Pick<Run, 'timeMs' | 'nemeses' | 'nemesisTraits' | 'paces' | 'faultLengthMs'>;
 
 /**
  * The pace of a nemesis for a load phase of `timeMs`: in 30 s a nemesis makes about seven faults of one to three
  * seconds and leaves about as much quiet between them; in 10 s still about five. Where several nemeses of a run do the
  * same sort of harm each leaves more quiet, or there would be no service left to test.
  */
-export function paceFor({ timeMs, nemeses, paces, faultLengthMs }: Timing, nemesis: string): Pace {
+export function paceFor(run: Timing, nemesis: string): Pace {
+  const { timeMs, paces, faultLengthMs } = run;
   const scale = Math.min(1, Math.max(QUICKEST, timeMs / FULL_PACE_MS));
   const first = Math.min(timeMs, FULL_PACE_MS);
-  const crowd = crowdOf(nemeses, nemesis);
+  const crowd = crowdOf(run, nemesis);
   const { quiet, length, kinds } = paces?.[nemesis] ?? { quiet: 1, length: 1 };
   const pace: Pace = {
     first: [0.03 * first, Math.min(0.45, 0.15 * crowd) * first],
@@ -64,18 +71,14 @@ function stretched(pace: Pace, faultMs: number, timeMs: number, crowd: number): 
   };
 }
 
-/** Nemeses that do the same sort of harm: to the programs, or to the links. */
-const FAMILIES = [
-  ['kill', 'pause', 'terminate', 'memory', 'power', 'disk', 'members'],
-  ['partition', 'slow', 'packet'],
-];
-/** So many of a family at a time are borne at their own pace. */
+/** Up to this many nemeses that harm the same part of a cluster keep their usual pace. */
 const BORNE = 1.2;
 
-/** By how much the quiet between two faults of a nemesis is longer because of others of its family. */
-function crowdOf(nemeses: readonly string[], nemesis: string): number {
-  const family = FAMILIES.find((names) => names.includes(nemesis)) ?? [nemesis];
-  return Math.max(1, nemeses.filter((name) => family.includes(name)).length / BORNE);
+/** By how much the quiet between two faults of a nemesis is longer because others harm the same part. */
+function crowdOf({ nemeses, nemesisTraits }: Timing, nemesis: string): number {
+  const { part } = harmByName(nemesis, nemesisTraits);
+  if (part === undefined) return 1;
+  return Math.max(1, nemeses.filter((name) => harmByName(name, nemesisTraits).part === part).length / BORNE);
 }
 
 /** A kind of fault as the schedule sees it. */
@@ -100,8 +103,8 @@ export interface FaultSchedule {
  * soon.
  */
 export function faultSchedule(schedule: FaultSchedule): Generator {
-  const wanted = schedule.pace.kinds;
-  const kinds = wanted === undefined ? schedule.kinds : schedule.kinds.filter(({ name }) => wanted.includes(name));
+  const allowed = schedule.pace.kinds;
+  const kinds = allowed === undefined ? schedule.kinds : schedule.kinds.filter(({ name }) => allowed.includes(name));
   return new Scheduled({ ...schedule, kinds }, { fault: 0, inForce: false });
 }
 

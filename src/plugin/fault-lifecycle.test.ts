@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import type { FaultEnd } from '../../src/index.js';
-import { FaultLifecycle, type Fault } from './lifecycle.js';
+import type { FaultEnd } from '../index.js';
+import { FaultLifecycle, type Fault } from './fault-lifecycle.js';
 
 const signal = new AbortController().signal;
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { leastLoadMs, NS_PER_MS, Random, type Generator, type GeneratorContext, type Op } from '../../src/index.js';
-import { faultSchedule, paceFor, type ScheduledKind } from './schedule.js';
+import { leastLoadMs, NS_PER_MS, Random, type Generator, type GeneratorContext, type Op } from '../index.js';
+import { faultSchedule, paceFor, type ScheduledKind } from './fault-schedule.js';
 
 interface Done {
   readonly f: string;
@@ -68,8 +68,8 @@ const seeds = fc.integer({ min: 0, max: 2 ** 31 });
 
 describe('a schedule of faults', () => {
   it('goes on soon after a fault that had no effect, with the faults that it would have chosen anyhow', () => {
-    const told = (observed: boolean): readonly Done[] => drive(schedule(5, 60_000), 100, 0, { effect: { observed } });
-    const [vain, well] = [told(false), told(true)];
+    const withEffect = (observed: boolean): readonly Done[] => drive(schedule(5, 60_000), 100, 0, { effect: { observed } });
+    const [vain, well] = [withEffect(false), withEffect(true)];
     const gaps = vain.flatMap(({ f, at }, i) =>
       f === 'start' && i > 0 ? [Math.round(at - (vain[i - 1]?.at ?? 0) - 100)] : [],
     );

@@ -1,0 +1,198 @@
+import { z } from 'zod';
+import { CAPABILITIES, type Capability } from '../control/capability.js';
+import type { Node } from '../control/cluster.js';
+import { FaultlineError } from '../errors.js';
+import type { Generator } from '../generator/types.js';
+import { harmOf } from '../history/harm.js';
+import type { Random } from '../random/random.js';
+import { assertShape, checked, METHOD } from './define.js';
+import { FaultLifecycle, NO_FAULT, type Fault } from './fault-lifecycle.js';
+import { faultSchedule, paceFor, type ScheduledKind } from './fault-schedule.js';
+import { chooseTargets, releaseNode, reserveNode, type FaultStart, type TargetRule } from './fault-targets.js';
+import type { FaultEnd, FaultValue, Nemesis } from './nemesis.js';
+import type { Run } from './run-context.js';
+
+/** One kind of a nemesis's faults. It is left out of runs that do not meet its conditions. */
+export interface FaultKind extends Pick<TargetRule, 'count' | 'atLeader'> {
+  readonly description: string;
+  /** The smallest cluster in which it makes sense. Default: one node. */
+  readonly minNodes?: number;
+  /** What it needs besides the `needs` of its nemesis. */
+  readonly needs?: readonly Capability[];
+  /** Any further condition. */
+  readonly when?: (run: Run) => boolean;
+  /** Multiplies the usual length of a fault. */
+  readonly lengthFactor?: number | ((run: Run) => number);
+}
+
+/** What `start` returns. Everything except `stop` is recorded in the history. */
+export interface StartedFault extends Partial<FaultValue> {
+  /** Undoes the fault, even if the signal is aborted, and says what was seen. If it throws, it is called again later. */
+  stop(signal: AbortSignal): Promise<Pick<FaultEnd, 'effect' | 'healed'>>;
+}
+
+/** The short form of a nemesis: faultline schedules its faults and sees that they are ended. */
+export type NemesisDraft<Kind extends string = string, Drawn = object> = DraftBase<Kind, Drawn> & (ByStart<Kind, Drawn> | ByPrepare<Kind, Drawn>);
+
+interface DraftBase<Kind extends string, Drawn> extends Pick<Nemesis, 'name' | 'description' | 'needs' | 'stateLabel'> {
+  /** A string is short for `{ description }`. */
+  readonly kinds: Readonly<Record<Kind, string | FaultKind>>;
+  /** What else the seed decides about a fault, such as a delay. The schema checks it when the fault starts. */
+  readonly parameters?: { readonly schema: z.ZodType<Drawn>; draw(kind: NoInfer<Kind>, random: Random, run: Run): object };
+  /** Replaces the usual schedule. A start whose value is null means the first kind, with the nodes in their order. */
+  schedule?(run: Run, random: Random): Generator;
+  /** No fault starts while an earlier one could not be ended. */
+  readonly oneAtATime?: true;
+}
+
+interface ByStart<Kind extends string, Drawn> {
+  /** Starts one fault on the nodes that its kind selects, and returns how to end it. */
+  start(fault: NoInfer<FaultStart<Kind> & Drawn> & { readonly nodes: readonly [Node, ...Node[]] }, run: Run, signal: AbortSignal): Promise<StartedFault>;
+}
+
+interface ByPrepare<Kind extends string, Drawn> {
+  /** Instead of `start`, for a fault that selects its own targets, or must be undone even if it began only in part. */
+  prepare(fault: NoInfer<FaultStart<Kind> & Drawn>, run: Run): Fault;
+}
+
+const NEEDS = z.array(z.enum(Object.keys(CAPABILITIES)));
+const KIND = z.looseObject({
+  description: z.string(),
+  minNodes: z.int().positive().optional(),
+  needs: NEEDS.optional(),
+  when: METHOD.optional(),
+  count: METHOD.optional(),
+  lengthFactor: z.number().positive().or(METHOD).optional(),
+});
+const DRAFT = z.looseObject({
+  needs: NEEDS,
+  kinds: z.record(z.string(), z.preprocess(spelledOut, KIND)).refine((kinds) => Object.keys(kinds).length > 0, 'at least one kind is needed'),
+  parameters: z.looseObject({ schema: z.looseObject({ safeParse: METHOD }), draw: METHOD }).optional(),
+  schedule: METHOD.optional(),
+  start: METHOD.optional(),
+  prepare: METHOD.optional(),
+});
+const START = z.object({ kind: z.string(), order: z.array(z.string()).min(1) });
+
+/**
+ * A source of faults, in the short form (docs/your-own-system.md has an example) or with a `create` that does
+ * everything itself. Throws FaultlineError `bad-plugin` (usage).
+ */
+export function defineNemesis<Kind extends string, Drawn = object>(draft: NemesisDraft<Kind, Drawn>): Nemesis;
+export function defineNemesis(nemesis: Nemesis): Nemesis;
+export function defineNemesis(draft: Nemesis | NemesisDraft): Nemesis {
+  if ('create' in draft || !('start' in draft || 'prepare' in draft)) return checked('nemesis', draft);
+  assertShape('nemesis', DRAFT, draft);
+  const { name, description, needs, stateLabel, oneAtATime } = draft;
+  const byKind = <T>(pick: (kind: FaultKind) => T): Record<string, T> =>
+    Object.fromEntries(Object.entries(draft.kinds).map(([key, kind]) => [key, pick(spelledOut(kind))]));
+  return checked('nemesis', {
+    name,
+    description,
+    needs,
+    ...(stateLabel === undefined ? {} : { stateLabel }),
+    kinds: byKind((kind) => kind.description),
+    kindNeeds: byKind((kind) => kind.needs ?? []),
+    kindNodes: byKind((kind) => kind.minNodes ?? 1),
+    create: (run) =>
+      new FaultLifecycle({
+        oneAtATime,
+        generator: (random) => draft.schedule?.(run, random) ?? usualSchedule(draft, run, random),
+        prepare: async (value) => {
+          const start = parseStart(draft, run, value);
+          return 'prepare' in draft ? draft.prepare(start, run) : new PlainFault(draft, run, start);
+        },
+      }),
+  });
+}
+
+function spelledOut(kind: string | FaultKind): FaultKind {
+  return typeof kind === 'string' ? { description: kind } : kind;
+}
+
+function usualSchedule(draft: NemesisDraft, run: Run, random: Random): Generator {
+  const nodes = run.cluster.nodes.map(({ name }) => name);
+  return faultSchedule({
+    random,
+    pace: paceFor(run, draft.name),
+    kinds: possibleKinds(draft, run),
+    choose: (kind, chance) => ({ kind, order: chance.shuffle(nodes), ...draft.parameters?.draw(kind, chance, run) }),
+  });
+}
+
+/** The kinds whose conditions the run meets, and that its system promises to survive. */
+function possibleKinds(draft: NemesisDraft, run: Run): readonly ScheduledKind[] {
+  const { cluster, system } = run;
+  const isSupported = (need: Capability): boolean => cluster.supports(need) || system.capabilities?.includes(need) === true;
+  return Object.entries(draft.kinds).flatMap(([name, kind]) => {
+    const { minNodes = 1, needs = [], when, lengthFactor = 1 } = spelledOut(kind);
+    if (minNodes > cluster.nodes.length || system.unbearable?.[`${draft.name} ${name}`] !== undefined) return [];
+    if (!needs.every(isSupported) || when?.(run) === false) return [];
+    return [{ name, lengthFactor: typeof lengthFactor === 'number' ? lengthFactor : lengthFactor(run) }];
+  });
+}
+
+/** Reads the value of a `start`. Throws FaultlineError `nemesis-value` for one that this nemesis cannot carry out. */
+function parseStart(draft: NemesisDraft, run: Run, recorded: unknown): FaultStart {
+  const bad = (what: string, hint = 'A start has a kind and an order of nodes.'): FaultlineError =>
+    new FaultlineError('nemesis-value', `the start of a ${draft.name} fault: ${what}`, { hint });
+  const [kinds, nodes] = [Object.keys(draft.kinds), run.cluster.nodes.map(({ name }) => name)];
+  const value = draft.schedule === undefined ? recorded : (recorded ?? { kind: kinds[0], order: nodes });
+  const [start, drawn] = [START.safeParse(value), draft.parameters?.schema.safeParse(value)];
+  if (!start.success || drawn?.success === false) {
+    const issues = [start, drawn].flatMap((result) => result?.error?.issues ?? []);
+    throw bad([...new Set(issues.map(({ path, message }) => `${path.join('.')}: ${message}`))].join('; '));
+  }
+  if (!kinds.includes(start.data.kind)) throw bad(`no kind "${start.data.kind}"`, `Known are: ${kinds.join(', ')}.`);
+  const stranger = start.data.order.find((node) => !nodes.includes(node));
+  if (stranger !== undefined) throw bad(`no node "${stranger}"`, `The run has: ${nodes.join(', ')}.`);
+  return { ...start.data, ...drawn?.data };
+}
+
+/** The fault of a `start` function. If its nemesis ends programs, its nodes are reserved until it is over. */
+class PlainFault implements Fault {
+  #value: FaultValue;
+  #started: StartedFault | undefined;
+
+  constructor(
+    private readonly draft: DraftBase<string, object> & ByStart<string, object>,
+    private readonly run: Run,
+    private readonly start: FaultStart,
+  ) {
+    this.#value = { kind: start.kind };
+  }
+
+  get inForce(): boolean {
+    return this.#started !== undefined;
+  }
+
+  async begin(signal: AbortSignal): Promise<FaultValue> {
+    const { draft, run, start } = this;
+    const endsPrograms = harmOf(draft).losesData === true;
+    const rule = { ...spelledOut(draft.kinds[start.kind] ?? ''), unreserved: endsPrograms };
+    const chosen = await chooseTargets(run, start, rule, signal);
+    const nodes = endsPrograms ? await this.#reserve(chosen.nodes) : chosen.nodes;
+    this.#value = { ...chosen.value, targets: nodes.map(({ name }) => name) };
+    const [first, ...others] = nodes;
+    if (first === undefined) return this.#value;
+    const started = await draft.start({ ...start, nodes: [first, ...others] }, run, signal);
+    const { stop, ...details } = { ...started };
+    if (typeof stop !== 'function') throw new FaultlineError('bad-plugin', `nemesis "${draft.name}": start must return { stop }`, { kind: 'usage' });
+    this.#started = started;
+    this.#value = { ...this.#value, ...details };
+    return this.#value;
+  }
+
+  async end(signal: AbortSignal): Promise<FaultEnd> {
+    const { effect, healed } = { ...(this.#started === undefined ? NO_FAULT : await this.#started.stop(signal)) };
+    this.#started = undefined;
+    for (const node of this.run.cluster.nodes) releaseNode(node, this);
+    return { ...this.#value, effect, healed };
+  }
+
+  /** Leaves out nodes that another fault holds, and those that crashed: restarting one would hide its crash. */
+  async #reserve(nodes: readonly Node[]): Promise<readonly Node[]> {
+    const states = await Promise.all(nodes.map((node) => node.state()));
+    return nodes.filter((node, i) => states[i] !== 'stopped' && reserveNode(node, this.draft.name, this) === undefined);
+  }
+}

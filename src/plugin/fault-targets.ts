@@ -1,0 +1,77 @@
+import type { Node, ProgramState } from '../control/cluster.js';
+import { waitUntil } from '../time/wait.js';
+import type { FaultValue } from './nemesis.js';
+import type { Run } from './run-context.js';
+import { whoLeads } from './who-leads.js';
+
+/** What the seed decides about every fault: its kind, and the order in which nodes become its targets. */
+export interface FaultStart<Kind extends string = string> {
+  readonly kind: Kind;
+  readonly order: readonly string[];
+}
+
+/** Which nodes a fault hits. */
+export interface TargetRule {
+  /** How many, given the size of the cluster. Default: one. */
+  readonly count?: (nodes: number) => number;
+  /** The current leader comes first. */
+  readonly atLeader?: boolean;
+  /** Nodes in these states are preferred. Default: running. */
+  readonly states?: readonly ProgramState[];
+  /** Nodes that no other fault has reserved are preferred. */
+  readonly unreserved?: boolean;
+}
+
+/** How long a fault waits for a node that is worth hitting, milliseconds. */
+const PATIENCE_MS = 3000;
+
+/** The nodes that a fault hits now, and the value that records the choice. */
+export async function chooseTargets(run: Run, start: FaultStart, rule: TargetRule, signal: AbortSignal): Promise<{ readonly nodes: readonly Node[]; readonly value: FaultValue }> {
+  const { order, ...leader } = rule.atLeader === true ? await aimAtLeader(run, start.order, signal) : { order: start.order };
+  const targets = (await preferredFirst(run, order, rule, signal)).slice(0, rule.count?.(run.cluster.nodes.length) ?? 1);
+  const nodes = targets.flatMap((name) => run.cluster.nodes.find((node) => node.name === name) ?? []);
+  return { nodes, value: { kind: start.kind, targets, ...leader } };
+}
+
+/** Puts the current leader first. If none is known, the order stays as it is and `note` says why. */
+export async function aimAtLeader(run: Run, order: readonly string[], signal: AbortSignal): Promise<{ readonly order: readonly string[]; readonly leader: string | null; readonly note?: string }> {
+  const { leader, why } = await whoLeads(run, signal);
+  if (leader !== null) return { order: [leader, ...order.filter((node) => node !== leader)], leader };
+  return { order, leader, note: why };
+}
+
+/** Moves the nodes that the rule prefers to the front. If there is none, waits a while for one. */
+async function preferredFirst(run: Run, order: readonly string[], { states = ['running'], unreserved = false }: TargetRule, signal: AbortSignal): Promise<readonly string[]> {
+  const isFree = (node: Node): boolean => !unreserved || !reservations.has(node);
+  const look = async (): Promise<ReadonlySet<string>> => {
+    const found = await Promise.all(
+      run.cluster.nodes.map(async (node) =>
+        isFree(node) && states.includes(await node.state()) && isFree(node) ? [node.name] : [],
+      ),
+    );
+    return new Set(found.flat());
+  };
+  let good = await look();
+  const wait = { clock: run.clock, timeoutMs: PATIENCE_MS, intervalMs: 50, signal };
+  if (good.size === 0)
+    await waitUntil('a node that is free', async () => (good = await look()).size > 0, wait).catch(() => undefined);
+  return [...order.filter((name) => good.has(name)), ...order.filter((name) => !good.has(name))];
+}
+
+const reservations = new WeakMap<Node, { readonly nemesis: string; readonly fault: object }>();
+
+/**
+ * Reserves a node for one fault: no other brings it down or starts it until it is released. So no program is started on
+ * files that are being damaged. Returns undefined on success, or else the nemesis that holds the node.
+ */
+export function reserveNode(node: Node, nemesis: string, fault: object): string | undefined {
+  const holder = reservations.get(node);
+  if (holder !== undefined && holder.fault !== fault) return holder.nemesis;
+  reservations.set(node, { nemesis, fault });
+  return undefined;
+}
+
+/** Ends a reservation. Does nothing if another fault holds the node. */
+export function releaseNode(node: Node, fault: object): void {
+  if (reservations.get(node)?.fault === fault) reservations.delete(node);
+}
