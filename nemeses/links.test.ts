@@ -271,7 +271,8 @@ describe('slow', () => {
   it.each(Object.keys(slowNemesis.kinds))('%s bites and is gone', async (kind) => {
     const slow = new AtWork(slowNemesis, test.run);
     test.primaries = async () => ['n1'];
-    const slowness = slowNemesis.kinds[kind]?.sort === 'bandwidth' ? { bytesPerSecond: 100 } : { delayMs: 20, jitterMs: 20 };
+    const slowness =
+      slowNemesis.kinds[kind]?.sort === 'bandwidth' ? { bytesPerSecond: 100 } : { delayMs: 20, jitterMs: 20 };
     const value = await slow.start({ kind, order: ORDER, ...slowness });
     expect(value).toMatchObject({ kind, ...slowness });
     expect(value.targets?.[0]).toBe(slowNemesis.kinds[kind]?.atLeader === true ? 'n1' : 'n2');

@@ -61,3 +61,4 @@ export {
 export { defineCommandClient, type CommandClientParts } from './plugin/command-client.js';
 export { failed, neverConnected } from './plugin/client-errors.js';
 export * from './options/define-suite.js';
+export * from './plugin/define-cluster.js';

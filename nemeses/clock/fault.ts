@@ -3,7 +3,6 @@ import type { Fault, FaultEnd, FaultStart, FaultValue, Node, Run } from '../../s
 import { evidenceOf } from '../shared/node-fault.js';
 import { baselineOf, DriftWatch, OffsetWatch, readClock, type Baseline, type Watch } from './observe.js';
 
-
 /**
  * A fault is watched from its start, and at its end for so much longer if it was not seen yet; so is its healing,
  * milliseconds.
@@ -77,8 +76,7 @@ export class ClockFault implements Fault {
         });
     }
     const { betweenMs, periodMs } = this.#aim;
-    if (betweenMs !== undefined && periodMs !== undefined)
-      this.#strobing = this.#strobe(nodes, betweenMs, periodMs);
+    if (betweenMs !== undefined && periodMs !== undefined) this.#strobing = this.#strobe(nodes, betweenMs, periodMs);
     this.#untilNs = this.#run.clock.now() + LONGEST_MS * NS_PER_MS;
     this.#watches = Promise.all(
       this.#targets.map(({ node, watch }) => this.#follow(node, watch, () => this.#untilNs, this.#watching.signal)),

@@ -2,7 +2,6 @@ import { z } from 'zod';
 import { defineNemesis, Random, type Run } from '../../src/index.js';
 import { ClockFault } from './fault.js';
 
-
 const KINDS = {
   bump: 'Sets the clock of one node forward or back, by 50 ms to 5 minutes.',
   'bump-minority': 'Sets the clocks of a minority, each by its own offset.',
@@ -34,8 +33,8 @@ export const clockNemesis = defineNemesis({
   needs: ['clock'],
   stateLabel: 'clock set wrong',
   kinds: KINDS,
-parameters: { schema, draw },
-prepare: (start, run) => new ClockFault(run, start),
+  parameters: { schema, draw },
+  prepare: (start, run) => new ClockFault(run, start),
 });
 
 /** One offset for every node of the order; what a kind does not use is left out. */

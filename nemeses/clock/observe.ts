@@ -1,5 +1,4 @@
-import { NS_PER_MS, within, type Node, type NodeStatus, type Run } from '../../src/index.js';
-
+import { NS_PER_MS, type Node, type NodeStatus, type Run } from '../../src/index.js';
 
 const ANSWER_MS = 400;
 /** A baseline is the best of so many readings, if they come within so many milliseconds. */
@@ -69,7 +68,6 @@ async function dateOn(node: Node): Promise<number | undefined> {
   return exitCode === 0 ? Number(stdout) : undefined;
 }
 
-
 /** Beyond what the round trip explains, milliseconds. */
 const SLACK_MS = 5;
 /** Of two offsets that alternate, so many readings see both, or one is missing. */
@@ -89,9 +87,9 @@ export interface Watch {
 }
 
 /**
- * Waits for each of the expected offsets from the baseline. A reading counts for one if its round trip and the baseline's
- * explain the difference, and if neither another expected offset nor one of `others` is explained as well: a slow answer
- * proves nothing.
+ * Waits for each of the expected offsets from the baseline. A reading counts for one if its round trip and the
+ * baseline's explain the difference, and if neither another expected offset nor one of `others` is explained as well: a
+ * slow answer proves nothing.
  */
 export class OffsetWatch implements Watch {
   readonly #missing: Set<number>;
@@ -189,4 +187,3 @@ export class DriftWatch implements Watch {
     else this.#telling = `${words}, where ${this.rate} times the true speed makes ${Math.round(excess * passedMs)} ms`;
   }
 }
-

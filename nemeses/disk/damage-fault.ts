@@ -3,7 +3,6 @@ import { ALIVE, comebackOf, comebackWords, endWords, killForSure, NodeFault } fr
 import type { Findings } from '../shared/node-fault.js';
 import { DAMAGES, type Damage, type Luck } from './damage.js';
 
-
 /** A node that starts on damaged files is watched so long, and longer if it needs long to start. */
 const OBSERVE_MS = 5000;
 
@@ -23,7 +22,9 @@ export class DamageFault extends NodeFault<DamageAim, Damage | undefined> {
 
   async begin(signal: AbortSignal): Promise<FaultValue> {
     const { count, luck } = this.start;
-    await this.hit({ ...ALIVE, count: () => count }, signal, (node, i) => this.#harm(node, luck[i] ?? { file: 0, place: 0, bit: 0 }, signal));
+    await this.hit({ ...ALIVE, count: () => count }, signal, (node, i) =>
+      this.#harm(node, luck[i] ?? { file: 0, place: 0, bit: 0 }, signal),
+    );
     const damage = Object.fromEntries(
       [...this.held].flatMap(([node, done]) => (done === undefined ? [] : [[node.name, done.detail]])),
     );
@@ -62,7 +63,7 @@ export class DamageFault extends NodeFault<DamageAim, Damage | undefined> {
    * Whether it is whole, there, and answers. A node that is not stays in our hands, for the next attempt, unless it was
    * started and does not answer.
    */
-protected async undo(node: Node, findings: Findings, signal: AbortSignal, damage?: Damage): Promise<boolean> {
+  protected async undo(node: Node, findings: Findings, signal: AbortSignal, damage?: Damage): Promise<boolean> {
     try {
       if (damage?.undo !== undefined) await node.signal('SIGKILL');
       const done = damage?.undo === undefined ? '' : `${await damage.undo()}; `;
@@ -71,7 +72,7 @@ protected async undo(node: Node, findings: Findings, signal: AbortSignal, damage
       const comeback = await comebackOf(this.run, node, signal);
       // It may have run on all the time, started with leave to end; its files are whole now.
       if (comeback.kind === 'answers') node.expectEnd(false);
-findings.set(node.name, done + comebackWords(comeback, 'running and answering again', 'started, but '));
+      findings.set(node.name, done + comebackWords(comeback, 'running and answering again', 'started, but '));
       return comeback.kind === 'answers';
     } catch (error) {
       findings.set(node.name, `could not be mended: ${messageOf(error)}`);

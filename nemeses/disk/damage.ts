@@ -1,7 +1,6 @@
 import { z } from 'zod';
 import { Random, type Disk, type DiskFile, type Node, type Run, type System } from '../../src/index.js';
 
-
 /**
  * Something to do to the files of a stopped node, settled before it is done: whatever cuts it short, it can be undone.
  */
@@ -16,7 +15,6 @@ export interface Damage {
    */
   undo?(): Promise<string>;
 }
-
 
 /**
  * What was drawn for one node: which file, where in it, how much of it (each from 0 to 1), which bit; and what a torn
@@ -191,5 +189,5 @@ function dataFiles(files: readonly DiskFile[]): readonly DiskFile[] {
 }
 
 function nonEmpty(files: readonly DiskFile[]): readonly DiskFile[] {
-return dataFiles(files).filter(({ bytes }) => bytes > 0);
+  return dataFiles(files).filter(({ bytes }) => bytes > 0);
 }

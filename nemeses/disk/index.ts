@@ -4,22 +4,36 @@ import { DamageFault } from './damage-fault.js';
 import { drawLuck, isDamage, luckSchema } from './damage.js';
 import { StrainFault } from './strain-fault.js';
 
-
 /** With this many nodes, destroying the data of one leaves a majority whole. */
 const LEAVES_MAJORITY = 3;
 
 const KINDS = {
-  'bit-flip': { description: 
-    'Changes one bit of a file of a stopped node, and starts it: it should refuse, or it serves wrong data. ' +
-    'Undone before it is to work again.', minNodes: LEAVES_MAJORITY },
-  truncate: { description:  'Cuts bytes off the end of a file of a stopped node, and starts it; undone like a bit flip.', minNodes: LEAVES_MAJORITY },
-  'lost-directory': { description: 
-    'Takes all files of a stopped node away, and starts it: it should not take itself for a new one. ' +
-    'Undone like a bit flip.', minNodes: LEAVES_MAJORITY },
-  'torn-tail': { description:  'Leaves a torn write at the end of a log of a stopped node, and starts it: it must cope. Not undone.', when: ({ system }) => system.appendOnlyFiles !== undefined },
-  'full-disk': { description:  'Leaves no free space on the disk of a node.', needs: ['full-disk'] },
-  'slow-fsync': { description:  'Makes every fsync of a node last 20 to 500 ms longer.', needs: ['slow-disk'] },
-  'fsync-error': { description:  'Lets every fsync of a node fail with EIO: it should end rather than go on.', needs: ['slow-disk'] },
+  'bit-flip': {
+    description:
+      'Changes one bit of a file of a stopped node, and starts it: it should refuse, or it serves wrong data. ' +
+      'Undone before it is to work again.',
+    minNodes: LEAVES_MAJORITY,
+  },
+  truncate: {
+    description: 'Cuts bytes off the end of a file of a stopped node, and starts it; undone like a bit flip.',
+    minNodes: LEAVES_MAJORITY,
+  },
+  'lost-directory': {
+    description:
+      'Takes all files of a stopped node away, and starts it: it should not take itself for a new one. ' +
+      'Undone like a bit flip.',
+    minNodes: LEAVES_MAJORITY,
+  },
+  'torn-tail': {
+    description: 'Leaves a torn write at the end of a log of a stopped node, and starts it: it must cope. Not undone.',
+    when: ({ system }) => system.appendOnlyFiles !== undefined,
+  },
+  'full-disk': { description: 'Leaves no free space on the disk of a node.', needs: ['full-disk'] },
+  'slow-fsync': { description: 'Makes every fsync of a node last 20 to 500 ms longer.', needs: ['slow-disk'] },
+  'fsync-error': {
+    description: 'Lets every fsync of a node fail with EIO: it should end rather than go on.',
+    needs: ['slow-disk'],
+  },
 } satisfies Record<string, FaultKind>;
 
 const schema = z.object({
@@ -45,7 +59,9 @@ export const diskNemesis = defineNemesis({
   kinds: KINDS,
   parameters: { schema, draw },
   prepare: ({ kind, order, whom = 'one', luck = [], delayMs = DELAYS_MS[0] }, run) =>
-    isDamage(kind) ? new DamageFault(run, { kind, order, count: Math.max(1, sizes(run)[whom]), luck }) : new StrainFault(run, { kind, order, delayMs }),
+    isDamage(kind)
+      ? new DamageFault(run, { kind, order, count: Math.max(1, sizes(run)[whom]), luck })
+      : new StrainFault(run, { kind, order, delayMs }),
 });
 
 /** What a kind does not use is left out. */

@@ -2,7 +2,6 @@ import { chooseTargets, messageOf, releaseNode, reserveNode } from '../../src/in
 import type { DiskFault, FaultStart, FaultValue, Node } from '../../src/index.js';
 import { comebackOf, comebackWords, endWords, NodeFault, type Findings } from '../shared/node-fault.js';
 
-
 /** A program whose last fsync has just failed needs so long to end of it. */
 const END_MS = 100;
 
@@ -55,7 +54,7 @@ export class StrainFault extends NodeFault<StrainAim, DiskFault> {
     }
   }
 
-protected async undo(node: Node, after: Findings, signal: AbortSignal, fault: DiskFault): Promise<boolean> {
+  protected async undo(node: Node, after: Findings, signal: AbortSignal, fault: DiskFault): Promise<boolean> {
     try {
       const { observed, evidence } = await fault.end();
       this.observed ||= observed;
@@ -77,7 +76,7 @@ protected async undo(node: Node, after: Findings, signal: AbortSignal, fault: Di
       return true;
     }
     const comeback = await comebackOf(this.run, node, signal);
-after.set(node.name, comebackWords(comeback, 'running and answering'));
+    after.set(node.name, comebackWords(comeback, 'running and answering'));
     return comeback.kind === 'answers';
   }
 

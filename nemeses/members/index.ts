@@ -1,7 +1,15 @@
-import { chooseTargets, defineNemesis, FaultlineError, messageOf, minoritySize, releaseNode, reserveNode, slowStartMs, within } from '../../src/index.js';
+import {
+  chooseTargets,
+  defineNemesis,
+  FaultlineError,
+  messageOf,
+  minoritySize,
+  releaseNode,
+  reserveNode,
+  slowStartMs,
+} from '../../src/index.js';
 import type { Fault, FaultEnd, FaultKind, FaultStart, FaultValue, Members, Node, Run } from '../../src/index.js';
 import { comebackOf, comebackWords, evidenceOf, killForSure, type Findings } from '../shared/node-fault.js';
-
 
 /** How long the cluster may take for one change while other faults are at work; longer if its nodes start slowly. */
 const CHANGE_MS = 8000;
@@ -17,18 +25,15 @@ interface ChangeKind extends FaultKind {
 }
 
 const CHANGES: Readonly<Record<string, ChangeKind>> = {
-  'remove-one': { description: 'Takes one node out, and in again later under a new identity.',
-    minNodes: 3,
-  },
-  'remove-minority': { description: 'Takes as many nodes out at once as leave a majority, and in again one after the other.',
+  'remove-one': { description: 'Takes one node out, and in again later under a new identity.', minNodes: 3 },
+  'remove-minority': {
+    description: 'Takes as many nodes out at once as leave a majority, and in again one after the other.',
     minNodes: 5,
     count: minoritySize,
   },
-  'remove-leader': { description: 'Takes the leader out, and in again later.',
-    minNodes: 3,
-    atLeader: true,
-  },
-  replace: { description: 'Kills a node, wipes its disk, and puts a new one in its place in one change.',
+  'remove-leader': { description: 'Takes the leader out, and in again later.', minNodes: 3, atLeader: true },
+  replace: {
+    description: 'Kills a node, wipes its disk, and puts a new one in its place in one change.',
     minNodes: 3,
     replaces: true,
     // The cluster must survive that a node has lost its disk before another is a member in its place.
@@ -44,7 +49,10 @@ export const membersNemesis = defineNemesis({
     'with an empty disk; or replaces a node that has lost its disk.',
   needs: ['membership', 'kill'],
   stateLabel: 'taken out',
-kinds: CHANGES, oneAtATime: true, prepare: (start, run) => new MembersFault(run, start) });
+  kinds: CHANGES,
+  oneAtATime: true,
+  prepare: (start, run) => new MembersFault(run, start),
+});
 
 /** How far a node is on its way out and in. */
 type Stage = 'going' | 'out' | 'lost';
@@ -77,7 +85,7 @@ class MembersFault implements Fault {
 
   async begin(signal: AbortSignal): Promise<FaultValue> {
     const { nodes, value } = await chooseTargets(this.#run, this.#aim, { ...this.#kind, unreserved: true }, signal);
-this.#value = value;
+    this.#value = value;
     for (const node of nodes) {
       const holder = reserveNode(node, 'members', this);
       if (holder === undefined) this.#stages.set(node, this.#kind.replaces === true ? 'lost' : 'going');
@@ -163,7 +171,7 @@ this.#value = value;
       await membersOf(this.#run).add(node, this.#run, signal);
       this.#stages.delete(node);
       const comeback = await comebackOf(this.#run, node, signal);
-findings.set(node.name, comebackWords(comeback, 'a member again, and answering', 'a member again, but '));
+      findings.set(node.name, comebackWords(comeback, 'a member again, and answering', 'a member again, but '));
       return comeback.kind === 'answers';
     } catch (error) {
       findings.set(node.name, `could not be taken in: ${messageOf(error)}`);

@@ -1,6 +1,4 @@
-import { within } from '../../src/index.js';
 import { downingNemesis } from '../shared/downing.js';
-
 
 /** The kernel gets this long to find a program that has run out of memory. */
 const KILL_MS = 6000;
@@ -16,9 +14,9 @@ export const memoryNemesis = downingNemesis({
   verb: 'Starves',
   needs: ['out-of-memory'],
   stateLabel: 'out of memory',
-    past: 'starved',
-    down: async (node, run, signal) => {
-      await node.exhaustMemory(run.clock.within(KILL_MS, signal));
-      return 'killed by the kernel, out of memory';
-    },
+  past: 'starved',
+  down: async (node, run, signal) => {
+    await node.exhaustMemory(run.clock.within(KILL_MS, signal));
+    return 'killed by the kernel, out of memory';
+  },
 });

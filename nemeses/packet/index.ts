@@ -3,7 +3,6 @@ import { defineNemesis, type FaultEnd, type FaultKind, type LinkProbe } from '..
 import { ALL, LinkDisturbance, OF_LEADER, OF_ONE, ONE_WAY } from '../shared/link-disturbance.js';
 import { sumOf, type LinkChange } from '../shared/link-evidence.js';
 
-
 /** What happens to packets. */
 interface Mishap extends Pick<FaultKind, 'needs'> {
   readonly sort: 'loss' | 'duplicate' | 'reorder';
@@ -20,9 +19,17 @@ const PACKET_KINDS = {
   'leader-loss': { ...OF_LEADER, ...LOSS, description: 'A part of the packets from and to the leader is lost.' },
   'one-way-loss': { ...ONE_WAY, ...LOSS, description: 'Between every two nodes one direction loses packets.' },
   'all-loss': { ...ALL, ...LOSS, description: 'A part of all packets between nodes is lost.' },
-  'leader-duplicate': { ...OF_LEADER, ...DUPLICATE, description: 'A part of the packets from and to the leader arrives twice.' },
+  'leader-duplicate': {
+    ...OF_LEADER,
+    ...DUPLICATE,
+    description: 'A part of the packets from and to the leader arrives twice.',
+  },
   'all-duplicate': { ...ALL, ...DUPLICATE, description: 'A part of all packets between nodes arrives twice.' },
-  'one-way-reorder': { ...ONE_WAY, ...REORDER, description: 'Between every two nodes one direction has packets overtaken by later ones.' },
+  'one-way-reorder': {
+    ...ONE_WAY,
+    ...REORDER,
+    description: 'Between every two nodes one direction has packets overtaken by later ones.',
+  },
   'all-reorder': { ...ALL, ...REORDER, description: 'A part of all packets between nodes is overtaken by later ones.' },
 };
 
@@ -35,26 +42,27 @@ export const packetNemesis = defineNemesis({
   needs: ['link-loss'],
   stateLabel: 'losing packets',
   kinds: PACKET_KINDS,
-  parameters: { schema: z.object({ lossRate: rate, duplicateRate: rate, reorderRate: rate }),
-    draw: (kind, random) => ({ [`${PACKET_KINDS[kind].sort}Rate`]: random.pick(PACKET_KINDS[kind].rates) }) },
-  prepare: ({ kind, order, ...fault }, run) => new LinkDisturbance(run, {
+  parameters: {
+    schema: z.object({ lossRate: rate, duplicateRate: rate, reorderRate: rate }),
+    draw: (kind, random) => ({ [`${PACKET_KINDS[kind].sort}Rate`]: random.pick(PACKET_KINDS[kind].rates) }),
+  },
+  prepare: ({ kind, order, ...fault }, run) =>
+    new LinkDisturbance(run, {
       owner: 'nemesis/packet',
       aim: { kind, order },
       on: PACKET_KINDS[kind],
       fault,
       effect: (probes, during) => effectOf(PACKET_KINDS[kind].sort, probes, during),
-    // Chance may spare or hit a few datagrams on a healthy link under other faults: what must be gone is the pattern.
-    healthy: {
-      what: 'carry packets whole',
-      test: ({ sent, received, duplicates, reordered }) =>
-        received >= sent * 0.9 && duplicates + reordered <= sent * 0.1,
-    },
-}),
+      // Chance may spare or hit a few datagrams on a healthy link under other faults: what must be gone is the pattern.
+      healthy: {
+        what: 'carry packets whole',
+        test: ({ sent, received, duplicates, reordered }) =>
+          received >= sent * 0.9 && duplicates + reordered <= sent * 0.1,
+      },
+    }),
 });
 
-const SEEN: Readonly<
-  Record<Mishap['sort'], { readonly words: string; readonly of: (probe: LinkProbe) => number }>
-> = {
+const SEEN: Readonly<Record<Mishap['sort'], { readonly words: string; readonly of: (probe: LinkProbe) => number }>> = {
   loss: { words: 'lost', of: ({ sent, received }) => sent - received },
   duplicate: { words: 'arrived twice', of: ({ duplicates }) => duplicates },
   reorder: { words: 'were overtaken', of: ({ reordered }) => reordered },

@@ -4,7 +4,6 @@ import { changes, seenPassing, snapshot, sumOf, type Snapshot } from '../shared/
 import type { Course, CutStart } from './courses.js';
 import type { ChangingKind } from './kinds.js';
 
-
 /** The owner of every cut that this nemesis makes. */
 export const OWNER = 'nemesis/partition';
 
@@ -17,13 +16,18 @@ export class ChangingPartition implements Fault {
   #following: Promise<number | string> | undefined;
   inForce = false;
 
-  constructor(private readonly run: Run, private readonly start: CutStart, private readonly kind: ChangingKind) {
+  constructor(
+    private readonly run: Run,
+    private readonly start: CutStart,
+    private readonly kind: ChangingKind,
+  ) {
     this.#value = { kind: start.kind, drop: start.drop };
   }
 
   async begin(signal: AbortSignal): Promise<FaultValue> {
     const { run, start, kind } = this;
-    const { order, ...leader } = kind.atLeader === true ? await aimAtLeader(run, start.order, signal) : { order: start.order };
+    const { order, ...leader } =
+      kind.atLeader === true ? await aimAtLeader(run, start.order, signal) : { order: start.order };
     const { drop, downMs, upMs, stepMs } = start;
     const { first, steps } = kind.course(start, order, drop, run);
     this.#value = {
@@ -33,18 +37,18 @@ export class ChangingPartition implements Fault {
       ...(downMs === undefined ? {} : { downMs }),
       ...(upMs === undefined ? {} : { upMs }),
       ...(stepMs === undefined ? {} : { stepMs }),
-...leader,
+      ...leader,
     };
     this.#before = await snapshot(this.run);
     this.inForce = true;
     this.#value = { ...this.#value, ...(await this.#apply(first)) };
-this.#following = this.#follow(steps);
+    this.#following = this.#follow(steps);
     return this.#value;
   }
 
   async end(signal: AbortSignal): Promise<FaultEnd> {
-this.#over.abort(new Error('no more steps'));
-const made = await this.#following;
+    this.#over.abort(new Error('no more steps'));
+    const made = await this.#following;
     const links = [...this.#cut.values()];
     const during = changes(links, this.#before, await snapshot(this.run));
     await this.run.cluster.net.clear(OWNER);

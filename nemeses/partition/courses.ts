@@ -1,7 +1,17 @@
 import { z } from 'zod';
-import { aimAtLeader, bridge, completeGrudge, deafenFirst, grudgeFaults, halves, isolateFirst, muteFirst, Random, splitMinority } from '../../src/index.js';
+import {
+  aimAtLeader,
+  bridge,
+  completeGrudge,
+  deafenFirst,
+  grudgeFaults,
+  halves,
+  isolateFirst,
+  muteFirst,
+  Random,
+  splitMinority,
+} from '../../src/index.js';
 import type { FaultStart, Grudge, LinkFault, LinkName, Run } from '../../src/index.js';
-
 
 /**
  * What the start of a partition carries besides its kind and the order of nodes; times in milliseconds.

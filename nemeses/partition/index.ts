@@ -6,7 +6,6 @@ import { ChangingPartition, OWNER } from './changing.js';
 import { cutSchema, type CutStart } from './courses.js';
 import { PARTITION_KINDS, type FixedKind } from './kinds.js';
 
-
 /** Of ten partitions so many stall their links rather than reset them: a cut that nobody notices is the harder one. */
 const STALLS_OF_TEN = 6;
 
@@ -42,13 +41,18 @@ class Partition implements Fault {
   #probe: ProbeLater | undefined;
   inForce = false;
 
-  constructor(private readonly run: Run, private readonly start: CutStart, private readonly kind: FixedKind) {
+  constructor(
+    private readonly run: Run,
+    private readonly start: CutStart,
+    private readonly kind: FixedKind,
+  ) {
     this.#value = { kind: start.kind, drop: start.drop };
   }
 
   async begin(signal: AbortSignal): Promise<FaultValue> {
     const { run, start, kind } = this;
-    const { order, ...leader } = kind.atLeader === true ? await aimAtLeader(run, start.order, signal) : { order: start.order };
+    const { order, ...leader } =
+      kind.atLeader === true ? await aimAtLeader(run, start.order, signal) : { order: start.order };
     const { drop } = start;
     const grudge = kind.shape(order);
     const faults = grudgeFaults(grudge, drop);
@@ -94,7 +98,8 @@ function effectOf(
   const bitten = during.filter((change) => change.stalledChunks + change.resets > 0).length;
   const passed = typeof probes === 'string' ? [] : probes.filter(({ received }) => received > 0);
   const held = `${sumOf(during, 'stalledChunks')} chunks of the nodes held`;
-  const traffic = bitten === 0
+  const traffic =
+    bitten === 0
       ? `no node tried to cross any of ${during.length} cut links`
       : `${held}, ${sumOf(during, 'resets')} refused or broken off on ${bitten} of ${during.length} cut links`;
   const leaks = passed.map(({ from, to, received, sent }) => `${from} -> ${to} (${received} of ${sent})`);

@@ -1,7 +1,16 @@
-import { bridge, deafenFirst, halves, isolateFirst, majoritiesRing, minoritySize, muteFirst, oneWay, splitMinority } from '../../src/index.js';
+import {
+  bridge,
+  deafenFirst,
+  halves,
+  isolateFirst,
+  majoritiesRing,
+  minoritySize,
+  muteFirst,
+  oneWay,
+  splitMinority,
+} from '../../src/index.js';
 import type { FaultKind, Grudge } from '../../src/index.js';
 import { chases, flaps, moves, swizzles, type CourseKind } from './courses.js';
-
 
 /** A kind of partition: a cut that keeps its `shape`, or one that follows a `course` while it lasts. */
 export type PartitionKind = FixedKind | ChangingKind;

@@ -1,7 +1,6 @@
 import { defineNemesis, messageOf, type FaultStart, type FaultValue, type Node } from '../../src/index.js';
 import { NodeFault, targetKinds, type Findings } from '../shared/node-fault.js';
 
-
 const KINDS = targetKinds('Pauses');
 
 /**

@@ -1,7 +1,14 @@
-import { defineNemesis, FaultlineError, messageOf, releaseNode, startLimitMs, waitUntil, whySilent, within } from '../../src/index.js';
+import {
+  defineNemesis,
+  FaultlineError,
+  messageOf,
+  releaseNode,
+  startLimitMs,
+  waitUntil,
+  whySilent,
+} from '../../src/index.js';
 import type { FaultStart, FaultValue, Nemesis, Node, Run, TargetRule } from '../../src/index.js';
 import { ALIVE, NodeFault, targetKinds, type Findings } from './node-fault.js';
-
 
 /** A way to bring nodes down. */
 interface WayDown extends Pick<Nemesis, 'name' | 'description' | 'needs' | 'stateLabel'> {
@@ -16,7 +23,11 @@ interface WayDown extends Pick<Nemesis, 'name' | 'description' | 'needs' | 'stat
 /** A nemesis that brings nodes down in one way and starts them again on their data. */
 export function downingNemesis(way: WayDown): Nemesis {
   const kinds = targetKinds(way.verb);
-  return defineNemesis({ ...way, kinds, prepare: (start, run) => new Downing(run, { ...start, way, rule: { ...kinds[start.kind], ...ALIVE } }) });
+  return defineNemesis({
+    ...way,
+    kinds,
+    prepare: (start, run) => new Downing(run, { ...start, way, rule: { ...kinds[start.kind], ...ALIVE } }),
+  });
 }
 
 /**

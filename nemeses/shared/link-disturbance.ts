@@ -1,8 +1,17 @@
 import { aimAtLeader } from '../../src/index.js';
-import type { Fault, FaultEnd, FaultKind, FaultStart, FaultValue, LinkFault, LinkName, LinkProbe, Run } from '../../src/index.js';
+import type {
+  Fault,
+  FaultEnd,
+  FaultKind,
+  FaultStart,
+  FaultValue,
+  LinkFault,
+  LinkName,
+  LinkProbe,
+  Run,
+} from '../../src/index.js';
 import { changes, onceMet, seenPassing, snapshot, startProbe } from './link-evidence.js';
 import type { Healthy, LinkChange, ProbeLater, Snapshot } from './link-evidence.js';
-
 
 /** Which links a fault is on, and which nodes it is about, by the order of nodes. */
 export interface LinkSet extends Pick<FaultKind, 'atLeader' | 'minNodes'> {
@@ -20,12 +29,14 @@ export const OF_ONE: LinkSet = { minNodes: 2, links: linksOfFirst, targets: (ord
 export const OF_LEADER: LinkSet = { ...OF_ONE, atLeader: true };
 
 /** The links to the leader. */
-export const TO_LEADER: LinkSet = { ...OF_LEADER,
+export const TO_LEADER: LinkSet = {
+  ...OF_LEADER,
   links: (order) => linksOfFirst(order).filter(({ to }) => to === order[0]),
 };
 
 /** Of every pair the direction from the earlier to the later node in the order. */
-export const ONE_WAY: LinkSet = { ...ALL,
+export const ONE_WAY: LinkSet = {
+  ...ALL,
   links: (order) => allLinks(order).filter((link) => order.indexOf(link.from) < order.indexOf(link.to)),
 };
 
@@ -68,7 +79,8 @@ export class LinkDisturbance implements Fault {
 
   async begin(signal: AbortSignal): Promise<FaultValue> {
     const { owner, aim, on, fault } = this.#options;
-    const { order, ...leader } = on.atLeader === true ? await aimAtLeader(this.#run, aim.order, signal) : { order: aim.order };
+    const { order, ...leader } =
+      on.atLeader === true ? await aimAtLeader(this.#run, aim.order, signal) : { order: aim.order };
     this.#links = on.links(order);
     const links = this.#links.map(({ from, to }) => [from, to]);
     this.#value = { kind: aim.kind, targets: on.targets(order), links, ...fault, ...leader };

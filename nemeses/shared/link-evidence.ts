@@ -1,7 +1,6 @@
 import { messageOf, waitUntil } from '../../src/index.js';
 import type { FaultEnd, LinkName, LinkProbe, LinkStats, Run } from '../../src/index.js';
 
-
 /** What happened on a link between two looks at its counters. */
 export interface LinkChange extends LinkName {
   readonly deliveredBytes: number;

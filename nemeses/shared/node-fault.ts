@@ -1,5 +1,27 @@
-import { chooseTargets, FaultlineError, heeding, majoritySize, minoritySize, releaseNode, reserveNode, startLimitMs, waitUntil, whySilent, within } from '../../src/index.js';
-import type { Fault, FaultEnd, FaultKind, FaultStart, FaultValue, Node, ProgramEnd, ProgramState, Run, TargetRule } from '../../src/index.js';
+import {
+  chooseTargets,
+  FaultlineError,
+  heeding,
+  majoritySize,
+  minoritySize,
+  releaseNode,
+  reserveNode,
+  startLimitMs,
+  waitUntil,
+  whySilent,
+} from '../../src/index.js';
+import type {
+  Fault,
+  FaultEnd,
+  FaultKind,
+  FaultStart,
+  FaultValue,
+  Node,
+  ProgramEnd,
+  ProgramState,
+  Run,
+  TargetRule,
+} from '../../src/index.js';
 
 /** Whom a fault of programs hits. Faults that leave no quorum are shorter, or a run has little to show. */
 const TARGET_KINDS = {
@@ -12,7 +34,9 @@ const TARGET_KINDS = {
 
 /** Those kinds with their descriptions: `targetKinds('Kills')` gives "Kills one node." and so on. */
 export function targetKinds(verb: string): Readonly<Record<string, FaultKind>> {
-  return Object.fromEntries(Object.entries(TARGET_KINDS).map(([name, kind]) => [name, { ...kind, description: `${verb} ${kind.whom}.` }]));
+  return Object.fromEntries(
+    Object.entries(TARGET_KINDS).map(([name, kind]) => [name, { ...kind, description: `${verb} ${kind.whom}.` }]),
+  );
 }
 
 /** What was seen, by the name of the node. */
@@ -29,7 +53,10 @@ export abstract class NodeFault<Start extends FaultStart, Held = undefined> impl
   /** The evidence of healing if there was nothing to undo. */
   protected abstract readonly nothingHeld: string;
 
-  constructor(protected readonly run: Run, protected readonly start: Start) {
+  constructor(
+    protected readonly run: Run,
+    protected readonly start: Start,
+  ) {
     this.value = { kind: start.kind };
   }
 
@@ -53,7 +80,11 @@ export abstract class NodeFault<Start extends FaultStart, Held = undefined> impl
   }
 
   /** Chooses the targets and harms all at once. The first failure is thrown when all are done. */
-  protected async hit(rule: TargetRule, signal: AbortSignal, harm: (node: Node, i: number) => Promise<void>): Promise<void> {
+  protected async hit(
+    rule: TargetRule,
+    signal: AbortSignal,
+    harm: (node: Node, i: number) => Promise<void>,
+  ): Promise<void> {
     const { nodes, value } = await chooseTargets(this.run, this.start, rule, signal);
     this.value = value;
     const failure = (await Promise.allSettled(nodes.map(harm))).find((result) => result.status === 'rejected');
@@ -97,7 +128,12 @@ export type Comeback =
   | { readonly kind: 'silent'; readonly why: string };
 
 /** Waits until a started node answers or has ended, but no longer than `timeoutMs`. */
-export async function comebackOf(run: Run, node: Node, signal: AbortSignal, timeoutMs = startLimitMs(run.system)): Promise<Comeback> {
+export async function comebackOf(
+  run: Run,
+  node: Node,
+  signal: AbortSignal,
+  timeoutMs = startLimitMs(run.system),
+): Promise<Comeback> {
   const over = new AbortController();
   const bounded = run.clock.within(timeoutMs, signal, over.signal);
   const answers = heeding(bounded, run.system.ready(node, run, bounded)).then((): Comeback => ({ kind: 'answers' }));

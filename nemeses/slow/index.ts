@@ -3,7 +3,6 @@ import { defineNemesis, Random, type FaultEnd, type LinkProbe } from '../../src/
 import { ALL, LinkDisturbance, OF_LEADER, OF_ONE, ONE_WAY, TO_LEADER } from '../shared/link-disturbance.js';
 import { sumOf, type LinkChange } from '../shared/link-evidence.js';
 
-
 /** Milliseconds: from a neighbouring data centre to another continent. */
 const DELAYS = [20, 50, 100, 200, 500] as const;
 /** Jitter as a part of the delay. */
@@ -17,7 +16,10 @@ const DELAY = {
     return { delayMs, jitterMs: delayMs * random.pick(JITTERS) };
   },
 };
-const BANDWIDTH = { needs: ['link-bandwidth'], draw: (random: Random) => ({ bytesPerSecond: random.pick(BANDWIDTHS) }) } as const;
+const BANDWIDTH = {
+  needs: ['link-bandwidth'],
+  draw: (random: Random) => ({ bytesPerSecond: random.pick(BANDWIDTHS) }),
+} as const;
 
 const SLOW_KINDS = {
   'node-delay': { ...OF_ONE, ...DELAY, description: 'Everything from and to one node is late.' },

@@ -1,6 +1,5 @@
 import { downingNemesis } from '../shared/downing.js';
 
-
 /**
  * Ends nodes as an operator does, with SIGTERM or what the system says: they may say goodbye, hand over, close files.
  */
@@ -12,11 +11,11 @@ export const terminateNemesis = downingNemesis({
   verb: 'Ends',
   needs: ['terminate'],
   stateLabel: 'shut down',
-    past: 'ended',
-    down: async (node) => {
-      await node.signal('SIGTERM');
-      const end = await node.lastEnd();
-      if (end === undefined) return 'gone';
-      return end.signal === null ? `ended with exit code ${end.code ?? '?'}` : `ended by ${end.signal}`;
-    },
+  past: 'ended',
+  down: async (node) => {
+    await node.signal('SIGTERM');
+    const end = await node.lastEnd();
+    if (end === undefined) return 'gone';
+    return end.signal === null ? `ended with exit code ${end.code ?? '?'}` : `ended by ${end.signal}`;
+  },
 });

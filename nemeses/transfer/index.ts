@@ -1,7 +1,5 @@
-import { defineNemesis, messageOf, waitUntil, whoLeads, within } from '../../src/index.js';
+import { defineNemesis, messageOf, waitUntil, whoLeads } from '../../src/index.js';
 import type { Fault, FaultEnd, FaultStart, FaultValue, Run } from '../../src/index.js';
-
-
 
 /** So long somebody else may take to lead, milliseconds. */
 const LEADS_MS = 3000;
@@ -16,8 +14,11 @@ export const transferNemesis = defineNemesis({
   needs: ['transfer'],
   stateLabel: 'asked to hand over',
   kinds: {
-  any: { ...BRIEF, description: 'The leader hands over to whom it likes.' },
-  'to-one': { ...BRIEF, description: 'The leader is told to hand over to a certain node, which may be down or cut off.' },
+    any: { ...BRIEF, description: 'The leader hands over to whom it likes.' },
+    'to-one': {
+      ...BRIEF,
+      description: 'The leader is told to hand over to a certain node, which may be down or cut off.',
+    },
   },
   prepare: (start, run) => new Transfer(run, start),
 });
@@ -56,7 +57,7 @@ class Transfer implements Fault {
 
   async end(signal: AbortSignal): Promise<FaultEnd> {
     const leads = await this.#leader(signal);
-const now = leads === null ? `nobody leads within ${LEADS_MS / 1000} s` : `${leads} leads`;
+    const now = leads === null ? `nobody leads within ${LEADS_MS / 1000} s` : `${leads} leads`;
     return {
       ...this.#value,
       effect: {

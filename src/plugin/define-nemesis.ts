@@ -27,18 +27,24 @@ export interface FaultKind extends Pick<TargetRule, 'count' | 'atLeader'> {
 
 /** What `start` returns. Everything except `stop` is recorded in the history. */
 export interface StartedFault extends Partial<FaultValue> {
-  /** Undoes the fault, even if the signal is aborted, and says what was seen. If it throws, it is called again later. */
+  /**
+   * Undoes the fault, even if the signal is aborted, and says what was seen. If it throws, it is called again later.
+   */
   stop(signal: AbortSignal): Promise<Pick<FaultEnd, 'effect' | 'healed'>>;
 }
 
 /** The short form of a nemesis: faultline schedules its faults and sees that they are ended. */
-export type NemesisDraft<Kind extends string = string, Drawn = object> = DraftBase<Kind, Drawn> & (ByStart<Kind, Drawn> | ByPrepare<Kind, Drawn>);
+export type NemesisDraft<Kind extends string = string, Drawn = object> = DraftBase<Kind, Drawn> &
+  (ByStart<Kind, Drawn> | ByPrepare<Kind, Drawn>);
 
 interface DraftBase<Kind extends string, Drawn> extends Pick<Nemesis, 'name' | 'description' | 'needs' | 'stateLabel'> {
   /** A string is short for `{ description }`. */
   readonly kinds: Readonly<Record<Kind, string | FaultKind>>;
   /** What else the seed decides about a fault, such as a delay. The schema checks it when the fault starts. */
-  readonly parameters?: { readonly schema: z.ZodType<Drawn>; draw(kind: NoInfer<Kind>, random: Random, run: Run): object };
+  readonly parameters?: {
+    readonly schema: z.ZodType<Drawn>;
+    draw(kind: NoInfer<Kind>, random: Random, run: Run): object;
+  };
   /** Replaces the usual schedule. A start whose value is null means the first kind, with the nodes in their order. */
   schedule?(run: Run, random: Random): Generator;
   /** No fault starts while an earlier one could not be ended. */
@@ -47,7 +53,11 @@ interface DraftBase<Kind extends string, Drawn> extends Pick<Nemesis, 'name' | '
 
 interface ByStart<Kind extends string, Drawn> {
   /** Starts one fault on the nodes that its kind selects, and returns how to end it. */
-  start(fault: NoInfer<FaultStart<Kind> & Drawn> & { readonly nodes: readonly [Node, ...Node[]] }, run: Run, signal: AbortSignal): Promise<StartedFault>;
+  start(
+    fault: NoInfer<FaultStart<Kind> & Drawn> & { readonly nodes: readonly [Node, ...Node[]] },
+    run: Run,
+    signal: AbortSignal,
+  ): Promise<StartedFault>;
 }
 
 interface ByPrepare<Kind extends string, Drawn> {
@@ -66,7 +76,9 @@ const KIND = z.looseObject({
 });
 const DRAFT = z.looseObject({
   needs: NEEDS,
-  kinds: z.record(z.string(), z.preprocess(spelledOut, KIND)).refine((kinds) => Object.keys(kinds).length > 0, 'at least one kind is needed'),
+  kinds: z
+    .record(z.string(), z.preprocess(spelledOut, KIND))
+    .refine((kinds) => Object.keys(kinds).length > 0, 'at least one kind is needed'),
   parameters: z.looseObject({ schema: z.looseObject({ safeParse: METHOD }), draw: METHOD }).optional(),
   schedule: METHOD.optional(),
   start: METHOD.optional(),
@@ -123,7 +135,8 @@ function usualSchedule(draft: NemesisDraft, run: Run, random: Random): Generator
 /** The kinds whose conditions the run meets, and that its system promises to survive. */
 function possibleKinds(draft: NemesisDraft, run: Run): readonly ScheduledKind[] {
   const { cluster, system } = run;
-  const isSupported = (need: Capability): boolean => cluster.supports(need) || system.capabilities?.includes(need) === true;
+  const isSupported = (need: Capability): boolean =>
+    cluster.supports(need) || system.capabilities?.includes(need) === true;
   return Object.entries(draft.kinds).flatMap(([name, kind]) => {
     const { minNodes = 1, needs = [], when, lengthFactor = 1 } = spelledOut(kind);
     if (minNodes > cluster.nodes.length || system.unbearable?.[`${draft.name} ${name}`] !== undefined) return [];
@@ -177,7 +190,8 @@ class PlainFault implements Fault {
     if (first === undefined) return this.#value;
     const started = await draft.start({ ...start, nodes: [first, ...others] }, run, signal);
     const { stop, ...details } = { ...started };
-    if (typeof stop !== 'function') throw new FaultlineError('bad-plugin', `nemesis "${draft.name}": start must return { stop }`, { kind: 'usage' });
+    if (typeof stop !== 'function')
+      throw new FaultlineError('bad-plugin', `nemesis "${draft.name}": start must return { stop }`, { kind: 'usage' });
     this.#started = started;
     this.#value = { ...this.#value, ...details };
     return this.#value;

@@ -2,7 +2,6 @@ import { z } from 'zod';
 import { STOP_SIGNALS } from '../control/cluster.js';
 import { FaultlineError } from '../errors.js';
 import type { Checker } from './checker.js';
-import type { Nemesis } from './nemesis.js';
 import type { Workload } from './workload.js';
 import { marked, type PluginKind, type PluginKinds } from './kinds.js';
 
@@ -50,7 +49,14 @@ const SHAPES = {
     final: METHOD,
     checkers: z.array(z.looseObject({})).min(1),
   }),
-  nemesis: z.looseObject({ name: NAME, description: z.string(), needs: TEXTS, stateLabel: z.string().optional(), kinds: NAMED, create: METHOD }),
+  nemesis: z.looseObject({
+    name: NAME,
+    description: z.string(),
+    needs: TEXTS,
+    stateLabel: z.string().optional(),
+    kinds: NAMED,
+    create: METHOD,
+  }),
   checker: z.looseObject({
     name: NAME,
     description: z.string(),
@@ -86,10 +92,7 @@ export function defineChecker(checker: Checker): Checker {
  * What a plug-in brings, with its kind for whoever looks for it. Throws FaultlineError `bad-plugin` (usage) that names
  * it, the part that is wrong, and the remedy.
  */
-export function checked<K extends PluginKind>(
-  kind: K,
-  thing: PluginKinds[K],
-): PluginKinds[K] {
+export function checked<K extends PluginKind>(kind: K, thing: PluginKinds[K]): PluginKinds[K] {
   assertShape(kind, SHAPES[kind], thing);
   return marked(kind, thing);
 }

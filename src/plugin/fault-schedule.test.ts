@@ -68,7 +68,8 @@ const seeds = fc.integer({ min: 0, max: 2 ** 31 });
 
 describe('a schedule of faults', () => {
   it('goes on soon after a fault that had no effect, with the faults that it would have chosen anyhow', () => {
-    const withEffect = (observed: boolean): readonly Done[] => drive(schedule(5, 60_000), 100, 0, { effect: { observed } });
+    const withEffect = (observed: boolean): readonly Done[] =>
+      drive(schedule(5, 60_000), 100, 0, { effect: { observed } });
     const [vain, well] = [withEffect(false), withEffect(true)];
     const gaps = vain.flatMap(({ f, at }, i) =>
       f === 'start' && i > 0 ? [Math.round(at - (vain[i - 1]?.at ?? 0) - 100)] : [],

@@ -26,22 +26,40 @@ export interface TargetRule {
 const PATIENCE_MS = 3000;
 
 /** The nodes that a fault hits now, and the value that records the choice. */
-export async function chooseTargets(run: Run, start: FaultStart, rule: TargetRule, signal: AbortSignal): Promise<{ readonly nodes: readonly Node[]; readonly value: FaultValue }> {
-  const { order, ...leader } = rule.atLeader === true ? await aimAtLeader(run, start.order, signal) : { order: start.order };
-  const targets = (await preferredFirst(run, order, rule, signal)).slice(0, rule.count?.(run.cluster.nodes.length) ?? 1);
+export async function chooseTargets(
+  run: Run,
+  start: FaultStart,
+  rule: TargetRule,
+  signal: AbortSignal,
+): Promise<{ readonly nodes: readonly Node[]; readonly value: FaultValue }> {
+  const { order, ...leader } =
+    rule.atLeader === true ? await aimAtLeader(run, start.order, signal) : { order: start.order };
+  const targets = (await preferredFirst(run, order, rule, signal)).slice(
+    0,
+    rule.count?.(run.cluster.nodes.length) ?? 1,
+  );
   const nodes = targets.flatMap((name) => run.cluster.nodes.find((node) => node.name === name) ?? []);
   return { nodes, value: { kind: start.kind, targets, ...leader } };
 }
 
 /** Puts the current leader first. If none is known, the order stays as it is and `note` says why. */
-export async function aimAtLeader(run: Run, order: readonly string[], signal: AbortSignal): Promise<{ readonly order: readonly string[]; readonly leader: string | null; readonly note?: string }> {
+export async function aimAtLeader(
+  run: Run,
+  order: readonly string[],
+  signal: AbortSignal,
+): Promise<{ readonly order: readonly string[]; readonly leader: string | null; readonly note?: string }> {
   const { leader, why } = await whoLeads(run, signal);
   if (leader !== null) return { order: [leader, ...order.filter((node) => node !== leader)], leader };
   return { order, leader, note: why };
 }
 
 /** Moves the nodes that the rule prefers to the front. If there is none, waits a while for one. */
-async function preferredFirst(run: Run, order: readonly string[], { states = ['running'], unreserved = false }: TargetRule, signal: AbortSignal): Promise<readonly string[]> {
+async function preferredFirst(
+  run: Run,
+  order: readonly string[],
+  { states = ['running'], unreserved = false }: TargetRule,
+  signal: AbortSignal,
+): Promise<readonly string[]> {
   const isFree = (node: Node): boolean => !unreserved || !reservations.has(node);
   const look = async (): Promise<ReadonlySet<string>> => {
     const found = await Promise.all(
