@@ -255,7 +255,7 @@ describe('partition', () => {
   });
 
   it('does what every kind says that does not change', async () => {
-    for (const [kind] of Object.entries(PARTITION_KINDS).filter(([, { course }]) => course === undefined)) {
+    for (const [kind] of Object.entries(PARTITION_KINDS).filter(([, kind]) => 'shape' in kind)) {
       const value = await partition.start({ kind, order: ORDER, drop: 'stall' });
       const grudge = Object.entries(value.grudge ?? {}).flatMap(([to, senders]) =>
         senders.map((from) => `${from}${to}`),
@@ -271,11 +271,10 @@ describe('slow', () => {
   it.each(Object.keys(slowNemesis.kinds))('%s bites and is gone', async (kind) => {
     const slow = new AtWork(slowNemesis, test.run);
     test.primaries = async () => ['n1'];
-    const slowness =
-      slowNemesis.kinds[kind]?.sort === 'bandwidth' ? { bytesPerSecond: 100 } : { delayMs: 20, jitterMs: 20 };
+    const slowness = kind.endsWith('bandwidth') ? { bytesPerSecond: 100 } : { delayMs: 20, jitterMs: 20 };
     const value = await slow.start({ kind, order: ORDER, ...slowness });
     expect(value).toMatchObject({ kind, ...slowness });
-    expect(value.targets?.[0]).toBe(slowNemesis.kinds[kind]?.atLeader === true ? 'n1' : 'n2');
+    expect(value.targets?.[0]).toBe(kind.includes('leader') ? 'n1' : 'n2');
     await test.eventually(
       'slowness',
       async () =>
