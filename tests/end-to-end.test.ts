@@ -150,7 +150,8 @@ describe('faultline test on real processes', () => {
         .trimEnd()
         .split('\n')
         .map((line) => JSON.parse(line) as { process: unknown; f: string; value: unknown });
-      expect(events[(endedEarly?.event ?? 0) + 1]).toMatchObject({ process: 'runner', f: 'fail-fast' });
+      const next = events.slice((endedEarly?.event ?? 0) + 1).slice(0, 300);
+      expect(next.find(({ f }) => f === 'fail-fast')).toMatchObject({ process: 'runner', value: endedEarly });
       expect(
         events.filter(({ process, f }) => process === 'runner' && f === 'phase').map(({ value }) => value),
       ).toEqual(['load', 'heal', 'done']);
