@@ -9,7 +9,7 @@ import { planOf } from '../app/run/plan/plan-of.js';
 import { parseFlags } from '../app/shared/load-options.js';
 import { TEST_OPTIONS } from '../src/options/test-options.js';
 import { nemeses, systems } from '../app/registry/built-ins.js';
-import { runTest } from '../app/run/record/test-run.js';
+import { recordRun } from '../app/run/record/record.js';
 import { partsOf } from '../app/run/plan/resolve.js';
 import { runOnce } from '../app/run/run-once.js';
 import type { StoredPlan } from '../app/store/schema.js';
@@ -72,10 +72,10 @@ async function insideOf(plan: StoredPlan, patient: boolean): Promise<string> {
   if (virtual === undefined) throw new Error('no virtual time');
   const seen: unknown[] = [];
   const see = (each: unknown): void => void seen.push(each);
-  await runTest(
+  await recordRun(
     plan,
     { ...parts, provider: { ...parts.provider, virtual: { ...virtual, clock: () => new SimClock({ patient }) } } },
-    { runId: 'run', runDir: '/run', event: see, trace: see, phase: () => undefined, log: () => undefined },
+    { runId: 'run', runDir: '/run', event: see, trace: see },
     never,
   );
   return hash(seen);
@@ -144,7 +144,7 @@ const BUSY = `
 function askedOfNode(event: string): string {
   return `
   const { createHook } = await import('node:async_hooks');
-  const { runTest } = await import('${BUILT.href}run/record/test-run.js');
+  const { recordRun } = await import('${BUILT.href}run/record/record.js');
   const { partsOf } = await import('${BUILT.href}run/plan/resolve.js');
   const counts = {};
   // The clock lets the process take a breath now and then.
@@ -152,7 +152,7 @@ function askedOfNode(event: string): string {
   const hook = createHook({ init: (id, type) => { if (!ofClock(type)) counts[type] = (counts[type] ?? 0) + 1; } });
   for (const plan of plans) {
     hook.enable();
-    await runTest(plan, partsOf(plan), { runId: 'run', runDir: '/run', event: () => { ${event} }, phase: () => {}, log: () => {} }, new AbortController().signal);
+    await recordRun(plan, partsOf(plan), { runId: 'run', runDir: '/run', event: () => { ${event} }, phase: () => {}, log: () => {} }, new AbortController().signal);
     hook.disable();
   }
   tell(counts);`;

@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import { planOf } from '../app/run/plan/plan-of.js';
 import { gen, type FaultEnd, type Nemesis, type Op } from '../src/index.js';
-import { runTest } from '../app/run/record/test-run.js';
+import { recordRun } from '../app/run/record/record.js';
 import { partsOf } from '../app/run/plan/resolve.js';
 
 it('heals again what could not be healed while a node was down that nobody had to start, and judges that node as any other then', async () => {
@@ -34,10 +34,10 @@ it('heals again what could not be healed while a node was down that nobody had t
       },
     }),
   };
-  const { troubles } = await runTest(
+  const { troubles } = await recordRun(
     { ...plan, nemeses: ['needy'] },
     { ...partsOf(plan), nemeses: [needy] },
-    { runId: 'run', runDir: '/run', event: (op) => seen.push(op), phase: () => undefined, log: () => undefined },
+    { runId: 'run', runDir: '/run', event: (op) => seen.push(op) },
     new AbortController().signal,
   );
   expect(troubles).toEqual([]);

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { planOf } from '../app/run/plan/plan-of.js';
-import { runTest } from '../app/run/record/test-run.js';
+import { recordRun } from '../app/run/record/record.js';
 import { partsOf } from '../app/run/plan/resolve.js';
 
 const never = new AbortController().signal;
@@ -47,12 +47,7 @@ it('a run in which messages multiply ends, and says why', { timeout: 120_000 }, 
       }) as typeof machine,
     );
   const system = { ...parts.system, simulate: { ...simulate, run } };
-  const ended = runTest(
-    plan,
-    { ...parts, system },
-    { runId: 'run', runDir: '/run', event: () => undefined, phase: () => undefined, log: () => undefined },
-    never,
-  );
+  const ended = recordRun(plan, { ...parts, system }, { runId: 'run', runDir: '/run', event: () => undefined }, never);
   await expect(ended).rejects.toMatchObject({
     code: 'storm',
     message: expect.stringContaining('something makes ever more of itself') as unknown,

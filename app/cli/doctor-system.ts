@@ -1,15 +1,15 @@
 import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { EXIT } from '../../src/errors.js';
 import { usageError } from '../../src/options/option-spec.js';
 import { examineSystem } from '../doctor/examine-system.js';
 import type { Finding } from '../doctor/finding.js';
-import { EXIT } from '../../src/errors.js';
-import { lookUp } from '../shared/suggest.js';
-import { clusters } from '../registry/built-ins.js';
-import type { CliContext } from '../shared/context.js';
+import { clusters, systems } from '../registry/built-ins.js';
 import { planOf } from '../run/plan/plan-of.js';
 import { wrap } from '../shared/columns.js';
+import type { CliContext } from '../shared/context.js';
+import { lookUp } from '../shared/suggest.js';
 
 /** What `faultline doctor --system` is asked. */
 export interface AdapterOptions {
@@ -35,40 +35,21 @@ export async function examineAdapter(asked: AdapterOptions, context: CliContext)
       `--cluster ${cluster.join(',')}: an adapter is checked on real nodes, of one cluster`,
       'Take --cluster local or docker.',
     );
-  const options = {
-    system: asked.system,
-    cluster: provider.name,
-    nemesis: ['none'],
-    ...(asked.option === undefined ? {} : { option: asked.option }),
-  };
-  const count = planOf({ ...options, workload: asked.workload ?? ['all'] }, 1, 0).parts.system.workloads.length;
-  const names = new Set(
-    Array.from(
-      { length: count },
-      (_, number) => planOf({ ...options, workload: asked.workload ?? ['all'] }, 1, number).plan.workload,
-    ),
-  );
+  const system = lookUp('system', asked.system, systems);
+  const { option, workload = ['all'], nodes = system.nodes ?? 3 } = asked;
+  const options = { system: system.name, cluster: provider.name, nemesis: ['none'], option, workload, nodes };
+  // Workloads take turns over the runs, so this many plans cover all that were asked for.
+  const names = new Set(system.workloads.map((_, number) => planOf(options, 1, number).plan.workload));
   let failures = 0;
   for (const name of names) {
-    const { system, systemOptions, workload } = planOf({ ...options, workload: [name] }, 1, 0).parts;
-    const nodeCount = asked.nodes ?? system.nodes ?? 3;
+    const plan = planOf({ ...options, workload: [name] }, 1, 0).plan;
     const dir = mkdtempSync(join(tmpdir(), 'faultline-doctor-'));
     // The system's program may run as another user, whose folder lies below.
     chmodSync(dir, 0o711);
-    if (!json)
-      context.out(
-        `${system.name}, workload ${name}, ${nodeCount === 1 ? 'one node' : `${nodeCount} nodes`} (${provider.name})\n`,
-      );
+    const size = nodes === 1 ? 'one node' : `${nodes} nodes`;
+    if (!json) context.out(`${system.name}, workload ${name}, ${size} (${provider.name})\n`);
     let failed = 0;
-    for await (const finding of examineSystem({
-      system,
-      systemOptions,
-      workload,
-      provider,
-      nodeCount,
-      dir,
-      signal: context.signal,
-    })) {
+    for await (const finding of examineSystem(plan, dir, context.signal)) {
       if (finding.status === 'failed') failed++;
       context.out(json ? `${JSON.stringify(finding)}\n` : lineOf(finding, context.columns));
     }
@@ -76,10 +57,8 @@ export async function examineAdapter(asked: AdapterOptions, context: CliContext)
     if (failed === 0) rmSync(dir, { recursive: true, force: true });
     else context.err(`The data and logs of the nodes are in ${dir}\n`);
   }
-  if (!json)
-    context.out(
-      failures === 0 ? `Nothing is wrong with it: faultline test --system ${asked.system} puts it under faults.\n` : '',
-    );
+  if (!json && failures === 0)
+    context.out(`Nothing is wrong with it: faultline test --system ${asked.system} puts it under faults.\n`);
   return failures === 0 ? EXIT.valid : EXIT.invalid;
 }
 

@@ -1,13 +1,14 @@
-import { any, clients, onNemesis, simulate, stagger, timeLimit } from '../../src/generator/index.js';
 import type { Capability } from '../../src/control/capability.js';
+import type { Cluster } from '../../src/control/cluster.js';
 import type { HostReport } from '../../src/control/host-report.js';
+import { any, clients, simulate, timeLimit } from '../../src/generator/index.js';
 import type { Op } from '../../src/history/op.js';
-import { Random } from '../../src/random/random.js';
 import { realClock } from '../../src/time/clock.js';
-import type { Run } from '../../src/plugin/run-context.js';
-import { plannedPart } from '../run/record/test-run.js';
 import { faultLengthText, shortLoadText } from '../run/plan/fault-length.js';
 import type { PlannedRun } from '../run/plan/plan-of.js';
+import { clientSchedule, faultSchedule } from '../run/record/load-phase.js';
+import { buildRun } from '../run/record/provision.js';
+import type { StoredPlan } from '../store/schema.js';
 
 /** So many client operations are shown. */
 const SHOWN = 15;
@@ -48,35 +49,23 @@ export function planText({ plan, parts }: PlannedRun, host?: HostReport): string
 }
 
 /** The simulated history of the load phase. */
-export function simulated({ plan, parts }: PlannedRun, host?: HostReport): readonly Op[] {
-  const random = Random.fromSeed(plan.seed).fork('run');
-  const run = imaginedRun(plan, parts, random, host);
-  const work = parts.workload.generator(run);
-  const faults = parts.nemeses.map((nemesis) =>
-    onNemesis(nemesis.name, nemesis.create(run).generator(random.fork(`nemesis ${nemesis.name}`))),
-  );
-  const load = timeLimit(
-    plan.timeMs,
-    any(clients(plan.rate === 0 ? work : stagger(1000 / plan.rate, work, plan.together)), ...faults),
-  );
-  const maxOperations = plan.rate === 0 ? 10_000 : undefined;
-  return simulate(load, {
-    threads: plan.concurrency,
-    nemeses: parts.nemeses.map(({ name }) => name),
-    seed: plan.seed,
-    ...(maxOperations === undefined ? {} : { maxOperations }),
-  }).ops;
+function simulated({ plan, parts }: PlannedRun, host?: HostReport): readonly Op[] {
+  const run = buildRun(plan, parts, { id: 'plan', clock: realClock(), cluster: imagined(plan, host), log: () => {} });
+  const work = clientSchedule(plan, parts, run);
+  const faults = parts.nemeses.map((nemesis) => faultSchedule(nemesis.name, nemesis.create(run), run));
+  const load = timeLimit(plan.timeMs, any(clients(work), ...faults));
+  const limit = plan.rate === 0 ? { maxOperations: 10_000 } : {};
+  return simulate(load, { threads: plan.concurrency, nemeses: run.nemeses, seed: plan.seed, ...limit }).ops;
 }
 
-/** A run with nodes that have names only, and what the host can do: all that schedules look at. */
-function imaginedRun(plan: PlannedRun['plan'], parts: PlannedRun['parts'], random: Random, host?: HostReport): Run {
+/** A cluster with nodes that have names only, and what the host can do: all that schedules look at. */
+function imagined(plan: StoredPlan, host?: HostReport): Cluster {
   const nodes = Array.from({ length: plan.nodes }, (_, index) => ({ name: `n${index + 1}`, index }));
-  const cluster = {
+  return {
     provider: plan.cluster,
     nodes,
     supports: (capability: Capability) => host === undefined || host.capabilities.get(capability)?.ok === true,
-  } as unknown as Run['cluster'];
-  return { ...plannedPart(plan, parts), id: 'plan', random, clock: realClock(), cluster, log: () => undefined };
+  } as unknown as Cluster;
 }
 
 function at(op: Op): string {

@@ -2,13 +2,14 @@ import type { Node } from '../../src/control/cluster.js';
 import { messageOf } from '../../src/errors.js';
 import type { Op } from '../../src/history/op.js';
 import { whyUnreachable } from '../../src/plugin/reach.js';
-import { reviveNodes } from '../run/record/run-nodes.js';
+import type { Run } from '../../src/plugin/run-context.js';
+import { whoLeads } from '../../src/plugin/who-leads.js';
 import type { Workload } from '../../src/plugin/workload.js';
+import { waitUntil } from '../../src/time/wait.js';
+import { nodeOfThread } from '../run/record/recording.js';
+import { reviveNodes } from '../run/record/run-nodes.js';
 import { failure, notChecked, ok, type Finding } from './finding.js';
 import type { Trial } from './trial.js';
-import { whoLeads } from '../../src/plugin/who-leads.js';
-import type { Run } from '../../src/plugin/run-context.js';
-import { waitUntil } from '../../src/time/wait.js';
 
 const OPERATIONS = 80;
 const CLIENTS = 20;
@@ -47,7 +48,7 @@ export async function checkClosing(trial: Trial, signal: AbortSignal): Promise<F
   const before = resources();
   for (let i = 0; i < CLIENTS; i++) {
     const client = await run.system.client.open(
-      { thread: 0, process: 0, node: trial.nodeOf(0) },
+      { thread: 0, process: 0, node: nodeOfThread(trial.run, 0) },
       run,
       run.clock.within(openMs, signal),
     );
@@ -156,7 +157,7 @@ async function retriesOf(trial: Trial, { name }: Workload, unanswered: readonly 
 
 /** A node that is gone is noticed at once, and what was meant for it has failed. */
 export async function checkUnreachable(trial: Trial): Promise<readonly Finding[]> {
-  const node = trial.nodeOf(0);
+  const node = nodeOfThread(trial.run, 0);
   await node.signal('SIGKILL');
   const escaped = await stillReachable(trial, node);
   if (escaped !== undefined)
@@ -238,12 +239,9 @@ export async function checkRestart(trial: Trial, how: 'SIGTERM' | 'SIGKILL', sig
       'A client has to dial again when its connection is lost, and the same command line has to start a node again ' +
         'on the data that it left.',
     );
+  const surprise = durable ? '' : ', though the system says that it keeps nothing (durable: false)';
   const complaint = refusal ?? (await trial.complaint().catch(messageOf));
-  if (complaint === undefined)
-    return ok(
-      check,
-      `what was acknowledged is there after ${what}${durable ? '' : ', though the system says that it keeps nothing (durable: false)'}`,
-    );
+  if (complaint === undefined) return ok(check, `what was acknowledged is there after ${what}${surprise}`);
   if (!durable)
     return ok(
       check,

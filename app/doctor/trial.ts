@@ -1,23 +1,24 @@
 import type { Cluster } from '../../src/control/cluster.js';
-import { FaultlineError } from '../../src/errors.js';
 import { clients, timeLimit, type Generator } from '../../src/generator/index.js';
 import { canonical } from '../../src/history/canonical.js';
+import { commonestError } from '../../src/history/commonest-error.js';
 import { History } from '../../src/history/history.js';
 import { isClientOp, type Key, type Op } from '../../src/history/op.js';
 import { partWords, servedInPart } from '../../src/history/served-in-part.js';
-import { canPromiseLess, promisedCheckers } from '../run/plan/promised.js';
-import { judge, PROMISES } from '../registry/built-ins.js';
 import type { Client } from '../../src/plugin/client.js';
-import { interpret } from '../run/record/interpreter.js';
 import { recoveryLimitMs } from '../../src/plugin/limits.js';
-import { Recorder } from '../run/record/recorder.js';
 import type { Run } from '../../src/plugin/run-context.js';
+import type { Workload } from '../../src/plugin/workload.js';
+import { judge, PROMISES } from '../registry/built-ins.js';
+import { canPromiseLess, promisedCheckers } from '../run/plan/promised.js';
+import { interpret } from '../run/record/interpreter.js';
+import { Recorder } from '../run/record/recorder.js';
+import { clientSettings } from '../run/record/recording.js';
 import { endOf } from '../run/record/run-nodes.js';
 import { closeWithin } from '../run/record/worker.js';
-import type { Workload } from '../../src/plugin/workload.js';
-import { turns, type Bookmark, type TurnOptions } from './turns.js';
-import { commonestError } from '../../src/history/commonest-error.js';
+import { defined } from '../shared/defined.js';
 import { plural } from '../shared/text.js';
+import { turns, type Bookmark, type TurnOptions } from './turns.js';
 
 /** As in a run. */
 export const CALL_TIMEOUT_MS = 2000;
@@ -151,37 +152,21 @@ export class Trial {
   }
 
   async #interpret(generator: Generator): Promise<readonly Op[]> {
-    const { run } = this;
     const first = this.#ops.length;
-    const stats = await interpret({
+    const settings = clientSettings(this.run, CALL_TIMEOUT_MS);
+    this.#processes = await interpret({
+      ...settings,
+      ...defined({ processes: this.#processes }),
       generator: clients(generator),
-      threads: run.concurrency,
-      ...(this.#processes === undefined ? {} : { processes: this.#processes }),
-      openClient: async ({ thread, process }, signal) =>
-        this.#watched(
-          thread,
-          process,
-          this.#takeIdle(thread) ??
-            (await run.system.client.open({ thread, process, node: this.nodeOf(thread) }, run, signal)),
-        ),
-      clientName: `the client of ${run.system.name}`,
-      nodeOf: (thread) => this.nodeOf(thread).name,
-      clock: run.clock,
-      seed: run.seed,
+      openClient: async ({ thread, process }, signal) => {
+        const client = this.#takeIdle(thread) ?? (await settings.openClient({ thread, process }, signal));
+        return this.#watched(thread, process, client);
+      },
       record: (event) => this.#recorder.record(event),
-      callTimeoutMs: CALL_TIMEOUT_MS,
-      openTimeoutMs: CALL_TIMEOUT_MS + (run.system.client.startMs?.(run) ?? 0),
       signal: this.#signal,
     });
-    this.#processes = stats.processes;
     this.#signal.throwIfAborted();
     return this.#ops.slice(first).filter(({ type }) => type !== 'invoke');
-  }
-
-  nodeOf(thread: number): Cluster['nodes'][number] {
-    const node = this.nodes[thread % this.nodes.length];
-    if (node === undefined) throw new FaultlineError('no-nodes', 'the cluster has no nodes');
-    return node;
   }
 
   /** Closes the clients that are left. */

@@ -8,7 +8,7 @@ import type { Op } from '../../src/history/op.js';
 import type { TraceEvent } from '../../src/history/trace.js';
 import { virtualRunId } from './run-once.js';
 import type { HistoryMonitor } from '../../src/plugin/checker.js';
-import { runTest, type TestOutcome } from './record/test-run.js';
+import { recordRun, type RunOutcome } from './record/record.js';
 import { FILES, RunFolder } from '../store/run-folder.js';
 import { readLogs } from '../store/node-logs.js';
 import { addToIndex } from '../store/run-index.js';
@@ -113,7 +113,7 @@ async function record(
   clock: Clock,
   context: CliContext,
   trace: TraceEvent[],
-): Promise<TestOutcome> {
+): Promise<RunOutcome> {
   using journal = new JournalWriter(folder.path(FILES.history));
   const progress = new Progress({
     write: (text) => context.err(text),
@@ -133,7 +133,7 @@ async function record(
   if (short !== undefined) context.err(`faultline: ${short}\n`);
   context.err(`stored in ${folder.dir}\n`);
   try {
-    return await runTest(
+    return await recordRun(
       plan,
       { ...parts, monitors: monitorsOf({ plan, parts }) },
       {

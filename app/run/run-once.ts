@@ -2,7 +2,7 @@ import type { Op } from '../../src/history/op.js';
 import type { TraceEvent } from '../../src/history/trace.js';
 import { DEFAULT_LIMITS } from '../registry/models.js';
 import { judgeRun } from './judge/judge-run.js';
-import { runTest } from './record/test-run.js';
+import { recordRun } from './record/record.js';
 import type { StoredPlan, StoredResults } from '../store/schema.js';
 import { NS_PER_MS, realClock } from '../../src/time/clock.js';
 import { partsOf } from './plan/resolve.js';
@@ -34,7 +34,7 @@ export async function runOnce(
   const trace: TraceEvent[] = [];
   const states = new Set<number>();
   const runId = virtualRunId(plan);
-  const outcome = await runTest(
+  const outcome = await recordRun(
     plan,
     parts,
     {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Op } from '../../src/history/op.js';
 import { DEFAULT_LIMITS } from '../registry/models.js';
 import { judgeRun } from '../run/judge/judge-run.js';
-import { runTest } from '../run/record/test-run.js';
+import { recordRun } from '../run/record/record.js';
 import type { StoredPlan, StoredResults } from '../store/schema.js';
 import { NS_PER_MS, realClock } from '../../src/time/clock.js';
 import { partsOf } from '../run/plan/resolve.js';
@@ -67,12 +67,7 @@ export async function liveRun(plan: StoredPlan, label: string, signal: AbortSign
   const ops: Op[] = [];
   const runId = `fl-trial-${process.pid.toString(36)}-${label}-${plan.seed.toString(36)}`;
   try {
-    const outcome = await runTest(
-      plan,
-      parts,
-      { runId, runDir, event: (op) => void ops.push(op), phase: () => undefined, log: () => undefined },
-      signal,
-    );
+    const outcome = await recordRun(plan, parts, { runId, runDir, event: (op) => void ops.push(op) }, signal);
     const now = (): number => clock.now() / NS_PER_MS;
     return await judgeRun(plan, parts.workload, ops, { runId, outcome, durationMs: now(), now }, DEFAULT_LIMITS);
   } finally {

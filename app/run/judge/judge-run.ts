@@ -5,7 +5,7 @@ import { earlyEndOf, type EarlyEnd } from '../record/fail-fast.js';
 import { judge, standardCheckers, type CheckerOutcome, type Judgement } from '../../registry/built-ins.js';
 import type { Anomaly } from '../../../src/plugin/checker.js';
 import type { Workload } from '../../../src/plugin/workload.js';
-import type { TestOutcome } from '../record/test-run.js';
+import type { RunOutcome } from '../record/record.js';
 import type { StoredChecker, StoredFault, StoredPlan, StoredResults } from '../../store/schema.js';
 import { plural } from '../../shared/text.js';
 import { faultsIn } from './faults-in.js';
@@ -16,7 +16,7 @@ import { promisedCheckers } from '../plan/promised.js';
 /** What is known of a run besides its history. */
 export interface RunFacts {
   readonly runId: string;
-  readonly outcome: TestOutcome;
+  readonly outcome: RunOutcome;
   readonly durationMs: number;
   readonly now: () => number;
 }

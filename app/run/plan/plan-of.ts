@@ -1,25 +1,25 @@
-import { accessOf, nodeCountOf } from '../../../src/options/host-options.js';
-import { usageError } from '../../../src/options/option-spec.js';
-import type { TestOptions } from '../../../src/options/test-options.js';
 import type { ClusterProvider } from '../../../src/control/cluster.js';
 import type { HostReport } from '../../../src/control/host-report.js';
 import { RUN_MATTERS } from '../../../src/control/machine.js';
 import { messageOf } from '../../../src/errors.js';
-import { clusters, nemeses, systems, workloads } from '../../registry/built-ins.js';
-import { shellWord } from '../../shared/text.js';
+import { accessOf, nodeCountOf } from '../../../src/options/host-options.js';
+import { usageError } from '../../../src/options/option-spec.js';
+import type { TestOptions } from '../../../src/options/test-options.js';
 import { noticedFaultMs, recoveryLimitMs } from '../../../src/plugin/limits.js';
 import { leastNodes, type Nemesis } from '../../../src/plugin/nemesis.js';
 import type { System } from '../../../src/plugin/system.js';
 import type { Workload } from '../../../src/plugin/workload.js';
-import type { TestParts } from '../record/test-run.js';
-import type { StoredPlan } from '../../store/schema.js';
+import { clusters, nemeses, systems, workloads } from '../../registry/built-ins.js';
+import { pluginsInUse } from '../../registry/registered.js';
+import { guess, lookUp } from '../../shared/suggest.js';
+import { shellWord } from '../../shared/text.js';
 import { faultNames } from '../../store/fault-names.js';
+import type { StoredPlan } from '../../store/schema.js';
+import type { RunParts } from '../record/provision.js';
+import { askedFaults, obstacles, refuseKinds, settledNodes, tooFew, unable } from './nemeses.js';
+import { promisedCheckers } from './promised.js';
 import { partsOf } from './resolve.js';
 import { swarm, type Pinned } from './swarm.js';
-import { askedFaults, refuseKinds, obstacles, settledNodes, tooFew, unable } from './nemeses.js';
-import { pluginsInUse } from '../../registry/registered.js';
-import { promisedCheckers } from './promised.js';
-import { guess, lookUp } from '../../shared/suggest.js';
 
 /** Without --time, the load phase is this many times as long as a fault: enough for two faults and pauses. */
 const FAULTS_IN_LOAD = 4;
@@ -27,7 +27,7 @@ const FAULTS_IN_LOAD = 4;
 /** A plan with what it names. */
 export interface PlannedRun {
   readonly plan: StoredPlan;
-  readonly parts: TestParts;
+  readonly parts: RunParts;
 }
 
 /**
@@ -139,7 +139,7 @@ export function planOf(
         }),
     command: '',
   };
-  const parts: TestParts = {
+  const parts: RunParts = {
     system,
     systemOptions: parsed.data,
     provider,

@@ -1,12 +1,12 @@
 import { FaultlineError, messageOf } from '../../../src/errors.js';
-import { lookUp } from '../../shared/suggest.js';
-import { clusters, nemeses, systems, workloads } from '../../registry/built-ins.js';
 import type { Nemesis } from '../../../src/plugin/nemesis.js';
-import type { TestParts } from '../record/test-run.js';
+import { clusters, nemeses, systems, workloads } from '../../registry/built-ins.js';
+import { lookUp } from '../../shared/suggest.js';
 import type { StoredPlan } from '../../store/schema.js';
+import type { RunParts } from '../record/provision.js';
 
 /** What a stored plan names. Throws FaultlineError (usage) for a name or an option that this version does not know. */
-export function partsOf(plan: StoredPlan): TestParts {
+export function partsOf(plan: StoredPlan): RunParts {
   const system = lookUp('system', plan.system, systems);
   const parsed = system.options.safeParse(plan.systemOptions);
   if (!parsed.success)

@@ -1,9 +1,9 @@
-import { Random } from '../../../src/random/random.js';
 import type { RunMatter } from '../../../src/control/machine.js';
-import { nemeses as allNemeses } from '../../registry/built-ins.js';
 import { kindsOn, type Nemesis } from '../../../src/plugin/nemesis.js';
-import type { TestParts } from '../record/test-run.js';
+import { Random } from '../../../src/random/random.js';
+import { nemeses as allNemeses } from '../../registry/built-ins.js';
 import type { StoredPace, StoredPlan } from '../../store/schema.js';
+import type { RunParts } from '../record/provision.js';
 import { drawStyle, MATTERS, type Style } from './matters.js';
 
 /** What was asked for explicitly, and is not drawn. */
@@ -26,7 +26,7 @@ const SHARE = 0.4;
  * world, which nemeses take part, at what pace and with which kinds of fault, how many nodes, how long, and options of
  * the system. What was pinned stays as it is. Every draw has a stream of its own, so that pinning one changes no other.
  */
-export function swarm(plan: StoredPlan, parts: TestParts, pinned: Pinned): StoredPlan {
+export function swarm(plan: StoredPlan, parts: RunParts, pinned: Pinned): StoredPlan {
   const random = Random.fromSeed(plan.seed).fork('swarm');
   const style = pinned.about ?? drawStyle(random.fork('style'), parts.system.simulate?.matters);
   const matter = style === 'everything' || style === 'focused' ? undefined : style;
@@ -128,7 +128,7 @@ function drawNemeses(names: readonly string[], random: Random, style: Style): re
 }
 
 /** Quick and short, or slow and long, and often with some kinds only. */
-function drawPace({ name, kinds }: Nemesis, random: Random, style: Style, { system }: TestParts): StoredPace {
+function drawPace({ name, kinds }: Nemesis, random: Random, style: Style, { system }: RunParts): StoredPace {
   const all = Object.keys(kinds);
   const few = drawFew(all, random.pick([1, 1, 1, 2, 3]), random);
   const some = all.filter(() => random.float() < 0.5);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { LinkFault } from '../../../src/control/links.js';
 import { Random } from '../../../src/random/random.js';
-import { AILMENTS, CorePhase, drawCore, type Ailment } from './core-phase.js';
+import { AILMENTS, Ailments, drawCore, type Ailment } from './core-phase.js';
 import type { Run } from '../../../src/plugin/run-context.js';
 
 /** A run of which only the nodes matter, with what is done to them. */
@@ -87,7 +87,7 @@ describe('leaving it alone', () => {
 
   it.each(cases)('puts into force and ends: %s', async (ailment, begun, ended) => {
     const { run, done } = runOf(3);
-    const phase = new CorePhase(run, { core: ['n1', 'n2'], ailments: { n3: ailment } });
+    const phase = new Ailments(run, { core: ['n1', 'n2'], ailments: { n3: ailment } });
     await phase.begin();
     expect(done).toEqual(begun);
     await phase.end();
@@ -96,7 +96,7 @@ describe('leaving it alone', () => {
 
   it('has all links in force at once', async () => {
     const { run, done } = runOf(5);
-    await new CorePhase(run, { core: ['n1', 'n2', 'n3'], ailments: { n4: 'deaf', n5: 'mute' } }).begin();
+    await new Ailments(run, { core: ['n1', 'n2', 'n3'], ailments: { n4: 'deaf', n5: 'mute' } }).begin();
     expect(done).toEqual([
       'core: n1>n4 stall, n2>n4 stall, n3>n4 stall, n5>n4 stall, n5>n1 stall, n5>n2 stall, n5>n3 stall, n5>n4 stall',
     ]);
@@ -122,7 +122,7 @@ describe('a quorum alone', () => {
         net: { apply: async () => undefined, clear: async () => undefined },
       },
     } as unknown as Run;
-    const phase = new CorePhase(run, { core: ['n2'], ailments: { n1: 'disk' } });
+    const phase = new Ailments(run, { core: ['n2'], ailments: { n1: 'disk' } });
     await phase.begin();
     // Longer than the phase is not enough: a sync that has begun lasts as long as it was told to.
     expect([slowed, ended]).toEqual([[Infinity], 0]);

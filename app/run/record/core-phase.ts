@@ -1,8 +1,15 @@
-import type { LinkFault } from '../../../src/control/links.js';
-import type { DiskFault } from '../../../src/control/disk.js';
 import type { Node } from '../../../src/control/cluster.js';
-import type { Random } from '../../../src/random/random.js';
+import type { DiskFault } from '../../../src/control/disk.js';
+import type { LinkFault } from '../../../src/control/links.js';
+import { messageOf } from '../../../src/errors.js';
+import { onThreads, timeLimit, type ThreadId } from '../../../src/generator/index.js';
 import type { Run } from '../../../src/plugin/run-context.js';
+import type { Random } from '../../../src/random/random.js';
+import type { StoredPlan } from '../../store/schema.js';
+import type { Monitor } from './monitor.js';
+import { nodeOfThread, type Recording } from './recording.js';
+import { reviveNodes } from './run-nodes.js';
+import { timedOps } from './script.js';
 
 /**
  * What ails a node outside the core, until the phase is over: who cannot hear, who cannot be heard, who stands still,
@@ -18,6 +25,56 @@ export interface CorePlan {
 }
 
 const OWNER = 'core';
+/** Time limit for the nodes to agree on their members, milliseconds. */
+const SETTLED_MS = 5000;
+
+/** Whether a plan includes the core phase. Its script, if it has one, decides. */
+export function hasCorePhase({ script, core }: StoredPlan): boolean {
+  return script?.core === undefined ? core === true : script.core !== null;
+}
+
+/** A quorum must make progress alone: its clients work while the other nodes are broken. Then those are healed too. */
+export async function corePhase(recording: Recording, monitor: Monitor): Promise<void> {
+  const { run, parts, signal } = recording;
+  const leader = [...monitor.latest()].find(([name, status]) => status.leader === name)?.[0];
+  const scripted = recording.plan.script?.core ?? undefined;
+  const plan =
+    scripted === undefined
+      ? drawCore(run, run.random.fork('core'), leader)
+      : { core: scripted.core, ailments: scripted.ailments as CorePlan['ailments'] };
+  if (plan === undefined || !(await membersSettled(recording))) return;
+  const ailments = new Ailments(run, plan);
+  recording.begin('core');
+  recording.recorder.note('runner', 'core', plan);
+  try {
+    await ailments.begin();
+    const inCore = (thread: ThreadId): boolean =>
+      typeof thread === 'number' && plan.core.includes(nodeOfThread(run, thread).name);
+    const work =
+      scripted === undefined
+        ? parts.workload.final(run, [...recording.keys].slice(-2), 1)
+        : timedOps(scripted.ops, run.clock.now());
+    await recording.interpret(onThreads(inCore, timeLimit(recording.recoveryMs, work)));
+  } finally {
+    await ailments.end();
+  }
+  recording.begin('heal');
+  for (const failure of await reviveNodes(run, signal))
+    recording.trouble(`not up after the quorum was alone: ${failure}`);
+}
+
+/** Whether everybody knows who belongs to the cluster. */
+async function membersSettled({ run, signal }: Recording): Promise<boolean> {
+  const { members } = run.system;
+  if (members === undefined || !run.nemeses.includes('members')) return true;
+  try {
+    await members.settled(run, run.clock.within(SETTLED_MS, signal));
+    return true;
+  } catch (error) {
+    run.log(`no quorum is left alone: ${messageOf(error)}`);
+    return false;
+  }
+}
 
 /**
  * Chooses a quorum at random that is to make progress by itself, and what ails the rest. Often the leader, who ever it
@@ -39,7 +96,7 @@ export function drawCore(run: Run, random: Random, leader: string | undefined): 
 }
 
 /** Puts the ailments of a plan into force, and ends them. */
-export class CorePhase {
+export class Ailments {
   readonly #run: Run;
   readonly #plan: CorePlan;
   readonly #disks: DiskFault[] = [];
@@ -72,13 +129,8 @@ export class CorePhase {
     const others = this.#run.cluster.nodes.filter((node) => node.name !== name);
     const inward = others.map((node): LinkFault => ({ from: node.name, to: name, drop: 'stall' }));
     const outward = others.map((node): LinkFault => ({ from: name, to: node.name, drop: 'stall' }));
-    return ailment === 'cut'
-      ? [...inward, ...outward]
-      : ailment === 'deaf'
-        ? inward
-        : ailment === 'mute'
-          ? outward
-          : [];
+    if (ailment === 'cut') return [...inward, ...outward];
+    return ailment === 'deaf' ? inward : ailment === 'mute' ? outward : [];
   }
 
   #node(name: string): Node {

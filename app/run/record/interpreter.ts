@@ -9,20 +9,16 @@ import type { Op, ProcessId } from '../../../src/history/op.js';
 import type { Clock } from '../../../src/time/clock.js';
 import type { Client } from '../../../src/plugin/client.js';
 import { Alarm } from './deadlines.js';
-import { StatsCounter, type InterpreterStats } from './interpreter-stats.js';
 import type { Unrecorded } from './recorder.js';
 import { ClientWorker } from './worker-client.js';
 import { NemesisWorker, type NemesisInvoke } from './worker-nemesis.js';
 import { closeWithin, type Completion, type Worker, type WorkerHost } from './worker.js';
 
-export type { InterpreterStats } from './interpreter-stats.js';
-export type { NemesisInvoke } from './worker-nemesis.js';
-
 export interface InterpreterOptions {
   readonly generator: Source;
   /** Number of client threads. */
   readonly threads: number;
-  /** The processes they start as, if the history has earlier ones: the `processes` of the previous statistics. */
+  /** The processes they start as, if the history has earlier ones: the result of the previous interpretation. */
   readonly processes?: readonly number[];
   /** By name; each is a thread `nemesis/<name>`. */
   readonly nemeses?: ReadonlyMap<string, NemesisInvoke>;
@@ -70,9 +66,9 @@ const INTERRUPTED_CLOSE_MS = 250;
  *
  * Resolves when the generator is done and everything has completed, or quickly after the signal. Rejects with what the
  * generator or `record` threw (FaultlineError `generator-invalid`, `generator-stuck`, `journal-write` ...), after
- * having recorded open operations as `info`.
+ * having recorded open operations as `info`. The result is the process that each client thread has at the end.
  */
-export async function interpret(options: InterpreterOptions): Promise<InterpreterStats> {
+export async function interpret(options: InterpreterOptions): Promise<readonly number[]> {
   return new Interpreter(options).run();
 }
 
@@ -82,11 +78,9 @@ class Interpreter implements WorkerHost {
   readonly #schedule: Schedule;
   readonly #workers = new Map<ThreadId, Worker>();
   readonly #nodes: readonly (string | undefined)[];
-  readonly #stats = new StatsCounter();
   readonly #alarm: Alarm;
   readonly #closing = new Set<Promise<void>>();
   readonly #end = new AbortController();
-  readonly #startedNs: number;
   /** Operations that were given to a worker and have not completed. */
   #open = 0;
   #turnNs: number;
@@ -105,7 +99,7 @@ class Interpreter implements WorkerHost {
     for (const [name, invoke] of nemeses)
       this.#workers.set(nemesisThread(name), new NemesisWorker(invoke, options.nemesisTimeoutMs ?? 60_000, this));
     this.#alarm = new Alarm(clock, () => this.#pump());
-    this.#startedNs = this.#turnNs = clock.now();
+    this.#turnNs = clock.now();
     // Every worker may be in a pause that ends with it: that is no leak.
     setMaxListeners(0, this.#end.signal);
   }
@@ -114,7 +108,7 @@ class Interpreter implements WorkerHost {
     return this.#end.signal;
   }
 
-  async run(): Promise<InterpreterStats> {
+  async run(): Promise<readonly number[]> {
     const { signal } = this.#options;
     const interrupt = (): void => this.#stop();
     signal?.addEventListener('abort', interrupt, { once: true });
@@ -123,20 +117,17 @@ class Interpreter implements WorkerHost {
     this.#pump();
     await watch;
     signal?.removeEventListener('abort', interrupt);
-    const durationNs = this.clock.now() - this.#startedNs;
     await this.#closeAll();
     if (this.#failure !== undefined) throw this.#failure.error;
-    return this.#stats.result({ durationNs, interrupted: this.#interrupted, processes: this.#schedule.processes });
+    return this.#schedule.processes;
   }
 
   invoked(op: AssignedDraft, process: ProcessId): void {
-    this.#stats.invoked(process);
     this.#record(op, process, 'invoke', op.value);
   }
 
   completed(op: AssignedDraft, process: ProcessId, completion: Completion): void {
     this.#open--;
-    this.#stats.completed(process, completion);
     this.#record(op, process, completion.type, completion.value, completion.error, completion.node);
   }
 
@@ -150,25 +141,13 @@ class Interpreter implements WorkerHost {
     this.#closing.add(closing);
   }
 
-  fail(error: unknown): void {
-    this.#fail(error);
-  }
-
-  get #interrupted(): boolean {
-    return this.#options.signal?.aborted === true;
-  }
-
   get #closeMs(): number {
-    return this.#interrupted ? INTERRUPTED_CLOSE_MS : (this.#options.closeTimeoutMs ?? 2000);
+    return this.#options.signal?.aborted === true ? INTERRUPTED_CLOSE_MS : (this.#options.closeTimeoutMs ?? 2000);
   }
 
   #clientWorker(thread: number): ClientWorker {
     const { openClient, callTimeoutMs, openTimeoutMs = callTimeoutMs, clientName = 'the client' } = this.#options;
-    const open = async (process: number, signal: AbortSignal): Promise<Client> => {
-      const client = await openClient({ thread, process }, signal);
-      this.#stats.clientsOpened++;
-      return client;
-    };
+    const open = async (process: number, signal: AbortSignal) => await openClient({ thread, process }, signal);
     return new ClientWorker({ name: clientName, open, callTimeoutMs, openTimeoutMs }, this);
   }
 
@@ -179,7 +158,7 @@ class Interpreter implements WorkerHost {
     try {
       while (this.#begin());
     } catch (error) {
-      this.#fail(error);
+      this.fail(error);
     } finally {
       this.#pumping = false;
     }
@@ -219,7 +198,7 @@ class Interpreter implements WorkerHost {
         this.#turnNs = this.clock.now();
         this.#pump();
       },
-      (error: unknown) => this.#fail(error),
+      (error: unknown) => this.fail(error),
     );
     return false;
   }
@@ -241,11 +220,11 @@ class Interpreter implements WorkerHost {
       const recorded = this.#options.record(event);
       if (!this.ended.aborted) this.#schedule.tell(recorded);
     } catch (thrown) {
-      this.#fail(thrown);
+      this.fail(thrown);
     }
   }
 
-  #fail(error: unknown): void {
+  fail(error: unknown): void {
     this.#failure ??= { error };
     this.#stop();
   }

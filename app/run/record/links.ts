@@ -1,9 +1,10 @@
 import type { Cluster } from '../../../src/control/cluster.js';
 import type { Detour, LinkStats } from '../../../src/control/links.js';
-import { type Clock, NS_PER_MS } from '../../../src/time/clock.js';
-import type { Run } from '../../../src/plugin/run-context.js';
 import { messageOf } from '../../../src/errors.js';
+import type { Run } from '../../../src/plugin/run-context.js';
+import { NS_PER_MS, type Clock } from '../../../src/time/clock.js';
 import { waitUntil } from '../../../src/time/wait.js';
+import type { Recording } from './recording.js';
 
 /** How the nodes used the links between them from the load phase to the end: the runner's note `links`. */
 export interface LinksNote {
@@ -17,6 +18,24 @@ export interface LinksNote {
 const PAUSE_MS = 250;
 /** The pause is at least this many times as long as the search before it. */
 const PAUSE_FACTOR = 30;
+
+/** Starts to watch the links, if the faults of a run act on them. */
+export async function watchLinks(recording: Recording): Promise<LinkUse | undefined> {
+  const { cluster, clock } = recording.run;
+  const hasLinkFaults = recording.parts.nemeses.some(({ needs }) => needs.some((need) => need.startsWith('link')));
+  if (!hasLinkFaults || cluster.nodes.length === 1) return undefined;
+  return LinkUse.begin(cluster, clock).catch((error: unknown) => useUnknown(recording, error));
+}
+
+/** Notes in the history how the links were used. */
+export async function noteLinks(recording: Recording, links: LinkUse): Promise<void> {
+  const note = await links.seen().catch((error: unknown) => useUnknown(recording, error));
+  if (note !== undefined) recording.recorder.note('runner', 'links', note);
+}
+
+function useUnknown(recording: Recording, error: unknown): undefined {
+  recording.trouble(`whether the nodes use the links between them is not known: ${messageOf(error)}`);
+}
 
 /** Watches how the nodes use the links between them. */
 export class LinkUse implements AsyncDisposable {

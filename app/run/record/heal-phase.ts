@@ -1,0 +1,47 @@
+import { messageOf } from '../../../src/errors.js';
+import type { Op } from '../../../src/history/op.js';
+import type { RunningNemesis } from '../../../src/plugin/nemesis.js';
+import { unhealthyLinks } from './links.js';
+import type { Recording } from './recording.js';
+import { reviveNodes } from './run-nodes.js';
+
+/** Time limit for a nemesis to heal and verify it, milliseconds; longer if nodes start slowly. */
+const HEAL_MS = 20_000;
+
+/** Ends every fault: each nemesis undoes its own, then the links are healed and stopped nodes are started. */
+export async function healPhase(recording: Recording): Promise<void> {
+  const { run, signal, nemeses } = recording;
+  recording.begin('heal');
+  await Promise.all([...nemeses].map(([name, nemesis]) => heal(recording, name, nemesis)));
+  run.cluster.lost?.throwIfAborted();
+  await run.cluster.net.heal();
+  // An interrupted run must be left quickly; its nodes are removed anyway.
+  if (signal.aborted) return;
+  const unhealed = (): readonly [string, RunningNemesis][] => [...nemeses].filter(([name]) => recording.hasFault(name));
+  const open = unhealed();
+  let failures = await reviveNodes(run, signal, { mayEnd: open.length > 0 });
+  if (open.length > 0) {
+    // Some could not be ended without nodes that had crashed: a member, for one, is taken in by a majority.
+    await Promise.all(open.map(([name, nemesis]) => heal(recording, name, nemesis)));
+    failures = await reviveNodes(run, signal, { mayEnd: unhealed().length > 0 });
+  }
+  for (const failure of failures) recording.trouble(`not up after healing: ${failure}`);
+  const bad = nemeses.size > 0 ? await unhealthyLinks(run, signal) : undefined;
+  if (bad !== undefined && !signal.aborted) recording.trouble(`after healing: ${bad}`);
+}
+
+async function heal(recording: Recording, name: string, nemesis: RunningNemesis): Promise<void> {
+  const { run, signal, recorder } = recording;
+  const isOpen = recording.hasFault(name);
+  const recordStop = (type: 'invoke' | 'info', result?: Partial<Pick<Op, 'value' | 'error'>>): void => {
+    if (isOpen) recorder.record({ process: `nemesis/${name}`, type, f: 'stop', value: null, ...result });
+  };
+  recordStop('invoke');
+  try {
+    const ends = await nemesis.heal(run.clock.within(signal.aborted ? 1000 : HEAL_MS + recording.slowStartsMs));
+    recordStop('info', { value: ends.at(-1) ?? null });
+  } catch (error) {
+    recordStop('info', { error: { code: 'heal-failed', message: messageOf(error) } });
+    recording.troubles.push(`nemesis ${name} could not heal: ${messageOf(error)}`);
+  }
+}

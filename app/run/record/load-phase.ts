@@ -1,0 +1,42 @@
+import { any, clients, onNemesis, stagger, timeLimit, type Generator } from '../../../src/generator/index.js';
+import type { RunningNemesis } from '../../../src/plugin/nemesis.js';
+import type { Run } from '../../../src/plugin/run-context.js';
+import type { StoredPlan } from '../../store/schema.js';
+import { inTurn, stopsPrograms, withBreathers } from './fault-spacing.js';
+import type { RunParts } from './provision.js';
+import type { Recording } from './recording.js';
+import { timedFaults, timedOps } from './script.js';
+
+/** Clients work while the nemeses inject faults. A script in the plan replaces what either would choose. */
+export function loadPhase(recording: Recording): Promise<void> {
+  const { plan, parts, run } = recording;
+  recording.begin('load');
+  const startNs = run.clock.now();
+  const faults = [...recording.nemeses].map(([name, nemesis]) =>
+    plan.script?.faults === undefined
+      ? spaced(recording, name, faultSchedule(name, nemesis, run), startNs)
+      : timedFaults(name, plan.script.faults, startNs),
+  );
+  const work = plan.script?.load === undefined ? clientSchedule(plan, parts, run) : timedOps(plan.script.load, startNs);
+  return recording.interpret(timeLimit(plan.timeMs, any(clients(work), ...faults)));
+}
+
+/** The faults that the seed chooses for a nemesis. */
+export function faultSchedule(name: string, nemesis: RunningNemesis, run: Run): Generator {
+  return onNemesis(name, nemesis.generator(run.random.fork(`nemesis ${name}`)));
+}
+
+/** The operations of the workload, at the planned rate. */
+export function clientSchedule({ rate, together }: StoredPlan, { workload }: RunParts, run: Run): Generator {
+  const work = workload.generator(run);
+  return rate === 0 ? work : stagger(1000 / rate, work, together);
+}
+
+/** Leaves time between faults, to see how the service copes with them. */
+function spaced({ plan, parts, run }: Recording, name: string, faults: Generator, startNs: number): Generator {
+  const { timeMs, livenessBoundMs: patienceMs } = plan;
+  const stopping = parts.nemeses.filter(stopsPrograms).map((nemesis) => nemesis.name);
+  return run.cluster.nodes.length === 1 && stopping.includes(name)
+    ? inTurn(name, faults, { names: stopping, timeMs, patienceMs, startNs })
+    : withBreathers(faults, patienceMs, startNs);
+}

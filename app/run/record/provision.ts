@@ -1,0 +1,102 @@
+import type { ClusterProvider, SimulationRequest } from '../../../src/control/cluster.js';
+import { messageOf } from '../../../src/errors.js';
+import type { Op } from '../../../src/history/op.js';
+import type { TraceEvent } from '../../../src/history/trace.js';
+import type { HistoryMonitor } from '../../../src/plugin/checker.js';
+import { needsOf, type Nemesis } from '../../../src/plugin/nemesis.js';
+import type { Run } from '../../../src/plugin/run-context.js';
+import type { System } from '../../../src/plugin/system.js';
+import type { Workload } from '../../../src/plugin/workload.js';
+import { Random } from '../../../src/random/random.js';
+import { realClock } from '../../../src/time/clock.js';
+import { defined } from '../../shared/defined.js';
+import type { StoredPlan } from '../../store/schema.js';
+import type { Phase } from './recorder.js';
+
+/** What a plan names, resolved. */
+export interface RunParts {
+  readonly system: System;
+  /** The system's options as its schema parsed them. */
+  readonly systemOptions: unknown;
+  readonly provider: ClusterProvider;
+  readonly workload: Workload;
+  readonly nemeses: readonly Nemesis[];
+  /** What ends the run at the first violation it proves; none: the run takes its time. */
+  readonly monitors?: readonly HistoryMonitor[];
+}
+
+/** What a run tells while it goes on, and where its records go. */
+export interface RunSinks {
+  readonly runId: string;
+  readonly runDir: string;
+  /** Takes every event, at once, in order. What it throws ends the run. */
+  readonly event?: (op: Op) => void;
+  readonly phase?: (phase: Phase) => void;
+  readonly log?: (message: string) => void;
+  /** Takes what happens inside a simulation; left out: it is not wanted. */
+  readonly trace?: (event: TraceEvent) => void;
+  /** Takes the abstract states of the cluster as the monitor sees them, as hashes: what a search goes by. */
+  readonly state?: (fingerprint: number) => void;
+  /** Takes what the programs of simulated nodes log; on real ones they do it themselves. */
+  readonly nodeLog?: (node: string, text: string) => void;
+}
+
+/** Creates the cluster of a plan, with nothing started on it yet. The caller must remove it: see `tearDown`. */
+export async function provision(plan: StoredPlan, parts: RunParts, sinks: RunSinks, signal: AbortSignal): Promise<Run> {
+  const { provider, system } = parts;
+  const { runId, runDir, log = () => undefined } = sinks;
+  const { basePort, access, image = system.image } = plan;
+  const clock = provider.virtual?.clock() ?? realClock();
+  sinks.phase?.('provision');
+  const cluster = await provider.provision({
+    runId,
+    runDir,
+    nodeCount: plan.nodes,
+    ports: system.ports,
+    peerPorts: system.peerPorts,
+    clock,
+    random: Random.fromSeed(plan.seed).fork('cluster'),
+    needs: needsOf(parts.nemeses),
+    log,
+    signal,
+    ...defined({ basePort, image, access, packages: system.packages, simulation: simulationOf(plan, parts, sinks) }),
+  });
+  return buildRun(plan, parts, { id: runId, clock, cluster, log });
+}
+
+/** The programs and the world of a run in virtual time. */
+function simulationOf(plan: StoredPlan, parts: RunParts, sinks: RunSinks): SimulationRequest | undefined {
+  const programs = parts.system.simulate;
+  if (parts.provider.virtual === undefined || programs === undefined) return undefined;
+  const clockErrorRate = programs.clockErrorRate(parts.systemOptions);
+  return { programs, clockErrorRate, setting: plan.world, ...defined({ trace: sinks.trace, log: sinks.nodeLog }) };
+}
+
+/** Builds the `Run` that plug-ins receive: in a test, in a dry run and in `faultline doctor`. */
+export function buildRun(plan: StoredPlan, parts: RunParts, place: Pick<Run, 'id' | 'clock' | 'cluster' | 'log'>): Run {
+  const { seed, concurrency, timeMs, rate, damage = 'minority', keys, paces, faultLengthMs } = plan;
+  const { system, systemOptions, workload, nemeses } = parts;
+  return {
+    ...place,
+    ...{ seed, concurrency, timeMs, rate, damage, system, systemOptions },
+    ...defined({ keys, paces, faultLengthMs }),
+    random: Random.fromSeed(seed).fork('run'),
+    workload: workload.name,
+    nemeses: nemeses.map(({ name }) => name),
+    needs: needsOf(nemeses),
+  };
+}
+
+/** Lets the client clean up and removes the cluster. Returns a message if the cluster could not be removed. */
+export async function tearDown(run: Run): Promise<string | undefined> {
+  const { cluster, system } = run;
+  await system.client
+    .teardown?.(run)
+    .catch((error: unknown) => run.log(`the client of ${system.name}: teardown failed: ${messageOf(error)}`));
+  try {
+    await cluster[Symbol.asyncDispose]();
+    return undefined;
+  } catch (error) {
+    return `the cluster could not be removed: ${messageOf(error)} (faultline clean tries again)`;
+  }
+}

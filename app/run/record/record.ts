@@ -1,0 +1,113 @@
+import { FaultlineError } from '../../../src/errors.js';
+import { clients, timeLimit } from '../../../src/generator/index.js';
+import { NS_PER_MS } from '../../../src/time/clock.js';
+import { defined } from '../../shared/defined.js';
+import type { StoredPlan, StoredResults } from '../../store/schema.js';
+import { corePhase, hasCorePhase } from './core-phase.js';
+import { healPhase } from './heal-phase.js';
+import { noteLinks, unhealthyLinks, watchLinks } from './links.js';
+import { loadPhase } from './load-phase.js';
+import { Monitor } from './monitor.js';
+import { provision, tearDown, type RunParts, type RunSinks } from './provision.js';
+import { Recording } from './recording.js';
+import { setUp, startNodes } from './run-nodes.js';
+import { timedOps } from './script.js';
+
+/** What a run leaves besides its history. The fields are described in the schema of results.json. */
+export type RunOutcome = Pick<StoredResults, 'nodes' | 'exercised' | 'troubles' | 'interrupted' | 'zeroWallMs'>;
+
+/**
+ * Records the history of a plan. Whatever happens, the cluster is removed and the sinks have every event so far. Throws
+ * what made the run impossible (FaultlineError: a node that does not start, a port in use, a full disk). An aborted
+ * signal ends the run early but cleanly.
+ */
+export async function recordRun(
+  plan: StoredPlan,
+  parts: RunParts,
+  sinks: RunSinks,
+  signal: AbortSignal,
+): Promise<RunOutcome> {
+  const run = await provision(plan, parts, sinks, signal);
+  let outcome: RunOutcome;
+  try {
+    outcome = await recordPhases(new Recording(plan, parts, sinks, run, signal));
+  } catch (error) {
+    const trouble = await tearDown(run);
+    if (trouble !== undefined) run.log(trouble);
+    throw error;
+  }
+  const trouble = await tearDown(run);
+  return trouble === undefined ? outcome : { ...outcome, troubles: [...outcome.troubles, trouble] };
+}
+
+async function recordPhases(recording: Recording): Promise<RunOutcome> {
+  const { plan, run, signal } = recording;
+  await startNodes(run, signal);
+  await setUp(run, signal);
+  const bad = recording.nemeses.size > 0 ? await unhealthyLinks(run, signal) : undefined;
+  if (bad !== undefined && !signal.aborted) recording.trouble(`before any fault: ${bad}`);
+  const links = await watchLinks(recording);
+  const monitor = startMonitor(recording);
+  try {
+    await loadPhase(recording);
+    await healPhase(recording);
+    if (recording.goesOn && hasCorePhase(plan)) await corePhase(recording, monitor);
+    if (recording.goesOn) await finalPhase(recording);
+    if (links !== undefined && !signal.aborted) await noteLinks(recording, links);
+    recording.begin('done');
+    await monitor.poll();
+  } finally {
+    await links?.[Symbol.asyncDispose]();
+    await monitor[Symbol.asyncDispose]();
+  }
+  return collectOutcome(recording, monitor);
+}
+
+function startMonitor({ run, parts, sinks, recorder }: Recording): Monitor {
+  const note = (f: string) => (value: unknown) => void recorder.note('monitor', f, value);
+  const clocks = parts.nemeses.some(({ needs }) => needs.includes('clock')) ? note('clocks') : undefined;
+  const monitor = new Monitor(run, { leader: note('leader'), ...defined({ clocks, state: sinks.state }) });
+  monitor.start();
+  return monitor;
+}
+
+/** The workload's last operations, which show what has survived and whether every client is served again. */
+function finalPhase(recording: Recording): Promise<void> {
+  const { plan, parts, run, keys } = recording;
+  recording.begin('final');
+  const scripted = plan.script?.final;
+  const work = scripted === undefined ? parts.workload.final(run, [...keys]) : timedOps(scripted, run.clock.now());
+  return recording.interpret(clients(timeLimit(recording.recoveryMs, work)));
+}
+
+function collectOutcome(recording: Recording, monitor: Monitor): RunOutcome {
+  const { run, signal, failFast } = recording;
+  const slow = monitor.slow();
+  if (slow !== undefined) recording.trouble(slow);
+  if (failFast.found === undefined)
+    for (const words of failFast.unfollowed)
+      recording.trouble(`--fail-fast did not follow everything: ${words}; the final check judged it all the same`);
+  const statuses = monitor.latest();
+  const exits = run.cluster.unexpectedExits();
+  const nodes = run.cluster.nodes.map(({ name }) => {
+    const status = statuses.get(name);
+    const unexpectedExits = exits
+      .filter(({ node }) => node === name)
+      .map(({ code, signal, tail }) => `${signal ?? `exit code ${code}`}: ${tail}`);
+    return { name, ...(status === undefined ? {} : { status: { ...status } }), unexpectedExits };
+  });
+  return {
+    nodes,
+    exercised: monitor.exercised(),
+    troubles: [...crashIn(signal), ...recording.troubles],
+    interrupted: signal.aborted,
+    zeroWallMs: Math.round(run.clock.wallMs() - run.clock.now() / NS_PER_MS),
+  };
+}
+
+/** The error that ended the run, with its remedy, if it was not a person who did. */
+function crashIn({ reason }: AbortSignal): readonly string[] {
+  return reason instanceof FaultlineError
+    ? [`It was ended by an error: ${reason.message}${reason.hint === undefined ? '' : `. ${reason.hint}`}`]
+    : [];
+}

@@ -1,0 +1,155 @@
+import type { Node } from '../../../src/control/cluster.js';
+import { FaultlineError } from '../../../src/errors.js';
+import type { Generator } from '../../../src/generator/index.js';
+import { isClientOp, type Key, type Op } from '../../../src/history/op.js';
+import { slowStartMs } from '../../../src/plugin/limits.js';
+import type { FaultEnd, NemesisCall, RunningNemesis } from '../../../src/plugin/nemesis.js';
+import type { Run } from '../../../src/plugin/run-context.js';
+import { defined } from '../../shared/defined.js';
+import type { StoredPlan } from '../../store/schema.js';
+import { earlyEndNote, FailFast } from './fail-fast.js';
+import { interpret, type InterpreterOptions } from './interpreter.js';
+import { aiming, atMoment } from './moments.js';
+import type { RunParts, RunSinks } from './provision.js';
+import { Recorder, type Phase } from './recorder.js';
+import type { NemesisInvoke } from './worker-nemesis.js';
+
+/** Time limit of a call of a nemesis, milliseconds; longer if nodes start slowly. */
+const CALL_MS = 60_000;
+
+/** A run while it is recorded: the state that its phases share. */
+export class Recording {
+  readonly recorder: Recorder;
+  readonly failFast: FailFast;
+  readonly nemeses: ReadonlyMap<string, RunningNemesis>;
+  /** The keys that clients have used, in order of first use. */
+  readonly keys = new Set<Key>();
+  readonly troubles: string[] = [];
+  /** Processes of the nemeses with a fault that was started and has not been seen to end. */
+  readonly #inForce = new Set<string>();
+  /** Ends the current phase when a violation is proven. */
+  readonly #proven = new AbortController();
+  #processes: readonly number[] | undefined;
+  /** By nemesis: how often it was called. */
+  readonly #calls = new Map<string, number>();
+
+  constructor(
+    readonly plan: StoredPlan,
+    readonly parts: RunParts,
+    readonly sinks: RunSinks,
+    readonly run: Run,
+    readonly signal: AbortSignal,
+  ) {
+    this.failFast = new FailFast(parts.monitors ?? [], (trouble) => this.trouble(trouble));
+    this.recorder = new Recorder(run.clock, (op) => this.#record(op));
+    this.nemeses = new Map(parts.nemeses.map((nemesis) => [nemesis.name, nemesis.create(run)]));
+  }
+
+  /** False once the run is interrupted or a violation is proven. */
+  get goesOn(): boolean {
+    return !this.signal.aborted && this.failFast.found === undefined;
+  }
+
+  /** Extra time for a nemesis, which may have to start the nodes one after the other. */
+  get slowStartsMs(): number {
+    return this.plan.nodes * slowStartMs(this.parts.system);
+  }
+
+  /** Time limit of a phase that shows whether the system serves its clients again. */
+  get recoveryMs(): number {
+    return this.plan.livenessBoundMs + this.plan.callTimeoutMs;
+  }
+
+  hasFault(nemesis: string): boolean {
+    return this.#inForce.has(`nemesis/${nemesis}`);
+  }
+
+  begin(phase: Phase): void {
+    this.sinks.phase?.(phase);
+    this.recorder.note('runner', 'phase', phase);
+  }
+
+  /** Notes a problem that does not end the run. */
+  trouble(message: string): void {
+    this.troubles.push(message);
+    this.run.log(message);
+  }
+
+  /** Performs and records the operations of a generator. */
+  async interpret(generator: Generator): Promise<void> {
+    const { lost } = this.run.cluster;
+    this.#processes = await interpret({
+      ...clientSettings(this.run, this.plan.callTimeoutMs),
+      ...defined({ processes: this.#processes }),
+      generator,
+      nemeses: new Map([...this.nemeses].map(([name, nemesis]) => [name, this.#invoker(name, nemesis)])),
+      record: (event) => this.recorder.record(event),
+      nemesisTimeoutMs: CALL_MS + this.slowStartsMs,
+      signal: AbortSignal.any([this.signal, this.#proven.signal, ...(lost === undefined ? [] : [lost])]),
+    });
+    lost?.throwIfAborted();
+  }
+
+  /** Calls a nemesis. If the plan aims its faults, some calls first wait for a message: see `atMoment`. */
+  #invoker(name: string, nemesis: RunningNemesis): NemesisInvoke {
+    const { plan, parts, run } = this;
+    const share = plan.script?.faults === undefined ? (plan.paces?.[name]?.aimed ?? 0) : 0;
+    const aim = aiming(share, parts.nemeses.find((each) => each.name === name)?.needs ?? []);
+    return ({ f, value }, signal) => {
+      const call: NemesisCall = { f: f === 'start' ? 'start' : 'stop', value };
+      if (share === 0) return nemesis.invoke(call, signal);
+      const number = this.#calls.get(name) ?? 0;
+      this.#calls.set(name, number + 1);
+      return atMoment(run, nemesis, call, aim, run.random.fork(`moment ${name} ${number}`), signal);
+    };
+  }
+
+  #record(op: Op): void {
+    if (isClientOp(op)) {
+      if (op.key !== undefined) this.keys.add(op.key);
+    } else if (typeof op.process === 'string' && op.process.startsWith('nemesis/') && op.type !== 'invoke') {
+      if (op.f === 'start') this.#inForce.add(op.process);
+      else if (isHealed(op.value)) this.#inForce.delete(op.process);
+    }
+    this.sinks.event?.(op);
+    if (this.failFast.observe(op)) this.#endEarly();
+  }
+
+  /** Notes the violation right behind the event that proves it. The load ends when what is being recorded has been. */
+  #endEarly(): void {
+    const { found } = this.failFast;
+    if (found === undefined) return;
+    const { f, value } = earlyEndNote(found);
+    this.recorder.note('runner', f, value);
+    this.run.log(`violation at event #${found.event}, ending the run: ${found.message}`);
+    queueMicrotask(() => this.#proven.abort(new Error('a violation is proven')));
+  }
+}
+
+/** Whether the end of a fault, as its nemesis tells it, leaves nothing that is known to be left. */
+function isHealed(end: unknown): boolean {
+  return (end as Partial<FaultEnd> | null)?.healed?.observed !== false;
+}
+
+/** How the interpreter opens and calls the clients of a run. */
+export function clientSettings(run: Run, callTimeoutMs: number): Omit<InterpreterOptions, 'generator' | 'record'> {
+  const { name, client } = run.system;
+  return {
+    threads: run.concurrency,
+    openClient: ({ thread, process }, signal) =>
+      client.open({ thread, process, node: nodeOfThread(run, thread) }, run, signal),
+    clientName: `the client of ${name}`,
+    nodeOf: (thread) => nodeOfThread(run, thread).name,
+    clock: run.clock,
+    seed: run.seed,
+    callTimeoutMs,
+    openTimeoutMs: callTimeoutMs + (client.startMs?.(run) ?? 0),
+  };
+}
+
+/** Clients are pinned to nodes in turn, so that there are some on each side of any partition. */
+export function nodeOfThread({ cluster: { nodes } }: Run, thread: number): Node {
+  const node = nodes[thread % nodes.length];
+  if (node === undefined) throw new FaultlineError('no-nodes', 'the cluster has no nodes');
+  return node;
+}

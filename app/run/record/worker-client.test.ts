@@ -1,0 +1,168 @@
+import { describe, expect, it } from 'vitest';
+import {
+  any,
+  clients,
+  limit,
+  onNemesis,
+  phases,
+  repeat,
+  sleep,
+  timeLimit,
+  untilOk,
+} from '../../../src/generator/index.js';
+import type { Client, Outcome } from '../../../src/plugin/client.js';
+import { completions, never, ok, reads, run } from './testing/interpreted.js';
+
+describe('deadlines', () => {
+  it('abort the call; whatever it then throws is a timeout', async () => {
+    const { ops, stats } = await run({
+      generator: reads(1),
+      callTimeoutMs: 30,
+      invoke: (_call, signal) =>
+        new Promise((_, reject) => signal.addEventListener('abort', () => reject(new Error('aborted')))),
+    });
+    expect(ops[1]).toMatchObject({ type: 'info', error: { code: 'timeout', message: 'no answer within 30 ms' } });
+    expect(stats.timeouts).toBe(1);
+  });
+
+  it('give up a client that ignores its signal, and ignore what it answers later', async () => {
+    let answer: (outcome: Outcome) => void = () => undefined;
+    const { ops, opened, closed } = await run({
+      generator: clients(phases(...[1, 2].map((value) => ({ f: 'w', value })), sleep(20))),
+      threads: 1,
+      callTimeoutMs: 20,
+      invoke: (call, _signal, { process }) => {
+        if (process === 0) return new Promise((resolve) => (answer = resolve));
+        answer({ type: 'ok', value: 'late' });
+        return ok(call, _signal, { process, thread: 0 });
+      },
+    });
+    expect(completions(ops).map((op) => [op.process, op.type, op.value])).toEqual([
+      [0, 'info', 1],
+      [1, 'ok', 2],
+    ]);
+    expect([opened, [...closed].sort()]).toEqual([
+      [0, 1],
+      [0, 1],
+    ]);
+  });
+
+  it('do not wait for a client that does not close', async () => {
+    const { ops } = await run({
+      generator: clients(limit(2, repeat({ f: 'w' }))),
+      threads: 1,
+      closeTimeoutMs: 30,
+      openClient: async () => ({
+        invoke: async () => ({ type: 'info', error: { code: 'x' } }),
+        [Symbol.asyncDispose]: () => never,
+      }),
+    });
+    expect(ops).toHaveLength(4);
+  });
+
+  it('give the next call a signal of its own', async () => {
+    let calls = 0;
+    const { ops } = await run({
+      generator: clients(phases({ f: 'a' }, { f: 'b' })),
+      threads: 1,
+      callTimeoutMs: 30,
+      invoke: (_call, signal) =>
+        ++calls === 1
+          ? new Promise((resolve) =>
+              signal.addEventListener('abort', () => resolve({ type: 'fail', error: { code: 'not-sent' } })),
+            )
+          : Promise.resolve({ type: 'ok', value: signal.aborted }),
+    });
+    expect(completions(ops).map((op) => [op.process, op.type, op.value])).toEqual([
+      [0, 'fail', null],
+      [0, 'ok', false],
+    ]);
+  });
+
+  it('hold for the nemesis too', async () => {
+    const nemeses = new Map([
+      ['deaf', () => never],
+      [
+        'good',
+        (_call: unknown, signal: AbortSignal) =>
+          new Promise((_, reject) => signal.addEventListener('abort', () => reject(new Error('x')))),
+      ],
+    ]);
+    const { ops, stats } = await run({
+      generator: any(onNemesis('deaf', { f: 'start', value: 1 }), onNemesis('good', { f: 'start', value: 2 })),
+      nemeses,
+      nemesisTimeoutMs: 20,
+    });
+    expect(completions(ops).map((op) => [op.process, op.type, op.value, op.error?.code])).toEqual([
+      ['nemesis/good', 'info', 2, 'timeout'],
+      ['nemesis/deaf', 'info', 1, 'timeout'],
+    ]);
+    expect(stats).toMatchObject({ faults: 2, faultErrors: 2, operations: 0 });
+  });
+});
+
+describe('clients that cannot be opened', () => {
+  it('make their operations fail, with pauses that grow', async () => {
+    const started = performance.now();
+    const { ops, stats } = await run({
+      generator: reads(3),
+      threads: 1,
+      openClient: () => Promise.reject(new Error('ECONNREFUSED')),
+    });
+    expect(completions(ops).map((op) => [op.process, op.type, op.error])).toEqual(
+      Array(3).fill([0, 'fail', { code: 'open-failed', message: 'ECONNREFUSED' }]),
+    );
+    expect(stats).toMatchObject({ openFailures: 3, fail: 3 });
+    // 50 + 100 + 200 ms of pauses that were asked for: a busy loop would take none.
+    expect(performance.now() - started).toBeGreaterThan(300);
+  });
+
+  it('are given up at a deadline, and closed if they come later', async () => {
+    let late: (client: Client) => void = () => undefined;
+    let closed = 0;
+    const { ops } = await run({
+      generator: clients(limit(1, repeat({ f: 'w' }))),
+      threads: 1,
+      openTimeoutMs: 10,
+      openClient: () => new Promise((resolve) => (late = resolve)),
+    });
+    expect(ops[1]).toMatchObject({ type: 'fail', error: { code: 'open-failed', message: 'no client within 10 ms' } });
+    late({ invoke: () => never, [Symbol.asyncDispose]: async () => void closed++ });
+    await expect.poll(() => closed).toBe(1);
+  });
+
+  it('are tried again', async () => {
+    let attempts = 0;
+    const { ops } = await run({
+      generator: clients(untilOk(repeat({ f: 'r' }))),
+      threads: 1,
+      openClient: async () => {
+        if (++attempts < 3) throw new Error('not yet');
+        return { invoke: async () => ({ type: 'ok', value: 1 }), [Symbol.asyncDispose]: async () => undefined };
+      },
+    });
+    expect(completions(ops).map((op) => op.type)).toEqual(['fail', 'fail', 'ok']);
+  });
+});
+
+describe('spinning', () => {
+  it('is braked when a client only fails at once', async () => {
+    const { stats } = await run({
+      generator: timeLimit(250, clients(repeat({ f: 'cas' }))),
+      threads: 1,
+      invoke: async () => ({ type: 'fail', error: { code: 'not-leader' } }),
+    });
+    expect(stats.fail).toBeGreaterThan(3);
+    // Without a brake these are thousands; a call that the machine delays begins the pauses anew.
+    expect(stats.fail).toBeLessThan(100);
+  });
+
+  it('lets timers and sockets have their turn', async () => {
+    let turns = 0;
+    const timer = setInterval(() => turns++, 1);
+    const { stats } = await run({ generator: timeLimit(100, reads(1e9)) });
+    clearInterval(timer);
+    expect(turns).toBeGreaterThan(1);
+    expect(stats.ok).toBeGreaterThan(100);
+  });
+});
