@@ -4,7 +4,10 @@ import { SimClock } from '../clusters/sim/clock.js';
 import { gen, type Op, type Run, type Workload } from '../src/index.js';
 import { interpret } from '../app/run/record/interpreter.js';
 import { Recorder } from '../app/run/record/recorder.js';
-import { appendWorkload, lockWorkload, registerWorkload, setWorkload } from '../workloads/index.js';
+import { appendWorkload } from '../workloads/append/index.js';
+import { lockWorkload } from '../workloads/lock/index.js';
+import { registerWorkload } from '../workloads/register/index.js';
+import { setWorkload } from '../workloads/set/index.js';
 
 /**
  * How a run is loaded, and how long its clients take to connect: until then an operation that is decided on has not

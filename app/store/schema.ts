@@ -13,6 +13,8 @@ export const paceSchema = z.object({
 });
 export type StoredPace = z.infer<typeof paceSchema>;
 
+const traitsSchema = z.object({ needs: z.array(z.string()), stateLabel: z.string().exactOptional() });
+
 const timedOpSchema = z.object({
   thread: z.int().min(0),
   atMs: z.number(),
@@ -59,6 +61,8 @@ export const planSchema = z.object({
   nodes: z.int().min(1),
   workload: z.string(),
   nemeses: z.array(z.string()),
+  /** By nemesis: what it needs and how reports name its faults. Absent in runs of older versions. */
+  nemesisTraits: z.record(z.string(), traitsSchema).exactOptional(),
   /** Length of the load phase. */
   timeMs: z.number(),
   /** How long each fault lasts, or up to a quarter longer. Absent: 1 to 3 s, less in short runs. */

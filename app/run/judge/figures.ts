@@ -3,7 +3,8 @@ import type { History } from '../../../src/history/history.js';
 import type { Operation } from '../../../src/history/op.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import type { Judgement } from '../../registry/built-ins.js';
-import type { StoredResults } from '../../store/schema.js';
+import type { StoredResults, StoredFault } from '../../store/schema.js';
+import { faultsOf } from '../../../src/history/faults.js';
 
 /** What the liveness checker measured. */
 const measured = z.object({
@@ -45,4 +46,24 @@ export function latenciesOf(operations: readonly Operation[]): Float64Array {
     operations,
     ({ invoke, completion }) => ((completion?.time ?? invoke.time) - invoke.time) / NS_PER_MS,
   ).sort();
+}
+
+/** The faults of a history as `results.json` lists them. */
+export function faultsIn(history: History): readonly StoredFault[] {
+  return faultsOf(history).faults.map(({ nemesis, kind, targets, from, to, effect, healed, details }) => {
+    const { by, interval } = details;
+    const [first, last]: readonly unknown[] = Array.isArray(interval) ? (interval as unknown[]) : [];
+    const hasInterval = typeof first === 'number' && typeof last === 'number';
+    return {
+      nemesis,
+      kind,
+      targets: [...targets],
+      fromMs: from / NS_PER_MS,
+      toMs: to === Infinity ? null : to / NS_PER_MS,
+      ...(typeof by === 'string' ? { by } : {}),
+      ...(hasInterval ? { appliedMs: [first / NS_PER_MS, last / NS_PER_MS] as const } : {}),
+      ...(effect === undefined ? {} : { effect }),
+      ...(healed === undefined ? {} : { healed }),
+    };
+  });
 }

@@ -1,17 +1,17 @@
 import { EXIT } from '../../../src/errors.js';
 import { History } from '../../../src/history/history.js';
 import type { Op, Operation } from '../../../src/history/op.js';
-import { earlyEndOf, type EarlyEnd } from '../record/fail-fast.js';
-import { judge, standardCheckers, type CheckerOutcome, type Judgement } from '../../registry/built-ins.js';
 import type { Anomaly } from '../../../src/plugin/checker.js';
 import type { Workload } from '../../../src/plugin/workload.js';
-import type { RunOutcome } from '../record/record.js';
-import type { StoredChecker, StoredFault, StoredPlan, StoredResults } from '../../store/schema.js';
-import { plural } from '../../shared/text.js';
-import { faultsIn } from './faults-in.js';
-import { figuresOf, latenciesOf } from './figures.js';
+import { judge, standardCheckers, type CheckerOutcome, type Judgement } from '../../registry/built-ins.js';
 import type { JudgeLimits } from '../../registry/models.js';
+import { plural } from '../../shared/text.js';
+import type { StoredChecker, StoredFault, StoredPlan, StoredResults } from '../../store/schema.js';
+import { askedKinds } from '../plan/nemeses.js';
 import { promisedCheckers } from '../plan/promised.js';
+import { earlyEndOf, type EarlyEnd } from '../record/fail-fast.js';
+import type { RunOutcome } from '../record/record.js';
+import { faultsIn, figuresOf, latenciesOf } from './figures.js';
 
 /** What is known of a run besides its history. */
 export interface RunFacts {
@@ -42,6 +42,7 @@ export async function judgeRun(
     ...limits,
     nodes: Array.from({ length: plan.nodes }, (_, i) => `n${i + 1}`),
     nemeses: plan.nemeses,
+    nemesisTraits: plan.nemesisTraits,
     kinds: askedKinds(plan),
     livenessBoundMs: plan.livenessBoundMs,
     concurrency: plan.concurrency,
@@ -79,16 +80,6 @@ export async function judgeRun(
     durationMs: Math.round(facts.durationMs),
     checkMs: Math.round(facts.now() - startedMs),
   };
-}
-
-/** The kinds of fault that were asked for, by nemesis. In virtual time they are drawn from the seed. */
-function askedKinds({ paces = {}, world }: StoredPlan): Readonly<Record<string, readonly string[]>> {
-  if (world !== undefined) return {};
-  return Object.fromEntries(
-    Object.entries(paces).flatMap(([name, { kinds }]) => {
-      return kinds === undefined ? [] : [[name, kinds]];
-    }),
-  );
 }
 
 /**

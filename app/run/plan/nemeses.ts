@@ -1,13 +1,14 @@
 import { CAPABILITIES, type Capability } from '../../../src/control/capability.js';
-import type { HostReport } from '../../../src/control/host-report.js';
-import { usageError } from '../../../src/options/option-spec.js';
-import { lookUp } from '../../shared/suggest.js';
-import { type Nemesis, leastNodes } from '../../../src/plugin/nemesis.js';
-import type { System } from '../../../src/plugin/system.js';
-import { nodeCountOf } from '../../../src/options/host-options.js';
-import type { TestOptions } from '../../../src/options/test-options.js';
 import type { ClusterProvider } from '../../../src/control/cluster.js';
+import type { HostReport } from '../../../src/control/host-report.js';
 import type { FaultlineError } from '../../../src/errors.js';
+import { nodeCountOf } from '../../../src/options/host-options.js';
+import { usageError } from '../../../src/options/option-spec.js';
+import type { TestOptions } from '../../../src/options/test-options.js';
+import { leastNodes, type Nemesis } from '../../../src/plugin/nemesis.js';
+import type { System } from '../../../src/plugin/system.js';
+import { lookUp } from '../../shared/suggest.js';
+import type { StoredPlan } from '../../store/schema.js';
 
 /** The kinds of fault that nemeses are to keep to, by nemesis; those that are not here make all of theirs. */
 export type AskedKinds = Readonly<Record<string, readonly string[]>>;
@@ -140,4 +141,10 @@ export function unable(nemesis: Nemesis, host: HostReport, system: System): Faul
     `--nemesis ${nemesis.name} cannot be had on the ${host.provider} cluster: ${reasons}`,
     [...new Set(remedies), `faultline doctor --cluster ${host.provider} shows what can.`].join(' '),
   );
+}
+
+/** The kinds of fault that the user asked for. None once a simulated world is drawn: then the seed chose them. */
+export function askedKinds({ paces = {}, world }: StoredPlan): AskedKinds {
+  const entries = world === undefined ? Object.entries(paces) : [];
+  return Object.fromEntries(entries.flatMap(([name, { kinds }]) => (kinds === undefined ? [] : [[name, kinds]])));
 }

@@ -2,6 +2,7 @@ import type { ClusterProvider } from '../../../src/control/cluster.js';
 import type { HostReport } from '../../../src/control/host-report.js';
 import { RUN_MATTERS } from '../../../src/control/machine.js';
 import { messageOf } from '../../../src/errors.js';
+import { traitsOf } from '../../../src/history/harm.js';
 import { accessOf, nodeCountOf } from '../../../src/options/host-options.js';
 import { usageError } from '../../../src/options/option-spec.js';
 import type { TestOptions } from '../../../src/options/test-options.js';
@@ -117,6 +118,7 @@ export function planOf(
     nodes,
     workload: workload.name,
     nemeses: [...nemesisNames],
+    nemesisTraits: traitsOf(nemesisNames.flatMap((name) => nemeses[name] ?? [])),
     timeMs: options.time ?? Math.max(30_000, isStretched ? FAULTS_IN_LOAD * faultLengthMs : 0),
     ...(isStretched ? { faultLengthMs } : {}),
     concurrency: concurrency.perNode ? concurrency.count * nodes : concurrency.count,

@@ -1,10 +1,13 @@
 import type { RunMatter } from '../../../src/control/machine.js';
+import { harmOf, traitsOf } from '../../../src/history/harm.js';
 import { kindsOn, type Nemesis } from '../../../src/plugin/nemesis.js';
 import { Random } from '../../../src/random/random.js';
 import { nemeses as allNemeses } from '../../registry/built-ins.js';
+import { defined } from '../../shared/defined.js';
 import type { StoredPace, StoredPlan } from '../../store/schema.js';
 import type { RunParts } from '../record/provision.js';
 import { drawStyle, MATTERS, type Style } from './matters.js';
+import { askedKinds } from './nemeses.js';
 
 /** What was asked for explicitly, and is not drawn. */
 export interface Pinned {
@@ -30,14 +33,10 @@ export function swarm(plan: StoredPlan, parts: RunParts, pinned: Pinned): Stored
   const random = Random.fromSeed(plan.seed).fork('swarm');
   const style = pinned.about ?? drawStyle(random.fork('style'), parts.system.simulate?.matters);
   const matter = style === 'everything' || style === 'focused' ? undefined : style;
-  const asked = Object.fromEntries(
-    Object.entries(plan.paces ?? {}).flatMap(([name, { kinds }]) => (kinds === undefined ? [] : [[name, kinds]])),
-  );
-  const drawnNodes = pinned.nodes
-    ? plan.nodes
-    : random
-        .fork('nodes')
-        .pick(matter === undefined || matter === 'leaders' || matter === 'members' ? [3, 3, 3, 5, 5] : [3, 3, 3, 3, 5]);
+  const asked = askedKinds(plan);
+  const sizes =
+    matter === undefined || matter === 'leaders' || matter === 'members' ? [3, 3, 3, 5, 5] : [3, 3, 3, 3, 5];
+  const drawnNodes = pinned.nodes ? plan.nodes : random.fork('nodes').pick(sizes);
   const nodes = Math.max(
     drawnNodes,
     ...Object.entries(asked).flatMap(([name, kinds]) => kinds.map((kind) => allNemeses[name]?.kindNodes?.[kind] ?? 1)),
@@ -47,14 +46,21 @@ export function swarm(plan: StoredPlan, parts: RunParts, pinned: Pinned): Stored
   const keys = random.fork('keys').pick(traits?.keys ?? [undefined]);
   const together = random.fork('together').pick(traits?.together ?? [1]);
   const names = pinned.nemeses ? plan.nemeses : drawNemeses(plan.nemeses, random.fork('nemeses'), style);
-  const drawn =
-    parts.system.simulate?.draw?.(random.fork('options'), { nodes, ...(matter === undefined ? {} : { matter }) }) ?? {};
+  const drawn = parts.system.simulate?.draw?.(random.fork('options'), { nodes, ...defined({ matter }) }) ?? {};
   const free = Object.fromEntries(Object.entries(drawn).filter(([name]) => !pinned.options.includes(name)));
+  const nemeses = names.flatMap((name) => allNemeses[name] ?? []);
+  const paceOf = (nemesis: Nemesis): StoredPace => {
+    const pace = drawPace(nemesis, random.fork(`pace ${nemesis.name}`), style, parts);
+    const kinds = asked[nemesis.name];
+    if (kinds !== undefined) return { ...pace, kinds: [...kinds] };
+    return onNodes(nodes, pace, nemesis, random.fork(`instead ${nemesis.name}`));
+  };
   return {
     ...plan,
     nodes,
     concurrency: Number.isInteger(perNode) ? perNode * nodes : plan.concurrency,
     nemeses: [...names],
+    nemesisTraits: traitsOf(nemeses),
     timeMs: pinned.time ? plan.timeMs : random.fork('time').pick([3000, 5000, 8000]),
     rate: pinned.rate ? plan.rate : random.fork('rate').pick(traits?.rates ?? [25, 25, 50, 100, 200]),
     ...(together === 1 ? {} : { together }),
@@ -62,21 +68,7 @@ export function swarm(plan: StoredPlan, parts: RunParts, pinned: Pinned): Stored
     ...(matter === 'duels' ? { progress: false } : {}),
     systemOptions: { ...free, ...plan.systemOptions },
     world: parts.provider.virtual?.draw(random.fork('world'), matter),
-    paces: Object.fromEntries(
-      names.flatMap((name) => {
-        const nemesis = allNemeses[name];
-        if (nemesis === undefined) return [];
-        const pace = drawPace(nemesis, random.fork(`pace ${name}`), style, parts);
-        return [
-          [
-            name,
-            asked[name] === undefined
-              ? onNodes(nodes, pace, nemesis, random.fork(`instead ${name}`))
-              : { ...pace, kinds: asked[name] },
-          ],
-        ];
-      }),
-    ),
+    paces: Object.fromEntries(nemeses.map((nemesis) => [nemesis.name, paceOf(nemesis)])),
     core: random.fork('core').float() < 0.7 && matter !== 'duels' && matter !== 'time',
   };
 }
@@ -86,29 +78,25 @@ export function swarm(plan: StoredPlan, parts: RunParts, pinned: Pinned): Stored
  * (Alquraan et al., OSDI 2018; Yuan et al., OSDI 2014); and cuts that change by themselves show more in a run than
  * those that stand.
  */
-const WEIGHTS: Readonly<Record<string, number>> = {
-  partition: 10,
-  kill: 5,
-  pause: 4,
-  power: 4,
-  disk: 5,
-  members: 4,
-  slow: 2,
-  packet: 2,
-  terminate: 2,
-  memory: 2,
-  clock: 2,
-  transfer: 2,
-  moving: 5,
-  'leader-after-leader': 5,
-};
+const NEED_WEIGHTS = [
+  ['links', 10],
+  ['power-loss', 4],
+  ['membership', 4],
+  ['kill', 5],
+  ['pause', 4],
+] as const;
+const KIND_WEIGHTS: Readonly<Record<string, number>> = { moving: 5, 'leader-after-leader': 5 };
+
+const kindWeight = (kind: string): number => KIND_WEIGHTS[kind] ?? 1;
+const nemesisWeight = (name: string): number =>
+  NEED_WEIGHTS.find(([need]) => allNemeses[name]?.needs.includes(need))?.[1] ?? 2;
 
 /** So many of these, those with more weight more often. */
-function drawFew(names: readonly string[], count: number, random: Random): readonly string[] {
+function drawFew(names: readonly string[], count: number, random: Random, weight = kindWeight): readonly string[] {
   const left = [...names];
   const few: string[] = [];
   while (few.length < count && left.length > 0) {
-    const lots = left.flatMap((name) => Array.from({ length: WEIGHTS[name] ?? 1 }, () => name));
+    const lots = left.flatMap((name) => Array.from({ length: weight(name) }, () => name));
     const name = random.pick(lots);
     few.push(name);
     left.splice(left.indexOf(name), 1);
@@ -122,13 +110,14 @@ function drawNemeses(names: readonly string[], random: Random, style: Style): re
   if (style === 'everything') return some.length > 0 || names.length === 0 ? some : [random.pick(names)];
   const [main, ...others] = style === 'focused' ? names : MATTERS[style].nemeses.filter((name) => names.includes(name));
   if (style === 'focused' || main !== MATTERS[style].nemeses[0])
-    return drawFew(names, random.pick([1, 1, 2, 2, 3]), random);
+    return drawFew(names, random.pick([1, 1, 2, 2, 3]), random, nemesisWeight);
   const few = [main, ...random.shuffle(others).slice(0, random.pick(MATTERS[style].others))];
   return names.filter((name) => few.includes(name));
 }
 
 /** Quick and short, or slow and long, and often with some kinds only. */
-function drawPace({ name, kinds }: Nemesis, random: Random, style: Style, { system }: RunParts): StoredPace {
+function drawPace(nemesis: Nemesis, random: Random, style: Style, { system }: RunParts): StoredPace {
+  const { name, kinds } = nemesis;
   const all = Object.keys(kinds);
   const few = drawFew(all, random.pick([1, 1, 1, 2, 3]), random);
   const some = all.filter(() => random.float() < 0.5);
@@ -136,12 +125,12 @@ function drawPace({ name, kinds }: Nemesis, random: Random, style: Style, { syst
   const traits = style === 'everything' || style === 'focused' ? undefined : MATTERS[style];
   const sets = traits?.kinds[name];
   if (sets !== undefined) {
-    const known = system.primaries === undefined && name === 'partition' ? [['moving']] : sets;
+    const known = system.primaries === undefined && 'moving' in kinds ? [['moving']] : sets;
     return {
       quiet: random.pick([0.05, 0.2]),
       length: random.pick(traits?.lengths[name] ?? [0.2, 0.5, 1.5]),
       kinds: [...random.pick(known)],
-      aimed: name === 'kill' || name === 'power' ? aimed : Math.max(0, aimed - 0.5),
+      aimed: harmOf(nemesis).state === 'killed' ? aimed : Math.max(0, aimed - 0.5),
     };
   }
   const kept =

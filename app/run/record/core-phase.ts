@@ -66,7 +66,7 @@ export async function corePhase(recording: Recording, monitor: Monitor): Promise
 /** Whether everybody knows who belongs to the cluster. */
 async function membersSettled({ run, signal }: Recording): Promise<boolean> {
   const { members } = run.system;
-  if (members === undefined || !run.nemeses.includes('members')) return true;
+  if (members === undefined || !run.needs.includes('membership')) return true;
   try {
     await members.settled(run, run.clock.within(SETTLED_MS, signal));
     return true;

@@ -1,8 +1,8 @@
 import type { Generator, GeneratorContext, Next } from '../../../src/generator/index.js';
+import { harmOf } from '../../../src/history/harm.js';
 import { isClientOp, type Op } from '../../../src/history/op.js';
-import { NS_PER_MS } from '../../../src/time/clock.js';
-import type { Capability } from '../../../src/control/capability.js';
 import type { Nemesis } from '../../../src/plugin/nemesis.js';
+import { NS_PER_MS } from '../../../src/time/clock.js';
 
 /** An outage of this length is no election any more, milliseconds. */
 const OUTAGE_MS = 1500;
@@ -94,11 +94,9 @@ const LEAST_REST_MS = 400;
  */
 const COURTESY_MS = 300;
 
-const STOPPING: readonly Capability[] = ['kill', 'pause', 'terminate', 'out-of-memory', 'power-loss'];
-
 /** Whether a nemesis keeps programs from working. */
 export function stopsPrograms({ needs }: Pick<Nemesis, 'needs'>): boolean {
-  return needs.some((capability) => STOPPING.includes(capability));
+  return harmOf({ needs }).part === 'programs';
 }
 
 export interface Turns {

@@ -74,12 +74,12 @@ function simulationOf(plan: StoredPlan, parts: RunParts, sinks: RunSinks): Simul
 
 /** Builds the `Run` that plug-ins receive: in a test, in a dry run and in `faultline doctor`. */
 export function buildRun(plan: StoredPlan, parts: RunParts, place: Pick<Run, 'id' | 'clock' | 'cluster' | 'log'>): Run {
-  const { seed, concurrency, timeMs, rate, damage = 'minority', keys, paces, faultLengthMs } = plan;
+  const { seed, concurrency, timeMs, rate, damage = 'minority', keys, paces, faultLengthMs, nemesisTraits } = plan;
   const { system, systemOptions, workload, nemeses } = parts;
   return {
     ...place,
     ...{ seed, concurrency, timeMs, rate, damage, system, systemOptions },
-    ...defined({ keys, paces, faultLengthMs }),
+    ...defined({ keys, paces, faultLengthMs, nemesisTraits }),
     random: Random.fromSeed(seed).fork('run'),
     workload: workload.name,
     nemeses: nemeses.map(({ name }) => name),

@@ -1,6 +1,6 @@
 import { any, concat, onNemesis, onThreads, op, type Generator } from '../../../src/generator/index.js';
 import type { StoredTimedFault, StoredTimedOp, StoredPlan, StoredScript } from '../../store/schema.js';
-import { pairFaults } from '../../../src/history/fault-pairs.js';
+import { pairFaults } from '../../../src/history/faults.js';
 import { History } from '../../../src/history/history.js';
 import type { Op, Operation } from '../../../src/history/op.js';
 import { momentOf, withFirst } from './moments.js';
