@@ -5,12 +5,11 @@ import { Worker } from 'node:worker_threads';
 import { describe, expect, it } from 'vitest';
 import { SimClock } from '../clusters/sim/clock.js';
 import { ORDERS } from '../clusters/sim/setting.js';
-import { planOf } from '../app/run/plan/plan-of.js';
+import { planRun, partsOf } from '../app/run/plan/plan.js';
 import { parseFlags } from '../app/shared/load-options.js';
 import { TEST_OPTIONS } from '../src/options/test-options.js';
 import { nemeses, systems } from '../app/registry/built-ins.js';
 import { recordRun } from '../app/run/record/record.js';
-import { partsOf } from '../app/run/plan/resolve.js';
 import { runOnce } from '../app/run/run-once.js';
 import type { StoredPlan } from '../app/store/schema.js';
 
@@ -18,18 +17,17 @@ const never = new AbortController().signal;
 
 /** Seeds that together have every nemesis, every workload and every order of messages; that they do is tested. */
 const SEEDS = [20, 12, 26, 22, 11, 15];
-const PLANS = SEEDS.map(
-  (seed, number): StoredPlan =>
-    planOf(
-      parseFlags(TEST_OPTIONS, {
-        cluster: 'sim',
-        workload: 'all',
-        time: '2s',
-        nemesis: number === 0 ? Object.keys(nemeses).join() : 'all',
-      }),
-      seed - number,
-      number,
-    ).plan,
+const PLANS = SEEDS.map((seed, number): StoredPlan =>
+  planRun(
+    parseFlags(TEST_OPTIONS, {
+      cluster: 'sim',
+      workload: 'all',
+      time: '2s',
+      nemesis: number === 0 ? Object.keys(nemeses).join() : 'all',
+    }),
+    seed - number,
+    number,
+  ),
 );
 
 /**
@@ -46,20 +44,18 @@ const GOLDEN: Readonly<Record<number, string>> = {
 };
 
 /** For what a plain action of the clock may have overlooked: every nemesis and both systems, some seeds. */
-const PATIENCE = Array.from(
-  { length: 48 },
-  (_, seed): StoredPlan =>
-    planOf(
-      parseFlags(TEST_OPTIONS, {
-        cluster: 'sim',
-        system: seed % 6 === 5 ? 'synod' : 'paxos',
-        workload: 'all',
-        time: '2s',
-        nemesis: 'all',
-      }),
-      seed,
-      0,
-    ).plan,
+const PATIENCE = Array.from({ length: 48 }, (_, seed): StoredPlan =>
+  planRun(
+    parseFlags(TEST_OPTIONS, {
+      cluster: 'sim',
+      system: seed % 6 === 5 ? 'synod' : 'paxos',
+      workload: 'all',
+      time: '2s',
+      nemesis: 'all',
+    }),
+    seed,
+    0,
+  ),
 );
 
 /**

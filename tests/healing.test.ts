@@ -1,11 +1,10 @@
 import { expect, it, vi } from 'vitest';
-import { planOf } from '../app/run/plan/plan-of.js';
+import { planRun, partsOf } from '../app/run/plan/plan.js';
 import { gen, type FaultEnd, type Nemesis, type Op } from '../src/index.js';
 import { recordRun } from '../app/run/record/record.js';
-import { partsOf } from '../app/run/plan/resolve.js';
 
 it('heals again what could not be healed while a node was down that nobody had to start, and judges that node as any other then', async () => {
-  const { plan } = planOf({ cluster: 'sim', nodes: 3, time: 3000, nemesis: ['none'] }, 1, 0);
+  const plan = planRun({ cluster: 'sim', nodes: 3, time: 3000, nemesis: ['none'] }, 1, 0);
   const seen: Op[] = [];
   const leave: boolean[] = [];
   /** Ends only while all nodes run, as a member is taken in only by a majority. */

@@ -1,12 +1,11 @@
 import { expect, it } from 'vitest';
-import { planOf } from '../app/run/plan/plan-of.js';
+import { planRun, partsOf } from '../app/run/plan/plan.js';
 import { recordRun } from '../app/run/record/record.js';
-import { partsOf } from '../app/run/plan/resolve.js';
 
 const never = new AbortController().signal;
 
 it('a run in which messages multiply ends, and says why', { timeout: 120_000 }, async () => {
-  const { plan } = planOf({ cluster: 'sim', nodes: 3, time: 3000, nemesis: ['none'] }, 1, 0);
+  const plan = planRun({ cluster: 'sim', nodes: 3, time: 3000, nemesis: ['none'] }, 1, 0);
   const parts = partsOf(plan);
   const simulate = parts.system.simulate;
   if (simulate === undefined) throw new Error('paxos is simulated');

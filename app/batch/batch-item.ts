@@ -1,8 +1,9 @@
-import type { TestOptions, Shard } from '../../src/options/test-options.js';
 import type { HostReport } from '../../src/control/host-report.js';
-import { clusters } from '../registry/built-ins.js';
 import type { Expectation } from '../../src/options/suite-schema.js';
-import { planOf, type PlannedRun } from '../run/plan/plan-of.js';
+import type { Shard, TestOptions } from '../../src/options/test-options.js';
+import { clusters } from '../registry/built-ins.js';
+import { planRun } from '../run/plan/plan.js';
+import type { StoredPlan } from '../store/schema.js';
 
 /** A run, or a search of many in virtual time, that one command carries out among others. */
 export interface BatchItem {
@@ -14,11 +15,11 @@ export interface BatchItem {
   readonly expected: Expectation;
   readonly searches: boolean;
   /** The plan of its n-th run, from 0. Only a search has more than one. */
-  readonly planned: (number: number) => PlannedRun;
+  readonly planned: (number: number) => StoredPlan;
 }
 
 /** What the runs of some options have in common. */
-export interface ItemsWanted {
+export interface ItemsRequest {
   readonly name: string;
   readonly entry?: string;
   readonly options: TestOptions;
@@ -32,12 +33,12 @@ export interface ItemsWanted {
  * The runs that options ask for, one by one; those in virtual time together, as one search. Workloads take turns over
  * all of them.
  */
-export function itemsOf({ name, entry, options, seeds, expected, host }: ItemsWanted): readonly BatchItem[] {
+export function itemsOf({ name, entry, options, seeds, expected, host }: ItemsRequest): readonly BatchItem[] {
   const runs = options.runs ?? 1;
   const searches = isSearch(options);
   const common = { ...(entry === undefined ? {} : { entry }), options, expected, searches };
   const each = searches
-    ? seeds.map((seed) => (number: number) => planOf(options, seed, number, host))
+    ? seeds.map((seed) => (number: number) => planRun(options, seed, number, host))
     : seeds.flatMap((seed, start) =>
         Array.from({ length: runs }, (_, run) => () => nth(options, seed + run, start * runs + run, host)),
       );
@@ -50,9 +51,14 @@ export function itemsOf({ name, entry, options, seeds, expected, host }: ItemsWa
     (options.workload.length > 1 || options.workload[0] === 'all');
   return each.map((planned, index) => ({
     ...common,
-    name: each.length === 1 ? name : `${differ ? planned(0).plan.suite : name} #${index + 1}`,
+    name: each.length === 1 ? name : `${differ ? planned(0).suite : name} #${index + 1}`,
     planned,
   }));
+}
+
+/** The command that repeats an item. */
+export function itemCommand({ planned, searches, options }: BatchItem): string {
+  return planned(0).command + (searches ? ` --runs ${options.runs ?? 1}` : '');
 }
 
 /** Whether the runs of these options are one search. */
@@ -61,8 +67,8 @@ export function isSearch(options: Pick<TestOptions, 'cluster' | 'runs'>): boolea
 }
 
 /** The n-th run, with a certain seed. */
-function nth(options: TestOptions, seed: number, number: number, host: HostReport | undefined): PlannedRun {
-  return planOf(options, (seed - number + 2 ** 32) % 2 ** 32, number, host);
+function nth(options: TestOptions, seed: number, number: number, host: HostReport | undefined): StoredPlan {
+  return planRun(options, (seed - number + 2 ** 32) % 2 ** 32, number, host);
 }
 
 /**

@@ -30,7 +30,7 @@ export async function carryOut(item: BatchItem, manner: BatchManner, context: Cl
     ...(item.entry === undefined ? {} : { entry: item.entry }),
     expected: item.expected,
   };
-  const { plan } = item.planned(0);
+  const plan = item.planned(0);
   let found: Found;
   try {
     found = item.searches ? await aSearch(item, manner, context) : await aRun(item, manner, context);
@@ -97,7 +97,7 @@ async function aSearch(item: BatchItem, manner: BatchManner, context: CliContext
   const decisive = finds.find(({ verdict }) => verdict === item.expected && verdict !== 'valid') ?? finds[0];
   if (decisive !== undefined)
     return { ...decisive, code, headline: `Found by a search of ${plural(runs, 'run')}: ${decisive.headline}` };
-  const { plan } = item.planned(0);
+  const plan = item.planned(0);
   const verdict: RunVerdict =
     found.length > 0 ? 'crashed' : context.signal.aborted ? 'interrupted' : code === EXIT.unknown ? 'unknown' : 'valid';
   if (verdict === 'valid' || verdict === 'unknown') rememberSearch(item, searched, verdict, manner);
@@ -121,7 +121,7 @@ function rememberSearch(
   { labels }: BatchManner,
 ): void {
   if (entry === undefined) return;
-  const { plan } = planned(0);
+  const plan = planned(0);
   const started = wallClock().toISOString();
   const row = runRow(
     `${plan.suite}/${started.replace(/[-:]/g, '')}-${plan.seed}-search`,

@@ -5,7 +5,6 @@ import { Random } from '../../src/random/random.js';
 import { isLive, SearchProgressLine, searchSummaryText } from '../report/console/index.js';
 import { mutate, search, type SearchResult } from '../search/search.js';
 import { Pool } from '../search/pool.js';
-import { partsOf } from '../run/plan/resolve.js';
 import { isFailure, type RunSummary, Totals, type SearchFigures } from '../search/summary.js';
 import { realClock } from '../../src/time/clock.js';
 import type { BatchItem } from './batch-item.js';
@@ -42,7 +41,7 @@ export interface SearchedRuns {
  */
 export async function searchRuns(item: BatchItem, manner: BatchManner, context: CliContext): Promise<SearchedRuns> {
   const { options } = item;
-  const first = item.planned(0).plan;
+  const first = item.planned(0);
   const clock = realClock();
   const totals = new Totals();
   const runs = options.runs ?? 1;
@@ -61,7 +60,7 @@ export async function searchRuns(item: BatchItem, manner: BatchManner, context: 
   {
     await using pool = new Pool(Math.min(jobs, runs));
     result = await search({
-      planOf: (number) => item.planned(number).plan,
+      planOf: (number) => item.planned(number),
       runs,
       goesOn: options.keepGoing === true,
       isFind: findsOf(item),
@@ -127,7 +126,7 @@ async function storeFailures(
       codes.push(EXIT.crash);
       continue;
     }
-    const performed = await performRun({ plan, parts: partsOf(plan) }, options.results ?? 'results', argv, storing, {
+    const performed = await performRun(plan, options.results ?? 'results', argv, storing, {
       labels,
       ...(brief ? { quietIf: expected } : {}),
     });

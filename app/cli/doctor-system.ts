@@ -6,7 +6,7 @@ import { usageError } from '../../src/options/option-spec.js';
 import { examineSystem } from '../doctor/examine-system.js';
 import type { Finding } from '../doctor/finding.js';
 import { clusters, systems } from '../registry/built-ins.js';
-import { planOf } from '../run/plan/plan-of.js';
+import { planRun } from '../run/plan/plan.js';
 import { wrap } from '../shared/columns.js';
 import type { CliContext } from '../shared/context.js';
 import { lookUp } from '../shared/suggest.js';
@@ -39,10 +39,10 @@ export async function examineAdapter(asked: AdapterOptions, context: CliContext)
   const { option, workload = ['all'], nodes = system.nodes ?? 3 } = asked;
   const options = { system: system.name, cluster: provider.name, nemesis: ['none'], option, workload, nodes };
   // Workloads take turns over the runs, so this many plans cover all that were asked for.
-  const names = new Set(system.workloads.map((_, number) => planOf(options, 1, number).plan.workload));
+  const names = new Set(system.workloads.map((_, number) => planRun(options, 1, number).workload));
   let failures = 0;
   for (const name of names) {
-    const plan = planOf({ ...options, workload: [name] }, 1, 0).plan;
+    const plan = planRun({ ...options, workload: [name] }, 1, 0);
     const dir = mkdtempSync(join(tmpdir(), 'faultline-doctor-'));
     // The system's program may run as another user, whose folder lies below.
     chmodSync(dir, 0o711);

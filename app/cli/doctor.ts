@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import { accessOf, HOST_OPTIONS, nodeCountOf } from '../../src/options/host-options.js';
 import { parseFlags } from '../shared/load-options.js';
 import { TEST_OPTIONS } from '../../src/options/test-options.js';
-import { flag, integer, list, text, type OptionSpec } from '../../src/options/option-spec.js';
+import { flag, integer, list, text } from '../../src/options/option-spec.js';
 import { CAPABILITIES, type Capability } from '../../src/control/capability.js';
 import type { HostReport } from '../../src/control/host-report.js';
 import { EXIT, FaultlineError, messageOf } from '../../src/errors.js';
@@ -22,31 +22,27 @@ const OPTIONS = {
     help: 'which clusters to ask about, with commas',
     defaultText: 'all',
     parse: list,
-  } satisfies OptionSpec<readonly string[]>,
+  },
   nodes: {
     flag: '--nodes <n>',
     help: 'how many nodes a run is to have',
     defaultText: '5; with --system 3, or its own',
     parse: integer(1, 99),
-  } satisfies OptionSpec<number>,
+  },
   system: {
     flag: '--system <name>',
     help: 'checks the adapter of this system on real nodes, and not the host',
     parse: text,
-  } satisfies OptionSpec<string>,
+  },
   workload: {
     flag: '--workload <names>',
     help: 'with --system: the workloads that it is checked with',
     defaultText: 'all of the system',
     parse: list,
-  } satisfies OptionSpec<readonly string[]>,
+  },
   option: TEST_OPTIONS.option,
   ...HOST_OPTIONS,
-  json: {
-    flag: '--json',
-    help: 'one JSON object a cluster, or a check, on standard output',
-    parse: flag,
-  } satisfies OptionSpec<boolean>,
+  json: { flag: '--json', help: 'one JSON object a cluster, or a check, on standard output', parse: flag },
 } as const;
 
 /**

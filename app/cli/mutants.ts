@@ -26,7 +26,7 @@ import { realClock } from '../../src/time/clock.js';
 import type { CliContext } from '../shared/context.js';
 import { mutantsMarkdown, rowText, scoreText, HEADER, type Control } from './mutants-text.js';
 import { commandWith } from './options.js';
-import { planOf } from '../run/plan/plan-of.js';
+import { planRun } from '../run/plan/plan.js';
 
 const OPTIONS = {
   only: option({ flag: '--only <names>', help: 'only these bugs', defaultText: 'all', parse: list, repeatable: true }),
@@ -187,12 +187,12 @@ function mutantsOf(options: MutantsOptions, cluster: string, host: HostReport): 
       system,
       bug,
       survives: bug.survives,
-      planOf: (seed, number) => planOf(testOptions(system, bug, cluster), seed, number, host).plan,
+      planOf: (seed, number) => planRun(testOptions(system, bug, cluster), seed, number, host),
       ...(bug.about === undefined || cluster !== 'sim'
         ? {}
         : {
             hintedPlanOf: (seed: number, number: number) =>
-              planOf({ ...testOptions(system, bug, cluster), about: bug.about }, seed, number, host).plan,
+              planRun({ ...testOptions(system, bug, cluster), about: bug.about }, seed, number, host),
           }),
     }));
   return [...shown, ...hidden.filter(({ bug }) => isSelected(bug.name))];
@@ -215,7 +215,7 @@ function controlMutant(system: System, { name, bug: hidden, faults, survives }: 
     bug: { name, kind, part },
     survives,
     planOf: (seed, number) => {
-      const { plan } = planOf(options, seed, number);
+      const plan = planRun(options, seed, number);
       return { ...plan, core: false, world: clusters['sim']?.virtual?.calmer(plan.world).whole[0] };
     },
   };
@@ -257,7 +257,7 @@ async function controlRuns(
     const seed = options.seed ?? 1;
     context.err(`the correct ${name}: ${plural(options.control ?? 200, 'run')}\n`);
     const result = await search({
-      planOf: (number) => planOf({ system: name, cluster: 'sim', workload: ['all'] }, seed, number, host).plan,
+      planOf: (number) => planRun({ system: name, cluster: 'sim', workload: ['all'] }, seed, number, host),
       runs: options.control ?? 200,
       goesOn: true,
       pool,

@@ -6,7 +6,6 @@ import { EXIT } from '../../src/errors.js';
 import { readHistory, withoutFormat } from '../formats/journal.js';
 import { exitCodeOf, worstExitCode } from '../run/judge/judge-run.js';
 import { clusters } from '../registry/built-ins.js';
-import { partsOf } from '../run/plan/resolve.js';
 import { faultsOf } from '../run/record/script.js';
 import { FILES, RunFolder } from '../store/run-folder.js';
 import type { StoredPlan, StoredResults } from '../store/schema.js';
@@ -57,7 +56,7 @@ async function replayVirtual(
   context: CliContext,
 ): Promise<number> {
   const again = await performRun(
-    { plan: { ...plan, origin: plan.origin ?? folder.dir }, parts: partsOf(plan) },
+    { ...plan, origin: plan.origin ?? folder.dir },
     options.results ?? 'results',
     ['replay', folder.dir],
     context,
@@ -103,7 +102,7 @@ async function replayLive(
   for (let time = 1; time <= times && !context.signal.aborted; time++) {
     if (times > 1) context.err(`\nreplay ${time} of ${times}\n`);
     const again = await performRun(
-      { plan: { ...plan, command: '', script: { ...plan.script, faults }, origin: folder.dir }, parts: partsOf(plan) },
+      { ...plan, command: '', script: { ...plan.script, faults }, origin: folder.dir },
       options.results ?? 'results',
       ['replay', folder.dir],
       context,

@@ -4,8 +4,9 @@ import type { HostReport } from '../../src/control/host-report.js';
 import { any, clients, simulate, timeLimit } from '../../src/generator/index.js';
 import type { Op } from '../../src/history/op.js';
 import { realClock } from '../../src/time/clock.js';
+import { replacedParts } from '../registry/registered.js';
 import { faultLengthText, shortLoadText } from '../run/plan/fault-length.js';
-import type { PlannedRun } from '../run/plan/plan-of.js';
+import { partsOf } from '../run/plan/plan.js';
 import { clientSchedule, faultSchedule } from '../run/record/load-phase.js';
 import { buildRun } from '../run/record/provision.js';
 import type { StoredPlan } from '../store/schema.js';
@@ -17,39 +18,30 @@ const SHOWN = 15;
  * What a seed would do, in words: the faults in full, and the first client operations, on a system that answers
  * everything at once.
  */
-export function planText({ plan, parts }: PlannedRun, host?: HostReport): string {
-  const ops = simulated({ plan, parts }, host);
+export function planText(plan: StoredPlan, host?: HostReport): string {
+  const ops = simulated(plan, host);
   const faults = ops.filter((op) => typeof op.process === 'string' && op.type === 'invoke');
   const calls = ops.filter((op) => typeof op.process === 'number' && op.type === 'invoke');
   const count = faults.filter(({ f }) => f === 'start').length;
   const how = 'each lasts until its stop; the leader is looked up when a fault starts';
   return [
-    `${plan.command}`,
+    plan.command,
+    ...replacedParts(),
     '',
     ...[shortLoadText(plan)].flatMap((short) => (short === undefined ? [] : [`Warning: ${short}.`, ''])),
     `Faults (${count}${faultLengthText(plan)}; ${how}):`,
-    ...faults.map((op) =>
-      (
-        `  ${at(op)}  ${String(op.process).padEnd(18)} ${op.f.padEnd(5)} ` +
-        `${op.f === 'start' ? JSON.stringify(op.value) : ''}`
-      ).trimEnd(),
-    ),
+    ...faults.map(faultLine),
     '',
     `Client operations (${calls.length} in the load phase if none is held up; ` +
       `the first ${Math.min(SHOWN, calls.length)}):`,
-    ...calls
-      .slice(0, SHOWN)
-      .map(
-        (op) =>
-          `  ${at(op)}  process ${String(op.process).padEnd(4)} ${op.f.padEnd(6)} ` +
-          `${String(op.key ?? '').padEnd(5)} ${JSON.stringify(op.value)}`,
-      ),
+    ...calls.slice(0, SHOWN).map(callLine),
     '',
   ].join('\n');
 }
 
 /** The simulated history of the load phase. */
-function simulated({ plan, parts }: PlannedRun, host?: HostReport): readonly Op[] {
+function simulated(plan: StoredPlan, host?: HostReport): readonly Op[] {
+  const parts = partsOf(plan);
   const run = buildRun(plan, parts, { id: 'plan', clock: realClock(), cluster: imagined(plan, host), log: () => {} });
   const work = clientSchedule(plan, parts, run);
   const faults = parts.nemeses.map((nemesis) => faultSchedule(nemesis.name, nemesis.create(run), run));
@@ -68,6 +60,13 @@ function imagined(plan: StoredPlan, host?: HostReport): Cluster {
   } as unknown as Cluster;
 }
 
-function at(op: Op): string {
-  return `${(op.time / 1e9).toFixed(3).padStart(8)} s`;
+function faultLine({ time, process, f, value }: Op): string {
+  return `  ${at(time)}  ${pad(process, 18)} ${pad(f, 5)} ${f === 'start' ? JSON.stringify(value) : ''}`.trimEnd();
 }
+
+function callLine({ time, process, f, key, value }: Op): string {
+  return `  ${at(time)}  process ${pad(process, 4)} ${pad(f, 6)} ${pad(key ?? '', 5)} ${JSON.stringify(value)}`;
+}
+
+const at = (timeNs: number): string => `${(timeNs / 1e9).toFixed(3).padStart(8)} s`;
+const pad = (cell: string | number, width: number): string => String(cell).padEnd(width);

@@ -10,7 +10,6 @@ import { clusters } from '../registry/built-ins.js';
 import { plural } from '../shared/text.js';
 import { LiveTrials } from '../search/live-trials.js';
 import { Pool } from '../search/pool.js';
-import { partsOf } from '../run/plan/resolve.js';
 import { shrinkFaults, shrinkRun, type Shrunk } from '../search/shrink/shrink-run.js';
 import type { PlanSize } from '../search/shrink/shrink.js';
 import { decisiveAnomaly, type RunSummary } from '../search/summary.js';
@@ -170,12 +169,7 @@ async function conclude(
   const { before, after, trials } = shrunk;
   context.err(`from ${words(before)} to ${words(after)}, in ${plural(trials, 'run')}\n`);
   const plan: StoredPlan = { ...shrunk.plan, origin: folder.dir, suite: suiteOf(shrunk.plan.suite) };
-  const again = await performRun(
-    { plan, parts: partsOf(plan) },
-    options.results ?? 'results',
-    ['shrink', folder.dir],
-    context,
-  );
+  const again = await performRun(plan, options.results ?? 'results', ['shrink', folder.dir], context);
   if (options.json === true)
     context.out(`${JSON.stringify({ dir: again.folder.dir, before, after, trials, results: again.results })}\n`);
   return exitCodeOf(again.results);

@@ -2,7 +2,7 @@ import { FaultlineError, messageOf } from '../../src/errors.js';
 import type { System } from '../../src/plugin/system.js';
 import type { Workload } from '../../src/plugin/workload.js';
 import { realClock } from '../../src/time/clock.js';
-import { partsOf } from '../run/plan/resolve.js';
+import { partsOf } from '../run/plan/plan.js';
 import { provision } from '../run/record/provision.js';
 import { setUp, startNodes } from '../run/record/run-nodes.js';
 import type { StoredPlan } from '../store/schema.js';

@@ -1,30 +1,36 @@
 import { appendFileSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
-import { verdictOf, type RunVerdict } from '../report/batch.js';
-import { isLive, Progress, summaryText, wantsColor } from '../report/console/index.js';
 import { messageOf } from '../../src/errors.js';
-import { JournalWriter, readHistory } from '../formats/journal.js';
 import type { Op } from '../../src/history/op.js';
 import type { TraceEvent } from '../../src/history/trace.js';
-import { virtualRunId } from './run-once.js';
 import type { HistoryMonitor } from '../../src/plugin/checker.js';
-import { recordRun, type RunOutcome } from './record/record.js';
-import { FILES, RunFolder } from '../store/run-folder.js';
+import { NS_PER_MS, realClock, wallClock, type Clock } from '../../src/time/clock.js';
+import { JournalWriter, readHistory } from '../formats/journal.js';
+import { DEFAULT_LIMITS } from '../registry/models.js';
+import { verdictOf, type RunVerdict } from '../report/batch.js';
+import { isLive, Progress, summaryText, wantsColor } from '../report/console/index.js';
+import type { CliContext } from '../shared/context.js';
+import { plural, shellWord } from '../shared/text.js';
+import { version } from '../shared/version.js';
+import { faultNames } from '../store/fault-names.js';
 import { readLogs } from '../store/node-logs.js';
+import { FILES, RunFolder } from '../store/run-folder.js';
 import { addToIndex } from '../store/run-index.js';
 import { runRow } from '../store/run-row.js';
-import { faultNames } from '../store/fault-names.js';
 import type { StoredPlan, StoredResults, StoredRun } from '../store/schema.js';
-import { NS_PER_MS, realClock, wallClock, type Clock } from '../../src/time/clock.js';
-import type { CliContext } from '../shared/context.js';
-import { faultLengthText, shortLoadText } from './plan/fault-length.js';
 import { explainOptionsOf } from './explain-file.js';
-import { DEFAULT_LIMITS } from '../registry/models.js';
 import { judgeRun } from './judge/judge-run.js';
-import type { PlannedRun } from './plan/plan-of.js';
+import { faultLengthText, shortLoadText } from './plan/fault-length.js';
+import { partsOf } from './plan/plan.js';
 import { promisedCheckers } from './plan/promised.js';
-import { version } from '../shared/version.js';
-import { plural, shellWord } from '../shared/text.js';
+import type { RunParts } from './record/provision.js';
+import { recordRun, type RunOutcome } from './record/record.js';
+import { virtualRunId } from './run-once.js';
+
+interface PlannedRun {
+  readonly plan: StoredPlan;
+  readonly parts: RunParts;
+}
 
 /** What came of a performed run. */
 export interface PerformedRun {
@@ -47,7 +53,7 @@ export interface RunManner {
  * then holds what there is.
  */
 export async function performRun(
-  given: PlannedRun,
+  draft: StoredPlan,
   root: string,
   argv: readonly string[],
   context: CliContext,
@@ -55,8 +61,8 @@ export async function performRun(
 ): Promise<PerformedRun> {
   const clock = realClock();
   const started = wallClock();
-  const folder = RunFolder.create({ root, suite: given.plan.suite, seed: given.plan.seed, started });
-  const planned = repeatable(given, folder);
+  const folder = RunFolder.create({ root, suite: draft.suite, seed: draft.seed, started });
+  const planned = repeatable({ plan: draft, parts: partsOf(draft) }, folder);
   const { plan, parts } = planned;
   const id =
     planned.parts.provider.virtual !== undefined

@@ -5,7 +5,7 @@ import { judgeRun } from './judge/judge-run.js';
 import { recordRun } from './record/record.js';
 import type { StoredPlan, StoredResults } from '../store/schema.js';
 import { NS_PER_MS, realClock } from '../../src/time/clock.js';
-import { partsOf } from './plan/resolve.js';
+import { partsOf } from './plan/plan.js';
 
 /** A run that leaves nothing on the disk. */
 export interface RunOnce {

@@ -7,7 +7,7 @@ import { judgeRun } from '../run/judge/judge-run.js';
 import { recordRun } from '../run/record/record.js';
 import type { StoredPlan, StoredResults } from '../store/schema.js';
 import { NS_PER_MS, realClock } from '../../src/time/clock.js';
-import { partsOf } from '../run/plan/resolve.js';
+import { partsOf } from '../run/plan/plan.js';
 import type { PlanSize } from './shrink/shrink.js';
 
 export interface LiveTrialOptions {

@@ -4,7 +4,7 @@ import type { StoredPlan } from '../store/schema.js';
 import { search, type SearchOptions, type SearchProgress, mutate } from './search.js';
 import type { RunSummary } from './summary.js';
 import { basePlan, valid } from './testing/plans.js';
-import { partsOf } from '../run/plan/resolve.js';
+import { partsOf } from '../run/plan/plan.js';
 import { swarm } from '../run/plan/swarm.js';
 
 const never = new AbortController().signal;

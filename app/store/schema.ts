@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { PLAN_FIELDS } from '../../src/options/test-options.js';
 
 /**
  * How a nemesis departs from its usual pace: factors of the quiet between faults and of their length, the kinds of
@@ -49,38 +50,18 @@ export type StoredTimedFault = z.infer<typeof timedFaultSchema>;
 /** plan.json: everything that was decided before the run started. Times in milliseconds. */
 export const planSchema = z.object({
   format: z.literal(1),
-  seed: z.int().min(0),
-  suite: z.string(),
-  system: z.string(),
+  // seed, nodes, timeMs and every other field that stores an option of `test`
+  ...PLAN_FIELDS,
   systemOptions: z.record(z.string(), z.unknown()),
-  /** Plug-ins that bring what is named here: paths or packages. Absent: none. */
-  plugins: z.array(z.string()).exactOptional(),
-  /** Bugs that are switched on in the system. */
-  bugs: z.array(z.string()),
-  cluster: z.string(),
-  nodes: z.int().min(1),
   workload: z.string(),
   nemeses: z.array(z.string()),
   /** By nemesis: what it needs and how reports name its faults. Absent in runs of older versions. */
   nemesisTraits: z.record(z.string(), traitsSchema).exactOptional(),
-  /** Length of the load phase. */
-  timeMs: z.number(),
-  /** How long each fault lasts, or up to a quarter longer. Absent: 1 to 3 s, less in short runs. */
-  faultLengthMs: z.number().exactOptional(),
   concurrency: z.int().min(1),
-  /** Operations a second over all clients; 0: as fast as they can. */
-  rate: z.number(),
   /** So many operations begin at the same moment, so that clients get in each other's way. Absent: one. */
   together: z.int().min(1).exactOptional(),
   /** Keys in use at a time. Absent: as many as the workload likes. */
   keys: z.int().min(1).exactOptional(),
-  callTimeoutMs: z.number(),
-  livenessBoundMs: z.number(),
-  basePort: z.int().exactOptional(),
-  /** Whose files the disk nemesis may destroy. Absent: at most a minority's. */
-  damage: z.enum(['minority', 'majority']).exactOptional(),
-  /** What the nodes run in, in a cluster of containers. Absent: the system's own image. */
-  image: z.string().exactOptional(),
   /**
    * The machines that are its nodes, and how they are reached: names and paths, no secrets. Absent: the cluster makes
    * its own.
@@ -93,9 +74,6 @@ export const planSchema = z.object({
       knownHosts: z.string().exactOptional(),
     })
     .exactOptional(),
-  keepData: z.boolean(),
-  /** Whether the run ends at the first violation that is proven while it goes on. Absent: no. */
-  failFast: z.boolean().exactOptional(),
   /** Whether, after the load, a random quorum has to make progress while everything else stays broken. Absent: no. */
   core: z.boolean().exactOptional(),
   /** What is done when, if that is not left to the workload and the nemeses. */

@@ -1,6 +1,6 @@
 import { readFileSync, statSync } from 'node:fs';
 import { messageOf } from '../errors.js';
-import { list, text, usageError, type OptionSpec, type OptionValues } from './option-spec.js';
+import { list, longFlag, text, usageError, type OptionValues } from './option-spec.js';
 
 /**
  * The options that name hosts and say how they are reached: of every command that has to do with a cluster of the
@@ -11,49 +11,40 @@ export const HOST_OPTIONS = {
     flag: '--hosts <list|file>',
     help: 'with --cluster ssh: the hosts that are its nodes, user@host:port with commas, or a file with one a line',
     parse: hostList,
-  } satisfies OptionSpec<readonly string[]>,
+  },
   sshKey: {
     flag: '--ssh-key <file>',
     help: 'private key to log in with',
     defaultText: 'those of the ssh agent, and the usual ones without a passphrase',
     parse: text,
-  } satisfies OptionSpec<string>,
+  },
   sshJump: {
     flag: '--ssh-jump <host>',
     help: 'host through which the others are reached, user@host:port',
     parse: text,
-  } satisfies OptionSpec<string>,
+  },
   sshKnownHosts: {
     flag: '--ssh-known-hosts <file>',
     help: 'where the keys of the hosts stand',
     defaultText: '~/.ssh/known_hosts',
     parse: text,
-  } satisfies OptionSpec<string>,
+  },
 } as const;
 
 type HostOptions = Partial<OptionValues<typeof HOST_OPTIONS>>;
 
 /** See HostAccess; undefined if no host is named. Throws FaultlineError (usage) if only the way to one is. */
-export function accessOf({
-  hosts,
-  sshKey,
-  sshJump,
-  sshKnownHosts,
-}: HostOptions):
-  | { readonly hosts: readonly string[]; readonly key?: string; readonly jump?: string; readonly knownHosts?: string }
-  | undefined {
+export function accessOf(options: HostOptions) {
+  const { hosts, sshKey, sshJump, sshKnownHosts } = options;
   if (hosts === undefined) {
-    const flags = [
-      sshKey === undefined ? [] : '--ssh-key',
-      sshJump === undefined ? [] : '--ssh-jump',
-      sshKnownHosts === undefined ? [] : '--ssh-known-hosts',
-    ].flat();
+    const keys = Object.keys(HOST_OPTIONS) as (keyof HostOptions)[];
+    const flags = keys.filter((key) => options[key] !== undefined).map((key) => longFlag(HOST_OPTIONS[key]));
     if (flags.length > 0)
       throw usageError(`${flags.join(', ')}: there is no host to reach`, 'Name some: --hosts user@h1,user@h2,user@h3.');
     return undefined;
   }
   return {
-    hosts,
+    hosts: [...hosts],
     ...(sshKey === undefined ? {} : { key: sshKey }),
     ...(sshJump === undefined ? {} : { jump: sshJump }),
     ...(sshKnownHosts === undefined ? {} : { knownHosts: sshKnownHosts }),

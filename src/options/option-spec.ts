@@ -63,7 +63,6 @@ export function text(value: string): string {
   return value;
 }
 
-/** Names separated by commas. */
 /** One of a few words. */
 export function oneOf<T extends string>(...words: readonly T[]): (text: string, source: string) => T {
   return (value, source) => {
@@ -73,6 +72,7 @@ export function oneOf<T extends string>(...words: readonly T[]): (text: string, 
   };
 }
 
+/** Names separated by commas. */
 export function list(value: string): readonly string[] {
   return value
     .split(',')
@@ -85,6 +85,11 @@ export function flag(value: string, source: string): boolean {
   if (['', 'true', '1', 'yes', 'on'].includes(value.toLowerCase())) return true;
   if (['false', '0', 'no', 'off'].includes(value.toLowerCase())) return false;
   throw usageError(`${source}: "${value}" is neither true nor false`);
+}
+
+/** `-o, --option <key=value>` -> `--option`. */
+export function longFlag(spec: Pick<OptionSpec<unknown>, 'flag'>): string {
+  return /--[a-z0-9-]+/.exec(spec.flag)?.[0] ?? spec.flag;
 }
 
 /** `--call-timeout <d>` -> `callTimeout`; the key of the option in files and in commander's result. */

@@ -1,60 +1,19 @@
 import { z } from 'zod';
-import { TEST_OPTIONS } from './test-options.js';
+import { TEST_OPTION_ROWS, type TEST_OPTIONS } from './test-options.js';
 
-/**
- * The shape of a suite file. The texts given as errors say what a value has to be ("a whole number"), and become
- * sentences in mistakes.ts. Whether a value is within its bounds and a name is known is told by the parsers of the
- * options themselves, which the command line uses too.
- */
-const words = z.string({ error: 'a text' });
-const names = z.union([z.string(), z.array(z.string())], { error: 'a name or a list of names' });
-const count = z.int({ error: 'a whole number' });
-const span = z.union([z.string(), z.number()], { error: 'a duration like 30s or 5m' });
-const toggle = z.boolean({ error: 'true or false' });
-const pairs = z.record(z.string(), z.union([z.string(), z.number(), z.boolean()]), {
-  error: 'a list of settings, like { q1: 4 }',
-});
+type Table = typeof TEST_OPTIONS;
+type SuiteKey = { [K in keyof Table]: Table[K] extends { suiteType: object } ? K : never }[keyof Table];
+type Options = { readonly [K in SuiteKey]: Table[K]['suiteType'] };
 
 /** The options of `faultline test` that say what a run is; the others belong to the command. */
-const OPTIONS = {
-  system: words.describe(TEST_OPTIONS.system.help),
-  cluster: words.describe(TEST_OPTIONS.cluster.help),
-  nodes: count.describe(TEST_OPTIONS.nodes.help),
-  workload: names.describe('what clients do; several take turns over the seeds of an entry'),
-  nemesis: names.describe(TEST_OPTIONS.nemesis.help),
-  time: span.describe(TEST_OPTIONS.time.help),
-  faultLength: span.describe(TEST_OPTIONS.faultLength.help),
-  concurrency: z
-    .union([z.int(), z.string()], { error: 'a number of clients, like 10 or 2n' })
-    .describe(TEST_OPTIONS.concurrency.help),
-  rate: z.number({ error: 'a number' }).describe(TEST_OPTIONS.rate.help),
-  seed: count.describe('decides every random choice of the run'),
-  runs: count.describe('number of runs; with cluster: sim they are one search on all cores'),
-  bug: names.describe('bugs of the bundled system to switch on'),
-  option: pairs.describe('options of the system, e.g. { q1: 4 }'),
-  callTimeout: span.describe(TEST_OPTIONS.callTimeout.help),
-  livenessBound: span.describe(TEST_OPTIONS.livenessBound.help),
-  damage: z.enum(['minority', 'majority'], { error: 'minority or majority' }).describe(TEST_OPTIONS.damage.help),
-  image: words.describe(TEST_OPTIONS.image.help),
-  hosts: names.describe(TEST_OPTIONS.hosts.help),
-  sshKey: words.describe(TEST_OPTIONS.sshKey.help),
-  sshJump: words.describe(TEST_OPTIONS.sshJump.help),
-  sshKnownHosts: words.describe(TEST_OPTIONS.sshKnownHosts.help),
-  basePort: count.describe(TEST_OPTIONS.basePort.help),
-  keepData: toggle.describe(TEST_OPTIONS.keepData.help),
-  about: z
-    .enum(['leaders', 'disks', 'time', 'members', 'duels'], { error: 'one of leaders, disks, time, members, duels' })
-    .describe(TEST_OPTIONS.about.help),
-  jobs: count.describe(TEST_OPTIONS.jobs.help),
-  keepGoing: toggle.describe('a search goes on after a run that is not valid'),
-  budget: span.describe('a search begins no run after so long'),
-  failFast: toggle.describe('ends a run at the first violation that is proven while it goes on'),
-} as const;
-
-type Options = typeof OPTIONS;
+const OPTIONS = Object.fromEntries(
+  TEST_OPTION_ROWS.flatMap(([key, { suiteType, help, suiteHelp = help }]) =>
+    suiteType === undefined ? [] : [[key, suiteType.describe(suiteHelp)]],
+  ),
+) as Options;
 
 /** The keys of options that a suite file may set. */
-export const SUITE_OPTION_KEYS = Object.keys(OPTIONS) as readonly (keyof Options)[];
+export const SUITE_OPTION_KEYS = Object.keys(OPTIONS) as readonly SuiteKey[];
 
 const options = z.strictObject(OPTIONS, { error: 'a list of options' }).partial();
 const axes = Object.fromEntries(
@@ -94,7 +53,11 @@ const entrySchema = options.extend({
     ),
 });
 
-/** A suite file. */
+/**
+ * The shape of a suite file. The texts given as errors say what a value has to be ("a whole number"), and become
+ * sentences in mistakes.ts. Whether a value is within its bounds and a name is known is told by the parsers of the
+ * options themselves, which the command line uses too.
+ */
 export const suiteSchema = z.strictObject(
   {
     $schema: z.string().optional().describe('where an editor finds the schema of this file'),

@@ -1,16 +1,270 @@
-import { HOST_OPTIONS } from './host-options.js';
+import { z } from 'zod';
 import {
-  duration,
-  flag,
-  integer,
-  list,
-  nonNegative,
-  oneOf,
-  text,
-  usageError,
-  option,
-  type OptionValues,
-} from './option-spec.js';
+  choice,
+  count,
+  NAMES,
+  NUMBER,
+  planField,
+  SWITCH,
+  TEXT,
+  timeSpan,
+  type TestOptionRow,
+} from './test-option-row.js';
+import { HOST_OPTIONS } from './host-options.js';
+import { flag, list, text, usageError, type OptionValues } from './option-spec.js';
+
+/**
+ * The options of `faultline test`. A row yields the flag and its help, the FAULTLINE_ variable, the key in
+ * faultline.json and in suites, the field of plan.json, and the words in the "run again" commands.
+ */
+export const TEST_OPTIONS = {
+  system: {
+    flag: '--system <name>',
+    help: 'the system under test',
+    defaultText: 'paxos',
+    ...TEXT,
+    plan: planField('system', z.string()),
+  },
+  plugin: {
+    flag: '--plugin <path|package>',
+    help: 'loads systems, workloads, nemeses or checkers of your own; repeatable',
+    parse: list,
+    repeatable: true,
+    plan: planField('plugins', z.array(z.string()).exactOptional()),
+  },
+  cluster: {
+    flag: '--cluster <name>',
+    help: 'where its nodes come from',
+    defaultText: 'local',
+    ...TEXT,
+    plan: planField('cluster', z.string()),
+  },
+  nodes: {
+    flag: '--nodes <n>',
+    help: 'number of nodes',
+    defaultText: '5',
+    ...count(1, 99),
+    plan: planField('nodes', z.int().min(1)),
+  },
+  workload: {
+    flag: '--workload <names>',
+    help: 'what clients do: a name, several with commas, or all; several take turns over --runs',
+    defaultText: 'the first of the system: register for paxos',
+    ...NAMES,
+    suiteHelp: 'what clients do; several take turns over the seeds of an entry',
+  },
+  nemesis: {
+    flag: '--nemesis <names>',
+    help: 'faults: names with commas, all, or none; partition/leader is one kind only',
+    defaultText: 'all',
+    ...NAMES,
+  },
+  time: {
+    flag: '--time <duration>',
+    help: 'length of the load phase',
+    defaultText: '30s',
+    ...timeSpan(1000),
+    plan: planField('timeMs', z.number()),
+  },
+  faultLength: {
+    flag: '--fault-length <duration>',
+    help: 'minimum length of each fault; it lasts up to 25 % longer',
+    defaultText: '1 to 3 s, or longer if the system sets detectionMs',
+    ...timeSpan(100),
+    plan: planField('faultLengthMs', z.number().exactOptional()),
+  },
+  concurrency: {
+    flag: '--concurrency <n>',
+    help: 'number of clients; 2n means two for each node',
+    defaultText: '2n',
+    parse: concurrency,
+    format: ({ count, perNode }: Concurrency) => `${count}${perNode ? 'n' : ''}`,
+    suiteType: z.union([z.int(), z.string()], { error: 'a number of clients, like 10 or 2n' }),
+  },
+  rate: {
+    flag: '--rate <n>',
+    help: 'operations a second over all clients; 0: as fast as they can',
+    defaultText: '100',
+    ...NUMBER,
+    plan: planField('rate', z.number(), 100),
+  },
+  seed: {
+    flag: '--seed <n>',
+    help: 'decides every random choice of the plan; the next run has the next seed',
+    defaultText: 'random',
+    ...count(0, 2 ** 32 - 1),
+    suiteHelp: 'decides every random choice of the run',
+    plan: planField('seed', z.int().min(0)),
+  },
+  runs: {
+    flag: '--runs <n>',
+    help: 'number of runs; the worst verdict gives the exit code',
+    defaultText: '1',
+    ...count(1, 100_000),
+    suiteHelp: 'number of runs; with cluster: sim they are one search on all cores',
+    repeatIn: 'batch',
+  },
+  bug: {
+    flag: '--bug <name>',
+    help: 'switches on a bug of the bundled system (see faultline bugs); repeatable',
+    ...NAMES,
+    repeatable: true,
+    suiteHelp: 'bugs of the bundled system to switch on',
+    plan: planField('bugs', z.array(z.string()), []),
+  },
+  option: {
+    flag: '-o, --option <key=value>',
+    help: 'an option of the system, e.g. q1=4; repeatable',
+    parse: keyValues,
+    repeatable: true,
+    format: (values: object) => Object.entries(values).map(keyValueText),
+    suiteType: z.record(z.string(), z.union([z.string(), z.number(), z.boolean()]), {
+      error: 'a list of settings, like { q1: 4 }',
+    }),
+    suiteHelp: 'options of the system, e.g. { q1: 4 }',
+  },
+  callTimeout: {
+    flag: '--call-timeout <duration>',
+    help: 'deadline of a client operation',
+    defaultText: '2s',
+    ...timeSpan(10),
+    plan: planField('callTimeoutMs', z.number(), 2000),
+  },
+  livenessBound: {
+    flag: '--liveness-bound <duration>',
+    help: 'within so long after healing every client must succeed',
+    defaultText: 'what the system promises, or 15s',
+    ...timeSpan(500),
+    plan: planField('livenessBoundMs', z.number()),
+  },
+  damage: {
+    flag: '--damage <whom>',
+    help: 'whose files the disk nemesis may destroy: at most a minority of the nodes, or a majority',
+    defaultText: 'minority',
+    ...choice('minority', 'majority'),
+    plan: planField('damage', z.enum(['minority', 'majority']).exactOptional(), 'minority'),
+  },
+  image: {
+    flag: '--image <name>',
+    help: 'what the nodes run in, in a cluster of containers',
+    defaultText: "the system's own, or faultline's",
+    ...TEXT,
+    plan: planField('image', z.string().exactOptional()),
+  },
+  hosts: { ...NAMES, ...HOST_OPTIONS.hosts },
+  sshKey: { ...TEXT, ...HOST_OPTIONS.sshKey },
+  sshJump: { ...TEXT, ...HOST_OPTIONS.sshJump },
+  sshKnownHosts: { ...TEXT, ...HOST_OPTIONS.sshKnownHosts },
+  basePort: {
+    flag: '--base-port <n>',
+    help: 'first port of the nodes',
+    defaultText: 'free ones',
+    ...count(1024, 65_000),
+    plan: planField('basePort', z.int().exactOptional()),
+  },
+  results: {
+    flag: '--results <dir>',
+    help: 'folder of stored runs',
+    defaultText: 'results',
+    parse: text,
+    repeatIn: 'batch',
+  },
+  name: {
+    flag: '--name <name>',
+    help: 'folder of this run below it',
+    defaultText: "the suite's name, or system-workload",
+    parse: folderName,
+    plan: planField('suite', z.string()),
+    repeatIn: 'batch',
+  },
+  suite: {
+    flag: '--suite <file>',
+    help: 'carries out the runs that a file lists (YAML, JSON or a module); options given here count for all of them',
+    parse: text,
+    repeatIn: 'batch',
+  },
+  shard: {
+    flag: '--shard <i/n>',
+    help: 'only the i-th of n parts of the runs, for n machines that share them',
+    parse: shard,
+    repeatIn: 'batch',
+  },
+  keepData: {
+    flag: '--keep-data',
+    help: "keep the nodes' data folders of a valid run too",
+    ...SWITCH,
+    plan: planField('keepData', z.boolean(), false),
+    repeatIn: 'batch',
+  },
+  about: {
+    flag: '--about <matter>',
+    help: 'in virtual time: what the runs are about: leaders, disks, time, members or duels',
+    defaultText: 'each run something else',
+    ...choice('leaders', 'disks', 'time', 'members', 'duels'),
+  },
+  jobs: {
+    flag: '--jobs <n>',
+    help: 'threads for runs in virtual time',
+    defaultText: 'as many as there are processors',
+    ...count(1, 256),
+    repeatIn: 'batch',
+  },
+  keepGoing: {
+    flag: '--keep-going',
+    help: 'with --runs in virtual time: go on after a run that is not valid',
+    ...SWITCH,
+    suiteHelp: 'a search goes on after a run that is not valid',
+    repeatIn: 'batch',
+  },
+  budget: {
+    flag: '--budget <duration>',
+    help: 'with several runs: begin none after so long, and say what was left out',
+    ...timeSpan(1000),
+    suiteHelp: 'a search begins no run after so long',
+    repeatIn: 'batch',
+  },
+  revision: {
+    flag: '--revision <text>',
+    help: 'what is tested, as your project names it; runs of one revision whose verdicts differ are called flaky',
+    defaultText: 'the commit, where a CI service names it',
+    parse: text,
+    repeatIn: 'none',
+  },
+  failFast: {
+    flag: '--fail-fast',
+    help:
+      'end a run at the first violation that is proven while it goes on; with --runs: ' +
+      'stop after the first run that is not valid',
+    ...SWITCH,
+    suiteHelp: 'ends a run at the first violation that is proven while it goes on',
+    plan: planField('failFast', z.boolean().exactOptional(), false),
+  },
+  dryRun: { flag: '--dry-run', help: 'print what the seed would do, and do nothing', parse: flag, repeatIn: 'none' },
+  junit: {
+    flag: '--junit <file>',
+    help: 'also write the verdicts as JUnit XML, which CI services read',
+    parse: text,
+    repeatIn: 'none',
+  },
+  json: {
+    flag: '--json',
+    help: 'one JSON document a run on standard output, and a last one for a suite; messages on standard error',
+    parse: flag,
+    repeatIn: 'none',
+  },
+} as const satisfies Record<string, TestOptionRow>;
+
+export type TestOptions = OptionValues<typeof TEST_OPTIONS>;
+
+/** The rows with their keys, in the order of the table. */
+export const TEST_OPTION_ROWS = Object.entries(TEST_OPTIONS) as readonly [keyof TestOptions, TestOptionRow][];
+
+type PlanField = Extract<(typeof TEST_OPTIONS)[keyof TestOptions], { plan: object }>['plan'];
+
+/** The schemas of the fields of plan.json that store an option, by field. */
+export const PLAN_FIELDS = Object.fromEntries(
+  TEST_OPTION_ROWS.flatMap(([, { plan }]) => (plan === undefined ? [] : [[plan.name, plan.schema]])),
+) as { [Field in PlanField as Field['name']]: Field['schema'] };
 
 /** `10`, or `2n` for twice the number of nodes. */
 export interface Concurrency {
@@ -46,175 +300,9 @@ function jsonOrText(value: string): unknown {
   }
 }
 
-/**
- * The options of `faultline test`: the one table behind its flags, help, environment, configuration file and reference.
- */
-export const TEST_OPTIONS = {
-  system: option({ flag: '--system <name>', help: 'the system under test', defaultText: 'paxos', parse: text }),
-  plugin: option({
-    flag: '--plugin <path|package>',
-    help: 'loads systems, workloads, nemeses or checkers of your own; repeatable',
-    parse: list,
-    repeatable: true,
-  }),
-  cluster: option({ flag: '--cluster <name>', help: 'where its nodes come from', defaultText: 'local', parse: text }),
-  nodes: option({ flag: '--nodes <n>', help: 'number of nodes', defaultText: '5', parse: integer(1, 99) }),
-  workload: option({
-    flag: '--workload <names>',
-    help: 'what clients do: a name, several with commas, or all; several take turns over --runs',
-    defaultText: 'the first of the system: register for paxos',
-    parse: list,
-  }),
-  nemesis: option({
-    flag: '--nemesis <names>',
-    help: 'faults: names with commas, all, or none; partition/leader is one kind only',
-    defaultText: 'all',
-    parse: list,
-  }),
-  time: option({
-    flag: '--time <duration>',
-    help: 'length of the load phase',
-    defaultText: '30s',
-    parse: duration(1000),
-  }),
-  faultLength: option({
-    flag: '--fault-length <duration>',
-    help: 'minimum length of each fault; it lasts up to 25 % longer',
-    defaultText: '1 to 3 s, or longer if the system sets detectionMs',
-    parse: duration(100),
-  }),
-  concurrency: option({
-    flag: '--concurrency <n>',
-    help: 'number of clients; 2n means two for each node',
-    defaultText: '2n',
-    parse: concurrency,
-  }),
-  rate: option({
-    flag: '--rate <n>',
-    help: 'operations a second over all clients; 0: as fast as they can',
-    defaultText: '100',
-    parse: nonNegative,
-  }),
-  seed: option({
-    flag: '--seed <n>',
-    help: 'decides every random choice of the plan; the next run has the next seed',
-    defaultText: 'random',
-    parse: integer(0, 2 ** 32 - 1),
-  }),
-  runs: option({
-    flag: '--runs <n>',
-    help: 'number of runs; the worst verdict gives the exit code',
-    defaultText: '1',
-    parse: integer(1, 100_000),
-  }),
-  bug: option({
-    flag: '--bug <name>',
-    help: 'switches on a bug of the bundled system (see faultline bugs); repeatable',
-    parse: list,
-    repeatable: true,
-  }),
-  option: option({
-    flag: '-o, --option <key=value>',
-    help: 'an option of the system, e.g. q1=4; repeatable',
-    parse: keyValues,
-    repeatable: true,
-  }),
-  callTimeout: option({
-    flag: '--call-timeout <duration>',
-    help: 'deadline of a client operation',
-    defaultText: '2s',
-    parse: duration(10),
-  }),
-  livenessBound: option({
-    flag: '--liveness-bound <duration>',
-    help: 'within so long after healing every client must succeed',
-    defaultText: 'what the system promises, or 15s',
-    parse: duration(500),
-  }),
-  damage: option({
-    flag: '--damage <whom>',
-    help: 'whose files the disk nemesis may destroy: at most a minority of the nodes, or a majority',
-    defaultText: 'minority',
-    parse: oneOf('minority', 'majority'),
-  }),
-  image: option({
-    flag: '--image <name>',
-    help: 'what the nodes run in, in a cluster of containers',
-    defaultText: "the system's own, or faultline's",
-    parse: text,
-  }),
-  ...HOST_OPTIONS,
-  basePort: option({
-    flag: '--base-port <n>',
-    help: 'first port of the nodes',
-    defaultText: 'free ones',
-    parse: integer(1024, 65_000),
-  }),
-  results: option({ flag: '--results <dir>', help: 'folder of stored runs', defaultText: 'results', parse: text }),
-  name: option({
-    flag: '--name <name>',
-    help: 'folder of this run below it',
-    defaultText: "the suite's name, or system-workload",
-    parse: folderName,
-  }),
-  suite: option({
-    flag: '--suite <file>',
-    help: 'carries out the runs that a file lists (YAML, JSON or a module); options given here count for all of them',
-    parse: text,
-  }),
-  shard: option({
-    flag: '--shard <i/n>',
-    help: 'only the i-th of n parts of the runs, for n machines that share them',
-    parse: shard,
-  }),
-  keepData: option({ flag: '--keep-data', help: "keep the nodes' data folders of a valid run too", parse: flag }),
-  about: option({
-    flag: '--about <matter>',
-    help: 'in virtual time: what the runs are about: leaders, disks, time, members or duels',
-    defaultText: 'each run something else',
-    parse: oneOf('leaders', 'disks', 'time', 'members', 'duels'),
-  }),
-  jobs: option({
-    flag: '--jobs <n>',
-    help: 'threads for runs in virtual time',
-    defaultText: 'as many as there are processors',
-    parse: integer(1, 256),
-  }),
-  keepGoing: option({
-    flag: '--keep-going',
-    help: 'with --runs in virtual time: go on after a run that is not valid',
-    parse: flag,
-  }),
-  budget: option({
-    flag: '--budget <duration>',
-    help: 'with several runs: begin none after so long, and say what was left out',
-    parse: duration(1000),
-  }),
-  revision: option({
-    flag: '--revision <text>',
-    help: 'what is tested, as your project names it; runs of one revision whose verdicts differ are called flaky',
-    defaultText: 'the commit, where a CI service names it',
-    parse: text,
-  }),
-  failFast: option({
-    flag: '--fail-fast',
-    help:
-      'end a run at the first violation that is proven while it goes on; with --runs: ' +
-      'stop after the first run that is not valid',
-    parse: flag,
-  }),
-  dryRun: option({ flag: '--dry-run', help: 'print what the seed would do, and do nothing', parse: flag }),
-  junit: option({
-    flag: '--junit <file>',
-    help: 'also write the verdicts as JUnit XML, which CI services read',
-    parse: text,
-  }),
-  json: option({
-    flag: '--json',
-    help: 'one JSON document a run on standard output, and a last one for a suite; messages on standard error',
-    parse: flag,
-  }),
-} as const;
+function keyValueText([key, value]: readonly [string, unknown]): string {
+  return `${key}=${typeof value === 'string' ? value : JSON.stringify(value)}`;
+}
 
 /** A text that names a folder below the results folder. Throws FaultlineError (usage). */
 export function folderName(value: string, source: string): string {
@@ -244,5 +332,3 @@ function shard(value: string, source: string): Shard {
     );
   return { part, of };
 }
-
-export type TestOptions = OptionValues<typeof TEST_OPTIONS>;

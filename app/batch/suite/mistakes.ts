@@ -1,11 +1,10 @@
 import type { z } from 'zod';
-import { optionKey } from '../../../src/options/option-spec.js';
-import { TEST_OPTIONS } from '../../../src/options/test-options.js';
 import { FaultlineError } from '../../../src/errors.js';
+import { SUITE_OPTION_KEYS, suiteSchema, type Suite } from '../../../src/options/suite-schema.js';
+import { TEST_OPTION_ROWS } from '../../../src/options/test-options.js';
 import { guess } from '../../shared/suggest.js';
 import { clip } from '../../shared/text.js';
 import type { SuiteSource } from './read-file.js';
-import { SUITE_OPTION_KEYS, suiteSchema, type Suite } from '../../../src/options/suite-schema.js';
 
 /** Something wrong in a suite file, with its place, and what to do about it. */
 export interface Mistake {
@@ -81,8 +80,8 @@ function mistakesOf(issue: z.core.$ZodIssue, source: SuiteSource): readonly Mist
 
 function unknownKey(source: SuiteSource, around: readonly PropertyKey[], key: string): Mistake {
   const at = place(source, [...around, key]);
-  const ofCommand = Object.values(TEST_OPTIONS).find((spec) => optionKey(spec) === key);
-  if (ofCommand !== undefined && !SUITE_OPTION_KEYS.some((name) => name === key))
+  const ofCommand = TEST_OPTION_ROWS.find(([name]) => name === key)?.[1];
+  if (ofCommand !== undefined && ofCommand.suiteType === undefined)
     return {
       message: `${at}: this is an option of the command, not of a run`,
       hint: `Give it to faultline test: ${ofCommand.flag}`,

@@ -4,7 +4,7 @@ import { EXIT, FaultlineError, messageOf } from '../../../src/errors.js';
 import { mistaken, parseSuite, type Mistake } from './mistakes.js';
 import { readSuiteFile } from './read-file.js';
 import { itemsOf, type BatchItem, isSearch } from '../batch-item.js';
-import { planOf } from '../../run/plan/plan-of.js';
+import { planRun } from '../../run/plan/plan.js';
 import { draftsOf, mistakeOf, type Draft, type SuiteSources } from './draft.js';
 import { systems } from '../../registry/built-ins.js';
 
@@ -67,7 +67,7 @@ function planMistakes({ options, seeds, whence, at }: Draft, host?: HostReport):
   const found: Mistake[] = [];
   for (let rest = options; ;) {
     try {
-      planOf(rest, seeds[0] ?? 0, 0, host);
+      planRun(rest, seeds[0] ?? 0, 0, host);
       return found;
     } catch (error) {
       const { message, hint } = mistakeOf(error);

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { nemeses, systems } from '../../registry/built-ins.js';
 import type { System } from '../../../src/plugin/system.js';
 import { askedFaults, refuseKinds } from './nemeses.js';
-import { planOf } from './plan-of.js';
+import { planRun } from './plan.js';
 
 describe('kinds of fault that are asked for', () => {
   it('are those of their nemesis, in the order of asking, and none if the whole of it is wanted too', () => {
@@ -33,7 +33,7 @@ describe('kinds of fault that are asked for', () => {
       /etcd does not promise to stand it/,
     ],
   ])('are refused %s', (_, options, message) => {
-    expect(() => planOf(options, 1, 0)).toThrow(message);
+    expect(() => planRun(options, 1, 0)).toThrow(message);
   });
 
   it('are refused on a host that cannot make them', () => {
@@ -49,18 +49,14 @@ describe('kinds of fault that are asked for', () => {
   });
 
   it.each(['local', 'sim'])('are repeated by the command of a run on the cluster %s', (cluster) => {
-    expect(planOf({ cluster, nemesis: ['partition/leader', 'kill'] }, 1, 0).plan.command).toContain(
+    expect(planRun({ cluster, nemesis: ['partition/leader', 'kill'] }, 1, 0).command).toContain(
       '--nemesis partition/leader,kill',
     );
   });
 
   it('are the only ones of their nemesis, however many nodes the seed would take', () => {
     for (let seed = 0; seed < 20; seed++) {
-      const { paces, nodes } = planOf(
-        { cluster: 'sim', nemesis: ['partition/majority-minority', 'kill'] },
-        seed,
-        0,
-      ).plan;
+      const { paces, nodes } = planRun({ cluster: 'sim', nemesis: ['partition/majority-minority', 'kill'] }, seed, 0);
       expect([paces?.['partition']?.kinds, nodes]).toEqual([['majority-minority'], 5]);
     }
   });
@@ -68,7 +64,7 @@ describe('kinds of fault that are asked for', () => {
 
 describe('a nemesis that has nothing to do on so few nodes', () => {
   it('is left out, or refused if it was asked for', () => {
-    expect(planOf({ nodes: 1 }, 1, 0).plan.nemeses).toEqual([
+    expect(planRun({ nodes: 1 }, 1, 0).nemeses).toEqual([
       'kill',
       'pause',
       'terminate',
@@ -77,15 +73,15 @@ describe('a nemesis that has nothing to do on so few nodes', () => {
       'power',
       'disk',
     ]);
-    expect(() => planOf({ nodes: 1, nemesis: ['kill', 'partition'] }, 1, 0)).toThrow(
+    expect(() => planRun({ nodes: 1, nemesis: ['kill', 'partition'] }, 1, 0)).toThrow(
       /--nemesis partition: it takes 2 nodes, and there is 1/,
     );
-    expect(() => planOf({ nodes: 2, nemesis: ['members'] }, 1, 0)).toThrow(
+    expect(() => planRun({ nodes: 2, nemesis: ['members'] }, 1, 0)).toThrow(
       /--nemesis members: it takes 3 nodes, and there are 2/,
     );
   });
 
   it('may be had in virtual time, where the seed draws how many there are', () => {
-    expect(planOf({ cluster: 'sim', nemesis: ['members'] }, 1, 0).plan.nodes).toBeGreaterThanOrEqual(3);
+    expect(planRun({ cluster: 'sim', nemesis: ['members'] }, 1, 0).nodes).toBeGreaterThanOrEqual(3);
   });
 });

@@ -2,16 +2,61 @@ import { CAPABILITIES, type Capability } from '../../../src/control/capability.j
 import type { ClusterProvider } from '../../../src/control/cluster.js';
 import type { HostReport } from '../../../src/control/host-report.js';
 import type { FaultlineError } from '../../../src/errors.js';
+import { traitsOf } from '../../../src/history/harm.js';
 import { nodeCountOf } from '../../../src/options/host-options.js';
 import { usageError } from '../../../src/options/option-spec.js';
 import type { TestOptions } from '../../../src/options/test-options.js';
 import { leastNodes, type Nemesis } from '../../../src/plugin/nemesis.js';
 import type { System } from '../../../src/plugin/system.js';
+import { nemeses } from '../../registry/built-ins.js';
 import { lookUp } from '../../shared/suggest.js';
-import type { StoredPlan } from '../../store/schema.js';
+import type { StoredPace, StoredPlan } from '../../store/schema.js';
 
 /** The kinds of fault that nemeses are to keep to, by nemesis; those that are not here make all of theirs. */
 export type AskedKinds = Readonly<Record<string, readonly string[]>>;
+
+/**
+ * The part of a plan that `--nemesis` decides. `all` means those that are possible with this system, number of nodes
+ * and host. Throws FaultlineError (usage) for an impossible one that is asked for by name.
+ */
+export function chooseNemeses(
+  words: TestOptions['nemesis'],
+  system: System,
+  nodes: number | undefined,
+  host: HostReport | undefined,
+): Pick<StoredPlan, 'nemeses' | 'nemesisTraits' | 'paces'> {
+  const isHindered = (nemesis: Nemesis): boolean => host !== undefined && obstacles(nemesis, host, system).length > 0;
+  const able = Object.entries(nemeses).flatMap(([name, nemesis]) =>
+    tooFew(nemesis, nodes) !== undefined || isHindered(nemesis) ? [] : name,
+  );
+  const asked = askedFaults(words ?? ['all'], nemeses);
+  const names = asked.names.join() === 'none' ? [] : chooseNames('nemesis', asked.names, Object.keys(nemeses), able);
+  const chosen = names.map((name) => {
+    const nemesis = lookUp<Nemesis>('nemesis', name, nemeses);
+    const few = tooFew(nemesis, nodes);
+    if (few !== undefined)
+      throw usageError(`--nemesis ${name}: ${few}`, `Give --nodes ${leastNodes(nemesis)} or more, or leave it out.`);
+    if (host !== undefined && isHindered(nemesis)) throw unable(nemesis, host, system);
+    return nemesis;
+  });
+  refuseKinds(asked.kinds, nemeses, system, nodes, host);
+  const paces: Record<string, StoredPace> = {};
+  for (const [name, kinds] of Object.entries(asked.kinds)) paces[name] = { quiet: 1, length: 1, kinds: [...kinds] };
+  return { nemeses: [...names], nemesisTraits: traitsOf(chosen), ...(Object.keys(paces).length > 0 ? { paces } : {}) };
+}
+
+/** Whether a list of names is `all`, which is also the default of `--nemesis`. */
+export function meansAll(names: readonly string[] = ['all']): boolean {
+  return names.join() === 'all';
+}
+
+/** Checks the names of an option against those that are known. `all` means those that are `able`. */
+export function chooseNames(what: string, names: readonly string[], all: readonly string[], able = all) {
+  if (meansAll(names)) return able;
+  if (names.length === 0) throw usageError(`--${what}: no name given`, `Known are: ${all.join(', ')}, all.`);
+  const table = Object.fromEntries(all.map((name) => [name, name]));
+  return [...new Set(names.map((name) => lookUp(what, name, table)))];
+}
 
 /**
  * Takes `partition/leader` apart; a nemesis that is also named as a whole makes all its faults. Throws FaultlineError
@@ -105,7 +150,7 @@ export function settledNodes(
 }
 
 /** Says that a nemesis has nothing to do on so few nodes; undefined if they are enough. */
-export function tooFew(nemesis: Nemesis, nodes: number | undefined): string | undefined {
+function tooFew(nemesis: Nemesis, nodes: number | undefined): string | undefined {
   const least = leastNodes(nemesis);
   return nodes === undefined || nodes >= least
     ? undefined
@@ -131,7 +176,7 @@ function whySenseless(
 }
 
 /** The refusal of a nemesis that was asked for by name. */
-export function unable(nemesis: Nemesis, host: HostReport, system: System): FaultlineError {
+function unable(nemesis: Nemesis, host: HostReport, system: System): FaultlineError {
   const found = obstacles(nemesis, host, system);
   const reasons = found
     .map(({ capability, why }) => `it would have to ${CAPABILITIES[capability]}, but ${why}`)
@@ -147,4 +192,29 @@ export function unable(nemesis: Nemesis, host: HostReport, system: System): Faul
 export function askedKinds({ paces = {}, world }: StoredPlan): AskedKinds {
   const entries = world === undefined ? Object.entries(paces) : [];
   return Object.fromEntries(entries.flatMap(([name, { kinds }]) => (kinds === undefined ? [] : [[name, kinds]])));
+}
+
+/** A line that says which faults `--nemesis all` leaves out, and why; undefined if there are none. */
+export function leftOutText(system: System, nodes: number | undefined, host: HostReport): string | undefined {
+  const leftOut = Object.values(nemeses).flatMap((nemesis) => {
+    const { name, kindNeeds = {} } = nemesis;
+    const whole = obstacles(nemesis, host, system)[0]?.why ?? tooFew(nemesis, nodes);
+    if (whole !== undefined) return [{ what: name, why: whole }];
+    const unbearable = Object.entries(system.unbearable ?? {})
+      .filter(([kind]) => kind.startsWith(`${name} `))
+      .map(([what, why]) => ({ what, why }));
+    return [
+      ...unbearable,
+      ...Object.entries(kindNeeds).flatMap(([kind, needs]) =>
+        obstacles({ needs }, host, system)
+          .slice(0, 1)
+          .map(({ why }) => ({ what: `${name} ${kind}`, why })),
+      ),
+    ];
+  });
+  const reasons = [...new Set(leftOut.map(({ why }) => why))].map(
+    (reason) => `${leftOut.flatMap(({ what, why }) => (why === reason ? [what] : [])).join(', ')} (${reason})`,
+  );
+  const text = `without ${reasons.join(', ')}: faultline doctor --cluster ${host.provider} tells more\n`;
+  return leftOut.length === 0 ? undefined : text;
 }

@@ -2,10 +2,10 @@ import { describe, expect, it } from 'vitest';
 import { workloads } from '../../registry/built-ins.js';
 import { TEST_OPTIONS } from '../../../src/options/test-options.js';
 import { parseFlags } from '../../shared/load-options.js';
-import { planOf } from './plan-of.js';
+import { planRun } from './plan.js';
 import { promisedCheckers } from './promised.js';
 
-const plan = (flags: Record<string, unknown>) => planOf(parseFlags(TEST_OPTIONS, flags), 1, 0);
+const plan = (flags: Record<string, unknown>) => planRun(parseFlags(TEST_OPTIONS, flags), 1, 0);
 const named = (name: string) => workloads[name] ?? fail(name);
 
 function fail(name: string): never {
@@ -21,8 +21,8 @@ describe('what judges a run', () => {
     expect(promisedCheckers(named('register'), 'sequential').map(({ name }) => name)).toEqual([
       'consistency/sequential',
     ]);
-    expect(plan({ option: ['reads=stale'] }).plan.promise).toBe('sequential');
-    expect(plan({ option: ['reads=lease'] }).plan.promise).toBeUndefined();
+    expect(plan({ option: ['reads=stale'] }).promise).toBe('sequential');
+    expect(plan({ option: ['reads=lease'] }).promise).toBeUndefined();
   });
 
   it('is refused where it can be judged of nothing that the workload does, or not during the run', () => {
@@ -35,7 +35,7 @@ describe('what judges a run', () => {
   });
 
   it('is within how long the system serves everybody again, unless the run says otherwise', () => {
-    const boundOf = (flags: Record<string, unknown>): number => plan(flags).plan.livenessBoundMs;
+    const boundOf = (flags: Record<string, unknown>): number => plan(flags).livenessBoundMs;
     expect([boundOf({}), boundOf({ system: 'nats' }), boundOf({ system: 'nats', livenessBound: '20s' })]).toEqual([
       15_000, 60_000, 20_000,
     ]);

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { nemeses, systems } from '../../registry/built-ins.js';
 import { kindsOn, leastNodes, type Nemesis } from '../../../src/plugin/nemesis.js';
 import type { StoredPlan } from '../../store/schema.js';
-import { partsOf } from './resolve.js';
+import { partsOf } from './plan.js';
 import { swarm, type Pinned } from './swarm.js';
 import { basePlan } from '../../search/testing/plans.js';
 

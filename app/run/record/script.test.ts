@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { planOf } from '../plan/plan-of.js';
+import { planRun } from '../plan/plan.js';
 import { isClientOp, type Op } from '../../../src/history/op.js';
 import { RUN_MATTERS } from '../../../src/control/machine.js';
 import { phaseOf } from './recorder.js';
@@ -26,7 +26,7 @@ function load(ops: readonly Op[]): readonly unknown[] {
 describe('the script of a run in virtual time', { timeout: 60_000 }, () => {
   it.each(RUN_MATTERS)('about %s does all of it again, faults that had waited for a moment too', async (about) => {
     for (let number = 0; number < 4; number++) {
-      const { plan } = planOf({ cluster: 'sim', about, time: TIME_MS, workload: ['all'] }, 11, number);
+      const plan = planRun({ cluster: 'sim', about, time: TIME_MS, workload: ['all'] }, 11, number);
       const { ops } = await runOnce(plan, never);
       const again = await runOnce({ ...plan, script: scriptOf(plan, ops) }, never);
       expect(load(ops).length).toBeGreaterThan(10);

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { planOf } from '../../run/plan/plan-of.js';
+import { planRun } from '../../run/plan/plan.js';
 import { Random } from '../../../src/random/random.js';
 import { runOnce } from '../../run/run-once.js';
 import { scriptOf } from '../../run/record/script.js';
@@ -14,7 +14,7 @@ it(
   'makes a failure small that stays the same failure, and a run of what is left fails every time',
   { timeout: 180_000 },
   async () => {
-    const { plan } = planOf(
+    const plan = planRun(
       { cluster: 'sim', bug: ['local-read'], workload: ['register'], nemesis: ['partition', 'kill'], time: 3000 },
       1000,
       0,
@@ -39,7 +39,7 @@ it(
 );
 
 it('a script of a run has done what the run did, each client its own', { timeout: 60_000 }, async () => {
-  const { plan } = planOf(
+  const plan = planRun(
     { cluster: 'sim', workload: ['append'], nemesis: ['partition', 'kill', 'pause'], time: 3000 },
     77,
     0,

@@ -1,0 +1,58 @@
+import type { z } from 'zod';
+import { longFlag } from '../../../src/options/option-spec.js';
+import type { TestOptionRow } from '../../../src/options/test-option-row.js';
+import { TEST_OPTION_ROWS, type PLAN_FIELDS, type TestOptions } from '../../../src/options/test-options.js';
+import { givenLayers, optionText, type OptionSources } from '../../shared/load-options.js';
+import { shellWord } from '../../shared/text.js';
+
+type PlanFields = z.infer<z.ZodObject<typeof PLAN_FIELDS>>;
+
+/** A command lists its options in the order of the table, except that these come first or last. */
+const RANKS: Partial<Record<keyof TestOptions, number>> = { plugin: -2, seed: -1, option: 1, bug: 2 };
+
+/** Applies the table's defaults: fills them in for required fields of the plan, and drops them from optional ones. */
+export function withDefaults(options: Partial<TestOptions>): Partial<TestOptions> {
+  const entries = TEST_OPTION_ROWS.map(([key, { plan }]) => {
+    const value = options[key] ?? plan?.defaultValue;
+    return [key, plan?.schema.type === 'optional' && value === plan.defaultValue ? undefined : value] as const;
+  });
+  return Object.fromEntries(entries);
+}
+
+/** The fields of a plan that store these options. */
+export function planFields(options: Partial<TestOptions>): PlanFields {
+  const entries = TEST_OPTION_ROWS.flatMap(([key, { plan }]) =>
+    plan === undefined || options[key] === undefined ? [] : [[plan.name, options[key]]],
+  );
+  return Object.fromEntries(entries) as PlanFields;
+}
+
+/** The command that repeats a single run with these options. */
+export function runCommand(options: Partial<TestOptions>): string {
+  const words = TEST_OPTION_ROWS.filter(([, { repeatIn }]) => repeatIn === undefined)
+    .sort(([a], [b]) => (RANKS[a] ?? 0) - (RANKS[b] ?? 0))
+    .flatMap(([key, row]) => wordsOf(row, options[key]));
+  return ['faultline test', ...words].join(' ');
+}
+
+function wordsOf(row: TestOptionRow, value: unknown): readonly string[] {
+  const flag = row.flag.replace(/[, ].*/, '');
+  if (value === undefined || value === false) return [];
+  if (value === true) return [flag];
+  const texts = [row.format?.(value) ?? value].flat().map(String);
+  return (row.repeatable === true ? texts : [texts.join(',')]).map((text) => `${flag} ${shellWord(text)}`);
+}
+
+/** The command that repeats a whole batch: its flags and variables as the user wrote them, and the seed. */
+export function batchCommand(sources: OptionSources, seed: number): string {
+  const layers = givenLayers(sources);
+  const words = TEST_OPTION_ROWS.flatMap(([key, row]) => {
+    const [setting] = layers.flatMap((layer) => layer(row) ?? []);
+    if (setting === undefined || key === 'seed' || row.repeatIn === 'none') return [];
+    const text = optionText(setting.value);
+    if (row.flag.includes('<')) return `${longFlag(row)} ${shellWord(text)}`;
+    return wordsOf(row, row.parse(text, setting.source));
+  });
+  const config = sources.configFile === undefined ? [] : [`--config ${shellWord(sources.configFile)}`];
+  return ['faultline test', ...config, ...words, `--seed ${seed}`].join(' ');
+}

@@ -1,0 +1,190 @@
+import type { ClusterProvider } from '../../../src/control/cluster.js';
+import type { HostReport } from '../../../src/control/host-report.js';
+import { RUN_MATTERS } from '../../../src/control/machine.js';
+import { FaultlineError, messageOf } from '../../../src/errors.js';
+import { accessOf, nodeCountOf } from '../../../src/options/host-options.js';
+import { usageError } from '../../../src/options/option-spec.js';
+import type { TestOptions } from '../../../src/options/test-options.js';
+import { noticedFaultMs, recoveryLimitMs } from '../../../src/plugin/limits.js';
+import type { Nemesis } from '../../../src/plugin/nemesis.js';
+import type { System } from '../../../src/plugin/system.js';
+import type { Workload } from '../../../src/plugin/workload.js';
+import { clusters, nemeses, systems, workloads } from '../../registry/built-ins.js';
+import { pluginsInUse } from '../../registry/registered.js';
+import { defined } from '../../shared/defined.js';
+import { guess, lookUp } from '../../shared/suggest.js';
+import { faultNames } from '../../store/fault-names.js';
+import type { StoredPlan } from '../../store/schema.js';
+import type { RunParts } from '../record/provision.js';
+import { planFields, runCommand, withDefaults } from './from-options.js';
+import { chooseNames, chooseNemeses, meansAll, settledNodes } from './nemeses.js';
+import { promisedCheckers } from './promised.js';
+import { swarm, type Pinned } from './swarm.js';
+
+/** Without --time, the load phase is this many times as long as a fault: enough for two faults and pauses. */
+const FAULTS_IN_LOAD = 4;
+
+type Options = Partial<TestOptions>;
+
+/**
+ * Makes the plan of the run with the given number, from 0: it has its own seed, and the workloads take turns. With
+ * `host`, `all` nemeses are those that it can make, and any other is refused. Throws FaultlineError (usage) that names
+ * the option.
+ */
+export function planRun(options: Options, firstSeed: number, number: number, host?: HostReport): StoredPlan {
+  const { system, provider } = targetOf(options);
+  const access = checkedAccess(options, provider);
+  const nodes = nodeCountOf(options, system.nodes);
+  const workload = chooseWorkload(options, system, number);
+  const faults = chooseNemeses(options.nemesis, system, settledNodes(options, provider, system), host);
+  const { option, systemOptions, promise } = configure(system, options);
+  refuseUnjudged(options, workload, promise);
+  refuseUnsimulated(options, provider, system);
+
+  const { count, perNode } = options.concurrency ?? { count: 2, perNode: true };
+  const concurrency = perNode ? count * nodes : count;
+  const hasFaults = faults.nemeses.length > 0;
+  const usualFaultMs = provider.virtual === undefined ? noticedFaultMs(system) : undefined;
+  const faultLength = hasFaults ? (options.faultLength ?? usualFaultMs) : undefined;
+  const settled = withDefaults({
+    ...options,
+    plugin: pluginsInUse().length === 0 ? undefined : pluginsInUse(),
+    seed: (firstSeed + number) % 2 ** 32,
+    name: options.name ?? `${system.name}-${workload.name}`,
+    system: system.name,
+    cluster: provider.name,
+    nodes,
+    workload: [workload.name],
+    nemesis: hasFaults ? faultNames(faults) : ['none'],
+    time: options.time ?? Math.max(30_000, FAULTS_IN_LOAD * (faultLength ?? 0)),
+    faultLength,
+    concurrency: { count: concurrency, perNode: false },
+    livenessBound: options.livenessBound ?? recoveryLimitMs(system),
+    option,
+  });
+  const derived = { systemOptions, workload: workload.name, concurrency, ...faults, ...defined({ access, promise }) };
+  const plan: StoredPlan = { format: 1, ...planFields(settled), ...derived, command: runCommand(settled) };
+  return provider.virtual === undefined ? plan : drawWorld(plan, options, settled);
+}
+
+/** What a stored plan names. Throws FaultlineError (usage) for a name or an option that this version does not know. */
+export function partsOf(plan: StoredPlan): RunParts {
+  const system = lookUp('system', plan.system, systems);
+  const parsed = system.options.safeParse(plan.systemOptions);
+  if (!parsed.success)
+    throw new FaultlineError(
+      'stored-plan',
+      `the plan's options of ${plan.system} are not understood: ${messageOf(parsed.error)}`,
+      { kind: 'usage', hint: 'Was it written by another version of faultline?' },
+    );
+  return {
+    system,
+    systemOptions: parsed.data,
+    provider: lookUp('cluster', plan.cluster, clusters),
+    workload: lookUp('workload', plan.workload, workloads),
+    nemeses: plan.nemeses.map((name) => lookUp<Nemesis>('nemesis', name, nemeses)),
+  };
+}
+
+/** The system under test and the provider of its nodes. Throws FaultlineError (usage) for an unknown name. */
+export function targetOf({ system = 'paxos', cluster = 'local' }: Options): Pick<RunParts, 'system' | 'provider'> {
+  return { system: lookUp('system', system, systems), provider: lookUp('cluster', cluster, clusters) };
+}
+
+/** How the hosts are reached. Refuses options that do not apply to this kind of cluster. */
+function checkedAccess(options: Options, provider: ClusterProvider): StoredPlan['access'] {
+  if (options.image !== undefined && provider.containers !== true)
+    throw usageError(`--image: the cluster ${provider.name} does not run images`, 'Take --cluster docker.');
+  const access = accessOf(options);
+  if (provider.hosts !== true && access !== undefined)
+    throw usageError(`--hosts: the cluster ${provider.name} makes its own nodes`, 'Take --cluster ssh.');
+  if (provider.hosts === true && access === undefined)
+    throw usageError(
+      `--cluster ${provider.name}: it needs hosts`,
+      'Name them: --hosts user@h1,user@h2,user@h3, or a file with one a line.',
+    );
+  return access;
+}
+
+/** The workload whose turn it is. Refuses one with an operation that the client does not know. */
+function chooseWorkload(options: Options, system: System, number: number): Workload {
+  const { name, client } = system;
+  const names = chooseNames('workload', options.workload ?? system.workloads.slice(0, 1), system.workloads);
+  const workload = lookUp('workload', names[number % names.length] ?? '', workloads);
+  const missing = Object.keys(workload.operations).filter(
+    (f) => client.operations?.includes(f) === false && workload.optional?.includes(f) !== true,
+  );
+  if (missing.length > 0)
+    throw usageError(
+      `--workload ${workload.name}: ` +
+        `the client of ${name} does not know ${missing.map((f) => `${f} (${workload.operations[f]})`).join(', ')}; ` +
+        `it knows ${client.operations?.join(', ')}`,
+      `Add it to the operations of its client, or take ${workload.name} out of the workloads of ${name}.`,
+    );
+  return workload;
+}
+
+/** The options of the system: the settings that its bugs need, then `-o`. Also what it promises with them. */
+function configure(system: System, options: Options) {
+  const bugs = options.bug ?? [];
+  const known = Object.fromEntries((system.bugs ?? []).map((bug) => [bug.name, bug]));
+  const settings = bugs.map((bug) => lookUp(`bug of ${system.name}`, bug, known).setting);
+  const option = Object.assign({}, ...settings, options.option) as Record<string, unknown>;
+  const systemOptions = bugs.length === 0 ? option : { ...option, bugs };
+  const parsed = system.options.safeParse(systemOptions);
+  if (parsed.success) return { option, systemOptions, promise: system.promise?.(parsed.data) };
+  const names = Object.keys((system.options as { readonly shape?: object }).shape ?? {});
+  const issue = parsed.error.issues[0];
+  const unknown = issue?.code === 'unrecognized_keys' ? issue.keys[0] : undefined;
+  const problem =
+    unknown === undefined
+      ? `${issue?.path.join('.') ?? ''}: ${issue?.message ?? messageOf(parsed.error)}`
+      : `${unknown}: ${system.name} has no such option.${guess(unknown, names)}`;
+  throw usageError(`-o ${problem}`, `faultline reference lists the options of ${system.name}.`);
+}
+
+/** Refuses a promise that no checker can judge for this workload, at the end or, for --fail-fast, during the run. */
+function refuseUnjudged({ failFast }: Options, workload: Workload, promise: string | undefined): void {
+  const checkers = promisedCheckers(workload, promise);
+  if (failFast !== true || checkers.some((checker) => checker.monitor !== undefined)) return;
+  const what = promise === undefined ? 'what this workload promises' : `${promise} consistency`;
+  const hint = 'Leave it out: the history is judged at the end.';
+  throw usageError(`--fail-fast: nothing watches for violations of ${what} during a run`, hint);
+}
+
+/** Refuses a simulation, or a matter for it, that the cluster or the system does not offer. */
+function refuseUnsimulated({ about }: Options, provider: ClusterProvider, { name, simulate }: System): void {
+  if (provider.virtual === undefined) {
+    if (about === undefined) return;
+    const hint = 'Give --cluster sim, or choose the faults by --nemesis.';
+    throw usageError(`--about ${about}: only runs in virtual time are about something`, hint);
+  }
+  if (simulate === undefined) {
+    const hint = 'Take --cluster local or docker.';
+    throw usageError(`--cluster ${provider.name}: ${name} does not run in a simulation`, hint);
+  }
+  const { matters = RUN_MATTERS } = simulate;
+  if (about !== undefined && !matters.includes(about))
+    throw usageError(`--about ${about}: there is no such matter with ${name}`, `Known are: ${matters.join(', ')}.`);
+}
+
+/** In virtual time the seed draws what the user has left open, so the command must leave the same options open. */
+function drawWorld(plan: StoredPlan, options: Options, settled: Options): StoredPlan {
+  const pinned: Pinned = {
+    nodes: options.nodes !== undefined,
+    nemeses: !meansAll(options.nemesis),
+    // The length of the faults determines that of the load phase.
+    time: options.time !== undefined || options.faultLength !== undefined,
+    rate: options.rate !== undefined,
+    options: Object.keys(options.option ?? {}),
+    ...defined({ about: options.about }),
+  };
+  const { plugin, seed, system, cluster, workload, faultLength, damage } = settled;
+  const command = runCommand({
+    ...options,
+    ...{ plugin, seed, system, cluster, workload, faultLength, damage },
+    nemesis: pinned.nemeses ? settled.nemesis : undefined,
+    time: pinned.time ? settled.time : undefined,
+  });
+  return { ...swarm(plan, partsOf(plan), pinned), command };
+}

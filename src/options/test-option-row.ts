@@ -1,0 +1,51 @@
+import { z } from 'zod';
+import { duration, flag, integer, list, nonNegative, oneOf, text, type OptionSpec } from './option-spec.js';
+
+/** A row of `TEST_OPTIONS`. The types below (`TEXT`, `count` ...) supply `parse`, `suiteType` and `format`. */
+export interface TestOptionRow extends OptionSpec<unknown> {
+  /** Its type in a suite file; the error text completes "has to be ...". Absent: a suite cannot set it. */
+  readonly suiteType?: z.ZodType;
+  /** Replaces `help` in the schema of suites. */
+  readonly suiteHelp?: string;
+  /** Where plan.json stores the value: see `planField`. Absent: nowhere, or `planRun` derives other fields from it. */
+  readonly plan?: { readonly name: string; readonly schema: z.ZodType; readonly defaultValue: unknown };
+  /** The inverse of `parse`. Default: `String`, for a list of each item. */
+  format?(value: unknown): string | readonly string[];
+  /** By default the "run again" commands of a single run and of a whole batch both repeat it. */
+  readonly repeatIn?: 'batch' | 'none';
+}
+
+/**
+ * A field of plan.json. A new one must be optional, so that older runs can still be read. An optional field is left out
+ * while the option has its default value.
+ */
+export function planField<Name extends string, S extends z.ZodType>(name: Name, schema: S, defaultValue?: z.output<S>) {
+  return { name, schema, defaultValue };
+}
+
+export const TEXT = { parse: text, suiteType: z.string({ error: 'a text' }) };
+export const SWITCH = { parse: flag, suiteType: z.boolean({ error: 'true or false' }) };
+export const NUMBER = { parse: nonNegative, suiteType: z.number({ error: 'a number' }) };
+export const NAMES = {
+  parse: list,
+  suiteType: z.union([z.string(), z.array(z.string())], { error: 'a name or a list of names' }),
+};
+
+const WHOLE_NUMBER = z.int({ error: 'a whole number' });
+const DURATION = z.union([z.string(), z.number()], { error: 'a duration like 30s or 5m' });
+
+/** A whole number within bounds. */
+export function count(min: number, max: number) {
+  return { parse: integer(min, max), suiteType: WHOLE_NUMBER };
+}
+
+/** A duration, parsed to milliseconds. */
+export function timeSpan(minMs: number) {
+  return { parse: duration(minMs), suiteType: DURATION, format: (ms: number) => `${ms}ms` };
+}
+
+/** One of a few words. */
+export function choice<const Word extends string>(...words: readonly Word[]) {
+  const error = words.length === 2 ? words.join(' or ') : `one of ${words.join(', ')}`;
+  return { parse: oneOf(...words), suiteType: z.enum(words, { error }) };
+}
