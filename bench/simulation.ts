@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { nemeses } from '../app/registry/built-ins.js';
 import { Pool } from '../app/search/pool.js';
-import { runOnce } from '../app/run/run-once.js';
+import { runInMemory } from '../app/run/run.js';
 import type { StoredPlan } from '../app/store/schema.js';
 import { timeByArea, type Areas } from './time-by-area.js';
 
@@ -84,7 +84,7 @@ async function speedRow(faults: Faults): Promise<string> {
   const measured: { readonly ms: number; readonly operations: number }[] = [];
   for (const plan of plansOf(faults, RUNS)) {
     const before = process.cpuUsage();
-    const { ops } = await runOnce(plan, never);
+    const { ops } = await runInMemory(plan, never);
     const { user, system } = process.cpuUsage(before);
     measured.push({
       ms: (user + system) / 1000,
@@ -123,7 +123,7 @@ async function wholeRuns(): Promise<string> {
 }
 
 async function inTurn(plans: readonly StoredPlan[]): Promise<void> {
-  for (const plan of plans) await runOnce(plan, never);
+  for (const plan of plans) await runInMemory(plan, never);
 }
 
 const never = new AbortController().signal;

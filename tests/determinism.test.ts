@@ -10,7 +10,7 @@ import { parseFlags } from '../app/shared/load-options.js';
 import { TEST_OPTIONS } from '../src/options/test-options.js';
 import { nemeses, systems } from '../app/registry/built-ins.js';
 import { recordRun } from '../app/run/record/record.js';
-import { runOnce } from '../app/run/run-once.js';
+import { runInMemory } from '../app/run/run.js';
 import type { StoredPlan } from '../app/store/schema.js';
 
 const never = new AbortController().signal;
@@ -88,7 +88,7 @@ function hash(value: unknown): string {
 }
 
 async function hashesOf(plan: StoredPlan): Promise<Hashes> {
-  const { ops, trace, states } = await runOnce(plan, never, { trace: true });
+  const { ops, trace, states } = await runInMemory(plan, never, { trace: true });
   return { history: hash(ops), inside: hash([trace, states]) };
 }
 
@@ -98,11 +98,11 @@ const BUILT = new URL('../dist/app/', import.meta.url);
 /** The same in another thread or process, by what was built: of `plans`, told to `tell`. */
 const ELSEWHERE = `
   const { createHash } = await import('node:crypto');
-  const { runOnce } = await import('${BUILT.href}run/run-once.js');
+  const { runInMemory } = await import('${BUILT.href}run/run.js');
   const hash = (value) => createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 32);
   const hashes = [];
   for (const plan of plans) {
-    const { ops, trace, states } = await runOnce(plan, new AbortController().signal, { trace: true });
+    const { ops, trace, states } = await runInMemory(plan, new AbortController().signal, { trace: true });
     hashes.push({ history: hash(ops), inside: hash([trace, states]) });
   }
   tell(hashes);`;
@@ -141,7 +141,7 @@ function askedOfNode(event: string): string {
   return `
   const { createHook } = await import('node:async_hooks');
   const { recordRun } = await import('${BUILT.href}run/record/record.js');
-  const { partsOf } = await import('${BUILT.href}run/plan/resolve.js');
+  const { partsOf } = await import('${BUILT.href}run/plan/plan.js');
   const counts = {};
   // The clock lets the process take a breath now and then.
   const ofClock = (type) => type === 'Immediate' && new Error().stack.includes('/sim/clock.js');
@@ -156,7 +156,7 @@ function askedOfNode(event: string): string {
 
 describe('a seed in virtual time', { timeout: 120_000 }, () => {
   it('was chosen so that all of them have everything', () => {
-    expect(existsSync(new URL('run/run-once.js', BUILT)), 'npm run build').toBe(true);
+    expect(existsSync(new URL('run/run.js', BUILT)), 'npm run build').toBe(true);
     expect(new Set(PLANS.flatMap((plan) => plan.nemeses))).toEqual(new Set(Object.keys(nemeses)));
     expect(new Set(PLANS.map(({ workload }) => workload))).toEqual(new Set(systems['paxos']?.workloads));
     expect(
@@ -186,7 +186,7 @@ describe('a seed in virtual time', { timeout: 120_000 }, () => {
   it('does not depend on whether anybody follows what happens inside', async () => {
     const [plan] = PLANS;
     if (plan === undefined) throw new Error('no plan');
-    expect(hash((await runOnce(plan, never)).ops)).toBe((await hashesOf(plan)).history);
+    expect(hash((await runInMemory(plan, never)).ops)).toBe((await hashesOf(plan)).history);
   });
 
   it('does not depend on whether promises may go on after every action, or only where they may by what is known', async () => {

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { z } from 'zod';
-import { runOnce } from '../app/run/run-once.js';
+import { runInMemory } from '../app/run/run.js';
 import { planSchema } from '../app/store/schema.js';
 
 const FOLDER = new URL('regressions/', import.meta.url);
@@ -14,6 +14,6 @@ const caseSchema = z.strictObject({ why: z.string(), plan: planSchema });
 it.each(readdirSync(FOLDER).sort())('%s does not fail any more', { timeout: 60_000 }, async (name) => {
   const { why, plan } = caseSchema.parse(JSON.parse(readFileSync(new URL(name, FOLDER), 'utf8')));
   expect(why.length).toBeGreaterThan(20);
-  const { results } = await runOnce(plan, new AbortController().signal);
+  const { results } = await runInMemory(plan, new AbortController().signal);
   expect(results.verdict, `${why} ${results.headline}`).not.toBe('invalid');
 });

@@ -1,8 +1,14 @@
+import { relative } from 'node:path';
 import type { HostReport } from '../../src/control/host-report.js';
+import { EXIT } from '../../src/errors.js';
 import type { Expectation } from '../../src/options/suite-schema.js';
 import type { Shard, TestOptions } from '../../src/options/test-options.js';
 import { clusters } from '../registry/built-ins.js';
+import { verdictOf, type ReportedRun } from '../report/batch.js';
+import { exitCodeOf } from '../run/judge/judge.js';
 import { planRun } from '../run/plan/plan.js';
+import type { FinishedRun } from '../run/run.js';
+import type { CliContext } from '../shared/context.js';
 import type { StoredPlan } from '../store/schema.js';
 
 /** A run, or a search of many in virtual time, that one command carries out among others. */
@@ -18,14 +24,15 @@ export interface BatchItem {
   readonly planned: (number: number) => StoredPlan;
 }
 
+/** What came of an item, with the exit code that it would give on its own. */
+export interface ItemResult extends Pick<ReportedRun, 'verdict' | 'headline' | 'seed' | 'dir' | 'command'> {
+  readonly code: number;
+}
+
 /** What the runs of some options have in common. */
-export interface ItemsRequest {
-  readonly name: string;
-  readonly entry?: string;
-  readonly options: TestOptions;
+export interface ItemsRequest extends Pick<BatchItem, 'name' | 'entry' | 'options' | 'expected'> {
   /** `--runs` runs begin at each of them, each run with the next seed. */
   readonly seeds: readonly number[];
-  readonly expected: Expectation;
   readonly host?: HostReport;
 }
 
@@ -77,4 +84,17 @@ function nth(options: TestOptions, seed: number, number: number, host: HostRepor
  */
 export function shardOf<T>(items: readonly T[], shard: Shard | undefined): readonly T[] {
   return shard === undefined ? items : items.filter((_, index) => index % shard.of === shard.part - 1);
+}
+
+/** The result of a stored run. Its folder is relative to the working directory if it lies below it. */
+export function resultOf({ folder, plan: { seed, command }, results }: FinishedRun): ItemResult {
+  const code = exitCodeOf(results);
+  const verdict = code === EXIT.crash ? 'crashed' : verdictOf(results);
+  const path = relative('.', folder.dir);
+  return { verdict, headline: results.headline, seed, dir: path.startsWith('..') ? folder.dir : path, command, code };
+}
+
+/** With --json, prints one document about an item. */
+export function printJson({ options, entry }: BatchItem, document: object, context: CliContext): void {
+  if (options.json === true) context.out(`${JSON.stringify({ entry, ...document })}\n`);
 }

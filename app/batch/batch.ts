@@ -1,29 +1,25 @@
 import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { EXIT, FaultlineError, messageOf } from '../../src/errors.js';
 import { formatDuration } from '../../src/options/option-spec.js';
 import type { TestOptions } from '../../src/options/test-options.js';
-import { EXIT, messageOf } from '../../src/errors.js';
-import { worstExitCode } from '../run/judge/judge-run.js';
+import { NS_PER_MS, realClock, wallClock } from '../../src/time/clock.js';
+import { outcomeOf, type ReportedBatch, type ReportedRun } from '../report/batch.js';
+import { junitXml } from '../report/ci/junit.js';
+import { githubAnnotation, githubLog, gitlabLog, plainLog, type CiLog } from '../report/ci/log.js';
+import { stepSummary } from '../report/ci/step-summary.js';
+import { batchSummaryText, runLine } from '../report/console/batch-summary.js';
+import { worstExitCode } from '../run/judge/judge.js';
+import { hasColor } from '../run/report.js';
+import { runAndStore, type StoreOptions } from '../run/run.js';
+import type { CliContext } from '../shared/context.js';
+import { defined } from '../shared/defined.js';
 import { freshSeed } from '../shared/entropy.js';
-import type { ReportedBatch, ReportedRun } from '../report/batch.js';
-import {
-  githubAnnotation,
-  githubLog,
-  gitlabLog,
-  junitXml,
-  plainLog,
-  stepSummary,
-  type CiLog,
-} from '../report/ci/index.js';
-import { batchSummaryText, runLine } from '../report/console/index.js';
+import { reportFailure } from '../shared/failure.js';
 import { flakyEntries } from '../store/flaky.js';
 import { readIndex } from '../store/run-index.js';
-import { NS_PER_MS, realClock, wallClock } from '../../src/time/clock.js';
-import type { BatchItem } from './batch-item.js';
-import { carryOut, type CarriedOut } from './carry-out.js';
-import type { CliContext } from '../shared/context.js';
-import { hasColor } from '../run/perform.js';
-import type { BatchManner } from './search-runs.js';
+import { printJson, resultOf, type BatchItem, type ItemResult } from './batch-item.js';
+import { searchAndStore } from './search-runs.js';
 
 /** What one command carries out. */
 export interface Batch {
@@ -39,88 +35,83 @@ export interface Batch {
   readonly command: string;
 }
 
-/** Carries out one thing after the other, each once, tells people and CI services, and gives the worst exit code. */
+/** By outcome, for an item that is expected to find a bug. */
+const EXIT_CODES = { passed: EXIT.valid, failed: EXIT.invalid, unknown: EXIT.invalid, interrupted: EXIT.interrupted };
+
+/** Runs the items one after the other, reports to people and CI services, and returns the worst exit code. */
 export async function runBatch(batch: Batch, context: CliContext): Promise<number> {
-  const { options, items } = batch;
-  const clock = realClock();
-  const started = wallClock();
-  const root = options.results ?? 'results';
-  const revision = options.revision ?? revisionIn(context.environment);
-  const labels = {
-    batch: `batch-${started.getTime().toString(36)}-${process.pid.toString(36)}`,
-    ...(revision === undefined ? {} : { revision }),
-  };
-  const { done, leftOutWhy } = await carryOutAll(
-    batch,
-    labels,
-    () => options.budget !== undefined && clock.now() / NS_PER_MS > options.budget,
-    context,
-  );
-  const code = context.signal.aborted ? EXIT.interrupted : worstExitCode(done.map((carried) => carried.code));
-  const runs = done.map(({ report }) => report);
-  tell(
-    batch,
-    {
-      name: batch.name,
-      dir: folderOf(runs, root),
-      ...(revision === undefined ? {} : { revision }),
-      started,
-      durationMs: clock.now() / NS_PER_MS,
-      runs,
-      leftOut: items.slice(done.length).map(({ name }) => name),
-      leftOutWhy,
-      flaky: revision === undefined ? [] : flakyEntries(readIndex(root).values(), batch.name, revision),
-      seed: batch.seed,
-      command: batch.command,
-    },
-    code,
-    context,
-  );
-  return code;
-}
-
-interface CarriedOutAll {
-  readonly done: readonly CarriedOut[];
-  /** Why it is not everything, if it is not. */
-  readonly leftOutWhy: string;
-}
-
-async function carryOutAll(
-  batch: Batch,
-  labels: BatchManner['labels'],
-  isSpent: () => boolean,
-  context: CliContext,
-): Promise<CarriedOutAll> {
-  const { options, items, argv, isSuite } = batch;
-  const brief = isTold(batch);
-  const log = ciLog(context, labels.batch ?? '');
-  const done: CarriedOut[] = [];
+  const { name, options, items, argv, seed, command } = batch;
+  const [clock, started] = [realClock(), wallClock()];
+  const { results: root = 'results', revision = revisionIn(context.environment), budget = Infinity } = options;
+  const id = `batch-${started.getTime().toString(36)}-${process.pid.toString(36)}`;
+  const isSpent = (): boolean => clock.now() / NS_PER_MS > budget;
+  const brief = hasSummary(batch);
+  const log = ciLog(context, id);
+  const runs: ReportedRun[] = [];
+  const codes: number[] = [];
+  let stopped: string | undefined;
   if (items.length === 0) context.err('This shard has no run: there are more shards than runs.\n');
   for (const [number, item] of items.entries()) {
     if (context.signal.aborted) break;
-    if (number > 0 && isSpent())
-      return { done, leftOutWhy: `the budget of ${formatDuration(options.budget ?? 0)} was used up` };
+    if (number > 0 && isSpent()) stopped ??= `the budget of ${formatDuration(budget)} was used up`;
+    if (stopped !== undefined) break;
     if (brief) context.err(log.begin(`run ${number + 1} of ${items.length}: ${item.name}`, number));
-    const carried = await carryOut(
-      item,
-      {
-        argv,
-        labels: { ...labels, ...(item.entry === undefined ? {} : { entry: item.entry }) },
-        enough: isSpent,
-        brief,
-      },
-      context,
-    );
-    done.push(carried);
-    if (brief) context.err(`${log.end(number)}${runLine(carried.report, hasColor(context))}`);
-    if (isGithub(context)) context.err(githubAnnotation(carried.report));
-    // What makes one run of a suite impossible need not concern the next; runs of the same options all have the same
-    // mistake.
-    if (carried.code === EXIT.usage && !isSuite) return { done, leftOutWhy: 'the run before could not be carried out' };
-    if (options.failFast === true && carried.code !== EXIT.valid)
-      return { done, leftOutWhy: 'a run before was not as it had to be (--fail-fast)' };
+    const labels = defined({ batch: id, revision, entry: item.entry, quietIf: brief ? item.expected : undefined });
+    const { code, ...run } = await attempt(item, { root, argv, ...labels }, isSpent, context);
+    runs.push(run);
+    codes.push(code);
+    if (brief) context.err(`${log.end(number)}${runLine(run, hasColor(context))}`);
+    if (isGithub(context)) context.err(githubAnnotation(run));
+    stopped = reasonToStop(batch, code);
   }
-  return { done, leftOutWhy: 'the command was interrupted' };
+  const code = context.signal.aborted ? EXIT.interrupted : worstExitCode(codes);
+  const report: ReportedBatch = {
+    ...{ name, started, runs, seed, command, ...defined({ revision }) },
+    dir: folderOf(runs, root),
+    durationMs: clock.now() / NS_PER_MS,
+    leftOut: items.slice(runs.length).map((item) => item.name),
+    leftOutWhy: stopped ?? 'the command was interrupted',
+    flaky: revision === undefined ? [] : flakyEntries(readIndex(root).values(), name, revision),
+  };
+  reportBatch(batch, report, code, context);
+  return code;
+}
+
+/** Compares the result of an item with what was expected. An error becomes its verdict, so that the batch can go on. */
+async function attempt(
+  item: BatchItem,
+  store: StoreOptions,
+  isSpent: () => boolean,
+  context: CliContext,
+): Promise<ReportedRun & ItemResult> {
+  const { name, entry, expected } = item;
+  const clock = realClock();
+  const plan = item.planned(0);
+  let result: ItemResult;
+  try {
+    if (item.searches) result = await searchAndStore(item, store, isSpent, context);
+    else {
+      const run = await runAndStore(plan, store, context);
+      printJson(item, { dir: run.folder.dir, plan: run.plan, results: run.results }, context);
+      result = resultOf(run);
+    }
+  } catch (error) {
+    const code = reportFailure(error, context);
+    printJson(item, { seed: plan.seed, error: messageOf(error) }, context);
+    const hint = error instanceof FaultlineError && error.hint !== undefined ? ` ${error.hint}` : '';
+    const verdict = code === EXIT.interrupted ? 'interrupted' : 'crashed';
+    result = { verdict, headline: `${messageOf(error)}${hint}`, seed: plan.seed, command: plan.command, code };
+  }
+  const outcome = outcomeOf(result.verdict, expected);
+  const code = expected === 'valid' || outcome === 'crashed' ? result.code : EXIT_CODES[outcome];
+  return { name, ...defined({ entry }), expected, ...result, outcome, durationMs: clock.now() / NS_PER_MS, code };
+}
+
+function reasonToStop({ isSuite, options }: Batch, code: number): string | undefined {
+  // Runs with the same options all have the same mistake, but the next entry of a suite may be fine.
+  if (code === EXIT.usage && !isSuite) return 'the run before could not be carried out';
+  if (options.failFast === true && code !== EXIT.valid) return 'a run before was not as it had to be (--fail-fast)';
+  return undefined;
 }
 
 /** The folder that all runs lie in; runs of several workloads lie in several. */
@@ -129,8 +120,8 @@ function folderOf(runs: readonly ReportedRun[], root: string): string {
   return folders.size === 1 ? ([...folders][0] ?? root) : root;
 }
 
-/** A single run tells of itself. */
-function isTold({ isSuite, items }: Batch): boolean {
+/** A single run prints its own summary. */
+function hasSummary({ isSuite, items }: Batch): boolean {
   return isSuite || items.length > 1;
 }
 
@@ -146,9 +137,9 @@ function ciLog(context: CliContext, id: string): CiLog {
 }
 
 /** Everybody who is to know. A report that cannot be written is told of, and changes no verdict. */
-function tell(batch: Batch, report: ReportedBatch, code: number, context: CliContext): void {
+function reportBatch(batch: Batch, report: ReportedBatch, code: number, context: CliContext): void {
   const { options } = batch;
-  if (isTold(batch)) context.err(batchSummaryText(report, { columns: context.columns, color: hasColor(context) }));
+  if (hasSummary(batch)) context.err(batchSummaryText(report, { columns: context.columns, color: hasColor(context) }));
   if (batch.isSuite && options.json === true) {
     const { name, runs, leftOut, flaky, seed, revision, durationMs, command } = report;
     context.out(
@@ -175,7 +166,7 @@ function orSay(what: string, context: CliContext, write: () => void): void {
 }
 
 /** Where CI services name the commit that they build. */
-const VARIABLES = [
+const REVISION_VARIABLES = [
   'GITHUB_SHA',
   'CI_COMMIT_SHA',
   'BUILDKITE_COMMIT',
@@ -189,6 +180,6 @@ const VARIABLES = [
 ] as const;
 
 /** What is being tested, as the CI service names it; undefined outside of one. */
-export function revisionIn(environment: Readonly<Record<string, string | undefined>>): string | undefined {
-  return VARIABLES.map((name) => environment[name]).find((value) => value !== undefined && value !== '');
+function revisionIn(environment: Readonly<Record<string, string | undefined>>): string | undefined {
+  return REVISION_VARIABLES.map((name) => environment[name]).find((value) => value !== undefined && value !== '');
 }

@@ -1,55 +1,62 @@
 import { availableParallelism } from 'node:os';
 import { EXIT } from '../../src/errors.js';
-import { exitCodeOf, worstExitCode } from '../run/judge/judge-run.js';
 import { Random } from '../../src/random/random.js';
-import { isLive, SearchProgressLine, searchSummaryText } from '../report/console/index.js';
-import { mutate, search, type SearchResult } from '../search/search.js';
+import { realClock, wallClock } from '../../src/time/clock.js';
+import { replacedParts } from '../registry/registered.js';
+import { SearchProgressLine } from '../report/console/search-progress.js';
+import { searchSummaryText } from '../report/console/search-summary.js';
+import { isLive } from '../report/console/style.js';
+import { exitCodeOf, worstExitCode } from '../run/judge/judge.js';
+import { bugsText } from '../run/report.js';
+import { runAndStore, type StoreOptions } from '../run/run.js';
 import { Pool } from '../search/pool.js';
-import { isFailure, type RunSummary, Totals, type SearchFigures } from '../search/summary.js';
-import { realClock } from '../../src/time/clock.js';
-import type { BatchItem } from './batch-item.js';
+import { mutate, search, type SearchResult } from '../search/search.js';
+import { isFailure, Totals, type RunSummary } from '../search/summary.js';
 import type { CliContext } from '../shared/context.js';
-import { performRun, type PerformedRun, type RunManner } from '../run/perform.js';
+import { defined } from '../shared/defined.js';
+import { plural } from '../shared/text.js';
+import { addToIndex } from '../store/run-index.js';
+import { runRow, type RunRow } from '../store/run-row.js';
+import type { StoredPlan } from '../store/schema.js';
+import { itemCommand, printJson, resultOf, type BatchItem, type ItemResult } from './batch-item.js';
 
 /** Of many failures so many are repeated and stored. */
 const STORED = 10;
-
-/** How a search is carried out as one of several things. */
-export interface BatchManner {
-  readonly argv: readonly string[];
-  readonly labels: NonNullable<RunManner['labels']>;
-  /** No run begins when this says so. */
-  readonly enough: () => boolean;
-  /** Whether a run that came to what it had to is told of in a line only. */
-  readonly brief: boolean;
-}
-
-/** What a search came to. */
-export interface SearchedRuns {
-  /** Of what was stored. A search of which no run was valid, nor failed, shows nothing: unknown. */
-  readonly code: number;
-  readonly runs: number;
-  readonly figures: SearchFigures;
-  readonly found: readonly RunSummary[];
-  /** What was found, repeated and stored. */
-  readonly stored: readonly PerformedRun[];
-}
 
 /**
  * Many runs in virtual time on all cores (`--cluster sim --runs N`). What fails is repeated, and stored as any other
  * run.
  */
-export async function searchRuns(item: BatchItem, manner: BatchManner, context: CliContext): Promise<SearchedRuns> {
+export async function searchAndStore(
+  item: BatchItem,
+  store: StoreOptions,
+  isSpent: () => boolean,
+  context: CliContext,
+): Promise<ItemResult> {
+  const { found, runs, figures } = await searchWithProgress(item, isSpent, context);
+  const { codes, finds } = await storeFailures(found, store, context);
+  const showsNothing = found.length === 0 && runs > 0 && (figures.verdicts['valid'] ?? 0) === 0;
+  const code = showsNothing ? EXIT.unknown : worstExitCode(codes);
+  const decisive = finds.find(({ verdict }) => verdict === item.expected && verdict !== 'valid') ?? finds[0];
+  if (decisive !== undefined)
+    return { ...decisive, code, headline: `Found by a search of ${plural(runs, 'run')}: ${decisive.headline}` };
+  const verdict =
+    found.length > 0 ? 'crashed' : context.signal.aborted ? 'interrupted' : showsNothing ? 'unknown' : 'valid';
+  if (verdict === 'valid' || verdict === 'unknown')
+    addSearchToIndex(item.planned(0), store, { verdict, operations: figures.operations, faults: figures.faults });
+  const headline = found[0]?.headline ?? `${runs} runs in virtual time found nothing.`;
+  return { verdict, headline, seed: item.planned(0).seed, command: itemCommand(item), code };
+}
+
+async function searchWithProgress(item: BatchItem, isSpent: () => boolean, context: CliContext) {
   const { options } = item;
   const first = item.planned(0);
   const clock = realClock();
   const totals = new Totals();
   const runs = options.runs ?? 1;
   const jobs = options.jobs ?? availableParallelism();
-  context.err(
-    `seed ${first.seed}: ${runs} runs in virtual time on ${jobs} ${jobs === 1 ? 'thread' : 'threads'} ` +
-      `(${first.system}${first.bugs.length === 0 ? '' : `, bugs: ${first.bugs.join(', ')}`})\n`,
-  );
+  const header = `seed ${first.seed}: ${runs} runs in virtual time on ${plural(jobs, 'thread')}`;
+  context.err([`${header} (${first.system}${bugsText(first)})`, ...replacedParts(), ''].join('\n'));
   const line = new SearchProgressLine({
     write: (text) => context.err(text),
     terminal: isLive(context.environment, context.terminal),
@@ -68,7 +75,7 @@ export async function searchRuns(item: BatchItem, manner: BatchManner, context: 
       mutate: (plan, random) => mutate(plan, random, { rate: options.rate !== undefined }),
       random: Random.fromSeed(first.seed).fork('search'),
       signal: context.signal,
-      enough: () => manner.enough() || (options.budget !== undefined && clock.now() / 1e6 > options.budget),
+      enough: () => isSpent() || (options.budget !== undefined && clock.now() / 1e6 > options.budget),
       onRun: (summary, progress) => {
         totals.add(summary);
         line.update({ ...progress, virtualMs: totals.virtualMs, operations: totals.operations });
@@ -79,19 +86,9 @@ export async function searchRuns(item: BatchItem, manner: BatchManner, context: 
   const seconds = clock.now() / 1e9;
   const figures = totals.figures();
   context.err(searchSummaryText({ ...result, ...figures, seconds }, context.columns));
-  if (options.json === true)
-    context.out(
-      `${JSON.stringify({ ...(item.entry === undefined ? {} : { entry: item.entry }), seed: first.seed, runs: result.runs, failures: result.found.map(briefly), states: result.states, ...figures, seconds })}\n`,
-    );
-  const { codes, stored } = await storeFailures(result.found, item, manner, context);
-  const showsNothing = result.found.length === 0 && result.runs > 0 && (figures.verdicts['valid'] ?? 0) === 0;
-  return {
-    code: worstExitCode([...codes, showsNothing ? EXIT.unknown : EXIT.valid]),
-    runs: result.runs,
-    figures,
-    found: result.found,
-    stored,
-  };
+  const counts = { runs: result.runs, failures: result.found.map(briefly), states: result.states };
+  printJson(item, { seed: first.seed, ...counts, ...figures, seconds }, context);
+  return { ...result, figures };
 }
 
 /** A search for a known bug ends at that one; any other ends at whatever fails. */
@@ -109,16 +106,11 @@ function briefly({ plan, verdict, kind, checker, anomaly, headline }: RunSummary
  * Repeats what failed, which gives the same history, and stores it with its report; also when the search was
  * interrupted: that takes seconds, and a mutated plan could not be found again.
  */
-async function storeFailures(
-  found: readonly RunSummary[],
-  { options, expected }: BatchItem,
-  { argv, labels, brief }: BatchManner,
-  context: CliContext,
-): Promise<{ readonly codes: readonly number[]; readonly stored: readonly PerformedRun[] }> {
+async function storeFailures(found: readonly RunSummary[], store: StoreOptions, context: CliContext) {
   const interrupted = context.signal.aborted;
   const storing = interrupted ? { ...context, signal: new AbortController().signal } : context;
   const codes: number[] = [];
-  const stored: PerformedRun[] = [];
+  const finds: ItemResult[] = [];
   for (const { plan, verdict, headline } of found.slice(0, STORED)) {
     if (context.signal.aborted && !interrupted) break;
     if (verdict === 'failed') {
@@ -126,24 +118,26 @@ async function storeFailures(
       codes.push(EXIT.crash);
       continue;
     }
-    const performed = await performRun(plan, options.results ?? 'results', argv, storing, {
-      labels,
-      ...(brief ? { quietIf: expected } : {}),
-    });
-    stored.push(performed);
-    if (!isFailure(performed.results))
+    const run = await runAndStore(plan, store, storing);
+    finds.push(resultOf(run));
+    if (!isFailure(run.results))
       context.err(
         `faultline: seed ${plan.seed} failed in the search and not when it was repeated: ` +
           'the simulation is not deterministic there; please report this\n',
       );
-    codes.push(isFailure(performed.results) ? exitCodeOf(performed.results) : EXIT.crash);
+    codes.push(isFailure(run.results) ? exitCodeOf(run.results) : EXIT.crash);
   }
-  if (found.length > STORED)
-    context.err(
-      `${found.length - STORED} more runs failed, and are not stored: ${found
-        .slice(STORED, STORED + 20)
-        .map(({ plan }) => plan.seed)
-        .join(', ')}${found.length > STORED + 20 ? ' ...' : ''}\n`,
-    );
-  return { codes, stored };
+  const seeds = found.slice(STORED).map(({ plan }) => plan.seed);
+  const listed = `${seeds.slice(0, 20).join(', ')}${seeds.length > 20 ? ' ...' : ''}`;
+  if (seeds.length > 0) context.err(`${seeds.length} more runs failed, and are not stored: ${listed}\n`);
+  return { codes, finds };
+}
+
+/** A search that finds nothing stores no run, but the index needs its verdict for the history of a suite's entry. */
+function addSearchToIndex(plan: StoredPlan, store: StoreOptions, totals: Partial<RunRow>): void {
+  const { root = 'results', revision, entry, batch } = store;
+  if (entry === undefined) return;
+  const started = wallClock().toISOString();
+  const row = runRow(`${plan.suite}/${started.replace(/[-:]/g, '')}-${plan.seed}-search`, plan, undefined, undefined);
+  addToIndex(root, { ...row, started, ...totals, ...defined({ revision, entry, batch }) });
 }

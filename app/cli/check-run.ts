@@ -1,15 +1,14 @@
 import { usageError } from '../../src/options/option-spec.js';
 import { readHistory } from '../formats/journal.js';
-import { summaryText } from '../report/console/index.js';
+import { summaryText } from '../report/console/summary.js';
 import { type JudgeLimits, type Level } from '../registry/models.js';
 import { workloads } from '../registry/built-ins.js';
 import type { Workload } from '../../src/plugin/workload.js';
 import { FILES, RunFolder } from '../store/run-folder.js';
-import { NS_PER_MS, realClock } from '../../src/time/clock.js';
 import { usePlugins } from '../registry/registered.js';
 import type { CliContext } from '../shared/context.js';
 import { canPromiseLess } from '../run/plan/promised.js';
-import { exitCodeOf, judgeRun } from '../run/judge/judge-run.js';
+import { exitCodeOf, judgeRun } from '../run/judge/judge.js';
 import { explainOptionsOf, writeExplanation } from '../run/explain-file.js';
 import { levelNamed, warnOfTornLine } from './history-input.js';
 import { lookUp } from '../shared/suggest.js';
@@ -34,32 +33,12 @@ export async function checkRun(
   const plan = options.level === undefined ? stored : { ...stored, promise: promiseOf(options.level, workload) };
   const { ops, torn } = await readHistory(folder.path(FILES.history));
   warnOfTornLine(torn, context);
-  const clock = realClock();
   const before = folder.has(FILES.results) ? folder.results() : undefined;
-  const outcome = {
-    nodes: before?.nodes.map(({ name, unexpectedExits }) => ({ name, unexpectedExits })) ?? [],
-    troubles: [],
-    interrupted: before?.interrupted ?? false,
-    ...(before?.zeroWallMs === undefined ? {} : { zeroWallMs: before.zeroWallMs }),
-    ...(before?.exercised === undefined ? {} : { exercised: before.exercised }),
-  };
-  const results = await judgeRun(
-    plan,
-    workload,
-    ops,
-    { runId: folder.run().id, outcome, durationMs: before?.durationMs ?? 0, now: () => clock.now() / NS_PER_MS },
-    limits,
-  );
-  if (options.json === true) context.out(`${JSON.stringify(results, null, 2)}\n`);
-  else
-    context.out(
-      summaryText(results, plan, {
-        columns: context.columns,
-        color: false,
-        reportPath: folder.path(FILES.report),
-        runDir: folder.dir,
-      }),
-    );
+  const nodes = before?.nodes.map(({ name, unexpectedExits }) => ({ name, unexpectedExits })) ?? [];
+  const facts = { interrupted: false, durationMs: 0, ...before, runId: folder.run().id, nodes, troubles: [] };
+  const results = await judgeRun(plan, ops, facts, limits);
+  const layout = { columns: context.columns, color: false, reportPath: folder.path(FILES.report), runDir: folder.dir };
+  context.out(options.json === true ? `${JSON.stringify(results, null, 2)}\n` : summaryText(results, plan, layout));
   if (options.explain !== undefined) await writeExplanation(options.explain, results, explainOptionsOf(plan), context);
   return exitCodeOf(results);
 }

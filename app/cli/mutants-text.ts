@@ -35,15 +35,8 @@ function line(cells: readonly string[]): string {
 }
 
 function verdictText({ found, foundBlind, expected }: MutantScore): string {
-  return found
-    ? expected === 'found'
-      ? foundBlind > 0
-        ? 'yes'
-        : 'told'
-      : 'YES, BUT'
-    : expected === 'found'
-      ? 'NO'
-      : 'survives';
+  if (expected === 'survives') return found ? 'YES, BUT' : 'survives';
+  return !found ? 'NO' : foundBlind > 0 ? 'yes' : 'told';
 }
 
 function shrunkText({ shrunk }: MutantScore): string {
@@ -58,34 +51,28 @@ export function scoreText(rows: readonly MutantScore[], controls: readonly Contr
   const survivors = rows.filter(({ expected }) => expected === 'survives');
   const accused = survivors.filter(({ found }) => found);
   const shrunk = rows.flatMap((row) => row.shrunk ?? []);
+  const names = (some: readonly MutantScore[]): string => some.map(({ name }) => name).join(', ');
+  const except = (label: string, some: readonly MutantScore[]) =>
+    some.length === 0 ? '' : `; ${label}: ${names(some)}`;
+  const survived = `${survivors.length - accused.length} of ${plural(survivors.length, 'honest control')} survived`;
+  const operations = plural(median(shrunk.map((size) => size.operations)), 'client operation');
+  const faults = plural(median(shrunk.map((size) => size.faults)), 'fault');
   return [
     '',
-    `${bugs.length - missed.length} of ${plural(bugs.length, 'bug')} found${missed.length === 0 ? '' : `; not found: ${missed.map(({ name }) => name).join(', ')}`}.`,
-    ...(hinted.length === 0
-      ? []
-      : [
-          `${hinted.length} of them only in runs about their own matter: ${hinted.map(({ name }) => name).join(', ')}.`,
-        ]),
-    `${survivors.length - accused.length} of ${plural(survivors.length, 'honest control')} survived${accused.length === 0 ? '' : `; found all the same: ${accused.map(({ name }) => name).join(', ')}`}.`,
-    ...(shrunk.length === 0
-      ? []
-      : [
-          `Shrunk to a median of ${plural(median(shrunk.map(({ operations }) => operations)), 'client operation')} and ${plural(median(shrunk.map(({ faults }) => faults)), 'fault')} (${shrunk.length} finds).`,
-        ]),
-    ...controls.map(
-      ({ system, runs, failures }) =>
-        `The correct ${system}: ${plural(runs, 'run')}, ${
-          failures.length === 0
-            ? 'none failed'
-            : `${failures.length} FAILED: ${failures
-                .slice(0, 5)
-                .map(({ seed, headline }) => `seed ${seed} (${headline})`)
-                .join('; ')}`
-        }.`,
-    ),
+    `${bugs.length - missed.length} of ${plural(bugs.length, 'bug')} found${except('not found', missed)}.`,
+    ...(hinted.length === 0 ? [] : [`${hinted.length} of them only in runs about their own matter: ${names(hinted)}.`]),
+    `${survived}${except('found all the same', accused)}.`,
+    ...(shrunk.length === 0 ? [] : [`Shrunk to a median of ${operations} and ${faults} (${shrunk.length} finds).`]),
+    ...controls.map(controlText),
     `${seconds.toFixed(0)} s in all.`,
     '',
   ].join('\n');
+}
+
+function controlText({ system, runs, failures }: Control): string {
+  const first = failures.slice(0, 5).map(({ seed, headline }) => `seed ${seed} (${headline})`);
+  const outcome = failures.length === 0 ? 'none failed' : `${failures.length} FAILED: ${first.join('; ')}`;
+  return `The correct ${system}: ${plural(runs, 'run')}, ${outcome}.`;
 }
 
 /** The table of docs/mutants.md. */
@@ -97,12 +84,7 @@ export function mutantsMarkdown(rows: readonly MutantScore[], controls: readonly
       '',
       '| bug | found | seeds | checker | anomaly | kind | runs | seconds | shrunk to |',
       '|---|---|---|---|---|---|---|---|---|',
-      ...rows
-        .filter((row) => row.system === system)
-        .map(
-          (row) =>
-            `| \`${row.name}\` | ${verdictText(row)} | ${row.foundWith} of ${row.seeds} | ${row.checker ?? '–'} | ${row.anomaly ?? '–'} | ${row.kind === 'liveness' ? 'safe but stuck' : (row.kind ?? '–')} | ${row.runs} | ${row.seconds.toFixed(2)} | ${row.shrunk === null ? '–' : `${row.shrunk.operations} operations, ${row.shrunk.faults} faults, ${row.shrunk.nodes} nodes`} |`,
-        ),
+      ...rows.filter((row) => row.system === system).map(markdownRow),
       '',
     ]),
     ...controls.map(
@@ -112,4 +94,12 @@ export function mutantsMarkdown(rows: readonly MutantScore[], controls: readonly
     ...rows.flatMap(({ name, why }) => (why === undefined ? [] : [`- \`${name}\` is expected to survive: ${why}`])),
     '',
   ].join('\n');
+}
+
+function markdownRow(row: MutantScore): string {
+  const { name, foundWith, seeds, checker, anomaly, runs, seconds, shrunk } = row;
+  const kind = row.kind === 'liveness' ? 'safe but stuck' : row.kind;
+  const size = shrunk && `${shrunk.operations} operations, ${shrunk.faults} faults, ${shrunk.nodes} nodes`;
+  const cells = [verdictText(row), `${foundWith} of ${seeds}`, checker, anomaly, kind, runs, seconds.toFixed(2), size];
+  return `| \`${name}\` | ${cells.map((cell) => cell ?? '–').join(' | ')} |`;
 }

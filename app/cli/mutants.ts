@@ -1,32 +1,33 @@
 import { availableParallelism } from 'node:os';
 import type { Command } from 'commander';
-import { parseFlags } from '../shared/load-options.js';
+import type { HostReport } from '../../src/control/host-report.js';
+import { EXIT } from '../../src/errors.js';
 import {
   duration,
   flag,
   integer,
   list,
   oneOf,
-  usageError,
   option,
+  usageError,
   type OptionValues,
 } from '../../src/options/option-spec.js';
-import type { HostReport } from '../../src/control/host-report.js';
 import type { TestOptions } from '../../src/options/test-options.js';
-import { EXIT } from '../../src/errors.js';
-import { lookUp } from '../shared/suggest.js';
+import type { BugInfo, ControlInfo, System } from '../../src/plugin/system.js';
 import { Random } from '../../src/random/random.js';
+import { realClock } from '../../src/time/clock.js';
 import { clusters, systems } from '../registry/built-ins.js';
-import type { ControlInfo, System } from '../../src/plugin/system.js';
-import { plural } from '../shared/text.js';
+import { planRun } from '../run/plan/plan.js';
 import { liveScore, score, type Mutant, type MutantScore } from '../search/mutants.js';
 import { Pool } from '../search/pool.js';
 import { search } from '../search/search.js';
-import { realClock } from '../../src/time/clock.js';
 import type { CliContext } from '../shared/context.js';
-import { mutantsMarkdown, rowText, scoreText, HEADER, type Control } from './mutants-text.js';
+import { defined } from '../shared/defined.js';
+import { parseFlags } from '../shared/load-options.js';
+import { lookUp } from '../shared/suggest.js';
+import { plural } from '../shared/text.js';
+import { HEADER, mutantsMarkdown, rowText, scoreText, type Control } from './mutants-text.js';
 import { commandWith } from './options.js';
-import { planRun } from '../run/plan/plan.js';
 
 const OPTIONS = {
   only: option({ flag: '--only <names>', help: 'only these bugs', defaultText: 'all', parse: list, repeatable: true }),
@@ -128,7 +129,7 @@ export function mutantsCommand(context: CliContext, done: (code: number) => void
         signal: context.signal,
         nowMs: () => clock.now() / 1e6,
       };
-      const row = await (cluster === 'sim' ? score(mutant, { ...limits, pool, jobs }) : liveScore(mutant, limits));
+      const row = await (cluster === 'sim' ? score(mutant, { ...limits, pool }) : liveScore(mutant, limits));
       rows.push(row);
       if (options.json !== true && options.markdown !== true) context.out(`${rowText(row)}\n`);
       else context.err(`${rowText(row)}\n`);
@@ -139,13 +140,8 @@ export function mutantsCommand(context: CliContext, done: (code: number) => void
       context.out(`${JSON.stringify({ cluster, seeds, seconds, mutants: rows, controls }, null, 2)}\n`);
     else if (options.markdown === true) context.out(mutantsMarkdown(rows, controls));
     else context.out(scoreText(rows, controls, seconds));
-    done(
-      context.signal.aborted
-        ? EXIT.interrupted
-        : asExpected(rows, controls, options.atLeast)
-          ? EXIT.valid
-          : EXIT.invalid,
-    );
+    const code = asExpected(rows, controls, options.atLeast) ? EXIT.valid : EXIT.invalid;
+    done(context.signal.aborted ? EXIT.interrupted : code);
   });
 }
 
@@ -168,34 +164,20 @@ function asExpected(rows: readonly MutantScore[], controls: readonly Control[], 
  */
 function mutantsOf(options: MutantsOptions, cluster: string, host: HostReport): readonly Mutant[] {
   for (const name of options.system ?? []) lookUp('system', name, systems);
-  const hidden = Object.values(systems)
-    .filter(({ name }) => cluster === 'sim' && (options.system?.includes(name) ?? true))
-    .flatMap((system) => (system.controls ?? []).map((control) => controlMutant(system, control)));
-  const all = Object.values(systems)
-    .filter(
-      ({ name, simulate }) => (options.system?.includes(name) ?? true) && (cluster !== 'sim' || simulate !== undefined),
-    )
-    .flatMap((system) => (system.bugs ?? []).map((bug) => ({ system: system.name, bug })));
-  const table = Object.fromEntries(
-    [...all.map(({ bug }) => bug.name), ...hidden.map(({ bug }) => bug.name)].map((name) => [name, name]),
-  );
+  const candidates = systemsOf(options, cluster);
+  const bugs = candidates.flatMap((system) => (system.bugs ?? []).map((bug) => bugMutant(system, bug, cluster, host)));
+  const hidden = candidates.flatMap((system) => (system.controls ?? []).map((each) => controlMutant(system, each)));
+  const all = cluster === 'sim' ? [...bugs, ...hidden] : bugs;
+  const table = Object.fromEntries(all.map(({ bug }) => [bug.name, bug]));
   for (const name of options.only ?? []) lookUp('bug', name, table);
-  const isSelected = (name: string): boolean => options.only?.includes(name) ?? true;
-  const shown: readonly Mutant[] = all
-    .filter(({ bug }) => isSelected(bug.name))
-    .map(({ system, bug }): Mutant => ({
-      system,
-      bug,
-      survives: bug.survives,
-      planOf: (seed, number) => planRun(testOptions(system, bug, cluster), seed, number, host),
-      ...(bug.about === undefined || cluster !== 'sim'
-        ? {}
-        : {
-            hintedPlanOf: (seed: number, number: number) =>
-              planRun({ ...testOptions(system, bug, cluster), about: bug.about }, seed, number, host),
-          }),
-    }));
-  return [...shown, ...hidden.filter(({ bug }) => isSelected(bug.name))];
+  return all.filter(({ bug }) => options.only?.includes(bug.name) ?? true);
+}
+
+/** The systems that were asked for and can run on this cluster. */
+function systemsOf(options: MutantsOptions, cluster: string): readonly System[] {
+  return Object.values(systems).filter(
+    ({ name, simulate }) => (options.system?.includes(name) ?? true) && (cluster !== 'sim' || simulate !== undefined),
+  );
 }
 
 /** A bug in a setting that hides it: a calm world, its nemeses and no others, and no quorum that is left alone. */
@@ -225,17 +207,13 @@ function controlMutant(system: System, { name, bug: hidden, faults, survives }: 
  * In virtual time nothing is said of what would bring it out, but for the workloads that could show it; on real nodes,
  * where a run takes long, the faults that bring it out.
  */
-function testOptions(
-  system: string,
-  {
-    name,
-    workloads,
-    faults,
-  }: { readonly name: string; readonly workloads: readonly string[]; readonly faults: readonly string[] },
-  cluster: string,
-): Partial<TestOptions> {
-  const common = { system, cluster, bug: [name], workload: workloads };
-  return cluster === 'sim' ? common : { ...common, nemesis: faults, time: 20_000 };
+function bugMutant({ name: system }: System, bug: BugInfo, cluster: string, host: HostReport): Mutant {
+  const planner = (hints: Partial<TestOptions>) => (seed: number, number: number) =>
+    planRun({ system, cluster, bug: [bug.name], workload: bug.workloads, ...hints }, seed, number, host);
+  const { survives, about } = bug;
+  if (cluster !== 'sim') return { system, bug, survives, planOf: planner({ nemesis: bug.faults, time: 20_000 }) };
+  const hintedPlanOf = about === undefined ? undefined : planner({ about });
+  return { system, bug, survives, planOf: planner({}), ...defined({ hintedPlanOf }) };
 }
 
 /** Runs of the correct systems: each failure among them is a false alarm, or a bug that nobody has switched on. */
@@ -246,19 +224,13 @@ async function controlRuns(
   host: HostReport,
 ): Promise<readonly Control[]> {
   const controls: Control[] = [];
-  for (const { name, simulate } of Object.values(systems)) {
-    if (
-      simulate === undefined ||
-      !(options.system?.includes(name) ?? true) ||
-      context.signal.aborted ||
-      (options.control ?? 200) === 0
-    )
-      continue;
-    const seed = options.seed ?? 1;
-    context.err(`the correct ${name}: ${plural(options.control ?? 200, 'run')}\n`);
+  const { seed = 1, control: runs = 200 } = options;
+  for (const { name } of systemsOf(options, 'sim')) {
+    if (context.signal.aborted || runs === 0) break;
+    context.err(`the correct ${name}: ${plural(runs, 'run')}\n`);
     const result = await search({
       planOf: (number) => planRun({ system: name, cluster: 'sim', workload: ['all'] }, seed, number, host),
-      runs: options.control ?? 200,
+      runs,
       goesOn: true,
       pool,
       random: Random.fromSeed(seed).fork('control'),

@@ -1,19 +1,20 @@
 import { readFileSync } from 'node:fs';
 import type { Command } from 'commander';
-import { parseFlags } from '../shared/load-options.js';
-import { flag, integer, text, usageError, option, type OptionValues } from '../../src/options/option-spec.js';
 import { EXIT } from '../../src/errors.js';
+import { flag, integer, option, usageError, type OptionValues } from '../../src/options/option-spec.js';
+import { TEST_OPTIONS } from '../../src/options/test-options.js';
 import { readHistory, withoutFormat } from '../formats/journal.js';
-import { exitCodeOf, worstExitCode } from '../run/judge/judge-run.js';
 import { clusters } from '../registry/built-ins.js';
-import { faultsOf } from '../run/record/script.js';
-import { FILES, RunFolder } from '../store/run-folder.js';
-import type { StoredPlan, StoredResults } from '../store/schema.js';
 import { usePlugins } from '../registry/registered.js';
+import { exitCodeOf, worstExitCode } from '../run/judge/judge.js';
+import { faultsOf } from '../run/record/script.js';
+import { runAndStore } from '../run/run.js';
 import type { CliContext } from '../shared/context.js';
-import { commandWith } from './options.js';
-import { performRun } from '../run/perform.js';
+import { parseFlags } from '../shared/load-options.js';
 import { version } from '../shared/version.js';
+import { FILES, RunFolder } from '../store/run-folder.js';
+import type { StoredPlan } from '../store/schema.js';
+import { commandWith } from './options.js';
 
 const OPTIONS = {
   times: option({
@@ -22,7 +23,7 @@ const OPTIONS = {
     defaultText: '1',
     parse: integer(1, 1000),
   }),
-  results: option({ flag: '--results <dir>', help: 'folder of stored runs', defaultText: 'results', parse: text }),
+  results: TEST_OPTIONS.results,
   json: option({ flag: '--json', help: 'one JSON document a run on standard output', parse: flag }),
 } as const;
 
@@ -38,11 +39,8 @@ export function replayCommand(context: CliContext, done: (code: number) => void)
       const folder = RunFolder.open(path);
       const plan = folder.plan();
       await usePlugins(plan.plugins ?? []);
-      done(
-        await (clusters[plan.cluster]?.virtual !== undefined
-          ? replayVirtual(folder, plan, options, context)
-          : replayLive(folder, plan, options, context)),
-      );
+      const replay = clusters[plan.cluster]?.virtual === undefined ? replayLive : replayVirtual;
+      done(await replay(folder, plan, options, context));
     });
 }
 
@@ -55,23 +53,19 @@ async function replayVirtual(
   options: ReplayOptions,
   context: CliContext,
 ): Promise<number> {
-  const again = await performRun(
-    { ...plan, origin: plan.origin ?? folder.dir },
-    options.results ?? 'results',
-    ['replay', folder.dir],
-    context,
-  );
+  const again = await repeat({ ...plan, origin: plan.origin ?? folder.dir }, folder, options, context);
   const events = (run: RunFolder): string => withoutFormat(readFileSync(run.path(FILES.history), 'utf8'));
   const difference = firstDifference(events(folder), events(again.folder));
-  tell(again.folder, again.results, options, context);
   if (difference === undefined) {
     context.err(`the same history, to the byte: ${again.results.events} events\n`);
     return exitCodeOf(again.results);
   }
   const by = folder.run().version;
-  context.err(
-    `the history differs from event ${difference} on: ${by === version() ? 'the code has changed since, or the run was cut short' : `the run is of faultline ${by}, this is ${version()}`}\n`,
-  );
+  const why =
+    by === version()
+      ? 'the code has changed since, or the run was cut short'
+      : `the run is of faultline ${by}, this is ${version()}`;
+  context.err(`the history differs from event ${difference} on: ${why}\n`);
   return worstExitCode([exitCodeOf(again.results), EXIT.unknown]);
 }
 
@@ -98,16 +92,11 @@ async function replayLive(
     );
   const before = folder.has(FILES.results) ? folder.results() : undefined;
   const times = options.times ?? 1;
+  const scripted = { ...plan, command: '', script: { ...plan.script, faults }, origin: folder.dir };
   const codes: number[] = [];
   for (let time = 1; time <= times && !context.signal.aborted; time++) {
     if (times > 1) context.err(`\nreplay ${time} of ${times}\n`);
-    const again = await performRun(
-      { ...plan, command: '', script: { ...plan.script, faults }, origin: folder.dir },
-      options.results ?? 'results',
-      ['replay', folder.dir],
-      context,
-    );
-    tell(again.folder, again.results, options, context);
+    const again = await repeat(scripted, folder, options, context);
     codes.push(exitCodeOf(again.results));
     if (before?.verdict === 'invalid' && again.results.verdict === 'invalid' && again.results.kind === before.kind)
       break;
@@ -115,6 +104,8 @@ async function replayLive(
   return context.signal.aborted ? EXIT.interrupted : worstExitCode(codes);
 }
 
-function tell(folder: RunFolder, results: StoredResults, options: ReplayOptions, context: CliContext): void {
-  if (options.json === true) context.out(`${JSON.stringify({ dir: folder.dir, results })}\n`);
+async function repeat(plan: StoredPlan, origin: RunFolder, options: ReplayOptions, context: CliContext) {
+  const run = await runAndStore(plan, { root: options.results, argv: ['replay', origin.dir] }, context);
+  if (options.json === true) context.out(`${JSON.stringify({ dir: run.folder.dir, results: run.results })}\n`);
+  return run;
 }

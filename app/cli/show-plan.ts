@@ -5,7 +5,7 @@ import { any, clients, simulate, timeLimit } from '../../src/generator/index.js'
 import type { Op } from '../../src/history/op.js';
 import { realClock } from '../../src/time/clock.js';
 import { replacedParts } from '../registry/registered.js';
-import { faultLengthText, shortLoadText } from '../run/plan/fault-length.js';
+import { faultLengthText, shortLoadText } from '../run/report.js';
 import { partsOf } from '../run/plan/plan.js';
 import { clientSchedule, faultSchedule } from '../run/record/load-phase.js';
 import { buildRun } from '../run/record/provision.js';

@@ -1,25 +1,23 @@
 import { availableParallelism } from 'node:os';
 import type { Command } from 'commander';
-import { parseFlags } from '../shared/load-options.js';
-import { duration, flag, integer, text, usageError, option, type OptionValues } from '../../src/options/option-spec.js';
 import { EXIT } from '../../src/errors.js';
-import { readHistory } from '../formats/journal.js';
-import type { Op } from '../../src/history/op.js';
-import { exitCodeOf } from '../run/judge/judge-run.js';
-import { clusters } from '../registry/built-ins.js';
-import { plural } from '../shared/text.js';
-import { LiveTrials } from '../search/live-trials.js';
-import { Pool } from '../search/pool.js';
-import { shrinkFaults, shrinkRun, type Shrunk } from '../search/shrink/shrink-run.js';
-import type { PlanSize } from '../search/shrink/shrink.js';
-import { decisiveAnomaly, type RunSummary } from '../search/summary.js';
-import { FILES, RunFolder } from '../store/run-folder.js';
-import type { StoredPlan, StoredResults } from '../store/schema.js';
+import { duration, flag, integer, option, usageError, type OptionValues } from '../../src/options/option-spec.js';
+import { TEST_OPTIONS } from '../../src/options/test-options.js';
 import { realClock } from '../../src/time/clock.js';
+import { readHistory } from '../formats/journal.js';
+import { clusters } from '../registry/built-ins.js';
 import { usePlugins } from '../registry/registered.js';
+import { exitCodeOf } from '../run/judge/judge.js';
+import { runAndStore } from '../run/run.js';
+import { Pool } from '../search/pool.js';
+import { shrinkFaults, shrinkRun, type PlanSize, type ShrinkTask, type Shrunk } from '../search/shrink/shrink.js';
+import { failureOf } from '../search/summary.js';
 import type { CliContext } from '../shared/context.js';
+import { parseFlags } from '../shared/load-options.js';
+import { plural } from '../shared/text.js';
+import { FILES, RunFolder } from '../store/run-folder.js';
+import type { StoredPlan } from '../store/schema.js';
 import { commandWith } from './options.js';
-import { performRun } from '../run/perform.js';
 
 const OPTIONS = {
   timeLimit: option({
@@ -34,13 +32,8 @@ const OPTIONS = {
     defaultText: '3',
     parse: integer(1, 100),
   }),
-  jobs: option({
-    flag: '--jobs <n>',
-    help: 'threads for runs in virtual time',
-    defaultText: 'as many as there are processors',
-    parse: integer(1, 256),
-  }),
-  results: option({ flag: '--results <dir>', help: 'folder of stored runs', defaultText: 'results', parse: text }),
+  jobs: TEST_OPTIONS.jobs,
+  results: TEST_OPTIONS.results,
   json: option({ flag: '--json', help: 'one JSON document on standard output', parse: flag }),
 } as const;
 
@@ -61,76 +54,21 @@ export function shrinkCommand(context: CliContext, done: (code: number) => void)
           'Only a run that failed can be made smaller.',
         );
       const { ops } = await readHistory(folder.path(FILES.history));
-      const failure = failureOf(plan, results);
-      const shrunk = await (clusters[plan.cluster]?.virtual !== undefined
-        ? inVirtualTime(plan, ops, failure, options, context)
-        : onRealNodes(plan, ops, failure, options, context));
+      const isVirtual = clusters[plan.cluster]?.virtual !== undefined;
+      const limitMs = options.timeLimit ?? (isVirtual ? 60_000 : 1_800_000);
+      const task = { plan, ops, failure: failureOf(results), signal: context.signal, ...progress(context, limitMs) };
+      const shrunk = await (isVirtual ? inVirtualTime(task, options.jobs) : shrinkFaults(task, options.tries ?? 3));
       done(await conclude(shrunk, folder, options, context));
     });
 }
 
-function failureOf(plan: StoredPlan, results: StoredResults): RunSummary {
-  const { verdict, kind, headline } = results;
-  return {
-    plan,
-    verdict,
-    ...(kind === undefined ? {} : { kind }),
-    ...decisiveAnomaly(results),
-    headline,
-    operations: 0,
-    virtualMs: 0,
-    cpuMs: 0,
-    exercised: {},
-    faults: 0,
-    states: [],
-  };
-}
-
-async function inVirtualTime(
-  plan: StoredPlan,
-  ops: readonly Op[],
-  failure: RunSummary,
-  options: ShrinkOptions,
-  context: CliContext,
-): Promise<Shrunk | undefined> {
-  const jobs = options.jobs ?? availableParallelism();
+async function inVirtualTime(task: ShrinkTask, jobs = availableParallelism()): Promise<Shrunk | undefined> {
   await using pool = new Pool(jobs);
-  return await shrinkRun({
-    plan,
-    ops,
-    failure,
-    pool,
-    jobs,
-    signal: context.signal,
-    ...progress(context, options.timeLimit ?? 60_000),
-  });
-}
-
-async function onRealNodes(
-  plan: StoredPlan,
-  ops: readonly Op[],
-  failure: RunSummary,
-  options: ShrinkOptions,
-  context: CliContext,
-): Promise<Shrunk | undefined> {
-  const trials = new LiveTrials({
-    wanted: failure.kind,
-    tries: options.tries ?? 3,
-    signal: context.signal,
-    ...progress(context, options.timeLimit ?? 1_800_000),
-  });
-  return shrinkFaults(plan, ops, trials);
+  return await shrinkRun(task, pool);
 }
 
 /** How far it is, on standard error; and when the time is up. */
-function progress(
-  context: CliContext,
-  limitMs: number,
-): {
-  readonly enough: () => boolean;
-  readonly onTrial: (trials: number) => void;
-  readonly onPass: (pass: string, size: PlanSize) => void;
-} {
+function progress(context: CliContext, limitMs: number): Pick<ShrinkTask, 'enough' | 'onTrial' | 'onPass'> {
   const clock = realClock();
   let size = '';
   const write = (trials: number): void => {
@@ -169,7 +107,7 @@ async function conclude(
   const { before, after, trials } = shrunk;
   context.err(`from ${words(before)} to ${words(after)}, in ${plural(trials, 'run')}\n`);
   const plan: StoredPlan = { ...shrunk.plan, origin: folder.dir, suite: suiteOf(shrunk.plan.suite) };
-  const again = await performRun(plan, options.results ?? 'results', ['shrink', folder.dir], context);
+  const again = await runAndStore(plan, { root: options.results, argv: ['shrink', folder.dir] }, context);
   if (options.json === true)
     context.out(`${JSON.stringify({ dir: again.folder.dir, before, after, trials, results: again.results })}\n`);
   return exitCodeOf(again.results);

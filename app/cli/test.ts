@@ -8,7 +8,7 @@ import { isSearch, itemCommand, itemsOf, shardOf } from '../batch/batch-item.js'
 import { runBatch, type Batch } from '../batch/batch.js';
 import { planSuite } from '../batch/suite/plan.js';
 import { replacedParts } from '../registry/registered.js';
-import { shortLoadText } from '../run/plan/fault-length.js';
+import { shortLoadText } from '../run/report.js';
 import { batchCommand } from '../run/plan/from-options.js';
 import { leftOutText, meansAll, settledNodes } from '../run/plan/nemeses.js';
 import { planRun, targetOf } from '../run/plan/plan.js';

@@ -4,7 +4,8 @@ import { usageError } from '../../src/options/option-spec.js';
 import { messageOf } from '../../src/errors.js';
 import { openHistory, type OpenOptions } from '../formats/import/open-history.js';
 import type { Op } from '../../src/history/op.js';
-import type { Explained, ExplainOptions } from '../report/explain/index.js';
+import type { Explained } from '../report/explain/explained.js';
+import type { ExplainOptions } from '../report/explain/render.js';
 import { plural } from '../shared/text.js';
 import type { StoredPlan } from '../store/schema.js';
 import type { CliContext } from '../shared/context.js';
@@ -43,15 +44,17 @@ export async function writeExplanation(
   context: CliContext,
   history?: { readonly file: string; readonly format: Omit<OpenOptions, 'name'> },
 ): Promise<void> {
-  // Loaded when wanted: most checks explain nothing.
-  const { explainHtml, parseExplained } = await import('../report/explain/index.js');
+  // Loaded on demand: most checks explain nothing.
+  const { parseExplained } = await import('../report/explain/explained.js');
+  const { explainHtml } = await import('../report/explain/render.js');
   const found = parseExplained(results);
   const explained =
     history === undefined || found.length === 0 ? found : await timed(found, history.file, history.format);
   if (explained.length === 0) {
-    context.err(
-      `faultline: ${isValid(results) ? 'the history is valid, so there is nothing to explain' : 'no order of operations is at fault that could be drawn'}; ${path} was not written\n`,
-    );
+    const why = isValid(results)
+      ? 'the history is valid, so there is nothing to explain'
+      : 'no order of operations is at fault that could be drawn';
+    context.err(`faultline: ${why}; ${path} was not written\n`);
     return;
   }
   try {

@@ -41,7 +41,6 @@ function scored(
   } as unknown as Pool;
   return score(mutant, {
     pool,
-    jobs: 1,
     seeds: [1],
     runs: 10,
     budgetMs: 1e6,

@@ -1,12 +1,11 @@
-import { Random } from '../../src/random/random.js';
 import type { BugInfo } from '../../src/plugin/system.js';
+import { Random } from '../../src/random/random.js';
+import { runInMemory } from '../run/run.js';
 import type { StoredPlan } from '../store/schema.js';
 import type { Pool } from './pool.js';
-import { runOnce } from '../run/run-once.js';
 import { search } from './search.js';
-import { shrinkRun } from './shrink/shrink-run.js';
-import { type RunSummary, decisiveAnomaly } from './summary.js';
-import { liveRun } from './live-trials.js';
+import { shrinkRun } from './shrink/shrink.js';
+import { failureOf, type Failure, type RunSummary } from './summary.js';
 
 /** A bug that the tester is tried on. */
 export interface Mutant {
@@ -50,7 +49,6 @@ export interface MutantScore {
 
 export interface ScoreOptions {
   readonly pool: Pool;
-  readonly jobs: number;
   readonly seeds: readonly number[];
   /** For one seed at most. */
   readonly runs: number;
@@ -65,9 +63,9 @@ export interface ScoreOptions {
 }
 
 /** One search for a mutant. */
-export interface Attempt {
+export interface Attempt<Hit extends Failure = Failure> {
   /** What decided the run that found it; undefined: none did. */
-  readonly hit: Pick<RunSummary, 'kind' | 'checker' | 'anomaly'> | undefined;
+  readonly hit: Hit | undefined;
   readonly runs: number;
   readonly ms: number;
   /** The tester was told what the bug is about. */
@@ -76,7 +74,7 @@ export interface Attempt {
 
 /** Looks for a mutant with each seed, until it is found or the budget is spent. */
 export async function score(mutant: Mutant, options: ScoreOptions): Promise<MutantScore> {
-  const attempts: (Attempt & { readonly hit: RunSummary | undefined })[] = [];
+  const attempts: Attempt<RunSummary>[] = [];
   for (const seed of options.seeds) if (!options.signal.aborted) attempts.push(await lookTwice(mutant, seed, options));
   const first = attempts.find(({ hit }) => hit !== undefined)?.hit;
   return {
@@ -112,11 +110,7 @@ export function scoreOf({ system, bug: { name, part }, survives }: Mutant, attem
 }
 
 /** First in runs about anything; then, if that was in vain, in runs about the bug's own matter. */
-async function lookTwice(
-  mutant: Mutant,
-  seed: number,
-  options: ScoreOptions,
-): Promise<Attempt & { readonly hit: RunSummary | undefined }> {
+async function lookTwice(mutant: Mutant, seed: number, options: ScoreOptions): Promise<Attempt<RunSummary>> {
   const { spent, ...blind } = await look(mutant, seed, options);
   const { hintedPlanOf } = mutant;
   if (
@@ -143,9 +137,9 @@ async function look(
   { planOf, survives, bug }: Mutant,
   seed: number,
   { pool, runs, budgetMs, signal }: ScoreOptions,
-): Promise<Attempt & { readonly hit: RunSummary | undefined; readonly spent: Pick<Attempt, 'runs' | 'ms'> }> {
+): Promise<Attempt<RunSummary> & { readonly spent: Pick<Attempt, 'runs' | 'ms'> }> {
   let ms = 0;
-  let other: (Attempt & { readonly hit: RunSummary }) | undefined;
+  let other: Attempt<RunSummary> | undefined;
   const result = await search({
     planOf: (number) => planOf(seed, number),
     runs,
@@ -168,19 +162,12 @@ async function look(
 
 async function smaller(
   failure: RunSummary,
-  { pool, jobs, signal, shrinkMs, nowMs }: ScoreOptions,
+  { pool, signal, shrinkMs, nowMs }: ScoreOptions,
 ): Promise<MutantScore['shrunk']> {
-  const { ops } = await runOnce(failure.plan, signal);
+  const { ops } = await runInMemory(failure.plan, signal);
   const startMs = nowMs();
-  const shrunk = await shrinkRun({
-    plan: failure.plan,
-    ops,
-    failure,
-    pool,
-    jobs,
-    signal,
-    enough: () => nowMs() - startMs > shrinkMs,
-  });
+  const enough = (): boolean => nowMs() - startMs > shrinkMs;
+  const shrunk = await shrinkRun({ plan: failure.plan, ops, failure, signal, enough }, pool);
   return shrunk?.after ?? null;
 }
 
@@ -201,10 +188,8 @@ export async function liveScore(
     let number = 0;
     let hit: Attempt['hit'];
     while (number < runs && hit === undefined && !signal.aborted) {
-      const results = await liveRun(mutant.planOf(seed, number), `mutant-${seed}-${number}`, signal);
-      number++;
-      if (results.verdict === 'invalid')
-        hit = { ...decisiveAnomaly(results), ...(results.kind === undefined ? {} : { kind: results.kind }) };
+      const { results } = await runInMemory(mutant.planOf(seed, number++), signal);
+      if (results.verdict === 'invalid') hit = failureOf(results);
     }
     attempts.push({ hit, runs: number, ms: nowMs() - startMs });
   }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { decisiveAnomaly, Totals } from './summary.js';
+import { failureOf, Totals } from './summary.js';
 import { basePlan, valid } from './testing/plans.js';
 
 describe('the totals of a search', () => {
@@ -53,14 +53,15 @@ describe('what decided a verdict', () => {
       checker('linearizable', 'safety', false, ['not-linearizable', 'other']),
       checker('another', 'safety', false),
     ];
-    expect(decisiveAnomaly({ checkers, kind: 'safety' })).toMatchObject({
+    expect(failureOf({ checkers, kind: 'safety' })).toMatchObject({
       checker: 'linearizable',
       anomaly: 'not-linearizable',
     });
-    expect(decisiveAnomaly({ checkers, kind: 'liveness' })).toMatchObject({ checker: 'liveness', anomaly: 'stuck' });
-    expect(decisiveAnomaly({ checkers: [checker('another', 'safety', false)], kind: 'safety' })).toEqual({
+    expect(failureOf({ checkers, kind: 'liveness' })).toMatchObject({ checker: 'liveness', anomaly: 'stuck' });
+    expect(failureOf({ checkers: [checker('another', 'safety', false)], kind: 'safety' })).toEqual({
+      kind: 'safety',
       checker: 'another',
     });
-    expect(decisiveAnomaly({ checkers })).toEqual({});
+    expect(failureOf({ checkers })).toEqual({});
   });
 });

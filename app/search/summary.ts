@@ -1,21 +1,26 @@
-import type { Key } from '../../src/history/op.js';
-import type { StoredPlan, StoredResults } from '../store/schema.js';
 import { messageOf } from '../../src/errors.js';
-import { runOnce, type RunOnce } from '../run/run-once.js';
+import type { Key } from '../../src/history/op.js';
+import { runInMemory, type MemoryRun } from '../run/run.js';
+import { defined } from '../shared/defined.js';
+import type { StoredPlan, StoredResults } from '../store/schema.js';
 
-/**
- * What is kept of a run in a search: enough to tell what it found and what it reached. Plain data, so that it crosses
- * threads.
- */
-export interface RunSummary {
-  readonly plan: StoredPlan;
-  readonly verdict: 'valid' | 'invalid' | 'unknown' | 'failed';
+/** Why a run is not valid. */
+export interface Failure {
   /** What decided it. */
   readonly kind?: 'safety' | 'liveness' | 'coverage';
   /** Of the first anomaly: the checker that found it, and its kind. */
   readonly checker?: string;
   readonly anomaly?: string;
   readonly key?: Key;
+}
+
+/**
+ * What is kept of a run in a search: enough to tell what it found and what it reached. Plain data, so that it crosses
+ * threads.
+ */
+export interface RunSummary extends Failure {
+  readonly plan: StoredPlan;
+  readonly verdict: 'valid' | 'invalid' | 'unknown' | 'failed';
   readonly headline: string;
   readonly operations: number;
   /** Simulated time, milliseconds. */
@@ -47,32 +52,21 @@ export async function summarize(plan: StoredPlan, signal: AbortSignal): Promise<
     return (user + system) / 1000;
   };
   try {
-    const run = await runOnce(plan, signal);
+    const run = await runInMemory(plan, signal);
     signal.throwIfAborted();
     return { ...summaryOf(plan, run), cpuMs: cpuMs() };
   } catch (error) {
     signal.throwIfAborted();
-    return {
-      plan,
-      verdict: 'failed',
-      headline: messageOf(error),
-      operations: 0,
-      virtualMs: 0,
-      cpuMs: cpuMs(),
-      exercised: {},
-      faults: 0,
-      states: [],
-    };
+    const nothing = { operations: 0, virtualMs: 0, exercised: {}, faults: 0, states: [] };
+    return { plan, verdict: 'failed', headline: messageOf(error), cpuMs: cpuMs(), ...nothing };
   }
 }
 
-function summaryOf(plan: StoredPlan, { ops, results, states }: RunOnce): Omit<RunSummary, 'cpuMs'> {
-  const decisive = decisiveAnomaly(results);
+function summaryOf(plan: StoredPlan, { ops, results, states }: MemoryRun): Omit<RunSummary, 'cpuMs'> {
   return {
     plan,
     verdict: results.verdict,
-    ...(results.kind === undefined ? {} : { kind: results.kind }),
-    ...decisive,
+    ...failureOf(results),
     headline: results.headline,
     operations: results.operations.reduce((sum, { ok, fail, info }) => sum + ok + fail + info, 0),
     virtualMs: (ops.at(-1)?.time ?? 0) / 1e6,
@@ -83,19 +77,10 @@ function summaryOf(plan: StoredPlan, { ops, results, states }: RunOnce): Omit<Ru
 }
 
 /** The checker that decided the verdict, and the kind of its first anomaly, and its key. */
-export function decisiveAnomaly({ checkers, kind }: Pick<StoredResults, 'checkers' | 'kind'>): {
-  readonly checker?: string;
-  readonly anomaly?: string;
-  readonly key?: Key;
-} {
+export function failureOf({ checkers, kind }: Pick<StoredResults, 'checkers' | 'kind'>): Failure {
   const decisive = checkers.find(({ judges, valid }) => judges === kind && valid !== true);
-  if (decisive === undefined) return {};
-  const anomaly = decisive.anomalies[0];
-  return {
-    checker: decisive.name,
-    ...(anomaly === undefined ? {} : { anomaly: anomaly.kind }),
-    ...(anomaly?.key === undefined ? {} : { key: anomaly.key }),
-  };
+  const anomaly = decisive?.anomalies[0];
+  return defined({ kind, checker: decisive?.name, anomaly: anomaly?.kind, key: anomaly?.key });
 }
 
 /** What a search as a whole has done. */
@@ -112,25 +97,21 @@ export interface SearchFigures {
 
 /** Adds up the runs of a search. */
 export class Totals {
-  #runs = 0;
-  #operations = 0;
+  runs = 0;
+  operations = 0;
   #faults = 0;
-  #virtualMs = 0;
+  virtualMs = 0;
   #cpuMs = 0;
   readonly #verdicts = new Map<string, number>();
   readonly #exercised = new Map<string, { runs: number; sum: number }>();
 
   add(summary: RunSummary): void {
-    this.#runs++;
-    this.#operations += summary.operations;
+    this.runs++;
+    this.operations += summary.operations;
     this.#faults += summary.faults;
-    this.#virtualMs += summary.virtualMs;
+    this.virtualMs += summary.virtualMs;
     this.#cpuMs += summary.cpuMs;
-    const verdict = isFailure(summary)
-      ? summary.kind === 'liveness'
-        ? 'safe but stuck'
-        : summary.verdict
-      : summary.verdict;
+    const verdict = isFailure(summary) && summary.kind === 'liveness' ? 'safe but stuck' : summary.verdict;
     this.#verdicts.set(verdict, (this.#verdicts.get(verdict) ?? 0) + 1);
     for (const [name, count] of Object.entries(summary.exercised)) {
       const total = this.#exercised.get(name) ?? { runs: 0, sum: 0 };
@@ -140,23 +121,11 @@ export class Totals {
     }
   }
 
-  get runs(): number {
-    return this.#runs;
-  }
-
-  get operations(): number {
-    return this.#operations;
-  }
-
-  get virtualMs(): number {
-    return this.#virtualMs;
-  }
-
   figures(): SearchFigures {
     return {
-      operations: this.#operations,
+      operations: this.operations,
       faults: this.#faults,
-      virtualMs: Math.round(this.#virtualMs),
+      virtualMs: Math.round(this.virtualMs),
       cpuMs: Math.round(this.#cpuMs),
       verdicts: Object.fromEntries([...this.#verdicts].sort()),
       exercised: Object.fromEntries([...this.#exercised].sort(([a], [b]) => (a < b ? -1 : 1))),

@@ -1,10 +1,10 @@
 import { z } from 'zod';
+import { faultsOf } from '../../../src/history/faults.js';
 import type { History } from '../../../src/history/history.js';
-import type { Operation } from '../../../src/history/op.js';
+import type { Op, Operation } from '../../../src/history/op.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import type { Judgement } from '../../registry/built-ins.js';
-import type { StoredResults, StoredFault } from '../../store/schema.js';
-import { faultsOf } from '../../../src/history/faults.js';
+import type { StoredFault, StoredResults } from '../../store/schema.js';
 
 /** What the liveness checker measured. */
 const measured = z.object({
@@ -23,8 +23,6 @@ export function figuresOf(history: History, { outcomes }: Judgement): NonNullabl
       .clientOperations()
       .filter(({ completion }) => completion?.type === 'ok' && completion.time >= from && completion.time <= to),
   );
-  const quantile = (q: number): number | null =>
-    latencies[Math.min(latencies.length - 1, Math.floor(q * latencies.length))] ?? null;
   const liveness = outcomes.find(({ name }) => name === 'liveness');
   const { recoveryMs = {}, availability } =
     measured.safeParse(liveness?.status === 'judged' ? liveness.result.details : undefined).data ?? {};
@@ -32,8 +30,7 @@ export function figuresOf(history: History, { outcomes }: Judgement): NonNullabl
   const recovers = liveness?.status === 'judged' && liveness.result.valid === true && recovered.length > 0;
   return {
     okPerSecond: to > from ? Math.round((latencies.length / (to - from)) * 1e10) / 10 : null,
-    p50Ms: quantile(0.5),
-    p99Ms: quantile(0.99),
+    ...percentiles(latencies),
     okDuringFaults: availability?.okDuringFaults ?? null,
     okOtherwise: availability?.okOtherwise ?? null,
     recoveryMs: recovers ? Math.max(...recovered) : null,
@@ -41,7 +38,7 @@ export function figuresOf(history: History, { outcomes }: Judgement): NonNullabl
 }
 
 /** How long completed operations took, milliseconds, the shortest first. */
-export function latenciesOf(operations: readonly Operation[]): Float64Array {
+function latenciesOf(operations: readonly Operation[]): Float64Array {
   return Float64Array.from(
     operations,
     ({ invoke, completion }) => ((completion?.time ?? invoke.time) - invoke.time) / NS_PER_MS,
@@ -66,4 +63,28 @@ export function faultsIn(history: History): readonly StoredFault[] {
       ...(healed === undefined ? {} : { healed }),
     };
   });
+}
+
+/** Client operations by function: their outcomes and latencies. */
+export function operationCounts(operations: readonly Operation[]): StoredResults['operations'] {
+  const names = [...new Set(operations.map(({ invoke }) => invoke.f))].sort();
+  return names.map((f) => {
+    const calls = operations.filter(({ invoke }) => invoke.f === f);
+    const ended = (type: Op['type']): readonly Operation[] =>
+      calls.filter(({ completion }) => completion?.type === type);
+    const latencies = latenciesOf(ended('ok'));
+    return {
+      f,
+      ok: latencies.length,
+      fail: ended('fail').length,
+      info: calls.length - latencies.length - ended('fail').length,
+      ...percentiles(latencies),
+      maxMs: latencies.at(-1) ?? null,
+    };
+  });
+}
+
+function percentiles(sorted: Float64Array): Record<'p50Ms' | 'p99Ms', number | null> {
+  const quantile = (q: number): number | null => sorted[Math.floor(q * sorted.length)] ?? null;
+  return { p50Ms: quantile(0.5), p99Ms: quantile(0.99) };
 }

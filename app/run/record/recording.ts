@@ -115,7 +115,7 @@ export class Recording {
     if (this.failFast.observe(op)) this.#endEarly();
   }
 
-  /** Notes the violation right behind the event that proves it. The load ends when what is being recorded has been. */
+  /** Notes the violation. The load ends when what is being recorded has been. */
   #endEarly(): void {
     const { found } = this.failFast;
     if (found === undefined) return;

@@ -3,7 +3,7 @@ import { planRun } from '../plan/plan.js';
 import { isClientOp, type Op } from '../../../src/history/op.js';
 import { RUN_MATTERS } from '../../../src/control/machine.js';
 import { phaseOf } from './recorder.js';
-import { runOnce } from '../run-once.js';
+import { runInMemory } from '../run.js';
 import { scriptOf } from './script.js';
 
 const never = new AbortController().signal;
@@ -27,8 +27,8 @@ describe('the script of a run in virtual time', { timeout: 60_000 }, () => {
   it.each(RUN_MATTERS)('about %s does all of it again, faults that had waited for a moment too', async (about) => {
     for (let number = 0; number < 4; number++) {
       const plan = planRun({ cluster: 'sim', about, time: TIME_MS, workload: ['all'] }, 11, number);
-      const { ops } = await runOnce(plan, never);
-      const again = await runOnce({ ...plan, script: scriptOf(plan, ops) }, never);
+      const { ops } = await runInMemory(plan, never);
+      const again = await runInMemory({ ...plan, script: scriptOf(plan, ops) }, never);
       expect(load(ops).length).toBeGreaterThan(10);
       expect(load(again.ops), `seed ${plan.seed}`).toEqual(load(ops));
     }

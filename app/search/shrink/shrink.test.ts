@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
 import { planRun } from '../../run/plan/plan.js';
 import { Random } from '../../../src/random/random.js';
-import { runOnce } from '../../run/run-once.js';
+import { runInMemory } from '../../run/run.js';
 import { scriptOf } from '../../run/record/script.js';
 import { summarize } from '../summary.js';
 import { fitted } from './script-edit.js';
 import { shrink, sizeOf } from './shrink.js';
-import { classOf, isSameClass, Trials } from './trials.js';
+import { failsLike, Trials } from './trials.js';
 
 const never = new AbortController().signal;
 
@@ -21,11 +21,11 @@ it(
     );
     const failure = await summarize(plan, never);
     expect([failure.verdict, failure.kind]).toEqual(['invalid', 'safety']);
-    const { ops } = await runOnce(plan, never);
+    const { ops } = await runInMemory(plan, never);
     const scripted = fitted({ ...plan, core: false, script: scriptOf(plan, ops) });
     const trials = new Trials({
-      wanted: classOf(failure),
-      run: (each) => summarize(each, never),
+      fails: async (each) => failsLike(failure, await summarize(each, never)),
+      signal: never,
       jobs: 1,
       enough: () => false,
     });
@@ -34,7 +34,7 @@ it(
     expect(operations).toBeLessThanOrEqual(12);
     expect(faults).toBeLessThanOrEqual(3);
     const again = [await summarize(smaller, never), await summarize(smaller, never)];
-    expect(again.map((each) => isSameClass(classOf(each), classOf(failure)))).toEqual([true, true]);
+    expect(again.map((each) => failsLike(failure, each))).toEqual([true, true]);
   },
 );
 
@@ -44,8 +44,8 @@ it('a script of a run has done what the run did, each client its own', { timeout
     77,
     0,
   );
-  const { ops } = await runOnce(plan, never);
-  const again = await runOnce({ ...plan, script: scriptOf(plan, ops) }, never);
+  const { ops } = await runInMemory(plan, never);
+  const again = await runInMemory({ ...plan, script: scriptOf(plan, ops) }, never);
   const calls = (all: typeof ops): readonly string[] =>
     all
       .filter(({ process, type }) => typeof process === 'number' && type === 'invoke')

@@ -1,8 +1,15 @@
-import type { Key } from '../../../src/history/op.js';
-import type { Random } from '../../../src/random/random.js';
+import type { Key, Op } from '../../../src/history/op.js';
+import { Random } from '../../../src/random/random.js';
+import { faultsOf, scriptOf } from '../../run/record/script.js';
+import { runInMemory } from '../../run/run.js';
+import { defined } from '../../shared/defined.js';
+import type { StoredPlan, StoredScript, StoredTimedFault } from '../../store/schema.js';
+import type { Pool } from '../pool.js';
+import type { Failure } from '../summary.js';
+import { ddmin } from './ddmin.js';
 import { FIRST_PASSES, LATER_PASSES, type Pass } from './passes.js';
-import { placedOps, type ScriptedPlan } from './script-edit.js';
-import type { Trials } from './trials.js';
+import { fitted, placedOps, type ScriptedPlan } from './script-edit.js';
+import { failsLike, Trials, type TrialOptions } from './trials.js';
 
 /** How big a plan is, as far as people have to read it. */
 export interface PlanSize {
@@ -45,4 +52,85 @@ export async function shrink(
     await apply(LATER_PASSES);
   }
   return kept;
+}
+
+/** A failed run that is to be made smaller. */
+export interface ShrinkTask extends Pick<TrialOptions, 'enough' | 'signal' | 'onTrial'> {
+  readonly plan: StoredPlan;
+  readonly ops: readonly Op[];
+  readonly failure: Failure;
+  readonly onPass?: (pass: string, size: PlanSize) => void;
+}
+
+/** What came of it. */
+export interface Shrunk {
+  readonly plan: ScriptedPlan;
+  readonly before: PlanSize;
+  readonly after: PlanSize;
+  readonly trials: number;
+}
+
+/**
+ * Makes a failing run in virtual time smaller: what was done in it becomes a script, of which as much is left out as
+ * can be while a run of it fails in the same way (the same checker, the same kind of anomaly). Undefined: the script
+ * alone does not fail so.
+ */
+export async function shrinkRun(task: ShrinkTask, pool: Pool): Promise<Shrunk | undefined> {
+  const { plan, ops, failure, signal, onPass } = task;
+  const script =
+    plan.script?.load === undefined
+      ? scriptOf(plan, ops)
+      : { load: [], faults: [], final: [], core: null, ...plan.script };
+  const scripted = scriptedPlan(plan, script);
+  const fails = async (each: StoredPlan) => failsLike(failure, await pool.run(each, signal));
+  const trials = new Trials({ ...task, fails, jobs: pool.size });
+  const before = sizeOf(scripted);
+  if (!(await trials.holds(scripted))) return undefined;
+  const random = Random.fromSeed(plan.seed).fork('shrink');
+  const smaller = await shrink(scripted, { trials, random, key: failure.key, ...defined({ onPass }) });
+  return { plan: smaller, before, after: sizeOf(smaller), trials: trials.count };
+}
+
+/** The plan with a script in place of what it would choose itself. */
+function scriptedPlan(plan: StoredPlan, script: StoredScript): ScriptedPlan {
+  const copy: StoredPlan = { ...plan, core: false, command: '' };
+  delete copy.paces;
+  delete copy.failFast;
+  return fitted({ ...copy, script });
+}
+
+/**
+ * Makes the schedule of faults of a run on real nodes smaller, by repetition: clients go on as the workload says, and
+ * the run must fail as it did with fewer faults and in less time. Undefined: the whole schedule does not make it fail
+ * again.
+ */
+export async function shrinkFaults(task: ShrinkTask, tries: number): Promise<Shrunk | undefined> {
+  const { plan, ops, failure, signal, onPass } = task;
+  // Only the kind of failure must match: it shows in other operations every time.
+  const fails = async (each: StoredPlan): Promise<boolean> => {
+    const { results } = await runInMemory(each, signal);
+    return results.verdict === 'invalid' && results.kind === failure.kind;
+  };
+  const trials = new Trials({ ...task, fails, jobs: 1, tries });
+  const faults = plan.script?.faults ?? [...faultsOf(ops)];
+  const of = (kept: readonly StoredTimedFault[]): ScriptedPlan => ({
+    ...plan,
+    command: '',
+    nemeses: plan.nemeses.filter((name) => kept.some(({ nemesis }) => nemesis === name)),
+    script: { ...plan.script, faults: [...kept] },
+  });
+  const size = (each: ScriptedPlan): PlanSize => ({
+    operations: Math.round((each.rate * each.timeMs) / 1000),
+    faults: each.script.faults?.length ?? 0,
+    nodes: each.nodes,
+  });
+  const whole = of(faults);
+  if (!(await trials.holds(whole))) return undefined;
+  const fewer = of(await ddmin(faults, (candidates) => trials.first(candidates.map(of))));
+  onPass?.('faults', size(fewer));
+  const last = Math.max(1000, ...(fewer.script.faults ?? []).map(({ untilMs }) => untilMs + 1000));
+  const shorter: ScriptedPlan = { ...fewer, timeMs: Math.min(fewer.timeMs, Math.ceil(last)) };
+  const kept = shorter.timeMs < fewer.timeMs && (await trials.holds(shorter)) ? shorter : fewer;
+  onPass?.('time', size(kept));
+  return { plan: kept, before: size(whole), after: size(kept), trials: trials.count };
 }

@@ -1,30 +1,21 @@
 import type { StoredPlan } from '../../store/schema.js';
-import type { RunSummary } from '../summary.js';
+import type { Failure, RunSummary } from '../summary.js';
 
-/** What a failure is, as far as a smaller one must be the same. */
-export interface FailureClass {
-  readonly kind: RunSummary['kind'];
-  readonly checker: string | undefined;
-  readonly anomaly: string | undefined;
-}
-
-/** The class of a run's failure. */
-export function classOf({ kind, checker, anomaly }: RunSummary): FailureClass {
-  return { kind, checker, anomaly };
-}
-
-export function isSameClass(a: FailureClass, b: FailureClass): boolean {
-  return a.kind === b.kind && a.checker === b.checker && a.anomaly === b.anomaly;
+/** Whether a run is invalid for the same reason: the same checker found the same kind of anomaly. */
+export function failsLike({ kind, checker, anomaly }: Failure, run: RunSummary): boolean {
+  return run.verdict === 'invalid' && run.kind === kind && run.checker === checker && run.anomaly === anomaly;
 }
 
 export interface TrialOptions {
-  readonly wanted: FailureClass;
-  /** Carries a plan out. */
-  readonly run: (plan: StoredPlan) => Promise<RunSummary>;
-  /** So many at a time. */
+  /** Runs a plan once: does it fail like the original? */
+  readonly fails: (plan: StoredPlan) => Promise<boolean>;
+  /** Number of plans that are tried at a time. */
   readonly jobs: number;
-  /** No trial begins when this says so. */
+  /** How often a plan is run before it counts as passing. Default: once, which is enough in virtual time. */
+  readonly tries?: number;
+  /** No trial begins when this says so, or after the signal. */
   readonly enough: () => boolean;
+  readonly signal: AbortSignal;
   readonly onTrial?: (trials: number) => void;
 }
 
@@ -37,16 +28,16 @@ export class Trials {
     this.#options = options;
   }
 
-  /** How many plans were tried. */
+  /** Number of runs so far. */
   get count(): number {
     return this.#count;
   }
 
   get over(): boolean {
-    return this.#options.enough();
+    return this.#options.enough() || this.#options.signal.aborted;
   }
 
-  /** The index of the first plan, in their order, that fails as wanted; -1 if none does, or the time is up. */
+  /** The index of the first plan, in their order, that fails in the same way; -1 if none does, or the time is up. */
   async first(plans: readonly StoredPlan[]): Promise<number> {
     const { jobs } = this.#options;
     for (let from = 0; from < plans.length && !this.over; from += jobs) {
@@ -58,10 +49,13 @@ export class Trials {
   }
 
   async holds(plan: StoredPlan): Promise<boolean> {
-    const { run, wanted, onTrial } = this.#options;
-    const summary = await run(plan);
-    this.#count++;
-    onTrial?.(this.#count);
-    return summary.verdict === 'invalid' && isSameClass(classOf(summary), wanted);
+    const { fails, tries = 1, onTrial } = this.#options;
+    for (let i = 0; i < tries && !this.over; i++) {
+      const failed = await fails(plan);
+      this.#count++;
+      onTrial?.(this.#count);
+      if (failed) return true;
+    }
+    return false;
   }
 }

@@ -1,25 +1,22 @@
 import { EXIT } from '../../../src/errors.js';
 import { History } from '../../../src/history/history.js';
-import type { Op, Operation } from '../../../src/history/op.js';
+import type { Op } from '../../../src/history/op.js';
 import type { Anomaly } from '../../../src/plugin/checker.js';
-import type { Workload } from '../../../src/plugin/workload.js';
-import { judge, standardCheckers, type CheckerOutcome, type Judgement } from '../../registry/built-ins.js';
-import type { JudgeLimits } from '../../registry/models.js';
+import { NS_PER_MS, realClock } from '../../../src/time/clock.js';
+import { judge, standardCheckers, workloads, type CheckerOutcome, type Judgement } from '../../registry/built-ins.js';
+import { DEFAULT_LIMITS, type JudgeLimits } from '../../registry/models.js';
+import { defined } from '../../shared/defined.js';
+import { lookUp } from '../../shared/suggest.js';
 import { plural } from '../../shared/text.js';
 import type { StoredChecker, StoredFault, StoredPlan, StoredResults } from '../../store/schema.js';
 import { askedKinds } from '../plan/nemeses.js';
 import { promisedCheckers } from '../plan/promised.js';
 import { earlyEndOf, type EarlyEnd } from '../record/fail-fast.js';
 import type { RunOutcome } from '../record/record.js';
-import { faultsIn, figuresOf, latenciesOf } from './figures.js';
+import { faultsIn, figuresOf, operationCounts } from './figures.js';
 
 /** What is known of a run besides its history. */
-export interface RunFacts {
-  readonly runId: string;
-  readonly outcome: RunOutcome;
-  readonly durationMs: number;
-  readonly now: () => number;
-}
+export type RunFacts = RunOutcome & Pick<StoredResults, 'runId' | 'durationMs'>;
 
 /**
  * Judges the history of a planned run: the workload's checkers and those of every run. The same for `test` and for
@@ -27,15 +24,14 @@ export interface RunFacts {
  */
 export async function judgeRun(
   plan: StoredPlan,
-  workload: Workload,
   ops: readonly Op[],
   facts: RunFacts,
-  limits: JudgeLimits,
+  limits: JudgeLimits = DEFAULT_LIMITS,
 ): Promise<StoredResults> {
-  const startedMs = facts.now();
+  const clock = realClock();
   const history = History.from(ops);
   const checkers = [
-    ...promisedCheckers(workload, plan.promise),
+    ...promisedCheckers(lookUp('workload', plan.workload, workloads), plan.promise),
     ...standardCheckers.filter(({ judges }) => judges !== 'liveness' || plan.progress !== false),
   ];
   const judgement = await judge(checkers, history, {
@@ -61,24 +57,19 @@ export async function judgeRun(
     events: ops.length,
     faults: [...faults],
     leaderChanges: leaderChangesOf(judgement),
-    nodes: facts.outcome.nodes.map(({ name, status, unexpectedExits }) => ({
-      name,
-      ...(status === undefined ? {} : { status: { ...status } }),
-      unexpectedExits: [...unexpectedExits],
-    })),
-    ...(facts.outcome.exercised === undefined ? {} : { exercised: { ...facts.outcome.exercised } }),
+    nodes: facts.nodes,
+    ...defined({ exercised: facts.exercised }),
     troubles: [
-      ...facts.outcome.troubles,
+      ...facts.troubles,
       ...judgement.outcomes.flatMap((outcome) =>
         outcome.status === 'crash' ? [`checker ${outcome.name} crashed: ${outcome.error}`] : [],
       ),
       ...unconfirmed(endedEarly, judgement),
     ],
-    interrupted: facts.outcome.interrupted,
-    ...(facts.outcome.zeroWallMs === undefined ? {} : { zeroWallMs: facts.outcome.zeroWallMs }),
-    ...(endedEarly === undefined ? {} : { endedEarly }),
+    interrupted: facts.interrupted,
+    ...defined({ zeroWallMs: facts.zeroWallMs, endedEarly }),
     durationMs: Math.round(facts.durationMs),
-    checkMs: Math.round(facts.now() - startedMs),
+    checkMs: Math.round(clock.now() / NS_PER_MS),
   };
 }
 
@@ -139,20 +130,20 @@ function headlineOf(judgement: Judgement, history: History, faults: readonly Sto
       ? [outcome.result]
       : [],
   )[0];
-  const told = decisive?.summary ?? judgement.summary;
+  const summary = decisive?.summary ?? judgement.summary;
   const count = plural(history.clientOperations().length, 'operation');
   switch (judgement.valid) {
-    case true:
-      return `${count} ${bitten(faults)}: nothing that a correct system could not have answered${judgement.outcomes.some(({ judges }) => judges === 'liveness') ? `, and every client succeeded ${faults.length === 0 ? 'at the end' : 'again after healing'}` : ''}.`;
+    case true: {
+      const safe = `${count} ${bitten(faults)}: nothing that a correct system could not have answered`;
+      if (!judgement.outcomes.some(({ judges }) => judges === 'liveness')) return `${safe}.`;
+      return `${safe}, and every client succeeded ${faults.length === 0 ? 'at the end' : 'again after healing'}.`;
+    }
     case 'unknown':
-      return judgement.kind === 'coverage'
-        ? tooLittle(told, decisive?.anomalies ?? [])
-        : `Not decided: ${decisive?.summary ?? judgement.summary}.`;
+      return judgement.kind === 'coverage' ? tooLittle(summary, decisive?.anomalies ?? []) : `Not decided: ${summary}.`;
     case false:
       return judgement.kind === 'liveness'
-        ? 'Safe but stuck: nothing wrong was answered, ' +
-            `but ${(decisive?.summary ?? judgement.summary).replace(/^stuck: /, '')}.`
-        : (decisive?.anomalies[0]?.message ?? decisive?.summary ?? judgement.summary);
+        ? `Safe but stuck: nothing wrong was answered, but ${summary.replace(/^stuck: /, '')}.`
+        : (decisive?.anomalies[0]?.message ?? summary);
   }
 }
 
@@ -170,49 +161,17 @@ function bitten(faults: readonly StoredFault[]): string {
 
 function storedChecker(outcome: CheckerOutcome): StoredChecker {
   const { name, judges } = outcome;
-  if (outcome.status === 'crash')
-    return {
-      name,
-      judges,
-      valid: 'crash',
-      summary: outcome.error,
-      anomalies: [],
-      ...(outcome.stack === undefined ? {} : { details: { stack: outcome.stack } }),
-    };
-  const { valid, summary, anomalies, details } = outcome.result;
-  return {
-    name,
-    judges,
-    valid,
-    summary,
-    anomalies: anomalies.map((anomaly) => ({ ...anomaly, ops: [...anomaly.ops] })),
-    ...(details === undefined ? {} : { details: { ...details } }),
-  };
+  if (outcome.status === 'crash') {
+    const details = outcome.stack === undefined ? undefined : { stack: outcome.stack };
+    return { name, judges, valid: 'crash', summary: outcome.error, anomalies: [], ...defined({ details }) };
+  }
+  const { valid, summary, details } = outcome.result;
+  const anomalies = outcome.result.anomalies.map((anomaly) => ({ ...anomaly, ops: [...anomaly.ops] }));
+  return { name, judges, valid, summary, anomalies, ...defined({ details }) };
 }
 
 function leaderChangesOf({ outcomes }: Judgement): number {
   const coverage = outcomes.find(({ name }) => name === 'coverage');
   const changes = coverage?.status === 'judged' ? coverage.result.details?.['leaderChanges'] : undefined;
   return typeof changes === 'number' ? changes : 0;
-}
-
-function operationCounts(operations: readonly Operation[]): StoredResults['operations'] {
-  const names = [...new Set(operations.map(({ invoke }) => invoke.f))].sort();
-  return names.map((f) => {
-    const calls = operations.filter(({ invoke }) => invoke.f === f);
-    const ended = (type: Op['type']): readonly Operation[] =>
-      calls.filter(({ completion }) => completion?.type === type);
-    const latencies = latenciesOf(ended('ok'));
-    const quantile = (q: number): number | null =>
-      latencies[Math.min(latencies.length - 1, Math.floor(q * latencies.length))] ?? null;
-    return {
-      f,
-      ok: latencies.length,
-      fail: ended('fail').length,
-      info: calls.length - latencies.length - ended('fail').length,
-      p50Ms: quantile(0.5),
-      p99Ms: quantile(0.99),
-      maxMs: latencies.at(-1) ?? null,
-    };
-  });
 }

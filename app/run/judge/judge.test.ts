@@ -1,10 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { EXIT } from '../../../src/errors.js';
 import type { Op } from '../../../src/history/op.js';
-import { workloads } from '../../registry/built-ins.js';
 import { earlyEndNote } from '../record/fail-fast.js';
 import type { StoredPlan, StoredResults } from '../../store/schema.js';
-import { exitCodeOf, judgeRun } from './judge-run.js';
+import { exitCodeOf, judgeRun } from './judge.js';
 
 const PLAN: StoredPlan = {
   format: 1,
@@ -43,14 +42,11 @@ async function judged(
     { process: 'runner', type: 'info', ...earlyEndNote({ event: 3, message: 'read 2' }) },
   ];
   const ops = events.map((op, index): Op => ({ ...op, index, time: index }));
-  const workload = workloads['register'];
-  if (workload === undefined) throw new Error('no workload');
   const outcome = { nodes: [], troubles: [], interrupted: false };
   return judgeRun(
     { ...PLAN, ...over },
-    workload,
     ops,
-    { runId: 'r', outcome, durationMs: 1, now: () => 0 },
+    { runId: 'r', ...outcome, durationMs: 1 },
     { timeLimitMs: 10_000, memoryLimitBytes: 2 ** 28 },
   );
 }

@@ -1,0 +1,42 @@
+import type { TraceEvent } from '../../src/history/trace.js';
+import { clockChart } from '../report/charts/clock.js';
+import { latencyChart } from '../report/charts/latency.js';
+import { throughputChart } from '../report/charts/throughput.js';
+import { parseExplained } from '../report/explain/explained.js';
+import { EXPLAIN_FILE, explainHtml } from '../report/explain/render.js';
+import { renderHtml, type ReportInput } from '../report/html/render.js';
+import { MESSAGES_FILE, messagesHtml } from '../report/messages/render.js';
+import { defined } from '../shared/defined.js';
+import { readLogs } from '../store/node-logs.js';
+import { FILES, type RunFolder } from '../store/run-folder.js';
+import { explainOptionsOf } from './explain-file.js';
+import { partsOf } from './plan/plan.js';
+
+/** What the pages of a run are made from. */
+export interface JudgedRun extends Pick<ReportInput, 'plan' | 'run' | 'results' | 'ops'> {
+  readonly trace: readonly TraceEvent[];
+}
+
+/** Writes the charts and the report, and for a violation its explanation and the messages that led to it. */
+export async function writePages(folder: RunFolder, { plan, run, results, ops, trace }: JudgedRun): Promise<void> {
+  folder.write('latency.svg', latencyChart(ops));
+  folder.write('throughput.svg', throughputChart(ops));
+  const clocks = clockChart(ops);
+  if (clocks !== undefined) folder.write('clock.svg', clocks);
+  const explained = parseExplained(results);
+  const explanation = explained.length > 0 ? EXPLAIN_FILE : undefined;
+  if (explanation !== undefined)
+    folder.write(explanation, explainHtml(explained, { ...explainOptionsOf(plan), report: FILES.report }));
+  const anomalies = results.checkers.flatMap((checker) =>
+    checker.judges === results.kind && checker.valid === false ? checker.anomalies : [],
+  );
+  const messages = trace.length > 0 && anomalies.length > 0 ? MESSAGES_FILE : undefined;
+  if (messages !== undefined) {
+    const input = { trace, ops, anomalies, nodes: results.nodes.map(({ name }) => name) };
+    folder.write(messages, messagesHtml(input, { title: results.headline, system: plan.system }));
+  }
+  const bugs = (partsOf(plan).system.bugs ?? []).filter(({ name }) => plan.bugs.includes(name));
+  const logs = (await readLogs(folder)).filter(({ source }) => plan.world === undefined || source !== 'runner');
+  const links = defined({ explanation, messages });
+  folder.write(FILES.report, renderHtml({ plan, run, results, ops, bugs, logs, ...links }));
+}

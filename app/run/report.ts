@@ -1,0 +1,87 @@
+import { messageOf } from '../../src/errors.js';
+import { formatDuration } from '../../src/options/option-spec.js';
+import { leastLoadMs, LONGEST_FAULT } from '../../src/plugin/limits.js';
+import { replacedParts } from '../registry/registered.js';
+import { verdictOf, type RunVerdict } from '../report/batch.js';
+import { Progress } from '../report/console/progress.js';
+import { isLive, wantsColor } from '../report/console/style.js';
+import { summaryText } from '../report/console/summary.js';
+import type { CliContext } from '../shared/context.js';
+import { plural } from '../shared/text.js';
+import { faultNames } from '../store/fault-names.js';
+import { FILES, type RunFolder } from '../store/run-folder.js';
+import type { StoredPlan } from '../store/schema.js';
+import type { JudgedRun } from './report-pages.js';
+
+/** Writes the pages of a run and prints its summary, unless the verdict is `quietIf`. */
+export async function reportRun(
+  folder: RunFolder,
+  judged: JudgedRun,
+  context: CliContext,
+  quietIf?: RunVerdict,
+): Promise<void> {
+  let reportPath = folder.path(FILES.report);
+  try {
+    // Loaded here: the drawing library takes longer to load than most commands take to run.
+    const { writePages } = await import('./report-pages.js');
+    await writePages(folder, judged);
+  } catch (error) {
+    // The verdict stands without its pages.
+    context.err(`faultline: the report could not be made: ${messageOf(error)}\n`);
+    reportPath = 'none: see above';
+  }
+  const options = { columns: context.columns, color: hasColor(context), reportPath, runDir: folder.dir };
+  if (verdictOf(judged.results) !== quietIf) context.err(summaryText(judged.results, judged.plan, options));
+}
+
+/** The lines that are printed before a run starts. */
+export function headerText(plan: StoredPlan, folder: RunFolder): string {
+  const where = `${plural(plan.nodes, 'node')} (${plan.system}, ${plan.cluster})`;
+  const faults = `${faultNames(plan).join(', ') || 'none'}${faultLengthText(plan)}`;
+  const short = shortLoadText(plan);
+  return [
+    `seed ${plan.seed}: ${plan.workload} on ${where}, faults: ${faults}${bugsText(plan)}`,
+    ...replacedParts(),
+    ...(short === undefined ? [] : [`faultline: ${short}`]),
+    `stored in ${folder.dir}\n`,
+  ].join('\n');
+}
+
+/** The bugs that are switched on, for the end of a line; empty if there are none. */
+export function bugsText({ bugs }: StoredPlan): string {
+  return bugs.length === 0 ? '' : `, bugs: ${bugs.join(', ')}`;
+}
+
+/**
+ * The length of the faults and of the load phase, for the first line of a run; empty if faults have the usual length.
+ */
+export function faultLengthText({ faultLengthMs, timeMs }: StoredPlan): string {
+  if (faultLengthMs === undefined) return '';
+  const most = formatDuration(faultLengthMs * LONGEST_FAULT);
+  return `, each for ${formatDuration(faultLengthMs)} to ${most}, in ${formatDuration(timeMs)} of load`;
+}
+
+/** A warning, with the remedy, if the load phase is too short for a fault of the requested length. */
+export function shortLoadText({ faultLengthMs, timeMs, script }: StoredPlan): string | undefined {
+  if (faultLengthMs === undefined || script !== undefined || timeMs >= leastLoadMs(faultLengthMs)) return undefined;
+  const [load, fault] = [formatDuration(timeMs), formatDuration(faultLengthMs)];
+  const least = Math.ceil(leastLoadMs(faultLengthMs) / 1000);
+  const remedy = `give --time ${least}s or more, or a shorter --fault-length`;
+  return `the load phase of ${load} is too short for a fault of ${fault}: ${remedy}`;
+}
+
+/** The progress line of a run, on standard error. */
+export function progressOf(plan: StoredPlan, context: CliContext): Progress {
+  return new Progress({
+    write: (text) => context.err(text),
+    terminal: isLive(context.environment, context.terminal),
+    columns: () => context.columns,
+    color: hasColor(context),
+    totalMs: plan.timeMs,
+  });
+}
+
+/** Whether messages are in color. */
+export function hasColor({ environment, terminal }: CliContext): boolean {
+  return wantsColor(environment, terminal);
+}

@@ -1,0 +1,154 @@
+import { appendFileSync } from 'node:fs';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join, relative, resolve } from 'node:path';
+import { messageOf } from '../../src/errors.js';
+import type { Op } from '../../src/history/op.js';
+import type { TraceEvent } from '../../src/history/trace.js';
+import { NS_PER_MS, realClock, wallClock } from '../../src/time/clock.js';
+import { JournalWriter } from '../formats/journal.js';
+import { readHistory } from '../formats/read-history.js';
+import type { RunVerdict } from '../report/batch.js';
+import type { Progress } from '../report/console/progress.js';
+import type { CliContext } from '../shared/context.js';
+import { shellWord } from '../shared/text.js';
+import { version } from '../shared/version.js';
+import { FILES, RunFolder } from '../store/run-folder.js';
+import { addToIndex } from '../store/run-index.js';
+import { runRow } from '../store/run-row.js';
+import type { StoredPlan, StoredResults, StoredRun } from '../store/schema.js';
+import { judgeRun } from './judge/judge.js';
+import { partsOf } from './plan/plan.js';
+import { promisedCheckers } from './plan/promised.js';
+import type { RunParts, RunSinks } from './record/provision.js';
+import { recordRun, type RunOutcome } from './record/record.js';
+import { headerText, progressOf, reportRun } from './report.js';
+
+/*
+ * A run is planned (`planRun`), recorded (`recordRun`), judged (`judgeRun`) and reported (`reportRun`). The functions
+ * here start from a plan, because a batch checks all its plans first, and `replay` and `shrink` take stored ones.
+ */
+
+/** Where a run is stored, and what run.json says about its origin. */
+export interface StoreOptions extends Pick<StoredRun, 'revision' | 'batch' | 'entry'> {
+  /** The results folder; undefined: `results`. */
+  readonly root: string | undefined;
+  readonly argv: readonly string[];
+  /** No summary is printed for this verdict: a batch prints one line instead. */
+  readonly quietIf?: RunVerdict;
+}
+
+/** A run that has been judged and stored. */
+export interface FinishedRun {
+  readonly folder: RunFolder;
+  readonly plan: StoredPlan;
+  readonly results: StoredResults;
+}
+
+/** A run that left nothing on the disk. */
+export interface MemoryRun {
+  readonly ops: readonly Op[];
+  readonly results: StoredResults;
+  /** What happened inside a simulation; empty unless it was asked for. */
+  readonly trace: readonly TraceEvent[];
+  /** Abstract states of the cluster that were seen, as hashes. */
+  readonly states: readonly number[];
+}
+
+/** Records, judges and reports a run in a new folder. Throws what made it impossible; the folder keeps what exists. */
+export async function runAndStore(draft: StoredPlan, options: StoreOptions, context: CliContext): Promise<FinishedRun> {
+  const { root = 'results', argv, quietIf, ...labels } = options;
+  const parts = partsOf(draft);
+  const [clock, started] = [realClock(), wallClock()];
+  const folder = RunFolder.create({ root, suite: draft.suite, seed: draft.seed, started });
+  // No options of `test` yield a mutated or scripted plan: it is repeated from its folder.
+  const plan = { ...draft, command: draft.command || `faultline replay ${shellWord(folder.dir)}` };
+  const runId = runIdOf(plan, parts);
+  const controller = { version: version(), started: started.toISOString(), controllerPid: process.pid };
+  const run: StoredRun = { format: 1, id: runId, ...controller, argv: [...argv], ...labels };
+  folder.writeJson(FILES.run, run);
+  folder.writeJson(FILES.plan, plan);
+  context.err(headerText(plan, folder));
+
+  const trace: TraceEvent[] = [];
+  const checkers = plan.failFast === true ? promisedCheckers(parts.workload, plan.promise) : [];
+  const monitors = checkers.flatMap((checker) => checker.monitor?.({}) ?? []);
+  const outcome = await withFolderSinks(folder, progressOf(plan, context), (sinks) =>
+    recordRun(plan, { ...parts, monitors }, { ...sinks, runId, trace: (event) => trace.push(event) }, context.signal),
+  );
+
+  const { ops } = await readHistory(folder.path(FILES.history));
+  const results = await judgeRun(plan, ops, { ...outcome, runId, durationMs: clock.now() / NS_PER_MS });
+  folder.writeJson(FILES.results, results);
+  addToIndex(root, runRow(relative(resolve(root), folder.dir), plan, run, results));
+
+  await reportRun(folder, { plan, run, results, ops, trace }, context, quietIf);
+  if (results.verdict === 'valid' && !plan.keepData) folder.dropData();
+  return { folder, plan, results };
+}
+
+/** Records and judges a run, for searches and shrinking. Throws what made it impossible. */
+export async function runInMemory(
+  plan: StoredPlan,
+  signal: AbortSignal,
+  options: { readonly trace?: boolean } = {},
+): Promise<MemoryRun> {
+  const parts = partsOf(plan);
+  const clock = realClock();
+  const ops: Op[] = [];
+  const trace: TraceEvent[] = [];
+  const states = new Set<number>();
+  const hasRealNodes = parts.provider.virtual === undefined;
+  const sinks: RunSinks = {
+    runId: runIdOf(plan, parts),
+    runDir: hasRealNodes ? await mkdtemp(join(tmpdir(), 'faultline-trial-')) : '/run',
+    event: (op) => ops.push(op),
+    state: (fingerprint) => states.add(fingerprint),
+    ...(options.trace === true ? { trace: (event: TraceEvent) => trace.push(event) } : {}),
+  };
+  try {
+    const outcome = await recordRun(plan, parts, sinks, signal);
+    const results = await judgeRun(plan, ops, { ...outcome, runId: sinks.runId, durationMs: clock.now() / NS_PER_MS });
+    return { ops, results, trace, states: [...states] };
+  } finally {
+    if (hasRealNodes) await rm(sinks.runDir, { recursive: true, force: true });
+  }
+}
+
+/** Unique on real nodes. In virtual time it is the same whenever the run is repeated. */
+function runIdOf({ seed }: StoredPlan, { provider }: RunParts): string {
+  if (provider.virtual !== undefined) return `sim-${seed.toString(36)}`;
+  return `fl-${wallClock().getTime().toString(36)}-${process.pid.toString(36)}-${seed.toString(36)}`;
+}
+
+/** Calls `record` with sinks that write the history and the logs to the folder and update the progress line. */
+async function withFolderSinks(
+  folder: RunFolder,
+  progress: Progress,
+  record: (sinks: Omit<RunSinks, 'runId'>) => Promise<RunOutcome>,
+): Promise<RunOutcome> {
+  using journal = new JournalWriter(folder.path(FILES.history));
+  const clock = realClock();
+  const log = (message: string): void =>
+    appendFileSync(folder.path(FILES.log), `${(clock.now() / 1e9).toFixed(3).padStart(9)} ${message}\n`);
+  try {
+    return await record({
+      runDir: folder.dir,
+      event: (op) => {
+        journal.append(op);
+        progress.event(op);
+      },
+      phase: (phase) => {
+        log(`phase ${phase}`);
+        progress.phase(phase);
+      },
+      log,
+      nodeLog: (node, text) => folder.appendNodeLog(node, text),
+    });
+  } catch (error) {
+    log(`failed: ${messageOf(error)}`);
+    throw error;
+  } finally {
+    progress.end();
+  }
+}
