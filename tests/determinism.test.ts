@@ -148,7 +148,8 @@ function askedOfNode(event: string): string {
   const hook = createHook({ init: (id, type) => { if (!ofClock(type)) counts[type] = (counts[type] ?? 0) + 1; } });
   for (const plan of plans) {
     hook.enable();
-    await recordRun(plan, partsOf(plan), { runId: 'run', runDir: '/run', event: () => { ${event} }, phase: () => {}, log: () => {} }, new AbortController().signal);
+    const sinks = { runId: 'run', runDir: '/run', event: () => { ${event} } };
+    await recordRun(plan, partsOf(plan), sinks, new AbortController().signal);
     hook.disable();
   }
   tell(counts);`;
@@ -166,7 +167,7 @@ describe('a seed in virtual time', { timeout: 120_000 }, () => {
     expect(new Set(PLANS.map(({ core }) => core))).toEqual(new Set([true, false]));
   });
 
-  it('is one history: again in this process, in a thread, in another process, and while the event loop is kept busy', async () => {
+  it('is one history: in this process, in a thread, in another process, and with a busy event loop', async () => {
     const first: Hashes[] = [];
     for (const plan of PLANS) first.push(await hashesOf(plan));
     expect(new Set(first.map(({ history }) => history)).size).toBe(PLANS.length);
@@ -189,7 +190,7 @@ describe('a seed in virtual time', { timeout: 120_000 }, () => {
     expect(hash((await runInMemory(plan, never)).ops)).toBe((await hashesOf(plan)).history);
   });
 
-  it('does not depend on whether promises may go on after every action, or only where they may by what is known', async () => {
+  it('does not depend on whether promises settle after every action or only where the clock expects them', async () => {
     for (const name of new Set(PATIENCE.map(({ system }) => system)))
       expect(systems[name]?.simulate?.stirs, `${name} says where`).toBe(true);
     for (const plan of PATIENCE)

@@ -3,7 +3,7 @@ import { planRun, partsOf } from '../app/run/plan/plan.js';
 import { gen, type FaultEnd, type Nemesis, type Op } from '../src/index.js';
 import { recordRun } from '../app/run/record/record.js';
 
-it('heals again what could not be healed while a node was down that nobody had to start, and judges that node as any other then', async () => {
+it('heals a fault again once a crashed node is back, and then expects that node to stay up', async () => {
   const plan = planRun({ cluster: 'sim', nodes: 3, time: 3000, nemesis: ['none'] }, 1, 0);
   const seen: Op[] = [];
   const leave: boolean[] = [];

@@ -78,7 +78,7 @@ describe('faultline test --cluster sim', { timeout: 120_000 }, () => {
     expect(exercised['transfers']).toBeGreaterThan(3);
   });
 
-  it('searches for a switched-on bug, stores what it finds with the messages that explain it, and exits 1', async () => {
+  it('finds a switched-on bug, stores the run with the messages that explain it, and exits 1', async () => {
     const { exitCode, stdout, stderr } = await faultline(
       'bug',
       '--bug',

@@ -54,7 +54,7 @@ describe('what a seed decides', () => {
     expect(new Set(plans.map((plan) => plan.nemeses.length)).size).toBeGreaterThan(5);
   });
 
-  it('has few nemeses with few kinds each in most of the runs, and in many of these the leader cut off again and again', () => {
+  it('has few nemeses with few kinds each in most runs, and often cuts off one leader after another', () => {
     const plans = Array.from({ length: RUNS }, (_, seed) => drawn(seed));
     const few = plans.filter(
       ({ nemeses: names, paces = {} }) =>
@@ -111,7 +111,7 @@ describe('what was asked for', () => {
   });
 
   it.each([1, 2, 3, 4, 5])(
-    'is a number of nodes, %i, and every nemesis with something to do there has a kind of fault that these are enough for',
+    'is a number of nodes, %i, and every usable nemesis gets a kind of fault that needs no more',
     (nodes) => {
       const able = Object.keys(nemeses).filter((name) => leastNodes(nemeses[name] as Nemesis) <= nodes);
       for (let seed = 0; seed < 60; seed++) {

@@ -75,7 +75,7 @@ describe('operations', () => {
     expect(ops.map(({ value }) => jsonOf(value))).toEqual(['9007199254740993', '[1,7]', '[9007199254740993]', '[2,7]']);
   });
 
-  it('run side by side, one at a time on each thread, invoked before the call and completed in its callback', async () => {
+  it('run side by side, one per thread, invoked before the call and completed in its callback', async () => {
     let open = 0;
     let most = 0;
     const { ops } = await run({

@@ -1,0 +1,146 @@
+import { describe, expect, it } from 'vitest';
+import { longFlag, optionKey, optionVariable } from '../../src/options/option-spec.js';
+import { TEST_OPTION_ROWS, TEST_OPTIONS, type TestOptions } from '../../src/options/test-options.js';
+import { run, scratchFolder } from '../../tests/command.js';
+import { draftsOf } from '../batch/suite/draft.js';
+import { parseSuite } from '../batch/suite/mistakes.js';
+import { usePlugins } from '../registry/registered.js';
+import { batchCommand } from '../run/plan/from-options.js';
+import { planRun } from '../run/plan/plan.js';
+import { loadOptions, optionText, type OptionSources } from '../shared/load-options.js';
+import { planSchema } from '../store/schema.js';
+import { commandWith } from './options.js';
+
+const { folder, file } = scratchFolder();
+const PLUGIN = file(
+  'kill.mjs',
+  `import { defineNemesis, gen } from '${new URL('../../dist/src/index.js', import.meta.url).href}';
+  export default defineNemesis({
+    name: 'kill', description: 'does nothing', needs: [], kinds: { idle: 'does nothing' },
+    create: () => ({ generator: () => gen.concat(), invoke: async () => ({ kind: 'idle' }), heal: async () => [] }),
+  });`,
+);
+await usePlugins([PLUGIN]);
+
+/** Runs are only planned here: no host is contacted. */
+const SSH = { cluster: 'ssh', hosts: '127.0.0.1:1,127.0.0.1:2' };
+
+/** For each option a value other than its default, as a suite writes it, and the flags that it needs beside it. */
+const SAMPLES: Record<keyof TestOptions, readonly [value: unknown, beside?: object]> = {
+  system: ['synod'],
+  plugin: [[PLUGIN]],
+  cluster: ['sim'],
+  nodes: [7],
+  workload: ['append'],
+  nemesis: [['partition/leader', 'pause']],
+  time: ['7s'],
+  faultLength: ['1500ms'],
+  concurrency: ['3n'],
+  rate: [12.5],
+  seed: [42],
+  runs: [3],
+  bug: [['local-read']],
+  option: [{ q1: 4, reads: 'lease' }],
+  callTimeout: ['700ms'],
+  livenessBound: [40],
+  damage: ['majority'],
+  image: ['debian:12', { cluster: 'docker' }],
+  hosts: [SSH.hosts.split(','), { cluster: 'ssh' }],
+  sshKey: ['my key', SSH],
+  sshJump: ['127.0.0.1:3', SSH],
+  sshKnownHosts: ['known', SSH],
+  basePort: [20_000],
+  results: ['elsewhere'],
+  name: ['nightly'],
+  suite: ['nightly.yaml'],
+  shard: ['2/3'],
+  keepData: [true],
+  about: ['disks', { cluster: 'sim' }],
+  jobs: [3],
+  keepGoing: [true],
+  budget: ['2m'],
+  revision: ['v1'],
+  failFast: [true],
+  dryRun: [true],
+  junit: ['junit.xml'],
+  json: [true],
+};
+
+const NOTHING: OptionSources = { flags: {}, environment: {} };
+const load = (sources: Partial<OptionSources>) => loadOptions(TEST_OPTIONS, { ...NOTHING, ...sources });
+const planOf = (options: TestOptions) => planRun(options, options.seed ?? 1, 0);
+
+function parseCommand(command: string): TestOptions {
+  const words = [...command.matchAll(/'([^']*)'|\S+/g)].map(([word, quoted]) => quoted ?? word);
+  return load({ flags: commandWith('test', TEST_OPTIONS).exitOverride().parse(words).opts() });
+}
+
+describe.each(TEST_OPTION_ROWS)('the option %s', (key, row) => {
+  const [sample, beside] = SAMPLES[key];
+  const text = optionText(sample);
+  const value = row.parse(text, key);
+  const environment = { [optionVariable(row)]: text };
+
+  it('works as a flag, as a variable and in faultline.json', () => {
+    expect(optionKey(row)).toBe(key);
+    expect(parseCommand(`faultline test ${longFlag(row)} ${sample === true ? '' : `'${text}'`}`)[key]).toEqual(value);
+    expect(load({ environment })[key]).toEqual(value);
+    const configFile = file(
+      'faultline.json',
+      JSON.stringify({ [key]: typeof sample === 'object' ? text.split(',') : sample }),
+    );
+    expect(load({ configFile })[key]).toEqual(value);
+  });
+
+  it('works in the defaults, an entry and a matrix of a suite, or is refused there', () => {
+    const read = (defaults: object, settings: object): unknown => {
+      const entry = { name: 'entry', ...settings };
+      const source = { file: 'suite', value: { name: 'suite', defaults, entries: [entry] }, line: () => undefined };
+      return draftsOf(source, parseSuite(source), entry, { ...NOTHING, seed: 1 }).drafts[0]?.options[key];
+    };
+    const setting = { [key]: sample };
+    if (row.suiteType === undefined) return expect(() => read(setting, {})).toThrow('an option of the command');
+    expect(read(setting, {})).toEqual(value);
+    expect(read({}, setting)).toEqual(value);
+    expect(read({}, { matrix: { [key]: [sample] } })).toEqual(value);
+  });
+
+  it.each(['local', 'sim'])('is kept in the plan and in its command as its row says (%s)', (cluster) => {
+    const plan = planOf(load({ flags: { cluster, ...beside, [key]: text } }));
+    const stored = planSchema.parse(JSON.parse(JSON.stringify(plan)));
+    expect(stored).toEqual(plan);
+    if (row.plan !== undefined) expect(stored).toHaveProperty(row.plan.name, value);
+    const repeated = parseCommand(plan.command);
+    if (row.repeatIn !== undefined) return expect(repeated[key]).toBeUndefined();
+    expect(repeated[key]).toBeDefined();
+    expect(planOf(repeated)).toEqual(plan);
+  });
+
+  it('is kept in the command of a batch as its row says', () => {
+    for (const sources of [{ flags: { [key]: text } }, { environment }]) {
+      const repeated = parseCommand(batchCommand({ ...NOTHING, ...sources }, 42));
+      expect(repeated[key]).toEqual(row.repeatIn === 'none' ? undefined : value);
+    }
+  });
+});
+
+it('stores the defaults that the help names', () => {
+  for (const [key, { plan, defaultText, parse }] of TEST_OPTION_ROWS)
+    if (plan?.defaultValue !== undefined && defaultText !== undefined)
+      expect(parse(defaultText, key)).toBe(plan.defaultValue);
+});
+
+it('does not repeat a switch that the environment turns off', () => {
+  expect(batchCommand({ flags: {}, environment: { FAULTLINE_FAIL_FAST: 'no' } }, 1)).toBe('faultline test --seed 1');
+});
+
+it.each([
+  ['a run', []],
+  ['a search', ['--runs', '2', '--jobs', '1']],
+  ['a dry run', ['--dry-run']],
+  ['a dry run of a suite', ['--dry-run', '--suite', file('suite.yaml', 'name: n\nentries: [{ name: a }]')]],
+])('names a replaced built-in in the header of %s', { timeout: 60_000 }, async (_, flags) => {
+  const short = ['--cluster', 'sim', '--seed', '1', '--time', '1s', '--nemesis', 'none', '--results', folder];
+  const { out, err } = await run(['test', '--plugin', PLUGIN, ...short, ...flags]);
+  expect((out + err).split('\n')[1]).toBe(`the nemesis kill of ${PLUGIN} replaces the built-in one`);
+});
