@@ -29,7 +29,7 @@ function start(...argv: readonly string[]): {
   return { out: () => out, err: () => err, code, end: () => abort.abort(new Error('interrupted by SIGINT')) };
 }
 
-it('prints where it listens, refuses a port in use with a remedy, and ends when it is interrupted, also with a reader that stays', async () => {
+it('prints its address, explains a port in use, and ends on an interrupt despite an open connection', async () => {
   const server = start('--port', '0');
   await expect.poll(server.out, { timeout: 20_000 }).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/\n$/);
   const url = server.out().trim();

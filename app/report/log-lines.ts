@@ -110,6 +110,10 @@ interface ReadLine {
   readonly text: string;
 }
 
+const ISO_TIMESTAMP = /\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\d\d:\d\d(?:[.,]\d+)?(?: ?(?:Z|UTC|[+-]\d\d:?\d\d))?/;
+const DAY_FIRST_TIMESTAMP = /\d{1,2} [A-Z][a-z]{2} \d{4} \d\d:\d\d:\d\d(?:\.\d+)?/;
+const TIMESTAMP = new RegExp(`${ISO_TIMESTAMP.source}|${DAY_FIRST_TIMESTAMP.source}`);
+
 function readLine(line: string, outside: (wallMs: number) => number): ReadLine {
   if (line.startsWith('{')) {
     const fields = parseFields(line);
@@ -118,10 +122,7 @@ function readLine(line: string, outside: (wallMs: number) => number): ReadLine {
   const [since, seconds] = /^ *(\d+\.\d{3}) /.exec(line) ?? [];
   if (since !== undefined && seconds !== undefined)
     return { runMs: Number(seconds) * 1000, text: line.slice(since.length) };
-  const stamp =
-    /\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\d\d:\d\d(?:[.,]\d+)?(?: ?(?:Z|UTC|[+-]\d\d:?\d\d))?|\d{1,2} [A-Z][a-z]{2} \d{4} \d\d:\d\d:\d\d(?:\.\d+)?/.exec(
-      line,
-    )?.[0];
+  const stamp = TIMESTAMP.exec(line)?.[0];
   if (stamp === undefined) return { text: line };
   // Without a zone it may be the controller's time or, in a container, universal time: whichever is nearer to the run.
   const plain = stamp.replace(',', '.').replaceAll('/', '-');

@@ -13,6 +13,9 @@ const SCREENSHOTS = fileURLToPath(new URL('../../results/screenshots/', import.m
  */
 export const chromiumPath: string | undefined = findChromium();
 
+/** For the title of a suite: why it is skipped, if it is. */
+export const skipReason = chromiumPath === undefined ? ' (skipped: no chromium on PATH or in FAULTLINE_CHROMIUM)' : '';
+
 /** Starts the browser, without a window. It speaks to nobody but the pages that are opened. */
 export function launch(): Promise<Browser> {
   if (chromiumPath === undefined)
@@ -56,10 +59,10 @@ export async function axeSerious(page: Page): Promise<readonly string[]> {
   const { violations } = await page.evaluate<AxeResults>('axe.run()');
   return violations
     .filter(({ impact }) => impact === 'serious' || impact === 'critical')
-    .map(
-      ({ id, help, nodes }) =>
-        `${id}: ${help}: ${nodes.map(({ target, failureSummary }) => `${target.join(' ')} (${failureSummary ?? ''})`).join('; ')}`,
-    );
+    .map(({ id, help, nodes }) => {
+      const places = nodes.map(({ target, failureSummary }) => `${target.join(' ')} (${failureSummary ?? ''})`);
+      return `${id}: ${help}: ${places.join('; ')}`;
+    });
 }
 
 /** Keeps a picture of the whole page in results/screenshots/<name>.png, which git ignores. */

@@ -8,7 +8,7 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { renderHtml } from '../../app/report/html/render.js';
 import { syntheticRun } from '../../app/report/testing/synthetic-run.js';
-import { axeSerious, chromiumPath, launch, screenshot, watchErrors } from './browser.js';
+import { axeSerious, chromiumPath, launch, screenshot, skipReason, watchErrors } from './browser.js';
 
 const HOSTILE = `</script><img src=x onerror="document.title='taken over'">`;
 const HUGE = 200_000;
@@ -23,9 +23,7 @@ function pageOf(folder: string, name: string, html: string): string {
   return pathToFileURL(file).href;
 }
 
-const reason = chromiumPath === undefined ? ' (skipped: no chromium on PATH or in FAULTLINE_CHROMIUM)' : '';
-
-describe.skipIf(chromiumPath === undefined)(`the report in a browser${reason}`, () => {
+describe.skipIf(chromiumPath === undefined)(`the report in a browser${skipReason}`, () => {
   let browser: Browser;
   let folder = '';
   beforeAll(async () => {

@@ -8,11 +8,9 @@ import { main } from '../../app/cli/main.js';
 import { listen } from '../../app/server/listen.js';
 import { storeRuns } from '../../app/server/testing/stored-runs.js';
 import { RunFolder } from '../../app/store/run-folder.js';
-import { axeSerious, chromiumPath, launch, screenshot, watchErrors } from './browser.js';
+import { axeSerious, chromiumPath, launch, screenshot, skipReason, watchErrors } from './browser.js';
 
-const NAME = `the results browser${chromiumPath === undefined ? ' (skipped: no chromium on PATH, none in FAULTLINE_CHROMIUM)' : ''}`;
-
-describe.skipIf(chromiumPath === undefined)(NAME, { timeout: 120_000 }, () => {
+describe.skipIf(chromiumPath === undefined)(`the results browser${skipReason}`, { timeout: 120_000 }, () => {
   const root = mkdtempSync(join(tmpdir(), 'faultline-browser-'));
   const end = new AbortController();
   let browser: Browser;

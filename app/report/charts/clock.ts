@@ -2,7 +2,18 @@ import type { ContinuousScale } from 'd3-node';
 import type { Op } from '../../../src/history/op.js';
 import { clocksNote } from '../notes.js';
 import { spansOf, type FaultSpan } from '../spans.js';
-import { drawGrid, drawLegend, frame, seriesClass, SIZE, svgText, type Frame } from './frame.js';
+import {
+  draw,
+  drawPath,
+  lineEntry,
+  drawGrid,
+  drawLegend,
+  frame,
+  seriesClass,
+  SIZE,
+  svgText,
+  type Frame,
+} from './frame.js';
 
 const SECOND_MS = 1000;
 const MINUTE_MS = 60 * SECOND_MS;
@@ -62,10 +73,7 @@ export function clockChart(ops: readonly Op[]): string | undefined {
   drawScale(chart, y);
   nameFaults(chart, faults);
   [...readings.values()].forEach((nodeReadings, i) =>
-    chart.svg
-      .append('path')
-      .attr('class', `series ${seriesClass(i)}`)
-      .attr('d', lineOf(chart, y, nodeReadings)),
+    drawPath(chart.svg, `series ${seriesClass(i)}`, lineOf(chart, y, nodeReadings)),
   );
   drawTags(chart, y, readings, faults);
   legend(chart, [...readings.keys()]);
@@ -105,10 +113,7 @@ function drawScale({ svg }: Frame, y: ContinuousScale): void {
     svg,
     both.map((ms) => ({ y: y(ms), label: ms === 0 ? '0' : offsetText(ms) })),
   );
-  svg
-    .append('path')
-    .attr('class', 'zero')
-    .attr('d', `M${SIZE.left} ${y(0).toFixed(1)}H${SIZE.width - SIZE.right}`);
+  drawPath(svg, 'zero', `M${SIZE.left} ${y(0).toFixed(1)}H${SIZE.width - SIZE.right}`);
 }
 
 /** The kind of each fault above its band, as far as there is room. */
@@ -118,12 +123,7 @@ function nameFaults({ svg, x }: Frame, faults: readonly FaultSpan[]): void {
     const [left, room] = [x(from), note.kind.length * CHAR_PX];
     if (left < free || x(to) - left < room * 0.6 || left + room > SIZE.width) continue;
     free = left + room + CHAR_PX / 2;
-    svg
-      .append('text')
-      .attr('class', 'kind')
-      .attr('x', left.toFixed(1))
-      .attr('y', SIZE.top - 5)
-      .text(note.kind);
+    draw(svg, 'text', { class: 'kind', x: left.toFixed(1), y: SIZE.top - 5 }, note.kind);
   }
 }
 
@@ -182,16 +182,9 @@ function drawTags(
     if (x(to) - x(from) < 5 * CHAR_PX) continue;
     const furthest = [...readings].flatMap(([name, nodeReadings], number) => {
       const { time, offsetMs = 0 } = furthestOf(nodeReadings.filter((one) => one.time >= from && one.time <= to));
-      return Math.abs(offsetMs) < TAGGED_MS
-        ? []
-        : [
-            {
-              number,
-              text: `${name} ${offsetText(offsetMs)}`,
-              px: x(time),
-              py: y(offsetMs) + (offsetMs > 0 ? -5 : 13),
-            },
-          ];
+      if (Math.abs(offsetMs) < TAGGED_MS) return [];
+      const py = y(offsetMs) + (offsetMs > 0 ? -5 : 13);
+      return [{ number, text: `${name} ${offsetText(offsetMs)}`, px: x(time), py }];
     });
     let free = -Infinity;
     for (const { number, text, px, py } of furthest.sort((a, b) => a.py - b.py)) {
@@ -199,13 +192,8 @@ function drawTags(
       free = line + TAG_PX;
       const width = text.length * CHAR_PX + 4;
       const left = px + width > SIZE.width - SIZE.right || (px + width > x(to) && px - width > x(from) - width / 3);
-      svg
-        .append('text')
-        .attr('class', `tag ${seriesClass(number)}`)
-        .attr('x', (left ? px - 4 : px + 4).toFixed(1))
-        .attr('y', line.toFixed(1))
-        .attr('text-anchor', left ? 'end' : 'start')
-        .text(text);
+      const place = { x: (left ? px - 4 : px + 4).toFixed(1), y: line.toFixed(1) };
+      draw(svg, 'text', { class: `tag ${seriesClass(number)}`, ...place, 'text-anchor': left ? 'end' : 'start' }, text);
     }
   }
 }
@@ -217,14 +205,7 @@ function furthestOf(readings: readonly Reading[]): Reading {
 }
 
 function legend({ svg }: Frame, nodes: readonly string[]): void {
-  const keyed = nodes.slice(0, KEYED).map((label, i) => ({
-    label,
-    sample: (x: number, top: number) =>
-      void svg
-        .append('path')
-        .attr('class', `series ${seriesClass(i)}`)
-        .attr('d', `M${x} ${top + 5}h18`),
-  }));
+  const keyed = nodes.slice(0, KEYED).map((label, i) => lineEntry(svg, label, `series ${seriesClass(i)}`));
   drawLegend(
     svg,
     nodes.length <= KEYED ? keyed : [...keyed, { label: `and ${nodes.length - KEYED} more`, sample: () => undefined }],
@@ -245,5 +226,6 @@ function offsetText(ms: number): string {
             ? [HOUR_MS, 'h']
             : [24 * HOUR_MS, 'd'];
   const figure = size / unit;
-  return `${ms > 0 ? '+' : ms < 0 ? '−' : ''}${unit === 1 || figure >= 10 ? Math.round(figure) : Math.round(figure * 10) / 10} ${word}`;
+  const rounded = unit === 1 || figure >= 10 ? Math.round(figure) : Math.round(figure * 10) / 10;
+  return `${ms > 0 ? '+' : ms < 0 ? '−' : ''}${rounded} ${word}`;
 }

@@ -5,7 +5,6 @@ declare module 'd3-node' {
     append(name: string): SvgSelection;
     attr(name: string, value: string | number): SvgSelection;
     text(value: string): SvgSelection;
-    call(draw: (selection: SvgSelection) => unknown): SvgSelection;
   }
 
   /** A continuous scale: its domain is given in the data's unit, its range in pixels (d3-scale). */

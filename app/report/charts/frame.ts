@@ -47,6 +47,8 @@ export const CHART_STYLE = [
   '.fl-chart .p99{stroke-dasharray:5 3}.fl-chart .faint{opacity:.35}.fl-chart .half{opacity:.65}',
 ].join('\n');
 
+type Attributes = Readonly<Record<string, string | number>>;
+
 /** An SVG to draw in, with its time axis. */
 export interface Frame {
   readonly svg: SvgSelection;
@@ -82,21 +84,14 @@ export function frame({ title, description, shaded = 'a fault in force' }: Frame
     'aria-label': `${title}. ${description}`,
   });
   svg.append('style').text(CHART_STYLE);
-  svg.append('text').attr('class', 'title').attr('x', SIZE.left).attr('y', 18).text(title);
+  draw(svg, 'text', { class: 'title', x: SIZE.left, y: 18 }, title);
   const x = node.d3
     .scaleLinear()
     .domain([0, end])
     .range([SIZE.left, SIZE.width - SIZE.right]);
   drawFaults(svg, x, spans);
-  drawTimeAxis(
-    svg,
-    x,
-    node.d3
-      .scaleLinear()
-      .domain([0, end / NS_PER_S])
-      .ticks(10),
-    shaded,
-  );
+  const seconds = node.d3.scaleLinear().domain([0, end / NS_PER_S]);
+  drawTimeAxis(svg, x, seconds.ticks(10), shaded);
   return { svg, node, x, end };
 }
 
@@ -105,20 +100,29 @@ export function svgText({ node }: Frame): string {
   return node.svgString();
 }
 
+/** Appends an element. */
+export function draw(parent: SvgSelection, tag: string, attributes: Attributes, text?: string): void {
+  const element = parent.append(tag);
+  for (const [name, value] of Object.entries(attributes)) element.attr(name, value);
+  if (text !== undefined) element.text(text);
+}
+
+/** Appends a path. */
+export function drawPath(parent: SvgSelection, className: string, d: string): void {
+  draw(parent, 'path', { class: className, d });
+}
+
+/** A legend entry whose sample is a line. */
+export function lineEntry(svg: SvgSelection, label: string, className: string): LegendEntry {
+  return { label, sample: (x, y) => drawPath(svg, className, `M${x} ${y + 5}h18`) };
+}
+
 /** Horizontal lines with their labels left of the plot. */
 export function drawGrid(svg: SvgSelection, ticks: readonly { readonly y: number; readonly label: string }[]): void {
   const right = SIZE.width - SIZE.right;
-  svg
-    .append('path')
-    .attr('class', 'grid')
-    .attr('d', ticks.map(({ y }) => `M${SIZE.left} ${y.toFixed(1)}H${right}`).join(''));
+  drawPath(svg, 'grid', ticks.map(({ y }) => `M${SIZE.left} ${y.toFixed(1)}H${right}`).join(''));
   for (const { y, label } of ticks)
-    svg
-      .append('text')
-      .attr('x', SIZE.left - 8)
-      .attr('y', (y + 4).toFixed(1))
-      .attr('text-anchor', 'end')
-      .text(label);
+    draw(svg, 'text', { x: SIZE.left - 8, y: (y + 4).toFixed(1), 'text-anchor': 'end' }, label);
 }
 
 /** The key of a chart, right of its title. */
@@ -126,11 +130,7 @@ export function drawLegend(svg: SvgSelection, entries: readonly LegendEntry[]): 
   let x = 250;
   for (const { label, sample } of entries) {
     sample(x, 9);
-    svg
-      .append('text')
-      .attr('x', x + 24)
-      .attr('y', 18)
-      .text(label);
+    draw(svg, 'text', { x: x + 24, y: 18 }, label);
     x += 40 + label.length * 6.6;
   }
 }
@@ -142,37 +142,22 @@ function drawFaults(svg: SvgSelection, x: ContinuousScale, { faults }: Spans): v
     const width = Math.max(1, x(to) - x(from));
     const band = group.append('g');
     band.append('title').text(label);
-    band
-      .append('rect')
-      .attr('class', 'band')
-      .attr('x', x(from).toFixed(1))
-      .attr('y', SIZE.top)
-      .attr('width', width.toFixed(1))
-      .attr('height', bottom - SIZE.top);
-    band
-      .append('path')
-      .attr('class', 'edge')
-      .attr('d', `M${x(from).toFixed(1)} ${SIZE.top}h${width.toFixed(1)}`);
+    draw(band, 'rect', {
+      class: 'band',
+      x: x(from).toFixed(1),
+      y: SIZE.top,
+      width: width.toFixed(1),
+      height: bottom - SIZE.top,
+    });
+    drawPath(band, 'edge', `M${x(from).toFixed(1)} ${SIZE.top}h${width.toFixed(1)}`);
   }
 }
 
 function drawTimeAxis(svg: SvgSelection, x: ContinuousScale, ticks: readonly number[], shaded: string): void {
   const bottom = SIZE.height - SIZE.bottom;
-  svg
-    .append('path')
-    .attr('class', 'grid')
-    .attr('d', ticks.map((tick) => `M${x(tick * NS_PER_S).toFixed(1)} ${SIZE.top}V${bottom + 4}`).join(''));
+  drawPath(svg, 'grid', ticks.map((tick) => `M${x(tick * NS_PER_S).toFixed(1)} ${SIZE.top}V${bottom + 4}`).join(''));
   for (const tick of ticks)
-    svg
-      .append('text')
-      .attr('x', x(tick * NS_PER_S).toFixed(1))
-      .attr('y', bottom + 18)
-      .attr('text-anchor', 'middle')
-      .text(String(tick));
-  svg
-    .append('text')
-    .attr('x', (SIZE.left + SIZE.width - SIZE.right) / 2)
-    .attr('y', SIZE.height - 8)
-    .attr('text-anchor', 'middle')
-    .text(`time in seconds; shaded: ${shaded}`);
+    draw(svg, 'text', { x: x(tick * NS_PER_S).toFixed(1), y: bottom + 18, 'text-anchor': 'middle' }, String(tick));
+  const middle = (SIZE.left + SIZE.width - SIZE.right) / 2;
+  draw(svg, 'text', { x: middle, y: SIZE.height - 8, 'text-anchor': 'middle' }, `time in seconds; shaded: ${shaded}`);
 }

@@ -3,7 +3,7 @@ import type { Op } from '../../../src/history/op.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { spansOf } from '../spans.js';
 import { completedOps, OUTCOME_WORDS, OUTCOMES, type Completed, type Outcome } from './completed.js';
-import { drawGrid, drawLegend, frame, SIZE, svgText, type Frame } from './frame.js';
+import { drawPath, lineEntry, drawGrid, drawLegend, frame, SIZE, svgText, type Frame } from './frame.js';
 
 /** Side of a cell in pixels: points within one cell are drawn once, so that a chart of any history stays small. */
 const CELL = 5;
@@ -66,11 +66,7 @@ function drawPoints({ svg, x }: Frame, y: ContinuousScale, completed: readonly C
   for (const { name, holds } of levels) {
     const path = [...cells].flatMap(([cell, count]) => (holds(count) ? [mark(outcome, ...place(cell))] : [])).join('');
     const bold = outcome !== 'ok' && cells.size <= RARE;
-    if (path !== '')
-      svg
-        .append('path')
-        .attr('class', bold ? outcome : `${outcome} ${name}`)
-        .attr('d', path);
+    if (path !== '') drawPath(svg, bold ? outcome : `${outcome} ${name}`, path);
   }
 }
 
@@ -116,7 +112,7 @@ function drawQuantile(
       points.length > 1 ? (node.d3.line()(points.map(([px, py]) => [round(px), round(py)])) ?? '') : '',
     )
     .join('');
-  if (path !== '') svg.append('path').attr('class', name).attr('d', path);
+  if (path !== '') drawPath(svg, name, path);
 }
 
 function round(pixels: number): number {
@@ -127,27 +123,9 @@ function legend({ svg }: Frame): void {
   drawLegend(svg, [
     ...OUTCOMES.map((outcome) => ({
       label: OUTCOME_WORDS[outcome],
-      sample: (x: number, y: number) =>
-        void svg
-          .append('path')
-          .attr('class', outcome)
-          .attr('d', mark(outcome, x + 12, y + 5)),
+      sample: (x: number, y: number) => drawPath(svg, outcome, mark(outcome, x + 12, y + 5)),
     })),
-    {
-      label: 'median',
-      sample: (x, y) =>
-        void svg
-          .append('path')
-          .attr('class', 'line')
-          .attr('d', `M${x} ${y + 5}h18`),
-    },
-    {
-      label: 'p99',
-      sample: (x, y) =>
-        void svg
-          .append('path')
-          .attr('class', 'line p99')
-          .attr('d', `M${x} ${y + 5}h18`),
-    },
+    lineEntry(svg, 'median', 'line'),
+    lineEntry(svg, 'p99', 'line p99'),
   ]);
 }

@@ -3,7 +3,7 @@ import { NS_PER_S } from '../../../src/time/clock.js';
 import { spansOf } from '../spans.js';
 import { showCount } from '../../shared/text.js';
 import { completedOps, OUTCOME_WORDS, OUTCOMES, type Completed, type Outcome } from './completed.js';
-import { drawGrid, drawLegend, frame, SIZE, svgText } from './frame.js';
+import { drawPath, lineEntry, drawGrid, drawLegend, frame, SIZE, svgText } from './frame.js';
 
 /** A run is cut into windows of such a length, nanoseconds: the first that gives no more than 160. */
 const WINDOWS_NS = [0.1, 0.25, 0.5, 1, 2, 5, 10, 30, 60, 300, 600, 3600].map((seconds) => seconds * NS_PER_S);
@@ -35,22 +35,10 @@ export function throughputChart(ops: readonly Op[]): string {
       (rate, i) =>
         [Math.round(chart.x(Math.min(i * windowNs, chart.end)) * 10) / 10, Math.round(y(rate) * 10) / 10] as const,
     );
-    chart.svg
-      .append('path')
-      .attr('class', `line ${outcome}`)
-      .attr('d', line(points) ?? '');
+    drawPath(chart.svg, `line ${outcome}`, line(points) ?? '');
   }
-  drawLegend(
-    chart.svg,
-    OUTCOMES.map((outcome) => ({
-      label: OUTCOME_WORDS[outcome],
-      sample: (x, top) =>
-        void chart.svg
-          .append('path')
-          .attr('class', `line ${outcome}`)
-          .attr('d', `M${x} ${top + 5}h18`),
-    })),
-  );
+  const entries = OUTCOMES.map((outcome) => lineEntry(chart.svg, OUTCOME_WORDS[outcome], `line ${outcome}`));
+  drawLegend(chart.svg, entries);
   return svgText(chart);
 }
 

@@ -66,7 +66,8 @@ describe('JUnit XML', () => {
   it('counts invalid as a failure, a crash as an error, unknown and what was left out as skipped', () => {
     const xml = junitXml(BATCH);
     expect(xml).toContain(
-      '<testsuite name="nightly" tests="6" failures="2" errors="1" skipped="2" time="90.000" timestamp="1970-01-01T00:00:00">',
+      '<testsuite name="nightly" tests="6" failures="2" errors="1" skipped="2" time="90.000" ' +
+        'timestamp="1970-01-01T00:00:00">',
     );
     for (const [element, count] of [
       ['testcase', 6],

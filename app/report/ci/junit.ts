@@ -72,9 +72,8 @@ function complaintOf(run: ReportedRun, { report }: { readonly report?: string })
     `run again: ${run.command}`,
     ...(report === undefined ? [] : [`report: ${report}`]),
   ].join('\n');
-  return [
-    `      <${element}${attributes({ message: complaint(run), ...(element === 'skipped' ? {} : { type: run.verdict }) })}>${xmlText(text)}</${element}>`,
-  ];
+  const cause = attributes({ message: complaint(run), ...(element === 'skipped' ? {} : { type: run.verdict }) });
+  return [`      <${element}${cause}>${xmlText(text)}</${element}>`];
 }
 
 function properties(values: Readonly<Record<string, string | number>>, indent: string): readonly string[] {

@@ -21,7 +21,8 @@ const MARKS: Readonly<Record<ReportedRun['outcome'], string>> = {
 
 /** One line on a run of a batch when it is over. Ends in a newline. */
 export function runLine({ outcome, name, verdict, expected, seed, durationMs }: ReportedRun, color: boolean): string {
-  return `${painter(color)(STYLES[outcome], `${MARKS[outcome]} ${verdictText({ verdict, expected })}`)}  ${printable(name)}, seed ${seed}, ${showMs(durationMs)}\n`;
+  const mark = painter(color)(STYLES[outcome], `${MARKS[outcome]} ${verdictText({ verdict, expected })}`);
+  return `${mark}  ${printable(name)}, seed ${seed}, ${showMs(durationMs)}\n`;
 }
 
 /**

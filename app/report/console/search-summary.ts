@@ -39,7 +39,9 @@ export function searchSummaryText(outcome: SearchOutcome, columns: number): stri
       width,
     ),
     ...wrap(
-      `${often.length} of the ${Object.keys(exercised).length} things that the nodes count happened${never.length === 0 ? '' : `; never: ${never.join(', ')}`}${rare.length === 0 ? '' : `; in less than a hundredth of the runs: ${rare.join(', ')}`}.`,
+      `${often.length} of the ${Object.keys(exercised).length} things that the nodes count happened` +
+        `${never.length === 0 ? '' : `; never: ${never.join(', ')}`}` +
+        `${rare.length === 0 ? '' : `; in less than a hundredth of the runs: ${rare.join(', ')}`}.`,
       width,
     ),
     ...found.slice(0, 5).flatMap(({ plan, headline }) => wrap(`seed ${plan.seed}: ${headline}`, width)),

@@ -102,7 +102,8 @@ describe('renderHtml', () => {
     const logs = [{ source: 'n1', node: 'n1', lines: ['serving <here>', 'serving <here>'], omitted: 0 }];
     const undated = renderHtml({ ...parts, logs });
     expect(undated).toContain(
-      '<summary>The log of n1 tells no times: 2 lines, in the order of the file</summary><pre>serving &#60;here&#62;\nserving &#60;here&#62;</pre>',
+      '<summary>The log of n1 tells no times: 2 lines, in the order of the file</summary>' +
+        '<pre>serving &#60;here&#62;\nserving &#60;here&#62;</pre>',
     );
     expect(undated).not.toContain('had logged last');
     expect(dataOf(undated).log.text).toEqual([]);

@@ -92,7 +92,8 @@ function at(x: number, plot: Plot, clocks: readonly ClockLine[]): Hit | undefine
   const time = plot.time(x);
   const words = clocks.map(({ node, points }) => {
     const offset = points.findLast(([when]) => when <= time)?.[1] ?? null;
-    return `${node} ${offset === null ? 'gave no answer' : `${duration(offset)}${offset === 0 ? '' : offset > 0 ? ' ahead' : ' behind'}`}`;
+    if (offset === null) return `${node} gave no answer`;
+    return `${node} ${duration(offset)}${offset === 0 ? '' : offset > 0 ? ' ahead' : ' behind'}`;
   });
   return { words: words.join('\n') };
 }

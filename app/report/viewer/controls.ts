@@ -72,10 +72,9 @@ export function tellState(view: View): void {
   setText('said', selected >= 0 ? `${finding}${inTwoLines(describe(run, selected))}` : note);
   const rows =
     arrangement.more === 0 ? '' : `; ${arrangement.more} more rows are not drawn: filter for what you look for`;
-  setText(
-    'matched',
-    `${matched === run.total ? `${run.total.toLocaleString('en')} operations` : `${matched.toLocaleString('en')} of ${run.total.toLocaleString('en')} operations match`}${rows}${view.filter.words === '' ? '' : '; logs are searched too, in the list below'}`,
-  );
+  const total = `${run.total.toLocaleString('en')} operations`;
+  const count = matched === run.total ? total : `${matched.toLocaleString('en')} of ${total} match`;
+  setText('matched', count + rows + (view.filter.words === '' ? '' : '; logs are searched too, in the list below'));
 }
 
 /** What was asked and what became of it; then who, where and when. */

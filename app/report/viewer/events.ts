@@ -160,11 +160,12 @@ export function entryOf(run: Run, events: Events, n: number): Entry {
       return { time, source: textOf(run, run.log.source[of]), words: run.log.text[of] ?? '', look: 'log' };
     default: {
       const span = events.spans[of];
-      const ends = events.kind[n] === KINDS.ends;
+      const change = events.kind[n] === KINDS.ends ? 'ended' : 'began';
+      const prefix = span?.group === 'leader' ? 'leads' : span?.group === 'phase' ? 'phase' : change;
       return {
         time,
         source: span?.label ?? '',
-        words: `${span?.group === 'leader' ? 'leads: ' : span?.group === 'phase' ? 'phase: ' : ends ? 'ended: ' : 'began: '}${span?.words ?? ''}`,
+        words: `${prefix}: ${span?.words ?? ''}`,
         look: span?.group ?? 'fault',
       };
     }

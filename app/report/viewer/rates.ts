@@ -115,10 +115,10 @@ export function throughputPanel(): Panel {
     at: (x, _y, plot) =>
       hit(x, plot, (bins, n) =>
         ['ok', 'fail', 'unknown']
-          .map(
-            (name, outcome) =>
-              `${name} ${(((bins.ended[outcome]?.[n] ?? 0) * 1e6) / lengthOf(bins, n, plot.view.run.end)).toFixed(1)}/s`,
-          )
+          .map((name, outcome) => {
+            const perSecond = ((bins.ended[outcome]?.[n] ?? 0) * 1e6) / lengthOf(bins, n, plot.view.run.end);
+            return `${name} ${perSecond.toFixed(1)}/s`;
+          })
           .join(', '),
       ),
   };
