@@ -1,12 +1,12 @@
 import { Hono } from 'hono';
 import type { Clock } from '../../src/time/clock.js';
-import { ASSETS } from './assets/index.js';
 import { RunCatalog } from './catalog.js';
 import { guard } from './guard.js';
 import { LiveRuns } from './live/live-run.js';
-import { messagePage } from './pages/layout.js';
+import { assetUrl, messagePage } from './pages/layout.js';
 import { addPages } from './routes/pages.js';
 import { addStored } from './routes/stored.js';
+import { asset, type Asset } from '../report/html/page.js';
 
 export interface BrowserOptions {
   /** The results folder. */
@@ -27,15 +27,14 @@ export function browserApp({ root, local, clock, signal }: BrowserOptions): Hono
   app.use('*', guard(local));
   addPages(app, { root, catalog, live: new LiveRuns(), clock, signal });
   addStored(app, { root, signal });
-  for (const [url, { type, text }] of ASSETS)
-    app.get(
-      url,
-      () =>
-        new Response(text, {
-          headers: { 'Content-Type': type, 'Cache-Control': 'private, max-age=31536000, immutable' },
-        }),
-    );
+  addAsset(app, 'results.css', 'text/css');
+  addAsset(app, 'results.js', 'text/javascript');
   app.notFound((c) => c.html(messagePage('Not found', 'There is nothing here, or it is there no more.'), 404));
   app.onError((error, c) => c.html(messagePage('That did not work', error.message), 500));
   return app;
+}
+
+function addAsset(app: Hono, name: Asset, type: string): void {
+  const headers = { 'Content-Type': `${type}; charset=utf-8`, 'Cache-Control': 'private, max-age=31536000, immutable' };
+  app.get(assetUrl(name), () => new Response(asset(name).text, { headers }));
 }

@@ -29,23 +29,41 @@ export function seriesClass(number: number): string {
  * The look of every chart, light and dark. Colors after Okabe and Ito, "Color Universal Design" (2008); outcomes also
  * differ in shape or dash. All rules are below `.fl-chart`, so that a page may hold the chart too.
  */
-export const CHART_STYLE = [
-  '.fl-chart{--paper:#fff;--ink:#1b1f24;--soft:#57606a;--grid:#d9dee3;--band:#7a5ea8;--ok:#0072b2;--fail:#9a6a00;--info:#c23b00;font:12px system-ui,sans-serif}',
-  '@media (prefers-color-scheme:dark){.fl-chart{--paper:#0d1117;--ink:#e6edf3;--soft:#9aa4af;--grid:#30363d;--band:#b79be6;--ok:#56b4e9;--fail:#e6b000;--info:#ff8a5c}}',
-  '.fl-chart text{fill:var(--soft)}.fl-chart .title{fill:var(--ink);font-weight:600;font-size:14px}',
-  '.fl-chart .grid{stroke:var(--grid);fill:none}.fl-chart .band{fill:var(--band);opacity:.13}.fl-chart ' +
-    '.edge{stroke:var(--band);stroke-width:3}',
-  '.fl-chart .ok{fill:var(--ok)}.fl-chart .fail{fill:var(--fail)}.fl-chart .info{fill:var(--info)}',
-  '.fl-chart .line{fill:none;stroke-width:1.8;stroke:var(--ink)}.fl-chart .line.ok{stroke:var(--ok)}.fl-chart ' +
-    '.line.fail{stroke:var(--fail);stroke-dasharray:6 3}.fl-chart .line.info{stroke:var(--info);stroke-dasharray:2 2}',
-  '.fl-chart .zero{stroke:var(--soft);fill:none}.fl-chart ' +
-    'text.tag{paint-order:stroke;stroke:var(--paper);stroke-width:3px;stroke-linejoin:round;font-size:11px}.fl-chart ' +
-    'text.kind{font-size:10px}.fl-chart .series{fill:none;stroke-width:2}.fl-chart .series.second{stroke-dasharray:7 ' +
-    '3}.fl-chart .series.third{stroke-dasharray:2 2}',
-  ...SERIES.map(([light], i) => `.fl-chart .series.s${i}{stroke:${light}}.fl-chart text.s${i}{fill:${light}}`),
-  `@media (prefers-color-scheme:dark){${SERIES.map(([, dark], i) => `.fl-chart .series.s${i}{stroke:${dark}}.fl-chart text.s${i}{fill:${dark}}`).join('')}}`,
-  '.fl-chart .p99{stroke-dasharray:5 3}.fl-chart .faint{opacity:.35}.fl-chart .half{opacity:.65}',
-].join('\n');
+const CHART_STYLE = `
+.fl-chart { --paper: #fff; --ink: #1b1f24; --soft: #57606a; --grid: #d9dee3; --band: #7a5ea8; --ok: #0072b2;
+  --fail: #9a6a00; --info: #c23b00; font: 12px system-ui, sans-serif; }
+@media (prefers-color-scheme: dark) {
+  .fl-chart { --paper: #0d1117; --ink: #e6edf3; --soft: #9aa4af; --grid: #30363d; --band: #b79be6; --ok: #56b4e9;
+    --fail: #e6b000; --info: #ff8a5c; }
+}
+.fl-chart text { fill: var(--soft); }
+.fl-chart .title { fill: var(--ink); font-weight: 600; font-size: 14px; }
+.fl-chart .grid { stroke: var(--grid); fill: none; }
+.fl-chart .band { fill: var(--band); opacity: .13; }
+.fl-chart .edge { stroke: var(--band); stroke-width: 3; }
+.fl-chart .ok { fill: var(--ok); }
+.fl-chart .fail { fill: var(--fail); }
+.fl-chart .info { fill: var(--info); }
+.fl-chart .line { fill: none; stroke-width: 1.8; stroke: var(--ink); }
+.fl-chart .line.ok { stroke: var(--ok); }
+.fl-chart .line.fail { stroke: var(--fail); stroke-dasharray: 6 3; }
+.fl-chart .line.info { stroke: var(--info); stroke-dasharray: 2 2; }
+.fl-chart .zero { stroke: var(--soft); fill: none; }
+.fl-chart text.tag { paint-order: stroke; stroke: var(--paper); stroke-width: 3px; stroke-linejoin: round;
+  font-size: 11px; }
+.fl-chart text.kind { font-size: 10px; }
+.fl-chart .series { fill: none; stroke-width: 2; }
+.fl-chart .series.second { stroke-dasharray: 7 3; }
+.fl-chart .series.third { stroke-dasharray: 2 2; }
+.fl-chart .p99 { stroke-dasharray: 5 3; }
+.fl-chart .faint { opacity: .35; }
+.fl-chart .half { opacity: .65; }
+${SERIES.map(([light], i) => seriesStyle(i, light)).join('')}
+@media (prefers-color-scheme: dark) { ${SERIES.map(([, dark], i) => seriesStyle(i, dark)).join('')} }`;
+
+function seriesStyle(number: number, color: string): string {
+  return `.fl-chart .series.s${number} { stroke: ${color}; } .fl-chart text.s${number} { fill: ${color}; }\n`;
+}
 
 type Attributes = Readonly<Record<string, string | number>>;
 

@@ -9,8 +9,8 @@ import { syntheticRun } from '../testing/synthetic-run.js';
 import { explainHtml } from './render.js';
 import { parseExplained, type Explained } from './explained.js';
 import { explainData } from './page-data.js';
-import { EXPLAIN_SCRIPT } from './page/index.js';
 import { runPage, type FakeElement } from './testing/fake-document.js';
+import { asset } from '../html/page.js';
 
 const HOSTILE = `</script></style><img src=x onerror=alert(1)><!-- "'\`\u202e`;
 
@@ -224,8 +224,8 @@ describe('explainHtml', () => {
 
 describe("the page's script", () => {
   it('parses, and cannot end its element', () => {
-    expect(() => new Script(EXPLAIN_SCRIPT)).not.toThrow();
-    expect(EXPLAIN_SCRIPT).not.toMatch(/<\/script|<!--|innerHTML|insertAdjacent|document\.write/i);
+    expect(() => new Script(asset('explain.js').text)).not.toThrow();
+    expect(asset('explain.js').text).not.toMatch(/<\/script|<!--|innerHTML|insertAdjacent|document\.write/i);
   });
 });
 

@@ -1,10 +1,8 @@
-import { createHash } from 'node:crypto';
-import { html, Markup, scriptJson } from '../html/escape.js';
-import { PAGE_STYLE } from '../html/page/style.js';
+import { html, type Markup, scriptJson } from '../html/escape.js';
 import { plural, printable } from '../../shared/text.js';
 import { MOST_KEYS, type Explained } from './explained.js';
 import { explainData } from './page-data.js';
-import { EXPLAIN_SCRIPT, EXPLAIN_STYLE } from './page/index.js';
+import { standalonePage } from '../html/page.js';
 
 export interface ExplainOptions {
   /** Whose history it is: a file, or a run in words. */
@@ -33,9 +31,9 @@ ${legend()}</section>
 </div>
 <noscript><p>Without scripts there is only text:</p><ul>${data.map(({ key, message }) => html`<li>${key === '' ? undefined : html`key <code>${key}</code>: `}${message}</li>`)}</ul></noscript></main>
 <footer>Keys: <kbd>←</kbd> <kbd>→</kbd> one step, <kbd>Home</kbd> <kbd>End</kbd> first and last, <kbd>n</kbd> <kbd>p</kbd> next and previous operation, <kbd>t</kbd> real time, <kbd>Esc</kbd> back to the longest order. The address holds what is shown, so that it can be passed on.</footer>
-<script type="application/json" id="data">${scriptJson(data)}</script>
-<script>${new Markup(EXPLAIN_SCRIPT)}</script>`;
-  return page(`Not linearizable – ${printable(title)}`, body);
+<script type="application/json" id="data">${scriptJson(data)}</script>`;
+  const assets = { script: 'explain.js', styles: ['base.css', 'explain.css'] } as const;
+  return standalonePage({ title: `Not linearizable – ${printable(title)}`, body, ...assets });
 }
 
 function head(
@@ -93,23 +91,6 @@ function legend(): Markup {
     ['point', 'where it takes effect in the order shown'],
   ];
   return html`<div class="legend" aria-label="Legend">${entries.map(([kind, words]) => html`<span><i class="${kind}">${kind === 'point' ? '3' : kind === 'blocked' ? '×' : ''}</i>${words}</span>`)}<span><b>◂</b><b>▸</b>ended before it, began after it: the one pointed at</span></div>`;
-}
-
-function page(title: string, body: Markup): string {
-  const policy =
-    `default-src 'none'; style-src ${hash(PAGE_STYLE)} ${hash(EXPLAIN_STYLE)}; script-src ${hash(EXPLAIN_SCRIPT)}; ` +
-    `base-uri 'none'; form-action 'none'`;
-  return html`<!doctype html>
-<html lang="en"><head><meta charset="utf-8">
-<meta http-equiv="Content-Security-Policy" content="${new Markup(policy)}">
-<meta name="viewport" content="width=device-width, initial-scale=1"><meta name="color-scheme" content="light dark"><meta name="referrer" content="no-referrer">
-<title>${title}</title><style>${new Markup(PAGE_STYLE)}</style><style>${new Markup(EXPLAIN_STYLE)}</style></head>
-<body>${body}</body></html>
-`.text;
-}
-
-function hash(text: string): string {
-  return `'sha256-${createHash('sha256').update(text).digest('base64')}'`;
 }
 
 /** Name of the page beside the report of a run. */

@@ -6,7 +6,7 @@ import type { LogLine } from '../log-lines.js';
 import { clocksNote } from '../notes.js';
 import { NODE_STATES, stateUnder, stateWords, type Spans } from '../spans.js';
 import { showValue } from '../../shared/text.js';
-import type { ClockLine, LogColumns, RunData, Track } from '../viewer/format.js';
+import type { ClockLine, LogColumns, RunData, Track } from '../browser/viewer/format.js';
 import { operationsAt, outcomeOf, OUTCOME_NAMES, resultOf, type Operations } from './operations.js';
 
 /** Longest text of a value in the timeline's data, characters. */

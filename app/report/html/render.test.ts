@@ -7,9 +7,9 @@ import { syntheticRun } from '../testing/synthetic-run.js';
 import { isWellFormed } from '../testing/well-formed.js';
 import { renderHtml } from './render.js';
 import { escapeHtml, scriptJson } from './escape.js';
-import type { RunData } from '../viewer/format.js';
-import { runOf, type Run } from '../viewer/load.js';
-import { viewerScript } from './viewer-script.js';
+import type { RunData } from '../browser/viewer/format.js';
+import { runOf, type Run } from '../browser/viewer/load.js';
+import { asset } from './page.js';
 
 const HOSTILE = `</script></style><img src=x onerror=alert(1)><!-- "'\``;
 
@@ -150,8 +150,8 @@ describe('renderHtml', () => {
 
 describe("the page's script", () => {
   it('parses, and cannot end its element', () => {
-    expect(() => new Script(viewerScript())).not.toThrow();
-    expect(viewerScript()).not.toMatch(/<\/script|<!--/i);
+    expect(() => new Script(asset('report.js').text)).not.toThrow();
+    expect(asset('report.js').text).not.toMatch(/<\/script|<!--/i);
   });
 });
 

@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto';
 import type { Op } from '../../../src/history/op.js';
 import type { LogFile } from '../../store/node-logs.js';
 import { faultNames } from '../../store/fault-names.js';
@@ -19,9 +18,8 @@ import {
 } from './tables.js';
 import { operationsOf } from './operations.js';
 import { packed, pageData } from './page-data.js';
-import { PAGE_STYLE } from './page/style.js';
 import { timelineSection } from './timeline.js';
-import { viewerScript } from './viewer-script.js';
+import { standalonePage } from './page.js';
 
 /** A stored run: all that a report is made of. */
 export interface ReportInput {
@@ -70,26 +68,9 @@ ${exercisedSection(results)}
 ${planSection(plan, run, results)}
 ${filesSection({ explanation, messages }, data.clocks.length > 0)}
 </main><footer>faultline ${run.version}. This page holds the whole history and needs no network.</footer>
-<script type="text/plain" id="data">${new Markup(packed(data))}</script>
-<script>${new Markup(viewerScript())}</script>`;
-  return page(`${verdictWords(results)} – ${plan.workload}, seed ${plan.seed}`, body);
-}
-
-function page(title: string, body: Markup): string {
-  const policy =
-    `default-src 'none'; style-src ${hash(PAGE_STYLE)}; script-src ${hash(viewerScript())}; ` +
-    `base-uri 'none'; form-action 'none'`;
-  return html`<!doctype html>
-<html lang="en"><head><meta charset="utf-8">
-<meta http-equiv="Content-Security-Policy" content="${new Markup(policy)}">
-<meta name="viewport" content="width=device-width, initial-scale=1"><meta name="color-scheme" content="light dark"><meta name="referrer" content="no-referrer">
-<title>${title}</title><style>${new Markup(PAGE_STYLE)}</style></head>
-<body>${body}</body></html>
-`.text;
-}
-
-function hash(text: string): string {
-  return `'sha256-${createHash('sha256').update(text).digest('base64')}'`;
+<script type="text/plain" id="data">${new Markup(packed(data))}</script>`;
+  const title = `${verdictWords(results)} – ${plan.workload}, seed ${plan.seed}`;
+  return standalonePage({ title, body, script: 'report.js', styles: ['base.css'] });
 }
 
 function head(
@@ -118,7 +99,7 @@ function head(
   ] as const;
   return html`<header><div class="verdict ${results.verdict}"><h1>${verdictWords(results)}</h1><p>${results.headline}</p>
 <p class="meta">${plan.workload} on ${plural(plan.nodes, 'node')} (${plan.system}, ${plan.cluster}), faults: ${faultNames(plan).join(', ') || 'none'}, seed ${plan.seed}${plan.bugs.length === 0 || bugs.length > 0 ? '' : `, bugs switched on: ${plan.bugs.join(', ')}`}. Started ${run.started}.</p>${bugs.map(({ name, meaning }) => html`<p class="meta"><b>${name}</b> is switched on: ${meaning}</p>`)}${endedEarly(results)}
-<p class="repeat">Run it again: <code id="command">${plan.command}</code> <button type="button" class="copy" data-copies="command" hidden>Copy</button></p></div>
+<p class="repeat">Run it again: <code id="command">${plan.command}</code> <button type="button" class="copy" hidden>Copy</button></p></div>
 <div class="facts">${facts.map(([figure, words]) => html`<div><b>${figure}</b><span>${words}</span></div>`)}</div>
 <nav aria-label="Parts of the report">${links.map(([id, words]) => html`<a href="#${id}">${words}</a>`)}</nav></header>`;
 }

@@ -1,6 +1,6 @@
 import type { PlacedLines } from '../log-lines.js';
 import { plural } from '../../shared/text.js';
-import type { RunData, ClockLine } from '../viewer/format.js';
+import type { RunData, ClockLine } from '../browser/viewer/format.js';
 import { html, type Markup } from './escape.js';
 import { OUTCOME_NAMES } from './operations.js';
 
@@ -10,7 +10,7 @@ const KEYS_OFFERED = 500;
 /** So many lines are shown of a log that does not say when; the file has them all. */
 const UNDATED_SHOWN = 200;
 
-/** The place of the charts and of the list of events: the viewer (app/report/viewer) fills it. */
+/** The place of the charts and of the list of events: the viewer (app/report/browser) fills it. */
 export function timelineSection(data: RunData, undated: PlacedLines['undated']): Markup {
   return html`<section id="timeline"><h2>The run over time</h2>
 ${controls(data)}

@@ -8,7 +8,7 @@ import type { MessagesInput } from './input.js';
 import { labelsOf } from './labels.js';
 import { msText, sceneOf, SIZE, type Scene } from './scene.js';
 import { storyOf } from './story.js';
-import { DIAGRAM_STYLE } from './style.js';
+import { asset } from '../html/page.js';
 
 const FOOT_LINE = 15;
 /** With more arrows than this, those that carried nothing at fault are paler. */
@@ -46,7 +46,7 @@ export function drawScene(scene: Scene, prefix: string, patterns = true): Markup
   const about =
     `Messages between ${story.lanes.map(({ label }) => label).join(', ')} from ${msText(window.fromNs, window)} to ` +
     `${msText(window.toNs, window)} ms`;
-  return html`<svg xmlns="http://www.w3.org/2000/svg" class="fl-messages${story.messages.length > CROWDED ? ' crowded' : ''}" width="${width}" height="${round(height)}" viewBox="0 0 ${width} ${round(height)}" role="img" aria-label="${printable(about)}"><title>${printable(anomaly === undefined ? about : `${anomaly.kind}: ${anomaly.message}`)}</title><style>${new Markup(DIAGRAM_STYLE)}</style>${patterns ? PATTERNS : undefined}<rect class="paper" width="${width}" height="${round(height)}"/>${drawAxis(scene)}${drawLanes(scene)}${drawFaults(scene)}${drawOperations(scene, prefix)}${drawArrows(scene, prefix)}${drawLabels(labels, scene)}${drawHead(scene)}${footLines.map((line, i) => html`<text class="foot" x="12" y="${round(scene.height + i * FOOT_LINE)}">${line}</text>`)}</svg>`;
+  return html`<svg xmlns="http://www.w3.org/2000/svg" class="fl-messages${story.messages.length > CROWDED ? ' crowded' : ''}" width="${width}" height="${round(height)}" viewBox="0 0 ${width} ${round(height)}" role="img" aria-label="${printable(about)}"><title>${printable(anomaly === undefined ? about : `${anomaly.kind}: ${anomaly.message}`)}</title><style>${asset('message-diagram.css')}</style>${patterns ? PATTERNS : undefined}<rect class="paper" width="${width}" height="${round(height)}"/>${drawAxis(scene)}${drawLanes(scene)}${drawFaults(scene)}${drawOperations(scene, prefix)}${drawArrows(scene, prefix)}${drawLabels(labels, scene)}${drawHead(scene)}${footLines.map((line, i) => html`<text class="foot" x="12" y="${round(scene.height + i * FOOT_LINE)}">${line}</text>`)}</svg>`;
 }
 
 function footText({ story }: Scene, unplaced: number): string {

@@ -3,8 +3,8 @@ import { Script } from 'node:vm';
 import { describe, expect, it } from 'vitest';
 import { isWellFormed } from '../testing/well-formed.js';
 import { messagesHtml } from './render.js';
-import { MESSAGES_SCRIPT } from './page/script.js';
 import { staleRead } from './testing/stale-read.js';
+import { asset } from '../html/page.js';
 
 const HOSTILE = `</script></style><img src=x onerror=alert(1)><!-- "'\``;
 
@@ -66,7 +66,7 @@ describe('messagesHtml', () => {
   });
 
   it('has a script that parses and cannot end its element', () => {
-    expect(() => new Script(MESSAGES_SCRIPT)).not.toThrow();
-    expect(MESSAGES_SCRIPT).not.toMatch(/<\/script|<!--/i);
+    expect(() => new Script(asset('messages.js').text)).not.toThrow();
+    expect(asset('messages.js').text).not.toMatch(/<\/script|<!--/i);
   });
 });

@@ -1,18 +1,14 @@
-import { createHash } from 'node:crypto';
 import type { StoredAnomaly } from '../../store/schema.js';
-import { html, Markup } from '../html/escape.js';
-import { PAGE_STYLE } from '../html/page/style.js';
+import { html, type Markup } from '../html/escape.js';
 import { plural, printable } from '../../shared/text.js';
 import { drawScene, drawStickyHead } from './diagram.js';
 import { eventTable } from './event-list.js';
 import type { MessagesInput } from './input.js';
 import { observations } from './observations.js';
 import { legend } from './legend.js';
-import { MESSAGES_SCRIPT } from './page/script.js';
-import { MESSAGES_STYLE } from './page/style.js';
 import { msText, sceneOf, type Scene } from './scene.js';
 import { storyOf } from './story.js';
-import { DIAGRAM_STYLE } from './style.js';
+import { standalonePage } from '../html/page.js';
 
 export interface MessagesOptions {
   /** Whose messages they are: a run in words. */
@@ -42,9 +38,14 @@ export function messagesHtml(input: MessagesInput, { title, system }: MessagesOp
       : html`<section><div class="text"><h2>${others.length} more, without a diagram</h2><ul>${others.map(({ kind, message }) => html`<li><strong>${kind}</strong>: ${printable(message)}</li>`)}</ul></div></section>`;
   const body = html`<header class="messages"><p class="meta">${printable(title)}${system === undefined ? undefined : html` · ${printable(system)}`}</p><h1>Who sent what to whom</h1>${drawn.length < 2 ? undefined : html`<nav aria-label="Findings">${drawn.map((anomaly, i) => html`<a href="#d${i}">${anomaly?.kind}${anomaly?.key === undefined ? '' : ` on ${anomaly.key}`}</a>`)}</nav>`}</header>
 <main class="messages">${sections}${rest}<p id="said" class="said" aria-live="polite">Point at an arrow to see all of it, or press <kbd>↓</kbd> <kbd>↑</kbd> in the diagram to go from message to message.</p></main>
-<footer class="messages">Times are milliseconds of the run's clock. This page needs no network.</footer>
-<script>${new Markup(MESSAGES_SCRIPT)}</script>`;
-  return page(`Messages – ${printable(title)}`, body);
+<footer class="messages">Times are milliseconds of the run's clock. This page needs no network.</footer>`;
+  return standalonePage({
+    title: `Messages – ${printable(title)}`,
+    body,
+    script: 'messages.js',
+    styles: ['base.css', 'messages.css'],
+    bodyStyles: ['message-diagram.css'],
+  });
 }
 
 function section(scene: Scene, number: number): Markup {
@@ -72,23 +73,6 @@ function linked({ message }: StoredAnomaly, { boxes }: Scene, prefix: string): M
     const box = /^#\d+$/.test(part) ? boxOf.get(Number(part.slice(1))) : undefined;
     return box === undefined ? html`${part}` : html`<a href="#${prefix}${box}">${part}</a>`;
   })}`;
-}
-
-function page(title: string, body: Markup): string {
-  const policy =
-    `default-src 'none'; style-src ${hash(PAGE_STYLE)} ${hash(DIAGRAM_STYLE)} ${hash(MESSAGES_STYLE)}; ` +
-    `script-src ${hash(MESSAGES_SCRIPT)}; base-uri 'none'; form-action 'none'`;
-  return html`<!doctype html>
-<html lang="en"><head><meta charset="utf-8">
-<meta http-equiv="Content-Security-Policy" content="${new Markup(policy)}">
-<meta name="viewport" content="width=device-width, initial-scale=1"><meta name="color-scheme" content="light dark"><meta name="referrer" content="no-referrer">
-<title>${title}</title><style>${new Markup(PAGE_STYLE)}</style><style>${new Markup(MESSAGES_STYLE)}</style></head>
-<body>${body}</body></html>
-`.text;
-}
-
-function hash(text: string): string {
-  return `'sha256-${createHash('sha256').update(text).digest('base64')}'`;
 }
 
 /** Name of the page beside the report of a run. */

@@ -1,5 +1,6 @@
+import { createHash } from 'node:crypto';
 import { html, type Markup } from '../../report/html/escape.js';
-import { SCRIPT_URL, STYLE_URL } from '../assets/index.js';
+import { asset, htmlDocument, type Asset } from '../../report/html/page.js';
 
 export interface Page {
   readonly title: string;
@@ -14,13 +15,18 @@ export interface Page {
 export function pageHtml({ title, part, body, head }: Page): string {
   const entry = (name: typeof part, url: string, words: string): Markup =>
     html`<a href="${url}"${name === part ? html` aria-current="page"` : undefined}>${words}</a>`;
-  return html`<!doctype html>
-<html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1"><meta name="color-scheme" content="light dark">
-<title>${title} – faultline</title><link rel="icon" href="data:,"><link rel="stylesheet" href="${STYLE_URL}"><script src="${SCRIPT_URL}" defer></script>${head}</head>
-<body><a class="skip" href="#content">To the content</a>
-<header class="bar"><a class="name" href="/">faultline</a><nav aria-label="Main">${entry('runs', '/', 'Runs')}${entry('trends', '/trends', 'Trends')}</nav></header>
-<main id="content">${body}</main></body></html>
-`.text;
+  const links = html`<link rel="icon" href="data:,"><link rel="stylesheet" href="${assetUrl('results.css')}">
+    <script src="${assetUrl('results.js')}" defer></script>${head}`;
+  const content = html`<a class="skip" href="#content">To the content</a>
+    <header class="bar"><a class="name" href="/">faultline</a>
+      <nav aria-label="Main">${entry('runs', '/', 'Runs')}${entry('trends', '/trends', 'Trends')}</nav></header>
+    <main id="content">${body}</main>`;
+  return htmlDocument(`${title} – faultline`, links, content);
+}
+
+/** Where an asset is served. The URL changes with the content, so browsers can cache it forever. */
+export function assetUrl(name: Asset): string {
+  return `/assets/${createHash('sha256').update(asset(name).text).digest('hex').slice(0, 12)}/${name}`;
 }
 
 /** A region that scrolls sideways if it has to, also by keys. */

@@ -36,6 +36,24 @@ export class FakeElement {
     this.children.push(...parts);
   }
 
+  appendChild(child: FakeElement): FakeElement {
+    this.append(child);
+    return child;
+  }
+
+  replaceChildren(...parts: readonly (FakeElement | string)[]): void {
+    this.children.splice(0, Infinity, ...parts);
+  }
+
+  querySelector(name: string): FakeElement | undefined {
+    return this.all().find((element) => element.name === name);
+  }
+
+  toggleAttribute(name: string, on: boolean): void {
+    if (on) this.attributes.set(name, '');
+    else this.attributes.delete(name);
+  }
+
   setAttribute(name: string, value: string): void {
     this.attributes.set(name, value);
     if (name.startsWith('data-')) this.dataset[name.slice('data-'.length)] = value;
@@ -77,6 +95,7 @@ export function runPage(page: string, address = ''): RanPage {
   new Script(script).runInNewContext({
     document: {
       getElementById: (id: string) => elements.get(id) ?? null,
+      querySelector: (selector: string) => elements.get(selector.replace('#', '')) ?? null,
       createElement: (name: string) => new FakeElement(name),
       createElementNS: (_: string, name: string) => new FakeElement(name),
       addEventListener: (type: string, listener: (event: unknown) => void) => listeners.set(type, listener),

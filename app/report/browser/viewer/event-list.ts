@@ -1,5 +1,6 @@
 import { entryOf, eventsOf, firstFrom, visibleEvents, type Events } from './events.js';
 import type { View } from './view.js';
+import { byId, classes, element } from '../dom.js';
 
 /** Pixels of a line, and the tallest element that every browser can scroll. */
 const LINE = 21;
@@ -116,18 +117,11 @@ export class EventList {
   #line(events: Events, n: number, top: number): HTMLElement {
     const { run, selected } = this.#view;
     const { time, source, words, look, operation } = entryOf(run, events, n);
-    const line = document.createElement('div');
-    line.className = `event ${look}${operation !== undefined && run.atFault[operation] === 1 ? ' at-fault' : ''}${operation !== undefined && operation === selected ? ' chosen' : ''}`;
+    const atFault = operation !== undefined && run.atFault[operation] === 1;
+    const kind = classes(`event ${look}`, { 'at-fault': atFault, chosen: operation === selected });
+    const cells = [(time / 1e6).toFixed(4), source, words].map((text) => element('span', { title: text }, text));
+    const line = element('div', { class: kind, 'data-operation': operation }, ...cells);
     line.style.top = `${top}px`;
-    if (operation !== undefined) line.dataset['operation'] = String(operation);
-    line.append(
-      ...[`${(time / 1e6).toFixed(4)}`, source, words].map((text) => {
-        const part = document.createElement('span');
-        part.textContent = text;
-        part.title = text;
-        return part;
-      }),
-    );
     return line;
   }
 
@@ -137,13 +131,6 @@ export class EventList {
     this.#followed = Number(line.dataset['operation']);
     this.#view.select(this.#followed);
   }
-}
-
-/** The page's element of that id. Throws Error if it has none: the page and its script do not belong together. */
-export function byId(id: string): HTMLElement {
-  const element = document.getElementById(id);
-  if (element === null) throw new Error(`the page has no #${id}`);
-  return element;
 }
 
 function isChecked(id: string): boolean {

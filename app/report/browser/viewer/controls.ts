@@ -1,4 +1,4 @@
-import { byId } from './event-list.js';
+import { byId } from '../dom.js';
 import { NO_FILTER, type Filter } from './filter.js';
 import { describe, textOf } from './load.js';
 import { GROUPINGS } from './rows.js';

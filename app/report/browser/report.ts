@@ -1,10 +1,11 @@
-import { Charts } from './charts.js';
-import { connectControls, tellState } from './controls.js';
-import { byId, EventList } from './event-list.js';
-import { loadRun } from './load.js';
-import { goTo, keepAddress } from './place.js';
-import { followPointer } from './pointer.js';
-import { View } from './view.js';
+import { Charts } from './viewer/charts.js';
+import { connectControls, tellState } from './viewer/controls.js';
+import { EventList } from './viewer/event-list.js';
+import { loadRun } from './viewer/load.js';
+import { goTo, keepAddress } from './viewer/place.js';
+import { followPointer } from './viewer/pointer.js';
+import { View } from './viewer/view.js';
+import { byId, connectCopyButtons } from './dom.js';
 
 /** Brings the report to life: everything else on the page stands without it. */
 async function start(): Promise<void> {
@@ -13,7 +14,7 @@ async function start(): Promise<void> {
   const events = new EventList(view);
   connectControls(view);
   followPointer(view, charts);
-  connectCopying();
+  connectCopyButtons(document);
   view.onChange(() => {
     charts.draw();
     events.update();
@@ -34,20 +35,6 @@ async function start(): Promise<void> {
   keepAddress(view);
   view.changed();
   document.documentElement.dataset['ready'] = 'true';
-}
-
-/** Buttons that copy the text before them. */
-function connectCopying(): void {
-  for (const button of document.querySelectorAll<HTMLButtonElement>('button.copy')) {
-    button.hidden = false;
-    button.addEventListener('click', () => {
-      const text = document.getElementById(button.dataset['copies'] ?? '')?.textContent ?? '';
-      navigator.clipboard.writeText(text).then(
-        () => (button.textContent = 'Copied'),
-        () => (button.textContent = 'Select it and press Ctrl+C'),
-      );
-    });
-  }
 }
 
 start().catch((error: unknown) => {

@@ -1,5 +1,5 @@
 import { availabilityPanel, drawOverview, throughputPanel } from './rates.js';
-import { byId } from './event-list.js';
+import { byId } from '../dom.js';
 import { clocksPanel } from './clocks.js';
 import { latencyPanel } from './latency.js';
 import { plotOf, readColors, type Colors, type Hit, type Panel, type Plot } from './plot.js';

@@ -1,5 +1,5 @@
 import type { Chart, Charts } from './charts.js';
-import { byId } from './event-list.js';
+import { byId } from '../dom.js';
 import { LEFT, RIGHT, type Hit } from './plot.js';
 import type { View } from './view.js';
 

@@ -1,0 +1,14 @@
+// Bundles what runs in a browser: one script per page, and the style sheets. app/report/html/page.ts reads the result.
+import { build } from 'esbuild';
+
+const PAGES = ['report', 'explain', 'messages', 'results'];
+
+await build({
+  entryPoints: [...PAGES.map((page) => `app/report/browser/${page}.ts`), 'app/report/browser/styles/*.css'],
+  outdir: 'dist/bundle/browser',
+  entryNames: '[name]',
+  bundle: true,
+  minify: true,
+  format: 'iife',
+  target: ['chrome109', 'firefox113', 'safari16.4'],
+});
