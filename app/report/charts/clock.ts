@@ -1,4 +1,5 @@
 import type { ContinuousScale } from 'd3-node';
+import type { TraitsByNemesis } from '../../../src/history/harm.js';
 import type { Op } from '../../../src/history/op.js';
 import { clocksNote } from '../notes.js';
 import { spansOf, type FaultSpan } from '../spans.js';
@@ -54,11 +55,11 @@ interface Reading {
  * logarithmic from there. SVG text; undefined of a history that does not tell. A line breaks off where its node gave no
  * answer.
  */
-export function clockChart(ops: readonly Op[]): string | undefined {
+export function clockChart(ops: readonly Op[], traits?: TraitsByNemesis): string | undefined {
   const readings = readingsOf(ops);
   if (readings.size === 0) return undefined;
-  const spans = spansOf(ops);
-  const faults = spans.faults.filter(({ nemesis }) => nemesis === 'clock');
+  const spans = spansOf(ops, traits);
+  const faults = spans.faults.filter(({ harm }) => harm.part === 'clocks');
   const chart = frame(
     {
       title: 'Clock offsets',

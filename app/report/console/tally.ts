@@ -1,5 +1,6 @@
 import type { Op } from '../../../src/history/op.js';
-import { faultNote, faultWords, leaderNote, nemesisOf, type LeaderNote } from '../notes.js';
+import { faultWords, leaderNote, nemesisOf, type LeaderNote } from '../notes.js';
+import { faultNote } from '../../../src/history/faults.js';
 
 /** Something worth a line while a run goes on. `time` in nanoseconds of the run. */
 export interface Happening {

@@ -5,7 +5,7 @@ import type { LogLine } from '../log-lines.js';
 import {
   NODE_STATES,
   stateUnder,
-  stateWords,
+  isChangingCut,
   type FaultSpan,
   type LeaderSpan,
   type NodeState,
@@ -95,19 +95,19 @@ export function meanwhile(operation: Operation, { spans: { faults, leaders }, no
 function sufferedWords(fault: FaultSpan, nodes: readonly string[]): string {
   const {
     nemesis,
-    note: { kind, grudge, targets = [] },
+    note: { kind, grudge, targets },
   } = fault;
   const cuts = grudge === undefined ? undefined : grudgeWords(grudge, nodes);
   if (cuts !== undefined) return `${nemesis} ${kind}: ${cuts}`;
   // Cuts that change while the fault lasts are not told one by one.
-  if (nemesis === 'partition' && grudge === undefined)
+  if (isChangingCut(fault))
     return (
-      `partition ${kind}: ` +
+      `${nemesis} ${kind}: ` +
       `changing cuts around ${targets.length === nodes.length ? 'all nodes' : targets.join(', ')}`
     );
   const suffered = NODE_STATES.flatMap((state) => {
     const whom = nodes.filter((node) => stateUnder(fault, node, nodes) === state);
-    return whom.length === 0 ? [] : [`${whom.join(', ')} ${stateWords(nemesis, state)}`];
+    return whom.length === 0 ? [] : [`${whom.join(', ')} ${fault.harm.stateLabel ?? state}`];
   });
   return suffered.length === 0 ? fault.label : `${nemesis} ${kind}: ${suffered.join('; ')}`;
 }

@@ -4,7 +4,7 @@ import { NS_PER_MS } from '../../../src/time/clock.js';
 import type { StoredResults } from '../../store/schema.js';
 import type { LogLine } from '../log-lines.js';
 import { clocksNote } from '../notes.js';
-import { NODE_STATES, stateUnder, stateWords, type Spans } from '../spans.js';
+import { NODE_STATES, stateUnder, type Spans } from '../spans.js';
 import { showValue } from '../../shared/text.js';
 import type { ClockLine, LogColumns, RunData, Track } from '../browser/viewer/format.js';
 import { operationsAt, outcomeOf, OUTCOME_NAMES, resultOf, type Operations } from './operations.js';
@@ -120,8 +120,8 @@ function nodeSpans({ faults, leaders }: Spans, node: string, nodes: readonly str
     ...found
       .sort((a, b) => severity(b.state) - severity(a.state))
       .flatMap(({ state, fault }): Track['spans'] => {
-        const { from, to, ending, nemesis, label } = fault;
-        const words = stateWords(nemesis, state);
+        const { from, to, ending, harm, label } = fault;
+        const words = harm.stateLabel ?? state;
         if (state !== 'killed' || ending >= to) return [[micros(from), micros(to), `${words} (${label})`, state]];
         return [
           [micros(from), micros(ending), `${words} (${label})`, state],

@@ -1,3 +1,4 @@
+import type { TraitsByNemesis } from '../../../src/history/harm.js';
 import type { Op } from '../../../src/history/op.js';
 import type { TraceEvent, TracedMessage, TracedNote, TracedState } from '../../../src/history/trace.js';
 import type { StoredAnomaly } from '../../store/schema.js';
@@ -11,6 +12,8 @@ export interface MessagesInput {
   readonly anomalies: readonly StoredAnomaly[];
   /** In the order of their lanes. */
   readonly nodes: readonly string[];
+  /** What each nemesis harms; without it, only the built-in ones are known. */
+  readonly nemesisTraits?: TraitsByNemesis | undefined;
 }
 
 /** The events of a trace by kind, each in order of time; those of one moment stay in the order of the trace. */

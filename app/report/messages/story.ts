@@ -49,9 +49,12 @@ const COMFORTABLE = 60;
  * Chooses what explains an anomaly; without one, all of the run as far as there is room. Throws FaultlineError
  * `history-pairing` for a history that is none.
  */
-export function storyOf({ trace, ops, nodes }: MessagesInput, anomaly: StoredAnomaly | undefined): Story {
+export function storyOf(
+  { trace, ops, nodes, nemesisTraits }: MessagesInput,
+  anomaly: StoredAnomaly | undefined,
+): Story {
   const sorted = sortTrace(trace);
-  const { faults } = spansOf(ops);
+  const { faults } = spansOf(ops, nemesisTraits);
   const all = History.from(ops).clientOperations();
   const named = namedBy(anomaly, all);
   const window = windowOf(sorted, faults, named);
