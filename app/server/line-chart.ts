@@ -1,4 +1,4 @@
-import { html, type Markup } from '../report/html/escape.js';
+import { html, type Markup, type Part } from '../report/html/escape.js';
 
 /** A line over runs or seconds. */
 export interface LineChart {
@@ -30,13 +30,13 @@ export function lineChart({ title, show, values, positions = [] }: LineChart): M
   const line = values
     .map((value, i) => (value === null ? '' : `${(values[i - 1] ?? null) === null ? 'M' : 'L'}${x(i)} ${y(value)}`))
     .join('');
-  const points =
-    values.length > MOST_POINTS
-      ? []
-      : values.map((value, i) =>
-          value === null
-            ? undefined
-            : html`<circle cx="${x(i)}" cy="${y(value)}" r="2"><title>${[positions[i], show(value)].filter((part) => part !== undefined).join(': ')}</title></circle>`,
-        );
-  return html`<figure class="chart-small"><svg viewBox="0 0 ${WIDTH} ${HEIGHT}" role="img" aria-label="${title}: from ${show(least)} to ${show(most)}, last ${show(last)}"><path class="axis" d="M0 ${y(most)}H${WIDTH}M0 ${y(0)}H${WIDTH}"/><path class="line" d="${line}"/>${points}</svg><figcaption>last <b>${show(last)}</b>, most ${show(most)}</figcaption></figure>`;
+  const point = (value: number | null, i: number): Part =>
+    value !== null &&
+    html`<circle cx="${x(i)}" cy="${y(value)}" r="2">
+      <title>${positions[i] !== undefined && `${positions[i]}: `}${show(value)}</title></circle>`;
+  return html`<figure class="chart-small"><svg viewBox="0 0 ${WIDTH} ${HEIGHT}" role="img"
+    aria-label="${title}: from ${show(least)} to ${show(most)}, last ${show(last)}">
+    <path class="axis" d="M0 ${y(most)}H${WIDTH}M0 ${y(0)}H${WIDTH}"/><path class="line" d="${line}"/>
+    ${values.length <= MOST_POINTS && values.map(point)}</svg>
+    <figcaption>last <b>${show(last)}</b>, most ${show(most)}</figcaption></figure>`;
 }

@@ -54,16 +54,9 @@ export function neighbours(
 
 /** Revisions whose finished runs have different verdicts, the latest last. */
 export function flakyOf({ runs }: Pick<Series, 'runs'>): readonly Flaky[] {
-  const byRevision = new Map<string, ListedRun[]>();
-  for (const run of runs) {
-    if (run.revision === undefined || run.verdict === 'unfinished') continue;
-    const own = byRevision.get(run.revision);
-    if (own === undefined) byRevision.set(run.revision, [run]);
-    else own.push(run);
-  }
-  return [...byRevision]
-    .filter(([, own]) => new Set(own.map(({ state }) => state)).size > 1)
-    .map(([revision, own]) => ({ revision, runs: own }));
+  return [...groupRuns(runs, ({ verdict, revision }) => (verdict === 'unfinished' ? undefined : revision))]
+    .map(([revision, group]) => ({ revision, runs: group }))
+    .filter((group) => new Set(group.runs.map(({ state }) => state)).size > 1);
 }
 
 /**
@@ -87,6 +80,21 @@ export function countStates(runs: readonly ListedRun[]): string {
     .sort(([, a], [, b]) => b - a)
     .map(([state, count]) => `${count} ${state}`)
     .join(', ');
+}
+
+/** Groups runs by a key, in order of first appearance. Runs without a key are left out. */
+export function groupRuns(
+  runs: readonly ListedRun[],
+  keyOf: (run: ListedRun) => string | undefined,
+): ReadonlyMap<string, readonly ListedRun[]> {
+  const groups = new Map<string, ListedRun[]>();
+  for (const run of runs) {
+    const key = keyOf(run);
+    if (key === undefined) continue;
+    if (!groups.has(key)) groups.set(key, []);
+    groups.get(key)?.push(run);
+  }
+  return groups;
 }
 
 function order(a: string, b: string): number {

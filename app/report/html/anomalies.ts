@@ -3,11 +3,12 @@ import type { StoredAnomaly, StoredChecker, StoredResults } from '../../store/sc
 import { NS_PER_S } from '../../../src/time/clock.js';
 import { MOST_KEYS, parseExplained } from '../explain/explained.js';
 import { clip, plural, showValue } from '../../shared/text.js';
-import { html, Markup } from './escape.js';
+import { html, type Markup } from './escape.js';
 import { operationsAt, outcomeOf, resultOf, type Operations } from './operations.js';
 import { decisive, meanwhile, meanwhileWords, type Circumstances } from './meanwhile.js';
 import type { PagesBeside } from './tables.js';
 import { spaceTimeDiagram, type Shown } from './space-time.js';
+import { checkerMark, link, mark, scrolling, section } from './parts.js';
 
 /** So many anomalies get a table and a diagram, all but the first folded up; the others a line. */
 const DETAILED = 20;
@@ -38,9 +39,9 @@ export function findingsSection(
 ): Markup {
   const { checkers, headline } = results;
   const sent =
-    messages === undefined
-      ? undefined
-      : html`<p><a href="${messages}">Who sent what to whom</a>: the messages around the findings, with leaders, faults and losses.</p>`;
+    messages !== undefined &&
+    html`<p>${link(messages, 'Who sent what to whom')}:
+      the messages around the findings, with leaders, faults and losses.</p>`;
   const worstFirst = [...checkers].sort((a, b) => rank(a) - rank(b));
   const firstNumber = numbers(checkers);
   const explanations = new Map(
@@ -51,7 +52,8 @@ export function findingsSection(
           .map(({ key }, i) => [key, i === 0 ? explanation : `${explanation}#key=${i}`]),
   );
   const context = { ...circumstances, operations, headline, explanations };
-  return html`<section id="findings"><h2>Findings</h2>${sent}${worstFirst.map((checker) => checkerBlock(checker, firstNumber.get(checker.name) ?? 0, context))}</section>`;
+  const blocks = worstFirst.map((checker) => checkerBlock(checker, firstNumber.get(checker.name) ?? 0, context));
+  return section('findings', 'Findings', sent, blocks);
 }
 
 /** Number of each checker's first anomaly in the order of the page's data. */
@@ -72,48 +74,48 @@ function rank({ valid }: StoredChecker): number {
 
 function checkerBlock(checker: StoredChecker, first: number, context: Context): Markup {
   const { name, judges, valid, summary, anomalies } = checker;
-  const word = valid === true ? 'ok' : valid === false ? 'failed' : valid === 'crash' ? 'crashed' : 'unknown';
   const body = valid === true ? notes(anomalies) : detailed(anomalies, first, context);
-  return html`<div class="checker"><h3><span class="mark ${word}">${word}</span> ${name} <small>${judges}</small></h3><p>${summary}</p>${body}</div>`;
+  return html`<div class="checker"><h3>${checkerMark(valid)} ${name} <small>${judges}</small></h3>
+    <p>${summary}</p>${body}</div>`;
 }
 
 /** What a checker that is content remarks is no finding. */
 function notes(anomalies: readonly StoredAnomaly[]): Markup | undefined {
-  return anomalies.length === 0
-    ? undefined
-    : html`<details class="note"><summary>${plural(anomalies.length, 'remark')}</summary><ul>${anomalies.map(({ message }) => html`<li>${message}</li>`)}</ul></details>`;
+  if (anomalies.length === 0) return undefined;
+  return html`<details class="note"><summary>${plural(anomalies.length, 'remark')}</summary>
+    <ul>${anomalies.map(({ message }) => html`<li>${message}</li>`)}</ul></details>`;
 }
 
 function detailed(anomalies: readonly StoredAnomaly[], first: number, context: Context): Markup {
   const others = anomalies
     .slice(DETAILED)
     .map((anomaly, i) => html`<li>${title(anomaly)} ${jump(first + DETAILED + i)}<br>${anomaly.message}</li>`);
-  const more =
-    others.length === 0
-      ? undefined
-      : html`<details><summary>${others.length} more</summary><ul>${others}</ul></details>`;
-  return html`${anomalies.slice(0, DETAILED).map((anomaly, i) => anomalyBlock(anomaly, first + i, i === 0, context))}${more}`;
+  return html`${anomalies.slice(0, DETAILED).map((anomaly, i) => anomalyBlock(anomaly, first + i, i === 0, context))}
+    ${others.length > 0 && html`<details><summary>${others.length} more</summary><ul>${others}</ul></details>`}`;
 }
 
 function anomalyBlock(anomaly: StoredAnomaly, number: number, open: boolean, context: Context): Markup {
   const positions = operationsAt(context.operations, anomaly);
   const said = anomaly.message === context.headline ? undefined : html`<br>${anomaly.message}`;
   const why = context.explanations.get(anomaly.key);
-  const links = html`<p class="links">${positions.length === 0 ? undefined : jump(number)}${why === undefined ? undefined : html` <a href="${why}">Why no order is possible</a>, step by step`}</p>`;
-  return html`<details class="anomaly" id="anomaly-${number}" ${new Markup(open ? 'open' : '')}><summary>${title(anomaly)}${said}</summary>${toldBy(anomaly, positions, context)}${links}</details>`;
+  const explanation = why !== undefined && html` ${link(why, 'Why no order is possible')}, step by step`;
+  return html`<details class="anomaly" id="anomaly-${number}" ${open && 'open'}>
+    <summary>${title(anomaly)}${said}</summary>${evidence(anomaly, positions, context)}
+    <p class="links">${positions.length > 0 && jump(number)}${explanation}</p></details>`;
 }
 
 /** The operations of an anomaly: what went on meanwhile, a table, and a picture. */
-function toldBy(anomaly: StoredAnomaly, positions: readonly number[], context: Context): Markup | undefined {
+function evidence(anomaly: StoredAnomaly, positions: readonly number[], context: Context): Markup | undefined {
   const shown = chosen(positions, anomaly, context.operations);
   const culprit = decisive(positions.flatMap((position) => context.operations.list[position] ?? []));
   if (culprit === undefined) return undefined;
   const then = meanwhile(culprit, context);
-  const cut =
-    positions.length > AT_FAULT
-      ? html`<p class="note">The first ${AT_FAULT} of ${positions.length} operations; all are in the timeline.</p>`
-      : undefined;
-  return html`${meanwhileWords(then)}${table(shown, culprit)}${cut}${spaceTimeDiagram(shown, then.faults)}<p class="note">Thick outline: named by the finding. Thin and pale: operations on the same key meanwhile. A bar open to the right: its outcome is unknown, it may take effect at any time after it began.</p>`;
+  const cut = html`<p class="note">The first ${AT_FAULT} of ${positions.length} operations;
+    all are in the timeline.</p>`;
+  return html`${meanwhileWords(then)}${table(shown, culprit)}${positions.length > AT_FAULT && cut}
+    ${spaceTimeDiagram(shown, then.faults)}
+    <p class="note">Thick outline: named by the finding. Thin and pale: operations on the same key meanwhile.
+      A bar open to the right: its outcome is unknown, it may take effect at any time after it began.</p>`;
 }
 
 function title({ kind, key }: StoredAnomaly): Markup {
@@ -176,14 +178,19 @@ function distance({ invoke, completion }: Operation, others: readonly Operation[
 
 function table(shown: readonly Shown[], culprit: Operation): Markup {
   const rows = shown.filter(({ atFault }) => atFault).map(({ operation }) => row(operation, operation === culprit));
-  return html`<div class="scroll" tabindex="0" role="group" aria-label="Operations of the finding"><table><thead><tr><th>operation</th><th>result</th><th>node</th><th class="n">began</th><th class="n">ended</th><th>outcome</th><th>process</th><th>events</th></tr></thead><tbody>${rows}</tbody></table></div>`;
+  const head = html`<tr><th>operation</th><th>result</th><th>node</th><th class="n">began</th><th class="n">ended</th>
+    <th>outcome</th><th>process</th><th>events</th></tr>`;
+  return scrolling('Operations of the finding', html`<table><thead>${head}</thead><tbody>${rows}</tbody></table>`);
 }
 
 function row(operation: Operation, isCulprit: boolean): Markup {
   const { invoke, completion } = operation;
-  const outcome = outcomeOf(operation);
   const argument = invoke.value === null ? '' : ` ${showValue(invoke.value, 80)}`;
-  return html`<tr class="${isCulprit ? 'culprit' : ''}"><td><code>${invoke.f}${argument}</code></td><td><code>${clip(resultOf(operation, 200), 200)}</code></td><td>${completion?.node ?? invoke.node}</td><td class="n">${seconds(invoke.time)}</td><td class="n">${completion === undefined ? 'never' : seconds(completion.time)}</td><td><span class="mark ${outcome}">${outcome}</span></td><td>${invoke.process}</td><td>#${invoke.index}${completion === undefined ? '' : ` – #${completion.index}`}</td></tr>`;
+  return html`<tr class="${isCulprit && 'culprit'}"><td><code>${invoke.f}${argument}</code></td>
+    <td><code>${clip(resultOf(operation, 200), 200)}</code></td><td>${completion?.node ?? invoke.node}</td>
+    <td class="n">${seconds(invoke.time)}</td><td class="n">${completion ? seconds(completion.time) : 'never'}</td>
+    <td>${mark(outcomeOf(operation))}</td><td>${invoke.process}</td>
+    <td>#${invoke.index}${completion && ` – #${completion.index}`}</td></tr>`;
 }
 
 function seconds(ns: number): string {

@@ -8,10 +8,21 @@ export class Markup {
   }
 }
 
-type Part = string | number | Markup | readonly Part[] | undefined;
+/** What a template can interpolate. `undefined` and `false` add nothing, so `condition && html` works. */
+export type Part = string | number | Markup | readonly Part[] | undefined | false;
 
-/** Template tag: what is interpolated is escaped, unless it is Markup; lists are joined; undefined is nothing. */
-export function html(literals: TemplateStringsArray, ...parts: readonly Part[]): Markup {
+const unwrapped = new WeakMap<TemplateStringsArray, readonly string[]>();
+
+/**
+ * Template tag that escapes everything interpolated except Markup, and joins lists. Templates can be wrapped as in JSX:
+ * a line break and its indentation disappear next to a tag or between two placeholders, and are one space elsewhere.
+ */
+export function html(template: TemplateStringsArray, ...parts: readonly Part[]): Markup {
+  let literals = unwrapped.get(template);
+  if (literals === undefined) {
+    literals = template.map((literal) => literal.replace(/(?<=>)\n *|\n *(?=<)|^\n *$/g, '').replace(/\n */g, ' '));
+    unwrapped.set(template, literals);
+  }
   return new Markup(literals.map((literal, i) => literal + partText(parts[i])).join(''));
 }
 
@@ -36,7 +47,7 @@ export function scriptJson(value: unknown): Markup {
 }
 
 function partText(part: Part): string {
-  if (part === undefined) return '';
+  if (part === undefined || part === false) return '';
   if (part instanceof Markup) return part.text;
   if (typeof part === 'object') return part.map(partText).join('');
   return escapeHtml(String(part));

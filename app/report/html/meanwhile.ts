@@ -113,40 +113,24 @@ function sufferedWords(fault: FaultSpan, nodes: readonly string[]): string {
 }
 
 /** The same for people. */
-export function meanwhileWords({
-  operation: { invoke, completion },
-  node,
-  faults,
-  lately,
-  leader,
-  isLed,
-  lastWords,
-}: Meanwhile): Markup {
-  const when =
-    completion?.type === 'ok'
-      ? `${seconds(invoke.time)} – ${seconds(completion.time)}`
-      : `from ${seconds(invoke.time)}`;
-  const led =
-    leader === undefined
-      ? isLed
-        ? ' Nobody was known to lead.'
-        : ''
-      : ` Known to lead since ${seconds(leader.from)}: ${leader.label}.`;
+export function meanwhileWords({ operation, node, faults, lately, leader, isLed, lastWords }: Meanwhile): Markup {
+  const { invoke, completion } = operation;
+  const began = seconds(invoke.time);
+  const when = completion?.type === 'ok' ? `${began} – ${seconds(completion.time)}` : `from ${began}`;
+  const led = leader && ` Known to lead since ${seconds(leader.from)}: ${leader.label}.`;
   const back =
-    lately === undefined
-      ? undefined
-      : html` ${node} had come back ${showLength(invoke.time - lately.to)} before from <b>${lately.words}</b>.`;
-  const words =
-    lastWords.length === 0
-      ? undefined
-      : html`<p class="note">What ${node} had logged last:</p><ul class="last-words">${lastWords.map(({ time, text }) => html`<li><code>${seconds(time)}  ${text}</code></li>`)}</ul>`;
-  return html`<p class="meanwhile"><b>Meanwhile</b> (${when}): ${faultsWords(faults)}.${back}${led}</p>${words}`;
+    lately && html` ${node} had come back ${showLength(invoke.time - lately.to)} before from <b>${lately.words}</b>.`;
+  const lines = lastWords.map(({ time, text }) => html`<li><code>${seconds(time)}  ${text}</code></li>`);
+  const log = html`<p class="note">What ${node} had logged last:</p><ul class="last-words">${lines}</ul>`;
+  return html`<p class="meanwhile"><b>Meanwhile</b> (${when}): ${faultsWords(faults)}.${back}
+    ${led ?? (isLed && ' Nobody was known to lead.')}</p>${lines.length > 0 && log}`;
 }
 
 function faultsWords(faults: readonly FaultThen[]): Markup {
   if (faults.length === 0) return html`no fault was in force`;
   const more = faults.length > MOST_LISTED ? `, and ${faults.length - MOST_LISTED} more` : '';
-  return html`${faults.slice(0, MOST_LISTED).map(({ words, from }, n) => html`${n === 0 ? '' : '; '}<b>${words}</b>, since ${seconds(from)}`)}${more}`;
+  const items = faults.map(({ words, from }, n) => html`${n > 0 && '; '}<b>${words}</b>, since ${seconds(from)}`);
+  return html`${items.slice(0, MOST_LISTED)}${more}`;
 }
 
 function showLength(ns: number): string {

@@ -6,7 +6,7 @@ import fc from 'fast-check';
 import { syntheticRun } from '../testing/synthetic-run.js';
 import { isWellFormed } from '../testing/well-formed.js';
 import { renderHtml } from './render.js';
-import { escapeHtml, scriptJson } from './escape.js';
+import { escapeHtml, html, scriptJson } from './escape.js';
 import type { RunData } from '../browser/viewer/format.js';
 import { runOf, type Run } from '../browser/viewer/load.js';
 import { asset } from './page.js';
@@ -156,6 +156,16 @@ describe("the page's script", () => {
 });
 
 describe('escaping', () => {
+  it('unwraps the lines of a template, but not of what is interpolated', () => {
+    const wrapped = html`<p id="a"
+      class="b">
+      one
+      two ${'\n <'}
+      ${[false, undefined, 0]}
+    </p>`;
+    expect(wrapped.text).toBe('<p id="a" class="b">one two \n &#60;0</p>');
+  });
+
   it('leaves no character that could open markup or close an attribute', () => {
     fc.assert(
       fc.property(fc.string({ unit: 'binary' }), (text) => !/[<>"'`\u202e]/.test(escapeHtml(text))),

@@ -1,10 +1,9 @@
 import type { Op } from '../../../src/history/op.js';
 import type { LogFile } from '../../store/node-logs.js';
-import { faultNames } from '../../store/fault-names.js';
 import type { StoredPlan, StoredResults, StoredRun } from '../../store/schema.js';
 import { placeLines } from '../log-lines.js';
 import { spansOf } from '../spans.js';
-import { plural, showCount, showMs } from '../../shared/text.js';
+import { showCount, showMs } from '../../shared/text.js';
 import { verdictWords } from '../verdict.js';
 import { findingsSection } from './anomalies.js';
 import { html, Markup } from './escape.js';
@@ -20,6 +19,7 @@ import { operationsOf } from './operations.js';
 import { packed, pageData } from './page-data.js';
 import { timelineSection } from './timeline.js';
 import { standalonePage } from './page.js';
+import { COPY_BUTTON, factTiles, link, listItems, planSentence, section } from './parts.js';
 
 /** A stored run: all that a report is made of. */
 export interface ReportInput {
@@ -43,51 +43,37 @@ export interface ReportInput {
  * script written here run, by their hash. Throws FaultlineError `history-pairing` for a history that is none,
  * `no-viewer` if the build is not complete.
  */
-export function renderHtml({
-  plan,
-  run,
-  results,
-  ops,
-  bugs = [],
-  logs = [],
-  explanation,
-  messages,
-}: ReportInput): string {
+export function renderHtml(input: ReportInput): string {
+  const { plan, run, results, ops, logs = [], explanation, messages } = input;
   const operations = operationsOf(ops);
   const spans = spansOf(ops);
   const { lines, undated } = placeLines(logs, ops, results.zeroWallMs ?? Date.parse(run.started));
   const omitted = Object.fromEntries(logs.flatMap((log) => (log.omitted === 0 ? [] : [[log.source, log.omitted]])));
   const data = pageData(ops, operations, spans, results, { lines, omitted });
-  const body = html`${head(results, plan, run, operations.list.length, bugs)}<main>
-${troubles(results)}${findingsSection(results, operations, { spans, nodes: data.nodes, log: lines }, { explanation, messages })}
-${timelineSection(data, undated)}
-${latenciesSection(operations, results)}
-${faultsSection(results)}
-${nodesSection(results)}
-${exercisedSection(results)}
-${planSection(plan, run, results)}
-${filesSection({ explanation, messages }, data.clocks.length > 0)}
-</main><footer>faultline ${run.version}. This page holds the whole history and needs no network.</footer>
-<script type="text/plain" id="data">${new Markup(packed(data))}</script>`;
+  const body = html`${head(input, operations.list.length)}<main>${troubles(results)}
+    ${findingsSection(results, operations, { spans, nodes: data.nodes, log: lines }, { explanation, messages })}
+    ${timelineSection(data, undated)}
+    ${latenciesSection(operations, results)}
+    ${faultsSection(results)}
+    ${nodesSection(results)}
+    ${exercisedSection(results)}
+    ${planSection(plan, run, results)}
+    ${filesSection({ explanation, messages }, data.clocks.length > 0)}
+    </main><footer>faultline ${run.version}. This page holds the whole history and needs no network.</footer>
+    <script type="text/plain" id="data">${new Markup(packed(data))}</script>`;
   const title = `${verdictWords(results)} – ${plan.workload}, seed ${plan.seed}`;
   return standalonePage({ title, body, script: 'report.js', styles: ['base.css'] });
 }
 
-function head(
-  results: StoredResults,
-  plan: StoredPlan,
-  run: StoredRun,
-  operations: number,
-  bugs: NonNullable<ReportInput['bugs']>,
-): Markup {
+function head({ results, plan, run, bugs = [] }: ReportInput, operations: number): Markup {
   const bit = results.faults.filter(({ effect }) => effect?.observed === true).length;
-  const facts: readonly (readonly [string, string])[] = [
+  const facts = factTiles([
     [showCount(operations), 'operations'],
     [showCount(results.operations.reduce((sum, { info }) => sum + info, 0)), 'of unknown outcome'],
     [`${bit} of ${results.faults.length}`, 'faults with effect'],
     [showCount(results.leaderChanges), 'leader changes'],
     [showMs(results.durationMs), 'in all'],
-  ];
+  ]);
   const links = [
     ['findings', 'Findings'],
     ['timeline', 'Over time'],
@@ -97,22 +83,22 @@ function head(
     ['plan', 'Plan'],
     ['files', 'Files'],
   ] as const;
-  return html`<header><div class="verdict ${results.verdict}"><h1>${verdictWords(results)}</h1><p>${results.headline}</p>
-<p class="meta">${plan.workload} on ${plural(plan.nodes, 'node')} (${plan.system}, ${plan.cluster}), faults: ${faultNames(plan).join(', ') || 'none'}, seed ${plan.seed}${plan.bugs.length === 0 || bugs.length > 0 ? '' : `, bugs switched on: ${plan.bugs.join(', ')}`}. Started ${run.started}.</p>${bugs.map(({ name, meaning }) => html`<p class="meta"><b>${name}</b> is switched on: ${meaning}</p>`)}${endedEarly(results)}
-<p class="repeat">Run it again: <code id="command">${plan.command}</code> <button type="button" class="copy" hidden>Copy</button></p></div>
-<div class="facts">${facts.map(([figure, words]) => html`<div><b>${figure}</b><span>${words}</span></div>`)}</div>
-<nav aria-label="Parts of the report">${links.map(([id, words]) => html`<a href="#${id}">${words}</a>`)}</nav></header>`;
+  return html`<header><div class="verdict ${results.verdict}">
+      <h1>${verdictWords(results)}</h1><p>${results.headline}</p>
+      <p class="meta">${planSentence(plan, bugs.length > 0 ? [] : plan.bugs)} Started ${run.started}.</p>
+      ${bugs.map(({ name, meaning }) => html`<p class="meta"><b>${name}</b> is switched on: ${meaning}</p>`)}
+      ${results.endedEarly && endedEarly(results.endedEarly.event)}
+      <p class="repeat">Run it again: <code id="command">${plan.command}</code> ${COPY_BUTTON}</p>
+    </div>${facts}
+    <nav aria-label="Parts of the report">${links.map(([id, words]) => link(`#${id}`, words))}</nav></header>`;
 }
 
-function endedEarly({ endedEarly: early }: StoredResults): Markup | undefined {
-  return early === undefined
-    ? undefined
-    : html`<p class="meta" id="ended-early">Ended early by --fail-fast, at event #${early.event}: the first violation that was proven while the run went on.</p>`;
+function endedEarly(event: number): Markup {
+  return html`<p class="meta" id="ended-early">Ended early by --fail-fast, at event #${event}:
+    the first violation that was proven while the run went on.</p>`;
 }
 
 function troubles({ troubles, interrupted }: StoredResults): Markup | undefined {
   const all = [...(interrupted ? ['The run was interrupted: it is shorter than planned.'] : []), ...troubles];
-  return all.length === 0
-    ? undefined
-    : html`<section id="troubles"><h2>Trouble around the run</h2><ul>${all.map((trouble) => html`<li>${trouble}</li>`)}</ul></section>`;
+  return all.length === 0 ? undefined : section('troubles', 'Trouble around the run', html`<ul>${listItems(all)}</ul>`);
 }

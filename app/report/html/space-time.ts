@@ -4,6 +4,7 @@ import { clip, showValue } from '../../shared/text.js';
 import { html, type Markup } from './escape.js';
 import type { FaultThen } from './meanwhile.js';
 import { outcomeOf, resultOf } from './operations.js';
+import { scrolling } from './parts.js';
 
 /**
  * Sizes in pixels: between two events, at least and at most, so that most diagrams fit a page; of a row, and of the
@@ -48,25 +49,23 @@ export function spaceTimeDiagram(shown: readonly Shown[], faults: readonly Fault
   const step = Math.max(STEPS[0], Math.min(STEPS[1], (PAGE - LEFT) / (events.length + 1)));
   const bars = layOut(shown, new Map(events.map(({ index }, i) => [index, i])), step);
   const processes = [...new Set(shown.map(({ operation }) => operation.invoke.process))];
-  const width = Math.ceil(
-    Math.max(
-      faults.length > 0 ? 700 : 0,
-      ...bars.map((one) => one.x + Math.max(one.width, one.label.length * CHAR) + 20),
-    ),
-  );
-  const bands = faultBands(
-    events.map(({ time }) => time),
-    faults,
-    width,
-    step,
-  );
+  const rightEdges = bars.map((one) => one.x + Math.max(one.width, one.label.length * CHAR) + 20);
+  const width = Math.ceil(Math.max(faults.length > 0 ? 700 : 0, ...rightEdges));
+  const times = events.map(({ time }) => time);
+  const bands = faultBands(times, faults, width, step);
   const above = bands.length * BAND;
   const height = TOP + above + processes.length * ROW + 22;
   const rows = processes.map(
     (process, i) =>
-      html`<text x="0" y="${TOP + i * ROW + 29}" class="who">${nodeOf(shown, process)}</text><path class="rail" d="M${LEFT} ${TOP + i * ROW + 26}H${width}"/>`,
+      html`<text x="0" y="${TOP + i * ROW + 29}" class="who">${nodeOf(shown, process)}</text>
+        <path class="rail" d="M${LEFT} ${TOP + i * ROW + 26}H${width}"/>`,
   );
-  return html`<div class="scroll" tabindex="0" role="group" aria-label="Space-time diagram, scrolls sideways"><svg class="spacetime" width="${width}" height="${height}" viewBox="0 0 ${width} ${height}" role="img" aria-label="Operations by process in the order of their events; the table above lists the same operations">${bands}<g transform="translate(0 ${above})">${rows}${bars.map(bar)}</g><text x="${LEFT}" y="${height - 4}" class="who">events in real-time order →</text></svg></div>`;
+  const svg = html`<svg class="spacetime" width="${width}" height="${height}" viewBox="0 0 ${width} ${height}"
+    role="img"
+    aria-label="Operations by process in the order of their events; the table above lists the same operations">
+    ${bands}<g transform="translate(0 ${above})">${rows}${bars.map(bar)}</g>
+    <text x="${LEFT}" y="${height - 4}" class="who">events in real-time order →</text></svg>`;
+  return scrolling('Space-time diagram, scrolls sideways', svg);
 }
 
 /** A process by its node, and its number. */
@@ -89,7 +88,10 @@ function faultBands(
     const top = TOP + n * BAND;
     const left = column(from);
     const right = times.some((time) => time > to) ? column(to) : width;
-    return html`<g class="during"><title>${words}</title><text x="0" y="${top + 12}" class="who">${n === 0 ? 'faults' : ''}</text><rect x="${left}" y="${top}" width="${Math.max(4, right - left)}" height="${BAND - 4}"/><text x="${left + 5}" y="${top + 12}">${clip(words, Math.floor((width - left - 8) / CHAR))}</text></g>`;
+    return html`<g class="during"><title>${words}</title>
+      <text x="0" y="${top + 12}" class="who">${n === 0 ? 'faults' : ''}</text>
+      <rect x="${left}" y="${top}" width="${Math.max(4, right - left)}" height="${BAND - 4}"/>
+      <text x="${left + 5}" y="${top + 12}">${clip(words, Math.floor((width - left - 8) / CHAR))}</text></g>`;
   });
 }
 
@@ -121,12 +123,19 @@ function bar({ operation, atFault, row, x, width, label }: Bar): Markup {
   const y = TOP + row * ROW + 16;
   const open = outcome === 'unknown' || outcome === 'open';
   const shape = open ? `M${x + width + 10} ${y}H${x}v20H${x + width + 10}` : `M${x} ${y}h${width}v20h${-width}z`;
-  return html`<g class="bar ${outcome}${atFault ? ' fault' : ''}"><title>${`${callText(operation)}: ${outcome}, process ${operation.invoke.process}, #${operation.invoke.index}${operation.completion === undefined ? '' : ` to #${operation.completion.index}`}`}</title><path d="${shape}"/><text x="${x + 5}" y="${y + 14}">${label}</text><text x="${x}" y="${y - 4}" class="index">#${operation.invoke.index} ${(operation.invoke.time / NS_PER_S).toFixed(3)} s</text></g>`;
+  const { invoke, completion } = operation;
+  const events = html`#${invoke.index}${completion && ` to #${completion.index}`}`;
+  return html`<g class="bar ${outcome}${atFault && ' fault'}">
+    <title>${callText(operation)}: ${outcome}, process ${invoke.process}, ${events}</title>
+    <path d="${shape}"/><text x="${x + 5}" y="${y + 14}">${label}</text>
+    <text x="${x}" y="${y - 4}" class="index">#${invoke.index} ${(invoke.time / NS_PER_S).toFixed(3)} s</text></g>`;
 }
 
 function callText(operation: Operation): string {
   const { f, value } = operation.invoke;
   const argument = value === null || value === undefined ? '' : ` ${showValue(value, 24)}`;
   const result = resultOf(operation, 24);
-  return `${f}${argument}${result === '' || (argument !== '' && result === showValue(value, 24)) ? '' : ` → ${result}`}${outcomeOf(operation) === 'fail' ? ' ✗' : outcomeOf(operation) === 'ok' ? '' : ' ?'}`;
+  const isEcho = argument !== '' && result === showValue(value, 24);
+  const sign = { ok: '', fail: ' ✗', unknown: ' ?', open: ' ?' }[outcomeOf(operation)];
+  return `${f}${argument}${result === '' || isEcho ? '' : ` → ${result}`}${sign}`;
 }

@@ -1,17 +1,23 @@
 import { faultNames } from '../../store/fault-names.js';
 import type { StoredFault, StoredPlan, StoredResults, StoredRun } from '../../store/schema.js';
 import { plural, showCount, showMs, showValue } from '../../shared/text.js';
-import { html, type Markup } from './escape.js';
+import { html, type Markup, type Part } from './escape.js';
 import { isRecord } from '../../../src/history/is-record.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { outcomeOf, OUTCOME_NAMES, type Operations } from './operations.js';
+import { link, listItems, mark, scrolling, section } from './parts.js';
 
-/** What a cell holds. */
-export type Cell = string | number | Markup | undefined;
+/** Names of the pages that lie beside the report; undefined: there is none. */
+export interface PagesBeside {
+  readonly explanation: string | undefined;
+  readonly messages: string | undefined;
+}
+
+const QUANTILES = [0.5, 0.9, 0.99, 0.999, 1] as const;
 
 /** Every fault with the evidence that it bit and that it is gone. */
 export function faultsSection({ faults }: StoredResults): Markup {
-  if (faults.length === 0) return html`<section id="faults"><h2>Faults</h2><p>No fault was injected.</p></section>`;
+  if (faults.length === 0) return section('faults', 'Faults', html`<p>No fault was injected.</p>`);
   const bit = faults.filter(({ effect }) => effect?.observed === true).length;
   const healed = faults.filter(({ healed }) => healed?.observed === true).length;
   const rows = faults.map((fault) => [
@@ -22,7 +28,9 @@ export function faultsSection({ faults }: StoredResults): Markup {
     observation(fault.effect, 'bit', 'no effect seen'),
     observation(fault.healed, 'healed', 'not seen healed'),
   ]);
-  return html`<section id="faults"><h2>Faults</h2><p>${faults.length} injected, ${bit} with an effect that was seen, ${healed} seen healed.</p>${tableOf('Faults', ['fault', 'nodes', 'in force', 'by', 'effect', 'healing'], rows)}</section>`;
+  const counts = html`<p>${faults.length} injected, ${bit} with an effect that was seen, ${healed} seen healed.</p>`;
+  const table = tableOf('Faults', ['fault', 'nodes', 'in force', 'by', 'effect', 'healing'], rows);
+  return section('faults', 'Faults', counts, table);
 }
 
 /** By what means, and within how long all of it was in force: `nftables, in 14 ms`. */
@@ -36,9 +44,10 @@ export function nodesSection({ nodes, leaderChanges }: StoredResults): Markup {
   const rows = nodes.map(({ name, status, unexpectedExits }) => [
     html`<strong>${name}</strong>`,
     statusList(status),
-    unexpectedExits.length === 0 ? 'none' : html`<ul>${unexpectedExits.map((exit) => html`<li>${exit}</li>`)}</ul>`,
+    unexpectedExits.length === 0 ? 'none' : html`<ul>${listItems(unexpectedExits)}</ul>`,
   ]);
-  return html`<section id="nodes"><h2>Nodes</h2><p>${leaderChanges} ${leaderChanges === 1 ? 'change' : 'changes'} of leader.</p>${tableOf('Nodes', ['node', 'last status', 'unexpected exits'], rows)}</section>`;
+  const changes = html`<p>${leaderChanges} ${leaderChanges === 1 ? 'change' : 'changes'} of leader.</p>`;
+  return section('nodes', 'Nodes', changes, tableOf('Nodes', ['node', 'last status', 'unexpected exits'], rows));
 }
 
 /** What happened in the nodes, and what never did. */
@@ -46,30 +55,30 @@ export function exercisedSection({ exercised = {} }: StoredResults): Markup | un
   const counted = Object.entries(exercised);
   if (counted.length === 0) return undefined;
   const never = counted.flatMap(([name, count]) => (count === 0 ? [name] : []));
-  const rows = counted
-    .filter(([, count]) => count > 0)
-    .map(([name, count]) => [html`${name}`, html`${showCount(count)}`]);
-  return html`<section id="exercised"><h2>What was exercised</h2><p>Counted by the nodes themselves, all lives of all nodes together, as far as it was seen. ${never.length === 0 ? 'Nothing that they count was left out.' : html`Never: <b>${never.join(', ')}</b>.`}</p>${tableOf('What was exercised', ['event', 'times'], rows, 1)}</section>`;
+  const rows = counted.filter(([, count]) => count > 0).map(([name, count]) => [name, showCount(count)]);
+  const intro = html`<p>Counted by the nodes themselves, all lives of all nodes together, as far as it was seen.
+    ${never.length === 0 ? 'Nothing that they count was left out.' : html`Never: <b>${never.join(', ')}</b>.`}</p>`;
+  return section('exercised', 'What was exercised', intro, tableOf('What was exercised', ['event', 'times'], rows, 1));
 }
 
 /** What was decided before the run, and how to do it again. */
 export function planSection(plan: StoredPlan, run: StoredRun, results: StoredResults): Markup {
+  const rate = plan.rate === 0 ? 'as fast as they can' : `${plan.rate} operations a second`;
   const facts: readonly (readonly [string, string])[] = [
     ['seed', String(plan.seed)],
     ['system', `${plan.system}, ${plural(plan.nodes, 'node')} on cluster ${plan.cluster}`],
     ['system options', JSON.stringify(plan.systemOptions)],
     ['bugs switched on', plan.bugs.join(', ') || 'none'],
-    [
-      'workload',
-      `${plan.workload}, ${plural(plan.concurrency, 'client')}, ${plan.rate === 0 ? 'as fast as they can' : `${plan.rate} operations a second`}`,
-    ],
+    ['workload', `${plan.workload}, ${plural(plan.concurrency, 'client')}, ${rate}`],
     ['nemeses', faultNames(plan).join(', ') || 'none'],
     ['load phase', `${plan.timeMs / 1000} s`],
     ['limits', `call ${plan.callTimeoutMs} ms, back in service within ${plan.livenessBoundMs} ms after healing`],
     ['run', `${run.id}, started ${run.started}, faultline ${run.version}`],
     ['took', `${showMs(results.durationMs)}, of which ${showMs(results.checkMs)} to judge`],
   ];
-  return html`<section id="plan"><h2>Plan</h2><p>Repeat the run:</p><pre><code>${plan.command}</code></pre><p>Judge what is stored again, from its folder:</p><pre><code>faultline check .</code></pre><dl>${facts.map(([name, text]) => html`<dt>${name}</dt><dd>${text}</dd>`)}</dl></section>`;
+  return html`<section id="plan"><h2>Plan</h2><p>Repeat the run:</p><pre><code>${plan.command}</code></pre>
+    <p>Judge what is stored again, from its folder:</p><pre><code>faultline check .</code></pre>
+    <dl>${facts.map(([name, text]) => html`<dt>${name}</dt><dd>${text}</dd>`)}</dl></section>`;
 }
 
 /** Links to what lies beside the report. */
@@ -87,23 +96,21 @@ export function filesSection({ explanation, messages }: PagesBeside, withClocks:
     ...(withClocks ? [['clock.svg', 'the chart of clock offsets'] as const] : []),
     ['nodes/', 'logs of the nodes'],
   ];
-  return html`<section id="files"><h2>Files of the run</h2><ul>${files.map(([name, words]) => html`<li><a href="${name}">${name}</a>: ${words}</li>`)}</ul></section>`;
+  const items = files.map(([name, words]) => html`<li>${link(name, name)}: ${words}</li>`);
+  return section('files', 'Files of the run', html`<ul>${items}</ul>`);
 }
 
 /** A table that scrolls sideways where it must; columns from `numbersFrom` on hold numbers. */
-export function tableOf(
-  label: string,
-  head: readonly string[],
-  rows: readonly (readonly Cell[])[],
-  numbersFrom = Infinity,
-): Markup {
+function tableOf(label: string, head: readonly string[], rows: readonly Part[][], numbersFrom = Infinity): Markup {
   const numeric = (column: number): string => (column >= numbersFrom ? 'n' : '');
-  return html`<div class="scroll" tabindex="0" role="group" aria-label="${label}"><table><thead><tr>${head.map((text, column) => html`<th scope="col" class="${numeric(column)}">${text}</th>`)}</tr></thead><tbody>${rows.map((row) => html`<tr>${row.map((cell, column) => html`<td class="${numeric(column)}">${cell}</td>`)}</tr>`)}</tbody></table></div>`;
+  const headings = head.map((text, i) => html`<th scope="col" class="${numeric(i)}">${text}</th>`);
+  const body = rows.map((row) => html`<tr>${row.map((cell, i) => html`<td class="${numeric(i)}">${cell}</td>`)}</tr>`);
+  return scrolling(label, html`<table><thead><tr>${headings}</tr></thead><tbody>${body}</tbody></table>`);
 }
 
 function observation(seen: StoredFault['effect'], yes: string, no: string): Markup {
-  if (seen === undefined) return html`<span class="mark unknown">not told</span>`;
-  return html`<span class="mark ${seen.observed ? 'ok' : 'unknown'}">${seen.observed ? yes : no}</span> ${seen.evidence}`;
+  if (seen === undefined) return mark('unknown', 'not told');
+  return html`${seen.observed ? mark('ok', yes) : mark('unknown', no)} ${seen.evidence}`;
 }
 
 function statusList(status: Readonly<Record<string, unknown>> | undefined): Markup {
@@ -111,20 +118,14 @@ function statusList(status: Readonly<Record<string, unknown>> | undefined): Mark
   const flat = Object.entries(status).flatMap(([name, value]): readonly (readonly [string, unknown])[] =>
     isRecord(value) ? Object.entries(value) : [[name, value]],
   );
-  return html`<span class="pairs">${flat.map(([name, value]) => html`<span>${name} <b>${typeof value === 'string' ? value : showValue(value)}</b></span> `)}</span>`;
+  const show = (value: unknown): string => (typeof value === 'string' ? value : showValue(value));
+  const pairs = flat.map(([name, value]) => html`<span>${name} <b>${show(value)}</b></span> `);
+  return html`<span class="pairs">${pairs}</span>`;
 }
 
 function seconds(ms: number): string {
   return `${(ms / 1000).toFixed(2)} s`;
 }
-
-/** Names of the pages that lie beside the report; undefined: there is none. */
-export interface PagesBeside {
-  readonly explanation: string | undefined;
-  readonly messages: string | undefined;
-}
-
-const QUANTILES = [0.5, 0.9, 0.99, 0.999] as const;
 
 /**
  * How many operations ended how, and how long they took, by function and outcome; and what clients had of the service.
@@ -143,41 +144,25 @@ export function latenciesSection({ list }: Operations, { figures }: StoredResult
     OUTCOME_NAMES.flatMap((outcome) => {
       const sorted = took.get(`${f}\n${outcome}`)?.sort((a, b) => a - b);
       if (sorted === undefined) return [];
-      const quantiles = [
-        ...QUANTILES.map((q) => sorted[Math.min(sorted.length - 1, Math.floor(q * sorted.length))] ?? null),
-        sorted.at(-1) ?? null,
-      ];
-      return [
-        [
-          html`<code>${f}</code>`,
-          html`<span class="mark ${outcome}">${outcome}</span>`,
-          showCount(sorted.length),
-          ...quantiles.map((ms) => (outcome === 'open' ? '–' : showMs(ms))),
-        ],
-      ];
+      const quantiles = QUANTILES.map((q) => sorted[Math.min(sorted.length - 1, Math.floor(q * sorted.length))]);
+      const latencies = quantiles.map((ms) => (outcome === 'open' ? '–' : showMs(ms ?? null)));
+      return [[html`<code>${f}</code>`, mark(outcome), showCount(sorted.length), ...latencies]];
     }),
   );
-  if (rows.length === 0)
-    return html`<section id="latencies"><h2>Operations and latencies</h2><p>No operation was recorded.</p></section>`;
-  return html`<section id="latencies"><h2>Operations and latencies</h2>${serviceWords(figures)}${tableOf('Operations by function and outcome', ['operation', 'outcome', 'count', 'p50', 'p90', 'p99', 'p99.9', 'max'], rows, 2)}</section>`;
+  const head = ['operation', 'outcome', 'count', 'p50', 'p90', 'p99', 'p99.9', 'max'];
+  const table = tableOf('Operations by function and outcome', head, rows, 2);
+  const content = rows.length === 0 ? html`<p>No operation was recorded.</p>` : [serviceWords(figures), table];
+  return section('latencies', 'Operations and latencies', content);
 }
 
 function serviceWords(figures: StoredResults['figures']): Markup | undefined {
   if (figures === undefined) return undefined;
   const percent = (share: number): string => `${(share * 100).toFixed(share > 0.99 && share < 1 ? 2 : 1)} %`;
-  const words = [
-    ...(figures.okPerSecond === null
-      ? []
-      : [`${showCount(figures.okPerSecond)} operations a second succeeded under load.`]),
-    ...(figures.okDuringFaults === null || figures.okOtherwise === null
-      ? []
-      : [
-          `While faults were in force ${percent(figures.okDuringFaults)} succeeded, ` +
-            `otherwise ${percent(figures.okOtherwise)}.`,
-        ]),
-    ...(figures.recoveryMs === null
-      ? []
-      : [`After healing everything was served again within ${showMs(figures.recoveryMs)}.`]),
-  ];
+  const { okPerSecond, okDuringFaults, okOtherwise, recoveryMs } = figures;
+  const words: string[] = [];
+  if (okPerSecond !== null) words.push(`${showCount(okPerSecond)} operations a second succeeded under load.`);
+  if (okDuringFaults !== null && okOtherwise !== null)
+    words.push(`While faults were in force ${percent(okDuringFaults)} succeeded, otherwise ${percent(okOtherwise)}.`);
+  if (recoveryMs !== null) words.push(`After healing everything was served again within ${showMs(recoveryMs)}.`);
   return words.length === 0 ? undefined : html`<p>${words.join(' ')}</p>`;
 }

@@ -10,23 +10,31 @@ const KEYS_OFFERED = 500;
 /** So many lines are shown of a log that does not say when; the file has them all. */
 const UNDATED_SHOWN = 200;
 
+const LATENCY_KEY = html`<span><b class="ok">■</b> ok</span><span><b class="fail">▲</b> fail</span>
+  <span><b class="unknown">◆</b> unknown</span><span><i class="line"></i>median</span>
+  <span><i class="line dashed"></i>99th percentile, of those that succeeded</span>`;
+const THROUGHPUT_KEY = html`<span><i class="line ok"></i>ok</span><span><i class="line fail dashed"></i>fail</span>
+  <span><i class="line unknown dotted"></i>unknown</span>`;
+
 /** The place of the charts and of the list of events: the viewer (app/report/browser) fills it. */
 export function timelineSection(data: RunData, undated: PlacedLines['undated']): Markup {
-  return html`<section id="timeline"><h2>The run over time</h2>
-${controls(data)}
-<div class="stage" id="stage">
-<canvas id="overview" role="img" aria-label="The whole run, with the part that is seen below marked"></canvas>
-<canvas id="timeline-canvas" tabindex="0" role="application" aria-label="Timeline of ${data.invoke.length} operations, with phases, leaders, faults and nodes above" aria-describedby="timeline-keys"></canvas>
-${chart('latency', 'Latency', html`<span><b class="ok">■</b> ok</span><span><b class="fail">▲</b> fail</span><span><b class="unknown">◆</b> unknown</span><span><i class="line"></i>median</span><span><i class="line dashed"></i>99th percentile, of those that succeeded</span>`)}
-${chart('availability', 'Succeeded, of the operations that began at a time')}
-${chart('throughput', 'Completed a second', html`<span><i class="line ok"></i>ok</span><span><i class="line fail dashed"></i>fail</span><span><i class="line unknown dotted"></i>unknown</span>`)}
-${data.clocks.length === 0 ? undefined : chart('clocks', "Clock offsets: how far the nodes' wall clocks were ahead", clockOrder(data.clocks))}
-<div id="tip" hidden></div></div>
-<p class="note" id="timeline-keys">Drag to move, double-click or Ctrl and wheel to zoom, click an operation for its words. Keys in the timeline: ← → move, + − zoom, 0 whole run, n and p next and previous operation, a next finding, Esc clears. The address of this page follows what you look at: a link to it shows the same.</p>
-<p id="said" role="status"></p>
-${eventList(data)}
-${undated.map(undatedLog)}
-<noscript><p>The charts and the list of events need the script in this page; everything else stands without it.</p></noscript></section>`;
+  return html`<section id="timeline"><h2>The run over time</h2>${controls(data)}
+    <div class="stage" id="stage">
+      <canvas id="overview" role="img" aria-label="The whole run, with the part that is seen below marked"></canvas>
+      <canvas id="timeline-canvas" tabindex="0" role="application"
+        aria-label="Timeline of ${data.invoke.length} operations, with phases, leaders, faults and nodes above"
+        aria-describedby="timeline-keys"></canvas>
+      ${chart('latency', 'Latency', LATENCY_KEY)}
+      ${chart('availability', 'Succeeded, of the operations that began at a time')}
+      ${chart('throughput', 'Completed a second', THROUGHPUT_KEY)}
+      ${data.clocks.length > 0 && clockChart(data.clocks)}
+      <div id="tip" hidden></div></div>
+    <p class="note" id="timeline-keys">Drag to move, double-click or Ctrl and wheel to zoom, click an operation for its
+      words. Keys in the timeline: ← → move, + − zoom, 0 whole run, n and p next and previous operation, a next finding,
+      Esc clears. The address of this page follows what you look at: a link to it shows the same.</p>
+    <p id="said" role="status"></p>${eventList(data)}${undated.map(undatedLog)}
+    <noscript><p>The charts and the list of events need the script in this page; everything else stands without it.</p>
+    </noscript></section>`;
 }
 
 function controls(data: RunData): Markup {
@@ -36,20 +44,22 @@ function controls(data: RunData): Markup {
       .sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
   const options = (values: readonly string[]): Markup =>
     html`<option value="">all</option>${values.map((value) => html`<option value="${value}">${value}</option>`)}`;
+  const keys = names(data.key).slice(0, KEYS_OFFERED);
   return html`<div class="controls">
-<label>search<input id="filter-words" type="search" autocomplete="off" placeholder="value, error, node, #event"></label>
-<label>operation<select id="filter-f">${options(names(data.f))}</select></label>
-<label>outcome<select id="filter-outcome">${options(OUTCOME_NAMES)}</select></label>
-<label>key<input id="filter-key" list="keys" autocomplete="off" placeholder="all"></label><datalist id="keys">${names(
-    data.key,
-  )
-    .slice(0, KEYS_OFFERED)
-    .map((key) => html`<option value="${key}"></option>`)}</datalist>
-<label>process<input id="filter-process" inputmode="numeric" autocomplete="off" placeholder="all"></label>
-<label>rows by<select id="group-by"><option value="client">client</option><option value="key">key</option><option value="node">node</option></select></label>
-<span class="buttons"><button type="button" id="zoom-in">Zoom in</button><button type="button" id="zoom-out">Zoom out</button><button type="button" id="zoom-all">Whole run</button></span>
-<span class="meta" id="matched" role="status"></span></div>
-<div class="key">${OUTCOME_NAMES.map((name) => html`<span><i class="${name}"></i>${OUTCOME_KEYS[name]}</span>`)}<span><b class="bad">▼</b> named by a finding</span><span><i class="leads"></i>leads</span></div>`;
+    <label>search<input id="filter-words" type="search" autocomplete="off" placeholder="value, error, node, #event">
+    </label>
+    <label>operation<select id="filter-f">${options(names(data.f))}</select></label>
+    <label>outcome<select id="filter-outcome">${options(OUTCOME_NAMES)}</select></label>
+    <label>key<input id="filter-key" list="keys" autocomplete="off" placeholder="all"></label>
+    <datalist id="keys">${keys.map((key) => html`<option value="${key}"></option>`)}</datalist>
+    <label>process<input id="filter-process" inputmode="numeric" autocomplete="off" placeholder="all"></label>
+    <label>rows by<select id="group-by"><option value="client">client</option><option value="key">key</option>
+      <option value="node">node</option></select></label>
+    <span class="buttons"><button type="button" id="zoom-in">Zoom in</button>
+      <button type="button" id="zoom-out">Zoom out</button><button type="button" id="zoom-all">Whole run</button></span>
+    <span class="meta" id="matched" role="status"></span></div>
+    <div class="key">${OUTCOME_NAMES.map((name) => html`<span><i class="${name}"></i>${OUTCOME_KEYS[name]}</span>`)}
+      <span><b class="bad">▼</b> named by a finding</span><span><i class="leads"></i>leads</span></div>`;
 }
 
 const OUTCOME_KEYS: Readonly<Record<(typeof OUTCOME_NAMES)[number], string>> = {
@@ -60,16 +70,20 @@ const OUTCOME_KEYS: Readonly<Record<(typeof OUTCOME_NAMES)[number], string>> = {
 };
 
 function chart(name: string, title: string, key?: Markup): Markup {
-  return html`<div class="chart-head"><h3>${title}</h3><div class="key">${key}</div></div><canvas id="${name}-canvas" role="img" aria-label="${title}, over time"></canvas>`;
+  return html`<div class="chart-head"><h3>${title}</h3><div class="key">${key}</div></div>
+    <canvas id="${name}-canvas" role="img" aria-label="${title}, over time"></canvas>`;
 }
 
 function eventList({ log }: RunData): Markup {
   const omitted = Object.entries(log.omitted).map(([source, lines]) => `${lines} of ${source}`);
+  const note = html`<p class="note">Lines of long logs that are only in the files: ${omitted.join(', ')}.</p>`;
   return html`<div class="chart-head"><h3 id="events-head">Events and logs, in order of time</h3>
-<label><input type="checkbox" id="show-operations" checked> operations</label><label><input type="checkbox" id="show-faults" checked> faults, leaders, phases</label><label><input type="checkbox" id="show-logs" checked> logs</label>
-<span class="meta" id="events-count"></span></div>
-<div id="events" tabindex="0" role="group" aria-labelledby="events-head"><div id="events-space"></div></div>
-${omitted.length === 0 ? undefined : html`<p class="note">Lines of long logs that are only in the files: ${omitted.join(', ')}.</p>`}`;
+    <label><input type="checkbox" id="show-operations" checked> operations</label>
+    <label><input type="checkbox" id="show-faults" checked> faults, leaders, phases</label>
+    <label><input type="checkbox" id="show-logs" checked> logs</label>
+    <span class="meta" id="events-count"></span></div>
+    <div id="events" tabindex="0" role="group" aria-labelledby="events-head"><div id="events-space"></div></div>
+    ${omitted.length > 0 && note}`;
 }
 
 function undatedLog({ source, lines }: PlacedLines['undated'][number]): Markup {
@@ -78,10 +92,14 @@ function undatedLog({ source, lines }: PlacedLines['undated'][number]): Markup {
     shown.length < lines.length
       ? `the last ${shown.length} of ${plural(lines.length, 'line')}`
       : plural(lines.length, 'line');
-  return html`<details class="note"><summary>The log of ${source} tells no times: ${which}, in the order of the file</summary><pre>${shown.join('\n')}</pre></details>`;
+  return html`<details class="note">
+    <summary>The log of ${source} tells no times: ${which}, in the order of the file</summary>
+    <pre>${shown.join('\n')}</pre></details>`;
 }
 
-/** The key of the clocks' chart: colors in order, then dashes, as the viewer draws them. */
-export function clockOrder(clocks: readonly ClockLine[]): Markup {
-  return html`${clocks.map(({ node }, n) => html`<span><i class="line s${n % 5}${['', ' dashed', ' dotted'][Math.floor(n / 5) % 3] ?? ''}"></i>${node}</span>`)}`;
+/** Its key runs through the colors and then the dashes, in the order in which the viewer draws them. */
+function clockChart(clocks: readonly ClockLine[]): Markup {
+  const dashes = (n: number): string | undefined => ['', ' dashed', ' dotted'][Math.floor(n / 5) % 3];
+  const key = clocks.map(({ node }, n) => html`<span><i class="line s${n % 5}${dashes(n)}"></i>${node}</span>`);
+  return chart('clocks', "Clock offsets: how far the nodes' wall clocks were ahead", html`${key}`);
 }

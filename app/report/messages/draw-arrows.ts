@@ -28,7 +28,8 @@ export function drawLabels({ labels, points }: Labels, { lanes, time }: Scene): 
   const xOf = new Map(lanes.filter(({ kind }) => kind === 'node').map(({ id, x }) => [id, x]));
   const dots = points.map(
     ({ node, atNs, full }) =>
-      html`<circle class="point" cx="${xOf.get(node) ?? 0}" cy="${round(time.y(atNs))}" r="2.6"><title>${full}</title></circle>`,
+      html`<circle class="point" cx="${xOf.get(node) ?? 0}" cy="${round(time.y(atNs))}" r="2.6">
+        <title>${full}</title></circle>`,
   );
   return html`<g class="labels">${dots}${labels.map(drawLabel)}</g>`;
 }
@@ -36,7 +37,10 @@ export function drawLabels({ labels, points }: Labels, { lanes, time }: Scene): 
 function drawLabel({ kind, arrows, text, full, x, y, angle, anchor, carries }: Label): Markup {
   const [first, second] = text.split('\n');
   const turn = angle === 0 ? undefined : html` transform="rotate(${round(angle)} ${round(x)} ${round(y)})"`;
-  return html`<text class="label ${kind}${carries ? ' carries' : ''}" x="${round(x)}" y="${round(y)}" text-anchor="${anchor}"${turn}${arrows.length === 0 ? undefined : html` data-arrows="${arrows.join(' ')}"`}>${first === full ? undefined : html`<title>${full}</title>`}${first}${second === undefined ? undefined : html`<tspan x="${round(x)}" dy="${SECOND_LINE}">${second}</tspan>`}</text>`;
+  return html`<text class="label ${kind}${carries && ' carries'}" x="${round(x)}" y="${round(y)}"
+    text-anchor="${anchor}"${turn}${arrows.length > 0 && html` data-arrows="${arrows.join(' ')}"`}>
+    ${first !== full && html`<title>${full}</title>`}${first}
+    ${second !== undefined && html`<tspan x="${round(x)}" dy="${SECOND_LINE}">${second}</tspan>`}</text>`;
 }
 
 function drawArrow(arrow: Arrow, window: Scene['story']['window'], prefix: string): Markup {
@@ -44,18 +48,18 @@ function drawArrow(arrow: Arrow, window: Scene['story']['window'], prefix: strin
   const length = Math.max(1, Math.hypot(x2 - x1, y2 - y1));
   const [dx, dy] = [(x2 - x1) / length, (y2 - y1) / length];
   const [tipX, tipY] = fate === 'lost' ? [x2, y2] : [x2 - dx * 5, y2 - dy * 5];
-  const line = `M${round(x1)} ${round(y1)}L${round(tipX)} ${round(tipY)}`;
+  const point = (x: number, y: number): string => `${round(x)} ${round(y)}`;
+  const barb = (side: number): string => point(tipX - dx * 8 - dy * side, tipY - dy * 8 + dx * side);
+  const line = `M${point(x1, y1)}L${point(tipX, tipY)}`;
   const end =
     fate === 'lost'
-      ? html`<path class="cross" d="M${round(x2 - 4.5)} ${round(y2 - 4.5)}l9 9m0 -9l-9 9"/>`
-      : html`<path class="tip" d="M${round(tipX)} ${round(tipY)}L${round(tipX - dx * 8 - dy * 3.6)} ${round(tipY - dy * 8 + dx * 3.6)}L${round(tipX - dx * 8 + dy * 3.6)} ${round(tipY - dy * 8 - dx * 3.6)}z"/>`;
-  const outside = [...(early ? [[x1, y1] as const] : []), ...(late ? [[x2, y2] as const] : [])].map(
-    ([x, y]) => html`<circle class="open" cx="${round(x)}" cy="${round(y)}" r="3"/>`,
-  );
-  const ends = [
-    [x1, y1],
-    [x2, y2],
-  ].map(([x = 0, y = 0]) => html`<circle class="end" cx="${round(x)}" cy="${round(y)}" r="8"/>`);
-  const kinds = [fate, ...(carries ? ['carries'] : []), ...(message.routine === true ? ['routine'] : [])].join(' ');
-  return html`<g class="arrow ${kinds}" id="${prefix}${id}" tabindex="-1"><title>${arrowText(arrow, window)}</title><path class="reach" d="${line}"/><path class="line" d="${line}"/>${end}${outside}${ends}</g>`;
+      ? html`<path class="cross" d="M${point(x2 - 4.5, y2 - 4.5)}l9 9m0 -9l-9 9"/>`
+      : html`<path class="tip" d="M${point(tipX, tipY)}L${barb(3.6)}L${barb(-3.6)}z"/>`;
+  const circle = (kind: string, x: number, y: number, radius: number): Markup =>
+    html`<circle class="${kind}" cx="${round(x)}" cy="${round(y)}" r="${radius}"/>`;
+  return html`<g class="arrow ${fate}${carries && ' carries'}${message.routine === true && ' routine'}"
+    id="${prefix}${id}" tabindex="-1"><title>${arrowText(arrow, window)}</title>
+    <path class="reach" d="${line}"/><path class="line" d="${line}"/>${end}
+    ${early && circle('open', x1, y1, 3)}${late && circle('open', x2, y2, 3)}
+    ${circle('end', x1, y1, 8)}${circle('end', x2, y2, 8)}</g>`;
 }

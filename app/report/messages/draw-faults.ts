@@ -15,36 +15,31 @@ const MOST_LINES = 7;
 export function drawFaults(scene: Scene): Markup {
   const columns = columnsOf(scene.bands);
   const textX = SIZE.axis + (Math.max(0, ...columns) + 1) * COLUMN + 8;
+  const nodes = scene.story.lanes.filter(({ kind }) => kind === 'node').map(({ id }) => id);
   let free = -Infinity;
   return html`${scene.bands.map((band, i) => {
     const x = SIZE.axis + (columns[i] ?? 0) * COLUMN;
-    const lines = linesOf(band, scene, SIZE.axis + SIZE.faults - 8 - textX);
+    const links = linksText(band.fault.note.grudge, nodes);
+    const lines = linesOf(band, links, scene, SIZE.axis + SIZE.faults - 8 - textX);
     const y = Math.max(band.y1 + 10, free);
     free = y + lines.length * LINE + 8;
-    const edges = [...(band.begins ? [band.y1] : []), ...(band.ends ? [band.y2] : [])].map(
-      (at) => html`<path class="edge" d="M${x} ${round(at)}H${scene.width}"/>`,
-    );
-    return html`<g class="fault"><title>${printable(`${band.fault.label}${linksOf(band, scene, ': ')}`)}</title>${edges}<rect class="band" x="${x}" y="${round(band.y1)}" width="6" height="${round(band.y2 - band.y1)}"/>${lines.map((line, n) => html`<text class="${n === 0 ? 'strong' : ''}" x="${textX}" y="${round(y + n * LINE)}">${line}</text>`)}</g>`;
+    const edge = (at: number): Markup => html`<path class="edge" d="M${x} ${round(at)}H${scene.width}"/>`;
+    const text = (line: string, n: number): Markup =>
+      html`<text class="${n === 0 && 'strong'}" x="${textX}" y="${round(y + n * LINE)}">${line}</text>`;
+    return html`<g class="fault"><title>${printable(band.fault.label)}${links !== '' && `: ${printable(links)}`}</title>
+      ${band.begins && edge(band.y1)}${band.ends && edge(band.y2)}
+      <rect class="band" x="${x}" y="${round(band.y1)}" width="6" height="${round(band.y2 - band.y1)}"/>
+      ${lines.map(text)}</g>`;
   })}`;
 }
 
-function linesOf(band: FaultBand, { story }: Scene, width: number): readonly string[] {
+function linesOf(band: FaultBand, links: string, { story }: Scene, width: number): readonly string[] {
   const { fault } = band;
-  const nodes = story.lanes.filter(({ kind }) => kind === 'node').map(({ id }) => id);
-  const links = linksText(fault.note.grudge, nodes);
   const name = faultWords(fault.nemesis, links === '' ? fault.note : { kind: fault.note.kind });
   const room = Math.floor(width / 5.7);
   const since = band.begins ? '' : `since ${msText(fault.from, story.window)} ms`;
   const lines = [name, links, since].flatMap((text) => wrap(printable(text), room));
   return lines.length > MOST_LINES ? [...lines.slice(0, MOST_LINES - 1), '…'] : lines;
-}
-
-function linksOf({ fault }: FaultBand, { story }: Scene, before: string): string {
-  const links = linksText(
-    fault.note.grudge,
-    story.lanes.filter(({ kind }) => kind === 'node').map(({ id }) => id),
-  );
-  return links === '' ? '' : `${before}${links}`;
 }
 
 /** Faults that are in force together stand side by side. */
@@ -62,10 +57,7 @@ function columnsOf(bands: readonly FaultBand[]): readonly number[] {
  * Which links a fault cuts, in few words: the groups that a partition leaves (`n1 | n2 n3`), or who does not hear whom.
  * Empty: it cuts none.
  */
-export function linksText(
-  grudge: Readonly<Record<string, readonly string[]>> | undefined,
-  nodes: readonly string[],
-): string {
+export function linksText(grudge: Readonly<Record<string, readonly string[]>> | undefined, nodes: readonly string[]): string {
   if (grudge === undefined) return '';
   const cut = (from: string, to: string): boolean => grudge[to]?.includes(from) === true;
   const deaf = nodes.filter((to) => nodes.some((from) => cut(from, to)));

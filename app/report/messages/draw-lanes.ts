@@ -22,13 +22,15 @@ export function drawHead({ lanes, story, width }: Scene): Markup {
             .filter((word) => word !== '')
             .map(printable)
             .join(', ');
-    return html`<text class="name" x="${kind === 'client' ? x - SIZE.client / 2 : x}" y="20"><title>${label}</title>${fit(printable(label), room, 14)}</text>${state === '' ? undefined : html`<text class="state" x="${x}" y="36">${fit(state, room, 10.5)}</text>`}`;
+    return html`<text class="name" x="${kind === 'client' ? x - SIZE.client / 2 : x}" y="20">
+      <title>${label}</title>${fit(printable(label), room, 14)}</text>
+      ${state !== '' && html`<text class="state" x="${x}" y="36">${fit(state, room, 10.5)}</text>`}`;
   };
-  const faults =
-    story.faults.length === 0
-      ? undefined
-      : html`<text class="state" x="${SIZE.axis + SIZE.faults / 2}" y="20">${plural(story.faults.length, 'fault')}</text>`;
-  return html`<rect class="paper" width="${width}" height="${SIZE.head}"/><text class="tick" x="${SIZE.axis - 12}" y="20">ms</text>${lanes.map(name)}${faults}<path class="head-line" d="M0 ${SIZE.head - 0.5}H${width}"/>`;
+  const faults = plural(story.faults.length, 'fault');
+  return html`<rect class="paper" width="${width}" height="${SIZE.head}"/>
+    <text class="tick" x="${SIZE.axis - 12}" y="20">ms</text>${lanes.map(name)}
+    ${story.faults.length > 0 && html`<text class="state" x="${SIZE.axis + SIZE.faults / 2}" y="20">${faults}</text>`}
+    <path class="head-line" d="M0 ${SIZE.head - 0.5}H${width}"/>`;
 }
 
 /**
@@ -51,13 +53,15 @@ export function drawAxis({ story, time, width }: Scene): Markup {
     const y = time.y(ns);
     if (ys.some((other) => Math.abs(other - y) < TICK)) return [];
     ys.push(y);
-    return [
-      html`<path class="grid" d="M${SIZE.axis - 8} ${round(y)}H${width}"/><text class="${main.has(ns) ? 'tick main' : 'tick'}" x="${SIZE.axis - 12}" y="${round(y + 4)}">${msText(ns, story.window)}</text>`,
-    ];
+    return html`<path class="grid" d="M${SIZE.axis - 8} ${round(y)}H${width}"/>
+      <text class="tick${main.has(ns) && ' main'}" x="${SIZE.axis - 12}" y="${round(y + 4)}">
+        ${msText(ns, story.window)}</text>`;
   });
   const breaks = time.breaks.map(
     ({ y, lengthNs }) =>
-      html`<path class="break" d="${zigzag(y, SIZE.axis - 6, width)}"/><text class="gap" x="${SIZE.axis - 12}" y="${round(y + 4)}">${showMs(lengthNs / NS_PER_MS)}<title>nothing shown for ${showMs(lengthNs / NS_PER_MS)}</title></text>`,
+      html`<path class="break" d="${zigzag(y, SIZE.axis - 6, width)}"/>
+        <text class="gap" x="${SIZE.axis - 12}" y="${round(y + 4)}">${showMs(lengthNs / NS_PER_MS)}
+          <title>nothing shown for ${showMs(lengthNs / NS_PER_MS)}</title></text>`,
   );
   return html`<g class="axis">${ticks}${breaks}</g>`;
 }
@@ -72,11 +76,9 @@ export function drawLanes({ lanes, story, time, bands, top, bottom }: Scene): Ma
   const tints = bands.flatMap(({ fault, y1, y2 }) =>
     nodes.flatMap((node) => {
       const state = stateUnder(fault, node, nodes);
-      return state === undefined || state === 'killed' || state === 'paused'
-        ? []
-        : [
-            html`<rect class="${state.replace(' ', '-')}" x="${(xOf.get(node) ?? 0) - 15}" y="${round(y1)}" width="30" height="${round(y2 - y1)}"><title>${node}: ${state} (${fault.label})</title></rect>`,
-          ];
+      if (state === undefined || state === 'killed' || state === 'paused') return [];
+      return html`<rect class="${state.replace(' ', '-')}" x="${(xOf.get(node) ?? 0) - 15}" y="${round(y1)}"
+        width="30" height="${round(y2 - y1)}"><title>${node}: ${state} (${fault.label})</title></rect>`;
     }),
   );
   const lives = story.lives.map((life) => {
@@ -91,9 +93,12 @@ function drawLife(life: Life, x: number, y1: number, y2: number): Markup {
   const title = html`<title>${life.node}: ${life.process}${life.role === '' ? '' : `, ${life.role}`}</title>`;
   const [from, to, height] = [round(y1), round(y2), round(y2 - y1)];
   if (life.process === 'stopped')
-    return html`<g>${title}<path class="life stopped" d="M${x} ${from}V${to}"/><path class="stop" d="M${x - 9} ${from}h18"/></g>`;
+    return html`<g>${title}<path class="life stopped" d="M${x} ${from}V${to}"/>
+      <path class="stop" d="M${x - 9} ${from}h18"/></g>`;
   if (life.process === 'paused')
-    return html`<g>${title}<path class="life" d="M${x} ${from}V${to}"/><rect class="paper" x="${x - 6}" y="${from}" width="12" height="${height}"/><rect class="life paused" x="${x - 6}" y="${from}" width="12" height="${height}"/></g>`;
+    return html`<g>${title}<path class="life" d="M${x} ${from}V${to}"/>
+      <rect class="paper" x="${x - 6}" y="${from}" width="12" height="${height}"/>
+      <rect class="life paused" x="${x - 6}" y="${from}" width="12" height="${height}"/></g>`;
   if (life.role === 'candidate')
     return html`<g>${title}<rect class="life candidate" x="${x - 4}" y="${from}" width="8" height="${height}"/></g>`;
   return html`<path class="life${life.role === 'leader' ? ' leader' : ''}" d="M${x} ${from}V${to}">${title}</path>`;

@@ -45,11 +45,14 @@ function drawBox({ operation, atFault, id, x, y1, y2, begins, ends }: OperationB
   const line = (y: number, index: number, words: string, kind: string): Markup => {
     const number = `#${index}`;
     const room = SIZE.client - 16 - number.length * 7;
-    return html`<text x="${left + 6}" y="${round(y)}"><tspan class="index">${number}</tspan> <tspan class="${kind}">${fit(words, room, atFault && kind === 'call' ? 11 * BOLD : 11)}</tspan></text>`;
+    const text = html`<tspan class="${kind}">${fit(words, room, atFault && kind === 'call' ? 11 * BOLD : 11)}</tspan>`;
+    return html`<text x="${left + 6}" y="${round(y)}"><tspan class="index">${number}</tspan> ${text}</text>`;
   };
   const full =
     `${callText(operation)}: ${endText(operation)}, ` +
     `client ${invoke.process}${invoke.node === undefined ? '' : ` at ${invoke.node}`}, ` +
     `#${invoke.index}${completion === undefined ? '' : ` to #${completion.index}`}`;
-  return html`<g class="operation ${outcome}${atFault ? ' at-fault' : ''}" id="${prefix}${id}" tabindex="-1"><title>${printable(full)}</title><path d="${shape}"/>${line(y1 + 9, invoke.index, callText(operation), 'call')}${ends && completion !== undefined ? line(bottom - 5, completion.index, endText(operation), 'outcome') : undefined}</g>`;
+  return html`<g class="operation ${outcome}${atFault ? ' at-fault' : ''}" id="${prefix}${id}" tabindex="-1">
+    <title>${printable(full)}</title><path d="${shape}"/>${line(y1 + 9, invoke.index, callText(operation), 'call')}
+    ${ends && completion && line(bottom - 5, completion.index, endText(operation), 'outcome')}</g>`;
 }

@@ -9,6 +9,10 @@ import { legend } from './legend.js';
 import { msText, sceneOf, type Scene } from './scene.js';
 import { storyOf } from './story.js';
 import { standalonePage } from '../html/page.js';
+import { link, listItems } from '../html/parts.js';
+
+/** Name of the page beside the report of a run. */
+export const MESSAGES_FILE = 'messages.html';
 
 export interface MessagesOptions {
   /** Whose messages they are: a run in words. */
@@ -20,7 +24,10 @@ export interface MessagesOptions {
 /** So many anomalies get a diagram; the others only their sentence. */
 const MOST_DIAGRAMS = 4;
 
-const HOW_TO_READ = html`<details open><summary>How to read it</summary><p>Time runs downwards, a lane for each node and each client that matters. Start at the boxes with a thick border: they are what the finding names. Follow the thick arrows from and to them, and look at which node takes itself for the leader meanwhile, who is cut off from whom, and which messages were lost.</p>${legend()}</details>`;
+const HOW_TO_READ = html`<details open><summary>How to read it</summary>
+  <p>Time runs downwards, a lane for each node and each client that matters. Start at the boxes with a thick border:
+    they are what the finding names. Follow the thick arrows from and to them, and look at which node takes itself
+    for the leader meanwhile, who is cut off from whom, and which messages were lost.</p>${legend()}</details>`;
 
 /**
  * Who sent what to whom around each anomaly, as one HTML file that needs no network: the finding, a diagram, and the
@@ -32,13 +39,17 @@ export function messagesHtml(input: MessagesInput, { title, system }: MessagesOp
   const drawn = input.anomalies.length === 0 ? [undefined] : input.anomalies.slice(0, MOST_DIAGRAMS);
   const sections = drawn.map((anomaly, i) => section(sceneOf(storyOf(input, anomaly)), i));
   const others = input.anomalies.slice(MOST_DIAGRAMS);
-  const rest =
-    others.length === 0
-      ? undefined
-      : html`<section><div class="text"><h2>${others.length} more, without a diagram</h2><ul>${others.map(({ kind, message }) => html`<li><strong>${kind}</strong>: ${printable(message)}</li>`)}</ul></div></section>`;
-  const body = html`<header class="messages"><p class="meta">${printable(title)}${system === undefined ? undefined : html` · ${printable(system)}`}</p><h1>Who sent what to whom</h1>${drawn.length < 2 ? undefined : html`<nav aria-label="Findings">${drawn.map((anomaly, i) => html`<a href="#d${i}">${anomaly?.kind}${anomaly?.key === undefined ? '' : ` on ${anomaly.key}`}</a>`)}</nav>`}</header>
-<main class="messages">${sections}${rest}<p id="said" class="said" aria-live="polite">Point at an arrow to see all of it, or press <kbd>↓</kbd> <kbd>↑</kbd> in the diagram to go from message to message.</p></main>
-<footer class="messages">Times are milliseconds of the run's clock. This page needs no network.</footer>`;
+  const rest = html`<section><div class="text"><h2>${others.length} more, without a diagram</h2>
+    <ul>${others.map(({ kind, message }) => html`<li><strong>${kind}</strong>: ${printable(message)}</li>`)}</ul>
+  </div></section>`;
+  const links = drawn.map((one, i) => link(`#d${i}`, [one?.kind, one?.key !== undefined && ` on ${one.key}`]));
+  const body = html`<header class="messages">
+      <p class="meta">${printable(title)}${system !== undefined && ` · ${printable(system)}`}</p>
+      <h1>Who sent what to whom</h1>${links.length > 1 && html`<nav aria-label="Findings">${links}</nav>`}</header>
+    <main class="messages">${sections}${others.length > 0 && rest}
+      <p id="said" class="said" aria-live="polite">Point at an arrow to see all of it,
+        or press <kbd>↓</kbd> <kbd>↑</kbd> in the diagram to go from message to message.</p></main>
+    <footer class="messages">Times are milliseconds of the run's clock. This page needs no network.</footer>`;
   return standalonePage({
     title: `Messages – ${printable(title)}`,
     body,
@@ -55,9 +66,17 @@ function section(scene: Scene, number: number): Markup {
   const stretch =
     `Shown: ${msText(window.fromNs, window)} to ${msText(window.toNs, window)} ms, ` +
     `from the moment that ${window.since}. ${plural(scene.arrows.length, 'message')}.`;
-  return html`<section id="d${number}"><div class="text">${anomaly === undefined ? html`<h2>Nothing was found to be wrong</h2>` : html`<h2>${anomaly.kind}${anomaly.key === undefined ? undefined : html` on key <code>${anomaly.key}</code>`}</h2><p class="sentence">${linked(anomaly, scene, prefix)}</p>`}${facts.length === 0 ? undefined : html`<ul class="facts-of">${facts.map((fact) => html`<li>${fact}</li>`)}</ul>`}${number === 0 ? HOW_TO_READ : undefined}<p class="note">${printable(stretch)}</p></div>
-<div class="picture" data-prefix="${prefix}" tabindex="0" role="group" aria-label="Diagram of messages; arrow keys go from message to message"><div class="over">${drawStickyHead(scene)}</div>${drawScene(scene, prefix, number === 0)}</div>
-<div class="text"><details${number === 0 ? html` open` : undefined}><summary>The same events as a table</summary>${eventTable(scene, prefix)}</details></div></section>`;
+  const key = anomaly?.key !== undefined && html` on key <code>${anomaly.key}</code>`;
+  return html`<section id="d${number}">
+    <div class="text"><h2>${anomaly?.kind ?? 'Nothing was found to be wrong'}${key}</h2>
+      ${anomaly && html`<p class="sentence">${linked(anomaly, scene, prefix)}</p>`}
+      ${facts.length > 0 && html`<ul class="facts-of">${listItems(facts)}</ul>`}
+      ${number === 0 && HOW_TO_READ}<p class="note">${printable(stretch)}</p></div>
+    <div class="picture" data-prefix="${prefix}" tabindex="0" role="group"
+      aria-label="Diagram of messages; arrow keys go from message to message">
+      <div class="over">${drawStickyHead(scene)}</div>${drawScene(scene, prefix, number === 0)}</div>
+    <div class="text"><details${number === 0 && ' open'}><summary>The same events as a table</summary>
+      ${eventTable(scene, prefix)}</details></div></section>`;
 }
 
 /** An anomaly's sentence, its events linked to their operations in the diagram. */
@@ -74,6 +93,3 @@ function linked({ message }: StoredAnomaly, { boxes }: Scene, prefix: string): M
     return box === undefined ? html`${part}` : html`<a href="#${prefix}${box}">${part}</a>`;
   })}`;
 }
-
-/** Name of the page beside the report of a run. */
-export const MESSAGES_FILE = 'messages.html';

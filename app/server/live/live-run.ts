@@ -69,24 +69,11 @@ export class LiveRun {
 /** A line that is no event is passed over: this shows, and judges nothing. */
 function parse(line: string): Op | undefined {
   try {
-    const {
-      index = 0,
-      time = 0,
-      process,
-      type,
-      f,
-      value,
-      key,
-      node,
-      error,
-    } = parseOpLine(line, { file: FILES.history, line: 0 });
+    const { index = 0, time = 0, key, node, error, ...event } = parseOpLine(line, { file: FILES.history, line: 0 });
     return {
+      ...event,
       index,
       time,
-      process,
-      type,
-      f,
-      value,
       ...(key === undefined ? {} : { key }),
       ...(node === undefined ? {} : { node }),
       ...(error === undefined ? {} : { error }),

@@ -3,6 +3,7 @@ import { plural, showCount } from '../../shared/text.js';
 import type { FileEntry } from '../run-files.js';
 import { fileUrl } from '../urls.js';
 import { pageHtml } from './layout.js';
+import { link } from '../../report/html/parts.js';
 
 /** So many files of one kind are listed; the zip has all. */
 const MOST_LISTED = 100;
@@ -12,36 +13,35 @@ export function filesSection(dir: string, entries: readonly FileEntry[]): Markup
   const logs = entries.filter(({ name }) => /^nodes\/[^/]+\/log\//.test(name));
   const topLevel = entries.filter(({ name }) => !name.includes('/'));
   const others = entries.length - logs.length - topLevel.length;
-  return html`<section class="pair"><div><h2>Files</h2>${table(dir, topLevel)}${others === 0 ? undefined : html`<p class="meta"><a href="${fileUrl(`${dir}/nodes`)}/">${plural(others, 'file')} more</a> below nodes/.</p>`}</div>
-<div><h2>Logs of the nodes</h2>${logs.length === 0 ? html`<p class="meta">None.</p>` : table(dir, logs)}</div></section>`;
+  const more = link(`${fileUrl(`${dir}/nodes`)}/`, `${plural(others, 'file')} more`);
+  return html`<section class="pair">
+    <div><h2>Files</h2>${table(dir, topLevel)}${others > 0 && html`<p class="meta">${more} below nodes/.</p>`}</div>
+    <div><h2>Logs of the nodes</h2>${logs.length === 0 ? html`<p class="meta">None.</p>` : table(dir, logs)}</div>
+  </section>`;
 }
 
 /** A folder's entries, for links that lead to a folder. Takes its names below the results folder. */
 export function folderPage(names: readonly string[], folders: readonly string[], files: readonly FileEntry[]): string {
   const path = names.join('/');
-  const link = (below: readonly string[], words: string): Markup =>
-    html`<li><a href="${fileUrl(below.join('/'))}">${words}</a></li>`;
-  const list = html`<ul class="plain">${names.length === 0 ? undefined : link(names.slice(0, -1), 'Up')}${folders.map((name) => link([...names, name], `${name}/`))}</ul>`;
-  return pageHtml({
-    title: path === '' ? 'Results' : path,
-    part: 'runs',
-    body: html`<h1>${path === '' ? 'Results' : path}</h1>${list}${files.length === 0 ? undefined : table(path, files)}`,
-  });
+  const title = path === '' ? 'Results' : path;
+  const item = (to: readonly string[], text: string): Markup => html`<li>${link(fileUrl(to.join('/')), text)}</li>`;
+  const body = html`<h1>${title}</h1><ul class="plain">
+    ${names.length > 0 && item(names.slice(0, -1), 'Up')}${folders.map((name) => item([...names, name], `${name}/`))}
+    </ul>${files.length > 0 && table(path, files)}`;
+  return pageHtml({ title, part: 'runs', body });
 }
 
 function table(dir: string, entries: readonly FileEntry[]): Markup {
-  const more =
-    entries.length > MOST_LISTED
-      ? html`<p class="meta">${plural(entries.length - MOST_LISTED, 'file')} more in the zip.</p>`
-      : undefined;
-  return html`<table><thead><tr><th scope="col">File</th><th scope="col" class="n">Size</th></tr></thead><tbody>${entries.slice(0, MOST_LISTED).map(({ name, bytes }) => html`<tr><td><a href="${fileUrl(dir === '' ? name : `${dir}/${name}`)}">${name}</a></td><td class="n">${showBytes(bytes)}</td></tr>`)}</tbody></table>${more}`;
+  const unlisted = entries.length - MOST_LISTED;
+  const row = ({ name, bytes }: FileEntry): Markup => html`<tr>
+    <td>${link(fileUrl(dir === '' ? name : `${dir}/${name}`), name)}</td><td class="n">${showBytes(bytes)}</td></tr>`;
+  return html`<table><thead><tr><th scope="col">File</th><th scope="col" class="n">Size</th></tr></thead>
+    <tbody>${entries.slice(0, MOST_LISTED).map(row)}</tbody></table>
+    ${unlisted > 0 && html`<p class="meta">${plural(unlisted, 'file')} more in the zip.</p>`}`;
 }
 
 function showBytes(bytes: number): string {
   if (bytes < 1000) return `${bytes} B`;
-  return bytes < 1e6
-    ? `${(bytes / 1000).toFixed(1)} kB`
-    : bytes < 1e9
-      ? `${(bytes / 1e6).toFixed(1)} MB`
-      : `${showCount(bytes / 1e9)} GB`;
+  if (bytes < 1e6) return `${(bytes / 1000).toFixed(1)} kB`;
+  return bytes < 1e9 ? `${(bytes / 1e6).toFixed(1)} MB` : `${showCount(bytes / 1e9)} GB`;
 }

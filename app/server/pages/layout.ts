@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { html, type Markup } from '../../report/html/escape.js';
 import { asset, htmlDocument, type Asset } from '../../report/html/page.js';
+import { COPY_BUTTON } from '../../report/html/parts.js';
 
 export interface Page {
   readonly title: string;
@@ -8,7 +9,7 @@ export interface Page {
   readonly part?: 'runs' | 'trends';
   readonly body: Markup;
   /** For the page's head: only for what a script would do otherwise. */
-  readonly head?: Markup;
+  readonly head?: Markup | undefined;
 }
 
 /** A whole page with its navigation. */
@@ -29,14 +30,9 @@ export function assetUrl(name: Asset): string {
   return `/assets/${createHash('sha256').update(asset(name).text).digest('hex').slice(0, 12)}/${name}`;
 }
 
-/** A region that scrolls sideways if it has to, also by keys. */
-export function scrolling(label: string, content: Markup): Markup {
-  return html`<div class="scroll" tabindex="0" role="group" aria-label="${label}">${content}</div>`;
-}
-
 /** A command to copy. */
 export function command(text: string): Markup {
-  return html`<div class="command"><pre><code>${text}</code></pre><button type="button" class="copy" hidden>Copy</button></div>`;
+  return html`<div class="command"><pre><code>${text}</code></pre>${COPY_BUTTON}</div>`;
 }
 
 /** A page that only says something. */

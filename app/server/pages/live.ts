@@ -10,6 +10,7 @@ import { stateMark } from '../state.js';
 import { fileUrl, runUrl } from '../urls.js';
 import type { RunPlace } from '../inside.js';
 import { command } from './layout.js';
+import { factTiles, link, listItems } from '../../report/html/parts.js';
 
 /** So many of the last happenings are shown. */
 const HAPPENINGS = 8;
@@ -28,42 +29,37 @@ const PHASE_WORDS: Readonly<Record<string, string>> = {
  */
 export function liveView(place: RunPlace, live: LiveRun, progress: Progress): Markup {
   const { tally } = live;
-  const facts: readonly (readonly [string, string])[] = [
+  const facts = factTiles([
     [live.phase === undefined ? 'not begun' : (PHASE_WORDS[live.phase] ?? live.phase), 'phase'],
     [`${Math.floor(progress.kind === 'running' ? progress.elapsedMs / 1000 : tally.time / NS_PER_S)} s`, 'elapsed'],
-    [rateWords(live.okPerSecond()), 'ok a second, last 5 s'],
+    [showRate(live.okPerSecond()), 'ok a second, last 5 s'],
     [showCount(tally.ok), 'ok'],
     [showCount(tally.fail), 'fail (no effect)'],
     [showCount(tally.info), 'unknown'],
     [tally.leader?.node ?? 'none seen', 'leader'],
-  ];
-  return html`${headOf(place, progress)}<div class="facts">${facts.map(([figure, words]) => html`<div><b>${figure}</b><span>${words}</span></div>`)}</div>
-<div class="pair"><section><h2>Faults in force</h2>${listOf(
-    [...tally.faults.values()].map(({ words }) => words),
-    'None.',
-  )}
-<h2>Last events</h2>${listOf(
-    tally.recent(HAPPENINGS).map(({ time, words }) => `${(time / NS_PER_S).toFixed(1)} s: ${words}`),
-    'None yet.',
-  )}</section>
-<section><h2>Ok a second</h2>${lineChart({ title: 'Operations ok a second, in the last two minutes', show: showRate, values: live.rates() })}</section></div>`;
+  ]);
+  const faults = [...tally.faults.values()].map(({ words }) => words);
+  const events = tally.recent(HAPPENINGS).map(({ time, words }) => `${(time / NS_PER_S).toFixed(1)} s: ${words}`);
+  const title = 'Operations ok a second, in the last two minutes';
+  return html`${headOf(place, progress)}${facts}<div class="pair">
+    <section><h2>Faults in force</h2>${listOf(faults, 'None.')}
+      <h2>Last events</h2>${listOf(events, 'None yet.')}</section>
+    <section><h2>Ok a second</h2>${lineChart({ title, show: showRate, values: live.rates() })}</section></div>`;
 }
 
 function headOf({ dir, path }: RunPlace, progress: Progress): Markup {
   if (progress.kind === 'running') return html`<p>${stateMark('running')} This page follows the run.</p>`;
   if (progress.kind === 'cut-short') {
-    return html`<div class="verdict"><h2>Cut short</h2><p>The process that carried it out is gone, and there is no verdict. What is recorded can still be judged:</p>${command(`faultline check ${shellWord(path)}`)}</div>`;
+    return html`<div class="verdict"><h2>Cut short</h2>
+      <p>The process that carried it out is gone, and there is no verdict. What is recorded can still be judged:</p>
+      ${command(`faultline check ${shellWord(path)}`)}</div>`;
   }
   const { results, report } = progress;
-  return html`<div class="verdict ${results.verdict}"><h2>The run has ended. ${verdictWords(results)}</h2><p>${results.headline}</p><p>${report ? html`<a href="${fileUrl(`${dir}/report.html`)}">Report</a>` : 'The report is being drawn.'} · <a href="${runUrl(dir)}">All about this run</a></p></div>`;
-}
-
-function rateWords(rate: number | null): string {
-  return rate === null ? '–' : showRate(rate);
+  const toReport = report ? link(fileUrl(`${dir}/report.html`), 'Report') : 'The report is being drawn.';
+  return html`<div class="verdict ${results.verdict}"><h2>The run has ended. ${verdictWords(results)}</h2>
+    <p>${results.headline}</p><p>${toReport} · ${link(runUrl(dir), 'All about this run')}</p></div>`;
 }
 
 function listOf(lines: readonly string[], none: string): Markup {
-  return lines.length === 0
-    ? html`<p class="meta">${none}</p>`
-    : html`<ul class="plain">${lines.map((line) => html`<li>${line}</li>`)}</ul>`;
+  return lines.length === 0 ? html`<p class="meta">${none}</p>` : html`<ul class="plain">${listItems(lines)}</ul>`;
 }

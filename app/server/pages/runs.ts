@@ -6,7 +6,8 @@ import { CHOICE_NAMES, CHOICES, queryUrl, select, type Choice, type RunQuery } f
 import { countStates } from '../series.js';
 import type { ListedRun } from '../state.js';
 import { fileUrl } from '../urls.js';
-import { pageHtml, scrolling } from './layout.js';
+import { pageHtml } from './layout.js';
+import { link, scrolling } from '../../report/html/parts.js';
 
 /** Runs on a page. */
 const PAGE_ROWS = 50;
@@ -15,6 +16,10 @@ const MOST_WHY = 240;
 /** So many values of one kind can be chosen from: the last ones, where there are more. */
 const MOST_CHOICES = 500;
 
+const NO_RUNS = html`<p>No run is stored here yet. <code>faultline test</code> makes one;
+  it shows here as soon as it has begun.</p>`;
+const NO_MATCH = html`<p>No run is like that. <a href="/">Show all</a></p>`;
+
 /** The table of runs, as the query wants it. */
 export function runsPage({ runs, damaged }: Listing, query: RunQuery): string {
   const found = select(runs, query);
@@ -22,26 +27,32 @@ export function runsPage({ runs, damaged }: Listing, query: RunQuery): string {
   const page = Math.min(query.page, pages);
   const rows = found.slice((page - 1) * PAGE_ROWS, page * PAGE_ROWS);
   const body = html`<h1>Runs</h1>${filters(runs, query)}
-<div id="list"><p class="meta" role="status">${found.length === runs.length ? plural(runs.length, 'run') : `${showCount(found.length)} of ${plural(runs.length, 'run')}`}${found.length === 0 ? '' : `: ${countStates(found)}`}</p>
-${runs.length === 0 ? html`<p>No run is stored here yet. <code>faultline test</code> makes one; it shows here as soon as it has begun.</p>` : found.length === 0 ? html`<p>No run is like that. <a href="/">Show all</a></p>` : table(rows, query)}
-${paging({ ...query, page }, pages)}</div>
-<form id="compare" action="/compare" method="get" class="choice"><span class="meta">Tick two runs to see them side by side.</span> <button>Compare</button></form>
-${damagedRuns(damaged)}`;
+    <div id="list"><p class="meta" role="status">${found.length < runs.length && `${showCount(found.length)} of `}
+        ${plural(runs.length, 'run')}${found.length > 0 && `: ${countStates(found)}`}</p>
+      ${runs.length === 0 ? NO_RUNS : found.length === 0 ? NO_MATCH : table(rows, query)}
+      ${paging({ ...query, page }, pages)}</div>
+    <form id="compare" action="/compare" method="get" class="choice">
+      <span class="meta">Tick two runs to see them side by side.</span> <button>Compare</button></form>
+    ${damagedRuns(damaged)}`;
   return pageHtml({ title: 'Runs', part: 'runs', body });
 }
 
 function filters(runs: readonly ListedRun[], query: RunQuery): Markup {
   const choices = CHOICE_NAMES.map((name) => choice(name, valuesOf(name, runs), query.chosen[name]));
   const sort = `${query.descending ? '-' : ''}${query.sort}`;
-  return html`<form id="filters" class="controls" action="/" method="get" role="search"><label>Words <input type="search" name="q" value="${query.text}" placeholder="headline, seed, bug …"></label>${choices}
-${sort === '-started' ? undefined : html`<input type="hidden" name="sort" value="${sort}">`}<button>Filter</button><a href="/">Show all</a></form>`;
+  return html`<form id="filters" class="controls" action="/" method="get" role="search">
+    <label>Words <input type="search" name="q" value="${query.text}" placeholder="headline, seed, bug …"></label>
+    ${choices}${sort !== '-started' && html`<input type="hidden" name="sort" value="${sort}">`}
+    <button>Filter</button><a href="/">Show all</a></form>`;
 }
 
 /** Nothing to choose from: no choice. */
 function choice(name: Choice, values: readonly string[], chosen: string | undefined): Markup | undefined {
   if (values.length === 0 && chosen === undefined) return undefined;
   const all = chosen === undefined || values.includes(chosen) ? values : [chosen, ...values];
-  return html`<label>${name.charAt(0).toUpperCase() + name.slice(1)} <select name="${name}"><option value="">any</option>${all.map((value) => html`<option${value === chosen ? html` selected` : undefined}>${value}</option>`)}</select></label>`;
+  return html`<label>${name.charAt(0).toUpperCase() + name.slice(1)} <select name="${name}">
+    <option value="">any</option>
+    ${all.map((value) => html`<option${value === chosen && ' selected'}>${value}</option>`)}</select></label>`;
 }
 
 /** Revisions stand in order of time, the newest first; everything else by name. */
@@ -52,7 +63,8 @@ function valuesOf(name: Choice, runs: readonly ListedRun[]): readonly string[] {
 }
 
 function table(rows: readonly ListedRun[], query: RunQuery): Markup {
-  const head = html`<tr><th scope="col"><span class="unseen">Compare</span></th>${RUN_COLUMNS.map((column) => heading(column, query))}</tr>`;
+  const head = html`<tr><th scope="col"><span class="unseen">Compare</span></th>
+    ${RUN_COLUMNS.map((column) => heading(column, query))}</tr>`;
   return scrolling('Runs', html`<table class="runs"><thead>${head}</thead><tbody>${rows.map(row)}</tbody></table>`);
 }
 
@@ -61,28 +73,34 @@ function heading({ id, title, numeric }: RunColumn, query: RunQuery): Markup {
   // Figures and times are asked for with the largest first, words from A on.
   const descending = sorted ? !query.descending : numeric === true || id === 'started';
   const arrow = sorted ? html`<span aria-hidden="true">${query.descending ? ' ↓' : ' ↑'}</span>` : undefined;
-  return html`<th scope="col" class="${numeric === true ? 'n' : ''}"${sorted ? html` aria-sort="${query.descending ? 'descending' : 'ascending'}"` : undefined}><a href="${queryUrl({ ...query, sort: id, descending, page: 1 })}">${title}${arrow}</a></th>`;
+  const order = sorted && html` aria-sort="${query.descending ? 'descending' : 'ascending'}"`;
+  return html`<th scope="col" class="${numeric && 'n'}"${order}>
+    ${link(queryUrl({ ...query, sort: id, descending, page: 1 }), [title, arrow])}</th>`;
 }
 
 /** A run in a line, and under what is not valid the reason. */
 function row(run: ListedRun): Markup {
-  const why =
-    run.headline === '' || run.state === 'valid'
-      ? undefined
-      : html`<tr class="why"><td></td><td colspan="${RUN_COLUMNS.length}" title="${run.headline}">${clip(run.headline, MOST_WHY)}</td></tr>`;
-  return html`<tr><td><input type="checkbox" name="run" value="${run.dir}" form="compare" aria-label="Compare the run of ${showStarted(run.started)}, seed ${run.seed}"></td>${RUN_COLUMNS.map(({ cell, numeric, wraps }) => html`<td class="${numeric === true ? 'n' : wraps === true ? 'wraps' : ''}">${cell(run)}</td>`)}</tr>${why}`;
+  const why = html`<tr class="why"><td></td>
+    <td colspan="${RUN_COLUMNS.length}" title="${run.headline}">${clip(run.headline, MOST_WHY)}</td></tr>`;
+  const cellOf = ({ cell, numeric, wraps }: RunColumn): Markup =>
+    html`<td class="${numeric ? 'n' : wraps && 'wraps'}">${cell(run)}</td>`;
+  return html`<tr><td><input type="checkbox" name="run" value="${run.dir}" form="compare"
+    aria-label="Compare the run of ${showStarted(run.started)}, seed ${run.seed}"></td>${RUN_COLUMNS.map(cellOf)}</tr>
+    ${run.headline !== '' && run.state !== 'valid' && why}`;
 }
 
 function paging(query: RunQuery, pages: number): Markup | undefined {
   if (pages === 1) return undefined;
-  const link = (page: number, words: string): Markup =>
-    page < 1 || page > pages
-      ? html`<span class="meta">${words}</span>`
-      : html`<a href="${queryUrl({ ...query, page })}">${words}</a>`;
-  return html`<nav class="pages" aria-label="Pages">${link(query.page - 1, 'Back')} <span>Page ${query.page} of ${pages}</span> ${link(query.page + 1, 'On')}</nav>`;
+  const to = (page: number, words: string): Markup =>
+    page < 1 || page > pages ? html`<span class="meta">${words}</span>` : link(queryUrl({ ...query, page }), words);
+  return html`<nav class="pages" aria-label="Pages">
+    ${to(query.page - 1, 'Back')} <span>Page ${query.page} of ${pages}</span> ${to(query.page + 1, 'On')}</nav>`;
 }
 
 function damagedRuns(damaged: Listing['damaged']): Markup | undefined {
   if (damaged.length === 0) return undefined;
-  return html`<details class="damaged"><summary>${plural(damaged.length, 'folder')} could not be read as a run</summary><ul>${damaged.slice(0, MOST_CHOICES).map(({ dir, message }) => html`<li><a href="${fileUrl(dir)}/">${dir}</a>: ${message}</li>`)}</ul></details>`;
+  const listed = damaged.slice(0, MOST_CHOICES);
+  return html`<details class="damaged"><summary>${plural(damaged.length, 'folder')} could not be read as a run</summary>
+    <ul>${listed.map(({ dir, message }) => html`<li>${link(`${fileUrl(dir)}/`, dir)}: ${message}</li>`)}</ul>
+  </details>`;
 }

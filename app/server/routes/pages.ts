@@ -31,15 +31,7 @@ export interface PageSources {
 export function addPages(app: Hono, sources: PageSources): void {
   const { root, catalog, live, clock, signal } = sources;
   app.get('/', (c) => c.html(runsPage(catalog.list(), parseQuery(new URL(c.req.url).searchParams))));
-  app.get('/trends', (c) => {
-    const { suite, series } = c.req.query();
-    return c.html(
-      trendsPage(seriesOf(catalog.list().runs), {
-        ...(suite === undefined ? {} : { suite }),
-        ...(series === undefined ? {} : { series }),
-      }),
-    );
-  });
+  app.get('/trends', (c) => c.html(trendsPage(seriesOf(catalog.list().runs), c.req.query())));
   app.get('/compare', (c) => {
     const chosen = c.req.queries('run') ?? [];
     if (chosen.length !== 2) return c.html(chooseTwoPage(chosen.length));

@@ -1,0 +1,50 @@
+import { plural } from '../../shared/text.js';
+import { faultNames } from '../../store/fault-names.js';
+import type { StoredChecker, StoredPlan } from '../../store/schema.js';
+import { html, type Markup, type Part } from './escape.js';
+
+/** Copies the code beside it. Hidden until the script of the page connects it. */
+export const COPY_BUTTON = html`<button type="button" class="copy" hidden>Copy</button>`;
+
+/** A section with a heading, which links can reach by its id. */
+export function section(id: string, title: string, ...content: readonly Part[]): Markup {
+  return html`<section id="${id}"><h2>${title}</h2>${content}</section>`;
+}
+
+/** A link. */
+export function link(url: string, content: Part): Markup {
+  return html`<a href="${url}">${content}</a>`;
+}
+
+/** The items of a list. */
+export function listItems(items: readonly Part[]): readonly Markup[] {
+  return items.map((item) => html`<li>${item}</li>`);
+}
+
+/** A region that scrolls sideways if it has to, also by keyboard. */
+export function scrolling(label: string, content: Markup): Markup {
+  return html`<div class="scroll" tabindex="0" role="group" aria-label="${label}">${content}</div>`;
+}
+
+/** A row of tiles, each with a figure above its caption. */
+export function factTiles(facts: readonly (readonly [figure: string, caption: string])[]): Markup {
+  const tiles = facts.map(([figure, caption]) => html`<div><b>${figure}</b><span>${caption}</span></div>`);
+  return html`<div class="facts">${tiles}</div>`;
+}
+
+/** A word in the color of an outcome. */
+export function mark(outcome: string, word = outcome): Markup {
+  return html`<span class="mark ${outcome}">${word}</span>`;
+}
+
+/** A checker's verdict in one word. */
+export function checkerMark(valid: StoredChecker['valid']): Markup {
+  return mark(valid === true ? 'ok' : valid === false ? 'failed' : valid === 'crash' ? 'crashed' : 'unknown');
+}
+
+/** What a run tested, in one sentence. */
+export function planSentence(plan: StoredPlan, bugs: readonly string[] = plan.bugs): Markup {
+  const withBugs = bugs.length > 0 && `, bugs switched on: ${bugs.join(', ')}`;
+  return html`${plan.workload} on ${plural(plan.nodes, 'node')} (${plan.system}, ${plan.cluster}),
+    faults: ${faultNames(plan).join(', ') || 'none'}, seed ${plan.seed}${withBugs}.`;
+}
