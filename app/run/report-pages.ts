@@ -21,7 +21,7 @@ export interface JudgedRun extends Pick<ReportInput, 'plan' | 'run' | 'results' 
 export async function writePages(folder: RunFolder, { plan, run, results, ops, trace }: JudgedRun): Promise<void> {
   folder.write('latency.svg', latencyChart(ops));
   folder.write('throughput.svg', throughputChart(ops));
-  const clocks = clockChart(ops);
+  const clocks = clockChart(ops, plan.nemesisTraits);
   if (clocks !== undefined) folder.write('clock.svg', clocks);
   const explained = parseExplained(results);
   const explanation = explained.length > 0 ? EXPLAIN_FILE : undefined;
@@ -32,7 +32,13 @@ export async function writePages(folder: RunFolder, { plan, run, results, ops, t
   );
   const messages = trace.length > 0 && anomalies.length > 0 ? MESSAGES_FILE : undefined;
   if (messages !== undefined) {
-    const input = { trace, ops, anomalies, nodes: results.nodes.map(({ name }) => name) };
+    const input = {
+      trace,
+      ops,
+      anomalies,
+      nemesisTraits: plan.nemesisTraits,
+      nodes: results.nodes.map(({ name }) => name),
+    };
     folder.write(messages, messagesHtml(input, { title: results.headline, system: plan.system }));
   }
   const bugs = (partsOf(plan).system.bugs ?? []).filter(({ name }) => plan.bugs.includes(name));

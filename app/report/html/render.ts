@@ -46,7 +46,7 @@ export interface ReportInput {
 export function renderHtml(input: ReportInput): string {
   const { plan, run, results, ops, logs = [], explanation, messages } = input;
   const operations = operationsOf(ops);
-  const spans = spansOf(ops);
+  const spans = spansOf(ops, plan.nemesisTraits);
   const { lines, undated } = placeLines(logs, ops, results.zeroWallMs ?? Date.parse(run.started));
   const omitted = Object.fromEntries(logs.flatMap((log) => (log.omitted === 0 ? [] : [[log.source, log.omitted]])));
   const data = pageData(ops, operations, spans, results, { lines, omitted });

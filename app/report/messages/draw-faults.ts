@@ -57,7 +57,10 @@ function columnsOf(bands: readonly FaultBand[]): readonly number[] {
  * Which links a fault cuts, in few words: the groups that a partition leaves (`n1 | n2 n3`), or who does not hear whom.
  * Empty: it cuts none.
  */
-export function linksText(grudge: Readonly<Record<string, readonly string[]>> | undefined, nodes: readonly string[]): string {
+export function linksText(
+  grudge: Readonly<Record<string, readonly string[]>> | undefined,
+  nodes: readonly string[],
+): string {
   if (grudge === undefined) return '';
   const cut = (from: string, to: string): boolean => grudge[to]?.includes(from) === true;
   const deaf = nodes.filter((to) => nodes.some((from) => cut(from, to)));

@@ -1,1 +1,0 @@
-export { renderHtml, type ReportInput } from './render.js';
