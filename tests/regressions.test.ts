@@ -5,13 +5,14 @@ import { runInMemory } from '../app/run/run.js';
 import { planSchema } from '../app/store/schema.js';
 
 const FOLDER = new URL('regressions/', import.meta.url);
+const CASES = readdirSync(FOLDER).filter((name) => name.endsWith('.json'));
 const caseSchema = z.strictObject({ why: z.string(), plan: planSchema });
 
 /**
  * Plans with which the correct services, or the tool, once went wrong: with everything that the seed had decided then,
  * so that they stay what they are.
  */
-it.each(readdirSync(FOLDER).sort())('%s does not fail any more', { timeout: 60_000 }, async (name) => {
+it.each(CASES.sort())('%s does not fail any more', { timeout: 60_000 }, async (name) => {
   const { why, plan } = caseSchema.parse(JSON.parse(readFileSync(new URL(name, FOLDER), 'utf8')));
   expect(why.length).toBeGreaterThan(20);
   const { results } = await runInMemory(plan, new AbortController().signal);
