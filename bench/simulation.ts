@@ -25,7 +25,6 @@ const AREAS: Areas = [
   ['/src/generator/', 'generator'],
   ['/workloads/', 'generator'],
   ['/app/run/record/monitor', 'monitor'],
-  ['/app/run/record/counter-totals', 'monitor'],
   ['/app/run/record/', 'interpreter'],
   ['/nemeses/', 'nemeses'],
   ['/checkers/', 'checkers'],

@@ -21,7 +21,7 @@ import { plural } from '../shared/text.js';
 import { turns, type Bookmark, type TurnOptions } from './turns.js';
 
 /** As in a run. */
-export const CALL_TIMEOUT_MS = 2000;
+const CALL_TIMEOUT_MS = 2000;
 /** So many operations more show which weaker promise is kept. */
 const EVIDENCE = 200;
 const LIMITS = { timeLimitMs: 20_000, memoryLimitBytes: 2 ** 30 };

@@ -6,7 +6,7 @@ import { PLAN_FIELDS } from '../../src/options/test-options.js';
  * fault that it keeps to, and what part of its faults waits for a message, to begin or to end (where the cluster can
  * tell).
  */
-export const paceSchema = z.object({
+const paceSchema = z.object({
   quiet: z.number().positive(),
   length: z.number().positive(),
   kinds: z.array(z.string()).exactOptional(),
@@ -30,7 +30,7 @@ const timedFaultSchema = z.object({ nemesis: z.string(), atMs: z.number(), until
  * one smaller. Times in milliseconds from the beginning of the phase; who is not free then does it as soon as it is.
  * What is left out is chosen as ever.
  */
-export const scriptSchema = z.object({
+const scriptSchema = z.object({
   /** Client operations of the load phase. */
   load: z.array(timedOpSchema).exactOptional(),
   /** Faults, from their start to their stop. */

@@ -111,7 +111,7 @@ const UNITS: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 
  * Milliseconds of `500ms`, `30s`, `2m`, `1h` or a bare number of seconds. Throws FaultlineError (usage) that names the
  * option.
  */
-export function parseDuration(option: string, text: string): number {
+function parseDuration(option: string, text: string): number {
   const match = /^(\d+(?:\.\d+)?)(ms|s|m|h)?$/.exec(text.trim());
   const ms = match === null ? NaN : Math.round(Number(match[1]) * (UNITS[match[2] ?? 's'] ?? NaN));
   if (!Number.isFinite(ms)) {

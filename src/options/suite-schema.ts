@@ -24,7 +24,7 @@ const axes = Object.fromEntries(
 ) as { readonly [K in keyof Options]: z.ZodOptional<z.ZodArray<Options[K]>> };
 
 /** What an entry may be expected to come to. */
-export const EXPECTATIONS = ['valid', 'invalid', 'stuck'] as const;
+const EXPECTATIONS = ['valid', 'invalid', 'stuck'] as const;
 export type Expectation = (typeof EXPECTATIONS)[number];
 
 const entrySchema = options.extend({

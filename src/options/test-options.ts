@@ -305,7 +305,7 @@ function keyValueText([key, value]: readonly [string, unknown]): string {
 }
 
 /** A text that names a folder below the results folder. Throws FaultlineError (usage). */
-export function folderName(value: string, source: string): string {
+function folderName(value: string, source: string): string {
   if (!/^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/.test(value)) {
     throw usageError(
       `${source}: "${value}" is not a folder name`,

@@ -91,7 +91,7 @@ function compressor(moments: readonly number[], gapMs: number): (ms: number) => 
 }
 
 /** The nodes that clients of the script work at, or that its faults name. */
-export function nodesIn(plan: ScriptedPlan): readonly string[] {
+function nodesIn(plan: ScriptedPlan): readonly string[] {
   const ofThreads = placedOps(plan).map(({ op }) => `n${(op.thread % plan.nodes) + 1}`);
   return [...new Set(ofThreads)].sort();
 }
