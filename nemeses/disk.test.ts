@@ -189,7 +189,8 @@ it('a system that does not heed its signal holds no fault up', async () => {
 }, 20_000);
 
 describe('a torn tail', () => {
-  it('that repeats the head of a log is shorter than the shortest whole record of the bundled systems: 16 bytes of header and an empty list', () => {
+  // The shortest has 16 bytes of header and an empty list.
+  it('that repeats the head of a log is shorter than any whole record of the bundled systems', () => {
     const random = Random.fromSeed(1);
     const repeated = Array.from({ length: 500 }, () => drawLuck('torn-tail', random).tail).filter(
       (tail) => typeof tail === 'number',
@@ -288,7 +289,7 @@ describe('power', () => {
   });
 });
 
-it('kill, power and disk at once, again and again, never start a node whose files are in other hands, and leave all running and whole', async () => {
+it('kill, power and disk together never start a reserved node, and leave all nodes intact', async () => {
   const inHand = new Set<string>();
   Object.assign(test.run.system, {
     powerLoss: async (node: Node) => {

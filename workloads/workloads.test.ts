@@ -108,7 +108,7 @@ describe('the workload lock', () => {
   });
 
   it.each(SEEDS)(
-    'comes to its end, and to a lock that every client has had, when many answers are lost and some calls take effect late, seed %i',
+    'ends with every client having held a lock, despite lost answers and late calls, seed %i',
     async (seed) => {
       const service = locks();
       const late: gen.SimulatedCall[] = [];

@@ -1,5 +1,5 @@
 /** So many one-way cuts are told at most; more are summed up. */
-const TOLD = 2;
+const MAX_ONE_WAY_CUTS = 2;
 
 /** By node: whom it does not hear. */
 export type Grudge = Readonly<Record<string, readonly string[]>>;
@@ -16,24 +16,24 @@ export function grudgeWords(grudge: Grudge, nodes: readonly string[]): string | 
   );
   if (parts.length > 1 && apart) return parts.map((part) => part.join(', ')).join(' | ');
   const listeners = nodes.flatMap((node) =>
-    told(
+    clause(
       node,
       'does not hear',
       nodes.filter((other) => !hears(node, other)),
     ),
   );
   const speakers = nodes.flatMap((node) =>
-    told(
+    clause(
       node,
       'is not heard by',
       nodes.filter((other) => !hears(other, node)),
     ),
   );
   const shorter = speakers.length < listeners.length ? speakers : listeners;
-  return shorter.length === 0 || shorter.length > TOLD ? undefined : shorter.join('; ');
+  return shorter.length === 0 || shorter.length > MAX_ONE_WAY_CUTS ? undefined : shorter.join('; ');
 }
 
-function told(node: string, what: string, others: readonly string[]): readonly string[] {
+function clause(node: string, what: string, others: readonly string[]): readonly string[] {
   return others.length === 0 ? [] : [`${node} ${what} ${others.join(', ')}`];
 }
 

@@ -102,17 +102,17 @@ const MANY = 5;
 /** Nemeses that were asked for and of which no fault was seen to bite. */
 function unproven(faults: readonly RecordedFault[], { nemeses, kinds = {} }: CheckContext): readonly Anomaly[] {
   return nemeses.flatMap((nemesis): readonly Anomaly[] => {
-    const own = faults.filter((fault) => fault.nemesis === nemesis);
-    const effective = own.filter(({ effect }) => effect?.observed === true);
+    const started = faults.filter((fault) => fault.nemesis === nemesis);
+    const effective = started.filter(({ effect }) => effect?.observed === true);
     // If only faults at the leader were requested, a fault that hit another node does not count.
-    const wanted = kinds[nemesis] === undefined ? effective : effective.filter((fault) => fault.astray === undefined);
-    if (wanted.length > 0) return [];
-    const ops = own.map(({ startIndex }) => startIndex);
+    const counted = kinds[nemesis] === undefined ? effective : effective.filter((fault) => fault.astray === undefined);
+    if (counted.length > 0) return [];
+    const ops = started.map(({ startIndex }) => startIndex);
     if (effective.length > 0) return [neverHit(effective, `nemesis ${nemesis}: `)];
     const why =
-      own.length === 0
+      started.length === 0
         ? 'never began a fault'
-        : `began ${count(own.length, 'fault')}, none with an effect that was seen`;
+        : `began ${count(started.length, 'fault')}, none with an effect that was seen`;
     return [{ kind: 'no-effect', message: `nemesis ${nemesis} ${why}`, ops }];
   });
 }
@@ -140,9 +140,9 @@ const UNUSED = [
 
 /** Notes that no fault aimed at the leader hit it in the whole run. `reported`: anomalies that may say so already. */
 function astray(faults: readonly RecordedFault[], reported: readonly Anomaly[]): readonly Anomaly[] {
-  const own = faults.filter((fault) => fault.astray !== undefined);
-  if (own.length === 0 || reported.length > 0 || faults.some(({ kind }) => kind.includes('leader'))) return [];
-  return [neverHit(own)];
+  const missed = faults.filter((fault) => fault.astray !== undefined);
+  if (missed.length === 0 || reported.length > 0 || faults.some(({ kind }) => kind.includes('leader'))) return [];
+  return [neverHit(missed)];
 }
 
 function neverHit(faults: readonly RecordedFault[], whose = ''): Anomaly {

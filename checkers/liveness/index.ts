@@ -203,7 +203,8 @@ function summaryOf(
   const bound = `${context.livenessBoundMs / 1000} s`;
   if (stuck.length > 0) {
     const nothing = !tried.some(({ completion }) => completion?.type === 'ok');
-    return `stuck: within ${bound} after healing ${nothing ? 'nothing succeeded at all' : `no success of ${listOf(stuck.map(({ name }) => name))}`}`;
+    const what = nothing ? 'nothing succeeded at all' : `no success of ${listOf(stuck.map(({ name }) => name))}`;
+    return `stuck: within ${bound} after healing ${what}`;
   }
   if (tried.length === 0) return 'no operation was tried after healing';
   if (open.length > 0)
@@ -273,10 +274,10 @@ function aloneIn(
     what: `${plan.data.core.join(', ')} were left alone (${sick})`,
   };
   const until = over?.index ?? Infinity;
-  const own = operations.filter(
+  const atQuorum = operations.filter(
     ({ invoke }) => invoke.index > note.index && invoke.index < until && plan.data.core.includes(invoke.node ?? ''),
   );
-  const clients = groupBy(own, ({ invoke: { process, node } }) =>
+  const clients = groupBy(atQuorum, ({ invoke: { process, node } }) =>
     typeof process !== 'number'
       ? undefined
       : `client ${concurrency === undefined ? process : process % concurrency} at ${node}, ` +

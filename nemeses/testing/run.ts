@@ -144,7 +144,7 @@ function gossipSystem(primaries: TestRun['primaries']): System {
           GOSSIP,
           ...run.cluster.nodes
             .map((peer) => String(node.peer(peer.name, 'peer').port))
-            .sort((a, b) => Number(b === ownPort(node)) - Number(a === ownPort(node))),
+            .sort((a, b) => Number(b === listenPort(node)) - Number(a === listenPort(node))),
         ],
         logFile: 'node.log',
       }),
@@ -160,7 +160,7 @@ function gossipSystem(primaries: TestRun['primaries']): System {
   };
 }
 
-function ownPort(node: Node): string {
+function listenPort(node: Node): string {
   return String(node.listen('peer').port);
 }
 

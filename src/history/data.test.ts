@@ -7,10 +7,10 @@ const exact = parseJson('{"a":[9007199254740993,5,"9007199254740993"],"b":null}'
 
 describe('bigints', () => {
   it('are data, equal to the number that they are', () => {
-    const given = { a: [9007199254740993n, 5n, '9007199254740993'], b: null };
-    expect(notData(given)).toBeUndefined();
-    expect(withoutBigints(given)).toEqual(exact);
-    expect(canonical(given)).toBe(canonical(exact));
+    const original = { a: [9007199254740993n, 5n, '9007199254740993'], b: null };
+    expect(notData(original)).toBeUndefined();
+    expect(withoutBigints(original)).toEqual(exact);
+    expect(canonical(original)).toBe(canonical(exact));
     expect(canonical(10n ** 21n)).toBe(canonical(1e21));
   });
 

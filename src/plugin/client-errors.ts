@@ -62,10 +62,10 @@ function codeOf(error: unknown): string | undefined {
  */
 export function messageWithPlace(error: unknown): string {
   const lines = error instanceof Error ? (error.stack ?? '').split('\n') : [];
-  const own = lines.find(
+  const userFrame = lines.find(
     (line) => /^\s+at .*:\d+:\d+\)?$/.test(line) && !/node:|node_modules|\/dist\/bundle\//.test(line),
   );
-  const place = /([^/\\]+:\d+):\d+\)?$/.exec(own ?? '')?.[1];
+  const place = /([^/\\]+:\d+):\d+\)?$/.exec(userFrame ?? '')?.[1];
   return `${messageOf(error)}${place === undefined ? '' : ` (${place})`}`;
 }
 

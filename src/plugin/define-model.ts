@@ -47,7 +47,8 @@ export type ModelBySteps<S> = ModelParts<S> & Partial<SequentialModel<S>> & Pick
  *   name: 'account',
  *   operations: { deposit: 'a number -> null', balance: 'null -> a number' },
  *   init: () => 0,
- *   apply: (cents, { f, argument }) => (f === 'deposit' ? { state: cents + argument } : { state: cents, result: cents }),
+ *   apply: (cents, { f, argument }) =>
+ *     f === 'deposit' ? { state: cents + argument } : { state: cents, result: cents },
  * });
  */
 export function defineModel<S>(parts: ModelByAnswers<S> | ModelBySteps<S>): SequentialModel<S> {

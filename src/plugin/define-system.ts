@@ -8,7 +8,7 @@ import type { System } from './system.js';
 import { isSlip, messageWithPlace } from './client-errors.js';
 import { defineClient, type ClientParts } from './define-client.js';
 import { checked } from './define.js';
-import { leadersByStatus, statusOf, type ToldStatus } from './leaders.js';
+import { leadersByStatus, statusOf, type RawStatus } from './leaders.js';
 
 /** The program of a node and its arguments. */
 export type CommandLine = readonly [program: string, ...rest: string[]];
@@ -71,7 +71,7 @@ export type SystemDraft<Options = unknown, C = unknown, F extends string = strin
    */
   ready?(node: Node, run: Run<NoInfer<Options>>, signal: AbortSignal): unknown;
   /** What a node says of itself: `leader` (the name of the node that leads, as far as it knows), `term`, `role` ... */
-  status?(node: Node, run: Run<NoInfer<Options>>, signal: AbortSignal): Maybe<ToldStatus> | Promise<Maybe<ToldStatus>>;
+  status?(node: Node, run: Run<NoInfer<Options>>, signal: AbortSignal): Maybe<RawStatus> | Promise<Maybe<RawStatus>>;
   /** Nodes that lead now, newest first. Default: those that lead by what `status` says. */
   primaries?(run: Run<NoInfer<Options>>, signal: AbortSignal): readonly string[] | Promise<readonly string[]>;
   /** Has the leader hand over, and says in words what it answered. */
@@ -144,10 +144,10 @@ function methodsOf(draft: SystemDraft): Partial<System> {
           direct(name, part, call(...args)),
     ),
     ...(typeof draft.start === 'function'
-      ? { start: (node, run) => told(name, 'start', () => started(draft, node, run)) }
+      ? { start: (node, run) => runPart(name, 'start', () => started(draft, node, run)) }
       : {}),
     ...(typeof draft.install === 'function'
-      ? { install: (node, run) => told(name, 'install', () => installed(draft, node, run)) }
+      ? { install: (node, run) => runPart(name, 'install', () => installed(draft, node, run)) }
       : {}),
     ready: (node, run, signal) => answered(draft, node, run, signal),
     ...(typeof client === 'object' && 'operations' in client && !('open' in client)
@@ -172,7 +172,7 @@ function direct(system: string, part: string, answer: unknown): unknown {
 }
 
 /** Does a part of a plug-in. What goes wrong in it carries its name; what faultline itself says stays as it is. */
-async function told(system: string, part: string, action: () => Promise<void>): Promise<void> {
+async function runPart(system: string, part: string, action: () => Promise<void>): Promise<void> {
   try {
     await action();
   } catch (error) {

@@ -3,7 +3,7 @@ import type { Node } from '../control/cluster.js';
 import type { Run } from './run-context.js';
 import { realClock } from '../time/clock.js';
 import { defineSystem, type SystemDraft } from './define-system.js';
-import type { ToldStatus } from './leaders.js';
+import type { RawStatus } from './leaders.js';
 
 const NODES = ['n1', 'n2', 'n3'].map((name) => ({ name })) as unknown as readonly Node[];
 const RUN = { clock: realClock(), cluster: { nodes: NODES } } as unknown as Run;
@@ -11,12 +11,12 @@ const CLIENT = { connect: () => null, operations: { read: () => null } };
 const MYDB: SystemDraft = { name: 'mydb', workloads: ['register'], start: () => ['mydb'], client: CLIENT };
 const soon = (): AbortSignal => RUN.clock.within(50);
 
-function leaders(told: Readonly<Record<string, ToldStatus | null>>): Promise<readonly string[]> | undefined {
-  return defineSystem({ ...MYDB, status: ({ name }) => told[name] }).primaries?.(RUN, soon());
+function leaders(statuses: Readonly<Record<string, RawStatus | null>>): Promise<readonly string[]> | undefined {
+  return defineSystem({ ...MYDB, status: ({ name }) => statuses[name] }).primaries?.(RUN, soon());
 }
 
 describe('the leader by what nodes say of themselves', () => {
-  it.each<[string, Readonly<Record<string, ToldStatus | null>>, readonly string[]]>([
+  it.each<[string, Readonly<Record<string, RawStatus | null>>, readonly string[]]>([
     ['all know it', { n1: { leader: 'n2' }, n2: { leader: 'n2' }, n3: { leader: 'n2' } }, ['n2']],
     ['it alone knows, by its name', { n1: { role: 'follower' }, n2: { leader: 'n2', term: 1 }, n3: {} }, ['n2']],
     ['it alone knows, by its role', { n1: { role: 'standby', leader: null }, n2: { role: 'PRIMARY' } }, ['n2']],
@@ -24,13 +24,13 @@ describe('the leader by what nodes say of themselves', () => {
     ['an old one knows no better', { n1: { leader: 'n1', term: 9 }, n2: { leader: 'n2', term: 10 } }, ['n2', 'n1']],
     ['it denies that', { n1: { leader: 'n2' }, n2: { role: 'follower' }, n3: {} }, []],
     ['there is none', { n1: { role: 'candidate' }, n2: {}, n3: null }, []],
-  ])('is found if %s', async (_when, told, found) => {
-    expect(await leaders(told)).toEqual(found);
+  ])('is found if %s', async (_when, statuses, found) => {
+    expect(await leaders(statuses)).toEqual(found);
   });
 
   it('is found although another node never answers', async () => {
     const never = new Promise<never>(() => undefined);
-    const status = ({ name }: Node): ToldStatus | Promise<never> => (name === 'n1' ? { role: 'leader' } : never);
+    const status = ({ name }: Node): RawStatus | Promise<never> => (name === 'n1' ? { role: 'leader' } : never);
     expect(await defineSystem({ ...MYDB, status }).primaries?.(RUN, soon())).toEqual(['n1']);
   });
 
@@ -49,8 +49,8 @@ describe('the leader by what nodes say of themselves', () => {
 
 describe('the functions of a system', () => {
   it('may answer directly where an answer is waited for', async () => {
-    const told = { status: () => ({ term: 3, leader: null }), transfer: () => 'done', powerLoss: () => 'nothing' };
-    const system = defineSystem({ ...MYDB, ...told });
+    const methods = { status: () => ({ term: 3, leader: null }), transfer: () => 'done', powerLoss: () => 'nothing' };
+    const system = defineSystem({ ...MYDB, ...methods });
     const [node] = NODES as readonly [Node];
     expect(await system.status?.(node, RUN, soon()).then((status) => status)).toEqual({ term: '3' });
     expect(await system.transfer?.('n1', undefined, RUN, soon()).then((words) => words)).toBe('done');

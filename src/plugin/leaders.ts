@@ -7,15 +7,15 @@ import { heeding } from '../time/within.js';
 const LEADING = /^(leader|leading|primary|master)$/i;
 
 /** What a `status` gives: JSON of a server may have null for what it does not know, and numbers for terms. */
-export type ToldStatus = { readonly [K in Exclude<keyof NodeStatus, 'term'>]?: NodeStatus[K] | null } & {
+export type RawStatus = { readonly [K in Exclude<keyof NodeStatus, 'term'>]?: NodeStatus[K] | null } & {
   readonly term?: string | number | bigint | null;
 };
 
 /** The status of a node as faultline knows it. A node whose role says that it leads need not name itself as leader. */
-export function statusOf(node: string, told: ToldStatus | null | undefined): NodeStatus | undefined {
-  if (typeof told !== 'object' || told === null) return undefined;
-  const given = Object.entries(told).filter(([, value]) => value !== null && value !== undefined);
-  const known = Object.fromEntries(given) as Omit<NodeStatus, 'term'> & { readonly term?: string | number | bigint };
+export function statusOf(node: string, raw: RawStatus | null | undefined): NodeStatus | undefined {
+  if (typeof raw !== 'object' || raw === null) return undefined;
+  const present = Object.entries(raw).filter(([, value]) => value !== null && value !== undefined);
+  const known = Object.fromEntries(present) as Omit<NodeStatus, 'term'> & { readonly term?: string | number | bigint };
   const { leader = LEADING.test(known.role ?? '') ? node : undefined, term, ...rest } = known;
   const about = term === undefined ? {} : { term: String(term) };
   return leader === undefined ? { ...rest, ...about } : { ...rest, ...about, leader };
@@ -27,7 +27,7 @@ interface Claim {
   readonly leader: string;
   readonly term: string;
   /** Whether the leader says so itself. */
-  readonly own: boolean;
+  readonly byLeader: boolean;
 }
 
 /**
@@ -39,16 +39,18 @@ export async function leadersByStatus(status: Ask, run: Run, signal: AbortSignal
   const statuses = new Map<string, NodeStatus>();
   await Promise.all(
     run.cluster.nodes.map(async (node) => {
-      const told = await heeding(signal, status(node, run, signal)).catch((error: unknown) => void errors.push(error));
-      if (told !== undefined) statuses.set(node.name, told);
+      const answer = await heeding(signal, status(node, run, signal)).catch(
+        (error: unknown) => void errors.push(error),
+      );
+      if (answer !== undefined) statuses.set(node.name, answer);
     }),
   );
   if (statuses.size === 0 && errors.length > 0) throw errors[0];
   const claims = [...statuses].flatMap(([node, { leader, term = '0' }]): readonly Claim[] => {
-    return leader === undefined || isDenied(leader, statuses) ? [] : [{ leader, term, own: leader === node }];
+    return leader === undefined || isDenied(leader, statuses) ? [] : [{ leader, term, byLeader: leader === node }];
   });
   const votes = (leader: string): number => claims.filter((claim) => claim.leader === leader).length;
-  const newer = (a: Claim, b: Claim): number => compareTerms(b.term, a.term) || Number(b.own) - Number(a.own);
+  const newer = (a: Claim, b: Claim): number => compareTerms(b.term, a.term) || Number(b.byLeader) - Number(a.byLeader);
   const ranked = [...claims].sort((a, b) => newer(a, b) || votes(b.leader) - votes(a.leader));
   return [...new Set(ranked.map(({ leader }) => leader))];
 }

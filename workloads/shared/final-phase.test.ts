@@ -5,7 +5,7 @@ import { finalPhase } from './final-phase.js';
 const RUN = { concurrency: 3, cluster: { nodes: [{}, {}, {}] } } as unknown as Run;
 
 describe('the final phase', () => {
-  it('tries on until a service that refuses at once serves again, however long that takes, and not thousands of times', () => {
+  it('keeps retrying, with pauses, until a service that refuses at once serves again', () => {
     const plan = { probe: (value: number) => ({ f: 'write', value }) };
     const model = ({ time }: gen.SimulatedCall): gen.SimulatedOutcome => ({
       type: time < 90e9 ? 'fail' : 'ok',

@@ -92,9 +92,9 @@ export function numbersFor(names: Iterable<string>, others: Iterable<number>): R
   let free = 0;
   return new Map(
     Array.from(names, (name) => {
-      const own = Number(/\d+$/.exec(name)?.[0] ?? NaN);
+      const suffix = Number(/\d+$/.exec(name)?.[0] ?? NaN);
       while (taken.has(free)) free++;
-      const number = own <= GREATEST && !taken.has(own) ? own : free;
+      const number = suffix <= GREATEST && !taken.has(suffix) ? suffix : free;
       taken.add(number);
       return [name, number];
     }),
