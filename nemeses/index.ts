@@ -49,18 +49,3 @@ export const NEMESES: readonly Nemesis[] = [
   membersNemesis,
   transferNemesis,
 ];
-
-export {
-  partitionNemesis,
-  killNemesis,
-  pauseNemesis,
-  slowNemesis,
-  terminateNemesis,
-  memoryNemesis,
-  packetNemesis,
-  clockNemesis,
-  powerNemesis,
-  diskNemesis,
-  membersNemesis,
-  transferNemesis,
-};

@@ -1,5 +1,5 @@
 import { aimAtLeader, messageOf } from '../../src/index.js';
-import type { Fault, FaultEnd, FaultValue, LinkFault, LinkName, Run } from '../../src/index.js';
+import type { AppliedFaults, Fault, FaultEnd, FaultValue, LinkFault, LinkName, Run } from '../../src/index.js';
 import { changes, seenPassing, snapshot, sumOf, type Snapshot } from '../shared/link-evidence.js';
 import type { Course, CutStart } from './courses.js';
 import type { ChangingKind } from './kinds.js';
@@ -85,9 +85,7 @@ export class ChangingPartition implements Fault {
     return made;
   }
 
-  async #apply(
-    faults: readonly LinkFault[],
-  ): Promise<{ readonly by: string; readonly interval: readonly [number, number] }> {
+  async #apply(faults: readonly LinkFault[]): Promise<AppliedFaults> {
     for (const { from, to } of faults) this.#cut.set(`${from}>${to}`, { from, to });
     return this.run.cluster.net.apply(OWNER, faults);
   }

@@ -1,5 +1,5 @@
 import { aimAtLeader, defineNemesis, grudgeFaults, grudgeRecord } from '../../src/index.js';
-import type { Fault, FaultEnd, FaultValue, LinkFault, LinkName, Run } from '../../src/index.js';
+import type { AppliedFaults, Fault, FaultEnd, FaultValue, LinkFault, LinkName, Run } from '../../src/index.js';
 import { changes, onceMet, seenPassing, snapshot, startProbe, sumOf } from '../shared/link-evidence.js';
 import type { LinkChange, ProbeLater, Snapshot } from '../shared/link-evidence.js';
 import { ChangingPartition, OWNER } from './changing.js';
@@ -76,9 +76,7 @@ class Partition implements Fault {
     return { ...this.#value, effect, healed: await seenPassing(this.run, this.#links, signal) };
   }
 
-  async #apply(
-    faults: readonly LinkFault[],
-  ): Promise<{ readonly by: string; readonly interval: readonly [number, number] }> {
+  async #apply(faults: readonly LinkFault[]): Promise<AppliedFaults> {
     const { net } = this.run.cluster;
     this.#before = this.#applied = await snapshot(this.run);
     const applied = await net.apply(OWNER, faults);

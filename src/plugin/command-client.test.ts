@@ -3,7 +3,8 @@ import type { Node } from '../control/cluster.js';
 import { parseJson } from '../history/json.js';
 import type { Client } from './client.js';
 import type { Run } from './run-context.js';
-import { defineCommandClient } from './command-client.js';
+import { defineCommandClient, ClientPrograms } from './command-client.js';
+import { realClock, type Clock } from '../time/clock.js';
 
 const logged: string[] = [];
 const RUN = {
@@ -101,4 +102,111 @@ describe('a client that is a program', () => {
       defineCommandClient({ command: ['no-such-program'] }).open({ node: NODE, process: 0, thread: 0 }, RUN, never),
     ).rejects.toThrow('the client of mydb (no-such-program) cannot be started');
   });
+});
+
+const NODES = ['n1', 'n2'].map(
+  (name) => ({ name, endpoint: () => ({ host: '127.0.0.1', port: 7001 }) }) as unknown as Node,
+);
+const [N1, N2] = NODES as [Node, Node];
+const never = new AbortController().signal;
+const OPENS = "console.log(JSON.stringify({ id: call.id, type: 'ok' }))";
+
+/** By a clock that stands still every program is quick. */
+const STILL: Partial<Clock> = { now: () => 0 };
+
+/**
+ * The programs of a run with three clients; each says its process id first, and does what the body says with each call.
+ */
+function programsOf(
+  body: string,
+  clock = STILL,
+): { readonly programs: ClientPrograms; readonly pids: () => readonly number[] } {
+  const logged: string[] = [];
+  const run = {
+    system: { name: 'mydb', ports: ['client'] },
+    systemOptions: {},
+    concurrency: 3,
+    cluster: { nodes: NODES },
+    clock: { ...realClock(), ...clock },
+    log: (line: string) => void logged.push(line),
+  } as unknown as Run;
+  const program =
+    `console.error('pid', process.pid); require('readline').createInterface(process.stdin).on('line', ` +
+    `(line) => { const call = JSON.parse(line); ${body} })`;
+  return {
+    programs: new ClientPrograms([process.execPath, '-e', program], run),
+    pids: () => [...logged.join('\n').matchAll(/pid (\d+)/g)].map(([, pid]) => Number(pid)),
+  };
+}
+
+/** Every look at it shows a second more. */
+function slowClock(): Partial<Clock> {
+  let now = 0;
+  return { now: () => (now += 1e9), sleep: () => Promise.resolve() };
+}
+
+function isAlive(pid: number): boolean {
+  try {
+    return process.kill(pid, 0);
+  } catch {
+    return false;
+  }
+}
+
+it('the first clients are opened before the load, each at its node, and ended if nobody wants them', async () => {
+  const { programs, pids } = programsOf(OPENS);
+  await programs.begin(never);
+  await expect.poll(() => pids().length).toBe(3);
+  {
+    await using first = await programs.open(N1, never);
+    await using second = await programs.open(N1, never);
+    expect(first).not.toBe(second);
+    expect(pids()).toHaveLength(3);
+    // n1 had two of the three.
+    await using third = await programs.open(N1, never);
+    expect(third).toBeDefined();
+    await expect.poll(() => pids().length).toBe(4);
+  }
+  await expect.poll(() => pids().filter(isAlive).length).toBe(1);
+  await programs.end();
+  expect(pids().filter(isAlive)).toEqual([]);
+});
+
+it('of a program that is slow to start others wait in reserve, and its opening has more time', async () => {
+  const { programs, pids } = programsOf(OPENS, slowClock());
+  expect(programs.startMs).toBe(0);
+  await programs.begin(never);
+  expect(programs.startMs).toBeGreaterThanOrEqual(2000);
+  await expect.poll(() => pids().length).toBe(6);
+  await using ahead = await programs.open(N2, never);
+  await using fromReserve = await programs.open(N2, never);
+  expect(ahead).not.toBe(fromReserve);
+  await expect.poll(() => pids().length).toBe(7);
+  await programs.end();
+  await expect.poll(() => pids().filter(isAlive).length).toBe(2);
+});
+
+it('a program that does not start is named, with what it said', async () => {
+  const dies = programsOf("console.error('no such driver'); process.exitCode = 3; process.stdin.destroy()").programs;
+  await expect(dies.begin(never)).rejects.toMatchObject({
+    code: 'client-start',
+    exitCode: 254,
+    message: expect.stringMatching(
+      /^the client of mydb \(.*ended: exit code 3\. Its last words: no such driver$/s,
+    ) as string,
+  });
+  const hangs = programsOf('', { within: () => AbortSignal.abort(new Error('too late')) }).programs;
+  await expect(hangs.begin(never)).rejects.toMatchObject({
+    code: 'client-start',
+    message: expect.stringContaining('did not answer "open" within 30 s') as string,
+  });
+});
+
+it('a program that cannot reach its node is tried again in the load', async () => {
+  const { programs, pids } = programsOf(
+    "console.log(JSON.stringify({ id: call.id, type: 'fail', message: 'nobody listens' }))",
+  );
+  await programs.begin(never);
+  await expect(programs.open(N1, never)).rejects.toThrow('nobody listens');
+  expect(pids().filter(isAlive)).toEqual([]);
 });

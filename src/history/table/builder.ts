@@ -1,5 +1,5 @@
 import { FaultlineError } from '../../errors.js';
-import type { Key, Op, OpType, ProcessId } from '../op.js';
+import { type Key, type Op, type OpType, type ProcessId, isClientOp, type Operation } from '../op.js';
 import { OUTCOME, valueOf, type OpTable } from './op-table.js';
 import { NamedClients, type IsOperation } from './named-clients.js';
 import { identity, ValueTable } from './values.js';
@@ -260,4 +260,30 @@ function pairingError(index: number, message: string): FaultlineError {
     kind: 'usage',
     hint: 'A completion follows the invocation of the same process; a process has one open operation at a time.',
   });
+}
+
+/**
+ * Columns of paired operations, in order of invocation; the rows lead back to them. Those of non-clients are left out.
+ */
+export function tableOf(operations: readonly Operation[]): OpTable {
+  const clients = operations.filter(({ invoke }) => isClientOp(invoke));
+  const builder = new TableBuilder(clients.length);
+  // An operation without completion, or one by whose process another one is open (a part of a history), gets a process
+  // of its own.
+  const ends = clients.flatMap(({ completion }, row) => (completion === undefined ? [] : [{ row, completion }]));
+  ends.sort((a, b) => a.completion.index - b.completion.index);
+  let [row, end] = [0, 0];
+  while (row < clients.length || end < ends.length) {
+    const begins = clients[row]?.invoke;
+    const ended = ends[end];
+    if (begins !== undefined && (ended === undefined || begins.index < ended.completion.index))
+      builder.add(begins, row++);
+    else if (ended !== undefined) {
+      builder.add(ended.completion, ended.row);
+      end++;
+    }
+  }
+  const table = builder.build();
+  const process = Int32Array.from(clients, ({ invoke }) => invoke.process as number);
+  return { ...table, process, operation: (at) => clients[at] as Operation };
 }

@@ -1,5 +1,4 @@
-export { TableBuilder, tableFrom } from './builder.js';
-export { tableOf } from './from-operations.js';
+export { TableBuilder, tableFrom, tableOf } from './builder.js';
 export { isNamedClient, numbersFor, type IsOperation, type PassedOver } from './named-clients.js';
 export { OUTCOME, valueOf, type OpTable } from './op-table.js';
 export { ValueTable } from './values.js';
