@@ -16,5 +16,3 @@ export const WORKLOADS: readonly Workload[] = [
   lockWorkload,
   consensusWorkload,
 ];
-
-export { registerWorkload, appendWorkload, counterWorkload, setWorkload, lockWorkload, consensusWorkload };

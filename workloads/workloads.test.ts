@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { gen, History, type Key, type Op, type Run, type Verdict, type Workload } from '../src/index.js';
 import { checkerOf } from '../app/registry/built-ins.js';
-import { lockWorkload, setWorkload } from './index.js';
+import { lockWorkload } from './lock/index.js';
+import { setWorkload } from './set/index.js';
 
 const CONCURRENCY = 6;
 const RUN = { concurrency: CONCURRENCY, cluster: { nodes: [{}, {}, {}] } } as unknown as Run;

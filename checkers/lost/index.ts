@@ -62,7 +62,7 @@ function check(history: History, { nemesisTraits }: CheckContext): CheckResult {
 }
 
 /** In order of their acknowledgement. In time linear in the operations and the sizes of the reads. */
-export function lostElements(history: History): readonly LostElement[] {
+function lostElements(history: History): readonly LostElement[] {
   return [...history.byKey()]
     .flatMap(([key, operations]) => lostOf(key, operations))
     .sort((a, b) => (a.add.completion?.index ?? 0) - (b.add.completion?.index ?? 0));

@@ -108,8 +108,7 @@ const NODES = ['n1', 'n2'].map(
   (name) => ({ name, endpoint: () => ({ host: '127.0.0.1', port: 7001 }) }) as unknown as Node,
 );
 const [N1, N2] = NODES as [Node, Node];
-const never = new AbortController().signal;
-const OPENS = "console.log(JSON.stringify({ id: call.id, type: 'ok' }))";
+const ANSWERS_OK = "console.log(JSON.stringify({ id: call.id, type: 'ok' }))";
 
 /** By a clock that stands still every program is quick. */
 const STILL: Partial<Clock> = { now: () => 0 };
@@ -154,7 +153,7 @@ function isAlive(pid: number): boolean {
 }
 
 it('the first clients are opened before the load, each at its node, and ended if nobody wants them', async () => {
-  const { programs, pids } = programsOf(OPENS);
+  const { programs, pids } = programsOf(ANSWERS_OK);
   await programs.begin(never);
   await expect.poll(() => pids().length).toBe(3);
   {
@@ -173,7 +172,7 @@ it('the first clients are opened before the load, each at its node, and ended if
 });
 
 it('of a program that is slow to start others wait in reserve, and its opening has more time', async () => {
-  const { programs, pids } = programsOf(OPENS, slowClock());
+  const { programs, pids } = programsOf(ANSWERS_OK, slowClock());
   expect(programs.startMs).toBe(0);
   await programs.begin(never);
   expect(programs.startMs).toBeGreaterThanOrEqual(2000);

@@ -1,1 +1,0 @@
-export { pairFaults } from './faults.js';
