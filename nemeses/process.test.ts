@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { defineNemesis, Random, type StartedFault } from '../src/index.js';
 import { killNemesis } from './kill/index.js';
 import { pauseNemesis } from './pause/index.js';
 import { AtWork, TestRun } from './testing/run.js';
@@ -215,5 +216,56 @@ describe('kill and pause', () => {
       expect(await test.states()).toEqual(['running', 'running', 'running']);
     }
     expect(test.run.cluster.unexpectedExits()).toEqual([]);
+  });
+});
+
+describe('a nemesis with a start function', () => {
+  const seen = { observed: true, evidence: 'seen' };
+  const stop: StartedFault['stop'] = async () => ({ effect: seen, healed: seen });
+  const kinds = { one: 'One node.', all: { description: 'All nodes.', count: (n: number) => n } };
+  const draft = { name: 'custom', description: '', needs: ['kill'] as const, kinds, start: async () => ({ stop }) };
+  const atWork = (more: object = {}): AtWork => new AtWork(defineNemesis({ ...draft, ...more }), test.run);
+  const order = ['n1', 'n2', 'n3'];
+
+  it('shares no node with another fault that ends programs', async () => {
+    const [custom, killer] = [atWork(), new AtWork(killNemesis, test.run)];
+    expect(await custom.start({ kind: 'one', order })).toEqual({ kind: 'one', targets: ['n1'] });
+    expect(await killer.start({ kind: 'one', order })).toMatchObject({ killed: ['n2'] });
+    expect(await custom.start({ kind: 'all', order })).toEqual({ kind: 'all', targets: ['n1', 'n3'] });
+    await Promise.all([custom.heal(), killer.heal()]);
+  });
+
+  it('is stopped again after its stop threw, but not after it succeeded', async () => {
+    let attempts = 0;
+    const flaky: typeof stop = (signal) => (++attempts === 1 ? Promise.reject(new Error('busy')) : stop(signal));
+    const custom = atWork({ start: async () => ({ size: 3, stop: flaky }) });
+    await custom.start({ kind: 'one', order });
+    await expect(custom.stop()).rejects.toThrow('busy');
+    expect(await custom.heal()).toEqual([{ kind: 'one', targets: ['n1'], size: 3, effect: seen, healed: seen }]);
+    expect(await custom.heal()).toEqual([]);
+  });
+
+  it('fails, and has no effect, if start returns no stop', async () => {
+    const custom = atWork({ start: async () => undefined });
+    await expect(custom.start({ kind: 'one', order })).rejects.toThrow('start must return { stop }');
+    expect(await custom.stop()).toMatchObject({ effect: { observed: false } });
+  });
+
+  it('schedules no kind that the system does not promise to survive', () => {
+    const system = { ...test.run.system, unbearable: { 'custom one': 'no', 'custom all': 'no' } };
+    const schedule = defineNemesis(draft)
+      .create({ ...test.run, system })
+      .generator(Random.fromSeed(1));
+    expect(schedule.next({ free: [] } as never)).toEqual({ kind: 'done' });
+  });
+
+  it.each([
+    [{ kinds: undefined }, 'kinds is missing'],
+    [{ kinds: {} }, 'at least one kind'],
+    [{ kinds: { one: { description: '', count: 1 } } }, 'kinds.one.count is not right'],
+    [{ needs: ['kil'] }, 'needs.0 is not right'],
+    [{ start: 'now' }, 'start is not right'],
+  ])('is refused with %j', (more, message) => {
+    expect(() => atWork(more)).toThrow(message);
   });
 });

@@ -2,6 +2,7 @@
 import {
   defineClient,
   defineModel,
+  defineNemesis,
   defineSystem,
   defineWorkload,
   failed,
@@ -94,4 +95,30 @@ export const seats = defineWorkload({
   generator: () => gen.repeat({ f: 'book', value: 'A1' }),
   final: () => gen.clients(gen.eachThread({ f: 'book', value: 'A2' })),
   checkers: [{ checker: 'linearizable', options: { model: theatre } }],
+});
+
+const seen = { observed: true, evidence: 'seen' };
+
+export const skew = defineNemesis({
+  name: 'skew',
+  description: 'Sets a clock.',
+  needs: ['clock'],
+  kinds: { ahead: 'Forward.', behind: { description: 'Back.', when: ({ cluster }) => cluster.nodes.length > 1 } },
+  parameters: { schema: z.object({ ms: z.number() }), draw: (_kind, random) => ({ ms: random.int(1000) }) },
+  start: async ({ kind, ms, nodes: [node] }) => {
+    await node.setClock({ offsetMs: { ahead: ms, behind: -ms }[kind] });
+    return { ms, stop: () => node.setClock({ offsetMs: 0 }).then(() => ({ effect: seen, healed: seen })) };
+  },
+});
+
+export const idle = defineNemesis({
+  name: 'idle',
+  description: 'Does nothing.',
+  needs: [],
+  kinds: { none: 'Nothing.' },
+  create: (run) => ({
+    generator: (random) => gen.sleep(random.int(run.timeMs)),
+    invoke: async ({ f }) => ({ kind: 'none', f }),
+    heal: async () => [],
+  }),
 });

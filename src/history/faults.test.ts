@@ -1,5 +1,9 @@
 import { expect, it } from 'vitest';
-import { pairFaults } from './faults.js';
+import { NEMESES } from '../../nemeses/index.js';
+import { CAPABILITIES } from '../control/capability.js';
+import { faultNote, faultsOf, pairFaults } from './faults.js';
+import { HARMS, TRAITS_OF_OLD_RUNS, traitsOf } from './harm.js';
+import { History } from './history.js';
 import type { Op, Operation } from './op.js';
 
 let index = 0;
@@ -47,4 +51,28 @@ it('keeps what threw apart: it neither begins nor ends a fault', () => {
     faults: [{ nemesis: 'members', start, stop: gone }],
     failed: [threw],
   });
+});
+
+it('tells the first attempt to end a fault from the one that ended it', () => {
+  const [start, left, gone] = [
+    operation('start', { kind: 'a' }),
+    operation('stop', end(false)),
+    operation('stop', end(true)),
+  ];
+  const history = History.from([start, left, gone].flatMap(({ invoke, completion }) => [invoke, completion as Op]));
+  expect(faultsOf(history).faults).toMatchObject([{ undoing: left.invoke.time, ending: gone.invoke.time }]);
+});
+
+it('ignores details of the wrong type, and values without a kind', () => {
+  const note = faultNote({ kind: 'leader', targets: 'n1', leader: 1, grudge: { n1: 2 }, effect: { observed: 'yes' } });
+  expect(note).toMatchObject({ kind: 'leader', targets: [], grudge: undefined, effect: undefined });
+  for (const value of [null, 'kill', [], { kind: 1 }]) expect(faultNote(value)).toBeUndefined();
+});
+
+it('knows the harm of every capability', () => {
+  expect(HARMS.flatMap(([capabilities]) => capabilities).sort()).toEqual(Object.keys(CAPABILITIES).sort());
+});
+
+it('describes the nemeses of old runs as they describe themselves', () => {
+  expect(traitsOf(NEMESES)).toMatchObject(TRAITS_OF_OLD_RUNS);
 });
