@@ -8,8 +8,8 @@ import {
   reserveNode,
   slowStartMs,
 } from '../../src/index.js';
-import type { Fault, FaultEnd, FaultKind, FaultStart, FaultValue, Members, Node, Run } from '../../src/index.js';
-import { comebackOf, comebackWords, evidenceOf, killForSure, type Findings } from '../shared/node-fault.js';
+import type { FaultEnd, FaultKind, FaultStart, FaultValue, Members, Node, Run } from '../../src/index.js';
+import { comebackOf, comebackWords, evidenceOf, killForSure, NodeFault, type Findings } from '../shared/node-fault.js';
 
 /** How long the cluster may take for one change while other faults are at work; longer if its nodes start slowly. */
 const CHANGE_MS = 8000;
@@ -58,126 +58,109 @@ export const membersNemesis = defineNemesis({
 type Stage = 'going' | 'out' | 'lost';
 
 /** Nodes that were taken out, until they are members again. */
-class MembersFault implements Fault {
-  readonly #run: Run;
-  readonly #aim: FaultStart;
-  readonly #kind: ChangeKind;
-  readonly #stages = new Map<Node, Stage>();
-  readonly #findings = new Map<string, string>();
-  #changed = 0;
-  #value: FaultValue;
+class MembersFault extends NodeFault<FaultStart, Stage> {
+  readonly #kind = CHANGES[this.start.kind] as ChangeKind;
 
-  constructor(run: Run, aim: FaultStart) {
-    this.#run = run;
-    this.#aim = aim;
-    this.#kind = CHANGES[aim.kind] as ChangeKind;
-    this.#value = { kind: aim.kind };
-  }
-
-  get inForce(): boolean {
-    return this.#stages.size > 0;
+  protected get nothingHeld(): string {
+    return evidenceOf(this.findings);
   }
 
   /** Nodes are taken in one after the other. */
   get #slowStartsMs(): number {
-    return this.#stages.size * slowStartMs(this.#run.system);
+    return this.held.size * slowStartMs(this.run.system);
   }
 
   async begin(signal: AbortSignal): Promise<FaultValue> {
-    const { nodes, value } = await chooseTargets(this.#run, this.#aim, { ...this.#kind, unreserved: true }, signal);
-    this.#value = value;
+    const { nodes, value } = await chooseTargets(this.run, this.start, { ...this.#kind, unreserved: true }, signal);
+    this.value = value;
     for (const node of nodes) {
       const holder = reserveNode(node, 'members', this);
-      if (holder === undefined) this.#stages.set(node, this.#kind.replaces === true ? 'lost' : 'going');
-      else this.#findings.set(node.name, `in the hands of ${holder}`);
+      if (holder === undefined) this.held.set(node, this.#kind.replaces === true ? 'lost' : 'going');
+      else this.findings.set(node.name, `in the hands of ${holder}`);
     }
-    const bounded = this.#run.clock.within(CHANGE_MS + this.#slowStartsMs, signal);
+    const bounded = this.run.clock.within(CHANGE_MS + this.#slowStartsMs, signal);
     if (this.#kind.replaces === true) await this.#replace(bounded);
     else
       await this.#takeOut(bounded).catch((error: unknown) => this.#note(`still to be taken out: ${messageOf(error)}`));
-    return this.#value;
+    return this.value;
   }
 
   /**
    * Whatever the way out had come to: the nodes are members when it is over, or the next attempt goes on from where
    * this one was.
    */
-  async end(signal: AbortSignal): Promise<FaultEnd> {
+  override async end(signal: AbortSignal): Promise<FaultEnd> {
     const findings = new Map<string, string>();
-    const had = this.#stages.size;
-    const bounded = this.#run.clock.within(RESTORE_MS + this.#slowStartsMs, signal);
+    const had = this.held.size;
+    const bounded = this.run.clock.within(RESTORE_MS + this.#slowStartsMs, signal);
     let well = true;
     try {
       await this.#takeOut(bounded);
     } catch (error) {
       well = false;
-      for (const node of this.#stages.keys()) findings.set(node.name, `could not be taken out: ${messageOf(error)}`);
+      for (const node of this.held.keys()) findings.set(node.name, `could not be taken out: ${messageOf(error)}`);
     }
     // One after the other: each has caught up before the next comes.
-    for (const [node, stage] of well ? this.#stages : []) {
-      const done = await this.#takeIn(node, stage, findings, bounded);
+    for (const [node, stage] of well ? this.held : []) {
+      const done = await this.undo(node, findings, bounded, stage);
       if (done && this.#kind.replaces === true) this.#replaced(node);
       well = done && well;
     }
-    const left = [...this.#stages.keys()].map(({ name }) => name);
     return {
-      ...this.#value,
-      effect: { observed: this.#changed > 0, evidence: evidenceOf(this.#findings) },
-      healed:
-        had === 0
-          ? { observed: true, evidence: evidenceOf(this.#findings) }
-          : { observed: well && left.length === 0, evidence: evidenceOf(findings) },
+      ...this.value,
+      effect: { observed: this.observed, evidence: evidenceOf(this.findings) },
+      healed: { observed: well && !this.inForce, evidence: had === 0 ? this.nothingHeld : evidenceOf(findings) },
     };
   }
 
   /** Other faults may hold a change up: it is under way until its end, which tries again. */
   #note(words: string): void {
-    for (const node of this.#stages.keys()) this.#findings.set(node.name, words);
+    for (const node of this.held.keys()) this.findings.set(node.name, words);
   }
 
   async #takeOut(signal: AbortSignal): Promise<void> {
-    const going = [...this.#stages].filter(([, stage]) => stage === 'going').map(([node]) => node);
+    const going = [...this.held].filter(([, stage]) => stage === 'going').map(([node]) => node);
     if (going.length === 0) return;
-    await membersOf(this.#run).remove(going, this.#run, signal);
-    for (const node of going) this.#stages.set(node, 'out');
-    this.#changed += going.length;
-    const members = await membersOf(this.#run).list(this.#run, signal);
+    await membersOf(this.run).remove(going, this.run, signal);
+    for (const node of going) this.held.set(node, 'out');
+    this.observed = true;
+    const members = await membersOf(this.run).list(this.run, signal);
     for (const { name } of going)
-      this.#findings.set(
+      this.findings.set(
         name,
         members.includes(name) ? 'a member all the same' : `no member; members: ${[...members].sort().join(', ')}`,
       );
   }
 
   async #replace(signal: AbortSignal): Promise<void> {
-    for (const [node, stage] of this.#stages) {
+    for (const [node, stage] of this.held) {
       const findings = new Map<string, string>();
-      const done = await this.#takeIn(node, stage, findings, signal);
+      const done = await this.undo(node, findings, signal, stage);
       if (done) this.#replaced(node);
-      else this.#findings.set(node.name, findings.get(node.name) ?? '');
+      else this.findings.set(node.name, findings.get(node.name) ?? '');
     }
   }
 
   #replaced(node: Node): void {
-    this.#changed += 1;
-    this.#findings.set(node.name, 'lost its disk; a new node is a member in its place');
+    this.observed = true;
+    this.findings.set(node.name, 'lost its disk; a new node is a member in its place');
   }
 
-  /** Whether the node is a member, and answers. */
-  async #takeIn(node: Node, stage: Stage, findings: Findings, signal: AbortSignal): Promise<boolean> {
+  /** Takes a node in as a new member. Returns whether it is one, and answers. */
+  protected async undo(node: Node, findings: Findings, signal: AbortSignal, stage: Stage): Promise<boolean> {
     try {
       await killForSure(node);
-      this.#stages.set(node, stage === 'going' ? 'going' : 'lost');
-      await membersOf(this.#run).add(node, this.#run, signal);
-      this.#stages.delete(node);
-      const comeback = await comebackOf(this.#run, node, signal);
+      this.held.set(node, stage === 'going' ? 'going' : 'lost');
+      await membersOf(this.run).add(node, this.run, signal);
+      this.held.delete(node);
+      const comeback = await comebackOf(this.run, node, signal);
       findings.set(node.name, comebackWords(comeback, 'a member again, and answering', 'a member again, but '));
       return comeback.kind === 'answers';
     } catch (error) {
       findings.set(node.name, `could not be taken in: ${messageOf(error)}`);
       return false;
     } finally {
-      if (!this.#stages.has(node)) releaseNode(node, this);
+      if (!this.held.has(node)) releaseNode(node, this);
     }
   }
 }

@@ -2,14 +2,8 @@ import { messageOf, waitUntil } from '../../src/index.js';
 import type { FaultEnd, LinkName, LinkProbe, LinkStats, Run } from '../../src/index.js';
 
 /** What happened on a link between two looks at its counters. */
-export interface LinkChange extends LinkName {
-  readonly deliveredBytes: number;
-  readonly deliveredChunks: number;
-  readonly stalledChunks: number;
-  readonly resets: number;
-  readonly delayedChunks: number;
-  readonly disturbedChunks: number;
-}
+export type LinkChange = LinkName & Pick<LinkStats, Counter>;
+type Counter = 'deliveredBytes' | 'deliveredChunks' | 'stalledChunks' | 'resets' | 'delayedChunks' | 'disturbedChunks';
 
 export type Snapshot = ReadonlyMap<string, LinkStats>;
 
@@ -22,8 +16,7 @@ export async function snapshot(run: Run): Promise<Snapshot> {
 export function changes(links: readonly LinkName[], before: Snapshot, after: Snapshot): readonly LinkChange[] {
   return links.map(({ from, to }) => {
     const [old, now] = [before.get(linkKey({ from, to })), after.get(linkKey({ from, to }))];
-    const grown = (counter: Exclude<keyof LinkChange, 'from' | 'to'>): number =>
-      (now?.[counter] ?? 0) - (old?.[counter] ?? 0);
+    const grown = (counter: Counter): number => (now?.[counter] ?? 0) - (old?.[counter] ?? 0);
     return {
       from,
       to,
@@ -111,6 +104,6 @@ function probeWords({ from, to, received, sent, meanMs }: LinkProbe): string {
 }
 
 /** The sum of a counter over links. */
-export function sumOf(links: readonly LinkChange[], counter: Exclude<keyof LinkChange, 'from' | 'to'>): number {
+export function sumOf(links: readonly LinkChange[], counter: Counter): number {
   return links.reduce((sum, link) => sum + link[counter], 0);
 }

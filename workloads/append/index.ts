@@ -1,6 +1,6 @@
 import type { Workload } from '../../src/index.js';
 import { finalPhase } from '../shared/final-phase.js';
-import { ONE_READS, rotatingKeys, writersOf } from '../shared/rotating-keys.js';
+import { ONE_READS, readsAndChanges } from '../shared/rotating-keys.js';
 
 /**
  * Lists: elements that are never used twice are appended, and whole lists are read. What a register hides shows here:
@@ -16,15 +16,7 @@ export const appendWorkload: Workload = {
     read: 'null -> the list, null if never written',
     append: "an element, a whole number of 32 bits -> the list's new length",
   },
-  generator: (run) =>
-    rotatingKeys({
-      width: run.keys ?? 3,
-      opsPerKey: 120,
-      memory: 1,
-      writers: writersOf(run),
-      choose: ({ serial, draw }) => (draw(0) < 0.4 ? { f: 'read', value: null } : { f: 'append', value: serial }),
-      observe: () => undefined,
-    }),
+  generator: (run) => readsAndChanges(run, ({ serial }) => ({ f: 'append', value: serial })),
   final: (run, keys, round) => finalPhase(run, keys, { probe: (value) => ({ f: 'append', value }) }, round),
   checkers: [{ checker: 'append' }],
 };

@@ -15,13 +15,7 @@ export const consensusWorkload: Workload = {
     'Proposals of unique values for keys that are decided once; all who propose for a key must be told the same value.',
   operations: { propose: 'a value, a whole number of 32 bits -> the value that the key is decided to be' },
   generator: ({ keys }) =>
-    rotatingKeys({
-      width: keys ?? 4,
-      opsPerKey: 12,
-      memory: 0,
-      choose: ({ serial }) => ({ f: 'propose', value: serial }),
-      observe: () => undefined,
-    }),
+    rotatingKeys({ width: keys ?? 4, opsPerKey: 12, choose: ({ serial }) => ({ f: 'propose', value: serial }) }),
   final: (run, keys, round) =>
     finalPhase(
       run,

@@ -1,6 +1,6 @@
 import type { Workload } from '../../src/index.js';
 import { finalPhase } from '../shared/final-phase.js';
-import { ONE_READS, rotatingKeys, writersOf } from '../shared/rotating-keys.js';
+import { ONE_READS, readsAndChanges } from '../shared/rotating-keys.js';
 
 /**
  * Counters: small positive amounts are added and totals are read. The operation is not idempotent, so a retry that is
@@ -15,16 +15,7 @@ export const counterWorkload: Workload = {
     read: 'null -> the total, null if never written',
     add: 'an amount -> the new total',
   },
-  generator: (run) =>
-    rotatingKeys({
-      width: run.keys ?? 3,
-      opsPerKey: 120,
-      memory: 1,
-      writers: writersOf(run),
-      choose: ({ draw }) =>
-        draw(0) < 0.4 ? { f: 'read', value: null } : { f: 'add', value: 1 + Math.floor(draw(1) * 5) },
-      observe: () => undefined,
-    }),
+  generator: (run) => readsAndChanges(run, ({ draw }) => ({ f: 'add', value: 1 + Math.floor(draw(1) * 5) })),
   final: (run, keys, round) => finalPhase(run, keys, { probe: () => ({ f: 'add', value: 1 }) }, round),
   checkers: [{ checker: 'counter' }],
 };

@@ -1,6 +1,6 @@
 import type { Workload } from '../../src/index.js';
 import { finalPhase } from '../shared/final-phase.js';
-import { ONE_READS, rotatingKeys, writersOf } from '../shared/rotating-keys.js';
+import { ONE_READS, readsAndChanges } from '../shared/rotating-keys.js';
 
 /**
  * Sets: elements that are never used twice are added, and whole sets are read. An addition that was acknowledged must
@@ -16,15 +16,7 @@ export const setWorkload: Workload = {
     read: 'null -> a list of all elements in any order, null or [] if nothing was added',
     add: 'an element, a whole number of 32 bits -> anything',
   },
-  generator: (run) =>
-    rotatingKeys({
-      width: run.keys ?? 3,
-      opsPerKey: 120,
-      memory: 0,
-      writers: writersOf(run),
-      choose: ({ serial, draw }) => (draw(0) < 0.4 ? { f: 'read', value: null } : { f: 'add', value: serial }),
-      observe: () => undefined,
-    }),
+  generator: (run) => readsAndChanges(run, ({ serial }) => ({ f: 'add', value: serial })),
   final: (run, keys, round) => finalPhase(run, keys, { probe: (value) => ({ f: 'add', value }) }, round),
   checkers: [{ checker: 'lost' }, { checker: 'linearizable', options: { model: 'set' } }],
 };

@@ -9,8 +9,8 @@ export interface RotatingKeys {
   /** Keys in use at a time. */
   readonly width: number;
   readonly opsPerKey: number;
-  /** Values seen lately on a key that `choose` is given. */
-  readonly memory: number;
+  /** Values seen lately on a key that `choose` is given. Default: none. */
+  readonly memory?: number;
   /**
    * Makes the next operation on a key. `serial` is a whole number from 1 that no other operation of the run gets: the
    * source of unique values. `seen` are the latest values that completions showed, newest first. `draw` is uniform in
@@ -22,7 +22,7 @@ export interface RotatingKeys {
     readonly draw: (i: number) => number;
   }) => Pick<OpDraft, 'f' | 'value'>;
   /** The current value of the key that a completion shows, or undefined. */
-  readonly observe: (event: Op) => { readonly value: unknown } | undefined;
+  readonly observe?: (event: Op) => { readonly value: unknown } | undefined;
   /** Threads that change things; the others only read. Left out: all. */
   readonly writers?: ThreadPredicate;
 }
@@ -39,6 +39,12 @@ export const ONE_READS = 'Of two clients of a node one only reads, unless there 
 export function writersOf({ cluster }: Pick<Run, 'cluster'>): ThreadPredicate {
   const { length } = cluster.nodes;
   return (thread) => length === 1 || Math.floor(Number(thread) / length) % 2 === 0;
+}
+
+/** Reads (four in ten) mixed with one kind of change that does not depend on what was read. */
+export function readsAndChanges(run: Run, change: RotatingKeys['choose']): Generator {
+  const choose: typeof change = (input) => (input.draw(0) < 0.4 ? { f: READ, value: null } : change(input));
+  return rotatingKeys({ width: run.keys ?? 3, opsPerKey: 120, writers: writersOf(run), choose });
 }
 
 interface KeyState {
@@ -114,9 +120,9 @@ class RotatingKeysGenerator implements Generator {
     if (event.type !== 'ok' || event.key === undefined) return this;
     const at = this.window.findIndex((state) => state.key === event.key);
     const state = this.window[at];
-    const observed = state === undefined ? undefined : this.plan.observe(event);
+    const observed = state === undefined ? undefined : this.plan.observe?.(event);
     if (state === undefined || observed === undefined) return this;
-    const seen = [observed.value, ...state.seen].slice(0, this.plan.memory);
+    const seen = [observed.value, ...state.seen].slice(0, this.plan.memory ?? 0);
     return new RotatingKeysGenerator(this.plan, this.window.with(at, { ...state, seen }), this.nextKey, this.serial);
   }
 }
