@@ -2,8 +2,6 @@ import { z } from 'zod';
 import type { FaultNote } from '../../src/history/faults.js';
 import type { Op } from '../../src/history/op.js';
 
-export { faultNote } from '../../src/history/faults.js';
-
 const leaderSchema = z.object({ node: z.string(), term: z.union([z.string(), z.number()]).transform(String) });
 
 /** A change of leader as the monitor saw it. */

@@ -1,5 +1,5 @@
 import { faultsOf, type FaultNote } from '../../src/history/faults.js';
-import { harmByName, type Harm, type TraitsByNemesis } from '../../src/history/harm.js';
+import { type Harm, type TraitsByNemesis } from '../../src/history/harm.js';
 import { History } from '../../src/history/history.js';
 import { isClientOp, type Op } from '../../src/history/op.js';
 import { faultWords, leaderNote } from './notes.js';
@@ -110,9 +110,4 @@ export function stateUnder({ harm, note }: FaultSpan, node: string, nodes: reado
 /** Whether a fault cuts different links from step to step, so that no single grudge describes it. */
 export function isChangingCut({ harm, note: { grudge, details } }: FaultSpan): boolean {
   return harm.state === 'partly cut' && grudge === undefined && ('stepMs' in details || 'downMs' in details);
-}
-
-/** A node's state in words for people. */
-export function stateWords(nemesis: string, state: NodeState): string {
-  return harmByName(nemesis).stateLabel ?? state;
 }
