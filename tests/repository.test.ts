@@ -17,7 +17,7 @@ function tracked(): readonly string[] {
  * replace them.
  */
 const CLOCKS =
-  /^src\/(time|random)\/|^systems\/paxos\/server\/|^clusters\/shared\/agent\/|^bench\/|\.test\.ts$|\/testing\//;
+  /^src\/(time|random)\/|^systems\/paxos\/server\/|^clusters\/shared\/links\/(netem|prober)\.ts$|^bench\/|\.test\.ts$|\/testing\//;
 
 describe('the repository', () => {
   it('reads no clock and rolls no dice outside src/time and src/random', () => {

@@ -8,7 +8,7 @@ import {
   type DiskFault,
   type DiskFile,
 } from '../../src/index.js';
-import type { AgentClient } from '../shared/agent/client.js';
+import type { AgentClient } from '../shared/helpers/helper-client.js';
 import { ignoringGone, reasonOf, withDeadline } from './deadline.js';
 import { labelsOf } from './labels.js';
 import { demultiplexed } from './program/container.js';

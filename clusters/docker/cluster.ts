@@ -1,5 +1,5 @@
 import type { Capability, Cluster, Support, UnexpectedExit } from '../../src/index.js';
-import type { AgentNet } from '../shared/agent-net.js';
+import type { AgentNet } from '../shared/links/agent-net.js';
 import { undoAll, type Undo } from '../shared/undo.js';
 import type { DockerNode } from './node.js';
 

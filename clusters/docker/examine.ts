@@ -1,7 +1,7 @@
 import { FaultlineError, type Capability, type HostFact, type HostReport, type Support } from '../../src/index.js';
 import { connectEngine, type Engine } from './engine/connect.js';
 import { ensureImage, findImage } from './image/ensure.js';
-import { linkCapabilities, type LinkMeans } from '../shared/means.js';
+import { linkCapabilities, type LinkMeans } from '../shared/links/means.js';
 import { probeKernel, type KernelProbe } from './probe-kernel.js';
 
 /** What a node and its holder may need at least, bytes; with a reserve for the engine. */

@@ -1,6 +1,6 @@
 import type Docker from 'dockerode';
 import { FaultlineError, messageOf } from '../../src/index.js';
-import { AgentClient } from '../shared/agent/client.js';
+import { AgentClient } from '../shared/helpers/helper-client.js';
 import { ignoringGone, reasonOf, statusOf, withDeadline } from './deadline.js';
 import { labelsOf } from './labels.js';
 import type { RunNetwork } from './network/network.js';

@@ -18,15 +18,15 @@ import {
   type ProgramState,
   type UnexpectedExit,
 } from '../../src/index.js';
-import { SteppedClock } from '../shared/stepped-clock.js';
+import { SteppedClock } from '../shared/clocks/stepped-clock.js';
 import { AgentDisk } from './agent-disk.js';
 import { DATA_DIR, type Holder } from './holder.js';
-import { ProgramClocks } from './clocks/client.js';
+import { ProgramClocks } from './clocks/program-clocks.js';
 import { labelsOf } from './labels.js';
 import { withDeadline } from './deadline.js';
-import { systemProgramAt } from '../shared/bundle-files.js';
+import { systemProgramAt } from '../shared/programs/bundle-files.js';
 import { noProgram, type ImageFacts } from './image/foreign.js';
-import { unpack, packFile } from '../shared/archive.js';
+import { unpack, packFile } from '../shared/disks/archive.js';
 import { ProgramContainer } from './program/container.js';
 import { execIn, runOnce } from './program/exec.js';
 import { exhaustMemory } from './program/memory.js';

@@ -1,7 +1,7 @@
 import type Docker from 'dockerode';
 import { FaultlineError, type Support } from '../../src/index.js';
 import { labelsOf } from './labels.js';
-import { packetSupport, remedyOf, type LinkMeans } from '../shared/means.js';
+import { packetSupport, remedyOf, type LinkMeans } from '../shared/links/means.js';
 import { runOnce } from './program/exec.js';
 
 const PROBE_MS = 20_000;

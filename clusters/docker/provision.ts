@@ -2,7 +2,7 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type Docker from 'dockerode';
 import { FaultlineError, messageOf, type ProvisionRequest, type UnexpectedExit } from '../../src/index.js';
-import { faketimeEnvironment } from '../shared/faketime.js';
+import { faketimeEnvironment } from '../shared/clocks/faketime.js';
 import { sweepRun } from './clean.js';
 import { undoAll, type Undo } from '../shared/undo.js';
 import { DockerCluster } from './cluster.js';
@@ -13,13 +13,13 @@ import { Holder, VOLUME_DIR } from './holder.js';
 import { ensureImage } from './image/ensure.js';
 import { lookInto, requireGlibc } from './image/foreign.js';
 import { imageId } from './image/request.js';
-import { linkCapabilities, meansFound, meansOf, needsLinks } from '../shared/means.js';
-import { AgentNet } from '../shared/agent-net.js';
+import { linkCapabilities, meansFound, meansOf, needsLinks } from '../shared/links/means.js';
+import { AgentNet } from '../shared/links/agent-net.js';
 import { directEndpoints, publishedEndpoints, publishedPorts } from './network/ports.js';
 import { createNetwork, type RunNetwork } from './network/network.js';
 import { isReachable } from './network/reachable.js';
 import { A_PROGRAM, DockerNode } from './node.js';
-import { unpack } from '../shared/archive.js';
+import { unpack } from '../shared/disks/archive.js';
 import { execIn } from './program/exec.js';
 
 /** The first port of a node inside its container; all nodes have the same. */

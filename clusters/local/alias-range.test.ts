@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { formatSubnet, overlap, parseSubnet, type Subnet } from '../shared/subnet.js';
+import { formatSubnet, overlap, parseSubnet, type Subnet } from '../shared/links/subnet.js';
 import { RESERVED, unusedRange } from './alias-range.js';
 
 const parsed = (...texts: readonly string[]): readonly Subnet[] => texts.flatMap((text) => parseSubnet(text) ?? []);

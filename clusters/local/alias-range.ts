@@ -1,5 +1,5 @@
 import { networkInterfaces } from 'node:os';
-import { overlap, ownRoutes, parseSubnet, type Subnet } from '../shared/subnet.js';
+import { overlap, ownRoutes, parseSubnet, type Subnet } from '../shared/links/subnet.js';
 
 /** Networks that nobody on the Internet has: for documentation (RFC 5737), and for benchmarks (RFC 2544). */
 export const RESERVED = [

@@ -1,12 +1,12 @@
 import type { Capability, Cluster, Detour, UnexpectedExit } from '../../src/index.js';
 import type { Detours } from './detours.js';
 import type { LocalNet } from './net.js';
-import type { LocalNode } from '../shared/process/node.js';
+import type { ProcessNode } from '../shared/programs/process-node.js';
 
 /** Nodes as processes of this machine, under this controller. */
 export class LocalCluster implements Cluster {
   readonly provider = 'local';
-  readonly nodes: readonly LocalNode[];
+  readonly nodes: readonly ProcessNode[];
   readonly net: LocalNet;
   /** Absent where the kernel does not show who is connected to whom. */
   readonly detours?: () => Promise<readonly Detour[]>;
@@ -16,7 +16,7 @@ export class LocalCluster implements Cluster {
 
   /** `exits` is the list that the nodes report to; `tracer`: whether programs can be traced. */
   constructor(
-    nodes: readonly LocalNode[],
+    nodes: readonly ProcessNode[],
     net: LocalNet,
     exits: readonly UnexpectedExit[],
     tracer: boolean,

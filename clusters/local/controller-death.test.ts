@@ -5,8 +5,8 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from
 import { build } from 'vite';
 import { clockSupport, faketimeLeftovers, forgetFaketime } from '../shared/process/clock.js';
 import { localProvider } from './index.js';
-import { LEDGER_FILE, readLedger, RUN_VARIABLE } from '../shared/process/ledger.js';
-import { environmentOf, groupMembers, listProcesses } from '../shared/process/process-table.js';
+import { LEDGER_FILE, readLedger, RUN_VARIABLE } from '../shared/programs/ledger.js';
+import { environmentOf, groupMembers, listProcesses } from '../shared/programs/process-table.js';
 import { Folder, freshRunId, nodeAt, PROGRAM, provisionTest, startProgram } from './testing/cluster.js';
 import { eventually } from './testing/sockets.js';
 

@@ -1,5 +1,5 @@
 import type { Detour } from '../../src/index.js';
-import { listProcesses, type ProcessInfo } from '../shared/process/process-table.js';
+import { listProcesses, type ProcessInfo } from '../shared/programs/process-table.js';
 import { connectionsIn, isLoopback, readTable, socketsOf, TABLES, wordsOf, type Place } from './connections.js';
 
 /** What is to be known of a node whose connections are watched. */

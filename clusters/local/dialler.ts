@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { listProcesses } from '../shared/process/process-table.js';
+import { listProcesses } from '../shared/programs/process-table.js';
 import { MAPPED, readTable, socketsOf, TABLES } from './connections.js';
 
 /** Whether this machine can say who dials: only Linux has these tables. */

@@ -1,5 +1,5 @@
 import type { ClusterProvider } from '../../src/index.js';
-import { cleanLocal } from '../shared/process/clean.js';
+import { cleanProcesses } from '../shared/programs/clean.js';
 import { examineLocal } from './examine.js';
 import { provisionLocal } from './provision.js';
 
@@ -13,5 +13,5 @@ export const localProvider: ClusterProvider = {
   description: 'Processes on this machine; links go through in-process TCP relays, faults need no privileges.',
   examine: examineLocal,
   provision: provisionLocal,
-  clean: cleanLocal,
+  clean: cleanProcesses,
 };

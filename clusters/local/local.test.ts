@@ -4,8 +4,8 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { FaultlineError, type Alias, type Cluster } from '../../src/index.js';
-import { LEDGER_FILE, readLedger } from '../shared/process/ledger.js';
-import { findProcess, groupMembers } from '../shared/process/process-table.js';
+import { LEDGER_FILE, readLedger } from '../shared/programs/ledger.js';
+import { findProcess, groupMembers } from '../shared/programs/process-table.js';
 import { answers, childPid, Folder, logOf, nodeAt, PROGRAM, provisionTest, startProgram } from './testing/cluster.js';
 import { dial, eventually, type Peer } from './testing/sockets.js';
 

@@ -12,7 +12,7 @@ import {
   type Net,
   Random,
 } from '../../src/index.js';
-import { addressIn } from '../shared/subnet.js';
+import { addressIn } from '../shared/links/subnet.js';
 import { RESERVED, unusedRange } from './alias-range.js';
 import { LinkProber } from './probe.js';
 import { Gate } from './relay/gate.js';

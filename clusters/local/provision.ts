@@ -2,7 +2,7 @@ import { mkdir } from 'node:fs/promises';
 import type { Socket } from 'node:net';
 import { join, resolve } from 'node:path';
 import { FaultlineError, type ProvisionRequest, type UnexpectedExit } from '../../src/index.js';
-import { findFaketime } from '../shared/faketime-library.js';
+import { findFaketime } from '../shared/clocks/faketime.js';
 import { NodeClock } from '../shared/process/clock.js';
 import { LocalCluster } from './cluster.js';
 import { Detours } from './detours.js';
@@ -14,9 +14,9 @@ import {
   noteResource,
   RUN_VARIABLE,
   selfName,
-} from '../shared/process/ledger.js';
+} from '../shared/programs/ledger.js';
 import { LocalNet } from './net.js';
-import { LocalNode } from '../shared/process/node.js';
+import { ProcessNode } from '../shared/programs/process-node.js';
 import { allocatePorts } from './ports.js';
 import { tracerSupport } from '../shared/process/tracer.js';
 
@@ -43,7 +43,7 @@ export async function provisionLocal(request: ProvisionRequest): Promise<LocalCl
   const library = request.needs.includes('clock') ? findFaketime() : undefined;
   const nodes = names.map(
     (name, index) =>
-      new LocalNode({
+      new ProcessNode({
         name,
         index,
         runId: request.runId,
@@ -99,7 +99,7 @@ async function assignPorts(
   );
 }
 
-async function openWays(nodes: readonly LocalNode[], net: LocalNet, peerPorts: readonly string[]): Promise<void> {
+async function openWays(nodes: readonly ProcessNode[], net: LocalNet, peerPorts: readonly string[]): Promise<void> {
   for (const from of nodes) {
     for (const to of nodes) {
       if (from === to) continue;
@@ -108,7 +108,7 @@ async function openWays(nodes: readonly LocalNode[], net: LocalNet, peerPorts: r
     await net.openAlias(from.name);
   }
   if (!canTellDiallers) return;
-  const nodeBy = (groupsOf: (node: LocalNode) => readonly number[]): Groups =>
+  const nodeBy = (groupsOf: (node: ProcessNode) => readonly number[]): Groups =>
     new Map(nodes.flatMap((node) => groupsOf(node).map((pgid) => [pgid, node.name] as const)));
   const dialler = async (socket: Socket): Promise<string | undefined> =>
     nodes.find(({ source }) => source === socket.remoteAddress)?.name ??

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { Cluster, Node } from '../../src/index.js';
-import { RUN_VARIABLE } from '../shared/process/ledger.js';
-import { environmentOf, findProcess, listProcesses, signalProcess } from '../shared/process/process-table.js';
+import { RUN_VARIABLE } from '../shared/programs/ledger.js';
+import { environmentOf, findProcess, listProcesses, signalProcess } from '../shared/programs/process-table.js';
 import { answers, Folder, freshRunId, nodeAt, provisionTest, startProgram, strayPids } from './testing/cluster.js';
 import { eventually } from './testing/sockets.js';
 

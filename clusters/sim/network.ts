@@ -11,7 +11,7 @@ import {
   type Net,
   type TraceEvent,
 } from '../../src/index.js';
-import { combineFaults, WHOLE, type LinkState } from '../shared/link-state.js';
+import { combineFaults, WHOLE, type LinkState } from '../shared/links/link-state.js';
 import type { Due, SimClock } from './clock.js';
 import { Fates, unit } from './fates.js';
 import { InOrder } from './in-order.js';

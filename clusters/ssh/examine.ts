@@ -6,12 +6,12 @@ import {
   type HostReport,
   type Support,
 } from '../../src/index.js';
-import { linkCapabilities, packetSupport, type LinkMeans } from '../shared/means.js';
+import { linkCapabilities, packetSupport, type LinkMeans } from '../shared/links/means.js';
 import { parseAddress } from './access/address.js';
 import { credentialsOf } from './access/connect.js';
 import { Host } from './access/host.js';
 import type { ExamineRequest } from './host/examine.js';
-import { hostFactsSchema, type HostFacts } from './host/protocol.js';
+import { hostFactsSchema, type HostFacts } from './host/keeper-requests.js';
 import { visit } from './programs.js';
 
 /** What the hosts that are named can do, all of them: each is asked. */

@@ -13,8 +13,8 @@ import {
   type ProgramSpec,
   type ProgramState,
 } from '../../src/index.js';
-import { AgentClient } from '../shared/agent/client.js';
-import { endSchema, type NodeRequest } from './host/protocol.js';
+import { AgentClient } from '../shared/helpers/helper-client.js';
+import { endSchema, type NodeRequest } from './host/keeper-requests.js';
 
 /** What signals and starts may take on a busy host. */
 const SLOW_MS = 30_000;

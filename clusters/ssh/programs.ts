@@ -4,9 +4,15 @@ import { randomUUID } from 'node:crypto';
 import { buffer } from 'node:stream/consumers';
 import { gzipSync } from 'node:zlib';
 import { FaultlineError } from '../../src/index.js';
-import { bundleFolder, packFiles, systemProgramAt, systemPrograms, type PackedFile } from '../shared/bundle-files.js';
+import {
+  bundleFolder,
+  packFiles,
+  systemProgramAt,
+  systemPrograms,
+  type PackedFile,
+} from '../shared/programs/bundle-files.js';
 import type { Host } from './access/host.js';
-import type { KeeperConfig } from './host/protocol.js';
+import type { KeeperConfig } from './host/keeper-requests.js';
 
 /**
  * What runs on hosts besides the bundled systems' own programs, as it stands in the folder of the bundle: the keeper,

@@ -9,14 +9,14 @@ import {
   type UnexpectedExit,
 } from '../../src/index.js';
 import { undoAll, type Undo } from '../shared/undo.js';
-import { linkCapabilities, meansFound, meansOf, needsLinks, type LinkMeans } from '../shared/means.js';
-import { AgentNet } from '../shared/agent-net.js';
+import { linkCapabilities, meansFound, meansOf, needsLinks, type LinkMeans } from '../shared/links/means.js';
+import { AgentNet } from '../shared/links/agent-net.js';
 import { download } from './access/files.js';
 import { Host } from './access/host.js';
 import { SshCluster } from './cluster.js';
 import { capabilitiesOf, meansOfHosts, namedHosts } from './examine.js';
 import type { ExamineRequest } from './host/examine.js';
-import { hostFactsSchema, type HostFacts, type KeeperConfig } from './host/protocol.js';
+import { hostFactsSchema, type HostFacts, type KeeperConfig } from './host/keeper-requests.js';
 import { KeeperClient } from './keeper-client.js';
 import { CalibratedNet, UNTOUCHED } from './net.js';
 import { SshNode } from './node.js';

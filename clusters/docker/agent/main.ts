@@ -1,10 +1,9 @@
 import { createInterface } from 'node:readline';
-import { Agent } from '../../shared/agent/agent.js';
-import { AgentError } from '../../shared/agent/command.js';
-import { Intake } from '../../shared/agent/intake.js';
-import { configSchema, requestSchema } from '../../shared/agent/protocol.js';
-import { copyFaketime, findFaketime } from '../../shared/faketime-library.js';
-import { tryPackets } from '../../shared/agent/trial.js';
+import { Agent, tryPackets } from '../../shared/links/kernel-links.js';
+import { AgentError } from '../../shared/helpers/run-tool.js';
+import { Intake } from '../../shared/helpers/requests.js';
+import { configSchema, requestSchema } from '../../shared/helpers/agent-requests.js';
+import { copyFaketime, findFaketime } from '../../shared/clocks/faketime.js';
 
 /**
  * The program in a node's holder. Standard input is its lease: when that ends, or nothing comes for a while, it opens

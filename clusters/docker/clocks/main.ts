@@ -1,9 +1,9 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { FaultlineError, messageOf, realClock } from '../../../src/index.js';
-import { ProcessClocks } from '../../shared/vdso/process-clocks.js';
-import { Intake } from '../../shared/agent/intake.js';
-import { clocksRequestSchema, type ClocksRequest, type ClocksState } from './protocol.js';
+import { ProcessClocks } from '../../shared/clocks/vdso/process-clocks.js';
+import { Intake } from '../../shared/helpers/requests.js';
+import { clocksRequestSchema, type ClocksRequest, type ClocksState } from './clock-requests.js';
 
 /**
  * The program in a container that joins the process namespace of a node's program, to move the clocks there that

@@ -7,7 +7,7 @@ import { reasonOf, withDeadline } from '../deadline.js';
 import { buildImage } from './build.js';
 import { binaryObstacle, debianObstacle, hostNode, makeDebian } from './debian.js';
 import { followTransfer } from './engine-output.js';
-import { hashOfFile } from '../../shared/bundle-files.js';
+import { hashOfFile } from '../../shared/programs/bundle-files.js';
 import {
   BASE_REPOSITORY,
   isAsGood,

@@ -2,7 +2,7 @@ import type { ImageRequest } from './request.js';
 import { imageId, removeUntagged, tagImage, throwIfInterrupted } from './request.js';
 import { within } from '../../../src/index.js';
 import { followBuild } from './engine-output.js';
-import { packFiles, type PackedFile } from '../../shared/bundle-files.js';
+import { packFiles, type PackedFile } from '../../shared/programs/bundle-files.js';
 
 /** How long a build may take, milliseconds: the packages of the online way are fetched in it. */
 const BUILD_MS = 15 * 60_000;

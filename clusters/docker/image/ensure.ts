@@ -2,7 +2,7 @@ import { FaultlineError } from '../../../src/index.js';
 import { basesOf, ensureBase, richerBases } from './base.js';
 import { buildImage } from './build.js';
 import { binaryObstacle, hostNode } from './debian.js';
-import { bundleFiles, bundleFolder, hashOfFiles, type PackedFile } from '../../shared/bundle-files.js';
+import { bundleFiles, bundleFolder, hashOfFiles, type PackedFile } from '../../shared/programs/bundle-files.js';
 import { nodeDockerfile, nodeTag } from './recipe.js';
 import { imageId, throwIfInterrupted, type ImageRequest, type ReadyImage } from './request.js';
 

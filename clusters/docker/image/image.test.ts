@@ -9,7 +9,13 @@ import { richerBases } from './base.js';
 import { binaryObstacle, debianObstacle } from './debian.js';
 import { followBuild, itemsOf } from './engine-output.js';
 import { ensureImage } from './ensure.js';
-import { bundleFiles, bundleFolder, hashOfFiles, packFiles, systemProgramAt } from '../../shared/bundle-files.js';
+import {
+  bundleFiles,
+  bundleFolder,
+  hashOfFiles,
+  packFiles,
+  systemProgramAt,
+} from '../../shared/programs/bundle-files.js';
 import { labelLine, nodeDockerfile, nodeTag, offlineBase, onlineBase, PACKAGES, shortHash } from './recipe.js';
 import type { ImageMode, ImageRequest } from './request.js';
 

@@ -10,7 +10,7 @@ import {
   ownRoutes,
   parseSubnet,
   type Subnet,
-} from '../../shared/subnet.js';
+} from '../../shared/links/subnet.js';
 
 /** How many networks are tried: another run may take one between our look and our request. */
 const ATTEMPTS = 16;

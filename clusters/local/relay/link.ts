@@ -1,5 +1,5 @@
 import { NS_PER_MS, NS_PER_S, type Clock, type LinkFault, type LinkStats, type Random } from '../../../src/index.js';
-import { combineFaults, WHOLE, type LinkState } from '../../shared/link-state.js';
+import { combineFaults, WHOLE, type LinkState } from '../../shared/links/link-state.js';
 
 /** Bytes that a bandwidth limit lets through at once: about one turn of a timer. */
 const BURST_MS = 20;

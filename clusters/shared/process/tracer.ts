@@ -1,8 +1,8 @@
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { FaultlineError, waitUntil, type Clock, type Support } from '../../../src/index.js';
-import { groupGuard } from './group-guard.js';
-import { findProcess, signalGroup } from './process-table.js';
+import { groupGuard } from '../programs/group-guard.js';
+import { findProcess, signalGroup } from '../programs/process-table.js';
 
 /** strace gets so long to attach, and to let go. */
 const ATTACH_MS = 3000;

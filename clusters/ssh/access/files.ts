@@ -6,7 +6,7 @@ import { pipeline } from 'node:stream/promises';
 import { createGunzip, createGzip } from 'node:zlib';
 import { pack, type Pack } from 'tar-stream';
 import { FaultlineError, messageOf, type ExecResult } from '../../../src/index.js';
-import { unpack } from '../../shared/archive.js';
+import { unpack } from '../../shared/disks/archive.js';
 import { inTime } from './deadline.js';
 import type { Host } from './host.js';
 

@@ -1,13 +1,13 @@
 import { cpus, machine, release, totalmem, type } from 'node:os';
 import { z } from 'zod';
 import { messageOf, type Support } from '../../../src/index.js';
-import { run } from '../../shared/agent/command.js';
-import { linkRules, removeRules, setupRules, tableNames } from '../../shared/agent/rules.js';
+import { run } from '../../shared/helpers/run-tool.js';
+import { linkRules, removeRules, setupRules, tableNames } from '../../shared/links/rules.js';
 import { clockSupport } from '../../shared/process/clock.js';
 import { tracerSupport } from '../../shared/process/tracer.js';
 import { LINK_AGENT } from './links-left.js';
 import { firstFree, portsRequestSchema } from './ports.js';
-import type { HostFacts } from './protocol.js';
+import type { HostFacts } from './keeper-requests.js';
 import { findRoot, type Root } from './root.js';
 
 const ROOT_REMEDY =

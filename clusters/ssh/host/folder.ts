@@ -1,7 +1,7 @@
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { isAlive, parseName } from '../../shared/process/ledger.js';
-import { keeperConfigSchema, type KeeperConfig } from './protocol.js';
+import { isAlive, parseName } from '../../shared/programs/ledger.js';
+import { keeperConfigSchema, type KeeperConfig } from './keeper-requests.js';
 
 /** What lies in a run's folder on a host, besides the node's own: see KeeperConfig. */
 export const FOLDER = {

@@ -1,11 +1,11 @@
 import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { FaultlineError, messageOf } from '../../../src/index.js';
-import { formatName, selfName } from '../../shared/process/ledger.js';
+import { formatName, selfName } from '../../shared/programs/ledger.js';
 import { Conversation } from './conversation.js';
 import { FOLDER, note } from './folder.js';
 import { Keeper } from './keeper.js';
-import type { KeeperConfig } from './protocol.js';
+import type { KeeperConfig } from './keeper-requests.js';
 import { findRoot } from './root.js';
 
 /** What cannot be ended at once is tried again after so long, so often. */

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { realClock, waitUntil } from '../../../src/index.js';
-import { findProcess } from '../../shared/process/process-table.js';
+import { findProcess } from '../../shared/programs/process-table.js';
 import { Keeper } from './keeper.js';
 
 it.skipIf(process.platform !== 'linux')(

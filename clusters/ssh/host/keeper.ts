@@ -2,12 +2,18 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import { FaultlineError, realClock, type DiskFault } from '../../../src/index.js';
-import { findFaketime } from '../../shared/faketime-library.js';
+import { findFaketime } from '../../shared/clocks/faketime.js';
 import { NodeClock } from '../../shared/process/clock.js';
-import { CONTROLLER_VARIABLE, formatName, NODE_VARIABLE, RUN_VARIABLE, selfName } from '../../shared/process/ledger.js';
-import { LocalNode } from '../../shared/process/node.js';
+import {
+  CONTROLLER_VARIABLE,
+  formatName,
+  NODE_VARIABLE,
+  RUN_VARIABLE,
+  selfName,
+} from '../../shared/programs/ledger.js';
+import { ProcessNode } from '../../shared/programs/process-node.js';
 import { LinkAgent } from './link-agent.js';
-import { nodeRequestSchema, type KeeperConfig, type NodeRequest } from './protocol.js';
+import { nodeRequestSchema, type KeeperConfig, type NodeRequest } from './keeper-requests.js';
 
 /** What a program gets of the environment that the user has on this host. */
 const INHERITED = ['PATH', 'HOME', 'USER', 'LANG', 'LC_ALL', 'TZ', 'TMPDIR', 'LD_LIBRARY_PATH'] as const;
@@ -25,7 +31,7 @@ function noWay(): never {
  * What a host does for a run: a node like one of the local cluster, and the agent for its links, which alone has root.
  */
 export class Keeper {
-  readonly #node: LocalNode;
+  readonly #node: ProcessNode;
   readonly #links: LinkAgent | undefined;
   readonly #strains = new Map<number, DiskFault>();
 
@@ -38,7 +44,7 @@ export class Keeper {
     const { runId, node: name, index, folder, ports } = config;
     const clock = realClock();
     const library = config.clock ? findFaketime() : undefined;
-    this.#node = new LocalNode({
+    this.#node = new ProcessNode({
       name,
       index,
       runId,

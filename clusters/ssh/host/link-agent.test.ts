@@ -1,8 +1,8 @@
 import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
-import { tableNames } from '../../shared/agent/rules.js';
+import { tableNames } from '../../shared/links/rules.js';
 import { LinkAgent } from './link-agent.js';
-import type { KeeperConfig } from './protocol.js';
+import type { KeeperConfig } from './keeper-requests.js';
 
 const runId = `fl-agent-${process.pid}`;
 const config: KeeperConfig = {

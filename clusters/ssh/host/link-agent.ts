@@ -1,11 +1,11 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { AgentClient } from '../../shared/agent/client.js';
-import { run } from '../../shared/agent/command.js';
-import { removeRules, tableNames } from '../../shared/agent/rules.js';
+import { AgentClient } from '../../shared/helpers/helper-client.js';
+import { run } from '../../shared/helpers/run-tool.js';
+import { removeRules, tableNames } from '../../shared/links/rules.js';
 import { deviceOf, LINK_AGENT, removeLeft } from './links-left.js';
-import type { KeeperConfig } from './protocol.js';
+import type { KeeperConfig } from './keeper-requests.js';
 
 /**
  * The program that puts faults on links. It alone has root. Its standard input is its lease: it opens every link when

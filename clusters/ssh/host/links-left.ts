@@ -1,10 +1,10 @@
 import { readlinkSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
 import { fileURLToPath } from 'node:url';
-import { run } from '../../shared/agent/command.js';
-import { isLeftByNetem } from '../../shared/agent/netem.js';
-import { tableNames } from '../../shared/agent/rules.js';
-import { commandOf, listProcesses } from '../../shared/process/process-table.js';
+import { run } from '../../shared/helpers/run-tool.js';
+import { isLeftByNetem } from '../../shared/links/netem.js';
+import { tableNames } from '../../shared/links/rules.js';
+import { commandOf, listProcesses } from '../../shared/programs/process-table.js';
 import { findRoot } from './root.js';
 
 /** The program that puts faults on links, beside this one. */

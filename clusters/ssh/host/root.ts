@@ -1,4 +1,4 @@
-import { run } from '../../shared/agent/command.js';
+import { run } from '../../shared/helpers/run-tool.js';
 
 /** How a command gets root on this host: `sudo` without a password, or not at all. */
 export type Root = { readonly by: 'root' | 'sudo'; readonly prefix: readonly string[] } | { readonly why: string };

@@ -3,11 +3,11 @@ import { once } from 'node:events';
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { tableNames } from '../../shared/agent/rules.js';
-import { formatName, noteResource, selfName } from '../../shared/process/ledger.js';
-import { findProcess } from '../../shared/process/process-table.js';
+import { tableNames } from '../../shared/links/rules.js';
+import { formatName, noteResource, selfName } from '../../shared/programs/ledger.js';
+import { findProcess } from '../../shared/programs/process-table.js';
 import { FOLDER } from './folder.js';
-import type { KeeperConfig } from './protocol.js';
+import type { KeeperConfig } from './keeper-requests.js';
 import { sweep } from './sweep.js';
 
 const runId = `fl-sweep-${process.pid}`;

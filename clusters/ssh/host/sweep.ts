@@ -3,7 +3,7 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { messageOf, realClock, waitUntil } from '../../../src/index.js';
-import { cleanLocal, forgetEnded } from '../../shared/process/clean.js';
+import { cleanProcesses, forgetEnded } from '../../shared/programs/clean.js';
 import { FOLDER, keeperState, readConfig } from './folder.js';
 import { deviceOf, removeLeft } from './links-left.js';
 
@@ -40,7 +40,7 @@ export async function sweep({ dryRun, runId }: SweepRequest): Promise<SweepRepor
       removed.push(`${verb} run ${config?.runId ?? '?'} in ${folder}, which had lost its controller`);
   }
   removed.push(
-    ...(await cleanLocal({
+    ...(await cleanProcesses({
       dryRun,
       ...(runId === undefined ? {} : { runId }),
       onFailure: (line) => failed.push(line),

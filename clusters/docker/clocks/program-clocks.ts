@@ -1,0 +1,174 @@
+import type Docker from 'dockerode';
+import { z } from 'zod';
+import { FaultlineError, type Clock } from '../../../src/index.js';
+import { AgentClient } from '../../shared/helpers/helper-client.js';
+import { ignoringGone, withDeadline } from '../deadline.js';
+import { labelsOf } from '../labels.js';
+import { ATTACHED, startAttached } from '../program/attached.js';
+import type { ProgramContainer } from '../program/container.js';
+import { clocksStateSchema, type ClocksRequest, type ClocksState } from './clock-requests.js';
+
+/** So often a program is frozen to have its clocks replaced, with pauses that let it go on, milliseconds. */
+const TRIES = 20;
+const PAUSE_MS = 20;
+
+export interface ProgramClocksSpec {
+  readonly docker: Docker;
+  readonly runId: string;
+  readonly node: string;
+  /** faultline's own node image. */
+  readonly image: string;
+  readonly clock: Clock;
+  readonly log: (message: string) => void;
+}
+
+/**
+ * The clocks of a node's program that libfaketime does not reach. They are moved from a container that joins the
+ * program's processes, as long as those live; it is started when a clock is to be wrong, and goes again if there is
+ * nothing for it to do.
+ */
+export class ProgramClocks {
+  readonly #spec: ProgramClocksSpec;
+  #helper: { readonly container: Docker.Container; readonly agent: AgentClient } | undefined;
+  #state: ClocksState = 'starting';
+  #isHolding = false;
+
+  constructor(spec: ProgramClocksSpec) {
+    this.#spec = spec;
+  }
+
+  /** Whether there may be some that are left to be replaced. */
+  get isMissing(): boolean {
+    return this.#state === 'starting' || this.#state === 'missing';
+  }
+
+  /** Whether a program that the engine calls paused is only held for a moment, by us. */
+  get isHolding(): boolean {
+    return this.#isHolding;
+  }
+
+  /** Sets those that can be set, without stopping the program. */
+  async set(offsetMs: number): Promise<void> {
+    await this.#ask({ op: 'set', offsetMs });
+  }
+
+  /**
+   * What the program is told that the time is, milliseconds since 1970; undefined if libfaketime tells it, or nobody
+   * has looked yet.
+   */
+  async wallMs(): Promise<number | undefined> {
+    if (this.#state === 'reached' || this.#state === 'starting') return undefined;
+    // Without a helper nobody has touched the clock of this life.
+    if (this.#helper === undefined) return this.#spec.clock.wallMs();
+    return (
+      z
+        .number()
+        .nullable()
+        .parse(await this.#helper.agent.ask({ op: 'read' })) ?? undefined
+    );
+  }
+
+  /**
+   * Replaces those that are missing, with an offset that is asked for at that moment. The program is frozen meanwhile,
+   * for some ten milliseconds; one that `hasJustBegun` from the start on, so that it never sees the right time. Nobody
+   * else may signal it meanwhile. Throws FaultlineError `unsupported` or `no-clock`.
+   */
+  async replace(program: ProgramContainer, offsetMs: () => number, hasJustBegun: boolean): Promise<void> {
+    const wasPaused = (await program.state()) === 'paused';
+    const freeze = async (frozen: boolean): Promise<void> => {
+      if (wasPaused) return;
+      this.#isHolding ||= frozen;
+      await program.signal(frozen ? 'SIGSTOP' : 'SIGCONT');
+      this.#isHolding = frozen;
+    };
+    try {
+      if (hasJustBegun) await freeze(true);
+      await this.#start(program.id);
+      for (let tries = 1; program.alive; tries++) {
+        await this.#ask({ op: 'set' });
+        if (this.#state === 'missing') {
+          await freeze(true);
+          await this.#ask({ op: 'replace', offsetMs: offsetMs() });
+        }
+        if (this.#state === 'set') return;
+        if (this.#state === 'reached') {
+          await this.close();
+          // It may yet become another program, if it is a shell.
+          if (hasJustBegun) this.#state = 'starting';
+          return;
+        }
+        if (tries === TRIES)
+          throw new FaultlineError('no-clock', 'its program does not stand still: its clock cannot be replaced');
+        await freeze(false);
+        await this.#spec.clock.sleep(PAUSE_MS);
+      }
+    } finally {
+      await freeze(false);
+    }
+  }
+
+  /** Lets go of the program, which has ended or whose clocks are to stay as they are. Idempotent. */
+  async close(): Promise<void> {
+    const helper = this.#helper;
+    this.#forget();
+    if (helper === undefined) return;
+    await helper.agent[Symbol.asyncDispose]();
+    await ignoringGone(withDeadline('removing a helper', helper.container.remove({ force: true })));
+  }
+
+  async #start(program: string): Promise<void> {
+    if (this.#helper !== undefined) return;
+    const { docker, runId, node, image, log } = this.#spec;
+    const container = await withDeadline(
+      `${node}: making the helper for its clock`,
+      docker.createContainer({
+        ...ATTACHED,
+        Image: image,
+        Entrypoint: [],
+        Cmd: ['node', '/opt/faultline/docker-clocks.js'],
+        Labels: labelsOf(runId, 'exec', node),
+        HostConfig: {
+          PidMode: `container:${program}`,
+          NetworkMode: 'none',
+          CpuShares: 8192,
+          // The second: what a program of another user has in /proc is that user's.
+          CapDrop: ['ALL'],
+          CapAdd: ['SYS_PTRACE', 'DAC_OVERRIDE'],
+          RestartPolicy: { Name: 'no' },
+          // It ends with the program.
+          AutoRemove: true,
+          LogConfig: { Type: 'none', Config: {} },
+        },
+      }),
+    );
+    const ends = await startAttached(docker, container, `${node}: the helper for its clock`, (said) =>
+      log(`clock of ${node}: ${said}`),
+    );
+    const agent = new AgentClient({
+      ...ends,
+      name: node,
+      home: { name: 'helper', hint: 'It ends with the program whose clock it moves.' },
+      onEvent: (event) => log(`clock of ${node}: ${JSON.stringify(event)}`),
+      onGone: () => {
+        if (this.#helper?.agent === agent) this.#forget();
+      },
+    });
+    this.#helper = { container, agent };
+  }
+
+  /** The next program of the node has its clocks replaced anew, if it needs that. */
+  #forget(): void {
+    this.#helper = undefined;
+    if (this.#state === 'set') this.#state = 'missing';
+  }
+
+  /** Nothing of a helper that has gone with its program. */
+  async #ask(request: ClocksRequest): Promise<void> {
+    try {
+      const answer = await this.#helper?.agent.ask(request);
+      if (answer !== undefined) this.#state = clocksStateSchema.parse(answer);
+    } catch (error) {
+      if (!(error instanceof FaultlineError && error.code === 'agent-gone')) throw error;
+    }
+  }
+}

@@ -1,0 +1,81 @@
+import { FaultlineError } from '../../../../src/index.js';
+
+/** What of a vDSO (vdso(7)) matters to who changes it. Places count from its start. */
+export interface VdsoImage {
+  /** Where its functions begin, by name. */
+  readonly functions: ReadonlyMap<string, number>;
+  /** From here to its end there is nothing that a running program needs. */
+  readonly freeFrom: number;
+}
+
+const X86_64 = 62;
+const SEGMENT = { load: 1, dynamic: 2 } as const;
+const ENTRY = { end: 0, strings: 5, symbols: 6 } as const;
+const SYMBOL_BYTES = 24;
+/** So much room behind the section headers is enough to leave them alone. */
+const ROOM_BYTES = 512;
+
+/**
+ * Reads the ELF file that a vDSO is, as it lies in memory: by its program headers and its dynamic section, as a program
+ * does that looks for a function there. Throws FaultlineError `unsupported` for another processor's.
+ */
+export function readVdso(image: Buffer): VdsoImage {
+  if (image.length < 64 || image.readUInt32BE(0) !== 0x7f454c46) throw unsupported('is no ELF file');
+  if (image[4] !== 2 || image[5] !== 1 || image.readUInt16LE(18) !== X86_64)
+    throw unsupported('is not that of a 64-bit program on x86-64');
+  const segments = Array.from({ length: image.readUInt16LE(56) }, (_, i) => {
+    const at = Number(image.readBigUInt64LE(32)) + i * image.readUInt16LE(54);
+    return {
+      type: image.readUInt32LE(at),
+      from: Number(image.readBigUInt64LE(at + 8)),
+      address: image.readBigUInt64LE(at + 16),
+      bytes: Number(image.readBigUInt64LE(at + 32)),
+    };
+  });
+  const load = segments.find(({ type }) => type === SEGMENT.load);
+  const dynamic = segments.find(({ type }) => type === SEGMENT.dynamic);
+  if (load === undefined || dynamic === undefined) throw unsupported('has no dynamic section');
+  // Older kernels' are linked for an address at the end of memory.
+  const placeOf = (address: bigint): number => Number(address - load.address) + load.from;
+  const entries = new Map<number, bigint>();
+  for (let at = dynamic.from; at + 16 <= dynamic.from + dynamic.bytes; at += 16) {
+    const tag = Number(image.readBigInt64LE(at));
+    if (tag === ENTRY.end) break;
+    entries.set(tag, image.readBigUInt64LE(at + 8));
+  }
+  const [symbols, strings] = [entries.get(ENTRY.symbols), entries.get(ENTRY.strings)];
+  if (symbols === undefined || strings === undefined) throw unsupported('has no symbols');
+  return {
+    functions: functionsOf(image, placeOf(symbols), placeOf(strings), placeOf),
+    freeFrom: freeFrom(image, load.from + load.bytes),
+  };
+}
+
+/** The table of names follows that of symbols, whose length stands nowhere. */
+function functionsOf(
+  image: Buffer,
+  symbols: number,
+  strings: number,
+  placeOf: (address: bigint) => number,
+): ReadonlyMap<string, number> {
+  const functions = new Map<string, number>();
+  for (let at = symbols; at + SYMBOL_BYTES <= strings; at += SYMBOL_BYTES) {
+    const [name, isFunction] = [strings + image.readUInt32LE(at), ((image[at + 4] ?? 0) & 15) === 2];
+    if (isFunction)
+      functions.set(image.toString('latin1', name, image.indexOf(0, name)), placeOf(image.readBigUInt64LE(at + 8)));
+  }
+  return functions;
+}
+
+/**
+ * After what is loaded come names and headers of sections, which only debuggers read: they are spared where they leave
+ * enough.
+ */
+function freeFrom(image: Buffer, loadedTo: number): number {
+  const headersTo = Number(image.readBigUInt64LE(40)) + image.readUInt16LE(58) * image.readUInt16LE(60);
+  return headersTo > loadedTo && headersTo + ROOM_BYTES <= image.length ? headersTo : loadedTo;
+}
+
+function unsupported(why: string): FaultlineError {
+  return new FaultlineError('unsupported', `the vDSO ${why}`);
+}
