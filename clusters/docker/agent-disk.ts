@@ -1,14 +1,7 @@
 import type Docker from 'dockerode';
-import {
-  FaultlineError,
-  messageOf,
-  waitUntil,
-  type Clock,
-  type Disk,
-  type DiskFault,
-  type DiskFile,
-} from '../../src/index.js';
-import type { AgentClient } from '../shared/helpers/helper-client.js';
+import { FaultlineError, messageOf, waitUntil, type Clock, type Disk, type DiskFault } from '../../src/index.js';
+import { remoteFiles } from '../shared/disks/remote-files.js';
+import type { AgentClient } from '../shared/helpers/agent-requests.js';
 import { ignoringGone, reasonOf, withDeadline } from './deadline.js';
 import { labelsOf } from './labels.js';
 import { demultiplexed } from './program/container.js';
@@ -20,8 +13,8 @@ const SYNCS = 'fsync,fdatasync';
  * are. Without subshells: they would be found too.
  */
 const TRACE_ALL =
-  'for p in /proc/[0-9]*; do p=${p#/proc/}; [ "$p" = $$ ] || { told="$told $p"; set -- "$@" -p "$p"; }; done; ' +
-  'echo "tracing$told" >&2; exec strace "$@"';
+  'for p in /proc/[0-9]*; do p=${p#/proc/}; [ "$p" = $$ ] || { pids="$pids $p"; set -- "$@" -p "$p"; }; done; ' +
+  'echo "tracing$pids" >&2; exec strace "$@"';
 
 export interface AgentDiskSpec {
   readonly docker: Docker;
@@ -39,147 +32,111 @@ export interface AgentDiskSpec {
  * A node's data volume, reached by the agent in its holder; slow and failing fsync by strace in a container that joins
  * the program's process namespace.
  */
-export class AgentDisk implements Disk {
-  readonly #spec: AgentDiskSpec;
+export function agentDisk(spec: AgentDiskSpec): Disk {
+  return {
+    ...remoteFiles(spec.agent),
+    fill: () => fill(spec.agent),
+    slow: (delayMs) => trace(spec, `delay_enter=${Math.round(delayMs)}ms`, 'DELAYED', `took ${delayMs} ms longer`),
+    failSync: () => trace(spec, 'error=EIO', 'INJECTED', 'failed with EIO'),
+  };
+}
 
-  constructor(spec: AgentDiskSpec) {
-    this.#spec = spec;
-  }
-
-  async list(): Promise<readonly DiskFile[]> {
-    return this.#spec.agent.list();
-  }
-
-  async read(path: string, at?: number, length?: number): Promise<Buffer> {
-    return this.#spec.agent.read(path, at, length);
-  }
-
-  async patch(path: string, at: number, bytes: Buffer): Promise<void> {
-    await this.#spec.agent.patch(path, at, bytes);
-  }
-
-  async truncate(path: string, length: number): Promise<void> {
-    await this.#spec.agent.truncate(path, length);
-  }
-
-  async rename(from: string, to: string): Promise<void> {
-    await this.#spec.agent.rename(from, to);
-  }
-
-  async replace(from: string, to: string, keep: readonly string[]): Promise<void> {
-    await this.#spec.agent.replace(from, to, keep);
-  }
-
-  async fill(): Promise<DiskFault> {
-    const { agent } = this.#spec;
-    let filled: string;
-    try {
-      filled = `${(await agent.fill()).ballastBytes} of ballast`;
-    } catch (error) {
-      // The answer may be lost and the disk full all the same.
-      if (
-        await agent.free().then(
-          () => true,
-          () => false,
-        )
+async function fill(agent: AgentClient): Promise<DiskFault> {
+  let filled: string;
+  try {
+    filled = `${(await agent.fill()).ballastBytes} of ballast`;
+  } catch (error) {
+    // The answer may be lost and the disk full all the same.
+    if (
+      await agent.free().then(
+        () => true,
+        () => false,
       )
-        throw error;
-      filled = `ballast (how much is not known: ${messageOf(error)})`;
-    }
-    let end: { readonly observed: boolean; readonly evidence: string } | undefined;
-    return {
-      by: 'ballast file',
-      end: async () => {
-        if (end !== undefined) return end;
-        const { wasFull } = await agent.free();
-        end = {
-          observed: wasFull,
-          evidence: wasFull ? `no byte was free beside ${filled}` : 'there was space again before it ended',
-        };
-        return end;
+    )
+      throw error;
+    filled = `ballast (how much is not known: ${messageOf(error)})`;
+  }
+  let end: { readonly observed: boolean; readonly evidence: string } | undefined;
+  return {
+    by: 'ballast file',
+    end: async () => {
+      if (end !== undefined) return end;
+      const { wasFull } = await agent.free();
+      end = {
+        observed: wasFull,
+        evidence: wasFull ? `no byte was free beside ${filled}` : 'there was space again before it ended',
+      };
+      return end;
+    },
+  };
+}
+
+async function trace(spec: AgentDiskSpec, injection: string, mark: string, effect: string): Promise<DiskFault> {
+  const { docker, runId, node, image, clock } = spec;
+  const program = spec.program();
+  if (program === undefined) throw new FaultlineError('not-running', `${node}: its program does not run`);
+  const container = await withDeadline(
+    `${node}: making the tracer`,
+    docker.createContainer({
+      Image: image,
+      Entrypoint: [],
+      Cmd: ['sh', '-c', TRACE_ALL, 'sh', '-f', '-e', `trace=${SYNCS}`, '-e', `inject=${SYNCS}:${injection}`],
+      Labels: labelsOf(runId, 'exec', node),
+      HostConfig: {
+        PidMode: `container:${program}`,
+        NetworkMode: 'none',
+        CapDrop: ['ALL'],
+        CapAdd: ['SYS_PTRACE'],
+        RestartPolicy: { Name: 'no' },
       },
-    };
-  }
-
-  async slow(delayMs: number): Promise<DiskFault> {
-    return this.#trace(
-      `delay_enter=${Math.round(delayMs)}ms`,
-      'DELAYED',
-      (calls) => `${calls} calls of fsync took ${delayMs} ms longer`,
+    }),
+  );
+  const remove = async (): Promise<void> =>
+    ignoringGone(withDeadline(`${node}: removing the tracer`, container.remove({ force: true })));
+  const logs = async (): Promise<string> =>
+    demultiplexed(await withDeadline('reading the tracer', container.logs({ stdout: true, stderr: true }))).toString(
+      'utf8',
     );
-  }
-
-  async failSync(): Promise<DiskFault> {
-    return this.#trace('error=EIO', 'INJECTED', (calls) => `${calls} calls of fsync failed with EIO`);
-  }
-
-  async #trace(injection: string, mark: string, words: (calls: number) => string): Promise<DiskFault> {
-    const { docker, runId, node, image, clock } = this.#spec;
-    const program = this.#spec.program();
-    if (program === undefined) throw new FaultlineError('not-running', `${node}: its program does not run`);
-    const container = await withDeadline(
-      `${node}: making the tracer`,
-      docker.createContainer({
-        Image: image,
-        Entrypoint: [],
-        Cmd: ['sh', '-c', TRACE_ALL, 'sh', '-f', '-e', `trace=${SYNCS}`, '-e', `inject=${SYNCS}:${injection}`],
-        Labels: labelsOf(runId, 'exec', node),
-        HostConfig: {
-          PidMode: `container:${program}`,
-          NetworkMode: 'none',
-          CapDrop: ['ALL'],
-          CapAdd: ['SYS_PTRACE'],
-          RestartPolicy: { Name: 'no' },
-        },
-      }),
-    );
-    const remove = async (): Promise<void> =>
-      ignoringGone(withDeadline(`${node}: removing the tracer`, container.remove({ force: true })));
-    const logs = async (): Promise<string> =>
-      demultiplexed(await withDeadline('reading the tracer', container.logs({ stdout: true, stderr: true }))).toString(
-        'utf8',
-      );
-    const callsIn = (said: string): number => said.split('\n').filter((line) => line.includes(`(${mark})`)).length;
-    try {
-      await withDeadline(`${node}: starting the tracer`, container.start());
-      await waitUntil(`${node}: the tracer`, async () => hasAttached(await logs()), {
-        clock,
-        timeoutMs: ATTACH_MS,
-        intervalMs: 30,
+  const callsIn = (said: string): number => said.split('\n').filter((line) => line.includes(`(${mark})`)).length;
+  try {
+    await withDeadline(`${node}: starting the tracer`, container.start());
+    await waitUntil(`${node}: the tracer`, async () => hasAttached(await logs()), {
+      clock,
+      timeoutMs: ATTACH_MS,
+      intervalMs: 30,
+    });
+  } catch (cause) {
+    const said = await logs().catch(() => '');
+    // A program may have ended of its first failed call before anyone looked; and a tracer that stays goes on.
+    const gone =
+      callsIn(said) === 0 &&
+      (await remove().then(
+        () => true,
+        () => false,
+      ));
+    if (gone)
+      throw new FaultlineError('tracer', `${node}: strace cannot attach: ${said.trim() || reasonOf(cause)}`, {
+        cause,
       });
-    } catch (cause) {
-      const said = await logs().catch(() => '');
-      // A program may have ended of its first failed call before anyone looked; and a tracer that stays goes on.
-      const gone =
-        callsIn(said) === 0 &&
-        (await remove().then(
-          () => true,
-          () => false,
-        ));
-      if (gone)
-        throw new FaultlineError('tracer', `${node}: strace cannot attach: ${said.trim() || reasonOf(cause)}`, {
-          cause,
-        });
-    }
-    let end: { readonly observed: boolean; readonly evidence: string } | undefined;
-    return {
-      by: 'strace',
-      end: async () => {
-        if (end !== undefined) return end;
-        // SIGINT detaches; where the program is gone the tracer has ended too.
-        await withDeadline(`${node}: ending the tracer`, container.kill({ signal: 'SIGINT' }), ATTACH_MS).catch(
-          () => undefined,
-        );
-        await withDeadline(`${node}: ending the tracer`, container.wait() as Promise<unknown>, ATTACH_MS).catch(
-          () => undefined,
-        );
-        const calls = callsIn(await logs());
-        await remove();
-        end = { observed: calls > 0, evidence: words(calls) };
-        return end;
-      },
-    };
   }
+  let end: { readonly observed: boolean; readonly evidence: string } | undefined;
+  return {
+    by: 'strace',
+    end: async () => {
+      if (end !== undefined) return end;
+      // SIGINT detaches; where the program is gone the tracer has ended too.
+      await withDeadline(`${node}: ending the tracer`, container.kill({ signal: 'SIGINT' }), ATTACH_MS).catch(
+        () => undefined,
+      );
+      await withDeadline(`${node}: ending the tracer`, container.wait() as Promise<unknown>, ATTACH_MS).catch(
+        () => undefined,
+      );
+      const calls = callsIn(await logs());
+      await remove();
+      end = { observed: calls > 0, evidence: `${calls} calls of fsync ${effect}` };
+      return end;
+    },
+  };
 }
 
 /** Whether strace has attached to each process that it was to trace, or found it gone. */

@@ -1,6 +1,7 @@
 import type Docker from 'dockerode';
 import { FaultlineError, messageOf } from '../../src/index.js';
-import { AgentClient } from '../shared/helpers/helper-client.js';
+import { AGENT_REQUESTS, type AgentClient } from '../shared/helpers/agent-requests.js';
+import { connectHelper } from '../shared/helpers/helper-client.js';
 import { ignoringGone, reasonOf, statusOf, withDeadline } from './deadline.js';
 import { labelsOf } from './labels.js';
 import type { RunNetwork } from './network/network.js';
@@ -71,7 +72,7 @@ export class Holder implements AsyncDisposable {
       const ends = await startAttached(docker, container, `${name}: the holder`, (said) =>
         request.log(`agent of ${name}: ${said}`),
       );
-      const agent = new AgentClient({
+      const agent = connectHelper(AGENT_REQUESTS, {
         ...ends,
         name,
         onEvent: (event) => request.log(`agent of ${name}: ${JSON.stringify(event)}`),
@@ -97,11 +98,6 @@ export class Holder implements AsyncDisposable {
       return Number.isInteger(port) ? [[Number.parseInt(key, 10), port] as const] : [];
     });
     return { mac: NetworkSettings.Networks[network.name]?.MacAddress ?? '', published: new Map(published) };
-  }
-
-  /** Empties the data folder. */
-  async wipe(): Promise<void> {
-    await this.agent.wipe();
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -18,8 +18,9 @@ import {
   type ProgramState,
   type UnexpectedExit,
 } from '../../src/index.js';
+import { faketimeText } from '../shared/clocks/faketime.js';
 import { SteppedClock } from '../shared/clocks/stepped-clock.js';
-import { AgentDisk } from './agent-disk.js';
+import { agentDisk } from './agent-disk.js';
 import { DATA_DIR, type Holder } from './holder.js';
 import { ProgramClocks } from './clocks/program-clocks.js';
 import { labelsOf } from './labels.js';
@@ -91,17 +92,15 @@ export class DockerNode implements Node, AsyncDisposable {
     this.#spec = spec;
     this.logDir = join(spec.runDir, 'nodes', name, 'log');
     this.#programClocks = new ProgramClocks({ ...spec, node: name, image: spec.ownImage });
-    this.#clockFace = new SteppedClock(
-      spec.clock,
-      CLOCK_STEP_MS,
-      async (offsetMs) =>
-        void (await Promise.all([spec.holder.agent.setClock({ offsetMs }), this.#programClocks.set(offsetMs)])),
-    );
+    this.#clockFace = new SteppedClock(spec.clock, CLOCK_STEP_MS, async (offsetMs) => {
+      const text = faketimeText({ offsetMs });
+      await Promise.all([spec.holder.agent.setClock({ text }), this.#programClocks.set(offsetMs)]);
+    });
   }
 
   get disk(): Disk {
     const { docker, runId, ownImage, holder, clock } = this.#spec;
-    return new AgentDisk({
+    return agentDisk({
       docker,
       runId,
       node: this.name,
@@ -235,7 +234,7 @@ export class DockerNode implements Node, AsyncDisposable {
     await this.#inTurn(async () => {
       if (this.#program?.alive === true)
         throw new FaultlineError('still-running', `${this.name}: its data cannot be wiped while its program runs`);
-      await this.#spec.holder.wipe();
+      await this.#spec.holder.agent.wipe();
     });
   }
 

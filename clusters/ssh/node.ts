@@ -1,9 +1,12 @@
 import { join, posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import { gunzip } from 'node:zlib';
 import {
   FaultlineError,
   type ClockSetting,
   type Disk,
+  type DiskFault,
   type Endpoint,
   type ExecResult,
   type Node,
@@ -12,8 +15,9 @@ import {
   type ProgramSpec,
   type ProgramState,
 } from '../../src/index.js';
+import { remoteFiles } from '../shared/disks/remote-files.js';
 import { download, upload } from './access/files.js';
-import { KeeperDisk, type KeeperClient } from './keeper-client.js';
+import { SLOW_MS, type KeeperClient } from './host/keeper-requests.js';
 import { servicePath, type Installed } from './programs.js';
 
 const EXEC_TIMEOUT_MS = 30_000;
@@ -52,7 +56,7 @@ export class SshNode implements Node {
     this.index = spec.index;
     this.dataDir = posix.join(spec.installed.folder, 'nodes', spec.name, 'data');
     this.logDir = join(spec.runDir, 'nodes', spec.name, 'log');
-    this.disk = new KeeperDisk(spec.name, spec.keeper);
+    this.disk = keeperDisk(spec.name, spec.keeper);
   }
 
   endpoint(port: string): Endpoint {
@@ -85,7 +89,8 @@ export class SshNode implements Node {
     options: { readonly timeoutMs?: number; readonly input?: string } = {},
   ): Promise<ExecResult> {
     this.#spec.lost.throwIfAborted();
-    return this.#spec.keeper.exec(argv, options.timeoutMs ?? EXEC_TIMEOUT_MS, options.input);
+    const timeoutMs = options.timeoutMs ?? EXEC_TIMEOUT_MS;
+    return this.#spec.keeper.exec({ ...options, argv, timeoutMs }, timeoutMs + SLOW_MS);
   }
 
   async upload(localPath: string, remotePath: string): Promise<void> {
@@ -98,18 +103,18 @@ export class SshNode implements Node {
 
   async start(spec: ProgramSpec): Promise<void> {
     this.#spec.lost.throwIfAborted();
-    await this.#spec.keeper.start(spec).catch((error: unknown) => {
+    await this.#spec.keeper.start({ program: spec }).catch((error: unknown) => {
       throw this.#withRemedy(error);
     });
   }
 
   async restart(options: { readonly mayEnd?: boolean } = {}): Promise<void> {
     this.#spec.lost.throwIfAborted();
-    await this.#spec.keeper.restart(options.mayEnd === true);
+    await this.#spec.keeper.restart({ mayEnd: options.mayEnd === true });
   }
 
   async signal(signal: NodeSignal): Promise<void> {
-    await this.#spec.keeper.signal(signal);
+    await this.#spec.keeper.signal({ signal });
   }
 
   async state(): Promise<ProgramState> {
@@ -118,7 +123,7 @@ export class SshNode implements Node {
 
   expectEnd(expected: boolean): void {
     // The next request comes after it; a keeper that is gone is told of by `lost`.
-    void this.#spec.keeper.expectEnd(expected).catch(() => undefined);
+    void this.#spec.keeper.expectEnd({ expected }).catch(() => undefined);
   }
 
   async lastEnd(): Promise<ProgramEnd | undefined> {
@@ -130,7 +135,7 @@ export class SshNode implements Node {
   }
 
   async setClock(setting: ClockSetting): Promise<void> {
-    await this.#spec.keeper.setWallClock(setting);
+    await this.#spec.keeper.setClock({ setting });
   }
 
   async programWallMs(): Promise<number | undefined> {
@@ -163,4 +168,23 @@ export class SshNode implements Node {
       hint: `It has: ${[...this.#spec.ports.keys()].join(', ')}.`,
     });
   }
+}
+
+/** A node's data folder, reached through its keeper. */
+function keeperDisk(node: string, keeper: KeeperClient): Disk {
+  const files = remoteFiles(keeper);
+  const strainSync = async (delayMs: number | null): Promise<DiskFault> => {
+    const strain = await keeper.strainSync({ delayMs });
+    return { by: 'strace', end: () => keeper.endSync({ strain }) };
+  };
+  return {
+    ...files,
+    read: async (path, at, length) => promisify(gunzip)(await files.read(path, at, length)),
+    fill: async () => {
+      const hint = 'Use --cluster docker.';
+      throw new FaultlineError('unsupported', `${node}: the disk of a host that is not ours is not filled`, { hint });
+    },
+    slow: strainSync,
+    failSync: () => strainSync(null),
+  };
 }

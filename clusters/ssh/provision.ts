@@ -8,6 +8,7 @@ import {
   type ProvisionRequest,
   type UnexpectedExit,
 } from '../../src/index.js';
+import { connectHelper } from '../shared/helpers/helper-client.js';
 import { undoAll, type Undo } from '../shared/undo.js';
 import { linkCapabilities, meansFound, meansOf, needsLinks, type LinkMeans } from '../shared/links/means.js';
 import { AgentNet } from '../shared/links/agent-net.js';
@@ -16,8 +17,13 @@ import { Host } from './access/host.js';
 import { SshCluster } from './cluster.js';
 import { capabilitiesOf, meansOfHosts, namedHosts } from './examine.js';
 import type { ExamineRequest } from './host/examine.js';
-import { hostFactsSchema, type HostFacts, type KeeperConfig } from './host/keeper-requests.js';
-import { KeeperClient } from './keeper-client.js';
+import {
+  hostFactsSchema,
+  KEEPER_REQUESTS,
+  type HostFacts,
+  type KeeperClient,
+  type KeeperConfig,
+} from './host/keeper-requests.js';
 import { CalibratedNet, UNTOUCHED } from './net.js';
 import { SshNode } from './node.js';
 import { ask, attachCommand, install, removeFolder, visit, type Installed } from './programs.js';
@@ -198,7 +204,7 @@ async function startKeeper(
     log,
   });
   let over = false;
-  const keeper = new KeeperClient({
+  const keeper = connectHelper(KEEPER_REQUESTS, {
     name,
     input: tether.input,
     output: tether.output,

@@ -6,8 +6,9 @@ import { PassThrough } from 'node:stream';
 import type { ClientChannel } from 'ssh2';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { realClock, waitUntil } from '../../src/index.js';
+import { connectHelper } from '../shared/helpers/helper-client.js';
 import { Conversation } from './host/conversation.js';
-import { KeeperClient } from './keeper-client.js';
+import { KEEPER_REQUESTS, type KeeperClient } from './host/keeper-requests.js';
 import { Tether } from './tether.js';
 
 const clock = realClock();
@@ -61,7 +62,7 @@ describe('a conversation with a keeper', () => {
       return Object.assign(socket, { stderr: new PassThrough() }) as unknown as ClientChannel;
     };
     tether = new Tether({ open, patienceMs: 1000, clock, log: () => undefined });
-    client = new KeeperClient({
+    client = connectHelper(KEEPER_REQUESTS, {
       name: 'n1',
       input: tether.input,
       output: tether.output,
@@ -91,10 +92,10 @@ describe('a conversation with a keeper', () => {
 
   it('carries it out once also when a thousand others were answered meanwhile', async () => {
     const answer = client.state();
-    await Promise.all(Array.from({ length: 1000 }, () => client.ask({ op: 'ping' })));
+    await Promise.all(Array.from({ length: 1000 }, () => client.ping()));
     sockets[0]?.destroy();
     await waitUntil('another connection', () => sockets.length > 1, { clock, timeoutMs: 5000 });
-    await client.ask({ op: 'ping' });
+    await client.ping();
     release();
     expect(await answer).toBe('running');
     expect(carriedOut).toEqual(['state']);

@@ -2,6 +2,7 @@ import { createInterface } from 'node:readline';
 import { PassThrough, Writable } from 'node:stream';
 import type { ClientChannel } from 'ssh2';
 import { messageOf, NS_PER_MS, type Clock } from '../../src/index.js';
+import { parseMessage } from '../shared/helpers/requests.js';
 
 const AGAIN_MS = 300;
 
@@ -79,7 +80,7 @@ export class Tether {
   }
 
   #hear(line: string): void {
-    const message = parse(line);
+    const message = parseMessage(line);
     if (message === undefined || this.#closed) return;
     if (typeof message.id === 'number') this.#unanswered.delete(message.id);
     if (message.event === 'keeper-gone')
@@ -120,16 +121,5 @@ export class Tether {
     if (this.#closed) return;
     this.output.write(`${JSON.stringify({ event: 'healed', why })}\n`);
     this.close();
-  }
-}
-
-function parse(
-  line: string,
-): { readonly id?: unknown; readonly event?: unknown; readonly number?: unknown; readonly said?: unknown } | undefined {
-  if (!line.startsWith('{')) return undefined;
-  try {
-    return JSON.parse(line) as object;
-  } catch {
-    return undefined;
   }
 }

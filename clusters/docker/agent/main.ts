@@ -1,8 +1,10 @@
-import { createInterface } from 'node:readline';
-import { Agent, tryPackets } from '../../shared/links/kernel-links.js';
+import { messageOf } from '../../../src/index.js';
+import { fileHandlers } from '../../shared/disks/remote-files.js';
+import { Volume } from '../../shared/disks/volume.js';
+import { KernelLinks, tryPackets } from '../../shared/links/kernel-links.js';
 import { AgentError } from '../../shared/helpers/run-tool.js';
-import { Intake } from '../../shared/helpers/requests.js';
-import { configSchema, requestSchema } from '../../shared/helpers/agent-requests.js';
+import { dispatcher, serveStandardInput, type Dispatcher, type Failure } from '../../shared/helpers/requests.js';
+import { AGENT_REQUESTS, configSchema } from '../../shared/helpers/agent-requests.js';
 import { copyFaketime, findFaketime } from '../../shared/clocks/faketime.js';
 
 /**
@@ -13,13 +15,13 @@ import { copyFaketime, findFaketime } from '../../shared/clocks/faketime.js';
 async function main(): Promise<void> {
   const config = configSchema.parse(JSON.parse(process.argv[2] ?? '{}'));
   const write = (value: unknown): void => void process.stdout.write(`${JSON.stringify(value)}\n`);
-  process.stdout.on('error', () => undefined);
-  const agent = new Agent(config, write);
+  const links = new KernelLinks(config, write);
+  const perform = dispatcherOf(links, new Volume(config.root));
   let over = false;
   const end = async (why: string): Promise<void> => {
     if (over) return;
     over = true;
-    const failure = await agent.heal().then(() => undefined, String);
+    const failure = await links.heal().then(() => undefined, String);
     if (failure !== undefined) write({ event: 'heal-failed', why: failure });
     write({ event: 'healed', why });
     setTimeout(() => process.exit(failure === undefined ? 0 : 1), config.lingerMs);
@@ -34,29 +36,28 @@ async function main(): Promise<void> {
   // what is in force there.
   for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP'] as const)
     process.on(signal, () => (config.lingerMs > 0 ? process.exit(0) : void end(signal)));
-  const lines = createInterface({ input: process.stdin });
-  const intake = new Intake();
-  lines.on('line', (line) => {
-    heard();
-    if (!intake.takes(line)) return;
-    void answer(agent, line, over).then(write);
-  });
-  lines.on('close', () => void end('standard input ended'));
+  const lines = serveStandardInput((request) => {
+    if (over) throw new AgentError('healed', 'the agent has given up its lease');
+    return perform(request);
+  }, describeFailure);
+  lines.on('line', heard).on('close', () => void end('standard input ended'));
   write({ event: 'ready' });
 }
 
-async function answer(agent: Agent, line: string, over: boolean): Promise<unknown> {
-  let id: unknown;
-  try {
-    const message = JSON.parse(line) as { readonly id?: unknown };
-    id = message.id;
-    const request = requestSchema.parse(message);
-    if (over) throw new AgentError('healed', 'the agent has given up its lease');
-    return { id, ok: true, result: (await agent.perform(request)) ?? null };
-  } catch (error) {
-    const code = error instanceof AgentError ? error.code : ((error as NodeJS.ErrnoException).code ?? 'agent');
-    return { id, ok: false, error: { code, message: error instanceof Error ? error.message : String(error) } };
-  }
+function dispatcherOf(links: KernelLinks, volume: Volume): Dispatcher {
+  return dispatcher(AGENT_REQUESTS, {
+    ...links.handlers,
+    ...fileHandlers(volume),
+    prepare: () => volume.prepare(),
+    setClock: ({ text }) => volume.setClock(text),
+    wipe: () => volume.wipe(),
+    fill: async () => ({ ballastBytes: await volume.fill() }),
+    free: async () => ({ wasFull: await volume.free() }),
+  });
+}
+
+function describeFailure(error: unknown): Failure {
+  return { code: (error as AgentError | NodeJS.ErrnoException).code ?? 'agent', message: messageOf(error) };
 }
 
 /** For the doctor: one line that says by what packets can be disturbed here (exit code 0) or why not (1). */

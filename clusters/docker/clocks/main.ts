@@ -1,9 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import { createInterface } from 'node:readline';
 import { FaultlineError, messageOf, realClock } from '../../../src/index.js';
 import { ProcessClocks } from '../../shared/clocks/vdso/process-clocks.js';
-import { Intake } from '../../shared/helpers/requests.js';
-import { clocksRequestSchema, type ClocksRequest, type ClocksState } from './clock-requests.js';
+import { dispatcher, serveStandardInput, type Failure } from '../../shared/helpers/requests.js';
+import { CLOCK_REQUESTS, type ClocksState } from './clock-requests.js';
 
 /**
  * The program in a container that joins the process namespace of a node's program, to move the clocks there that
@@ -12,46 +11,26 @@ import { clocksRequestSchema, type ClocksRequest, type ClocksState } from './clo
  */
 function main(): void {
   const clocks = new ProcessClocks();
-  const intake = new Intake();
-  process.stdout.on('error', () => undefined);
-  createInterface({ input: process.stdin })
-    .on('line', (line) => {
-      if (intake.takes(line)) process.stdout.write(`${JSON.stringify(answer(clocks, line))}\n`);
-    })
-    .on('close', () => process.exit(0));
-}
-
-function answer(clocks: ProcessClocks, line: string): unknown {
-  let id: unknown;
-  try {
-    const message = JSON.parse(line) as { readonly id?: unknown };
-    id = message.id;
-    return { id, ok: true, result: perform(clocks, clocksRequestSchema.parse(message)) };
-  } catch (error) {
-    return {
-      id,
-      ok: false,
-      error: { code: error instanceof FaultlineError ? error.code : 'clocks', message: messageOf(error), ours: true },
-    };
-  }
-}
-
-function perform(clocks: ProcessClocks, request: ClocksRequest): ClocksState | number | null {
-  switch (request.op) {
-    case 'ping':
-      return null;
-    case 'read': {
+  const perform = dispatcher(CLOCK_REQUESTS, {
+    set: ({ offsetMs }) => {
+      if (offsetMs !== undefined) clocks.set(offsetMs);
+      return look(clocks);
+    },
+    replace: ({ offsetMs }) => {
+      for (const clock of clocks.missing().values()) clock.replace(offsetMs);
+      return look(clocks);
+    },
+    read: () => {
       clocks.look(programs());
       const offsetMs = clocks.offsetMs();
-      return offsetMs === undefined ? null : realClock().wallMs() + offsetMs;
-    }
-    case 'set':
-      if (request.offsetMs !== undefined) clocks.set(request.offsetMs);
-      return look(clocks);
-    case 'replace':
-      for (const clock of clocks.missing().values()) clock.replace(request.offsetMs);
-      return look(clocks);
-  }
+      return offsetMs === undefined ? undefined : realClock().wallMs() + offsetMs;
+    },
+  });
+  serveStandardInput(perform, describeFailure).on('close', () => process.exit(0));
+}
+
+function describeFailure(error: unknown): Failure {
+  return { code: error instanceof FaultlineError ? error.code : 'clocks', message: messageOf(error), ours: true };
 }
 
 function look(clocks: ProcessClocks): ClocksState {

@@ -1,12 +1,11 @@
 import type Docker from 'dockerode';
-import { z } from 'zod';
 import { FaultlineError, type Clock } from '../../../src/index.js';
-import { AgentClient } from '../../shared/helpers/helper-client.js';
+import { connectHelper, type HelperClient } from '../../shared/helpers/helper-client.js';
 import { ignoringGone, withDeadline } from '../deadline.js';
 import { labelsOf } from '../labels.js';
 import { ATTACHED, startAttached } from '../program/attached.js';
 import type { ProgramContainer } from '../program/container.js';
-import { clocksStateSchema, type ClocksRequest, type ClocksState } from './clock-requests.js';
+import { CLOCK_REQUESTS, type ClocksState } from './clock-requests.js';
 
 /** So often a program is frozen to have its clocks replaced, with pauses that let it go on, milliseconds. */
 const TRIES = 20;
@@ -29,7 +28,7 @@ export interface ProgramClocksSpec {
  */
 export class ProgramClocks {
   readonly #spec: ProgramClocksSpec;
-  #helper: { readonly container: Docker.Container; readonly agent: AgentClient } | undefined;
+  #helper: { readonly container: Docker.Container; readonly agent: HelperClient<typeof CLOCK_REQUESTS> } | undefined;
   #state: ClocksState = 'starting';
   #isHolding = false;
 
@@ -49,7 +48,7 @@ export class ProgramClocks {
 
   /** Sets those that can be set, without stopping the program. */
   async set(offsetMs: number): Promise<void> {
-    await this.#ask({ op: 'set', offsetMs });
+    await this.#noteState(this.#helper?.agent.set({ offsetMs }));
   }
 
   /**
@@ -60,12 +59,7 @@ export class ProgramClocks {
     if (this.#state === 'reached' || this.#state === 'starting') return undefined;
     // Without a helper nobody has touched the clock of this life.
     if (this.#helper === undefined) return this.#spec.clock.wallMs();
-    return (
-      z
-        .number()
-        .nullable()
-        .parse(await this.#helper.agent.ask({ op: 'read' })) ?? undefined
-    );
+    return this.#helper.agent.read();
   }
 
   /**
@@ -85,10 +79,10 @@ export class ProgramClocks {
       if (hasJustBegun) await freeze(true);
       await this.#start(program.id);
       for (let tries = 1; program.alive; tries++) {
-        await this.#ask({ op: 'set' });
+        await this.#noteState(this.#helper?.agent.set({}));
         if (this.#state === 'missing') {
           await freeze(true);
-          await this.#ask({ op: 'replace', offsetMs: offsetMs() });
+          await this.#noteState(this.#helper?.agent.replace({ offsetMs: offsetMs() }));
         }
         if (this.#state === 'set') return;
         if (this.#state === 'reached') {
@@ -144,7 +138,7 @@ export class ProgramClocks {
     const ends = await startAttached(docker, container, `${node}: the helper for its clock`, (said) =>
       log(`clock of ${node}: ${said}`),
     );
-    const agent = new AgentClient({
+    const agent = connectHelper(CLOCK_REQUESTS, {
       ...ends,
       name: node,
       home: { name: 'helper', hint: 'It ends with the program whose clock it moves.' },
@@ -162,11 +156,10 @@ export class ProgramClocks {
     if (this.#state === 'set') this.#state = 'missing';
   }
 
-  /** Nothing of a helper that has gone with its program. */
-  async #ask(request: ClocksRequest): Promise<void> {
+  /** Takes the state from an answer. A helper that has ended with its program gives none. */
+  async #noteState(answer: Promise<ClocksState> | undefined): Promise<void> {
     try {
-      const answer = await this.#helper?.agent.ask(request);
-      if (answer !== undefined) this.#state = clocksStateSchema.parse(answer);
+      this.#state = (await answer) ?? this.#state;
     } catch (error) {
       if (!(error instanceof FaultlineError && error.code === 'agent-gone')) throw error;
     }

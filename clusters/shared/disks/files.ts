@@ -12,7 +12,36 @@ import {
   symlink,
   utimes,
 } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { dirname, join, relative, sep } from 'node:path';
+import type { DiskFile } from '../../../src/index.js';
+
+/** The regular files below a folder, sorted by path. One that disappears meanwhile is left out. */
+export async function listFiles(folder: string): Promise<readonly DiskFile[]> {
+  const entries = (await readdir(folder, { recursive: true, withFileTypes: true })).filter((entry) => entry.isFile());
+  const files = entries.map(async ({ parentPath, name }) => {
+    const path = join(parentPath, name);
+    const found = await stat(path).catch(() => undefined);
+    return found === undefined ? [] : [{ path: relative(folder, path).split(sep).join('/'), bytes: found.size }];
+  });
+  return (await Promise.all(files)).flat().sort((a, b) => (a.path < b.path ? -1 : 1));
+}
+
+/** Removes everything in a folder except the entries in `keep`. */
+export async function emptyFolder(folder: string, keep: readonly string[] = []): Promise<void> {
+  for (const name of await readdir(folder))
+    if (!keep.includes(name)) await rm(join(folder, name), { recursive: true, force: true });
+}
+
+/** Overwrites bytes of an existing file in place. */
+export async function writePart(path: string, at: number, bytes: Buffer): Promise<void> {
+  const file = await open(path, 'r+');
+  try {
+    for (let from = 0; from < bytes.length;)
+      from += (await file.write(bytes, from, bytes.length - from, at + from)).bytesWritten;
+  } finally {
+    await file.close();
+  }
+}
 
 /** What a file holds from `at` on, `length` bytes at most. Throws what the file system says. */
 export async function readPart(path: string, at = 0, length = Infinity): Promise<Buffer> {

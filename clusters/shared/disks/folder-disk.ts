@@ -1,7 +1,7 @@
-import { cp, mkdir, open, readdir, rename, rm, stat, truncate } from 'node:fs/promises';
-import { dirname, join, relative, resolve, sep } from 'node:path';
+import { cp, mkdir, readdir, rename, truncate } from 'node:fs/promises';
+import { dirname, join, resolve, sep } from 'node:path';
 import { FaultlineError, messageOf, type Disk, type DiskFault, type DiskFile } from '../../../src/index.js';
-import { readPart } from './files.js';
+import { emptyFolder, listFiles, readPart, writePart } from './files.js';
 import { attachTracer, type TracerSpec } from '../process/tracer.js';
 
 /** What a tracer needs of the node; undefined while its program does not run. */
@@ -22,13 +22,7 @@ export class FolderDisk implements Disk {
   }
 
   async list(): Promise<readonly DiskFile[]> {
-    return this.#tried('list', async () => {
-      const entries = (await readdir(this.#folder, { recursive: true, withFileTypes: true })).filter((entry) =>
-        entry.isFile(),
-      );
-      const files = await Promise.all(entries.map(async (entry) => this.#sized(join(entry.parentPath, entry.name))));
-      return files.flatMap((file) => file ?? []).sort((a, b) => (a.path < b.path ? -1 : 1));
-    });
+    return this.#tried('list', () => listFiles(this.#folder));
   }
 
   async read(path: string, at?: number, length?: number): Promise<Buffer> {
@@ -36,15 +30,7 @@ export class FolderDisk implements Disk {
   }
 
   async patch(path: string, at: number, bytes: Buffer): Promise<void> {
-    await this.#tried(`write to ${path}`, async () => {
-      const file = await open(this.#inside(path), 'r+');
-      try {
-        for (let from = 0; from < bytes.length;)
-          from += (await file.write(bytes, from, bytes.length - from, at + from)).bytesWritten;
-      } finally {
-        await file.close();
-      }
-    });
+    await this.#tried(`write to ${path}`, () => writePart(this.#inside(path), at, bytes));
   }
 
   async truncate(path: string, length: number): Promise<void> {
@@ -65,8 +51,7 @@ export class FolderDisk implements Disk {
       // Before anything is removed: what cannot be read must not cost what there is.
       const names = await readdir(source);
       await mkdir(target, { recursive: true });
-      for (const name of await readdir(target))
-        if (!keep.includes(name)) await rm(join(target, name), { recursive: true, force: true });
+      await emptyFolder(target, keep);
       for (const name of names)
         await cp(join(source, name), join(target, name), { recursive: true, force: true, verbatimSymlinks: true });
     });
@@ -94,14 +79,6 @@ export class FolderDisk implements Disk {
     const program = this.#program();
     if (program === undefined) throw new FaultlineError('not-running', `${this.#node}: its program does not run`);
     return attachTracer(program, injection, mark);
-  }
-
-  /** A file that has gone since it was listed is left out. */
-  async #sized(full: string): Promise<DiskFile | undefined> {
-    const found = await stat(full).catch(() => undefined);
-    return found === undefined
-      ? undefined
-      : { path: relative(this.#folder, full).split(sep).join('/'), bytes: found.size };
   }
 
   #inside(path: string): string {

@@ -19,7 +19,7 @@ describe("a node's volume", () => {
   });
   afterEach(() => rm(root, { recursive: true, force: true }));
 
-  const text = async (path: string): Promise<string> => Buffer.from(await volume.read(path), 'base64').toString();
+  const text = async (path: string): Promise<string> => (await volume.read(path)).toString();
 
   test('lists regular files by path', async () => {
     expect(await volume.list()).toEqual([
@@ -29,12 +29,12 @@ describe("a node's volume", () => {
   });
 
   test('patches in place and beyond the end, and truncates', async () => {
-    await volume.patch('log/1', 0, Buffer.from('J').toString('base64'));
-    await volume.patch('log/1', 12, Buffer.from('!').toString('base64'));
+    await volume.patch('log/1', 0, Buffer.from('J'));
+    await volume.patch('log/1', 12, Buffer.from('!'));
     expect(await text('log/1')).toBe('Jello world\0!');
     await volume.truncate('log/1', 5);
     expect(await text('log/1')).toBe('Jello');
-    await expect(volume.patch('none', 0, '')).rejects.toMatchObject({ code: 'ENOENT' });
+    await expect(volume.patch('none', 0, Buffer.alloc(0))).rejects.toMatchObject({ code: 'ENOENT' });
   });
 
   test('renames, also into a folder that is not there', async () => {

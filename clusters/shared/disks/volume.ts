@@ -1,20 +1,8 @@
 import { closeSync, openSync, writeSync } from 'node:fs';
-import {
-  chmod,
-  link,
-  mkdir,
-  open,
-  readdir,
-  realpath,
-  rename,
-  rm,
-  stat,
-  truncate,
-  unlink,
-  writeFile,
-} from 'node:fs/promises';
-import { dirname, join, posix, relative, resolve, sep } from 'node:path';
-import { readPart, copyAsIs, makeFolderLike } from './files.js';
+import { chmod, link, mkdir, open, readdir, realpath, rename, rm, truncate, unlink, writeFile } from 'node:fs/promises';
+import { dirname, join, resolve, sep } from 'node:path';
+import type { DiskFile } from '../../../src/index.js';
+import { copyAsIs, emptyFolder, listFiles, makeFolderLike, readPart, writePart } from './files.js';
 import { AgentError } from '../helpers/run-tool.js';
 
 const CHUNK = Buffer.alloc(1 << 20);
@@ -38,31 +26,16 @@ export class Volume {
     for (const name of ['rc', 'spare']) await writeFile(this.#clock(name), '+0');
   }
 
-  async list(): Promise<readonly { readonly path: string; readonly bytes: number }[]> {
-    const entries = await readdir(this.#data, { recursive: true, withFileTypes: true });
-    const files = await Promise.all(
-      entries
-        .filter((entry) => entry.isFile())
-        .map(async (entry) => {
-          const path = join(entry.parentPath, entry.name);
-          return { path: relative(this.#data, path).split(sep).join(posix.sep), bytes: (await stat(path)).size };
-        }),
-    );
-    return files.sort((a, b) => (a.path < b.path ? -1 : 1));
+  async list(): Promise<readonly DiskFile[]> {
+    return listFiles(this.#data);
   }
 
-  async read(path: string, at?: number, length?: number): Promise<string> {
-    return (await readPart(await this.#inside(path), at, length)).toString('base64');
+  async read(path: string, at?: number, length?: number): Promise<Buffer> {
+    return readPart(await this.#inside(path), at, length);
   }
 
-  async patch(path: string, at: number, base64: string): Promise<void> {
-    const file = await open(await this.#inside(path), 'r+');
-    try {
-      const bytes = Buffer.from(base64, 'base64');
-      await file.write(bytes, 0, bytes.length, at);
-    } finally {
-      await file.close();
-    }
+  async patch(path: string, at: number, bytes: Buffer): Promise<void> {
+    await writePart(await this.#inside(path), at, bytes);
   }
 
   async truncate(path: string, length: number): Promise<void> {
@@ -79,13 +52,12 @@ export class Volume {
     const [source, target] = [await this.#inside(from), await this.#inside(to)];
     const names = await readdir(source);
     await makeFolderLike(target, source);
-    for (const name of await readdir(target))
-      if (!keep.includes(name)) await rm(join(target, name), { recursive: true, force: true });
+    await emptyFolder(target, keep);
     for (const name of names) await copyAsIs(join(source, name), join(target, name));
   }
 
   async wipe(): Promise<void> {
-    for (const name of await readdir(this.#data)) await rm(join(this.#data, name), { recursive: true, force: true });
+    await emptyFolder(this.#data);
   }
 
   /** Takes every free byte; gives how many that were. */

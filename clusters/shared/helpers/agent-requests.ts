@@ -1,9 +1,7 @@
 import { z } from 'zod';
-
-/**
- * What the controller and the agent in a node's holder say to each other: a line of JSON each way. Every request has a
- * number and gets one reply; the agent also tells events of its own accord.
- */
+import { FILE_REQUESTS } from '../disks/remote-files.js';
+import type { HelperClient } from './helper-client.js';
+import { DONE, request } from './requests.js';
 
 /** UDP port on which agents hear each other's probes. */
 export const PROBE_PORT = 7999;
@@ -36,50 +34,12 @@ const peer = z.object({
     .exactOptional(),
 });
 
-export const requestSchema = z.discriminatedUnion('op', [
-  z.object({ op: z.literal('ping') }),
-  z.object({ op: z.literal('prepare') }),
-  z.object({
-    op: z.literal('setup'),
-    peers: z.array(peer),
-    peerPorts: z.array(z.int().min(1).max(65_535)),
-    spared: z.array(z.int().min(1).max(65_535)).default([]),
-  }),
-  z.object({ op: z.literal('applyLinks'), incoming: z.array(incoming), outgoing: z.array(outgoing) }),
-  z.object({ op: z.literal('stats') }),
-  z.object({ op: z.literal('heal') }),
-  z.object({
-    op: z.literal('probeSend'),
-    to: z.array(z.object({ name: z.string(), address: z.ipv4() })),
-    nonce: z.string(),
-    count: z.int().min(1).max(1000),
-    gapMs: z.number().min(0).max(100),
-  }),
-  z.object({ op: z.literal('probeResult'), nonce: z.string() }),
-  z.object({ op: z.literal('setClock'), text: z.string() }),
-  z.object({ op: z.literal('list') }),
-  z.object({
-    op: z.literal('read'),
-    path: z.string(),
-    at: z.int().min(0).exactOptional(),
-    length: z.int().min(0).exactOptional(),
-  }),
-  z.object({ op: z.literal('patch'), path: z.string(), at: z.int().min(0), base64: z.string() }),
-  z.object({ op: z.literal('truncate'), path: z.string(), length: z.int().min(0) }),
-  z.object({ op: z.literal('rename'), from: z.string(), to: z.string() }),
-  z.object({ op: z.literal('replace'), from: z.string(), to: z.string(), keep: z.array(z.string()) }),
-  z.object({ op: z.literal('wipe') }),
-  z.object({ op: z.literal('fill') }),
-  z.object({ op: z.literal('free') }),
-]);
-
-export type AgentRequest = z.input<typeof requestSchema>;
 export type Incoming = z.infer<typeof incoming>;
 export type Outgoing = z.infer<typeof outgoing>;
 export type Peer = z.infer<typeof peer>;
 
 /** Counters of the link from a peer to this node, since the agent's start; probes are not in them. */
-export const linkCountsSchema = z.object({
+const linkCountsSchema = z.object({
   from: z.string(),
   deliveredPackets: z.number(),
   deliveredBytes: z.number(),
@@ -93,7 +53,7 @@ export const linkCountsSchema = z.object({
 export type LinkCounts = z.infer<typeof linkCountsSchema>;
 
 /** What arrived of a probe from one peer. */
-export const probeResultSchema = z.object({
+const probeResultSchema = z.object({
   from: z.string(),
   received: z.number(),
   duplicates: z.number(),
@@ -120,3 +80,40 @@ export const configSchema = z.object({
   lingerMs: z.number().default(600_000),
 });
 export type AgentConfig = z.infer<typeof configSchema>;
+
+const ports = z.array(z.int().min(1).max(65_535));
+
+/** Requests about links. The keeper on an ssh host passes them on to its agent. */
+export const LINK_REQUESTS = {
+  /** Creates rules and counters for these peers; must come first. Answers how packets can be disturbed here. */
+  setup: request({ peers: z.array(peer), peerPorts: ports, spared: ports.default([]) }, packetTrialSchema),
+  applyLinks: request({ incoming: z.array(incoming), outgoing: z.array(outgoing) }, DONE),
+  stats: request({}, z.array(linkCountsSchema).readonly()),
+  heal: request({}, DONE),
+  /** Sends datagrams, and answers when they are sent. */
+  probeSend: request(
+    {
+      to: z.array(z.object({ name: z.string(), address: z.ipv4() })),
+      nonce: z.string(),
+      count: z.int().min(1).max(1000),
+      gapMs: z.number().min(0).max(100),
+    },
+    DONE,
+  ),
+  /** What has arrived here so far. */
+  probeResult: request({ nonce: z.string() }, z.array(probeResultSchema).readonly()),
+};
+
+/** All requests to the agent, which runs in a node's holder or, for links alone, on its host. */
+export const AGENT_REQUESTS = {
+  ...LINK_REQUESTS,
+  ...FILE_REQUESTS,
+  /** Creates the folders of the volume. */
+  prepare: request({}, DONE),
+  /** Replaces the file that libfaketime reads. */
+  setClock: request({ text: z.string() }, DONE),
+  wipe: request({}, DONE),
+  fill: request({}, z.object({ ballastBytes: z.number() })),
+  free: request({}, z.object({ wasFull: z.boolean() })),
+};
+export type AgentClient = HelperClient<typeof AGENT_REQUESTS>;

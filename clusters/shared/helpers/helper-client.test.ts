@@ -1,8 +1,9 @@
 import { PassThrough } from 'node:stream';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { AgentClient } from './helper-client.js';
-import { requestSchema } from './agent-requests.js';
-import { Intake } from './requests.js';
+import { remoteFiles } from '../disks/remote-files.js';
+import { AGENT_REQUESTS, type AgentClient } from './agent-requests.js';
+import { connectHelper } from './helper-client.js';
+import { dispatcher, Intake } from './requests.js';
 
 describe("the controller's end of the conversation", () => {
   let [input, output, events]: [PassThrough, PassThrough, unknown[]] = [new PassThrough(), new PassThrough(), []];
@@ -12,7 +13,7 @@ describe("the controller's end of the conversation", () => {
   beforeEach(() => {
     [input, output, events] = [new PassThrough(), new PassThrough(), []];
     gone = [];
-    client = new AgentClient({
+    client = connectHelper(AGENT_REQUESTS, {
       name: 'n1',
       input,
       output,
@@ -31,9 +32,10 @@ describe("the controller's end of the conversation", () => {
 
   test('a request is what the agent accepts, and its reply is the result', async () => {
     const heard = request();
-    const reply = client.read('log/1');
+    const reply = remoteFiles(client).read('log/1');
     const message = await heard;
-    expect(requestSchema.parse(message)).toEqual({ op: 'read', path: 'log/1' });
+    expect(message.op).toBe('read');
+    expect(AGENT_REQUESTS.read.question.parse(message)).toEqual({ path: 'log/1' });
     say({ id: message['id'], ok: true, result: Buffer.from('x').toString('base64') });
     expect((await reply).toString()).toBe('x');
   });
@@ -44,9 +46,20 @@ describe("the controller's end of the conversation", () => {
     ['command', 'agent-command'],
   ])("the agent's error %s is %s", async (theirs, ours) => {
     const heard = request();
-    const reply = client.truncate('x', 1);
+    const reply = client.truncate({ path: 'x', length: 1 });
     say({ id: (await heard)['id'], ok: false, error: { code: theirs, message: 'no' } });
     await expect(reply).rejects.toMatchObject({ code: ours });
+  });
+
+  test('an answer of the wrong shape is rejected', async () => {
+    const heard = request();
+    const reply = client.fill();
+    say({ id: (await heard).id, ok: true, result: { ballastBytes: 'many' } });
+    await expect(reply).rejects.toThrow('ballastBytes');
+  });
+
+  test('a request without a reply times out', async () => {
+    await expect(client.heal({}, 1)).rejects.toMatchObject({ code: 'agent-timeout' });
   });
 
   test('events and unreadable lines are told', async () => {
@@ -100,4 +113,12 @@ describe("the agent's intake", () => {
       '{"op":"ping"}',
     ]);
   });
+});
+
+test('a dispatcher passes only valid requests to its handlers', async () => {
+  const perform = dispatcher({ truncate: AGENT_REQUESTS.truncate }, { truncate: (question) => question });
+  expect(await perform({ id: 1, op: 'truncate', path: 'x', length: 0 })).toEqual({ path: 'x', length: 0 });
+  expect(await perform({ op: 'ping' })).toEqual({});
+  await expect(perform({ op: 'truncate', path: 'x', length: -1 })).rejects.toThrow('length');
+  for (const op of ['fill', 'toString', undefined]) await expect(perform({ op })).rejects.toThrow('unknown request');
 });

@@ -8,8 +8,9 @@ import {
   type LinkStats,
   type Net,
 } from '../../../src/index.js';
+import type { LINK_REQUESTS } from '../helpers/agent-requests.js';
+import type { Calls } from '../helpers/requests.js';
 import { combineFaults, WHOLE, type LinkState } from './link-state.js';
-import type { AgentClient } from '../helpers/helper-client.js';
 
 /** What a probe sends along each link: so many datagrams, so far apart. */
 const PROBE = { count: 20, gapMs: 4 } as const;
@@ -21,7 +22,7 @@ const LONGEST_MS = 900;
 export interface NetMember {
   readonly name: string;
   readonly address: string;
-  readonly agent: AgentClient;
+  readonly agent: Calls<typeof LINK_REQUESTS>;
 }
 
 /**
@@ -106,7 +107,7 @@ export class AgentNet implements Net {
       (
         await Promise.all(
           receivers.map(async ({ name, agent }) =>
-            (await agent.probeResult(nonce)).map((result) => [`${result.from}>${name}`, result] as const),
+            (await agent.probeResult({ nonce })).map((result) => [`${result.from}>${name}`, result] as const),
           ),
         )
       ).flat(),

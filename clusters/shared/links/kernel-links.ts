@@ -1,12 +1,12 @@
-import { undoAll } from '../undo.js';
+import type { Handlers } from '../helpers/requests.js';
 import { AgentError, run } from '../helpers/run-tool.js';
 import { Netem, tryNetem } from './netem.js';
 import { Nft } from './nft.js';
 import { Prober } from './prober.js';
 import type {
   AgentConfig,
-  AgentRequest,
   Incoming,
+  LINK_REQUESTS,
   LinkCounts,
   Outgoing,
   PacketTrial,
@@ -14,16 +14,14 @@ import type {
 } from '../helpers/agent-requests.js';
 import { needsQueue, Queues, tryQueueRule } from './queues.js';
 import { linkRules, readCounters, removeRules, setupRules, tableNames } from './rules.js';
-import { Volume } from '../disks/volume.js';
 
 /** Every link as it is without faults. */
 const OPEN = { incoming: new Map<string, Incoming>(), outgoing: new Map<string, Outgoing>() };
 
-/** What the agent does for each request. One change of rules after the other. */
-export class Agent {
+/** The agent's work on the links of its node, with the kernel's rules and queues. One change at a time. */
+export class KernelLinks {
   readonly #names;
   readonly #prober: Prober;
-  readonly #volume: Volume;
   readonly #queues: Queues;
   readonly #netem: Netem;
   readonly #nft: Nft;
@@ -38,67 +36,33 @@ export class Agent {
   #peerPorts: readonly number[] = [];
   #turn: Promise<unknown> = Promise.resolve();
 
-  constructor({ runId, self, root, device }: AgentConfig, onEvent: (event: Readonly<Record<string, unknown>>) => void) {
+  constructor({ runId, self, device }: AgentConfig, onEvent: (event: Readonly<Record<string, unknown>>) => void) {
     this.#names = tableNames(runId);
     this.#nft = new Nft(this.#names.mark);
     this.#prober = new Prober(self);
-    this.#volume = new Volume(root);
     this.#netem = new Netem(device);
     this.#queues = new Queues('FAULTLINE', (why) => onEvent({ event: 'queue-died', why }));
   }
 
-  async perform(request: AgentRequest): Promise<unknown> {
-    switch (request.op) {
-      case 'ping':
-        return {};
-      case 'prepare':
-        return this.#volume.prepare();
-      case 'setup':
-        return this.#inTurn(() => this.#setup(request.peers, request.peerPorts, request.spared ?? []));
-      case 'applyLinks':
-        return this.#inTurn(() => this.#apply(request.incoming, request.outgoing));
-      case 'stats':
-        return this.#stats();
-      case 'heal':
-        return this.heal();
-      case 'probeSend':
-        return this.#prober.send(request.to, request.nonce, request.count, request.gapMs);
-      case 'probeResult':
-        return this.#prober.result(request.nonce);
-      case 'setClock':
-        return this.#volume.setClock(request.text);
-      case 'list':
-        return this.#volume.list();
-      case 'read':
-        return this.#volume.read(request.path, request.at, request.length);
-      case 'patch':
-        return this.#volume.patch(request.path, request.at, request.base64);
-      case 'truncate':
-        return this.#volume.truncate(request.path, request.length);
-      case 'rename':
-        return this.#volume.rename(request.from, request.to);
-      case 'replace':
-        return this.#volume.replace(request.from, request.to, request.keep);
-      case 'wipe':
-        return this.#volume.wipe();
-      case 'fill':
-        return { ballastBytes: await this.#volume.fill() };
-      case 'free':
-        return { wasFull: await this.#volume.free() };
-    }
-  }
+  readonly handlers: Handlers<typeof LINK_REQUESTS> = {
+    setup: ({ peers, peerPorts, spared }) => this.#inTurn(() => this.#setup(peers, peerPorts, spared)),
+    applyLinks: ({ incoming, outgoing }) => this.#inTurn(() => this.#apply(incoming, outgoing)),
+    stats: () => this.#stats(),
+    heal: () => this.heal(),
+    probeSend: ({ to, nonce, count, gapMs }) => this.#prober.send(to, nonce, count, gapMs),
+    probeResult: ({ nonce }) => this.#prober.result(nonce),
+  };
 
   /** Opens every link; what fails keeps nothing else from being opened, and is thrown then. Idempotent. */
   async heal(): Promise<void> {
     await this.#inTurn(async () => {
       this.#inForce = undefined;
-      await undoAll([
-        this.#linked
-          ? [{ what: 'tables', undo: async () => void (await run(['nft', '-f', '-'], removeRules(this.#names))) }]
-          : [],
-        [{ what: 'queues', undo: () => this.#queues.remove() }],
-        [{ what: 'netem', undo: () => this.#netem.remove() }],
-      ]);
+      const failures: unknown[] = [];
+      const note = (error: unknown): void => void failures.push(error);
+      if (this.#linked) await run(['nft', '-f', '-'], removeRules(this.#names)).catch(note);
+      await this.#queues.remove().catch(note);
+      await this.#netem.remove().catch(note);
+      if (failures.length > 0) throw failures[0];
       this.#inForce = OPEN;
     });
   }

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { faketimeText } from '../clocks/faketime.js';
 import { inside, TestNetwork } from './testing/netns.js';
 import { namespaceObstacle, titled } from './testing/obstacle.js';
 
@@ -102,7 +103,7 @@ describe.skipIf(obstacle !== undefined)(titled('the lease and the disk of an age
     const { agent } = network.node('n1');
     expect((await agent.fill()).ballastBytes).toBeGreaterThan(4_000_000);
     // The clock can be set all the same, again and again, also to longer texts.
-    for (const offsetMs of [250, -250, 123_456_789.123, 0]) await agent.setClock({ offsetMs });
+    for (const offsetMs of [250, -250, 123_456_789.123, 0]) await agent.setClock({ text: faketimeText({ offsetMs }) });
     expect(await agent.free()).toEqual({ wasFull: true });
     expect(await agent.free()).toEqual({ wasFull: false });
   });

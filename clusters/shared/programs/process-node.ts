@@ -1,4 +1,4 @@
-import { cp, mkdir, readdir, rm } from 'node:fs/promises';
+import { cp, mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import {
@@ -17,6 +17,7 @@ import {
   type ProgramState,
   type UnexpectedExit,
 } from '../../../src/index.js';
+import { emptyFolder } from '../disks/files.js';
 import { forgetFaketime, type NodeClock } from '../process/clock.js';
 import { runCommand } from './command.js';
 import type { DirectClocks } from '../clocks/direct-clocks.js';
@@ -255,8 +256,7 @@ export class ProcessNode implements Node, AsyncDisposable {
     await this.#inTurn(async () => {
       if (await this.#running())
         throw new FaultlineError('still-running', `${this.name}: its data cannot be wiped while its program runs`);
-      for (const name of await readdir(this.dataDir))
-        await rm(join(this.dataDir, name), { recursive: true, force: true });
+      await emptyFolder(this.dataDir);
     });
   }
 

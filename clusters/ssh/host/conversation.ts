@@ -1,6 +1,7 @@
 import { createInterface } from 'node:readline';
 import type { Socket } from 'node:net';
 import { FaultlineError, messageOf } from '../../../src/index.js';
+import { parseMessage, replyTo, type Dispatcher, type Failure } from '../../shared/helpers/requests.js';
 
 /** So many answers and events are kept for a controller whose connection broke before it had them. */
 const KEPT = 500;
@@ -10,15 +11,15 @@ const KEPT = 500;
  * again, as its answer was lost, is answered and not carried out again; events are told again, with their numbers.
  */
 export class Conversation {
-  readonly #perform: (request: { readonly op?: unknown }) => Promise<unknown>;
+  readonly #perform: Dispatcher;
   readonly #underWay = new Map<number, Promise<string>>();
   /** The last ones, in the order in which they were given. */
   readonly #answers = new Map<number, Promise<string>>();
   readonly #events: string[] = [];
-  #told = 0;
+  #eventCount = 0;
   #socket: Socket | undefined;
 
-  constructor(perform: (request: { readonly op?: unknown }) => Promise<unknown>) {
+  constructor(perform: Dispatcher) {
     this.#perform = perform;
   }
 
@@ -46,7 +47,7 @@ export class Conversation {
 
   /** Tells an event, now or when somebody is connected again. */
   tell(event: Readonly<Record<string, unknown>>): void {
-    const text = JSON.stringify({ ...event, number: ++this.#told });
+    const text = JSON.stringify({ ...event, number: ++this.#eventCount });
     this.#events.push(text);
     if (this.#events.length > KEPT) this.#events.shift();
     this.#write(text);
@@ -67,14 +68,14 @@ export class Conversation {
   }
 
   #answerTo(line: string): Promise<string> {
-    const message = parseMessage(line);
-    if (message === undefined)
+    const id = parseMessage(line)?.id;
+    if (typeof id !== 'number')
       return Promise.resolve(JSON.stringify({ event: 'unreadable', line: line.slice(0, 200) }));
-    const known = this.#underWay.get(message.id) ?? this.#answers.get(message.id);
+    const known = this.#underWay.get(id) ?? this.#answers.get(id);
     if (known !== undefined) return known;
-    const answer = this.#carryOut(message);
-    this.#underWay.set(message.id, answer);
-    void answer.then(() => this.#keep(message.id, answer));
+    const answer = replyTo(line, this.#perform, describeFailure);
+    this.#underWay.set(id, answer);
+    void answer.then(() => this.#keep(id, answer));
     return answer;
   }
 
@@ -84,25 +85,9 @@ export class Conversation {
     const [oldest] = this.#answers.keys();
     if (this.#answers.size > KEPT && oldest !== undefined) this.#answers.delete(oldest);
   }
-
-  async #carryOut({ id, ...request }: { readonly id: number }): Promise<string> {
-    try {
-      return JSON.stringify({ id, ok: true, result: (await this.#perform(request)) ?? null });
-    } catch (error) {
-      const own =
-        error instanceof FaultlineError
-          ? { code: error.code, ...(error.hint === undefined ? {} : { hint: error.hint }) }
-          : { code: 'keeper' };
-      return JSON.stringify({ id, ok: false, error: { ...own, message: messageOf(error), ours: true } });
-    }
-  }
 }
 
-function parseMessage(line: string): { readonly id: number } | undefined {
-  try {
-    const message = JSON.parse(line) as { readonly id?: unknown } | null;
-    return typeof message?.id === 'number' ? (message as { readonly id: number }) : undefined;
-  } catch {
-    return undefined;
-  }
+function describeFailure(error: unknown): Failure {
+  const { code, hint } = error instanceof FaultlineError ? error : { code: 'keeper', hint: undefined };
+  return { code, hint, message: messageOf(error), ours: true };
 }

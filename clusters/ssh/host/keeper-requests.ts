@@ -1,10 +1,9 @@
 import { z } from 'zod';
 import { STOP_SIGNALS } from '../../../src/index.js';
-
-/**
- * What the controller and the keeper on a host say to each other: lines of JSON as with the agent in a container
- * (clusters/shared/agent/protocol.ts), whose requests about links the keeper hands on.
- */
+import { FILE_REQUESTS } from '../../shared/disks/remote-files.js';
+import { LINK_REQUESTS, packetTrialSchema } from '../../shared/helpers/agent-requests.js';
+import type { HelperClient } from '../../shared/helpers/helper-client.js';
+import { DONE, maybe, request } from '../../shared/helpers/requests.js';
 
 /** How the keeper was told what it is to do. Paths are the host's own. */
 export const keeperConfigSchema = z.object({
@@ -26,7 +25,7 @@ export const keeperConfigSchema = z.object({
 });
 export type KeeperConfig = z.infer<typeof keeperConfigSchema>;
 
-const argv = z.tuple([z.string()]).rest(z.string());
+const argv = z.tuple([z.string()]).rest(z.string()).readonly();
 const program = z.object({
   argv,
   env: z.record(z.string(), z.string()).exactOptional(),
@@ -35,45 +34,36 @@ const program = z.object({
   logFile: z.string(),
 });
 
-/** Requests about the node itself. */
-export const nodeRequestSchema = z.discriminatedUnion('op', [
-  z.object({ op: z.literal('start'), program }),
-  z.object({ op: z.literal('restart'), mayEnd: z.boolean() }),
-  z.object({ op: z.literal('signal'), signal: z.enum(['SIGKILL', 'SIGTERM', 'SIGSTOP', 'SIGCONT']) }),
-  z.object({ op: z.literal('state') }),
-  z.object({ op: z.literal('lastEnd') }),
-  z.object({ op: z.literal('expectEnd'), expected: z.boolean() }),
-  z.object({ op: z.literal('exec'), argv, timeoutMs: z.number().positive(), input: z.string().exactOptional() }),
-  z.object({ op: z.literal('wipe') }),
-  z.object({
-    op: z.literal('setClock'),
-    setting: z.union([z.object({ offsetMs: z.number() }), z.object({ rate: z.number() })]),
-  }),
-  /** What the program is told that the time is, or null if a command is told the same. */
-  z.object({ op: z.literal('programWallMs') }),
-  z.object({ op: z.literal('list') }),
-  /** Gives the bytes compressed, in Base64: databases put aside files of many zeros. */
-  z.object({
-    op: z.literal('read'),
-    path: z.string(),
-    at: z.int().min(0).exactOptional(),
-    length: z.int().min(0).exactOptional(),
-  }),
-  z.object({ op: z.literal('patch'), path: z.string(), at: z.int().min(0), base64: z.string() }),
-  z.object({ op: z.literal('truncate'), path: z.string(), length: z.int().min(0) }),
-  z.object({ op: z.literal('rename'), from: z.string(), to: z.string() }),
-  z.object({ op: z.literal('replace'), from: z.string(), to: z.string(), keep: z.array(z.string()) }),
-  /** Slow fsync, or with no delay failing ones, until `endSync`. */
-  z.object({ op: z.literal('strainSync'), delayMs: z.number().positive().nullable() }),
-  z.object({ op: z.literal('endSync'), strain: z.int() }),
-  /** Opens every link and ends every program, for good; files stay. */
-  z.object({ op: z.literal('quiet') }),
-  /** Removes the folder and ends. */
-  z.object({ op: z.literal('leave') }),
-]);
-export type NodeRequest = z.infer<typeof nodeRequestSchema>;
+const programEnd = z.object({ code: z.number().nullable(), signal: z.string().nullable(), tail: z.string() });
+const execResult = z.object({ exitCode: z.number(), stdout: z.string(), stderr: z.string() });
+const clockSetting = z.union([z.object({ offsetMs: z.number() }), z.object({ rate: z.number() })]);
 
-export const endSchema = z.object({ code: z.number().nullable(), signal: z.string().nullable(), tail: z.string() });
+/** What signals and starts may take on a busy host. */
+export const SLOW_MS = 30_000;
+
+/** Requests to the keeper on a host. It compresses the bytes of `read`: databases preallocate files full of zeros. */
+export const KEEPER_REQUESTS = {
+  ...LINK_REQUESTS,
+  ...FILE_REQUESTS,
+  start: request({ program }, DONE, SLOW_MS),
+  restart: request({ mayEnd: z.boolean() }, DONE, SLOW_MS),
+  signal: request({ signal: z.enum(['SIGKILL', 'SIGTERM', 'SIGSTOP', 'SIGCONT']) }, DONE, SLOW_MS),
+  state: request({}, z.enum(['running', 'paused', 'stopped']), SLOW_MS),
+  lastEnd: request({}, maybe(programEnd), SLOW_MS),
+  expectEnd: request({ expected: z.boolean() }, DONE, SLOW_MS),
+  exec: request({ argv, timeoutMs: z.number().positive(), input: z.string().exactOptional() }, execResult),
+  wipe: request({}, DONE),
+  setClock: request({ setting: clockSetting }, DONE, SLOW_MS),
+  programWallMs: request({}, maybe(z.number()), SLOW_MS),
+  /** Slows fsync down or, without a delay, makes it fail. Answers with the number that `endSync` takes. */
+  strainSync: request({ delayMs: z.number().positive().nullable() }, z.number(), SLOW_MS),
+  endSync: request({ strain: z.int() }, z.object({ observed: z.boolean(), evidence: z.string() }), SLOW_MS),
+  /** Opens every link and ends every program, for good; files stay. */
+  quiet: request({}, DONE, SLOW_MS),
+  /** Removes the run's folder and ends the keeper. */
+  leave: request({}, DONE, SLOW_MS),
+};
+export type KeeperClient = HelperClient<typeof KEEPER_REQUESTS>;
 
 const support = z.union([
   z.object({ ok: z.literal(true), by: z.string() }),
@@ -87,7 +77,7 @@ export const hostFactsSchema = z.object({
   processors: z.number(),
   nft: support,
   duplicate: support,
-  packets: z.union([z.object({ by: z.enum(['netem', 'nfqueue']) }), z.object({ why: z.string() })]),
+  packets: packetTrialSchema,
   clock: support,
   tracer: support,
   /** Of a row of free ports, if one was asked for and there is one. */

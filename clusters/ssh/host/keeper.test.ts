@@ -29,9 +29,9 @@ it.skipIf(process.platform !== 'linux')(
       await keeper.prepare();
       const script =
         "setsid sh -c 'echo $$ > daemon; exec sleep 60' & until [ -s daemon ]; do sleep 0.01; done; cat daemon";
-      const { stdout } = (await keeper.perform({ op: 'exec', argv: ['sh', '-c', script], timeoutMs: 20_000 } as {
-        op: string;
-      })) as { readonly stdout: string };
+      const { stdout } = (await keeper.perform({ op: 'exec', argv: ['sh', '-c', script], timeoutMs: 20_000 })) as {
+        readonly stdout: string;
+      };
       const living = (): boolean => (findProcess(Number(stdout))?.state ?? 'dead') !== 'dead';
       expect(living()).toBe(true);
       await keeper.quiet();

@@ -2,7 +2,11 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import { FaultlineError, realClock, type DiskFault } from '../../../src/index.js';
+import { allOf } from '../../shared/async.js';
 import { findFaketime } from '../../shared/clocks/faketime.js';
+import { fileHandlers } from '../../shared/disks/remote-files.js';
+import type { AgentClient } from '../../shared/helpers/agent-requests.js';
+import { dispatcher, type Dispatcher, type Handlers } from '../../shared/helpers/requests.js';
 import { NodeClock } from '../../shared/process/clock.js';
 import {
   CONTROLLER_VARIABLE,
@@ -13,14 +17,12 @@ import {
 } from '../../shared/programs/ledger.js';
 import { ProcessNode } from '../../shared/programs/process-node.js';
 import { LinkAgent } from './link-agent.js';
-import { nodeRequestSchema, type KeeperConfig, type NodeRequest } from './keeper-requests.js';
+import { KEEPER_REQUESTS, type KeeperConfig } from './keeper-requests.js';
 
 /** What a program gets of the environment that the user has on this host. */
 const INHERITED = ['PATH', 'HOME', 'USER', 'LANG', 'LC_ALL', 'TZ', 'TMPDIR', 'LD_LIBRARY_PATH'] as const;
 
 const compress = promisify<Buffer, Buffer>(gzip);
-
-const NODE_OPS: ReadonlySet<string> = new Set(nodeRequestSchema.options.map((option) => option.shape.op.value));
 
 /** Between hosts there is nothing of ours to dial. */
 function noWay(): never {
@@ -31,9 +33,11 @@ function noWay(): never {
  * What a host does for a run: a node like one of the local cluster, and the agent for its links, which alone has root.
  */
 export class Keeper {
+  /** Carries out a request of the controller. */
+  readonly perform: Dispatcher;
   readonly #node: ProcessNode;
   readonly #links: LinkAgent | undefined;
-  readonly #strains = new Map<number, DiskFault>();
+  readonly #strains: DiskFault[] = [];
 
   /** `rootPrefix` is what a command that needs root begins with; `tell` gets events for the controller. */
   constructor(
@@ -67,81 +71,50 @@ export class Keeper {
       onUnexpectedExit: (exit) => tell({ event: 'unexpected-exit', exit }),
     });
     this.#links = config.links ? new LinkAgent(config, rootPrefix, tell) : undefined;
+    this.perform = dispatcher(KEEPER_REQUESTS, this.#handlers(this.#node));
   }
 
   async prepare(): Promise<void> {
     await this.#node.prepare();
   }
 
-  /** Throws FaultlineError, and what zod says of a request that is none. */
-  async perform(request: { readonly op?: unknown }): Promise<unknown> {
-    if (request.op === 'ping') return {};
-    if (typeof request.op === 'string' && NODE_OPS.has(request.op))
-      return this.#perform(nodeRequestSchema.parse(request));
-    if (this.#links === undefined)
-      throw new FaultlineError(
-        'no-links',
-        `${this.#node.name}: this run has no need of link faults, and its links were not prepared for any`,
-      );
-    const { op, ...rest } = request;
-    return this.#links.ask({ op: String(op), ...rest });
-  }
-
   /** Opens every link and ends every program. Idempotent. */
   async quiet(): Promise<void> {
-    const ends = await Promise.allSettled([this.#node[Symbol.asyncDispose](), this.#links?.[Symbol.asyncDispose]()]);
-    const failed = ends.find((end) => end.status === 'rejected');
-    if (failed !== undefined) throw failed.reason;
+    await allOf([this.#node[Symbol.asyncDispose](), this.#links?.[Symbol.asyncDispose]()]);
   }
 
-  async #perform(request: NodeRequest): Promise<unknown> {
-    const node = this.#node;
-    switch (request.op) {
-      case 'start':
-        return node.start(request.program);
-      case 'restart':
-        return node.restart({ mayEnd: request.mayEnd });
-      case 'signal':
-        return node.signal(request.signal);
-      case 'state':
-        return node.state();
-      case 'lastEnd':
-        return node.lastEnd();
-      case 'expectEnd':
-        return node.expectEnd(request.expected);
-      case 'exec':
-        return node.exec(request.argv, request);
-      case 'wipe':
-        return node.wipe();
-      case 'setClock':
-        return node.setClock(request.setting);
-      case 'programWallMs':
-        return node.programWallMs();
-      case 'list':
-        return node.disk.list();
-      case 'read':
-        return (await compress(await node.disk.read(request.path, request.at, request.length))).toString('base64');
-      case 'patch':
-        return node.disk.patch(request.path, request.at, Buffer.from(request.base64, 'base64'));
-      case 'truncate':
-        return node.disk.truncate(request.path, request.length);
-      case 'rename':
-        return node.disk.rename(request.from, request.to);
-      case 'replace':
-        return node.disk.replace(request.from, request.to, request.keep);
-      case 'strainSync': {
-        const strain = this.#strains.size + 1;
-        this.#strains.set(
-          strain,
-          await (request.delayMs === null ? node.disk.failSync() : node.disk.slow(request.delayMs)),
-        );
-        return strain;
-      }
-      case 'endSync':
-        return this.#strains.get(request.strain)?.end();
-      case 'quiet':
-      case 'leave':
-        return this.quiet();
-    }
+  #handlers(node: ProcessNode): Handlers<typeof KEEPER_REQUESTS> {
+    const { disk } = node;
+    return {
+      setup: (question) => this.#agent().setup(question),
+      applyLinks: (question) => this.#agent().applyLinks(question),
+      stats: () => this.#agent().stats(),
+      heal: () => this.#agent().heal(),
+      probeSend: (question) => this.#agent().probeSend(question),
+      probeResult: (question) => this.#agent().probeResult(question),
+      ...fileHandlers(disk),
+      read: async ({ path, at, length }) => (await compress(await disk.read(path, at, length))).toString('base64'),
+      start: ({ program }) => node.start(program),
+      restart: (options) => node.restart(options),
+      signal: ({ signal }) => node.signal(signal),
+      state: () => node.state(),
+      lastEnd: () => node.lastEnd(),
+      expectEnd: ({ expected }) => node.expectEnd(expected),
+      exec: ({ argv, ...options }) => node.exec(argv, options),
+      wipe: () => node.wipe(),
+      setClock: ({ setting }) => node.setClock(setting),
+      programWallMs: () => node.programWallMs(),
+      strainSync: async ({ delayMs }) =>
+        this.#strains.push(await (delayMs === null ? disk.failSync() : disk.slow(delayMs))),
+      endSync: ({ strain }) => this.#strains[strain - 1]?.end() ?? Promise.reject(new Error(`no disk fault ${strain}`)),
+      quiet: () => this.quiet(),
+      leave: () => this.quiet(),
+    };
+  }
+
+  #agent(): AgentClient {
+    if (this.#links !== undefined) return this.#links.client;
+    const why = 'this run has no need of link faults, and its links were not prepared for any';
+    throw new FaultlineError('no-links', `${this.#node.name}: ${why}`);
   }
 }

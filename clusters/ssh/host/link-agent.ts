@@ -1,7 +1,8 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { AgentClient } from '../../shared/helpers/helper-client.js';
+import { AGENT_REQUESTS, type AgentClient } from '../../shared/helpers/agent-requests.js';
+import { connectHelper } from '../../shared/helpers/helper-client.js';
 import { run } from '../../shared/helpers/run-tool.js';
 import { removeRules, tableNames } from '../../shared/links/rules.js';
 import { deviceOf, LINK_AGENT, removeLeft } from './links-left.js';
@@ -14,7 +15,7 @@ import type { KeeperConfig } from './keeper-requests.js';
 export class LinkAgent implements AsyncDisposable {
   readonly #config: KeeperConfig;
   readonly #rootPrefix: readonly string[];
-  readonly #client: AgentClient;
+  readonly client: AgentClient;
   /** Its exit code; null: it was killed, or could not be started. */
   readonly #over: Promise<number | null>;
 
@@ -43,7 +44,7 @@ export class LinkAgent implements AsyncDisposable {
       ([code]) => code as number | null,
       () => null,
     );
-    this.#client = new AgentClient({
+    this.client = connectHelper(AGENT_REQUESTS, {
       name: node,
       input: child.stdin,
       output: child.stdout,
@@ -54,17 +55,12 @@ export class LinkAgent implements AsyncDisposable {
     });
   }
 
-  /** Hands on a request of the controller. Throws what AgentClient.ask throws. */
-  async ask(request: { readonly op: string }): Promise<unknown> {
-    return this.#client.ask(request);
-  }
-
   /**
    * Has it open every link and end; what one that was killed has left is removed in its place. Idempotent. Throws
    * AgentError if links may still be cut.
    */
   async [Symbol.asyncDispose](): Promise<void> {
-    await this.#client[Symbol.asyncDispose]();
+    await this.client[Symbol.asyncDispose]();
     if ((await this.#over) === 0) return;
     const { runId, address } = this.#config;
     await run(

@@ -4,8 +4,14 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { AgentClient } from '../../helpers/helper-client.js';
-import type { Incoming, Outgoing, Peer } from '../../helpers/agent-requests.js';
+import {
+  AGENT_REQUESTS,
+  type AgentClient,
+  type Incoming,
+  type Outgoing,
+  type Peer,
+} from '../../helpers/agent-requests.js';
+import { connectHelper } from '../../helpers/helper-client.js';
 import { AGENT_BUNDLE, SYSTEM_PATH } from './obstacle.js';
 
 const exec = promisify(execFile);
@@ -189,7 +195,7 @@ function startAgent({ name, address, mac, namespace, root, config, path }: Agent
   );
   child.stderr.resume();
   const events: Readonly<Record<string, unknown>>[] = [];
-  const agent = new AgentClient({
+  const agent = connectHelper(AGENT_REQUESTS, {
     name,
     input: child.stdin,
     output: child.stdout,

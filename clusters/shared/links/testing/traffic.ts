@@ -60,7 +60,7 @@ export async function probe(
   await network.node(from).agent.probeSend({ to: [{ name: to, address }], nonce, count, gapMs });
   const nothing: ProbeResult = { from, received: 0, duplicates: 0, reordered: 0, meanMs: null, maxMs: null };
   for (let before = ''; ;) {
-    const now = (await agent.probeResult(nonce)).find((result) => result.from === from) ?? nothing;
+    const now = (await agent.probeResult({ nonce })).find((result) => result.from === from) ?? nothing;
     // What is lost leaves no trace to wait for: as long as nothing changes for longer than the link's own delay.
     if (JSON.stringify(now) === before) return now;
     before = JSON.stringify(now);

@@ -1,0 +1,39 @@
+import type { Clock } from '../../src/index.js';
+
+/** Runs pieces of work one at a time, in the order of their arrival. A failure does not hold up the next. */
+export class Turns {
+  #last: Promise<unknown> = Promise.resolve();
+
+  take<T>(work: () => Promise<T>): Promise<T> {
+    const turn = this.#last.then(work, work);
+    this.#last = turn;
+    return turn;
+  }
+
+  /** Resolves when all the work that has arrived so far has ended. */
+  async idle(): Promise<void> {
+    await this.#last.catch(() => undefined);
+  }
+}
+
+/** Like Promise.all, but waits for the others when one fails: what they create must be known before it is undone. */
+export async function allOf<T>(works: readonly (T | PromiseLike<T>)[]): Promise<readonly T[]> {
+  return (await Promise.allSettled(works)).map((result) => {
+    if (result.status === 'rejected') throw result.reason;
+    return result.value;
+  });
+}
+
+/** The result of the work, or the error if it takes longer than `ms` of real time. */
+export async function orTimeout<T>(work: Promise<T>, ms: number, error: () => Error): Promise<T> {
+  let timer: NodeJS.Timeout | undefined;
+  const late = new Promise<never>((_, reject) => (timer = setTimeout(() => reject(error()), ms)));
+  return Promise.race([work, late]).finally(() => clearTimeout(timer));
+}
+
+/** Whether the work ends within `ms`. */
+export async function endsWithin(work: Promise<unknown>, ms: number, clock: Clock): Promise<boolean> {
+  const giveUp = new AbortController();
+  const late = clock.sleep(ms, giveUp.signal).catch(() => undefined);
+  return Promise.race([work.then(() => true), late.then(() => false)]).finally(() => giveUp.abort());
+}
