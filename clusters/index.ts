@@ -6,8 +6,9 @@ import { sshProvider } from './ssh/index.js';
 
 /** The built-in cluster providers, in the order in which they are listed. */
 export const CLUSTERS: readonly ClusterProvider[] = [localProvider, dockerProvider, sshProvider, simProvider];
-export { dockerProvider, localProvider, simProvider, sshProvider };
 
 /** What `faultline image` needs. */
 export { connectEngine } from './docker/engine/connect.js';
-export { ensureImage, listImages, removeImages, type ImageMode, type OwnImage } from './docker/image/index.js';
+export { ensureImage } from './docker/image/ensure.js';
+export { listImages, removeImages, type OwnImage } from './docker/image/inventory.js';
+export type { ImageMode } from './docker/image/request.js';

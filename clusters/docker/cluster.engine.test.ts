@@ -3,12 +3,11 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { Random, realClock } from '../../src/index.js';
+import { Random, realClock, type Cluster } from '../../src/index.js';
 import { everythingLabelled } from './clean.js';
-import type { DockerCluster } from './cluster.js';
 import { connectEngine, type Engine } from './engine/connect.js';
+import { dockerProvider } from './index.js';
 import { LABEL, labelsOf } from './labels.js';
-import { provisionDocker } from './provision.js';
 import { engineObstacle } from './testing/engine.js';
 import { provisioned } from './testing/provisioned.js';
 import { splittingProxy } from './testing/splitting-proxy.js';
@@ -21,12 +20,12 @@ describe.skipIf(obstacle !== undefined)(
   () => {
     let engine: Engine;
     let folder: string;
-    let cluster: DockerCluster;
+    let cluster: Cluster;
 
     beforeAll(async () => {
       engine = await connectEngine();
       folder = await mkdtemp(join(tmpdir(), 'fl-cluster-'));
-      cluster = await provisionDocker({
+      cluster = await dockerProvider.provision({
         runId: RUN,
         runDir: folder,
         nodeCount: 1,
@@ -140,16 +139,16 @@ describe.skipIf(obstacle !== undefined)(
       await using made = await provisioned();
       const [node] = made.cluster.nodes;
       await node?.start({ argv: ['sleep', '600'], logFile: 'node.log' });
-      expect(made.cluster.lost.aborted).toBe(false);
+      expect(made.cluster.lost?.aborted).toBe(false);
       const began = performance.now();
       await engine.docker.getContainer(`faultline-${made.runId}-n1-net`).kill();
-      await expect.poll(() => made.cluster.lost.aborted, { timeout: 5000 }).toBe(true);
+      await expect.poll(() => made.cluster.lost?.aborted, { timeout: 5000 }).toBe(true);
       expect(performance.now() - began).toBeLessThan(3000);
-      expect(made.cluster.lost.reason).toMatchObject({
+      expect(made.cluster.lost?.reason).toMatchObject({
         code: 'holder-gone',
         message: expect.stringContaining('n1: its holder has ended (exit code 137)') as unknown,
       });
-      await expect(node?.restart()).rejects.toBe(made.cluster.lost.reason);
+      await expect(node?.restart()).rejects.toBe(made.cluster.lost?.reason);
       await expect(made.cluster.net.heal()).rejects.toMatchObject({ code: 'agent-gone' });
       await made.cluster[Symbol.asyncDispose]();
       expect(

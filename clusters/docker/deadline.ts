@@ -1,4 +1,5 @@
 import { FaultlineError } from '../../src/index.js';
+import { orTimeout } from '../shared/async.js';
 
 /** How long the engine may take for something that it usually does in a tenth of a second, milliseconds. */
 export const ENGINE_MS = 30_000;
@@ -8,23 +9,9 @@ export const ENGINE_MS = 30_000;
  * ever.
  */
 export async function withDeadline<T>(what: string, work: Promise<T>, ms = ENGINE_MS): Promise<T> {
-  let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<never>((_, reject) => {
-    timer = setTimeout(
-      () =>
-        reject(
-          new FaultlineError('engine-timeout', `${what}: the engine did not do it within ${ms / 1000} s`, {
-            hint: 'Is the engine overloaded? Look at its log.',
-          }),
-        ),
-      ms,
-    );
-  });
-  try {
-    return await Promise.race([work, late]);
-  } finally {
-    clearTimeout(timer);
-  }
+  const hint = 'Is the engine overloaded? Look at its log.';
+  const message = `${what}: the engine did not do it within ${ms / 1000} s`;
+  return orTimeout(work, ms, () => new FaultlineError('engine-timeout', message, { hint }));
 }
 
 /** The HTTP status with which the engine refused, if that is what an error is. */

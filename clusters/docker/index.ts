@@ -2,13 +2,13 @@ import { connectEngine } from './engine/connect.js';
 import { cleanEngine } from './clean.js';
 import { examineDocker } from './examine.js';
 import { provisionDocker } from './provision.js';
-import { FaultlineError, type ClusterProvider } from '../../src/index.js';
+import { defineCluster, FaultlineError } from '../../src/index.js';
 
 /**
  * Nodes as containers on the engine that DOCKER_HOST (or the local socket) names: real packets, real limits, unmodified
  * images. See docs/docker-cluster.md.
  */
-export const dockerProvider: ClusterProvider = {
+export const dockerProvider = defineCluster({
   name: 'docker',
   description: 'Containers on a Docker engine; faults on packets, clocks, memory and disks, unmodified images.',
   containers: true,
@@ -25,4 +25,4 @@ export const dockerProvider: ClusterProvider = {
       throw error;
     }
   },
-};
+});

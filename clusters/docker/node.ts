@@ -18,8 +18,10 @@ import {
   type ProgramState,
   type UnexpectedExit,
 } from '../../src/index.js';
+import { Turns } from '../shared/async.js';
 import { faketimeText } from '../shared/clocks/faketime.js';
 import { SteppedClock } from '../shared/clocks/stepped-clock.js';
+import { noPort, onNode } from '../shared/programs/node-errors.js';
 import { agentDisk } from './agent-disk.js';
 import { DATA_DIR, type Holder } from './holder.js';
 import { ProgramClocks } from './clocks/program-clocks.js';
@@ -47,7 +49,7 @@ export interface DockerNodeSpec {
   readonly image: string;
   readonly imageFacts: ImageFacts;
   /** faultline's own node image: what helpers run in. */
-  readonly ownImage: string;
+  readonly helperImage: string;
   readonly holder: Holder;
   /** Ports that the program listens on, by name. */
   readonly ports: ReadonlyMap<string, number>;
@@ -81,7 +83,8 @@ export class DockerNode implements Node, AsyncDisposable {
   readonly #programClocks: ProgramClocks;
   #program: ProgramContainer | undefined;
   #lastStart: ProgramSpec | undefined;
-  #turn: Promise<unknown> = Promise.resolve();
+  /** Starts, restarts and signals take turns: none sees another's half-done work. Each is bounded in time. */
+  readonly #turns = new Turns();
   #closed = false;
   /** The limit has been lowered by `exhaustMemory`. */
   #starved = false;
@@ -91,7 +94,7 @@ export class DockerNode implements Node, AsyncDisposable {
     this.index = index;
     this.#spec = spec;
     this.logDir = join(spec.runDir, 'nodes', name, 'log');
-    this.#programClocks = new ProgramClocks({ ...spec, node: name, image: spec.ownImage });
+    this.#programClocks = new ProgramClocks({ ...spec, node: name, image: spec.helperImage });
     this.#clockFace = new SteppedClock(spec.clock, CLOCK_STEP_MS, async (offsetMs) => {
       const text = faketimeText({ offsetMs });
       await Promise.all([spec.holder.agent.setClock({ text }), this.#programClocks.set(offsetMs)]);
@@ -99,12 +102,12 @@ export class DockerNode implements Node, AsyncDisposable {
   }
 
   get disk(): Disk {
-    const { docker, runId, ownImage, holder, clock } = this.#spec;
+    const { docker, runId, helperImage, holder, clock } = this.#spec;
     return agentDisk({
       docker,
       runId,
       node: this.name,
-      image: ownImage,
+      image: helperImage,
       agent: holder.agent,
       clock,
       program: () => (this.#program?.alive === true ? this.#program.id : undefined),
@@ -116,7 +119,7 @@ export class DockerNode implements Node, AsyncDisposable {
   }
 
   listen(port: string): Endpoint {
-    return { host: '0.0.0.0', port: this.#spec.ports.get(port) ?? this.#noPort(port) };
+    return { host: '0.0.0.0', port: this.#spec.ports.get(port) ?? noPort(this.name, port, this.#spec.ports) };
   }
 
   peer(to: string, port: string): Endpoint {
@@ -144,11 +147,7 @@ export class DockerNode implements Node, AsyncDisposable {
     options: { readonly timeoutMs?: number; readonly input?: string } = {},
   ): Promise<ExecResult> {
     this.#refuseIfClosed();
-    const request = {
-      argv,
-      timeoutMs: options.timeoutMs ?? EXEC_TIMEOUT_MS,
-      ...(options.input === undefined ? {} : { input: options.input }),
-    };
+    const request = { ...options, argv, timeoutMs: options.timeoutMs ?? EXEC_TIMEOUT_MS };
     try {
       if (this.#program?.alive === true) return await execIn(this.#spec.docker.getContainer(this.#program.id), request);
       return await runOnce(
@@ -163,11 +162,10 @@ export class DockerNode implements Node, AsyncDisposable {
 
   async upload(localPath: string, remotePath: string): Promise<void> {
     const container = await this.#anyContainer();
+    const archive = await packFile(basename(remotePath), await readFile(localPath));
     await withDeadline(
       `${this.name}: uploading ${localPath}`,
-      container.putArchive(packFile(basename(remotePath), await readFile(localPath)), {
-        path: posix.dirname(remotePath),
-      }),
+      container.putArchive(archive, { path: posix.dirname(remotePath) }),
       120_000,
     );
   }
@@ -188,7 +186,7 @@ export class DockerNode implements Node, AsyncDisposable {
   }
 
   async start(spec: ProgramSpec): Promise<void> {
-    await this.#inTurn(async () => {
+    await this.#turns.take(async () => {
       if ((await this.#program?.isOver()) === false)
         throw new FaultlineError('already-running', `${this.name} runs a program already`);
       this.#refuseIfClosed();
@@ -200,7 +198,7 @@ export class DockerNode implements Node, AsyncDisposable {
   }
 
   async restart(options: { readonly mayEnd?: boolean } = {}): Promise<void> {
-    await this.#inTurn(async () => {
+    await this.#turns.take(async () => {
       if (this.#program === undefined)
         throw new FaultlineError('never-started', `${this.name} has no program to start again`);
       this.#refuseIfClosed();
@@ -213,7 +211,7 @@ export class DockerNode implements Node, AsyncDisposable {
   }
 
   async signal(signal: NodeSignal): Promise<void> {
-    await this.#inTurn(async () => this.#program?.signal(signal));
+    await this.#turns.take(async () => this.#program?.signal(signal));
   }
 
   async state(): Promise<ProgramState> {
@@ -231,7 +229,7 @@ export class DockerNode implements Node, AsyncDisposable {
   }
 
   async wipe(): Promise<void> {
-    await this.#inTurn(async () => {
+    await this.#turns.take(async () => {
       if (this.#program?.alive === true)
         throw new FaultlineError('still-running', `${this.name}: its data cannot be wiped while its program runs`);
       await this.#spec.holder.agent.wipe();
@@ -242,7 +240,8 @@ export class DockerNode implements Node, AsyncDisposable {
     if (Object.keys(this.#spec.environment).length === 0)
       throw new FaultlineError('no-clock', `${this.name}: its clock was not prepared for faults`);
     await this.#clockFace.set(setting);
-    if (this.#clockFace.isWrong && this.#programClocks.isMissing) await this.#inTurn(() => this.#replaceClocks(false));
+    if (this.#clockFace.isWrong && this.#programClocks.isMissing)
+      await this.#turns.take(() => this.#replaceClocks(false));
   }
 
   async programWallMs(): Promise<number | undefined> {
@@ -250,7 +249,7 @@ export class DockerNode implements Node, AsyncDisposable {
   }
 
   async exhaustMemory(signal: AbortSignal): Promise<void> {
-    await this.#inTurn(async () => {
+    await this.#turns.take(async () => {
       const program = this.#program;
       if (program?.alive !== true) return;
       program.starve();
@@ -274,7 +273,7 @@ export class DockerNode implements Node, AsyncDisposable {
     this.#closed = true;
     this.#clockFace.close();
     await this.#program?.remove();
-    await this.#turn.catch(() => undefined);
+    await this.#turns.idle();
     await this.#program?.remove();
     await this.#programClocks.close();
   }
@@ -367,13 +366,6 @@ export class DockerNode implements Node, AsyncDisposable {
     this.#starved = false;
   }
 
-  /** Starts, restarts and signals take turns: none sees another's half-done work. Each is bounded in time. */
-  async #inTurn<T>(work: () => Promise<T>): Promise<T> {
-    const mine = this.#turn.then(work, work);
-    this.#turn = mine;
-    return mine;
-  }
-
   async #anyContainer(): Promise<Docker.Container> {
     const id = this.#program?.id ?? this.#spec.holder.id;
     return this.#spec.docker.getContainer(id);
@@ -391,21 +383,11 @@ export class DockerNode implements Node, AsyncDisposable {
         `${this.name}: its port "${port}" is for its peers and is not published: clients cannot reach it`,
         { hint: `Published are: ${[...this.#spec.endpoints.keys()].join(', ')}.` },
       );
-    return this.#noPort(port);
-  }
-
-  #noPort(port: string): never {
-    throw new FaultlineError('no-such-port', `${this.name} has no port "${port}"`, {
-      hint: `It has: ${[...this.#spec.ports.keys()].join(', ')}.`,
-    });
+    return noPort(this.name, port, this.#spec.ports);
   }
 
   #named(error: unknown): FaultlineError {
-    if (error instanceof FaultlineError)
-      return new FaultlineError(error.code, `${this.name}: ${error.message}`, {
-        cause: error,
-        ...(error.hint === undefined ? {} : { hint: error.hint }),
-      });
+    if (error instanceof FaultlineError) return onNode(this.name, error);
     return new FaultlineError('engine', `${this.name}: ${messageOf(error)}`, { cause: error });
   }
 }

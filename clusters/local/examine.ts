@@ -11,22 +11,6 @@ const NO_PACKETS: Support = {
 
 /** What this machine lets the local cluster do. */
 export async function examineLocal(): Promise<HostReport> {
-  const capabilities = new Map<Capability, Support>([
-    ['links', { ok: true, by: 'TCP relays in the controller' }],
-    ['link-delay', { ok: true, by: 'TCP relays in the controller' }],
-    ['link-bandwidth', { ok: true, by: 'TCP relays in the controller' }],
-    ['link-loss', NO_PACKETS],
-    ['link-duplicate', NO_PACKETS],
-    ['link-reorder', NO_PACKETS],
-    ['kill', { ok: true, by: 'SIGKILL to all processes' }],
-    ['terminate', { ok: true, by: 'SIGTERM to the process group' }],
-    ['pause', { ok: true, by: 'SIGSTOP to all processes' }],
-    ['out-of-memory', { ok: false, why: 'a process has no memory limit of its own', remedy: 'Use --cluster docker.' }],
-    ['clock', clockSupport()],
-    ['disk-damage', { ok: true, by: 'the files of the data folder' }],
-    ['slow-disk', tracerSupport()],
-    ['full-disk', { ok: false, why: 'nodes share the disk of this machine', remedy: 'Use --cluster docker.' }],
-  ]);
   return {
     provider: 'local',
     facts: [
@@ -38,6 +22,26 @@ export async function examineLocal(): Promise<HostReport> {
       },
       { what: 'processors', ok: true, detail: `${cpus().length}, ${Math.round(totalmem() / 2 ** 30)} GiB of memory` },
     ],
-    capabilities,
+    capabilities: capabilitiesOf(clockSupport(), tracerSupport()),
   };
+}
+
+/** What local nodes can do, given whether their clocks can be set and their programs traced. */
+export function capabilitiesOf(clock: Support, tracer: Support): ReadonlyMap<Capability, Support> {
+  return new Map<Capability, Support>([
+    ['links', { ok: true, by: 'TCP relays in the controller' }],
+    ['link-delay', { ok: true, by: 'TCP relays in the controller' }],
+    ['link-bandwidth', { ok: true, by: 'TCP relays in the controller' }],
+    ['link-loss', NO_PACKETS],
+    ['link-duplicate', NO_PACKETS],
+    ['link-reorder', NO_PACKETS],
+    ['kill', { ok: true, by: 'SIGKILL to all processes' }],
+    ['terminate', { ok: true, by: 'SIGTERM to the process group' }],
+    ['pause', { ok: true, by: 'SIGSTOP to all processes' }],
+    ['out-of-memory', { ok: false, why: 'a process has no memory limit of its own', remedy: 'Use --cluster docker.' }],
+    ['clock', clock],
+    ['disk-damage', { ok: true, by: 'the files of the data folder' }],
+    ['slow-disk', tracer],
+    ['full-disk', { ok: false, why: 'nodes share the disk of this machine', remedy: 'Use --cluster docker.' }],
+  ]);
 }

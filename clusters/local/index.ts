@@ -1,4 +1,4 @@
-import type { ClusterProvider } from '../../src/index.js';
+import { defineCluster } from '../../src/index.js';
 import { cleanProcesses } from '../shared/programs/clean.js';
 import { examineLocal } from './examine.js';
 import { provisionLocal } from './provision.js';
@@ -8,10 +8,10 @@ import { provisionLocal } from './provision.js';
  * relay in the controller, so that it can be cut, slowed and healed at once; see docs/local-cluster.md for what that is
  * and is not.
  */
-export const localProvider: ClusterProvider = {
+export const localProvider = defineCluster({
   name: 'local',
   description: 'Processes on this machine; links go through in-process TCP relays, faults need no privileges.',
   examine: examineLocal,
   provision: provisionLocal,
   clean: cleanProcesses,
-};
+});

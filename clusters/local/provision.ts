@@ -1,33 +1,30 @@
 import { mkdir } from 'node:fs/promises';
 import type { Socket } from 'node:net';
-import { join, resolve } from 'node:path';
-import { FaultlineError, type ProvisionRequest, type UnexpectedExit } from '../../src/index.js';
+import {
+  FaultlineError,
+  type ClusterContext,
+  type ClusterParts,
+  type ProvisionRequest,
+  type Support,
+} from '../../src/index.js';
 import { findFaketime } from '../shared/clocks/faketime.js';
-import { NodeClock } from '../shared/process/clock.js';
-import { LocalCluster } from './cluster.js';
+import { clockSupport } from '../shared/process/clock.js';
 import { Detours } from './detours.js';
 import { canTellDiallers, diallerOf, sourceOf, type Groups } from './dialler.js';
-import {
-  CONTROLLER_VARIABLE,
-  formatName,
-  NODE_VARIABLE,
-  noteResource,
-  RUN_VARIABLE,
-  selfName,
-} from '../shared/programs/ledger.js';
+import { noteResource, selfName } from '../shared/programs/ledger.js';
+import { capabilitiesOf } from './examine.js';
 import { LocalNet } from './net.js';
 import { ProcessNode } from '../shared/programs/process-node.js';
 import { allocatePorts } from './ports.js';
 import { tracerSupport } from '../shared/process/tracer.js';
 
-/** What a program gets of the controller's environment; all else is the run's own. */
-const INHERITED = ['PATH', 'HOME', 'USER', 'LANG', 'LC_ALL', 'TZ', 'TMPDIR', 'LD_LIBRARY_PATH'] as const;
+const UNPREPARED: Support = { ok: false, why: 'the run was not prepared for it' };
 
 /**
  * Makes folders, ports and ways for the nodes; no program runs yet. Throws FaultlineError `port-in-use`,
  * `no-free-port`, `relay-listen`, `ledger` or `unsupported-platform`, with nothing left behind but empty folders.
  */
-export async function provisionLocal(request: ProvisionRequest): Promise<LocalCluster> {
+export async function provisionLocal(request: ProvisionRequest, context: ClusterContext): Promise<ClusterParts> {
   if (process.platform === 'win32')
     throw new FaultlineError(
       'unsupported-platform',
@@ -35,11 +32,9 @@ export async function provisionLocal(request: ProvisionRequest): Promise<LocalCl
       { hint: 'Run in WSL.', kind: 'usage' },
     );
   request.signal.throwIfAborted();
-  const names = Array.from({ length: request.nodeCount }, (_, i) => `n${i + 1}`);
+  const { names } = context;
   const ports = await assignPorts(names, request);
   const net = new LocalNet(names, request.clock, request.random.fork('links'));
-  const exits: UnexpectedExit[] = [];
-  const controller = selfName();
   const library = request.needs.includes('clock') ? findFaketime() : undefined;
   const nodes = names.map(
     (name, index) =>
@@ -53,35 +48,23 @@ export async function provisionLocal(request: ProvisionRequest): Promise<LocalCl
         alias: () => net.alias(name),
         wayForAll: (port) => net.wayForAll(name, port),
         source: canTellDiallers ? sourceOf(index) : undefined,
-        environment: inheritedEnvironment(),
-        marks: { [RUN_VARIABLE]: request.runId, [NODE_VARIABLE]: name, [CONTROLLER_VARIABLE]: formatName(controller) },
         clock: request.clock,
-        ...(library === undefined
-          ? {}
-          : {
-              wallClock: new NodeClock(
-                join(resolve(request.runDir), 'nodes', name, 'clock', 'rc'),
-                library,
-                request.clock,
-              ),
-            }),
-        onUnexpectedExit: (exit) => exits.push(exit),
+        faketime: library,
+        onUnexpectedExit: context.onUnexpectedExit,
       }),
   );
-  const detours = canTellDiallers ? new Detours(nodes, request.peerPorts, net.aliasHosts) : undefined;
-  const traces = request.needs.includes('slow-disk') && tracerSupport().ok;
-  const cluster = new LocalCluster(nodes, net, exits, traces, detours);
-  try {
-    await mkdir(request.runDir, { recursive: true });
-    noteResource(request.runDir, { kind: 'controller', runId: request.runId, ...controller });
-    await Promise.all(nodes.map((node) => node.prepare()));
-    await openWays(nodes, net, request.peerPorts);
-    request.signal.throwIfAborted();
-    return cluster;
-  } catch (error) {
-    await cluster[Symbol.asyncDispose]();
-    throw error;
-  }
+  for (const part of [...nodes, net]) context.defer('stop', () => part[Symbol.asyncDispose]());
+  await mkdir(request.runDir, { recursive: true });
+  noteResource(request.runDir, { kind: 'controller', runId: request.runId, ...selfName() });
+  await Promise.all(nodes.map((node) => node.prepare()));
+  await openWays(nodes, net, request.peerPorts);
+  request.signal.throwIfAborted();
+  const capabilities = capabilitiesOf(
+    library === undefined ? UNPREPARED : clockSupport(),
+    request.needs.includes('slow-disk') ? tracerSupport() : UNPREPARED,
+  );
+  const detours = new Detours(nodes, request.peerPorts, net.aliasHosts);
+  return { nodes, net, capabilities, ...(canTellDiallers ? { detours: () => detours.look() } : {}) };
 }
 
 async function assignPorts(
@@ -120,13 +103,4 @@ async function openWays(nodes: readonly ProcessNode[], net: LocalNet, peerPorts:
   for (const node of nodes) {
     for (const port of peerPorts) await net.openToAll(node.name, port, node.listen(port), dialler);
   }
-}
-
-function inheritedEnvironment(): Readonly<Record<string, string>> {
-  return Object.fromEntries(
-    INHERITED.flatMap((name) => {
-      const value = process.env[name];
-      return value === undefined ? [] : [[name, value] as const];
-    }),
-  );
 }

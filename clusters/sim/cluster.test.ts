@@ -1,14 +1,23 @@
 import { describe, expect, it } from 'vitest';
-import { Random, realClock, type Exchange, type ProvisionRequest, type TraceEvent } from '../../src/index.js';
+import {
+  Random,
+  realClock,
+  type Cluster,
+  type Exchange,
+  type ProvisionRequest,
+  type TraceEvent,
+} from '../../src/index.js';
 import { SimClock } from './clock.js';
-import type { SimCluster } from './cluster.js';
-import { provisionSim } from './provision.js';
+import { simProvider } from './index.js';
 import { CALM } from './setting.js';
 import { programs, SPEC, type Program } from './testing/machines.js';
 
 const never = new AbortController().signal;
 /** From a client to a node, and back. */
 const WAY_MS = 2;
+
+type SimCluster = Cluster & Required<Pick<Cluster, 'exchange' | 'lost'>>;
+const provisionSim = (asked: ProvisionRequest) => simProvider.provision(asked) as Promise<SimCluster>;
 
 function request(program: Program, over: Partial<ProvisionRequest> = {}): ProvisionRequest {
   return {

@@ -1,11 +1,10 @@
-import type { Capability, ClusterProvider, Support } from '../../src/index.js';
+import { defineCluster } from '../../src/index.js';
 import { SimClock } from './clock.js';
-import { SIM_CAPABILITIES } from './cluster.js';
-import { provisionSim } from './provision.js';
+import { provisionSim, SIM_CAPABILITIES } from './provision.js';
 import { calmer, confine, drawSetting, reseed, simSettingSchema, troubledLinks } from './setting.js';
 
 /** Nodes in virtual time, in this process. */
-export const simProvider: ClusterProvider = {
+export const simProvider = defineCluster({
   name: 'sim',
   description:
     'A deterministic simulation in virtual time: the same programs on simulated networks, clocks and disks. ' +
@@ -22,10 +21,7 @@ export const simProvider: ClusterProvider = {
   examine: async () => ({
     provider: 'sim',
     facts: [{ what: 'simulation', ok: true, detail: 'needs nothing of the host' }],
-    capabilities: new Map<Capability, Support>(
-      SIM_CAPABILITIES.map((capability) => [capability, { ok: true, by: 'simulation' }]),
-    ),
+    capabilities: SIM_CAPABILITIES,
   }),
   provision: provisionSim,
-  clean: async () => [],
-};
+});

@@ -1,16 +1,46 @@
-import { FaultlineError, type ProvisionRequest, type UnexpectedExit } from '../../src/index.js';
+import {
+  FaultlineError,
+  type Capability,
+  type ClusterContext,
+  type ClusterParts,
+  type ProvisionRequest,
+  type SimulationRequest,
+  type Support,
+} from '../../src/index.js';
 import { SimClock } from './clock.js';
-import { SimCluster } from './cluster.js';
+import { exchange } from './exchange.js';
 import { SimDisk } from './disk/index.js';
 import { SimNetwork, type Receiver } from './network.js';
 import { DATA_DIR, SimNode } from './node.js';
 import { simSettingSchema, type SimSetting } from './setting.js';
 
+/** Everything but what systems do for themselves. */
+const SIMULATED: readonly Capability[] = [
+  'links',
+  'link-delay',
+  'link-bandwidth',
+  'link-loss',
+  'link-duplicate',
+  'link-reorder',
+  'kill',
+  'terminate',
+  'pause',
+  'out-of-memory',
+  'clock',
+  'disk-damage',
+  'full-disk',
+  'slow-disk',
+  'power-loss',
+];
+export const SIM_CAPABILITIES = new Map<Capability, Support>(
+  SIMULATED.map((capability) => [capability, { ok: true, by: 'simulation' }]),
+);
+
 /**
  * Makes nodes in virtual time. Throws FaultlineError `not-simulated` for a system that does not say how it runs in a
  * simulation.
  */
-export async function provisionSim(request: ProvisionRequest): Promise<SimCluster> {
+export async function provisionSim(request: ProvisionRequest, context: ClusterContext): Promise<ClusterParts> {
   const { clock, random, simulation } = request;
   if (!(clock instanceof SimClock)) throw new FaultlineError('not-simulated', 'a simulated cluster needs virtual time');
   if (simulation === undefined)
@@ -19,9 +49,8 @@ export async function provisionSim(request: ProvisionRequest): Promise<SimCluste
       kind: 'usage',
     });
   const setting = simSettingSchema.parse(simulation.setting ?? {});
-  const names = Array.from({ length: request.nodeCount }, (_, i) => `n${i + 1}`);
+  const { names } = context;
   const receivers = new Map<string, Receiver>();
-  const exits: UnexpectedExit[] = [];
   const { trace } = simulation;
   const net = new SimNetwork({
     nodes: names,
@@ -33,34 +62,41 @@ export async function provisionSim(request: ProvisionRequest): Promise<SimCluste
     sortOf: (message) => simulation.programs.sortOf(message),
     ...(trace === undefined ? {} : { trace }),
   });
-  const nodes = names.map((name, index) => simNode(name, index, { request, setting, net, exits, clock }));
+  const nodes = names.map((name, index) => simNode(name, index, { request, setting, net, context, simulation, clock }));
   for (const node of nodes) receivers.set(node.name, node);
   const clients = random.fork('clients');
-  const lost = new AbortController();
-  clock.onStorm((error) => lost.abort(error));
-  return new SimCluster({
+  const clientNetwork = { clock, trace, clientMs: setting.network.clientMs, draw: () => clients.float() };
+  clock.onStorm(context.onLost);
+  context.defer('stop', () => {
+    for (const node of nodes) node.dispose();
+    clock.stop();
+  });
+  return {
     nodes,
     net,
-    clock,
-    exits,
-    clientMs: setting.network.clientMs,
-    draw: () => clients.float(),
-    lost: lost.signal,
-    ...(trace === undefined ? {} : { trace }),
-  });
+    capabilities: SIM_CAPABILITIES,
+    powerCut: ({ name }) => nodeNamed(nodes, name).powerCut(),
+    moment: (moment, signal) => net.moments.next(moment, signal),
+    exchange: (call) => exchange(clientNetwork, nodeNamed(nodes, call.endpoint.host), call),
+  };
+}
+
+function nodeNamed(nodes: readonly SimNode[], name: string): SimNode {
+  const node = nodes.find((each) => each.name === name);
+  if (node === undefined) throw new FaultlineError('no-such-node', `there is no node "${name}" in this simulation`);
+  return node;
 }
 
 interface Parts {
   readonly request: ProvisionRequest;
   readonly setting: SimSetting;
   readonly net: SimNetwork;
-  readonly exits: UnexpectedExit[];
+  readonly context: ClusterContext;
+  readonly simulation: SimulationRequest;
   readonly clock: SimClock;
 }
 
-function simNode(name: string, index: number, { request, setting, net, exits, clock }: Parts): SimNode {
-  const simulation = request.simulation;
-  if (simulation === undefined) throw new FaultlineError('not-simulated', 'this system does not run in a simulation');
+function simNode(name: string, index: number, { request, setting, net, context, simulation, clock }: Parts): SimNode {
   const random = request.random.fork(name);
   const { trace, programs, clockErrorRate } = simulation;
   return new SimNode({
@@ -86,7 +122,7 @@ function simNode(name: string, index: number, { request, setting, net, exits, cl
     },
     onRole: (value) => trace?.({ kind: 'state', node: name, atNs: clock.now(), aspect: 'role', value }),
     onUnexpectedExit: (exit) => {
-      exits.push(exit);
+      context.onUnexpectedExit(exit);
       request.log(`${exit.node} has ended: ${exit.tail}`);
     },
     log: (text) => simulation.log?.(name, text),

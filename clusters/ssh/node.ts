@@ -16,6 +16,7 @@ import {
   type ProgramState,
 } from '../../src/index.js';
 import { remoteFiles } from '../shared/disks/remote-files.js';
+import { noPort } from '../shared/programs/node-errors.js';
 import { download, upload } from './access/files.js';
 import { SLOW_MS, type KeeperClient } from './host/keeper-requests.js';
 import { servicePath, type Installed } from './programs.js';
@@ -60,11 +61,11 @@ export class SshNode implements Node {
   }
 
   endpoint(port: string): Endpoint {
-    return this.#spec.endpoints.get(port) ?? this.#noPort(port);
+    return this.#spec.endpoints.get(port) ?? noPort(this.name, port, this.#spec.ports);
   }
 
   listen(port: string): Endpoint {
-    return { host: '0.0.0.0', port: this.#spec.ports.get(port) ?? this.#noPort(port) };
+    return { host: '0.0.0.0', port: this.#spec.ports.get(port) ?? noPort(this.name, port, this.#spec.ports) };
   }
 
   peer(to: string, port: string): Endpoint {
@@ -161,12 +162,6 @@ export class SshNode implements Node {
         ? 'Install it there.'
         : `Install it there (on Debian: apt-get install ${packages.join(' ')}), and keep it from starting by itself.`;
     return new FaultlineError(cause.code, `${this.name} (${host.name}): ${cause.message}`, { cause, hint: install });
-  }
-
-  #noPort(port: string): never {
-    throw new FaultlineError('no-such-port', `${this.name} has no port "${port}"`, {
-      hint: `It has: ${[...this.#spec.ports.keys()].join(', ')}.`,
-    });
   }
 }
 

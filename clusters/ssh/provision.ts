@@ -3,18 +3,19 @@ import { isIPv4 } from 'node:net';
 import {
   FaultlineError,
   messageOf,
+  type ClusterContext,
+  type ClusterParts,
   type Endpoint,
   type Net,
   type ProvisionRequest,
   type UnexpectedExit,
 } from '../../src/index.js';
+import { allOf } from '../shared/async.js';
 import { connectHelper } from '../shared/helpers/helper-client.js';
-import { undoAll, type Undo } from '../shared/undo.js';
-import { linkCapabilities, meansFound, meansOf, needsLinks, type LinkMeans } from '../shared/links/means.js';
-import { AgentNet } from '../shared/links/agent-net.js';
+import { linkCapabilities, meansFound, needsLinks, type LinkMeans } from '../shared/links/means.js';
+import { setUpLinks, type NetMember, CalibratedNet } from '../shared/links/agent-net.js';
 import { download } from './access/files.js';
 import { Host } from './access/host.js';
-import { SshCluster } from './cluster.js';
 import { capabilitiesOf, meansOfHosts, namedHosts } from './examine.js';
 import type { ExamineRequest } from './host/examine.js';
 import {
@@ -24,7 +25,6 @@ import {
   type KeeperClient,
   type KeeperConfig,
 } from './host/keeper-requests.js';
-import { CalibratedNet, UNTOUCHED } from './net.js';
 import { SshNode } from './node.js';
 import { ask, attachCommand, install, removeFolder, visit, type Installed } from './programs.js';
 import { Tether } from './tether.js';
@@ -34,18 +34,6 @@ import { openTunnels } from './tunnel.js';
 const FIRST_PORT = 7001;
 /** A host undoes everything when it has not heard of the controller for so long. */
 export const SILENCE_MS = 20_000;
-
-/** What is to be undone, in this order; the parts of a stage at once. */
-interface Stages {
-  /** Ends programs and faults. */
-  readonly quiet: Undo[];
-  /** Copies files here. */
-  readonly collect: Undo[];
-  /** Ends keepers. */
-  readonly leave: Undo[];
-  readonly remove: Undo[];
-  readonly disconnect: Undo[];
-}
 
 /** A node under way: its host with all that was found out of it. */
 interface Seat {
@@ -62,76 +50,53 @@ interface Seat {
  * FaultlineError (`host-key`, `ssh-login`, `ssh-connect`, `host-node`, `same-host`, `port-in-use` ...), with nothing
  * left behind.
  */
-export async function provisionSsh(request: ProvisionRequest): Promise<SshCluster> {
+export async function provisionSsh(request: ProvisionRequest, context: ClusterContext): Promise<ClusterParts> {
   const { hosts, credentials } = await namedHosts(request.access, request.nodeCount);
-  const undo: Stages = { quiet: [], collect: [], leave: [], remove: [], disconnect: [] };
-  const lost = new AbortController();
-  const exits: UnexpectedExit[] = [];
-  try {
-    const seats = await allOf(
-      hosts.map((address, index) => {
-        const host = new Host(address, credentials);
-        undo.disconnect.push({ what: host.name, undo: () => host[Symbol.asyncDispose]() });
-        return takeSeat(host, index, request, undo.remove);
-      }),
-    );
-    request.signal.throwIfAborted();
-    refuseTwins(seats);
-    const keepers = await allOf(seats.map((seat) => startKeeper(seat, request, { undo, exits, lost })));
-    request.signal.throwIfAborted();
-    const nodes = await allOf(
-      seats.map(async (seat, i) => {
-        const endpoints = await endpointsOf(seat, request, undo.disconnect);
-        const peer = (to: string, port: string): Endpoint => peerOf(seats, to, port);
-        return new SshNode({
-          name: seat.name,
-          index: seat.index,
+  /** The folders on the hosts that no keeper has removed yet. */
+  const folders = new Set<Installed>();
+  context.defer('remove', async () => void (await allOf([...folders].map(removeFolder))));
+  const seats = await allOf(
+    hosts.map((address, index) => {
+      const host = new Host(address, credentials);
+      context.defer('disconnect', () => host[Symbol.asyncDispose]());
+      return takeSeat(host, index, request, folders);
+    }),
+  );
+  request.signal.throwIfAborted();
+  refuseTwins(seats);
+  const members = await allOf(
+    seats.map(async (seat) => ({ ...seat, agent: await startKeeper(seat, request, context, folders) })),
+  );
+  request.signal.throwIfAborted();
+  const nodes = await allOf(
+    members.map(
+      async ({ agent, ...seat }) =>
+        new SshNode({
+          ...seat,
           runDir: request.runDir,
-          installed: seat.installed,
-          keeper: at(keepers, i),
-          ports: seat.ports,
-          endpoints,
-          peer,
+          keeper: agent,
+          endpoints: await endpointsOf(seat, request, context),
+          peer: (to, port) => peerOf(seats, to, port),
           packages: request.packages ?? [],
-          lost: lost.signal,
-        });
-      }),
-    );
-    const reports = seats.map(({ installed, facts }) => ({ name: installed.host.name, facts }));
-    const links = await linksOf(seats, keepers, meansOfHosts(reports), request);
-    return new SshCluster({
-      nodes,
-      net: links.net,
-      capabilities: new Map([...capabilitiesOf(reports), ...linkCapabilities(links.means)]),
-      exits,
-      undo: Object.values(undo),
-      lost: lost.signal,
-    });
-  } catch (error) {
-    await undoAll(Object.values(undo)).catch((failure: unknown) =>
-      request.log(`not everything could be removed: ${messageOf(failure)} (faultline clean --cluster ssh tries again)`),
-    );
-    throw error;
-  }
-}
-
-/** Waits for all, also when one fails: what the others make must be known before it is undone. */
-async function allOf<T>(works: readonly Promise<T>[]): Promise<readonly T[]> {
-  const ends = await Promise.allSettled(works);
-  const failed = ends.find((end) => end.status === 'rejected');
-  if (failed !== undefined) throw failed.reason;
-  return ends.flatMap((end) => (end.status === 'fulfilled' ? [end.value] : []));
+          lost: context.lost,
+        }),
+    ),
+  );
+  const reports = seats.map(({ installed, facts }) => ({ name: installed.host.name, facts }));
+  if (!needsLinks(request.needs)) return { nodes, capabilities: capabilitiesOf(reports) };
+  const { net, means } = await linksOf(members, meansOfHosts(reports), request);
+  return { nodes, net, capabilities: new Map([...capabilitiesOf(reports), ...linkCapabilities(means)]) };
 }
 
 async function takeSeat(
   host: Host,
   index: number,
   { runId, ports, basePort }: ProvisionRequest,
-  removals: Undo[],
+  folders: Set<Installed>,
 ): Promise<Seat> {
   const name = `n${index + 1}`;
   const installed = await install(host, `${runId}-${name}`);
-  removals.push({ what: installed.folder, undo: () => removeFolder(installed) });
+  folders.add(installed);
   const count = Math.max(1, ports.length);
   const examination: ExamineRequest = {
     ports: { first: basePort ?? FIRST_PORT, count, fixed: basePort !== undefined },
@@ -180,7 +145,8 @@ function refuseTwins(seats: readonly Seat[]): void {
 async function startKeeper(
   seat: Seat,
   request: ProvisionRequest,
-  { undo, exits, lost }: { readonly undo: Stages; readonly exits: UnexpectedExit[]; readonly lost: AbortController },
+  { defer, onLost, onUnexpectedExit }: ClusterContext,
+  folders: Set<Installed>,
 ): Promise<KeeperClient> {
   const { name, index, installed, address, ports } = seat;
   const { host, folder } = installed;
@@ -213,9 +179,9 @@ async function startKeeper(
       hint: `Was ${host.name} restarted, or out of reach for ${SILENCE_MS / 1000} s? The run is void.`,
     },
     onEvent: (event) => {
-      if (event['event'] === 'unexpected-exit') exits.push(event['exit'] as UnexpectedExit);
+      if (event['event'] === 'unexpected-exit') onUnexpectedExit(event['exit'] as UnexpectedExit);
       else if (event['event'] === 'links-gone' && !over)
-        lost.abort(
+        onLost(
           new FaultlineError(
             'links-gone',
             `${name}: the agent that puts faults on the links of ${host.name} is gone: ${String(event['why'])}`,
@@ -225,34 +191,24 @@ async function startKeeper(
       // What `onGone` tells needs no other word.
       else if (!over && event['event'] !== 'healed') log(JSON.stringify(event));
     },
-    onGone: (error) => lost.abort(error),
+    onGone: onLost,
   });
-  undo.quiet.push({
-    what: name,
-    undo: async () => {
-      over = true;
-      await keeper.quiet();
-    },
+  defer('stop', async () => {
+    over = true;
+    await keeper.quiet();
   });
-  undo.collect.push({ what: `the files of ${name}`, undo: () => collect(installed, name, runDir, log) });
+  defer('collect', () => collect(installed, name, runDir, log));
   // A keeper removes its folder itself; what a dead one left is swept, by programs that do not lie in that folder: it
   // may have given up and removed it.
-  undo.leave.push({
-    what: folder,
-    undo: async () => {
-      const left = await keeper.leave().then(
-        () => true,
-        () => false,
-      );
-      await keeper[Symbol.asyncDispose]();
-      tether.close();
-      if (left)
-        undo.remove.splice(
-          undo.remove.findIndex(({ what }) => what === folder),
-          1,
-        );
-      else await visit(host, 'sweep', { dryRun: false, runId });
-    },
+  defer('release', async () => {
+    const left = await keeper.leave().then(
+      () => true,
+      () => false,
+    );
+    await keeper[Symbol.asyncDispose]();
+    tether.close();
+    if (left) folders.delete(installed);
+    else await visit(host, 'sweep', { dryRun: false, runId });
   });
   await tether.start();
   await keeper.state();
@@ -277,12 +233,12 @@ async function collect(
 async function endpointsOf(
   { installed: { host }, ports }: Seat,
   { access }: ProvisionRequest,
-  closings: Undo[],
+  { defer }: ClusterContext,
 ): Promise<ReadonlyMap<string, Endpoint>> {
   if (access?.jump === undefined)
     return new Map([...ports].map(([name, port]) => [name, { host: host.address.host, port }]));
   const tunnels = await openTunnels(host, ports);
-  closings.push({ what: 'tunnels', undo: async () => tunnels[Symbol.asyncDispose]() });
+  defer('disconnect', () => tunnels[Symbol.asyncDispose]());
   return tunnels.endpoints;
 }
 
@@ -296,36 +252,14 @@ function peerOf(seats: readonly Seat[], to: string, port: string): Endpoint {
 
 /** The links, and by what their faults are made, as the agents have found. */
 async function linksOf(
-  seats: readonly Seat[],
-  keepers: readonly KeeperClient[],
+  seats: readonly (Seat & NetMember)[],
   promised: LinkMeans,
   { needs, peerPorts, clock }: ProvisionRequest,
 ): Promise<{ readonly net: Net; readonly means: LinkMeans }> {
-  if (!needsLinks(needs)) return { net: UNTOUCHED, means: promised };
   const numbers = [...new Set(seats.flatMap(({ ports }) => peerPorts.flatMap((port) => ports.get(port) ?? [])))];
   const spared = [...new Set(seats.map(({ installed }) => installed.sshPort))];
-  const trials = await allOf(
-    seats.map(async ({ name }, i) => {
-      const peers = seats
-        .filter((other) => other.name !== name)
-        .map((other) => ({ name: other.name, address: other.address }));
-      return [name, await at(keepers, i).setup({ peers, peerPorts: numbers, spared })] as const;
-    }),
-  );
-  const means = meansFound(promised, new Map(trials), needs);
-  const net = new CalibratedNet(
-    new AgentNet(
-      seats.map(({ name, address }, i) => ({ name, address, agent: at(keepers, i) })),
-      clock,
-      (states) => meansOf(means, states),
-    ),
-  );
+  const means = meansFound(promised, await setUpLinks(seats, numbers, spared), needs);
+  const net = new CalibratedNet(seats, clock, means);
   await net.calibrate();
   return { net, means };
-}
-
-function at<T>(items: readonly T[], index: number): T {
-  const item = items[index];
-  if (item === undefined) throw new FaultlineError('no-nodes', `there is no node ${index + 1}`);
-  return item;
 }

@@ -1,11 +1,10 @@
 import type Docker from 'dockerode';
-import { FaultlineError } from '../../../src/index.js';
+import { FaultlineError, heeding } from '../../../src/index.js';
 import { reasonOf, statusOf } from '../deadline.js';
 import { describeAddress, engineAddress, hostOf, type EngineAddress, type Environment } from './address.js';
 import { factsOf, type EngineFacts } from './facts.js';
 import { engineDown, NoAnswer } from './failure.js';
-import { sshAgent } from './ssh-agent.js';
-import { sshHostname } from './ssh-host.js';
+import { sshAgent, sshHostname } from './ssh-agent.js';
 
 /** A Docker engine that answered and is fit for runs. */
 export interface Engine {
@@ -89,7 +88,7 @@ async function ask(
   const timer = setTimeout(() => controller.abort(), ms);
   let answer: unknown;
   try {
-    answer = await Promise.race([request(controller.signal), aborted(controller.signal)]);
+    answer = await heeding(controller.signal, request(controller.signal));
   } catch (error) {
     if (controller.signal.aborted) throw engineDown(address, new NoAnswer(ms));
     throw engineDown(
@@ -104,12 +103,6 @@ async function ask(
   if (typeof answer !== 'object' || answer === null || Buffer.isBuffer(answer))
     throw engineDown(address, new Error(`what answers GET ${what} is no Docker engine`));
   return answer as Readonly<Record<string, unknown>>;
-}
-
-function aborted(signal: AbortSignal): Promise<never> {
-  return new Promise((_, reject) =>
-    signal.addEventListener('abort', () => reject(new Error('aborted')), { once: true }),
-  );
 }
 
 function checkVersion(address: EngineAddress, version: Readonly<Record<string, unknown>>): void {

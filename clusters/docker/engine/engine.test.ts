@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { describeAddress, engineAddress, hostOf } from './address.js';
 import { connectEngine } from './connect.js';
-import { factRows, factsOf } from './facts.js';
+import { factsOf } from './facts.js';
 import { engineDown } from './failure.js';
 
 const servers: (Server | NetServer)[] = [];
@@ -184,7 +184,7 @@ describe('an engine that is there', () => {
       security: ['seccomp', 'rootless'],
     });
     expect(engine.host).toBeUndefined();
-    expect(factRows(engine.facts).find(([name]) => name === 'memory')).toEqual(['memory', '8.0 GiB']);
-    expect(factRows(factsOf({}, {})).find(([name]) => name === 'cgroup')).toEqual(['cgroup', 'version ?']);
+    expect(engine.facts.memoryBytes).toBe(8 * 2 ** 30);
+    expect(factsOf({}, {}).cgroupVersion).toBe('?');
   });
 });

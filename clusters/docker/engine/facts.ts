@@ -40,18 +40,6 @@ export function factsOf(
   };
 }
 
-/** The facts as rows of a table: name and value. */
-export function factRows(facts: EngineFacts): readonly (readonly [string, string])[] {
-  return [
-    ['engine', `${facts.version} (API ${facts.apiVersion})`],
-    ['system', `${facts.system}, ${facts.os}/${facts.architecture}, kernel ${facts.kernel}`],
-    ['cpus', String(facts.cpus)],
-    ['memory', `${(facts.memoryBytes / 2 ** 30).toFixed(1)} GiB`],
-    ['cgroup', `version ${facts.cgroupVersion}`],
-    ['security', facts.security.length === 0 ? 'none' : facts.security.join(', ')],
-  ];
-}
-
 function text(value: unknown): string {
   return typeof value === 'string' && value !== '' ? value : '?';
 }

@@ -124,3 +124,18 @@ function connectionOf(args: readonly string[]): Duplex {
   });
   return stream;
 }
+
+/**
+ * The host that ssh would connect to under a name, which may be an alias of its configuration: published ports are
+ * reached there. The name itself if ssh does not say.
+ */
+export async function sshHostname(name: string): Promise<string> {
+  const { execa } = await import('execa');
+  const { stdout, failed } = await execa('ssh', ['-G', '--', name], {
+    reject: false,
+    timeout: CONNECT_SECONDS * 1000,
+    stdin: 'ignore',
+  });
+  const found = failed ? undefined : /^hostname (\S+)$/m.exec(stdout)?.[1];
+  return found ?? name;
+}

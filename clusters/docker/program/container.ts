@@ -11,6 +11,7 @@ import {
   type ProgramState,
   type StopSignal,
 } from '../../../src/index.js';
+import { endsWithin } from '../../shared/async.js';
 import { ignoringGone, reasonOf, statusOf, withDeadline } from '../deadline.js';
 
 const SIGNAL_MS = 10_000;
@@ -245,7 +246,7 @@ export class ProgramContainer {
     const life = this.#life;
     if (life === undefined || life.end !== undefined) return true;
     if ((await this.state()) !== 'stopped') return false;
-    return this.#overWithin(life, SIGNAL_MS);
+    return endsWithin(life.over, SIGNAL_MS, this.#clock);
   }
 
   /** Resolves when this life is over. */
@@ -263,7 +264,7 @@ export class ProgramContainer {
   async #kill(life: Life): Promise<void> {
     life.asked = true;
     await this.#tolerant(life, this.#container.kill({ signal: 'SIGKILL' }));
-    if (!(await this.#overWithin(life, SIGNAL_MS)))
+    if (!(await endsWithin(life.over, SIGNAL_MS, this.#clock)))
       throw new FaultlineError('signal-failed', `the container did not end within ${SIGNAL_MS} ms of SIGKILL`, {
         hint: 'It may hang in the kernel (state D, a slow disk?).',
       });
@@ -273,7 +274,7 @@ export class ProgramContainer {
     life.asked = true;
     if ((await this.state()) === 'paused') await this.#tolerant(life, this.#container.unpause());
     await this.#tolerant(life, this.#container.kill({ signal: this.#stopSignal }));
-    if (!(await this.#overWithin(life, TERMINATE_MS))) await this.#kill(life);
+    if (!(await endsWithin(life.over, TERMINATE_MS, this.#clock))) await this.#kill(life);
   }
 
   /** A program that ends while it is signalled is no failure of the signal. */
@@ -284,17 +285,6 @@ export class ProgramContainer {
       if (life.end !== undefined || !(await this.#inspect()).State.Running) return;
       throw new FaultlineError('signal-failed', reasonOf(cause), { cause });
     }
-  }
-
-  async #overWithin(life: Life, ms: number): Promise<boolean> {
-    const giveUp = new AbortController();
-    const late = this.#clock.sleep(ms, giveUp.signal).then(
-      () => false,
-      () => false,
-    );
-    const inTime = await Promise.race([life.over.then(() => true), late]);
-    giveUp.abort();
-    return inTime;
   }
 
   /** Waits for the end of a life and says how it was. The engine's answer comes when the container has stopped. */

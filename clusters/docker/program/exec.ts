@@ -1,6 +1,7 @@
 import { PassThrough, type Readable } from 'node:stream';
 import type Docker from 'dockerode';
 import { FaultlineError, type ExecResult } from '../../../src/index.js';
+import { orTimeout } from '../../shared/async.js';
 import { ignoringGone, reasonOf, withDeadline } from '../deadline.js';
 
 export interface ExecRequest {
@@ -110,20 +111,9 @@ function gather(
 }
 
 async function until<T>(work: Promise<T>, timeoutMs: number, argv: readonly string[], giveUp: () => void): Promise<T> {
-  let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<never>((_, reject) => {
-    timer = setTimeout(
-      () => reject(new FaultlineError('exec-timeout', `${argv.join(' ')}: not done within ${timeoutMs} ms`)),
-      timeoutMs,
-    );
-  });
-  try {
-    return await Promise.race([work, late]);
-  } catch (error) {
+  const message = `${argv.join(' ')}: not done within ${timeoutMs} ms`;
+  return orTimeout(work, timeoutMs, () => new FaultlineError('exec-timeout', message)).catch((error: unknown) => {
     giveUp();
-    work.catch(() => undefined);
     throw error;
-  } finally {
-    clearTimeout(timer);
-  }
+  });
 }

@@ -1,16 +1,15 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Random, realClock, type ProvisionRequest } from '../../../src/index.js';
-import type { DockerCluster } from '../cluster.js';
-import { provisionDocker } from '../provision.js';
+import { Random, realClock, type Cluster, type ProvisionRequest } from '../../../src/index.js';
+import { dockerProvider } from '../index.js';
 
 let runs = 0;
 
 /** A cluster of one node for a test, with the run's folder, which goes with it. */
 export interface Provisioned extends AsyncDisposable {
   readonly runId: string;
-  readonly cluster: DockerCluster;
+  readonly cluster: Cluster;
 }
 
 /** Provisions as a run would; `more` says what is different. */
@@ -19,7 +18,7 @@ export async function provisioned(more: Partial<ProvisionRequest> = {}): Promise
   const runDir = await mkdtemp(join(tmpdir(), 'fl-cluster-'));
   const removeFolder = (): Promise<void> => rm(runDir, { recursive: true, force: true });
   try {
-    const cluster = await provisionDocker({
+    const cluster = await dockerProvider.provision({
       runId,
       runDir,
       nodeCount: 1,
@@ -32,7 +31,11 @@ export async function provisioned(more: Partial<ProvisionRequest> = {}): Promise
       signal: new AbortController().signal,
       ...more,
     });
-    return { runId, cluster, [Symbol.asyncDispose]: () => cluster[Symbol.asyncDispose]().finally(removeFolder) };
+    return {
+      runId,
+      cluster,
+      [Symbol.asyncDispose]: () => Promise.resolve(cluster[Symbol.asyncDispose]()).finally(removeFolder),
+    };
   } catch (error) {
     await removeFolder();
     throw error;

@@ -1,5 +1,6 @@
 import { createServer, type Server, type Socket } from 'node:net';
-import { FaultlineError, type Endpoint } from '../../../src/index.js';
+import { type Endpoint } from '../../../src/index.js';
+import { endpointOf, listen, stopListening } from './listener.js';
 import type { Relay } from './relay.js';
 
 /**
@@ -19,34 +20,17 @@ export class Gate {
   /** Listens on a free port. Whom `relayFor` knows no relay for is refused. Throws FaultlineError `relay-listen`. */
   static async open(host: string, relayFor: (socket: Socket) => Promise<Relay | undefined>): Promise<Gate> {
     const gate = new Gate(relayFor);
-    await new Promise<void>((resolve, reject) => {
-      gate.#server.once('error', (cause) =>
-        reject(
-          new FaultlineError(
-            'relay-listen',
-            `no port on ${host} for an address that a node announces: ${cause.message}`,
-            { cause },
-          ),
-        ),
-      );
-      gate.#server.listen({ host, port: 0 }, resolve);
-    });
-    // As for a relay: an accept that fails costs the dialler its connection only.
-    gate.#server.removeAllListeners('error').on('error', () => undefined);
+    await listen(gate.#server, host, 'an address that a node announces');
     return gate;
   }
 
   get endpoint(): Endpoint {
-    const address = this.#server.address();
-    if (address === null || typeof address === 'string')
-      throw new FaultlineError('relay-closed', 'the relay is closed');
-    return { host: address.address, port: address.port };
+    return endpointOf(this.#server, 'relay');
   }
 
   /** Stops listening; the connections are the relays'. Idempotent. */
   async close(): Promise<void> {
-    if (!this.#server.listening) return;
-    await new Promise<void>((resolve) => this.#server.close(() => resolve()));
+    await stopListening(this.#server);
   }
 
   async #accept(socket: Socket): Promise<void> {

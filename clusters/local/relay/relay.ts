@@ -1,7 +1,8 @@
 import { createServer, type Server, type Socket } from 'node:net';
-import { FaultlineError, type Endpoint } from '../../../src/index.js';
+import { type Endpoint } from '../../../src/index.js';
 import { Connection } from './connection.js';
 import type { Link } from './link.js';
+import { endpointOf, listen, stopListening } from './listener.js';
 
 /** Connections that one relay carries at a time; more are refused. */
 const MAX_CONNECTIONS = 1024;
@@ -34,36 +35,19 @@ export class Relay {
     host: string,
   ): Promise<Relay> {
     const relay = new Relay(links, target);
-    await new Promise<void>((resolve, reject) => {
-      relay.#server.once('error', (cause) =>
-        reject(
-          new FaultlineError(
-            'relay-listen',
-            `no port on ${host} for the relay from ${links.forth.from} to ${links.forth.to}: ${cause.message}`,
-            { cause },
-          ),
-        ),
-      );
-      relay.#server.listen({ host, port: 0 }, resolve);
-    });
-    // An accept that fails (out of file descriptors) costs the dialler its connection, not us the relay.
-    relay.#server.removeAllListeners('error').on('error', () => undefined);
+    await listen(relay.#server, host, `the relay from ${links.forth.from} to ${links.forth.to}`);
     return relay;
   }
 
   /** Where to dial. */
   get endpoint(): Endpoint {
-    const address = this.#server.address();
-    if (address === null || typeof address === 'string')
-      throw new FaultlineError('relay-closed', 'the relay is closed');
-    return { host: address.address, port: address.port };
+    return endpointOf(this.#server, 'relay');
   }
 
   /** Breaks its connections and stops listening. Idempotent. */
   async close(): Promise<void> {
     for (const connection of [...this.#connections]) connection.destroy();
-    if (!this.#server.listening) return;
-    await new Promise<void>((resolve) => this.#server.close(() => resolve()));
+    await stopListening(this.#server);
   }
 
   /** Takes a connection of the dialler, from which nothing has been read yet, to the port. */

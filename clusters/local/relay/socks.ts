@@ -1,5 +1,6 @@
 import { createServer, type Server, type Socket } from 'node:net';
-import { FaultlineError, type Endpoint } from '../../../src/index.js';
+import { type Endpoint } from '../../../src/index.js';
+import { endpointOf, listen, stopListening } from './listener.js';
 import type { Relay } from './relay.js';
 
 /** A greeting and a request are shorter, octets: whoever sends more speaks another language. */
@@ -31,28 +32,18 @@ export class Socks {
   /** Listens on a free port of the loopback address. Throws FaultlineError `relay-listen`. */
   static async open(find: (host: string, port: number) => Relay | undefined, host: string): Promise<Socks> {
     const socks = new Socks(find);
-    await new Promise<void>((resolve, reject) => {
-      socks.#server.once('error', (cause) =>
-        reject(new FaultlineError('relay-listen', `no port on ${host} for a proxy: ${cause.message}`, { cause })),
-      );
-      socks.#server.listen({ host, port: 0 }, resolve);
-    });
-    socks.#server.removeAllListeners('error').on('error', () => undefined);
+    await listen(socks.#server, host, 'a proxy');
     return socks;
   }
 
   get endpoint(): Endpoint {
-    const address = this.#server.address();
-    if (address === null || typeof address === 'string')
-      throw new FaultlineError('relay-closed', 'the proxy is closed');
-    return { host: address.address, port: address.port };
+    return endpointOf(this.#server, 'proxy');
   }
 
   /** Stops listening; connections that a relay carries are the relay's. Idempotent. */
   async close(): Promise<void> {
     for (const socket of this.#greeting) socket.destroy();
-    if (!this.#server.listening) return;
-    await new Promise<void>((resolve) => this.#server.close(() => resolve()));
+    await stopListening(this.#server);
   }
 
   #greet(socket: Socket): void {

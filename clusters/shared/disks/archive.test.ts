@@ -17,7 +17,7 @@ describe('an archive of one file', () => {
       fc.asyncProperty(
         fc.array(fc.oneof(zeros, bytes), { maxLength: 6 }).map((parts) => Buffer.concat(parts)),
         async (content) => {
-          await unpack(packFile('a', content), join(folder, 'a'));
+          await unpack(await packFile('a', content), join(folder, 'a'));
           expect(readFileSync(join(folder, 'a')).equals(content)).toBe(true);
         },
       ),
@@ -26,7 +26,7 @@ describe('an archive of one file', () => {
   });
 
   it('takes no room for zeros', async () => {
-    await unpack(packFile('b', Buffer.alloc(1 << 24)), join(folder, 'b'));
+    await unpack(await packFile('b', Buffer.alloc(1 << 24)), join(folder, 'b'));
     const { size, blocks } = statSync(join(folder, 'b'));
     expect([size, blocks * 512 < size / 2]).toEqual([1 << 24, true]);
   });
@@ -34,7 +34,7 @@ describe('an archive of one file', () => {
   it('that is torn or names a file outside is an error, and no other one comes after it', async () => {
     const torn = Readable.from([Buffer.from('no archive at all'.repeat(100))]);
     await expect(unpack(torn, join(folder, 'c'))).rejects.toThrow();
-    await expect(unpack(packFile('d/../../e', Buffer.alloc(5)), join(folder, 'd'))).rejects.toThrow(
+    await expect(unpack(await packFile('d/../../e', Buffer.alloc(5)), join(folder, 'd'))).rejects.toThrow(
       'leaves the folder',
     );
   });

@@ -1,10 +1,10 @@
 import { mkdir, open } from 'node:fs/promises';
 import { dirname, join, resolve, sep } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { extract, pack } from 'tar-stream';
 
 /** A tar archive with one file. */
-export function packFile(name: string, bytes: Buffer): NodeJS.ReadableStream {
+export async function packFile(name: string, bytes: Buffer): Promise<NodeJS.ReadableStream> {
+  const { pack } = await import('tar-stream');
   const archive = pack();
   archive.entry({ name, mode: 0o755, mtime: new Date(0) }, bytes);
   archive.finalize();
@@ -16,6 +16,9 @@ export function packFile(name: string, bytes: Buffer): NodeJS.ReadableStream {
  * files and folders only; an entry that would leave `target` ends it with an error.
  */
 export async function unpack(stream: NodeJS.ReadableStream, target: string): Promise<void> {
+  // The pipeline reports an error that comes while the module loads; until then it must not go unhandled.
+  stream.on('error', () => undefined);
+  const { extract } = await import('tar-stream');
   const archive = extract();
   const done = pipeline(stream, archive as unknown as NodeJS.WritableStream);
   // An entry that cannot be written is told first, and nobody waits for this then.

@@ -13,9 +13,9 @@ export class AgentError extends Error {
 }
 
 /** Runs a command of the image with some input and gives its output. Throws AgentError `command` with what it said. */
-export function run(argv: readonly [string, ...string[]], input = ''): Promise<string> {
+export function run(argv: readonly string[], input = ''): Promise<string> {
   return new Promise((resolve, reject) => {
-    const [file, ...args] = argv;
+    const [file = '', ...args] = argv;
     const child = spawn(file, args, { stdio: ['pipe', 'pipe', 'pipe'], timeout: COMMAND_MS, killSignal: 'SIGKILL' });
     let [out, err] = ['', ''];
     child.stdout.setEncoding('utf8').on('data', (text: string) => (out += text));

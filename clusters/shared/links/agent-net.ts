@@ -8,9 +8,11 @@ import {
   type LinkStats,
   type Net,
 } from '../../../src/index.js';
-import type { LINK_REQUESTS } from '../helpers/agent-requests.js';
+import { allOf, Turns } from '../async.js';
+import type { LINK_REQUESTS, PacketTrial, Peer } from '../helpers/agent-requests.js';
 import type { Calls } from '../helpers/requests.js';
 import { combineFaults, WHOLE, type LinkState } from './link-state.js';
+import { meansOf, type LinkMeans } from './means.js';
 
 /** What a probe sends along each link: so many datagrams, so far apart. */
 const PROBE = { count: 20, gapMs: 4 } as const;
@@ -19,10 +21,22 @@ const PATIENCE_MS = 120;
 const LONGEST_MS = 900;
 
 /** A node's agent and where its peers reach it. */
-export interface NetMember {
-  readonly name: string;
-  readonly address: string;
+export interface NetMember extends Peer {
   readonly agent: Calls<typeof LINK_REQUESTS>;
+}
+
+/** Introduces every agent to its peers. Returns by node how it can disturb packets. `spared` ports are never cut. */
+export async function setUpLinks(
+  members: readonly NetMember[],
+  peerPorts: number[],
+  spared: number[] = [],
+): Promise<ReadonlyMap<string, PacketTrial>> {
+  const everyone = members.map(({ name, address, mac }) => ({ name, address, ...(mac === undefined ? {} : { mac }) }));
+  const trials = members.map(async ({ name, agent }) => {
+    const peers = everyone.filter((peer) => peer.name !== name);
+    return [name, await agent.setup({ peers, peerPorts, spared })] as const;
+  });
+  return new Map(await allOf(trials));
 }
 
 /**
@@ -32,16 +46,16 @@ export interface NetMember {
 export class AgentNet implements Net {
   readonly #members: ReadonlyMap<string, NetMember>;
   readonly #clock: Clock;
-  readonly #by: (states: readonly LinkState[]) => string;
+  readonly #means: LinkMeans;
   readonly #faults = new Map<string, readonly LinkFault[]>();
-  #turn: Promise<unknown> = Promise.resolve();
+  /** One change after the other: the last one that was asked for is the one in force. */
+  readonly #turns = new Turns();
   #probes = 0;
 
-  /** `by` names the means that a state of links takes. */
-  constructor(members: readonly NetMember[], clock: Clock, by: (states: readonly LinkState[]) => string) {
+  constructor(members: readonly NetMember[], clock: Clock, means: LinkMeans) {
     this.#members = new Map(members.map((member) => [member.name, member]));
     this.#clock = clock;
-    this.#by = by;
+    this.#means = means;
   }
 
   async apply(owner: string, faults: readonly LinkFault[]): Promise<AppliedFaults> {
@@ -49,7 +63,7 @@ export class AgentNet implements Net {
       if (!this.#members.has(from) || !this.#members.has(to) || from === to)
         throw new FaultlineError('no-such-link', `there is no link from "${from}" to "${to}"`);
     }
-    return this.#inTurn(async () => {
+    return this.#turns.take(async () => {
       if (faults.length === 0) this.#faults.delete(owner);
       else this.#faults.set(owner, faults);
       return this.#send(faults);
@@ -61,7 +75,7 @@ export class AgentNet implements Net {
   }
 
   async heal(): Promise<void> {
-    await this.#inTurn(async () => {
+    await this.#turns.take(async () => {
       this.#faults.clear();
       await this.#send([]);
     });
@@ -132,7 +146,7 @@ export class AgentNet implements Net {
   async #send(faults: readonly LinkFault[]): Promise<AppliedFaults> {
     const states = this.#states();
     const fromNs = this.#clock.now();
-    const ends = await Promise.allSettled(
+    await allOf(
       [...this.#members.values()].map(({ name, agent }) => {
         const incoming = [...this.#members.keys()]
           .filter((other) => other !== name)
@@ -143,9 +157,8 @@ export class AgentNet implements Net {
         return agent.applyLinks({ incoming, outgoing });
       }),
     );
-    const failed = ends.find((end) => end.status === 'rejected');
-    if (failed !== undefined) throw failed.reason;
-    return { by: this.#by(faults.map((fault) => combineFaults([fault]))), interval: [fromNs, this.#clock.now()] };
+    const added = faults.map((fault) => combineFaults([fault]));
+    return { by: meansOf(this.#means, added), interval: [fromNs, this.#clock.now()] };
   }
 
   /** What governs each link that has a fault. */
@@ -161,13 +174,6 @@ export class AgentNet implements Net {
   #allLinks(): readonly LinkName[] {
     const names = [...this.#members.keys()];
     return names.flatMap((from) => names.flatMap((to) => (from === to ? [] : [{ from, to }])));
-  }
-
-  /** One change after the other: the last one that was asked for is the one in force. */
-  async #inTurn<T>(work: () => Promise<T>): Promise<T> {
-    const mine = this.#turn.then(work, work);
-    this.#turn = mine;
-    return mine;
   }
 }
 
@@ -189,4 +195,32 @@ function wire({ drop, bytesPerSecond, ...rest }: LinkState): Omit<LinkState, 'dr
     ...(drop === undefined ? {} : { drop }),
     ...(bytesPerSecond === Infinity ? {} : { bytesPerSecond }),
   };
+}
+
+/**
+ * The links between hosts, each of which has a clock of its own: what a datagram takes on its way can only be told
+ * beyond what it took before any fault. Those clocks are slewed by NTP as a rule, and drift by less than a millisecond
+ * in a run.
+ */
+export class CalibratedNet extends AgentNet {
+  readonly #usualMs = new Map<string, number>();
+
+  /** Learns what links take that have no fault; the quickest of a few probes. */
+  async calibrate(rounds = 2): Promise<void> {
+    for (let i = 0; i < rounds; i++) {
+      for (const { from, to, meanMs } of await super.probe()) {
+        if (meanMs !== null)
+          this.#usualMs.set(`${from}>${to}`, Math.min(meanMs, this.#usualMs.get(`${from}>${to}`) ?? Infinity));
+      }
+    }
+  }
+
+  override async probe(links?: readonly LinkName[]): Promise<readonly LinkProbe[]> {
+    return (await super.probe(links)).map((probe) => {
+      const usual = this.#usualMs.get(`${probe.from}>${probe.to}`) ?? 0;
+      const beyond = (ms: number | null): number | null =>
+        ms === null ? null : Math.max(0, Math.round((ms - usual) * 100) / 100);
+      return { ...probe, meanMs: beyond(probe.meanMs), maxMs: beyond(probe.maxMs) };
+    });
+  }
 }

@@ -1,4 +1,5 @@
-import type { Handlers } from '../helpers/requests.js';
+import { Turns } from '../async.js';
+import type { Handlers, Message } from '../helpers/requests.js';
 import { AgentError, run } from '../helpers/run-tool.js';
 import { Netem, tryNetem } from './netem.js';
 import { Nft } from './nft.js';
@@ -34,9 +35,9 @@ export class KernelLinks {
   #linked = false;
   #peers: readonly Peer[] = [];
   #peerPorts: readonly number[] = [];
-  #turn: Promise<unknown> = Promise.resolve();
+  readonly #turns = new Turns();
 
-  constructor({ runId, self, device }: AgentConfig, onEvent: (event: Readonly<Record<string, unknown>>) => void) {
+  constructor({ runId, self, device }: AgentConfig, onEvent: (event: Message) => void) {
     this.#names = tableNames(runId);
     this.#nft = new Nft(this.#names.mark);
     this.#prober = new Prober(self);
@@ -45,8 +46,8 @@ export class KernelLinks {
   }
 
   readonly handlers: Handlers<typeof LINK_REQUESTS> = {
-    setup: ({ peers, peerPorts, spared }) => this.#inTurn(() => this.#setup(peers, peerPorts, spared)),
-    applyLinks: ({ incoming, outgoing }) => this.#inTurn(() => this.#apply(incoming, outgoing)),
+    setup: ({ peers, peerPorts, spared }) => this.#turns.take(() => this.#setup(peers, peerPorts, spared)),
+    applyLinks: ({ incoming, outgoing }) => this.#turns.take(() => this.#apply(incoming, outgoing)),
     stats: () => this.#stats(),
     heal: () => this.heal(),
     probeSend: ({ to, nonce, count, gapMs }) => this.#prober.send(to, nonce, count, gapMs),
@@ -55,7 +56,7 @@ export class KernelLinks {
 
   /** Opens every link; what fails keeps nothing else from being opened, and is thrown then. Idempotent. */
   async heal(): Promise<void> {
-    await this.#inTurn(async () => {
+    await this.#turns.take(async () => {
       this.#inForce = undefined;
       const failures: unknown[] = [];
       const note = (error: unknown): void => void failures.push(error);
@@ -137,12 +138,6 @@ export class KernelLinks {
   #refuseIfNotLinked(): void {
     if (!this.#linked)
       throw new AgentError('no-links', 'this run has no need of link faults, and its links were not prepared for any');
-  }
-
-  async #inTurn<T>(work: () => Promise<T>): Promise<T> {
-    const mine = this.#turn.then(work, work);
-    this.#turn = mine;
-    return mine;
   }
 }
 

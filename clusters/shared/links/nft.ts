@@ -1,5 +1,6 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import type { Readable, Writable } from 'node:stream';
+import { Turns } from '../async.js';
 import { AgentError } from '../helpers/run-tool.js';
 
 const ANSWER_MS = 10_000;
@@ -22,7 +23,7 @@ export class Nft {
   #open: Conversation | undefined;
   #text = '';
   #waiting: ((answer: string | AgentError) => void) | undefined;
-  #turn: Promise<unknown> = Promise.resolve();
+  readonly #turns = new Turns();
 
   /** `table`: the one with the end mark, of the family inet. */
   constructor(table: string) {
@@ -34,18 +35,12 @@ export class Nft {
    * Carries out commands in one transaction. Throws AgentError `command` with what nft said; then nothing has changed.
    */
   async change(commands: readonly string[]): Promise<void> {
-    await this.#ask(commands.join('; '));
+    await this.#turns.take(() => this.#exchange(commands.join('; ')));
   }
 
   /** The JSON that answers a `list` command. Throws AgentError `command`. */
   async list(what: string): Promise<string> {
-    return this.#ask(`list ${what}`);
-  }
-
-  async #ask(line: string): Promise<string> {
-    const mine = this.#turn.then(() => this.#exchange(line));
-    this.#turn = mine.catch(() => undefined);
-    return mine;
+    return this.#turns.take(() => this.#exchange(`list ${what}`));
   }
 
   async #exchange(line: string): Promise<string> {

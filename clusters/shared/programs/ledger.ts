@@ -2,6 +2,7 @@ import { appendFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { FaultlineError } from '../../../src/index.js';
+import { parseMessage } from '../helpers/requests.js';
 import { findProcess } from './process-table.js';
 
 /** File in the run's folder that lists what was made for the run, one JSON line each, written when it was made. */
@@ -39,6 +40,11 @@ export interface ProcessName {
 /** This process. */
 export function selfName(): ProcessName {
   return { pid: process.pid, startTicks: findProcess(process.pid)?.startTicks ?? '' };
+}
+
+/** The variables that mark a process as belonging to a node of this controller's run. */
+export function marksOf(runId: string, node: string): Readonly<Record<string, string>> {
+  return { [RUN_VARIABLE]: runId, [NODE_VARIABLE]: node, [CONTROLLER_VARIABLE]: formatName(selfName()) };
 }
 
 /** Whether that very process lives. */
@@ -79,15 +85,7 @@ export function readLedger(path: string): readonly Resource[] {
     return [];
   }
   return text.split('\n').flatMap((line) => {
-    const parsed = resourceSchema.safeParse(parseJson(line));
+    const parsed = resourceSchema.safeParse(parseMessage(line));
     return parsed.success ? [parsed.data] : [];
   });
-}
-
-function parseJson(line: string): unknown {
-  try {
-    return JSON.parse(line);
-  } catch {
-    return undefined;
-  }
 }

@@ -1,5 +1,5 @@
 import { cp, mkdir } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import {
   FaultlineError,
@@ -17,12 +17,14 @@ import {
   type ProgramState,
   type UnexpectedExit,
 } from '../../../src/index.js';
+import { Turns } from '../async.js';
 import { emptyFolder } from '../disks/files.js';
-import { forgetFaketime, type NodeClock } from '../process/clock.js';
+import { forgetFaketime, NodeClock } from '../process/clock.js';
 import { runCommand } from './command.js';
 import type { DirectClocks } from '../clocks/direct-clocks.js';
 import { FolderDisk } from '../disks/folder-disk.js';
-import { noteResource } from './ledger.js';
+import { marksOf, noteResource } from './ledger.js';
+import { noPort, onNode } from './node-errors.js';
 import { killMarked, signalGroup } from './process-table.js';
 import { Program } from './program.js';
 import { isTraced, type TracerSpec } from '../process/tracer.js';
@@ -33,6 +35,8 @@ const EXEC_TIMEOUT_MS = 30_000;
 const STOP_LOOKS = 10;
 /** While a clock is wrong, processes that have begun since are looked for so often. */
 const MIND_MS = 250;
+/** What a program inherits of our environment, unless it asks for something else. */
+const INHERITED = ['PATH', 'HOME', 'USER', 'LANG', 'LC_ALL', 'TZ', 'TMPDIR', 'LD_LIBRARY_PATH'];
 
 export interface ProcessNodeSpec {
   readonly name: string;
@@ -48,13 +52,9 @@ export interface ProcessNodeSpec {
   readonly wayForAll: (port: string) => Endpoint;
   /** The address that its program should dial from; see Node.source. */
   readonly source: string | undefined;
-  /** What every process of the node finds in its environment, unless the program asks for something else. */
-  readonly environment: Readonly<Record<string, string>>;
-  /** What it finds there in any case: whose it is. */
-  readonly marks: Readonly<Record<string, string>>;
   readonly clock: Clock;
-  /** The wall clock of its programs, if the run needs it to be settable. */
-  readonly wallClock?: NodeClock;
+  /** Where libfaketime is, if the run needs to set the wall clock of its programs. */
+  readonly faketime: string | undefined;
   readonly onUnexpectedExit: (exit: UnexpectedExit) => void;
 }
 
@@ -69,10 +69,15 @@ export class ProcessNode implements Node, AsyncDisposable {
   readonly logDir: string;
   readonly disk: Disk;
   readonly #spec: ProcessNodeSpec;
+  readonly #environment: Record<string, string> = {};
+  /** The variables that say whose a process is. Every process of the node has them. */
+  readonly #marks: Readonly<Record<string, string>>;
+  readonly #wallClock: NodeClock | undefined;
   readonly #commands = new Set<number>();
   #program: Program | undefined;
   #lastStart: ProgramSpec | undefined;
-  #turn: Promise<unknown> = Promise.resolve();
+  /** Starts, restarts and signals take turns: none sees another's half-done work. Each is bounded in time. */
+  readonly #turns = new Turns();
   #closed = false;
   #traces = 0;
   #minder: NodeJS.Timeout | undefined;
@@ -84,6 +89,10 @@ export class ProcessNode implements Node, AsyncDisposable {
     this.dataDir = join(spec.runDir, 'nodes', spec.name, 'data');
     this.logDir = join(spec.runDir, 'nodes', spec.name, 'log');
     this.disk = new FolderDisk(spec.name, this.dataDir, () => this.#tracing());
+    for (const name of INHERITED) if (process.env[name] !== undefined) this.#environment[name] = process.env[name];
+    this.#marks = marksOf(spec.runId, spec.name);
+    const clockFile = resolve(spec.runDir, 'nodes', spec.name, 'clock', 'rc');
+    this.#wallClock = spec.faketime === undefined ? undefined : new NodeClock(clockFile, spec.faketime, spec.clock);
   }
 
   /** Makes the node's folders. */
@@ -97,12 +106,7 @@ export class ProcessNode implements Node, AsyncDisposable {
   }
 
   listen(port: string): Endpoint {
-    const number = this.#spec.ports.get(port);
-    if (number === undefined)
-      throw new FaultlineError('no-such-port', `${this.name} has no port "${port}"`, {
-        hint: `It has: ${[...this.#spec.ports.keys()].join(', ')}.`,
-      });
-    return { host: LOOPBACK, port: number };
+    return { host: LOOPBACK, port: this.ports.get(port) ?? noPort(this.name, port, this.ports) };
   }
 
   peer(to: string, port: string): Endpoint {
@@ -154,7 +158,7 @@ export class ProcessNode implements Node, AsyncDisposable {
     options: { readonly timeoutMs?: number; readonly input?: string } = {},
   ): Promise<ExecResult> {
     this.#refuseIfClosed();
-    const env = { ...this.#spec.environment, ...this.#spec.marks, ...this.#spec.wallClock?.environment };
+    const env = { ...this.#environment, ...this.#marks, ...this.#wallClock?.environment };
     let group: number | undefined;
     try {
       return await runCommand(argv, { cwd: this.dataDir, env, timeoutMs: EXEC_TIMEOUT_MS, ...options }, (pid) => {
@@ -162,9 +166,7 @@ export class ProcessNode implements Node, AsyncDisposable {
         this.#commands.add(pid);
       });
     } catch (error) {
-      throw error instanceof FaultlineError
-        ? new FaultlineError(error.code, `${this.name}: ${error.message}`, { cause: error })
-        : error;
+      throw error instanceof FaultlineError ? onNode(this.name, error) : error;
     } finally {
       if (group !== undefined) {
         this.#commands.delete(group);
@@ -182,7 +184,7 @@ export class ProcessNode implements Node, AsyncDisposable {
   }
 
   async start(spec: ProgramSpec): Promise<void> {
-    await this.#inTurn(async () => {
+    await this.#turns.take(async () => {
       if (await this.#running()) throw new FaultlineError('already-running', `${this.name} runs a program already`);
       this.#lastStart = spec;
       await this.#launch(spec);
@@ -190,7 +192,7 @@ export class ProcessNode implements Node, AsyncDisposable {
   }
 
   async restart(options: { readonly mayEnd?: boolean } = {}): Promise<void> {
-    await this.#inTurn(async () => {
+    await this.#turns.take(async () => {
       if (await this.#running()) return;
       if (this.#lastStart === undefined)
         throw new FaultlineError('never-started', `${this.name} has no program to start again`);
@@ -208,18 +210,13 @@ export class ProcessNode implements Node, AsyncDisposable {
     this.#program?.expectEnd(expected);
   }
 
-  /** Whether its clock can be set. */
-  get hasClock(): boolean {
-    return this.#spec.wallClock !== undefined;
-  }
-
   async setClock(setting: ClockSetting): Promise<void> {
-    if (this.#spec.wallClock === undefined)
+    if (this.#wallClock === undefined)
       throw new FaultlineError('no-clock', `${this.name}: its programs were not started with a clock of their own`);
     this.#refuseIfClosed();
-    await this.#spec.wallClock.set(setting);
+    await this.#wallClock.set(setting);
     clearInterval(this.#minder);
-    if (this.#spec.wallClock.isWrong)
+    if (this.#wallClock.isWrong)
       this.#minder = setInterval(() => void this.#reachProgram().catch(() => undefined), MIND_MS).unref();
     await this.#reachProgram();
   }
@@ -240,7 +237,7 @@ export class ProcessNode implements Node, AsyncDisposable {
   }
 
   async signal(signal: NodeSignal): Promise<void> {
-    await this.#inTurn(async () => this.#program?.signal(signal));
+    await this.#turns.take(async () => this.#program?.signal(signal));
   }
 
   async state(): Promise<ProgramState> {
@@ -253,7 +250,7 @@ export class ProcessNode implements Node, AsyncDisposable {
   }
 
   async wipe(): Promise<void> {
-    await this.#inTurn(async () => {
+    await this.#turns.take(async () => {
       if (await this.#running())
         throw new FaultlineError('still-running', `${this.name}: its data cannot be wiped while its program runs`);
       await emptyFolder(this.dataDir);
@@ -264,25 +261,25 @@ export class ProcessNode implements Node, AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     this.#closed = true;
     clearInterval(this.#minder);
-    this.#spec.wallClock?.close();
-    this.#spec.wallClock?.direct.close();
+    this.#wallClock?.close();
+    this.#wallClock?.direct.close();
     for (const pgid of this.#commands) signalGroup(pgid, 'SIGKILL');
     try {
       // Not in turn: whoever waits for the program now gets the answer that it is gone.
       await this.#program?.signal('SIGKILL');
-      await this.#turn.catch(() => undefined);
+      await this.#turns.idle();
       await this.#program?.signal('SIGKILL');
     } finally {
       // A command may have left a daemon in a session of its own.
-      killMarked(this.#spec.marks);
-      this.#spec.wallClock?.clear();
+      killMarked(this.#marks);
+      this.#wallClock?.clear();
     }
     this.#forgetClock(this.#program?.members ?? []);
   }
 
   /** Those of its running program, as they are now. */
   #directClocks(): DirectClocks | undefined {
-    const [direct, program] = [this.#spec.wallClock?.direct, this.#program];
+    const [direct, program] = [this.#wallClock?.direct, this.#program];
     if (direct === undefined || this.#closed || program === undefined || program.state() === 'stopped')
       return undefined;
     direct.lookInto(program.pid);
@@ -291,9 +288,9 @@ export class ProcessNode implements Node, AsyncDisposable {
 
   /** Has the wrong clock seen by those processes too that libfaketime does not reach. */
   async #reachProgram(): Promise<void> {
-    const clock = this.#spec.wallClock;
+    const clock = this.#wallClock;
     if (clock?.isWrong === true && this.#directClocks()?.isComplete === false)
-      await this.#inTurn(() => this.#replaceClocks(clock));
+      await this.#turns.take(() => this.#replaceClocks(clock));
   }
 
   /** In turn: a signal that came between would be taken back. */
@@ -302,41 +299,29 @@ export class ProcessNode implements Node, AsyncDisposable {
     try {
       await this.#directClocks()?.replace(() => clock.offsetMs, paused);
     } catch (error) {
-      throw error instanceof FaultlineError
-        ? new FaultlineError(error.code, `${this.name}: ${error.message}`, {
-            cause: error,
-            ...(error.hint === undefined ? {} : { hint: error.hint }),
-          })
-        : error;
+      throw error instanceof FaultlineError ? onNode(this.name, error) : error;
     }
   }
 
   #forgetClock(pids: Iterable<number>): void {
-    if (this.hasClock) for (const pid of pids) forgetFaketime(pid);
+    if (this.#wallClock !== undefined) for (const pid of pids) forgetFaketime(pid);
   }
 
   /** What a tracer of its program needs, while that runs. */
   #tracing(): TracerSpec | undefined {
     const program = this.#program;
     if (this.#closed || program === undefined || program.state() === 'stopped') return undefined;
-    const { runId, runDir, environment, marks, clock } = this.#spec;
+    const { runId, runDir, clock } = this.#spec;
     const note = ({ pid, startTicks, argv }: Parameters<TracerSpec['note']>[0]): void =>
       noteResource(runDir, { kind: 'process', runId, node: this.name, pid, pgid: pid, startTicks, argv: [...argv] });
     return {
       node: this.name,
       pids: program.living().map(({ pid }) => pid),
-      env: { ...environment, ...marks },
+      env: { ...this.#environment, ...this.#marks },
       tracePath: join(this.logDir, `strace-${++this.#traces}.txt`),
       clock,
       note,
     };
-  }
-
-  /** Starts, restarts and signals take turns: none sees another's half-done work. Each is bounded in time. */
-  async #inTurn<T>(work: () => Promise<T>): Promise<T> {
-    const mine = this.#turn.then(work, work);
-    this.#turn = mine;
-    return mine;
   }
 
   async #running(): Promise<boolean> {
@@ -345,12 +330,12 @@ export class ProcessNode implements Node, AsyncDisposable {
 
   async #launch(spec: ProgramSpec, mayEnd = false): Promise<void> {
     this.#refuseIfClosed();
-    const { runId, runDir, environment, marks, clock, wallClock, onUnexpectedExit } = this.#spec;
+    const { runId, runDir, clock, onUnexpectedExit } = this.#spec;
     this.#forgetClock(this.#program?.members ?? []);
     const program = await Program.launch({
       argv: spec.argv,
       cwd: spec.cwd ?? this.dataDir,
-      env: { ...environment, ...spec.env, ...marks, ...wallClock?.environment },
+      env: { ...this.#environment, ...spec.env, ...this.#marks, ...this.#wallClock?.environment },
       logPath: join(this.logDir, spec.logFile),
       clock,
       stopSignal: spec.stopSignal ?? 'SIGTERM',
@@ -369,7 +354,7 @@ export class ProcessNode implements Node, AsyncDisposable {
     });
     // What goes wrong here the clock shows, and the next who sets it is told: it does not keep the program from
     // starting.
-    if (wallClock?.isWrong === true) await this.#replaceClocks(wallClock).catch(() => undefined);
+    if (this.#wallClock?.isWrong === true) await this.#replaceClocks(this.#wallClock).catch(() => undefined);
     if (program.ended && !mayEnd)
       throw new FaultlineError(
         'program-start',

@@ -10,6 +10,7 @@ import {
   type ProgramState,
   type StopSignal,
 } from '../../../src/index.js';
+import { endsWithin } from '../async.js';
 import { Family, familyMark } from './family.js';
 import { groupGuard } from './group-guard.js';
 import type { ProcessName } from './ledger.js';
@@ -170,7 +171,7 @@ export class Program implements ProcessName {
   async #kill(): Promise<void> {
     this.#asked = true;
     this.#family.kill();
-    if (!(await this.#goneWithin(SIGNAL_MS))) throw this.#failure('SIGKILL');
+    if (!(await endsWithin(this.#gone, SIGNAL_MS, this.#clock))) throw this.#failure('SIGKILL');
   }
 
   /** Only the group is told: an operator does not end a program's processes one by one. */
@@ -181,7 +182,7 @@ export class Program implements ProcessName {
     signalGroup(this.pid, this.#stopSignal);
     // A paused process gets it only when it goes on.
     this.#family.resume();
-    if (!(await this.#goneWithin(TERMINATE_MS))) await this.#kill();
+    if (!(await endsWithin(this.#gone, TERMINATE_MS, this.#clock))) await this.#kill();
   }
 
   async #pause(): Promise<void> {
@@ -221,17 +222,6 @@ export class Program implements ProcessName {
   async #endRest(): Promise<void> {
     await this.#reached(() => this.#family.kill()).catch(() => undefined);
     groupGuard.remove(this.pid);
-  }
-
-  async #goneWithin(ms: number): Promise<boolean> {
-    const giveUp = new AbortController();
-    const late = this.#clock.sleep(ms, giveUp.signal).then(
-      () => false,
-      () => false,
-    );
-    const inTime = await Promise.race([this.#gone.then(() => true), late]);
-    giveUp.abort();
-    return inTime;
   }
 
   #failure(signal: NodeSignal): FaultlineError {

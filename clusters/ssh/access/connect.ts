@@ -47,6 +47,7 @@ export async function credentialsOf(access: HostAccess, environment = process.en
 /** Connects, through the jump host if there is one. Throws FaultlineError `host-key`, `ssh-login` or `ssh-connect`. */
 export async function connect(address: HostAddress, credentials: Credentials): Promise<Client> {
   if (credentials.jump === undefined) return connectTo(address, credentials);
+  const jumpName = describeAddress(credentials.jump);
   const jump = await connectTo(credentials.jump, credentials);
   try {
     const forwarded = new Promise<Readable>((resolve, reject) => {
@@ -57,7 +58,7 @@ export async function connect(address: HostAddress, credentials: Credentials): P
     const way = await inTime('the way there', forwarded, READY_MS).catch((cause: unknown) => {
       throw new FaultlineError(
         'ssh-connect',
-        `${describeAddress(address)}: ${describeAddress(parseJump(credentials))} cannot reach it: ${messageOf(cause)}`,
+        `${describeAddress(address)}: ${jumpName} cannot reach it: ${messageOf(cause)}`,
         { cause },
       );
     });
@@ -68,11 +69,6 @@ export async function connect(address: HostAddress, credentials: Credentials): P
     jump.end();
     throw error;
   }
-}
-
-function parseJump({ jump }: Credentials): HostAddress {
-  if (jump === undefined) throw new RangeError('there is no jump host');
-  return jump;
 }
 
 async function connectTo(address: HostAddress, credentials: Credentials, sock?: Readable): Promise<Client> {

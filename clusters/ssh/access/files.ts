@@ -4,7 +4,7 @@ import { join, posix } from 'node:path';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip, createGzip } from 'node:zlib';
-import { pack, type Pack } from 'tar-stream';
+import type { Pack } from 'tar-stream';
 import { FaultlineError, messageOf, type ExecResult } from '../../../src/index.js';
 import { unpack } from '../../shared/disks/archive.js';
 import { inTime } from './deadline.js';
@@ -28,6 +28,7 @@ const SEND = `echo "${MARK}"; exec tar -czf - -C "$1" -- "$2"`;
 
 /** Copies a file or a folder to the host, and makes the folders above it. */
 export async function upload(host: Host, localPath: string, remotePath: string): Promise<void> {
+  const { pack } = await import('tar-stream');
   const archive = pack();
   void addTo(archive, localPath, posix.basename(remotePath)).then(
     () => archive.finalize(),

@@ -1,7 +1,7 @@
 import { createInterface } from 'node:readline';
 import type { Socket } from 'node:net';
 import { FaultlineError, messageOf } from '../../../src/index.js';
-import { parseMessage, replyTo, type Dispatcher, type Failure } from '../../shared/helpers/requests.js';
+import { parseMessage, replyTo, type Dispatcher, type Failure, type Message } from '../../shared/helpers/requests.js';
 
 /** So many answers and events are kept for a controller whose connection broke before it had them. */
 const KEPT = 500;
@@ -46,7 +46,7 @@ export class Conversation {
   }
 
   /** Tells an event, now or when somebody is connected again. */
-  tell(event: Readonly<Record<string, unknown>>): void {
+  tell(event: Message): void {
     const text = JSON.stringify({ ...event, number: ++this.#eventCount });
     this.#events.push(text);
     if (this.#events.length > KEPT) this.#events.shift();

@@ -49,8 +49,7 @@ async function tryRules(root: Root): Promise<{ readonly nft: Support; readonly d
   const names = tableNames(`probe_${process.pid}`);
   const peers = [{ name: 'n1', address: '192.0.2.1' }];
   const whole = { delayMs: 0, jitterMs: 0, lossRate: 0, duplicateRate: 0, reorderRate: 0 };
-  const nft = (text: string): Promise<string> =>
-    run([...root.prefix, 'nft', '-f', '-'] as unknown as [string, ...string[]], text);
+  const nft = (text: string): Promise<string> => run([...root.prefix, 'nft', '-f', '-'], text);
   const tried = async (by: string, remedy: string, text: string): Promise<Support> =>
     nft(text).then(
       () => ({ ok: true, by }),
@@ -87,9 +86,7 @@ async function tryRules(root: Root): Promise<{ readonly nft: Support; readonly d
 /** The link agent tries the very thing that it would do. */
 async function tryPackets(prefix: readonly string[]): Promise<HostFacts['packets']> {
   try {
-    const by = (
-      await run([...prefix, process.execPath, LINK_AGENT, '--try'] as unknown as [string, ...string[]])
-    ).trim();
+    const by = (await run([...prefix, process.execPath, LINK_AGENT, '--try'])).trim();
     return by === 'netem' || by === 'nfqueue' ? { by } : { why: by };
   } catch (error) {
     return {

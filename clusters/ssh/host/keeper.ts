@@ -1,4 +1,3 @@
-import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import { FaultlineError, realClock, type DiskFault } from '../../../src/index.js';
@@ -6,21 +5,10 @@ import { allOf } from '../../shared/async.js';
 import { findFaketime } from '../../shared/clocks/faketime.js';
 import { fileHandlers } from '../../shared/disks/remote-files.js';
 import type { AgentClient } from '../../shared/helpers/agent-requests.js';
-import { dispatcher, type Dispatcher, type Handlers } from '../../shared/helpers/requests.js';
-import { NodeClock } from '../../shared/process/clock.js';
-import {
-  CONTROLLER_VARIABLE,
-  formatName,
-  NODE_VARIABLE,
-  RUN_VARIABLE,
-  selfName,
-} from '../../shared/programs/ledger.js';
+import { dispatcher, type Dispatcher, type Handlers, type Message } from '../../shared/helpers/requests.js';
 import { ProcessNode } from '../../shared/programs/process-node.js';
 import { LinkAgent } from './link-agent.js';
 import { KEEPER_REQUESTS, type KeeperConfig } from './keeper-requests.js';
-
-/** What a program gets of the environment that the user has on this host. */
-const INHERITED = ['PATH', 'HOME', 'USER', 'LANG', 'LC_ALL', 'TZ', 'TMPDIR', 'LD_LIBRARY_PATH'] as const;
 
 const compress = promisify<Buffer, Buffer>(gzip);
 
@@ -40,14 +28,8 @@ export class Keeper {
   readonly #strains: DiskFault[] = [];
 
   /** `rootPrefix` is what a command that needs root begins with; `tell` gets events for the controller. */
-  constructor(
-    config: KeeperConfig,
-    rootPrefix: readonly string[],
-    tell: (event: Readonly<Record<string, unknown>>) => void,
-  ) {
+  constructor(config: KeeperConfig, rootPrefix: readonly string[], tell: (event: Message) => void) {
     const { runId, node: name, index, folder, ports } = config;
-    const clock = realClock();
-    const library = config.clock ? findFaketime() : undefined;
     this.#node = new ProcessNode({
       name,
       index,
@@ -58,16 +40,8 @@ export class Keeper {
       alias: noWay,
       wayForAll: noWay,
       source: undefined,
-      environment: Object.fromEntries(
-        INHERITED.flatMap((variable) =>
-          process.env[variable] === undefined ? [] : [[variable, process.env[variable]]],
-        ),
-      ),
-      marks: { [RUN_VARIABLE]: runId, [NODE_VARIABLE]: name, [CONTROLLER_VARIABLE]: formatName(selfName()) },
-      clock,
-      ...(library === undefined
-        ? {}
-        : { wallClock: new NodeClock(join(folder, 'nodes', name, 'clock', 'rc'), library, clock) }),
+      clock: realClock(),
+      faketime: config.clock ? findFaketime() : undefined,
       onUnexpectedExit: (exit) => tell({ event: 'unexpected-exit', exit }),
     });
     this.#links = config.links ? new LinkAgent(config, rootPrefix, tell) : undefined;

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { AGENT_REQUESTS, type AgentClient } from '../../shared/helpers/agent-requests.js';
 import { connectHelper } from '../../shared/helpers/helper-client.js';
+import type { Message } from '../../shared/helpers/requests.js';
 import { run } from '../../shared/helpers/run-tool.js';
 import { removeRules, tableNames } from '../../shared/links/rules.js';
 import { deviceOf, LINK_AGENT, removeLeft } from './links-left.js';
@@ -20,11 +21,7 @@ export class LinkAgent implements AsyncDisposable {
   readonly #over: Promise<number | null>;
 
   /** `rootPrefix` is what a command that needs root begins with; `tell` gets events for the controller. */
-  constructor(
-    config: KeeperConfig,
-    rootPrefix: readonly string[],
-    tell: (event: Readonly<Record<string, unknown>>) => void,
-  ) {
+  constructor(config: KeeperConfig, rootPrefix: readonly string[], tell: (event: Message) => void) {
     const { runId, node, folder, address } = config;
     this.#config = config;
     this.#rootPrefix = rootPrefix;
@@ -63,10 +60,7 @@ export class LinkAgent implements AsyncDisposable {
     await this.client[Symbol.asyncDispose]();
     if ((await this.#over) === 0) return;
     const { runId, address } = this.#config;
-    await run(
-      [...this.#rootPrefix, 'nft', '-f', '-'] as unknown as [string, ...string[]],
-      removeRules(tableNames(runId)),
-    );
+    await run([...this.#rootPrefix, 'nft', '-f', '-'], removeRules(tableNames(runId)));
     await removeLeft({ dryRun: false, runId, devices: [deviceOf(address)] });
   }
 }

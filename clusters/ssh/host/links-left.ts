@@ -28,8 +28,7 @@ export interface LeftRequest {
 export async function removeLeft({ dryRun, runId, devices }: LeftRequest): Promise<readonly string[]> {
   const root = await findRoot();
   if ('why' in root) return [];
-  const asRoot = (...argv: readonly string[]): Promise<string> =>
-    run([...root.prefix, ...argv] as unknown as [string, ...string[]]);
+  const asRoot = (...argv: readonly string[]): Promise<string> => run([...root.prefix, ...argv]);
   const lines: string[] = [];
   const found = (what: string): void => void lines.push(`${dryRun ? 'would remove' : 'removed'} ${what}`);
   const living = runsAtWork();

@@ -1,0 +1,27 @@
+import type { Server } from 'node:net';
+import { FaultlineError, type Endpoint } from '../../../src/index.js';
+
+/** Listens on a free port. Throws FaultlineError `relay-listen`, which names the `purpose`. */
+export async function listen(server: Server, host: string, purpose: string): Promise<void> {
+  await new Promise<void>((resolve, reject) => {
+    server.once('error', (cause) =>
+      reject(new FaultlineError('relay-listen', `no port on ${host} for ${purpose}: ${cause.message}`, { cause })),
+    );
+    server.listen({ host, port: 0 }, resolve);
+  });
+  // An accept that fails (out of file descriptors) costs the dialler its connection, not us the server.
+  server.removeAllListeners('error').on('error', () => undefined);
+}
+
+/** Where a server listens. Throws FaultlineError `relay-closed`. */
+export function endpointOf(server: Server, kind: 'relay' | 'proxy'): Endpoint {
+  const address = server.address();
+  if (address === null || typeof address === 'string')
+    throw new FaultlineError('relay-closed', `the ${kind} is closed`);
+  return { host: address.address, port: address.port };
+}
+
+/** Idempotent. */
+export async function stopListening(server: Server): Promise<void> {
+  if (server.listening) await new Promise((resolve) => server.close(resolve));
+}

@@ -1,0 +1,13 @@
+import { FaultlineError } from '../../../src/index.js';
+
+/** Throws FaultlineError `no-such-port`. */
+export function noPort(node: string, port: string, ports: ReadonlyMap<string, number>): never {
+  const hint = `It has: ${[...ports.keys()].join(', ')}.`;
+  throw new FaultlineError('no-such-port', `${node} has no port "${port}"`, { hint });
+}
+
+/** The same error with the node's name before its message. */
+export function onNode(node: string, cause: FaultlineError): FaultlineError {
+  const { code, message, hint } = cause;
+  return new FaultlineError(code, `${node}: ${message}`, { cause, ...(hint === undefined ? {} : { hint }) });
+}
