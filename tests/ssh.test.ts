@@ -72,7 +72,7 @@ describe.skipIf(obstacle !== undefined)(
   `hosts behind ssh${obstacle === undefined ? '' : ` (skipped, ${obstacle})`}`,
   { timeout: 240_000, concurrent: true },
   () => {
-    it('run etcd for a user who has sudo and an ssh agent, though his connection breaks; logs are collected and nothing is left', async () => {
+    it('run etcd with sudo and an ssh agent over a breaking connection, collect logs, leave nothing', async () => {
       await using hosts = await TestHosts.start();
       const argv = [
         'test',
@@ -263,12 +263,9 @@ describe.skipIf(obstacle !== undefined)(
         254,
         expect.stringMatching(/root@10\.79\.0\.1: .*nft.*\n +Install nftables \(apt-get install nftables\)/),
       ]);
-      expect([killed.exitCode, killed.stderr]).toEqual([
-        255,
-        expect.stringMatching(
-          /n\d \(root@10\.79\.0\.\d\): cannot start etcd.*\n +Install it there \(on Debian: apt-get install etcd-server\)/,
-        ),
-      ]);
+      const notInstalled =
+        /n\d \(root@10\.79\.0\.\d\): cannot start etcd.*\n +Install it there \(on Debian: apt-get install etcd-server\)/;
+      expect([killed.exitCode, killed.stderr]).toEqual([255, expect.stringMatching(notInstalled)]);
     });
   },
 );

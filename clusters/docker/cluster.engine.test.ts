@@ -65,7 +65,7 @@ describe.skipIf(obstacle !== undefined)(
       await expect.poll(() => cluster.unexpectedExits()).toMatchObject([{ node: 'n1' }]);
     }, 30_000);
 
-    it('asks for no right over networks where no link is to be harmed, and says so when one is all the same', async () => {
+    it('asks for NET_ADMIN only for link faults, and refuses requests about links without it', async () => {
       expect((await engine.docker.getContainer(`faultline-${RUN}-n1-net`).inspect()).HostConfig.CapAdd).not.toContain(
         'NET_ADMIN',
       );

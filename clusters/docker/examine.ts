@@ -43,6 +43,7 @@ export async function examineDocker(options: {
 export function requireMemory({ facts, describe }: Engine, nodeCount: number): void {
   const needed = RESERVE_BYTES + nodeCount * BYTES_PER_NODE;
   if (facts.memoryBytes >= needed) return;
+  const fitting = Math.max(0, Math.floor((facts.memoryBytes - RESERVE_BYTES) / BYTES_PER_NODE));
   const mib = (bytes: number): number => Math.round(bytes / 2 ** 20);
   throw new FaultlineError(
     'engine-memory',
@@ -50,7 +51,7 @@ export function requireMemory({ facts, describe }: Engine, nodeCount: number): v
       `${nodeCount} nodes need about ${mib(needed)} MiB`,
     {
       kind: 'usage',
-      hint: `Take fewer --nodes (${Math.max(0, Math.floor((facts.memoryBytes - RESERVE_BYTES) / BYTES_PER_NODE))} fit), or give the engine (Docker Desktop: Settings, Resources) more memory.`,
+      hint: `Take fewer --nodes (${fitting} fit), or give the engine (Docker Desktop: Settings, Resources) more memory.`,
     },
   );
 }

@@ -23,14 +23,16 @@ mac=02:00:00:00:00:01
 try nft nft -f - <<END
 table inet faultline_probe {
   counter c { }
-  chain in { type filter hook input priority -300; policy accept; ether saddr $mac tcp dport 1 counter name c reject with tcp reset
+  chain in { type filter hook input priority -300; policy accept;
+    ether saddr $mac tcp dport 1 counter name c reject with tcp reset
     ether saddr $mac counter name c drop
   }
 }
 END
 try duplicate nft -f - <<END
 table ip faultline_probe {
-  chain out { type filter hook output priority -300; policy accept; ip daddr 127.0.0.1 numgen random mod 1000 < 1 dup to 127.0.0.1
+  chain out { type filter hook output priority -300; policy accept;
+    ip daddr 127.0.0.1 numgen random mod 1000 < 1 dup to 127.0.0.1
   }
 }
 END

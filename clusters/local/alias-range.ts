@@ -1,5 +1,5 @@
 import { networkInterfaces } from 'node:os';
-import { overlap, ownRoutes, parseSubnet, type Subnet } from '../shared/links/subnet.js';
+import { overlap, localRoutes, parseSubnet, type Subnet } from '../shared/links/subnet.js';
 
 /** Networks that nobody on the Internet has: for documentation (RFC 5737), and for benchmarks (RFC 2544). */
 export const RESERVED = [
@@ -14,16 +14,16 @@ export const RESERVED = [
  * One of them that does not overlap the networks given: nobody is to be met at its addresses. Undefined if there is
  * none.
  */
-export function unusedRange(taken: readonly Subnet[] = ownNetworks()): Subnet | undefined {
+export function unusedRange(taken: readonly Subnet[] = localNetworks()): Subnet | undefined {
   return RESERVED.flatMap((text) => parseSubnet(text) ?? []).find(
     (range) => !taken.some((other) => overlap(range, other)),
   );
 }
 
 /** Those that this machine is in, or has a route to. */
-function ownNetworks(): readonly Subnet[] {
-  const own = Object.values(networkInterfaces()).flatMap((addresses) =>
+function localNetworks(): readonly Subnet[] {
+  const attached = Object.values(networkInterfaces()).flatMap((addresses) =>
     (addresses ?? []).flatMap(({ cidr }) => parseSubnet(cidr ?? '') ?? []),
   );
-  return [...own, ...ownRoutes()];
+  return [...attached, ...localRoutes()];
 }

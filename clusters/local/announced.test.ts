@@ -7,7 +7,8 @@ import { dial, eventually } from './testing/sockets.js';
 /** Asks a port as its own process, and prints what came of it. */
 const ASK = `
   const [, port, localAddress] = process.argv;
-  const socket = require('node:net').connect({ port: Number(port), host: '127.0.0.1', localAddress }, () => socket.write('ping'));
+  const socket = require('node:net').connect({ port: Number(port), host: '127.0.0.1', localAddress },
+    () => socket.write('ping'));
   socket.on('data', (data) => { console.log(String(data)); socket.destroy(); });
   socket.on('error', (error) => console.log(error.code));
 `;

@@ -74,14 +74,15 @@ describe.skipIf(!support.ok)(`the clock of a local node${support.ok ? '' : ` (sk
   });
 
   it('shows both offsets that it is switched between', async () => {
-    const wanted = new Set([4000, -3000]);
+    const offsets = new Set([4000, -3000]);
     let i = 0;
     const strobe = setInterval(() => void node.setClock({ offsetMs: i++ % 2 === 0 ? 4000 : -3000 }), 20);
     try {
       await eventually('both offsets', async () => {
         const reading = await readClocks(node);
-        for (const offset of wanted) if (Math.abs(reading.offsetMs - offset) <= reading.errorMs) wanted.delete(offset);
-        return wanted.size === 0;
+        for (const offset of offsets)
+          if (Math.abs(reading.offsetMs - offset) <= reading.errorMs) offsets.delete(offset);
+        return offsets.size === 0;
       });
     } finally {
       clearInterval(strobe);

@@ -174,11 +174,11 @@ describe('clean', () => {
   it('does not touch runs whose controller lives', async () => {
     const other = await start('wait');
     await using folder = await Folder.make();
-    await using own = await provisionTest(folder.path, 1);
-    await startProgram(nodeAt(own, 0), 'serve');
+    await using liveCluster = await provisionTest(folder.path, 1);
+    await startProgram(nodeAt(liveCluster, 0), 'serve');
     const lines = await localProvider.clean({ dryRun: false, resultsDir: results.path });
     expect(lines.filter((line) => line.includes(other.runId))).toEqual([]);
     expect(living(other.groups)).toEqual(other.groups);
-    expect(await nodeAt(own, 0).state()).toBe('running');
+    expect(await nodeAt(liveCluster, 0).state()).toBe('running');
   });
 });

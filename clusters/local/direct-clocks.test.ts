@@ -26,7 +26,7 @@ afterEach(async () => {
 });
 
 /** How far the node says that its program is ahead, seconds. */
-async function toldSeconds(): Promise<number> {
+async function shownSeconds(): Promise<number> {
   return Math.round((((await node.programWallMs?.()) ?? NaN) - wallClock().getTime()) / 1000);
 }
 
@@ -93,7 +93,7 @@ describe.skipIf(whyNoEtcd !== undefined)(
 
     async function expectAhead(seconds: number): Promise<void> {
       expect(Math.abs((await aheadSeconds()) - seconds)).toBeLessThan(20);
-      expect(Math.abs((await toldSeconds()) - seconds)).toBeLessThan(20);
+      expect(Math.abs((await shownSeconds()) - seconds)).toBeLessThan(20);
       expect(await serves()).toBe(true);
     }
 

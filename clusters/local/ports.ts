@@ -60,14 +60,14 @@ async function fixedPorts(wishes: readonly PortWish[], basePort: number): Promis
  */
 async function drawPorts(count: number, random: Random): Promise<readonly number[]> {
   block ??= takeBlock(random);
-  const own = await block;
+  const reserved = await block;
   const ports = new Set<number>();
   for (let attempt = 0; ports.size < count; attempt++) {
-    if (attempt >= own.size)
+    if (attempt >= reserved.size)
       throw new FaultlineError('no-free-port', `found ${ports.size} free ports on ${LOOPBACK}, ${count} are needed`, {
         hint: 'Give --base-port the first of enough free ones.',
       });
-    const port = own.first + (own.next++ % own.size);
+    const port = reserved.first + (reserved.next++ % reserved.size);
     if ((await whyNotFree(port)) === undefined) ports.add(port);
   }
   return [...ports];

@@ -22,7 +22,7 @@ describe.skipIf(!support.ok)(
     for (const { language, argv, ways } of PROGRAMS) {
       const missing = spawnSync(argv[0], ['--version']).status !== 0;
       it.skipIf(missing)(
-        `waits as long as it was to in ${language}, whatever its wall clock does${missing ? ` (skipped without ${argv[0]})` : ''}`,
+        `keeps the length of waits in ${language} under clock faults${missing ? ` (skipped without ${argv[0]})` : ''}`,
         async () => {
           await using folder = await Folder.make();
           await using cluster = await provisionTest(folder.path, 1, { needs: ['clock'] });
@@ -42,7 +42,7 @@ describe.skipIf(!support.ok)(
       );
     }
 
-    it("has its clock moved also where the name of the run's folder has a space, and leaves no library there", async () => {
+    it("has its clock moved even if the run's folder has a space in its name, and leaves no library", async () => {
       await using folder = await Folder.make();
       for (const name of ['a run', 'run']) {
         const runDir = join(folder.path, name);

@@ -64,7 +64,7 @@ describe('a moment that matters', () => {
     ).toBeUndefined();
   });
 
-  it('is not waited for longer than there is patience, nor after the signal, nor where nothing was ever sent', async () => {
+  it('is not awaited past the time limit, after the signal, or if nothing was ever sent', async () => {
     const links = await after('accept');
     const begun = links.clock.nowMs;
     expect(

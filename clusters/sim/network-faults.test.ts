@@ -20,7 +20,7 @@ async function faulty(...faults: readonly Omit<LinkFault, 'from' | 'to'>[]): Pro
 }
 
 describe('a cut link', () => {
-  it('holds what is on its way and what comes, the other direction is whole, and healing lets it go in order', async () => {
+  it('holds messages in flight and new ones in one direction, and releases them in order', async () => {
     await fc.assert(
       fc.asyncProperty(
         fc.constantFrom('fifo', 'priorities'),

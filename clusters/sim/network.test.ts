@@ -106,11 +106,11 @@ describe('a simulated network that loses the order', () => {
         .filter((each) => each.from === from && each.to === to)
         .map(({ message, atMs }) => atMs - 100 * Number(message));
       return upTo(10).map((second) => {
-        const own = ways.slice(10 * second, 10 * second + 10);
+        const inSecond = ways.slice(10 * second, 10 * second + 10);
         // Within an epoch the pace varies by a tenth either way; what is late may be kept up by what was later still,
         // at a change.
-        expect(Math.max(...own.slice(2)) / Math.min(...own.slice(2))).toBeLessThanOrEqual(1.1 / 0.9);
-        return own[9] ?? 0;
+        expect(Math.max(...inSecond.slice(2)) / Math.min(...inSecond.slice(2))).toBeLessThanOrEqual(1.1 / 0.9);
+        return inSecond[9] ?? 0;
       });
     });
     // Even by their logarithms: from 0.2 to 150, half are below the geometric mean.

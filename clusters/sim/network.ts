@@ -11,10 +11,10 @@ import {
   type Net,
   type TraceEvent,
 } from '../../src/index.js';
-import { combineFaults, WHOLE, type LinkState } from '../shared/links/link-state.js';
-import type { Due, SimClock } from './clock.js';
+import { combineFaults, WHOLE } from '../shared/links/link-state.js';
+import type { SimClock } from './clock.js';
 import { Fates, unit } from './fates.js';
-import { InOrder } from './in-order.js';
+import { count, idleLink, NOMINAL_BYTES, Probe, probed, statsOf, type Flight, type Link, type Way } from './link.js';
 import { Moments } from './moments.js';
 import { CALM, type SimSetting } from './setting.js';
 
@@ -37,67 +37,12 @@ export interface SimNetworkOptions {
   readonly trace?: (event: TraceEvent) => void;
 }
 
-interface Flight {
-  readonly message: unknown;
-  readonly sort: string;
-  readonly sentNs: number;
-  readonly life: number | undefined;
-  /**
-   * It has been on its way before, and was held by a cut: whether it comes twice is decided. Otherwise copies would
-   * have copies, and links that are cut again and again ever more of them.
-   */
-  readonly again?: true;
-}
-
-/**
- * A message that is on its way, its arrival, and how that was planned: the n-th message of the link, the draw it began
- * with, and whether it waits its turn on a narrow link.
- */
-interface Way {
-  readonly flight: Flight;
-  readonly n: number;
-  readonly salt: number;
-  readonly narrow: boolean;
-  readonly arrival: Due;
-}
-
-interface Link extends LinkName {
-  readonly key: number;
-  /** Whether messages fare on it as the world has it. */
-  readonly troubled: boolean;
-  readonly byOwner: Map<string, readonly LinkFault[]>;
-  /** The sum of the faults in force. */
-  trouble: LinkState;
-  /** Messages so far: with the key it decides what becomes of the next one. */
-  count: number;
-  /** What is on its way, in the order in which it was sent; only where order is kept. */
-  readonly ways: InOrder<Way>;
-  lastArrivalNs: number;
-  /** When a narrow link is free again. */
-  busyUntilNs: number;
-  held: Flight[];
-  deliveredChunks: number;
-  deliveredBytes: number;
-  stalledChunks: number;
-  resets: number;
-  delayedChunks: number;
-  disturbedChunks: number;
-}
-
-/** What a message weighs where its size does not matter. */
-const NOMINAL_BYTES = 200;
 /** A message that is overtaken comes so much later, at most. */
 const OVERTAKEN_MS = 60;
 const PROBES = 12;
 /** On the way on a healthy link. */
 const PROBE_NS = 5e5;
 const PROBE_LIMIT_MS = 700;
-
-/** A probe of ours, which no program gets. */
-class Probe {
-  readonly arrivals: number[] = [];
-  constructor(readonly sentNs: number) {}
-}
 
 /**
  * The links between simulated nodes. What becomes of the n-th message of a link is a function of the seed, the link and
@@ -126,25 +71,7 @@ export class SimNetwork implements Net {
         if (from === to) continue;
         const key = mix32(hashString(`${from}>${to}`) ^ world);
         const troubled = options.setting.troubled?.includes(`${from}>${to}`) ?? true;
-        const link: Link = {
-          from,
-          to,
-          key,
-          troubled,
-          byOwner: new Map(),
-          trouble: WHOLE,
-          count: 0,
-          ways: new InOrder(),
-          lastArrivalNs: 0,
-          busyUntilNs: 0,
-          held: [],
-          deliveredChunks: 0,
-          deliveredBytes: 0,
-          stalledChunks: 0,
-          resets: 0,
-          delayedChunks: 0,
-          disturbedChunks: 0,
-        };
+        const link = idleLink({ from, to }, key, troubled);
         ways.set(to, link);
         this.#links.push(link);
       }
@@ -207,31 +134,7 @@ export class SimNetwork implements Net {
   }
 
   async stats(): Promise<readonly LinkStats[]> {
-    return this.#links.map(
-      ({
-        from,
-        to,
-        trouble,
-        deliveredBytes,
-        deliveredChunks,
-        held,
-        stalledChunks,
-        resets,
-        delayedChunks,
-        disturbedChunks,
-      }) => ({
-        from,
-        to,
-        cut: trouble.drop !== undefined,
-        deliveredBytes,
-        deliveredChunks,
-        heldBytes: held.length * NOMINAL_BYTES,
-        stalledChunks,
-        resets,
-        delayedChunks,
-        disturbedChunks,
-      }),
-    );
+    return this.#links.map(statsOf);
   }
 
   async probe(links: readonly LinkName[] = this.#links): Promise<readonly LinkProbe[]> {
@@ -424,28 +327,4 @@ export class SimNetwork implements Net {
     if (link === undefined) throw new FaultlineError('no-such-link', `there is no link from "${from}" to "${to}"`);
     return link;
   }
-}
-
-type Troubles = 'stalledChunks' | 'resets' | 'delayedChunks' | 'disturbedChunks';
-
-/** Counts what happened to a message of the nodes; ours are in nobody's counters. */
-function count(link: Link, { message }: Flight, counter: Troubles): void {
-  if (!(message instanceof Probe)) link[counter]++;
-}
-
-function probed({ from, to }: LinkName, probes: readonly Probe[]): LinkProbe {
-  const arrived = probes.filter(({ arrivals }) => arrivals.length > 0);
-  const ways = arrived.map(({ sentNs, arrivals }) => ((arrivals[0] ?? sentNs) - sentNs) / 1e6);
-  const firsts = arrived.map(({ arrivals }) => arrivals[0] ?? 0);
-  const round = (ms: number): number => Math.round(ms * 100) / 100;
-  return {
-    from,
-    to,
-    sent: probes.length,
-    received: arrived.length,
-    duplicates: probes.reduce((sum, { arrivals }) => sum + Math.max(0, arrivals.length - 1), 0),
-    reordered: firsts.filter((at, i) => firsts.slice(i + 1).some((later) => later < at)).length,
-    meanMs: ways.length === 0 ? null : round(ways.reduce((a, b) => a + b, 0) / ways.length),
-    maxMs: ways.length === 0 ? null : round(Math.max(...ways)),
-  };
 }

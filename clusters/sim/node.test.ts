@@ -16,7 +16,7 @@ function ends(code: number): Program {
 describe('the program of a simulated node', () => {
   it('begins some time after its start, with its arguments, and one at a time', async () => {
     const begun: (readonly string[])[] = [];
-    const { node, clock, told } = benchOf((_, argv) => void begun.push(argv));
+    const { node, clock, reports } = benchOf((_, argv) => void begun.push(argv));
     await node.start(SPEC);
     expect(await node.state()).toBe('running');
     await expect(node.start(SPEC)).rejects.toMatchObject({ code: 'already-running' });
@@ -27,12 +27,12 @@ describe('the program of a simulated node', () => {
     await node.restart();
     await clock.sleep(100);
     expect(begun.length).toBe(1);
-    expect(told).toEqual(['running']);
+    expect(reports).toEqual(['running']);
   });
 
   it('has another life after each end, with other random numbers, and the disk of the ones before', async () => {
     const lives: { readonly kept: readonly string[]; readonly drawn: number }[] = [];
-    const { node, clock, told } = benchOf((machine) => {
+    const { node, clock, reports } = benchOf((machine) => {
       machine.files.makeFolder('/data');
       lives.push({ kept: machine.files.list('/data'), drawn: machine.random(2 ** 31) });
       machine.files.open(`/data/${lives.length}`, 'w').close();
@@ -51,7 +51,7 @@ describe('the program of a simulated node', () => {
     expect(ids.size).toBe(3);
     expect(lives.map(({ kept }) => kept)).toEqual([[], ['1'], ['1', '2']]);
     expect(new Set(lives.map(({ drawn }) => drawn)).size).toBe(3);
-    expect(told.slice(0, 4)).toEqual(['running', 'stopped', 'running', 'stopped']);
+    expect(reports.slice(0, 4)).toEqual(['running', 'stopped', 'running', 'stopped']);
   });
 
   it('that is killed before it has begun never does', async () => {
@@ -107,11 +107,11 @@ describe('the program of a simulated node', () => {
   });
 
   it("does not run what is not the system's", async () => {
-    const { node, clock, told } = benchOf(IDLE);
+    const { node, clock, reports } = benchOf(IDLE);
     await node.start({ argv: ['sleep', '1'], logFile: 'log' });
     await clock.sleep(10);
     expect(await node.lastEnd()).toMatchObject({ code: 127 });
-    expect(told).toContain('log sleep: a simulated node only runs the programs of the system');
+    expect(reports).toContain('log sleep: a simulated node only runs the programs of the system');
   });
 });
 
@@ -147,10 +147,10 @@ describe('SIGTERM on a simulated node', () => {
     await paused.node.signal('SIGSTOP');
     await paused.node.signal('SIGTERM');
     expect(await paused.node.lastEnd()).toMatchObject({ code: 0 });
-    expect(paused.told).toEqual(['running', 'paused', 'running', 'stopped']);
+    expect(paused.reports).toEqual(['running', 'paused', 'running', 'stopped']);
     await paused.node.signal('SIGTERM');
     await paused.node.signal('SIGCONT');
-    expect(paused.told.length).toBe(4);
+    expect(paused.reports.length).toBe(4);
   });
 });
 
@@ -256,7 +256,7 @@ describe('what else is done to a simulated node', () => {
   });
 
   it('loses what was not durable in a power cut, and not by a kill', async () => {
-    const { node, told } = await started(
+    const { node, reports } = await started(
       benchOf((machine) => {
         machine.files.makeFolder('/data');
         machine.files.open('/data/file', 'w').write(Buffer.from('x'));
@@ -266,7 +266,7 @@ describe('what else is done to a simulated node', () => {
     expect((await node.disk.read('file')).toString()).toBe('x');
     await node.restart();
     expect(await node.powerCut()).toMatch(/file|folder|name|data/);
-    expect(told.at(-1)).toBe('stopped');
+    expect(reports.at(-1)).toBe('stopped');
     expect(await node.disk.list()).toEqual([]);
   });
 

@@ -158,7 +158,7 @@ describe('a paused program', () => {
 
 describe('a simulated program', () => {
   it('is not called any more when its life is over, and is heard of no more', async () => {
-    const { machine, node, clock, sent, told } = await running();
+    const { machine, node, clock, sent, reports } = await running();
     const called: string[] = [];
     machine.receive(() => called.push('message'));
     machine.after(30, () => called.push('timer'));
@@ -175,7 +175,7 @@ describe('a simulated program', () => {
     await clock.sleep(100);
     expect(called).toEqual([]);
     expect(sent.map(({ message }) => message)).toEqual(['before']);
-    expect(told).toEqual(['running', 'stopped']);
+    expect(reports).toEqual(['running', 'stopped']);
     expect(await node.lastEnd()).toMatchObject({ signal: 'SIGKILL' });
   });
 
@@ -199,11 +199,11 @@ describe('a simulated program', () => {
   });
 
   it('tells its part when that changes, and leaves the last lines of its log', async () => {
-    const { machine, node, told } = await running();
+    const { machine, node, reports } = await running();
     for (const role of ['follower', 'follower', 'leader']) machine.role(role);
     for (let i = 0; i < 30; i++) machine.write(`line ${i}\n`);
     machine.exit(1);
-    expect(told.filter((words) => words.startsWith('role'))).toEqual(['role follower', 'role leader']);
+    expect(reports.filter((words) => words.startsWith('role'))).toEqual(['role follower', 'role leader']);
     expect((await node.lastEnd())?.tail.split('\n')).toEqual(Array.from({ length: 20 }, (_, i) => `line ${i + 10}`));
   });
 });

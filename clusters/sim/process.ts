@@ -96,17 +96,17 @@ export class SimProcess implements Machine {
 
   after(ms: number, run: () => void): () => void {
     // One that runs out in a pause may be cancelled by what comes before it afterwards.
-    let wanted = true;
+    let pending = true;
     const due = this.#options.clock.in(
       ms / this.#options.nodeClock.rate,
       () =>
         this.deliver(() => {
-          if (wanted) run();
+          if (pending) run();
         }),
       'plain',
     );
     return () => {
-      wanted = false;
+      pending = false;
       due.run = undefined;
     };
   }
@@ -115,7 +115,7 @@ export class SimProcess implements Machine {
     const { clock, nodeClock } = this.#options;
     let due: Due | undefined;
     let missed = false;
-    let wanted = true;
+    let pending = true;
     const tick = (): void => {
       if (this.#end !== undefined) return;
       due = clock.in(ms / nodeClock.rate, tick, 'plain');
@@ -124,12 +124,12 @@ export class SimProcess implements Machine {
       missed = this.#paused;
       this.deliver(() => {
         missed = false;
-        if (wanted) run();
+        if (pending) run();
       });
     };
     due = clock.in((ms / nodeClock.rate) * this.#random.float(), tick, 'plain');
     return () => {
-      wanted = false;
+      pending = false;
       if (due !== undefined) due.run = undefined;
     };
   }

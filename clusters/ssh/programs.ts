@@ -151,12 +151,11 @@ export async function removeFolder({ host, folder }: Pick<Installed, 'host' | 'f
 /** Path of node on a host that can run our programs. `said` is what it has said in all. */
 function nodeOf(host: Host, answers: ReadonlyMap<string, string>, said: string): string {
   const system = answers.get('system');
+  const found = system === undefined ? `it does not answer a shell: ${said.slice(0, 500)}` : `it runs ${system}`;
   if (system !== 'Linux')
-    throw new FaultlineError(
-      'host-system',
-      `${host.name}: ${system === undefined ? `it does not answer a shell: ${said.slice(0, 500)}` : `it runs ${system}`}`,
-      { hint: 'Hosts need Linux and an account with a shell.' },
-    );
+    throw new FaultlineError('host-system', `${host.name}: ${found}`, {
+      hint: 'Hosts need Linux and an account with a shell.',
+    });
   if (answers.get('tar') === '')
     throw new FaultlineError('host-system', `${host.name}: there is no tar on the PATH`, {
       hint: 'Install it: files are copied by it.',

@@ -19,8 +19,10 @@ export function minoritySize(n: number): number {
 /** Nobody hears anybody of another component. Components are disjoint lists of nodes. */
 export function completeGrudge(components: readonly (readonly string[])[]): Grudge {
   return new Map(
-    components.flatMap((own) =>
-      own.map((node) => [node, new Set(components.flatMap((other) => (other === own ? [] : other)))] as const),
+    components.flatMap((component) =>
+      component.map(
+        (node) => [node, new Set(components.flatMap((other) => (other === component ? [] : other)))] as const,
+      ),
     ),
   );
 }

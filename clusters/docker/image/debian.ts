@@ -91,12 +91,11 @@ export async function makeDebian(options: {
   const deadline = within(DEBIAN_MS, options.signal);
   const code = await endOf(child, deadline);
   if (options.signal.aborted) throw new FaultlineError('interrupted', 'The making of the base image was interrupted');
+  const outcome = deadline.aborted ? `did not end within ${DEBIAN_MS / 60_000} min` : `ended with ${code}`;
   if (code !== 0)
-    throw new FaultlineError(
-      'debian-failed',
-      `mmdebstrap ${deadline.aborted ? `did not end within ${DEBIAN_MS / 60_000} min` : `ended with ${code}`}:\n${said.trim()}`,
-      { hint: 'It needs a Debian mirror; its own configuration is that of apt (see mmdebstrap(1)).' },
-    );
+    throw new FaultlineError('debian-failed', `mmdebstrap ${outcome}:\n${said.trim()}`, {
+      hint: 'It needs a Debian mirror; its own configuration is that of apt (see mmdebstrap(1)).',
+    });
 }
 
 /** The end of a child in a group of its own, which is told to end at the signal and killed if it does not. */

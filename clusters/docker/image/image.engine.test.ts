@@ -46,9 +46,9 @@ describe.skipIf(obstacle !== undefined)(
       expect([first.built, second.built]).toEqual([true, false]);
       expect(second.id).toBe(first.id);
       expect(lines.join('\n')).toContain('step 3/5: COPY faultline/ /opt/faultline/');
-      const told = lines.length;
+      const linesBefore = lines.length;
       expect(await ensureImage(request)).toEqual({ ...first, built: false });
-      expect(lines).toHaveLength(told);
+      expect(lines).toHaveLength(linesBefore);
     }, 180_000);
 
     it('has the tools, runs modules, and its processes keep their faked clock', async () => {

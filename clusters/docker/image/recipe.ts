@@ -89,12 +89,12 @@ export function labelLine(labels: Readonly<Record<string, string>>): string {
 /** Whether an image with these labels has everything that a base of this recipe has. */
 export function isAsGood(
   labels: Readonly<Record<string, string>>,
-  { labels: wanted }: Pick<BaseRecipe, 'labels'>,
+  { labels: required }: Pick<BaseRecipe, 'labels'>,
 ): boolean {
   const has = packagesIn(labels);
   return (
-    [IMAGE_LABEL, PLAIN_LABEL].every((name) => labels[name] === wanted[name]) &&
-    packagesIn(wanted).every((name) => has.includes(name))
+    [IMAGE_LABEL, PLAIN_LABEL].every((name) => labels[name] === required[name]) &&
+    packagesIn(required).every((name) => has.includes(name))
   );
 }
 

@@ -7,7 +7,7 @@ import {
   candidates,
   formatSubnet,
   overlap,
-  ownRoutes,
+  localRoutes,
   parseSubnet,
   type Subnet,
 } from '../../shared/links/subnet.js';
@@ -34,7 +34,7 @@ export async function createNetwork(
   docker: Docker,
   request: { readonly runId: string; readonly random: Random; readonly local: boolean },
 ): Promise<RunNetwork> {
-  const taken = [...(await subnetsOf(docker)), ...(request.local ? ownRoutes() : [])];
+  const taken = [...(await subnetsOf(docker)), ...(request.local ? localRoutes() : [])];
   const name = `faultline-${request.runId}`;
   let tried = 0;
   for (const subnet of candidates(request.random.int(2 ** 31))) {

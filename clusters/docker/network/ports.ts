@@ -28,8 +28,8 @@ export function publishedPorts({
   readonly host: string | undefined;
   readonly basePort?: number;
 }): PublishedPorts {
-  const own = [...ports].filter(([name]) => !peerPorts.includes(name));
-  const chosen = (own.length === 0 ? [...ports] : own).map(([, port]) => port);
+  const forClients = [...ports].filter(([name]) => !peerPorts.includes(name));
+  const chosen = (forClients.length === 0 ? [...ports] : forClients).map(([, port]) => port);
   return {
     ports: new Map(chosen.map((port, k) => [port, basePort === undefined ? 0 : basePort + index * chosen.length + k])),
     host: host === undefined ? '127.0.0.1' : '0.0.0.0',

@@ -183,7 +183,7 @@ describe('a program whose memory was taken', () => {
     [137, false, []],
     [1, false, ['1']],
   ])(
-    'may be killed by the kernel for that, also later, whether the engine says so or not; it may not end by itself (status %i, out of memory: %s)',
+    'may be killed by the kernel, even late or unreported, but may not exit (status %i, out of memory: %s)',
     async (status, OOMKilled, unexpected) => {
       await program.start(false);
       program.starve();

@@ -5,8 +5,10 @@
 //   breed PORT          the same as serve, while processes in sessions of their own bear others again and again
 //   die CODE            says something and ends
 //   deaf PORT           serves, and heeds no SIGTERM
-//   clock PORT          answers what its clocks show, wall and monotonic, milliseconds; has a child that shares nothing with it; prints the child's pid
-//   sync PORT           the same as serve; appends to a file in its folder again and again, and prints how long each fsync took; ends when one fails
+//   clock PORT          answers what its clocks show, wall and monotonic, milliseconds;
+//                       has a child that shares nothing with it; prints the child's pid
+//   sync PORT           the same as serve; appends to a file in its folder again and again,
+//                       and prints how long each fsync took; ends when one fails
 import { spawn } from 'node:child_process';
 import console from 'node:console';
 import { appendFileSync, fdatasync, openSync } from 'node:fs';
@@ -45,9 +47,8 @@ if (what === 'breed')
 if (what === 'clock') {
   const environment = { ...process.env };
   delete environment.FAKETIME_SHARED;
-  console.log(
-    `child ${spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)'], { stdio: 'ignore', env: environment }).pid}`,
-  );
+  const child = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)'], { stdio: 'ignore', env: environment });
+  console.log(`child ${child.pid}`);
 }
 if (what === 'sync') {
   const file = openSync('synced', 'a');

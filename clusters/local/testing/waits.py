@@ -1,4 +1,5 @@
-"""Waits in all ways that Python has, in threads of their own, and prints for each wait its way, and whether it ended too early or failed."""
+"""Waits in all ways that Python has, in threads of their own,
+and prints for each wait its way, and whether it ended too early or failed."""
 import select
 import threading
 import time

@@ -55,7 +55,7 @@ describe('netem', () => {
       expect(isLeftByNetem(other)).toBe(false);
   });
 
-  test('counts packets held back on narrow links and lost ones, not probes, and keeps the counts when links change', async () => {
+  test('counts delayed and lost packets but not probes, and keeps the counts when links change', async () => {
     let now = '';
     const netem = new Netem('eth0', async (args) => (args[0] === '-s' ? now : ''));
     expect((await netem.counts()).size).toBe(0);

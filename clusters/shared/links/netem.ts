@@ -49,10 +49,10 @@ export class Netem {
       this.#links.length === 0
         ? new Map<string, Qdisc>()
         : readQdiscs(await this.#tc(['-s', 'qdisc', 'show', 'dev', this.#device]));
-    const own = new Map(this.#links.map((link, i) => [link.to, countsOf(link, now.get(classOf(i)))]));
+    const current = new Map(this.#links.map((link, i) => [link.to, countsOf(link, now.get(classOf(i)))]));
     return new Map(
-      [...new Set([...this.#before.keys(), ...own.keys()])].map((name) => {
-        const both = [this.#before.get(name), own.get(name)];
+      [...new Set([...this.#before.keys(), ...current.keys()])].map((name) => {
+        const both = [this.#before.get(name), current.get(name)];
         return [
           name,
           {

@@ -33,7 +33,7 @@ export class Queues {
   #chained = false;
   #families: readonly Iptables[] = ['iptables'];
   #spared: readonly number[] = [];
-  #wanted: { readonly links: readonly Incoming[]; readonly peers: readonly Peer[] } | undefined;
+  #requested: { readonly links: readonly Incoming[]; readonly peers: readonly Peer[] } | undefined;
 
   constructor(chain: string, onDeath: (why: string) => void) {
     this.#chain = chain;
@@ -52,7 +52,7 @@ export class Queues {
   /** Brings all links from peers into the state asked for; those that need nothing are not sent through the queue. */
   async apply(links: readonly Incoming[], peers: readonly Peer[]): Promise<void> {
     const needy = links.filter(needsQueue);
-    this.#wanted = needy.length === 0 ? undefined : { links, peers };
+    this.#requested = needy.length === 0 ? undefined : { links, peers };
     if (needy.length === 0 && !this.#chained) return;
     this.#numbers = new Map(peers.map(({ name }) => [name, Number(name.slice(1))]));
     if (needy.length > 0) {
@@ -98,12 +98,12 @@ export class Queues {
     const now = this.#child === undefined ? new Map<number, QueueCounts>() : readCounts(await this.#ask('stats'));
     this.#latest = new Map(
       [...this.#numbers].map(([name, number]) => {
-        const [old, own] = [this.#before.get(name), now.get(number)];
+        const [old, current] = [this.#before.get(name), now.get(number)];
         return [
           name,
           {
-            delayed: (old?.delayed ?? 0) + (own?.delayed ?? 0),
-            disturbed: (old?.disturbed ?? 0) + (own?.disturbed ?? 0),
+            delayed: (old?.delayed ?? 0) + (current?.delayed ?? 0),
+            disturbed: (old?.disturbed ?? 0) + (current?.disturbed ?? 0),
           },
         ];
       }),
@@ -113,7 +113,7 @@ export class Queues {
 
   /** Removes the rules; the program ends. Idempotent. */
   async remove(): Promise<void> {
-    this.#wanted = undefined;
+    this.#requested = undefined;
     await this.counts().catch(() => undefined);
     if (this.#chained) {
       await Promise.all(this.#families.map((iptables) => this.#unchain(iptables)));
@@ -170,11 +170,11 @@ export class Queues {
     this.#keepCounts();
     for (const answer of this.#answers.splice(0)) answer(new AgentError('nfqueue', `the queue program died: ${why}`));
     this.#onDeath(why);
-    const wanted = this.#wanted;
-    if (wanted === undefined) return;
+    const requested = this.#requested;
+    if (requested === undefined) return;
     setTimeout(() => {
-      if (this.#wanted === wanted && this.#child === undefined)
-        void this.apply(wanted.links, wanted.peers).catch(() => undefined);
+      if (this.#requested === requested && this.#child === undefined)
+        void this.apply(requested.links, requested.peers).catch(() => undefined);
     }, RESTART_MS).unref();
   }
 

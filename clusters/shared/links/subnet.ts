@@ -31,7 +31,7 @@ export function overlap(a: Subnet, b: Subnet): boolean {
 }
 
 /** The networks to which this machine has routes, the default route left out; none if it does not say. */
-export function ownRoutes(): readonly Subnet[] {
+export function localRoutes(): readonly Subnet[] {
   try {
     if (process.platform === 'linux') return parseRoutes(readFileSync('/proc/net/route', 'utf8'));
     return parseNetstat(execFileSync('netstat', ['-rn', '-f', 'inet'], { encoding: 'utf8', stdio: 'pipe' }));

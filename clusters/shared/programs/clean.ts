@@ -103,8 +103,8 @@ function listedProcesses(resultsDir: string): readonly Orphan[] {
 }
 
 function ledgersBelow(folder: string, depth: number): readonly string[] {
-  const own = join(folder, LEDGER_FILE);
-  if (existsSync(own)) return [own];
+  const ledger = join(folder, LEDGER_FILE);
+  if (existsSync(ledger)) return [ledger];
   if (depth === 0 || !existsSync(folder)) return [];
   return readdirSync(folder, { withFileTypes: true }).flatMap((entry) =>
     entry.isDirectory() ? ledgersBelow(join(folder, entry.name), depth - 1) : [],

@@ -76,10 +76,10 @@ export function wholeEnvironmentOf(pid: number): readonly string[] {
  */
 export function killMarked(marks: Readonly<Record<string, string>>): void {
   if (!onLinux) return;
-  const wanted = Object.entries(marks).map(([name, value]) => `${name}=${value}`);
+  const entries = Object.entries(marks).map(([name, value]) => `${name}=${value}`);
   for (const { pid } of listProcesses()) {
     const environment = wholeEnvironmentOf(pid);
-    if (wanted.every((entry) => environment.includes(entry))) send(pid, 'SIGKILL');
+    if (entries.every((entry) => environment.includes(entry))) send(pid, 'SIGKILL');
   }
 }
 

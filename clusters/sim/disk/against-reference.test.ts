@@ -104,7 +104,7 @@ async function perform(computer: Computer, reference: ReferenceDisk, todo: Step)
   }
 }
 
-it('a simulated disk reads what was written, also after a kill; a power cut leaves what was synced, and of the rest what a disk may', async () => {
+it('a simulated disk keeps writes over a kill, and over a power cut what a real disk may keep', async () => {
   await fc.assert(
     fc.asyncProperty(fc.nat(), fc.array(step, { minLength: 1, maxLength: 60, size: 'max' }), async (seed, steps) => {
       const computer = new Computer(seed, {

@@ -167,7 +167,7 @@ describe('a slow disk', () => {
 });
 
 describe('a disk that fails to sync', () => {
-  it('says so; what it did not write is read as if it were there, no later sync writes it, and who writes it again has it', async () => {
+  it('reports it; unwritten data stays readable, but only writing it again makes it durable', async () => {
     const left = new Set<string>();
     for (let seed = 0; seed < 100; seed++) {
       const computer = withFiles({}, seed);

@@ -34,7 +34,7 @@ describe('a power cut', () => {
     ]);
   });
 
-  it('leaves what was overwritten within a sector old or new, and something between if that got there by itself', () => {
+  it('leaves an overwritten sector old, new, or as it was written back in between', () => {
     const overwrite = (computer: Computer): void => {
       computer.durable({ a: 'one' });
       const file = computer.files.open('/data/a', 'r+');
@@ -57,7 +57,7 @@ describe('a power cut', () => {
     expect([...ends].map(Number).sort((a, b) => a - b)).toEqual([-1, 511, 1023, 1499]);
   });
 
-  it('undoes what happened to names since the folder was synced, the last first, whatever was synced of the content', () => {
+  it('undoes name changes since the folder was synced, last first, even if the content was synced', () => {
     const prepare = (computer: Computer): void => {
       computer.durable({ a: 'old', b: '' });
       computer.put('new', 'content').sync();
@@ -102,7 +102,7 @@ describe('a power cut', () => {
     expect([...added].sort()).toEqual(['1', '12']);
   });
 
-  it('in the middle of a durable append leaves a part of it that was written, and all of it when it was done', async () => {
+  it('leaves part of a durable append that was under way, and all of a finished one', async () => {
     const left = new Map<string, Set<string>>([
       ['killed', new Set()],
       ['cut', new Set()],
@@ -203,13 +203,13 @@ describe('a life of a program', () => {
     }
   });
 
-  it('leaves at its end a part of what it was writing, and nothing of it comes later; of what it was renaming all or nothing', async () => {
+  it('ends with part of a pending write and all or none of a rename; nothing comes later', async () => {
     const left = new Set<string>();
     for (let seed = 0; seed < 100; seed++) {
       const computer = new Computer(seed);
       computer.durable({ a: '' });
-      let told = false;
-      const tell = (): void => void (told = true);
+      let resolved = false;
+      const tell = (): void => void (resolved = true);
       void computer.files.open('/data/a', 'a').writeLater(Buffer.from('xy'), 0).then(tell);
       void computer.files.renameLater('/data/a', '/data/b').then(tell);
       computer.restart();
@@ -217,7 +217,7 @@ describe('a life of a program', () => {
       left.add(found ?? '');
       await computer.machine.run();
       expect([...computer.content()].map(([each, content]) => `${each} ${content.toString()}`)).toEqual([found]);
-      expect(told).toBe(false);
+      expect(resolved).toBe(false);
     }
     expect([...left].sort()).toEqual(['a ', 'a x', 'a xy', 'b ', 'b x', 'b xy']);
   });
@@ -242,17 +242,17 @@ describe('a life of a program', () => {
   it('is told after a pause of what was done meanwhile', async () => {
     const computer = new Computer(1);
     computer.durable({ a: '' });
-    let told = false;
+    let resolved = false;
     void computer.files
       .open('/data/a', 'a')
       .writeLater(Buffer.from('x'), 0)
-      .then(() => (told = true));
+      .then(() => (resolved = true));
     computer.life.pause();
     await computer.machine.run();
-    expect([computer.text('a'), told]).toEqual(['x', false]);
+    expect([computer.text('a'), resolved]).toEqual(['x', false]);
     computer.life.resume();
     await computer.machine.outcome(Promise.resolve());
-    expect(told).toBe(true);
+    expect(resolved).toBe(true);
   });
 
   it('is refused what a file system refuses', () => {

@@ -44,12 +44,8 @@ export class Strain {
       this.#slow.delete(fault);
       this.#release();
     };
-    return ended(
-      end,
-      fault,
-      (calls) =>
-        `${callsText(calls)} of fsync ${delayMs === Infinity ? 'did not return' : `took ${Math.round(delayMs)} ms longer`}`,
-    );
+    const effect = delayMs === Infinity ? 'did not return' : `took ${Math.round(delayMs)} ms longer`;
+    return ended(end, fault, (calls) => `${callsText(calls)} of fsync ${effect}`);
   }
 
   failSync(): DiskFault {

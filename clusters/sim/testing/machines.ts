@@ -20,7 +20,7 @@ export function programs(program: Program): Simulation {
 export interface Bench {
   readonly clock: SimClock;
   readonly node: SimNode;
-  readonly told: string[];
+  readonly reports: string[];
   readonly sent: { readonly to: string; readonly message: unknown }[];
   readonly exits: UnexpectedExit[];
 }
@@ -28,7 +28,7 @@ export interface Bench {
 /** A node that runs a program, which begins 10 ms after its start. */
 export function benchOf(program: Program, spec: Partial<SimNodeSpec> = {}): Bench {
   const clock = new SimClock();
-  const told: string[] = [];
+  const reports: string[] = [];
   const sent: { readonly to: string; readonly message: unknown }[] = [];
   const exits: UnexpectedExit[] = [];
   const random = Random.fromSeed('bench');
@@ -43,13 +43,13 @@ export function benchOf(program: Program, spec: Partial<SimNodeSpec> = {}): Benc
     startMs: [10, 10],
     ports: ['client', 'peer'],
     send: (to, message) => void sent.push({ to, message }),
-    onState: (state) => void told.push(state),
-    onRole: (role) => void told.push(`role ${role}`),
+    onState: (state) => void reports.push(state),
+    onRole: (role) => void reports.push(`role ${role}`),
     onUnexpectedExit: (exit) => void exits.push(exit),
-    log: (text) => void told.push(`log ${text.trimEnd()}`),
+    log: (text) => void reports.push(`log ${text.trimEnd()}`),
     ...spec,
   });
-  return { clock, node, told, sent, exits };
+  return { clock, node, reports, sent, exits };
 }
 
 /** How a node starts its program. */

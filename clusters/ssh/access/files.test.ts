@@ -34,14 +34,14 @@ describe('files that go to a host and come back', () => {
   afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
   it('are the same, with their modes and folders', async () => {
-    const own = join(folder, 'own');
-    mkdirSync(join(own, 'deep', 'er'), { recursive: true });
-    writeFileSync(join(own, 'run'), '#!/bin/sh\n');
-    chmodSync(join(own, 'run'), 0o755);
+    const source = join(folder, 'own');
+    mkdirSync(join(source, 'deep', 'er'), { recursive: true });
+    writeFileSync(join(source, 'run'), '#!/bin/sh\n');
+    chmodSync(join(source, 'run'), 0o755);
     const bytes = Buffer.concat([Buffer.alloc(3_000_000), Buffer.from("it's $HOME"), Buffer.alloc(100_000)]);
-    writeFileSync(join(own, 'deep', 'er', "-a b'"), bytes);
-    await upload(host, own, join(folder, 'new', 'there'));
-    await upload(host, join(own, 'run'), join(folder, 'new', 'one'));
+    writeFileSync(join(source, 'deep', 'er', "-a b'"), bytes);
+    await upload(host, source, join(folder, 'new', 'there'));
+    await upload(host, join(source, 'run'), join(folder, 'new', 'one'));
     expect(statSync(join(folder, 'new', 'one')).mode & 0o777).toBe(0o755);
     await download(host, join(folder, 'new', 'there'), join(folder, 'back'));
     expect(readFileSync(join(folder, 'back', 'deep', 'er', "-a b'")).equals(bytes)).toBe(true);

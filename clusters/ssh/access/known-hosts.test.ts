@@ -3,10 +3,10 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { judgeKey, knownName, knownTypes, parseKnownHosts } from './known-hosts.js';
 
-const [own, other] = [Buffer.from('own key'), Buffer.from('other key')];
-const [ownText, otherText] = [own.toString('base64'), other.toString('base64')];
+const [hostKey, other] = [Buffer.from('own key'), Buffer.from('other key')];
+const [ownText, otherText] = [hostKey.toString('base64'), other.toString('base64')];
 
-function judge(text: string, host: string, port = 22, key = own): string {
+function judge(text: string, host: string, port = 22, key = hostKey): string {
   return judgeKey(parseKnownHosts(text, 'known'), knownName(host, port), key).kind;
 }
 
@@ -56,7 +56,7 @@ describe('the keys of known hosts', () => {
   });
 
   it('that are others are a changed key, and the line is named', () => {
-    expect(judgeKey(parseKnownHosts(`\nh1 ssh-ed25519 ${otherText}`, 'known'), 'h1', own)).toEqual({
+    expect(judgeKey(parseKnownHosts(`\nh1 ssh-ed25519 ${otherText}`, 'known'), 'h1', hostKey)).toEqual({
       kind: 'changed',
       at: 'known:2',
     });
@@ -73,6 +73,6 @@ describe('the keys of known hosts', () => {
       'known',
     );
     expect(knownTypes(known, 'h1')).toEqual(['ssh-rsa', 'ecdsa-sha2-nistp256']);
-    expect(judgeKey(known, 'h2', own).kind).toBe('unknown');
+    expect(judgeKey(known, 'h2', hostKey).kind).toBe('unknown');
   });
 });

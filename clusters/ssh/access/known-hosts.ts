@@ -65,12 +65,12 @@ export function knownName(host: string, port: number): string {
 
 /** Judges the key that a host shows, as ssh does with StrictHostKeyChecking=yes. */
 export function judgeKey(known: readonly KnownKey[], name: string, shown: Buffer): KeyVerdict {
-  const own = known.filter(({ hosts }) => namesHost(hosts, name));
-  const same = own.filter(({ key }) => key.equals(shown));
+  const ofHost = known.filter(({ hosts }) => namesHost(hosts, name));
+  const same = ofHost.filter(({ key }) => key.equals(shown));
   const revoked = same.find((entry) => entry.revoked);
   if (revoked !== undefined) return { kind: 'revoked', at: revoked.at };
   if (same.length > 0) return { kind: 'known' };
-  const other = own.find((entry) => !entry.revoked);
+  const other = ofHost.find((entry) => !entry.revoked);
   return other === undefined ? { kind: 'unknown' } : { kind: 'changed', at: other.at };
 }
 

@@ -33,10 +33,10 @@ export async function removeLeft({ dryRun, runId, devices }: LeftRequest): Promi
   const found = (what: string): void => void lines.push(`${dryRun ? 'would remove' : 'removed'} ${what}`);
   const living = runsAtWork();
   const kept = new Set(living.flatMap(tablesOf));
-  const wanted = runId === undefined ? undefined : new Set(tablesOf(runId));
+  const selected = runId === undefined ? undefined : new Set(tablesOf(runId));
   const listed = await asRoot('nft', 'list', 'tables').catch(() => '');
   for (const [, family = '', name = ''] of listed.matchAll(/^table (\S+) (faultline_\S+)$/gm)) {
-    if (kept.has(name) || wanted?.has(name) === false) continue;
+    if (kept.has(name) || selected?.has(name) === false) continue;
     if (!dryRun) await asRoot('nft', 'delete', 'table', family, name);
     found(`the packet rules ${family} ${name}`);
   }
@@ -70,7 +70,7 @@ export async function removeLeft({ dryRun, runId, devices }: LeftRequest): Promi
 export function deviceOf(address: string): string {
   return (
     Object.entries(networkInterfaces()).find(([, addresses]) =>
-      addresses?.some((own) => own.address === address),
+      addresses?.some((assigned) => assigned.address === address),
     )?.[0] ?? 'eth0'
   );
 }
@@ -80,10 +80,10 @@ export function deviceOf(address: string): string {
  * folders and environments of others are not.
  */
 function runsAtWork(): readonly string[] {
-  const own = networkOf('self');
+  const ourNetwork = networkOf('self');
   return listProcesses().flatMap(({ pid }) => {
     const [, runId] = /docker-agent\.js \{"runId":"([^"]*)"/.exec(commandOf(pid)) ?? [];
-    return runId === undefined || (networkOf(pid) ?? own) !== own ? [] : [runId];
+    return runId === undefined || (networkOf(pid) ?? ourNetwork) !== ourNetwork ? [] : [runId];
   });
 }
 

@@ -205,13 +205,17 @@ async function makeAccounts(folder: string): Promise<void> {
   const others = (await readFile('/etc/passwd', 'utf8'))
     .split('\n')
     .filter((line) => line !== '' && !line.startsWith('root:'));
-  const own = USERS.map(
+  const accounts = USERS.map(
     ({ name, id, shells }) => `${name}:*:${id}:${id}::${home(name)}:${shells.find((shell) => existsSync(shell)) ?? ''}`,
   );
-  await writeFile(join(folder, 'passwd'), [`root:*:0:0::${home('root')}:/bin/bash`, ...others, ...own, ''].join('\n'));
+  await writeFile(
+    join(folder, 'passwd'),
+    [`root:*:0:0::${home('root')}:/bin/bash`, ...others, ...accounts, ''].join('\n'),
+  );
+  const commands = [...['nft', 'iptables', 'ip6tables', 'tc'].map((tool) => `/usr/sbin/${tool}`), process.execPath];
   await writeFile(
     join(folder, 'sudoers'),
-    `${await readFile(SUDOERS, 'utf8')}\nfl-admin ALL=(root) NOPASSWD: ${[...['nft', 'iptables', 'ip6tables', 'tc'].map((tool) => `/usr/sbin/${tool}`), process.execPath].join(', ')}\n`,
+    `${await readFile(SUDOERS, 'utf8')}\nfl-admin ALL=(root) NOPASSWD: ${commands.join(', ')}\n`,
     { mode: 0o440 },
   );
 }

@@ -137,11 +137,11 @@ async function wire(prefix: string, names: readonly string[]): Promise<void> {
   await ip('-n', hub, 'link', 'add', 'br0', 'type', 'bridge');
   await ip('-n', hub, 'link', 'set', 'br0', 'up');
   for (const [i, name] of names.entries()) {
-    const own = `${prefix}${name}`;
-    await ip('netns', 'add', own);
+    const namespace = `${prefix}${name}`;
+    await ip('netns', 'add', namespace);
     await ip(
       '-n',
-      own,
+      namespace,
       'link',
       'add',
       'eth0',
@@ -155,8 +155,8 @@ async function wire(prefix: string, names: readonly string[]): Promise<void> {
       'netns',
       hub,
     );
-    await ip('-n', own, 'addr', 'add', `10.77.0.${i + 1}/24`, 'dev', 'eth0');
-    for (const device of ['lo', 'eth0']) await ip('-n', own, 'link', 'set', device, 'up');
+    await ip('-n', namespace, 'addr', 'add', `10.77.0.${i + 1}/24`, 'dev', 'eth0');
+    for (const device of ['lo', 'eth0']) await ip('-n', namespace, 'link', 'set', device, 'up');
     await ip('-n', hub, 'link', 'set', `p${i}`, 'master', 'br0', 'up');
   }
 }

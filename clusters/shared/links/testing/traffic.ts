@@ -17,7 +17,11 @@ const began = performance.now();
 const over = (end) => { console.log(JSON.stringify({ end, ms: performance.now() - began })); process.exit(0); };
 const socket = require('net').connect(Number(port), address, () => socket.write(Buffer.alloc(Number(bytes), 7)));
 let left = Number(bytes);
-socket.on('data', (chunk) => { if (chunk.some((byte) => byte !== 7)) over('damaged'); left -= chunk.length; if (left === 0) over('echoed'); });
+socket.on('data', (chunk) => {
+    if (chunk.some((byte) => byte !== 7)) over('damaged');
+    left -= chunk.length;
+    if (left === 0) over('echoed');
+  });
 socket.on('error', (error) => over(error.code));
 setTimeout(over, Number(patience), 'silence');
 `;
