@@ -263,8 +263,8 @@ describe.skipIf(obstacle !== undefined)(
         254,
         expect.stringMatching(/root@10\.79\.0\.1: .*nft.*\n +Install nftables \(apt-get install nftables\)/),
       ]);
-      const notInstalled =
-        /n\d \(root@10\.79\.0\.\d\): cannot start etcd.*\n +Install it there \(on Debian: apt-get install etcd-server\)/;
+      const remedy = /Install it there \(on Debian: apt-get install etcd-server\)/.source;
+      const notInstalled = new RegExp(/n\d \(root@10\.79\.0\.\d\): cannot start etcd.*\n +/.source + remedy);
       expect([killed.exitCode, killed.stderr]).toEqual([255, expect.stringMatching(notInstalled)]);
     });
   },

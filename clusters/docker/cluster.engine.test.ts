@@ -8,8 +8,7 @@ import { everythingLabelled } from './clean.js';
 import { connectEngine, type Engine } from './engine/connect.js';
 import { dockerProvider } from './index.js';
 import { LABEL, labelsOf } from './labels.js';
-import { engineObstacle } from './testing/engine.js';
-import { provisioned } from './testing/provisioned.js';
+import { engineObstacle, provisioned } from './testing/engine.js';
 import { splittingProxy } from './testing/splitting-proxy.js';
 
 const obstacle = await engineObstacle();

@@ -51,7 +51,9 @@ export function requireMemory({ facts, describe }: Engine, nodeCount: number): v
       `${nodeCount} nodes need about ${mib(needed)} MiB`,
     {
       kind: 'usage',
-      hint: `Take fewer --nodes (${fitting} fit), or give the engine (Docker Desktop: Settings, Resources) more memory.`,
+      hint:
+        `Take fewer --nodes (${fitting} fit), ` +
+        'or give the engine (Docker Desktop: Settings, Resources) more memory.',
     },
   );
 }

@@ -6,7 +6,7 @@ import { ignoringGone, reasonOf, statusOf, withDeadline } from './deadline.js';
 import { labelsOf } from './labels.js';
 import type { RunNetwork } from './network/network.js';
 import type { PublishedPorts } from './network/ports.js';
-import { ATTACHED, startAttached } from './program/attached.js';
+import { ATTACHED, startAttached } from './program/exec.js';
 
 /** Where the data volume is mounted, in the holder and in the program's container. */
 export const VOLUME_DIR = '/faultline';

@@ -1,8 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { connectEngine, type Engine } from './engine/connect.js';
 import { ensureImage } from './image/ensure.js';
-import { engineObstacle } from './testing/engine.js';
-import { provisioned } from './testing/provisioned.js';
+import { engineObstacle, provisioned } from './testing/engine.js';
 
 const obstacle = await engineObstacle();
 const IMAGE = `faultline-test/user:${process.pid}`;

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { announcedBy, type Cluster, type Node } from '../../src/index.js';
-import { canTellDiallers, inodeIn } from './dialler.js';
+import { canTellDiallers, inodeIn } from './connections.js';
 import { Folder, logOf, nodeAt, provisionTest, startProgram } from './testing/cluster.js';
 import { dial, eventually } from './testing/sockets.js';
 

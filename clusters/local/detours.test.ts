@@ -1,7 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { Cluster, Detour, Endpoint, Node } from '../../src/index.js';
-import { connectionsIn, wordsOf } from './connections.js';
-import { canTellDiallers } from './dialler.js';
+import { connectionsIn, wordsOf, canTellDiallers } from './connections.js';
 import { Folder, nodeAt, provisionTest } from './testing/cluster.js';
 import { dial, eventually } from './testing/sockets.js';
 

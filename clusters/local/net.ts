@@ -12,8 +12,7 @@ import {
   type Net,
   Random,
 } from '../../src/index.js';
-import { addressIn } from '../shared/links/subnet.js';
-import { RESERVED, unusedRange } from './alias-range.js';
+import { addressIn, RESERVED, unusedRange } from '../shared/links/subnet.js';
 import { LinkProber } from './probe.js';
 import { Gate } from './relay/gate.js';
 import { Link } from './relay/link.js';

@@ -10,7 +10,7 @@ import {
 import { findFaketime } from '../shared/clocks/faketime.js';
 import { clockSupport } from '../shared/process/clock.js';
 import { Detours } from './detours.js';
-import { canTellDiallers, diallerOf, sourceOf, type Groups } from './dialler.js';
+import { canTellDiallers, diallerOf, sourceOf, type Groups } from './connections.js';
 import { noteResource, selfName } from '../shared/programs/ledger.js';
 import { capabilitiesOf } from './examine.js';
 import { LocalNet } from './net.js';

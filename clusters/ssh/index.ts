@@ -1,7 +1,9 @@
-import { defineCluster } from '../../src/index.js';
-import { cleanSsh } from './clean.js';
-import { examineSsh } from './examine.js';
+import { defineCluster, messageOf, type CleanOptions } from '../../src/index.js';
+import { examineSsh, namedHosts } from './examine.js';
 import { provisionSsh } from './provision.js';
+import { Host } from './access/host.js';
+import { sweepReportSchema, type SweepRequest } from './host/sweep.js';
+import { visit } from './programs.js';
 
 /**
  * Nodes as processes on hosts that the user names and reaches over ssh: real machines, real networks, real clocks. See
@@ -15,3 +17,24 @@ export const sshProvider = defineCluster({
   provision: provisionSsh,
   clean: cleanSsh,
 });
+
+/** Has every host that is named remove what runs left there whose controller is gone. */
+async function cleanSsh({ access, dryRun, runId, onFailure }: CleanOptions): Promise<readonly string[]> {
+  if (access === undefined) return [];
+  const { hosts, credentials } = await namedHosts(access, access.hosts.length);
+  const lines = await Promise.all(
+    hosts.map(async (address) => {
+      await using host = new Host(address, credentials);
+      try {
+        const request: SweepRequest = { dryRun, ...(runId === undefined ? {} : { runId }) };
+        const { removed, failed } = sweepReportSchema.parse(await visit(host, 'sweep', request));
+        for (const line of failed) onFailure?.(`${host.name}: ${line}`);
+        return removed.map((line) => `${host.name}: ${line}`);
+      } catch (error) {
+        onFailure?.(messageOf(error));
+        return [];
+      }
+    }),
+  );
+  return lines.flat();
+}

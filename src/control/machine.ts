@@ -99,7 +99,7 @@ export interface Simulation {
    */
   draw?(
     random: Random,
-    wanted: { readonly nodes: number; readonly matter?: RunMatter },
+    run: { readonly nodes: number; readonly matter?: RunMatter },
   ): Readonly<Record<string, unknown>>;
   /** What runs of it may be about; anything, if left out. */
   readonly matters?: readonly RunMatter[];

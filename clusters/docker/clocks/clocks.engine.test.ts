@@ -5,8 +5,7 @@ import { wallClock, waitUntil, realClock, type Node } from '../../../src/index.j
 import { everythingLabelled } from '../clean.js';
 import { connectEngine, type Engine } from '../engine/connect.js';
 import { LABEL } from '../labels.js';
-import { engineObstacle } from '../testing/engine.js';
-import { provisioned, type Provisioned } from '../testing/provisioned.js';
+import { engineObstacle, provisioned, type Provisioned } from '../testing/engine.js';
 
 const obstacle = await engineObstacle();
 

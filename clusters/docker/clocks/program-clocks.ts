@@ -3,7 +3,7 @@ import { FaultlineError, type Clock } from '../../../src/index.js';
 import { connectHelper, type HelperClient } from '../../shared/helpers/helper-client.js';
 import { ignoringGone, withDeadline } from '../deadline.js';
 import { labelsOf } from '../labels.js';
-import { ATTACHED, startAttached } from '../program/attached.js';
+import { ATTACHED, startAttached } from '../program/exec.js';
 import type { ProgramContainer } from '../program/container.js';
 import { CLOCK_REQUESTS, type ClocksState } from './clock-requests.js';
 

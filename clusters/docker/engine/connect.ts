@@ -2,7 +2,6 @@ import type Docker from 'dockerode';
 import { FaultlineError, heeding } from '../../../src/index.js';
 import { reasonOf, statusOf } from '../deadline.js';
 import { describeAddress, engineAddress, hostOf, type EngineAddress, type Environment } from './address.js';
-import { factsOf, type EngineFacts } from './facts.js';
 import { engineDown, NoAnswer } from './failure.js';
 import { sshAgent, sshHostname } from './ssh-agent.js';
 
@@ -14,6 +13,26 @@ export interface Engine {
   /** Its address, as people write it. */
   readonly describe: string;
   readonly facts: EngineFacts;
+}
+
+/** What an engine says of itself, as far as runs depend on it. */
+export interface EngineFacts {
+  /** Of the engine: `20.10.24`. */
+  readonly version: string;
+  /** The newest API it speaks: `1.41`. */
+  readonly apiVersion: string;
+  /** `linux` or `windows`. */
+  readonly os: string;
+  /** As Docker calls it: `amd64`, `arm64`. */
+  readonly architecture: string;
+  readonly system: string;
+  readonly kernel: string;
+  readonly cpus: number;
+  readonly memoryBytes: number;
+  /** `1` or `2`; `?` if it does not say. */
+  readonly cgroupVersion: string;
+  /** `seccomp`, `apparmor`, `rootless`, `userns` ... */
+  readonly security: readonly string[];
 }
 
 /** How long an engine may take for its first answers, milliseconds. */
@@ -129,4 +148,34 @@ function isOlder(version: string, than: string): boolean {
   const [major = 0, minor = 0] = version.split('.').map(Number);
   const [thanMajor = 0, thanMinor = 0] = than.split('.').map(Number);
   return major < thanMajor || (major === thanMajor && minor < thanMinor);
+}
+
+/** Reads the answers of GET /version and GET /info. What is missing is shown as `?` or 0, never an error. */
+export function factsOf(
+  version: Readonly<Record<string, unknown>>,
+  info: Readonly<Record<string, unknown>>,
+): EngineFacts {
+  const security = Array.isArray(info['SecurityOptions']) ? info['SecurityOptions'] : [];
+  return {
+    version: text(version['Version']),
+    apiVersion: text(version['ApiVersion']),
+    os: text(version['Os']),
+    architecture: text(version['Arch']),
+    system: text(info['OperatingSystem']),
+    kernel: text(version['KernelVersion']),
+    cpus: number(info['NCPU']),
+    memoryBytes: number(info['MemTotal']),
+    cgroupVersion: text(info['CgroupVersion']),
+    security: security
+      .filter((option) => typeof option === 'string')
+      .map((option) => /name=([^,]+)/.exec(option)?.[1] ?? option),
+  };
+}
+
+function text(value: unknown): string {
+  return typeof value === 'string' && value !== '' ? value : '?';
+}
+
+function number(value: unknown): number {
+  return typeof value === 'number' && Number.isFinite(value) ? value : 0;
 }

@@ -5,8 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { describeAddress, engineAddress, hostOf } from './address.js';
-import { connectEngine } from './connect.js';
-import { factsOf } from './facts.js';
+import { connectEngine, factsOf } from './connect.js';
 import { engineDown } from './failure.js';
 
 const servers: (Server | NetServer)[] = [];

@@ -4,9 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { FaultlineError, messageOf, within } from '../../../src/index.js';
 import { reasonOf, withDeadline } from '../deadline.js';
-import { buildImage } from './build.js';
+import { buildImage, followTransfer } from './build.js';
 import { binaryObstacle, debianObstacle, hostNode, makeDebian } from './debian.js';
-import { followTransfer } from './engine-output.js';
 import { hashOfFile } from '../../shared/programs/bundle-files.js';
 import {
   BASE_REPOSITORY,

@@ -3,8 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { connectEngine, type Engine } from '../engine/connect.js';
 import { everythingLabelled } from '../clean.js';
 import { LABEL } from '../labels.js';
-import { engineObstacle } from '../testing/engine.js';
-import { provisioned } from '../testing/provisioned.js';
+import { engineObstacle, provisioned } from '../testing/engine.js';
 
 const obstacle = await engineObstacle();
 const images = {

@@ -7,7 +7,7 @@ import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import { richerBases } from './base.js';
 import { binaryObstacle, debianObstacle } from './debian.js';
-import { followBuild, itemsOf } from './engine-output.js';
+import { followBuild, itemsOf } from './build.js';
 import { ensureImage } from './ensure.js';
 import {
   bundleFiles,

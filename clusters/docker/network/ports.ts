@@ -1,4 +1,7 @@
 import type { Endpoint } from '../../../src/index.js';
+import { connect } from 'node:net';
+
+const CONNECT_MS = 700;
 
 /**
  * What is published of a node: container port -> port of the engine's host, 0 for a free one; and the address of the
@@ -53,4 +56,18 @@ export function publishedEndpoints(
       return outside === undefined ? [] : [[name, { host, port: outside }] as const];
     }),
   );
+}
+
+/** Whether the way to an address is open: somebody answers or refuses there, rather than nobody at all. */
+export function isReachable(endpoint: Endpoint): Promise<boolean> {
+  return new Promise((resolve) => {
+    const socket = connect({ ...endpoint, timeout: CONNECT_MS });
+    const done = (reachable: boolean): void => {
+      socket.destroy();
+      resolve(reachable);
+    };
+    socket.once('connect', () => done(true));
+    socket.once('timeout', () => done(false));
+    socket.once('error', (error: NodeJS.ErrnoException) => done(error.code === 'ECONNREFUSED'));
+  });
 }

@@ -1,8 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { FaultlineError, NS_PER_MS, type Clock } from '../../../src/index.js';
-import type { ProcessClock } from './vdso/process-clock.js';
+import { type ProcessClock, stopHasBegun } from './vdso/process-clock.js';
 import { ProcessClocks } from './vdso/process-clocks.js';
-import { stopHasBegun } from './vdso/threads.js';
 import { findProcess, signalProcess } from '../programs/process-table.js';
 
 /** Who is there is not looked up more often. */

@@ -3,7 +3,6 @@ import type Ssh2 from 'ssh2';
 import type { Client, ConnectConfig, ServerHostKeyAlgorithm } from 'ssh2';
 import { FaultlineError, messageOf, type HostAccess } from '../../../src/index.js';
 import { describeAddress, parseAddress, type HostAddress } from './address.js';
-import { inTime } from './deadline.js';
 import { identities, type Identity } from './identities.js';
 import {
   fingerprint,
@@ -15,6 +14,7 @@ import {
   type KeyVerdict,
   type KnownKey,
 } from './known-hosts.js';
+import { orTimeout } from '../../shared/async.js';
 
 /**
  * A connection has to stand within so long; a peer that says nothing for three of the intervals is gone. Milliseconds.
@@ -191,4 +191,14 @@ function algorithmsOf(types: readonly string[]): readonly ServerHostKeyAlgorithm
 /** Loaded when it is needed: most commands make no connection. */
 async function ssh2(): Promise<typeof Ssh2> {
   return (await import('ssh2')).default;
+}
+
+/** What is done on a host, or FaultlineError `ssh-timeout` that names it. */
+export async function inTime<T>(what: string, work: Promise<T>, ms: number): Promise<T> {
+  const hint = 'Is the host, or the way to it, overloaded?';
+  return orTimeout(
+    work,
+    ms,
+    () => new FaultlineError('ssh-timeout', `${what}: not done within ${ms / 1000} s`, { hint }),
+  );
 }

@@ -6,8 +6,7 @@ import { PassThrough, type Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { download, upload } from './files.js';
-import type { Host } from './host.js';
-import { commandLine } from './shell.js';
+import { type Host, commandLine } from './host.js';
 
 /** This machine, as it is reached through a login shell that talks and leaves its line open. */
 const host = {

@@ -7,7 +7,7 @@ import { createGunzip, createGzip } from 'node:zlib';
 import type { Pack } from 'tar-stream';
 import { FaultlineError, messageOf, type ExecResult } from '../../../src/index.js';
 import { unpack } from '../../shared/disks/archive.js';
-import { inTime } from './deadline.js';
+import { inTime } from './connect.js';
 import type { Host } from './host.js';
 
 /**

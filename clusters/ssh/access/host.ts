@@ -2,9 +2,7 @@ import { Readable } from 'node:stream';
 import type { Client, ClientChannel } from 'ssh2';
 import { FaultlineError, messageOf, type ExecResult } from '../../../src/index.js';
 import { describeAddress, type HostAddress } from './address.js';
-import { connect, type Credentials } from './connect.js';
-import { inTime } from './deadline.js';
-import { commandLine } from './shell.js';
+import { connect, type Credentials, inTime } from './connect.js';
 
 const OPEN_MS = 15_000;
 const COMMAND_MS = 60_000;
@@ -103,4 +101,18 @@ function feed(input: Readable, channel: ClientChannel): Promise<void> {
     channel.once('close', () => resolve());
     input.pipe(channel);
   });
+}
+
+/**
+ * A command line for the shell of whoever logs in, which sshd hands every command to. Each word stands in single
+ * quotes, and what some shell finds something to do with even there (`\` in fish, `!` in csh) behind a backslash
+ * outside of them, which all shells in use understand. A line end in csh is the exception: no word of ours has one.
+ */
+export function commandLine(argv: readonly [string, ...string[]]): string {
+  return argv.map(quoted).join(' ');
+}
+
+function quoted(word: string): string {
+  if (word.includes('\0')) throw new RangeError('no word of a command can hold a NUL');
+  return `'${word.replace(/['\\!]/g, "'\\$&'")}'`;
 }

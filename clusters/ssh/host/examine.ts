@@ -6,9 +6,17 @@ import { linkRules, removeRules, setupRules, tableNames } from '../../shared/lin
 import { clockSupport } from '../../shared/process/clock.js';
 import { tracerSupport } from '../../shared/process/tracer.js';
 import { LINK_AGENT } from './links-left.js';
-import { firstFree, portsRequestSchema } from './ports.js';
 import type { HostFacts } from './keeper-requests.js';
 import { findRoot, type Root } from './root.js';
+import { createServer } from 'node:net';
+
+const HIGHEST = 32_000;
+
+const portsRequestSchema = z.object({
+  first: z.int().min(1024).max(65_000),
+  count: z.int().min(1).max(50),
+  fixed: z.boolean(),
+});
 
 const ROOT_REMEDY =
   'Log in as root, or let the user run node, nft, iptables, ip6tables and tc by sudo without a password (NOPASSWD).';
@@ -95,4 +103,24 @@ async function tryPackets(prefix: readonly string[]): Promise<HostFacts['packets
         .replace(/\s+/g, ' '),
     };
   }
+}
+
+/**
+ * The first port of a row that is free on this host: the first that was asked for or, unless that is fixed, the next.
+ * Null: none is.
+ */
+async function firstFree({ first, count, fixed }: z.infer<typeof portsRequestSchema>): Promise<number | null> {
+  for (let from = first; from + count <= (fixed ? first + count : HIGHEST); from += count) {
+    const free = await Promise.all(Array.from({ length: count }, (_, i) => isFree(from + i)));
+    if (free.every(Boolean)) return from;
+  }
+  return null;
+}
+
+function isFree(port: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    const server = createServer();
+    server.once('error', () => resolve(false));
+    server.listen({ port, host: '0.0.0.0', exclusive: true }, () => server.close(() => resolve(true)));
+  });
 }

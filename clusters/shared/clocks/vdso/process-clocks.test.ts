@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { isGoOrStatic } from './reach.js';
+import { isGoOrStatic } from './process-clocks.js';
 
 const STATIC = '/usr/sbin/ldconfig';
 const GO = '/usr/bin/etcd';

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { commandLine } from './shell.js';
+import { commandLine } from './host.js';
 
 /** Shells that people log in with; those that are not installed here are left out. */
 const installed = ['sh', 'bash', 'dash', 'zsh', 'fish', 'csh', 'tcsh'].filter(
