@@ -1,11 +1,10 @@
-import type { ClusterProvider } from '../src/index.js';
 import { dockerProvider } from './docker/index.js';
 import { localProvider } from './local/index.js';
 import { simProvider } from './sim/index.js';
 import { sshProvider } from './ssh/index.js';
 
 /** The built-in cluster providers, in the order in which they are listed. */
-export const CLUSTERS: readonly ClusterProvider[] = [localProvider, dockerProvider, sshProvider, simProvider];
+export const CLUSTERS = [localProvider, dockerProvider, sshProvider, simProvider] as const;
 
 /** What `faultline image` needs. */
 export { connectEngine } from './docker/engine/connect.js';
