@@ -7,15 +7,18 @@ import { isAhead, isVoter } from './epochs.js';
 import { learnCommit, sameCommand, storeAccepted } from './learner.js';
 import { grantLease, withheldFor } from './lease.js';
 import type { Accept, Heartbeat, HeartbeatAck, Prepare } from './messages.js';
-import { followLeader, rank, restartElectionTimer, scheduleRetry, yieldTo } from './roles.js';
-import { ensure, hasBug, type ReplicaState } from './state.js';
+import { followLeader, restartElectionTimer, scheduleRetry, yieldTo } from './roles.js';
+import { rank } from './rules/elections.js';
+import { mayPromise } from './rules/phase-1.js';
+import { refusesLowerBallots } from './rules/phase-2.js';
+import { reportedChosenPrefix } from './rules/snapshots.js';
+import { diskHangs, ensure, type ReplicaState } from './state.js';
 import type { Ballot, Command, NodeId, Slot } from './types.js';
 
 /** Promises the ballot for all slots, and reports what was accepted in slots that are not known to be chosen here. */
 export function onPrepare(state: ReplicaState, from: NodeId, { ballot, from: firstOpen }: Prepare): void {
   if (isAhead(state, from, ballot, firstOpen - 1)) return;
-  if (rank(state, ballot, state.promised) < 0 && !hasBug(state, 'promise-lower-ballot'))
-    return refuseBallot(state, from, ballot);
+  if (!mayPromise(state, ballot)) return refuseBallot(state, from, ballot);
   const withheldMs = withheldFor(state, ballot.node);
   if (withheldMs > 0) {
     state.counters.leasesRespected++;
@@ -25,7 +28,7 @@ export function onPrepare(state: ReplicaState, from: NodeId, { ballot, from: fir
   if (!sameBallot(ballot, state.promised)) promise(state, ballot);
   state.lastContact = state.now;
   restartElectionTimer(state);
-  const chosenUpTo = hasBug(state, 'promise-omits-compacted') ? 0 : state.log.chosenUpTo;
+  const chosenUpTo = reportedChosenPrefix(state);
   const accepted = state.log.acceptedFrom(Math.max(firstOpen, chosenUpTo + 1));
   state.out.whenDurable(state.out.newestLsn, () => {
     if (sameBallot(state.promised, ballot)) state.out.send(from, { type: 'promise', ballot, chosenUpTo, accepted });
@@ -38,10 +41,9 @@ export function onPrepare(state: ReplicaState, from: NodeId, { ballot, from: fir
 export function onAccept(state: ReplicaState, from: NodeId, { ballot, slot, commands, commit }: Accept): void {
   if (isAhead(state, from, ballot, commit)) return;
   // A disk that hangs must not fill the memory: the leader sends again what is not acknowledged.
-  const { oldestWriteSince } = state.out;
-  if (oldestWriteSince !== undefined && state.now - oldestWriteSince > state.config.electionTimeoutMs) return;
+  if (diskHangs(state)) return;
   const below = rank(state, ballot, state.promised) < 0;
-  if (below && !hasBug(state, 'accept-below-promise')) return refuseBallot(state, from, ballot);
+  if (below && refusesLowerBallots(state)) return refuseBallot(state, from, ballot);
   const preempted = yieldTo(state, ballot);
   let lsn = 0;
   commands.forEach((command, i) => {
@@ -75,7 +77,7 @@ export function onHeartbeat(
   if (epochOf(ballot) > state.membership.epoch) state.out.reach(members);
   if (isAhead(state, from, ballot, commit)) return;
   if (rank(state, ballot, state.promised) < 0) {
-    if (!hasBug(state, 'accept-below-promise')) return refuseBallot(state, from, ballot);
+    if (refusesLowerBallots(state)) return refuseBallot(state, from, ballot);
     return state.out.send(from, { type: 'heartbeat-ack', ballot, nonce, sentAt, leaseMs });
   }
   const preempted = yieldTo(state, ballot);

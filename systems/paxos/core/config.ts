@@ -1,5 +1,5 @@
-import { CORE_BUGS } from './bugs.js';
 import { MAX_NODES } from './membership.js';
+import { CORE_BUGS } from './rules/catalogue.js';
 import type { CoreConfig } from './types.js';
 
 const KNOWN_BUGS: ReadonlySet<string> = new Set(CORE_BUGS.map(({ name }) => name));

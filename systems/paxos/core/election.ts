@@ -1,13 +1,16 @@
 /** Pre-vote, phase 1, and its retries (paxos.md 1.2, 1.3). */
-import { compareBallots, epochOf, nextRound, sameBallot } from './ballot.js';
 import { promise } from './acceptor.js';
+import { epochOf, nextRound, sameBallot } from './ballot.js';
 import { isAhead, isVoter, learnOfEpoch, noteRound } from './epochs.js';
 import { becomeLeader } from './leader.js';
 import { catchUp } from './learner.js';
 import { withheldFor } from './lease.js';
 import type { AcceptedSlot, Nack, PreVote, PreVoteReply, PromiseMessage } from './messages.js';
 import { restartElectionTimer, scheduleRetry, stepDown } from './roles.js';
-import { ensure, hasBug, type Candidate, type ReplicaState } from './state.js';
+import { backsOff, holdsPreVote, roundToExceed } from './rules/elections.js';
+import { adoptsAcceptedValues, heedsReportFor, supersedes } from './rules/phase-1.js';
+import { votesNeeded } from './rules/quorums.js';
+import { diskHangs, ensure, type Candidate, type ReplicaState } from './state.js';
 import type { Command, NodeId, Slot } from './types.js';
 
 /** A prepare without answer is sent again after this many heartbeat intervals. */
@@ -25,8 +28,8 @@ export function checkElectionTimer(state: ReplicaState): void {
   if (state.role.kind === 'candidate') state.failedAttempts++;
   state.leader = undefined;
   restartElectionTimer(state);
-  if (hasBug(state, 'no-backoff') || hasBug(state, 'prepare-disrupts') || hasBug(state, 'no-pre-vote')) campaign(state);
-  else askForVotes(state);
+  if (holdsPreVote(state)) askForVotes(state);
+  else campaign(state);
 }
 
 /**
@@ -41,10 +44,9 @@ function proposeForOwn(state: ReplicaState): void {
   }
   if (role.kind === 'candidate' && state.now < state.electionDeadline) return;
   if (role.kind === 'candidate') state.failedAttempts++;
-  const ceiling = hasBug(state, 'no-backoff')
-    ? 0
-    : Math.min(config.electionTimeoutMs, config.heartbeatMs * 2 ** Math.min(failedAttempts, 20));
-  if (state.proposeAt === Infinity) state.proposeAt = state.now + state.random.between(0, ceiling);
+  const ceiling = Math.min(config.electionTimeoutMs, config.heartbeatMs * 2 ** Math.min(failedAttempts, 20));
+  if (state.proposeAt === Infinity)
+    state.proposeAt = state.now + state.random.between(0, backsOff(state) ? ceiling : 0);
   if (state.now < state.proposeAt) return;
   state.proposeAt = Infinity;
   restartElectionTimer(state);
@@ -131,11 +133,6 @@ export function finishPhaseOne(state: ReplicaState): void {
   becomeLeader(state, candidate.ballot, from, chooseValues(state, candidate, from));
 }
 
-/** Nodes, the candidate among them, that end phase 1. */
-function votesNeeded({ q1, bits, config }: ReplicaState): number {
-  return config.bugs.has('read-quorum-short') ? Math.max(1, Math.floor(bits.size / 2)) : q1;
-}
-
 function askForVotes(state: ReplicaState): void {
   const attempt = state.nextId++;
   const { epoch } = state.membership;
@@ -159,12 +156,8 @@ export function campaign(state: ReplicaState): void {
     state.electionDeadline = Math.min(state.electionDeadline, state.now + withheldMs);
     return;
   }
-  const { oldestWriteSince } = state.out;
-  if (oldestWriteSince !== undefined && state.now - oldestWriteSince > state.config.electionTimeoutMs) return;
-  const above = hasBug(state, 'ballot-reuse-after-restart')
-    ? state.highestRound
-    : Math.max(state.highestRound, state.promised.round);
-  const ballot = { round: nextRound(state.membership.epoch, above), node: state.config.self };
+  if (diskHangs(state)) return;
+  const ballot = { round: nextRound(state.membership.epoch, roundToExceed(state)), node: state.config.self };
   ensure(state, epochOf(ballot) === state.membership.epoch, 'a candidate must know the epoch that it stands for');
   state.highestRound = ballot.round;
   state.counters.elections++;
@@ -200,24 +193,19 @@ function sendPrepare(state: ReplicaState, candidate: Candidate): void {
  * accepted in the highest ballot; undefined where nobody reports anything.
  */
 function chooseValues(state: ReplicaState, candidate: Candidate, from: Slot): readonly (Command | undefined)[] {
-  if (hasBug(state, 'own-value-after-prepare')) return [];
+  if (!adoptsAcceptedValues(state)) return [];
   const best: (AcceptedSlot | undefined)[] = [];
-  // What an earlier epoch has left after its end was never chosen.
-  const { epoch } = state.membership;
   const reports = [...candidate.promises.values()]
     .flatMap(({ accepted }) => accepted)
-    .filter(({ ballot }) => epochOf(ballot) >= epoch);
-  const heeded = hasBug(state, 'phase1-from-own-tail') ? reports.filter(({ slot }) => slot > state.log.last) : reports;
-  const better = hasBug(state, 'lowest-ballot-wins') ? -1 : 1;
-  for (const accepted of [
-    ...state.log.acceptedFrom(from).filter(({ ballot }) => epochOf(ballot) >= epoch),
-    ...heeded,
-  ]) {
+    .filter(({ slot }) => heedsReportFor(state, slot));
+  for (const accepted of [...state.log.acceptedFrom(from), ...reports]) {
+    // What an earlier epoch has left after its end was never chosen.
+    if (epochOf(accepted.ballot) < state.membership.epoch) continue;
     const index = accepted.slot - from;
     if (index < 0) continue;
     while (best.length <= index) best.push(undefined);
     const rival = best[index];
-    if (rival === undefined || compareBallots(accepted.ballot, rival.ballot) * better > 0) best[index] = accepted;
+    if (rival === undefined || supersedes(state, accepted.ballot, rival.ballot)) best[index] = accepted;
   }
   return best.map((accepted) => accepted?.command);
 }

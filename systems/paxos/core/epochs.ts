@@ -4,7 +4,8 @@ import { catchUp } from './learner.js';
 import { initialMembership } from './membership.js';
 import { sendHeartbeats } from './reads.js';
 import { stepDown } from './roles.js';
-import { hasBug, newPeer, setMembers, type Leader, type ReplicaState } from './state.js';
+import { electsInEachEpoch } from './rules/membership.js';
+import { newPeer, setMembers, type Leader, type ReplicaState } from './state.js';
 import type { Ballot, Membership, NodeId, Slot } from './types.js';
 import { hold } from './waiters.js';
 
@@ -26,12 +27,9 @@ export function enterEpoch(state: ReplicaState): void {
   state.counters.membershipChanges++;
   state.out.record({ type: 'chosen', upTo: state.log.chosenUpTo });
   state.recordedChosen = state.log.chosenUpTo;
-  if (role.kind === 'leader' && hasBug(state, 'config-no-phase1')) {
-    sendHeartbeats(state, role);
-    return goBy(state, membership);
-  }
   // The old members, and who was brought up to be one, learn from the leader that the epoch has ended.
   if (role.kind === 'leader') sendHeartbeats(state, role);
+  if (role.kind === 'leader' && !electsInEachEpoch(state)) return goBy(state, membership);
   const heard =
     role.kind === 'leader'
       ? [...role.peers].sort(([, a], [, b]) => b.lastAckAt - a.lastAckAt).map(([node]) => node)

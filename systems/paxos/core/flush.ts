@@ -2,7 +2,8 @@
 import { checkElectionTimer } from './election.js';
 import { flushLeader } from './leader.js';
 import { flushRequests } from './requests.js';
-import { hasBug, type ReplicaState } from './state.js';
+import { recordsChosenPrefix } from './rules/durability.js';
+import type { ReplicaState } from './state.js';
 
 /** How many slots the chosen prefix on disk may lag behind; it only saves work at the next start. */
 const CHOSEN_RECORD_EVERY = 64;
@@ -13,11 +14,7 @@ export function flush(state: ReplicaState): void {
   flushRequests(state);
   if (state.role.kind === 'leader') flushLeader(state, state.role);
   const { out, log } = state;
-  if (
-    out.hasRecords &&
-    log.chosenUpTo - state.recordedChosen >= CHOSEN_RECORD_EVERY &&
-    !hasBug(state, 'skip-chosen-record')
-  ) {
+  if (out.hasRecords && log.chosenUpTo - state.recordedChosen >= CHOSEN_RECORD_EVERY && recordsChosenPrefix(state)) {
     out.record({ type: 'chosen', upTo: log.chosenUpTo });
     state.recordedChosen = log.chosenUpTo;
   }
@@ -28,17 +25,8 @@ export function flush(state: ReplicaState): void {
 }
 
 /** Whether a flush would do anything now. Most events leave nothing for it, and a host may spare itself the turn. */
-export function wantsFlush({
-  acks,
-  out,
-  role,
-  held,
-  readsToAsk,
-  readsToPoll,
-  succeedsItself,
-  now,
-  electionDeadline,
-}: ReplicaState): boolean {
+export function wantsFlush(state: ReplicaState): boolean {
+  const { acks, out, role, held, readsToAsk, readsToPoll, succeedsItself, now, electionDeadline } = state;
   if (acks.length > 0 || out.hasRecords || held.length > 0 || readsToAsk.length > 0 || readsToPoll.length > 0)
     return true;
   if (role.kind !== 'leader') return succeedsItself || now >= electionDeadline;

@@ -1,6 +1,6 @@
 /** Phase 2: proposing, counting acknowledgements, retransmission, and giving up without a quorum. */
-import { compareBallots, sameBallot } from './ballot.js';
 import { acceptValue } from './acceptor.js';
+import { compareBallots, sameBallot } from './ballot.js';
 import { applyChosen } from './learner.js';
 import { batchLength, sizeOf } from './log.js';
 import { storedReply } from './machine.js';
@@ -8,26 +8,35 @@ import type { Accepted, HeartbeatAck } from './messages.js';
 import { finishReadRounds, sendHeartbeats, serveRead, startReadRound, takeRead } from './reads.js';
 import { advanceChange, beginChange, hearLearner } from './reconfigure.js';
 import { noteLeader, stepDown } from './roles.js';
-import { ensure, hasBug, newPeer, replyName, type Leader, type Peer, type ReplicaState, type Waiter } from './state.js';
-import type { Ballot, Command, NodeId, Slot } from './types.js';
+import {
+  checksLeadership,
+  leaderTimesOut,
+  leaseToRequest,
+  resignsOverHungDisk,
+  sendsWhileWriting,
+} from './rules/elections.js';
+import { leaseStart } from './rules/leases.js';
+import { fillsGaps } from './rules/phase-1.js';
+import { acksNeeded, batchToPropose, countsAckOf, tallyWith } from './rules/phase-2.js';
+import { confirmsReads } from './rules/reads.js';
+import {
+  diskHangs,
+  ensure,
+  newPeer,
+  replyName,
+  type Leader,
+  type Peer,
+  type ReplicaState,
+  type Waiter,
+} from './state.js';
 import { advanceTransfer } from './transfer.js';
+import type { Ballot, Command, NodeId, Slot } from './types.js';
 import { isRead, settle } from './waiters.js';
 
 /** What was not acknowledged is sent again after this many heartbeat intervals. */
 const RESEND_HEARTBEATS = 2;
 /** What is proposed and not chosen has so many characters at most: a promise tells of all of it in one message. */
 const PIPELINE_CHARACTERS = 8 * 1024 * 1024;
-
-const CARELESS_LEADERS = [
-  'accept-below-promise',
-  'ack-before-chosen',
-  'leader-read-unchecked',
-  'read-index-old-acks',
-  'lease-not-honoured',
-  'lease-forgotten-on-restart',
-  'lease-no-drift-margin',
-  'lease-from-ack-time',
-] as const;
 
 /**
  * Starts to lead with the values that phase 1 found for the open slots (the first is `from`; a slot without value is
@@ -48,7 +57,7 @@ export function becomeLeader(
     kind: 'leader',
     ballot,
     barrier,
-    acksNeeded: hasBug(state, 'ack-before-chosen') ? 1 : state.q2,
+    acksNeeded: acksNeeded(state),
     nextSlot: from,
     proposals: new Map(),
     queue: [],
@@ -60,8 +69,7 @@ export function becomeLeader(
     heartbeatAt: state.now,
     quorumTimeoutMs: state.random.between(config.electionTimeoutMs, 2 * config.electionTimeoutMs),
     graceUntil: state.now,
-    leaseMs:
-      hasBug(state, 'no-backoff') || hasBug(state, 'prepare-disrupts') || !config.stableLeader ? 0 : config.leaseMs,
+    leaseMs: leaseToRequest(state),
     leaseFloor: -Infinity,
     transfer: undefined,
     freshReads: [],
@@ -77,13 +85,10 @@ export function becomeLeader(
   counters.noops += gaps + last.length;
   noteLeader(state, ballot);
   const noop: Command = { kind: 'noop' };
-  if (hasBug(state, 'no-gap-fill')) proposeAround(state, leader, [...open, ...last]);
-  else
-    propose(
-      state,
-      leader,
-      [...open.map((command) => command ?? noop), ...last].map((command) => ({ command })),
-    );
+  const values = [...open, ...last];
+  const filled = values.map((command) => ({ command: command ?? noop }));
+  if (fillsGaps(state)) propose(state, leader, filled);
+  else proposeAround(state, leader, values);
   sendHeartbeats(state, leader);
 }
 
@@ -100,7 +105,7 @@ export function submit(state: ReplicaState, leader: Leader, waiter: Waiter): voi
   const { request } = waiter;
   if (request.kind === 'operation') {
     if (isRead(request)) {
-      if (hasBug(state, 'leader-read-unchecked')) return serveRead(state, waiter);
+      if (!confirmsReads(state)) return serveRead(state, waiter);
       if (waiter.via !== 'log') return takeRead(state, leader, { kind: 'own', waiter }, waiter.via === 'lease');
     } else if (request.session !== undefined) {
       const stored = storedReply(state.machine, request.session) ?? leader.replies.get(replyName(request.session));
@@ -122,18 +127,11 @@ export function flushLeader(state: ReplicaState, leader: Leader): void {
     leader.transfer === undefined &&
     leader.stopAt === undefined
   ) {
-    const batch = nextBatch(state, leader);
-    propose(state, leader, hasBug(state, 'noop-flood') ? flooded(state, batch) : batch);
+    propose(state, leader, batchToPropose(state, nextBatch(state, leader)));
   }
   advanceTransfer(state, leader);
   advanceChange(state, leader);
   startReadRound(state, leader);
-}
-
-/** For the bug noop-flood: after every command a no-op. */
-function flooded<T>(state: ReplicaState, batch: readonly T[]): readonly (T | { readonly command: Command })[] {
-  state.counters.noops += batch.length;
-  return batch.flatMap((each) => [each, { command: { kind: 'noop' } as const }]);
 }
 
 /** From the head of the queue what the pipeline has room for: by number, and by size, but one at least. */
@@ -165,8 +163,7 @@ function nextBatch(
 /** Counts an acknowledgement: by node, slot and ballot. */
 export function onAccepted(state: ReplicaState, from: NodeId, { ballot, slots }: Accepted): void {
   const leader = state.role;
-  if (leader.kind !== 'leader' || (!sameBallot(leader.ballot, ballot) && !hasBug(state, 'tally-across-ballots')))
-    return;
+  if (leader.kind !== 'leader' || !countsAckOf(state, leader, ballot)) return;
   const peer = leader.peers.get(from);
   if (peer === undefined) return;
   peer.lastAckAt = state.now;
@@ -188,7 +185,7 @@ export function onHeartbeatAck(
   peer.lastAckAt = state.now;
   peer.nonceAcked = Math.max(peer.nonceAcked, nonce);
   if (leaseMs === leader.leaseMs && sentAt >= leader.leaseFloor)
-    peer.leasedAt = Math.max(peer.leasedAt, hasBug(state, 'lease-from-ack-time') ? state.now : sentAt);
+    peer.leasedAt = Math.max(peer.leasedAt, leaseStart(state, sentAt));
   finishReadRounds(state, leader);
 }
 
@@ -205,32 +202,13 @@ export function tickLeader(state: ReplicaState, leader: Leader): void {
 
 /** Whether the leader no longer hears from enough nodes to write and to read, or cannot write to its own disk. */
 function lostQuorum(state: ReplicaState, leader: Leader): boolean {
-  if (state.now < leader.graceUntil || neverGivesUp(state)) return false;
-  const {
-    bits,
-    q1,
-    q2,
-    config: { electionTimeoutMs },
-  } = state;
-  const { oldestWriteSince } = state.out;
-  if (
-    oldestWriteSince !== undefined &&
-    state.now - oldestWriteSince > electionTimeoutMs &&
-    !hasBug(state, 'faux-leader')
-  )
-    return true;
-  if (hasBug(state, 'never-steps-down')) return false;
+  if (state.now < leader.graceUntil || !checksLeadership(state)) return false;
+  if (diskHangs(state) && resignsOverHungDisk(state)) return true;
+  if (!leaderTimesOut(state)) return false;
+  const { bits, q1, q2 } = state;
   let heard = 1;
   for (const peer of leader.peers.values()) if (state.now - peer.lastAckAt <= leader.quorumTimeoutMs) heard++;
   return heard < Math.max(q2, bits.size - q1 + 1);
-}
-
-/**
- * A leader that does not look after its quorum: the careless surroundings without which some bugs would hide, since a
- * leader that steps down in time is rarely found wrong.
- */
-function neverGivesUp(state: ReplicaState): boolean {
-  return CARELESS_LEADERS.some((name) => hasBug(state, name));
 }
 
 /** Gives the values the next slots: sends them, writes them, and counts this node itself only when they are durable. */
@@ -251,14 +229,13 @@ export function propose(
   leader.nextSlot = first + batch.length;
   state.counters.proposed += batch.length;
   const commands = batch.map(({ command }) => command);
-  const ownFirst = hasBug(state, 'faux-leader');
-  if (!ownFirst) sendAccepts(state, leader, first, commands);
+  if (sendsWhileWriting(state)) sendAccepts(state, leader, first, commands);
   let lsn = 0;
   batch.forEach(({ command }, i) => (lsn = acceptValue(state, ballot, first + i, command)));
   const last = leader.nextSlot - 1;
   state.out.whenDurable(lsn, () => {
     if (state.role !== leader) return;
-    if (ownFirst) sendAccepts(state, leader, first, commands);
+    if (!sendsWhileWriting(state)) sendAccepts(state, leader, first, commands);
     count(state, leader, state.config.self, first, last);
     advance(state, leader);
   });
@@ -287,10 +264,7 @@ function count(state: ReplicaState, leader: Leader, node: NodeId, first: Slot, l
   const bit = state.bits.get(node) ?? 0;
   for (let slot = Math.max(first, state.log.chosenUpTo + 1); slot <= last; slot++) {
     const proposal = leader.proposals.get(slot);
-    if (proposal === undefined) continue;
-    // Each counts: the next bit that is free is set, whosever it is.
-    if (hasBug(state, 'count-acks-not-nodes')) proposal.acks = (proposal.acks << 1) | 1;
-    else proposal.acks |= bit;
+    if (proposal !== undefined) proposal.acks = tallyWith(state, proposal.acks, bit);
   }
 }
 
@@ -314,7 +288,7 @@ function resend(state: ReplicaState, leader: Leader, node: NodeId, peer: Peer): 
   const commands: Command[] = [];
   let first = 0;
   for (const [slot, proposal] of leader.proposals) {
-    if (state.now - proposal.proposedAt < resendMs(state) || (hasBug(state, 'faux-leader') && !isDurable(state, slot)))
+    if (state.now - proposal.proposedAt < resendMs(state) || (!sendsWhileWriting(state) && !isDurable(state, slot)))
       break;
     const missing = (proposal.acks & bit) === 0;
     if (missing && commands.length === 0) first = slot;

@@ -1,5 +1,5 @@
 /** Learning what is chosen, applying it in slot order, and catching up on chosen values from other nodes. */
-import { compareBallots, sameBallot } from './ballot.js';
+import { compareBallots } from './ballot.js';
 import { enterEpoch, goBy } from './epochs.js';
 import { jsonEqual } from './json.js';
 import { BATCH_LIMIT, batchLength } from './log.js';
@@ -7,9 +7,14 @@ import { applyCommand } from './machine.js';
 import type { AcceptedValue, Fetch, Learn } from './messages.js';
 import { serveAppliedReads } from './reads.js';
 import { scheduleRetry, yieldTo } from './roles.js';
+import { commitCovers, stopsAtGap } from './rules/learning.js';
+import { waitsForStopSign } from './rules/membership.js';
+import { acceptRaisesPromise } from './rules/phase-2.js';
+import { replicatesReplies } from './rules/sessions.js';
+import { snapshotsAfterExecuting } from './rules/snapshots.js';
 import { nextQuestion, sendParts } from './snapshot-transfer.js';
 import { considerSnapshot } from './snapshots.js';
-import { ensure, hasBug, replyName, type Leader, type ReplicaState } from './state.js';
+import { ensure, replyName, type Leader, type ReplicaState } from './state.js';
 import type { Ballot, Command, Json, NodeId, Reply, Slot } from './types.js';
 import { loseSight, settle } from './waiters.js';
 
@@ -25,8 +30,8 @@ export function learnCommit(state: ReplicaState, ballot: Ballot, commit: Slot): 
   const before = log.chosenUpTo;
   while (log.chosenUpTo < commit) {
     const entry = log.get(log.chosenUpTo + 1);
-    const isChosen = entry !== undefined && (sameBallot(entry.ballot, ballot) || hasBug(state, 'commit-index-blind'));
-    if (!isChosen && !hasBug(state, 'skip-gaps')) break;
+    const isChosen = entry !== undefined && commitCovers(state, entry.ballot, ballot);
+    if (!isChosen && stopsAtGap(state)) break;
     if (!isChosen) storeAccepted(state, ballot, log.chosenUpTo + 1, { kind: 'noop' });
     log.chosenUpTo++;
   }
@@ -41,16 +46,12 @@ export function applyChosen(state: ReplicaState): void {
     const slot = state.applied + 1;
     const entry = log.get(slot);
     if (entry === undefined) throw new Error(`node ${state.config.self}: slot ${slot} is chosen but not known`);
-    const early = hasBug(state, 'snapshot-off-by-one');
-    if (early) {
-      state.applied = slot;
-      considerSnapshot(state);
-    }
-    const reply = applyCommand(state.machine, slot, entry.command);
     state.applied = slot;
+    if (!snapshotsAfterExecuting(state)) considerSnapshot(state);
+    const reply = applyCommand(state.machine, slot, entry.command);
     state.appliedCharacters += entry.characters;
     state.counters.applied++;
-    if (!early) considerSnapshot(state);
+    if (snapshotsAfterExecuting(state)) considerSnapshot(state);
     const { role } = state;
     if (role.kind === 'leader') answerProposal(state, role, slot, entry.command, reply);
     if (entry.command.kind === 'reconfigure') enterEpoch(state);
@@ -60,7 +61,7 @@ export function applyChosen(state: ReplicaState): void {
 
 /** Answers who proposed what is applied now. */
 function answerProposal(state: ReplicaState, leader: Leader, slot: Slot, command: Command, reply: Reply): void {
-  if (command.kind === 'operation' && command.session !== undefined && hasBug(state, 'dedupe-leader-memory'))
+  if (command.kind === 'operation' && command.session !== undefined && !replicatesReplies(state.config))
     leader.replies.set(replyName(command.session), reply);
   const proposal = leader.proposals.get(slot);
   if (proposal === undefined) return;
@@ -103,19 +104,9 @@ export function onFetch(state: ReplicaState, from: NodeId, message: Fetch): void
     if (entry === undefined) break;
     values.push({ ballot: entry.ballot, command: entry.command });
   }
-  const fitting =
-    values.length === 0
-      ? 0
-      : batchLength(
-          values.map((value) => value.command),
-          0,
-        );
-  state.out.send(from, {
-    type: 'learn',
-    from: message.from,
-    values: values.slice(0, fitting),
-    chosenUpTo: log.chosenUpTo,
-  });
+  const commands = values.map(({ command }) => command);
+  const fitting = values.slice(0, batchLength(commands, 0));
+  state.out.send(from, { type: 'learn', from: message.from, values: fitting, chosenUpTo: log.chosenUpTo });
 }
 
 /** Takes over chosen values that extend the known prefix, and asks for more if there are. */
@@ -167,13 +158,9 @@ function adopt(state: ReplicaState, slot: Slot, value: AcceptedValue): void {
 export function storeAccepted(state: ReplicaState, ballot: Ballot, slot: Slot, command: Command): number {
   const lsn = state.out.record({ type: 'accepted', slot, ballot, command });
   state.log.set(slot, ballot, command, lsn);
-  if (
-    command.kind === 'reconfigure' &&
-    hasBug(state, 'config-on-propose') &&
-    command.membership.epoch > state.membership.epoch
-  )
+  if (command.kind === 'reconfigure' && !waitsForStopSign(state) && command.membership.epoch > state.membership.epoch)
     goBy(state, command.membership);
-  if (compareBallots(ballot, state.promised) > 0 && !hasBug(state, 'accept-no-promise-bump')) {
+  if (acceptRaisesPromise(state, ballot)) {
     state.promised = ballot;
     state.promisedLsn = lsn;
   }

@@ -11,11 +11,10 @@
  * only; one that stands still while the process goes on (a suspended machine) is outside the bound.
  */
 import { sameBallot } from './ballot.js';
-import { hasBug, type Leader, type ReplicaState } from './state.js';
+import { honoursLeases, reliableLeaseMs, silentUntil, transferEndsLease } from './rules/leases.js';
+import { knowsAllChosen } from './rules/reads.js';
+import type { Leader, ReplicaState } from './state.js';
 import type { Ballot, NodeId } from './types.js';
-
-/** Subtracted from every lease for what clocks do not resolve, ms. */
-const GRAIN_MS = 1;
 
 /** A promise to promise nobody else. */
 export interface Grant {
@@ -41,13 +40,12 @@ export function grantLease(state: ReplicaState, ballot: Ballot, leaseMs: number,
 
 /** For how long, ms, this node may promise nothing to that one; 0: it may. */
 export function withheldFor(state: ReplicaState, node: NodeId): number {
-  if (hasBug(state, 'lease-not-honoured')) return 0;
+  if (!honoursLeases(state)) return 0;
   const { grant, role } = state;
-  const own =
+  const held =
     role.kind === 'leader' && role.transfer === undefined && node !== state.config.self ? leaseUntil(state, role) : 0;
   const granted = grant !== undefined && grant.to !== node ? grant.until : 0;
-  const silentUntil = hasBug(state, 'lease-forgotten-on-restart') ? -Infinity : state.silentUntil;
-  return Math.max(0, own - state.now, granted - state.now, silentUntil - state.now);
+  return Math.max(0, held - state.now, granted - state.now, silentUntil(state) - state.now);
 }
 
 /**
@@ -61,17 +59,11 @@ export function releaseGrant(state: ReplicaState, ballot: Ballot, saidAt: number
 
 /** Until when by its own clock the leader may answer reads by itself; -Infinity: it holds no lease. */
 export function leaseUntil(state: ReplicaState, leader: Leader): number {
-  const { config } = state;
-  if (leader.leaseMs <= 0 || (leader.transfer !== undefined && !hasBug(state, 'lease-kept-in-transfer')))
-    return -Infinity;
+  if (leader.leaseMs <= 0 || (leader.transfer !== undefined && transferEndsLease(state))) return -Infinity;
   const others = state.bits.size - state.q1;
   const stamps = [...leader.peers.values()].map((peer) => peer.leasedAt).sort((a, b) => b - a);
   const since = others === 0 ? state.now : (stamps[others - 1] ?? -Infinity);
-  const rate = config.clockErrorRate;
-  const length = hasBug(state, 'lease-no-drift-margin')
-    ? leader.leaseMs
-    : (leader.leaseMs * (1 - rate)) / (1 + rate) - GRAIN_MS;
-  return since + length;
+  return since + reliableLeaseMs(state, leader);
 }
 
 /**
@@ -82,9 +74,4 @@ export function readableUntil(state: ReplicaState, leader: Leader): number | und
   if (!knowsAllChosen(state, leader) || !sameBallot(state.promised, leader.ballot)) return undefined;
   const until = leaseUntil(state, leader);
   return until > state.now ? until : undefined;
-}
-
-/** Whether everything that was chosen in earlier ballots is known: the barrier of this one is chosen. */
-export function knowsAllChosen(state: ReplicaState, leader: Leader): boolean {
-  return state.log.chosenUpTo >= leader.barrier || hasBug(state, 'read-before-barrier');
 }

@@ -10,7 +10,8 @@
  */
 import type { QuorumRead, QuorumReadReply } from './messages.js';
 import { serveAppliedReads } from './reads.js';
-import { hasBug, type PolledReads, type ReplicaState } from './state.js';
+import { pollAnswersNeeded, quorumReadSlot } from './rules/reads.js';
+import type { PolledReads, ReplicaState } from './state.js';
 import type { NodeId } from './types.js';
 import { hold } from './waiters.js';
 
@@ -63,11 +64,9 @@ export function tickQuorumReads(state: ReplicaState): void {
 }
 
 function finishPoll(state: ReplicaState, id: number, { waiters, since, heard, last }: PolledReads): void {
-  const { bits, q2 } = state;
-  const needed = hasBug(state, 'quorum-read-short') ? 1 : bits.size - q2 + 1;
-  if (heard.size < needed) return;
+  if (heard.size < pollAnswersNeeded(state)) return;
   state.polled.delete(id);
-  const index = hasBug(state, 'quorum-read-no-rinse') ? state.applied : last;
+  const index = quorumReadSlot(state, last);
   if (index > state.applied) state.counters.quorumReadsRinsed += waiters.length;
   state.readsToApply.push({ index, waiters, patience: patienceOf(state, since) });
   serveAppliedReads(state);

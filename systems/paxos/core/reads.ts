@@ -5,32 +5,21 @@
  */
 import { compareBallots } from './ballot.js';
 import { learnCommit } from './learner.js';
+import { readableUntil } from './lease.js';
 import { readKey } from './machine.js';
 import type { Heartbeat, ReadIndex, ReadIndexReply } from './messages.js';
-import { knowsAllChosen, readableUntil } from './lease.js';
-import { hasBug, type Leader, type ReadTicket, type ReplicaState, type Waiter } from './state.js';
-import type { Json, NodeId } from './types.js';
+import { confirmingNonce, followerReadSlot, knowsAllChosen, visibleValue } from './rules/reads.js';
+import type { Leader, ReadTicket, ReplicaState, Waiter } from './state.js';
+import type { NodeId } from './types.js';
 import { hold, settle } from './waiters.js';
 
 /** Answers a read from the state as it is here and now, whatever that is worth. */
 export function serveRead(state: ReplicaState, waiter: Waiter): void {
   const { request } = waiter;
   if (request.kind !== 'operation') throw new Error('only operations read');
-  const proposed = hasBug(state, 'apply-before-chosen') ? proposedValue(state, request.op.key) : undefined;
-  const value = proposed === undefined ? readKey(state.machine, request.op.key).value : proposed;
+  const { key } = request.op;
+  const value = visibleValue(state, key, readKey(state.machine, key).value);
   settle(state, waiter, { ok: true, value, at: state.applied });
-}
-
-/**
- * For the bug apply-before-chosen: what this leader has last proposed to write to a key, and does not know to be
- * chosen.
- */
-function proposedValue({ role }: ReplicaState, key: string): Json | undefined {
-  const open = role.kind === 'leader' ? [...role.proposals.values()].map(({ command }) => command) : [];
-  const writes = open.flatMap((command) =>
-    command.kind === 'operation' && command.op.f === 'write' && command.op.key === key ? [command.op.value] : [],
-  );
-  return writes.at(-1);
 }
 
 /** Takes a read that this leader is to make safe: by its lease at once, or with the next round of heartbeats. */
@@ -61,11 +50,7 @@ export function startReadRound(state: ReplicaState, leader: Leader): void {
   const tickets = leader.freshReads;
   leader.freshReads = [];
   sendHeartbeats(state, leader);
-  leader.readRounds.push({
-    nonce: hasBug(state, 'read-index-old-acks') ? 0 : leader.nonce,
-    index: state.applied,
-    tickets,
-  });
+  leader.readRounds.push({ nonce: confirmingNonce(state, leader), index: state.applied, tickets });
   finishReadRounds(state, leader);
 }
 
@@ -137,7 +122,7 @@ export function onReadIndexReply(state: ReplicaState, message: ReadIndexReply): 
     for (const waiter of asked.waiters) hold(state, waiter);
     return;
   }
-  const index = hasBug(state, 'read-index-no-apply-wait') ? state.applied : message.index;
+  const index = followerReadSlot(state, message.index);
   state.readsToApply.push({ index, waiters: asked.waiters, patience: undefined });
   if (state.applied < message.index) learnCommit(state, message.ballot, message.index);
   serveAppliedReads(state);

@@ -5,7 +5,8 @@
  */
 import { propose } from './leader.js';
 import { isMade, nextMembership, type MemberChange } from './membership.js';
-import { hasBug, newPeer, type Leader, type ReplicaState, type Waiter } from './state.js';
+import { excludesLearners, waitsForStopSign } from './rules/membership.js';
+import { newPeer, type Leader, type ReplicaState, type Waiter } from './state.js';
 import type { Json, NodeId, Slot } from './types.js';
 import { failure, refuse, settle } from './waiters.js';
 
@@ -35,7 +36,7 @@ export function beginChange(state: ReplicaState, leader: Leader, waiter: Waiter,
   for (const { id, at } of add)
     leader.learners.set(id, { ...(leader.learners.get(id) ?? { upTo: 0, heardAt: -Infinity }), at, wantedUntil });
   state.out.reach(add);
-  if (hasBug(state, 'learner-counts')) countLearners(state, leader);
+  if (!excludesLearners(state)) countLearners(state, leader);
 }
 
 /** Proposes the end of the epoch as soon as all that are to be added are brought up. */
@@ -54,7 +55,7 @@ export function advanceChange(state: ReplicaState, leader: Leader): void {
     throw new Error(`node ${state.config.self}: ${next}, although the change could be made before`);
   state.counters.learnersCaughtUp += change.add.length;
   leader.change = undefined;
-  if (!hasBug(state, 'config-on-propose')) leader.stopAt = leader.nextSlot;
+  if (waitsForStopSign(state)) leader.stopAt = leader.nextSlot;
   propose(state, leader, [{ command: { kind: 'reconfigure', membership: next }, waiter: change.waiter }]);
 }
 

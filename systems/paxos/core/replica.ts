@@ -4,7 +4,9 @@
  */
 import { onAccept, onHeartbeat, onPrepare } from './acceptor.js';
 import { compareBallots } from './ballot.js';
+import { checksum } from './checksum.js';
 import { configProblem } from './config.js';
+import { zeroCounters } from './counters.js';
 import {
   checkElectionTimer,
   finishPhaseOne,
@@ -17,17 +19,19 @@ import {
 import { flush } from './flush.js';
 import { onAccepted, onHeartbeatAck, tickLeader } from './leader.js';
 import { applyChosen, catchUp, onFetch, onLearn } from './learner.js';
-import { checksum } from './checksum.js';
-import { digestOf, machineOf } from './snapshot.js';
-import { onFetchSnapshot, onSnapshotPart } from './snapshot-transfer.js';
-import { advanceSnapshots, onSnapshotSaved } from './snapshots.js';
 import type { Message } from './messages.js';
 import { onQuorumRead, onQuorumReadReply, tickQuorumReads } from './quorum-reads.js';
 import { onReadIndex, onReadIndexReply } from './reads.js';
 import { onForward, onForwardReply, onRequest } from './requests.js';
 import { restartElectionTimer } from './roles.js';
+import { recoversLog, recoversPromises } from './rules/durability.js';
+import { backsOff, roundToExceed } from './rules/elections.js';
+import { dedupeMode } from './rules/sessions.js';
+import { onFetchSnapshot, onSnapshotPart } from './snapshot-transfer.js';
+import { digestOf, machineOf } from './snapshot.js';
+import { advanceSnapshots, onSnapshotSaved } from './snapshots.js';
+import { emptyState, ensure, setMembers, type ReplicaState } from './state.js';
 import { onHandOver } from './transfer.js';
-import { dedupeMode, emptyState, ensure, hasBug, setMembers, zeroCounters, type ReplicaState } from './state.js';
 import type { CoreConfig, Effect, Event, NodeId, Recovered, WalRecord } from './types.js';
 import { expireWaiters } from './waiters.js';
 
@@ -43,7 +47,7 @@ export function createReplica(config: CoreConfig, { snapshot, records }: Recover
   if (snapshot !== undefined) startFrom(state, snapshot);
   for (const record of records) replay(state, record);
   if (state.longestGrantMs > 0) state.silentUntil = now + state.longestGrantMs;
-  state.highestRound = hasBug(state, 'ballot-reuse-after-restart') ? 0 : state.promised.round;
+  state.highestRound = roundToExceed(state);
   state.promisedBefore = state.promised;
   applyChosen(state);
   // What is applied again at a start has happened in an earlier life.
@@ -55,7 +59,7 @@ export function createReplica(config: CoreConfig, { snapshot, records }: Recover
 }
 
 function startFrom(state: ReplicaState, { slot, parts }: NonNullable<Recovered['snapshot']>): void {
-  state.machine = machineOf({ slot, parts }, dedupeMode(state.config.bugs));
+  state.machine = machineOf({ slot, parts }, dedupeMode(state.config));
   state.snapshot = { slot, parts, digest: digestOf(slot, parts.map(checksum)) };
   state.applied = slot;
   state.log.chosenUpTo = slot;
@@ -68,9 +72,9 @@ function replay(state: ReplicaState, record: WalRecord): void {
     state.longestGrantMs = Math.max(state.longestGrantMs, record.longestMs);
     return;
   }
-  const remembered = record.type === 'accepted' || (record.type === 'promised' && !hasBug(state, 'forget-promise'));
+  const remembered = record.type === 'accepted' || (record.type === 'promised' && recoversPromises(state));
   if (remembered && compareBallots(record.ballot, state.promised) > 0) state.promised = record.ballot;
-  if (record.type === 'promised' || hasBug(state, 'forget-accepted')) return;
+  if (record.type === 'promised' || !recoversLog(state)) return;
   if (record.type === 'chosen') state.log.chosenUpTo = Math.max(state.log.chosenUpTo, record.upTo);
   else if (record.slot >= state.log.first) state.log.set(record.slot, record.ballot, record.command, 0);
 }
@@ -89,7 +93,7 @@ export function step(state: ReplicaState, event: Event): readonly Effect[] {
       break;
     case 'message':
       onMessage(state, event.from, event.message);
-      if (hasBug(state, 'no-backoff')) checkElectionTimer(state);
+      if (!backsOff(state)) checkElectionTimer(state);
       break;
     case 'request':
       onRequest(state, event.requestId, event.request);

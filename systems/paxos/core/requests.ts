@@ -5,9 +5,11 @@ import { submit } from './leader.js';
 import type { Forward, ForwardReply } from './messages.js';
 import { pollAcceptors } from './quorum-reads.js';
 import { askForIndex, serveRead } from './reads.js';
-import { hasBug, type ReplicaState, type Waiter } from './state.js';
-import type { NodeId, Request } from './types.js';
+import { confirmsReads, localReadSlot, readsLocally } from './rules/reads.js';
+import { requestsOutliveLeader } from './rules/sessions.js';
+import type { ReplicaState, Waiter } from './state.js';
 import { beginTransfer } from './transfer.js';
+import type { NodeId, Request } from './types.js';
 import { admit, failure, hold, isRead, loseSight, refuse, settle } from './waiters.js';
 
 /** A request of a client that is connected to this node. */
@@ -15,9 +17,7 @@ export function onRequest(state: ReplicaState, requestId: number, request: Reque
   const waiter = admit(state, { kind: 'client', requestId }, request);
   if (waiter === undefined) return;
   if (!isVoter(state)) return refuseAsStranger(state, waiter);
-  if (isRead(request) && (waiter.via === 'stale' || hasBug(state, 'local-read'))) {
-    return readHere(state, waiter);
-  }
+  if (isRead(request) && readsLocally(state, waiter.via)) return readHere(state, waiter);
   if (request.kind === 'transfer') return beginTransfer(state, waiter, request.to);
   route(state, waiter);
 }
@@ -46,7 +46,7 @@ export function onForwardReply(state: ReplicaState, { id, epoch, reply }: Forwar
   if (epoch !== state.epoch || forwarded === undefined) return;
   state.forwarded.delete(id);
   const { waiter, ballot } = forwarded;
-  if (reply.ok || reply.code !== 'not-leader' || hasBug(state, 'preempted-means-failed')) {
+  if (reply.ok || reply.code !== 'not-leader' || !requestsOutliveLeader(state)) {
     settle(state, waiter, reply);
     return;
   }
@@ -76,22 +76,14 @@ export function flushRequests(state: ReplicaState): void {
 function refuseAsStranger(state: ReplicaState, waiter: Waiter): void {
   const { epoch, voters } = state.membership;
   state.counters.notMember++;
-  settle(
-    state,
-    waiter,
-    failure(
-      'not-member',
-      `node ${state.config.self} is no member; as far as it knows (epoch ${epoch}) the members are ` +
-        `${voters.map(({ id }) => id).join(', ')}`,
-      true,
-    ),
-  );
+  const members = voters.map(({ id }) => id).join(', ');
+  const belief = `as far as it knows (epoch ${epoch}) the members are ${members}`;
+  settle(state, waiter, failure('not-member', `node ${state.config.self} is no member; ${belief}`, true));
 }
 
 /** A stale read: from what this node has, as soon as that is what the client has seen already. */
 function readHere(state: ReplicaState, waiter: Waiter): void {
-  const { request } = waiter;
-  const after = request.kind === 'operation' && !hasBug(state, 'local-read') ? (request.after ?? 0) : 0;
+  const after = localReadSlot(state, waiter.request);
   state.counters.staleReads++;
   if (after <= state.applied) serveRead(state, waiter);
   else state.readsToApply.push({ index: after, waiters: [waiter], patience: undefined });
@@ -100,7 +92,7 @@ function readHere(state: ReplicaState, waiter: Waiter): void {
 function route(state: ReplicaState, waiter: Waiter): void {
   if (!isVoter(state)) return refuseAsStranger(state, waiter);
   const { role, leader } = state;
-  if (isRead(waiter.request) && waiter.via === 'quorum' && !hasBug(state, 'leader-read-unchecked')) {
+  if (isRead(waiter.request) && waiter.via === 'quorum' && confirmsReads(state)) {
     state.readsToPoll.push(waiter);
     return;
   }
@@ -124,5 +116,5 @@ function explicit({ request, via }: Waiter): Request {
 }
 
 function isReadByIndex(state: ReplicaState, { request, via }: Waiter): boolean {
-  return isRead(request) && via !== 'log' && !hasBug(state, 'leader-read-unchecked');
+  return isRead(request) && via !== 'log' && confirmsReads(state);
 }

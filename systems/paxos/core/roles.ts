@@ -1,11 +1,13 @@
 /** Giving up a role, and following a leader. Taking a role up is in election.ts. */
-import { compareBallots, sameBallot } from './ballot.js';
+import { sameBallot } from './ballot.js';
 import { noteRound } from './epochs.js';
 import { returnTicket } from './reads.js';
-import { hasBug, type Leader, type ReplicaState } from './state.js';
-import type { Ballot } from './types.js';
 import { finishChange } from './reconfigure.js';
+import { backsOff, rank } from './rules/elections.js';
+import { leaderYields } from './rules/phase-2.js';
+import type { Leader, ReplicaState } from './state.js';
 import { finishTransfer } from './transfer.js';
+import type { Ballot } from './types.js';
 import { answerDeposed, hold } from './waiters.js';
 
 /** Stops leading or campaigning; what waits for this node as leader is answered or waits for the next one. */
@@ -26,18 +28,13 @@ export function stepDown(state: ReplicaState): void {
   dropReads(state, role);
 }
 
-/** Negative, zero or positive as a is lower than, equal to or higher than b. */
-export function rank(state: ReplicaState, a: Ballot, b: Ballot): number {
-  return hasBug(state, 'ballot-without-node-id') ? a.round - b.round : compareBallots(a, b);
-}
-
 /** Steps down if the ballot is higher than the own one. Whether it did. */
 export function yieldTo(state: ReplicaState, ballot: Ballot): boolean {
   noteRound(state, ballot);
   const { role } = state;
   if (role.kind !== 'leader' && role.kind !== 'candidate') return false;
   if (rank(state, ballot, role.ballot) <= 0) return false;
-  if (role.kind === 'leader' && hasBug(state, 'accept-below-promise')) return false;
+  if (role.kind === 'leader' && !leaderYields(state)) return false;
   state.counters.preemptions++;
   if (!state.config.stableLeader) state.failedAttempts++;
   stepDown(state);
@@ -46,7 +43,7 @@ export function yieldTo(state: ReplicaState, ballot: Ballot): boolean {
 
 /** When to try again after a preemption: normally an election timeout later, since the other is probably alive. */
 export function scheduleRetry(state: ReplicaState): void {
-  if (hasBug(state, 'no-backoff')) state.electionDeadline = state.now;
+  if (!backsOff(state)) state.electionDeadline = state.now;
 }
 
 /** Notes a sign of life of the leader of a ballot that is at least the promised one. */

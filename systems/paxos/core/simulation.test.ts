@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { CORE_BUGS } from './bugs.js';
 import type { Counters, Request } from './index.js';
 import { machineText } from './machine.js';
+import { CORE_BUGS } from './rules/catalogue.js';
 import {
   askUntil,
   runScenario,

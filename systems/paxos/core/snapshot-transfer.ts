@@ -7,10 +7,12 @@
 import { checksum } from './checksum.js';
 import { onFetch } from './learner.js';
 import type { Fetch, FetchSnapshot, SnapshotPart } from './messages.js';
+import { dedupeMode } from './rules/sessions.js';
+import { ignoresLateSnapshots } from './rules/snapshots.js';
 import { digestOf, SnapshotReader, type Snapshot } from './snapshot.js';
-import { dedupeMode, hasBug, type ReplicaState } from './state.js';
-import type { NodeId, Slot } from './types.js';
 import { borrow } from './snapshots.js';
+import type { ReplicaState } from './state.js';
+import type { NodeId, Slot } from './types.js';
 
 /** Parts sent for one question. */
 const WINDOW = 8;
@@ -57,24 +59,17 @@ export function onFetchSnapshot(state: ReplicaState, to: NodeId, { digest, part,
 
 /** Takes the next part of what was asked for. */
 export function onSnapshotPart(state: ReplicaState, from: NodeId, message: SnapshotPart): void {
-  const careless = hasBug(state, 'install-older-snapshot');
   if (state.received !== undefined || state.saving?.machine !== undefined) return;
-  if (message.slot <= state.applied && !careless) {
+  if (message.slot <= state.applied && ignoresLateSnapshots(state)) {
     if (state.receiving?.digest === message.digest) state.receiving = undefined;
     return;
   }
   const asked = state.fetching?.from === from && state.fetching.vain !== true;
   if (state.receiving?.digest !== message.digest) {
-    if (message.part !== 0 || (!asked && !careless)) return;
+    if (message.part !== 0 || (!asked && ignoresLateSnapshots(state))) return;
     const { digest, slot, of } = message;
-    state.receiving = {
-      digest,
-      slot,
-      of,
-      parts: [],
-      sums: [],
-      reader: new SnapshotReader(slot, dedupeMode(state.config.bugs)),
-    };
+    const reader = new SnapshotReader(slot, dedupeMode(state.config));
+    state.receiving = { digest, slot, of, parts: [], sums: [], reader };
   }
   const { receiving } = state;
   if (message.part !== receiving.parts.length) return;

@@ -6,12 +6,13 @@
  */
 import { NO_BALLOT, sameBallot } from './ballot.js';
 import { checksum } from './checksum.js';
-import { enterEpoch } from './epochs.js';
 import { finishPhaseOne } from './election.js';
+import { enterEpoch } from './epochs.js';
 import type { Machine } from './machine.js';
 import { serveAppliedReads } from './reads.js';
+import { installKeepsAcceptor, snapshotsReplies } from './rules/snapshots.js';
 import { digestOf, takeParts, type Snapshot } from './snapshot.js';
-import { ensure, hasBug, type ReplicaState } from './state.js';
+import { ensure, type ReplicaState } from './state.js';
 import type { Slot, WalRecord } from './types.js';
 
 /** A snapshot is begun as well when the commands since the last have so many characters. */
@@ -56,12 +57,7 @@ export function considerSnapshot(state: ReplicaState): void {
   const slots = state.applied - (state.snapshot?.slot ?? 0);
   if (slots < snapshotEvery && state.appliedCharacters < LOG_CHARACTERS) return;
   state.counters.snapshotsTaken++;
-  begin(
-    state,
-    state.applied,
-    takeParts(state.machine, state.applied, !hasBug(state, 'dedupe-not-in-snapshot')),
-    undefined,
-  );
+  begin(state, state.applied, takeParts(state.machine, state.applied, snapshotsReplies(state)), undefined);
 }
 
 /** Gives the host more of the snapshot that is being saved; begins with one that was received when there is none. */
@@ -153,7 +149,7 @@ function install(state: ReplicaState, slot: Slot, machine: Machine): void {
   state.counters.slotsCompacted += log.compact(slot);
   state.counters.snapshotsInstalled++;
   enterEpoch(state);
-  if (hasBug(state, 'install-resets-acceptor')) {
+  if (!installKeepsAcceptor(state)) {
     state.promised = NO_BALLOT;
     log.clear();
   }

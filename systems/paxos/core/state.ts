@@ -1,16 +1,20 @@
 /** The state of a replica: the acceptor's durable part, what is rebuilt from it, and the role of the moment. */
 import { NO_BALLOT } from './ballot.js';
-import type { CoreBugName } from './bugs.js';
+import { zeroCounters, type Counters } from './counters.js';
 import type { Grant } from './lease.js';
 import { Log } from './log.js';
+import { createMachine, type Machine } from './machine.js';
 import { initialMembership, type MemberChange } from './membership.js';
-import { createMachine, type DedupeMode, type Machine } from './machine.js';
 import type { PromiseMessage, SlotRange } from './messages.js';
 import { Outbox } from './outbox.js';
 import { CoreRandom } from './random.js';
+import { waitsForFsync } from './rules/durability.js';
+import { countedVoters } from './rules/membership.js';
+import { phaseOneQuorum, phaseTwoQuorum } from './rules/quorums.js';
+import { dedupeMode } from './rules/sessions.js';
 import { SeenIds } from './seen-ids.js';
-import type { Snapshot } from './snapshot.js';
 import type { Receiving } from './snapshot-transfer.js';
+import type { Snapshot } from './snapshot.js';
 import type { Lent, Saving } from './snapshots.js';
 import type {
   Ballot,
@@ -109,7 +113,7 @@ export interface Transfer {
   readonly waiter: Waiter;
   readonly until: number;
   /** Whether the others know. */
-  told: boolean;
+  announced: boolean;
 }
 
 /** A node that is brought up to be a member. */
@@ -207,55 +211,6 @@ export interface IndexedReads {
   readonly patience: number | undefined;
 }
 
-/** Monotonic since the replica was created. */
-export interface Counters {
-  preVotes: number;
-  elections: number;
-  electionsWon: number;
-  leaderChanges: number;
-  stepDowns: number;
-  preemptions: number;
-  nacks: number;
-  noops: number;
-  gapsFilled: number;
-  proposed: number;
-  chosen: number;
-  applied: number;
-  learned: number;
-  retransmissions: number;
-  forwarded: number;
-  readIndexServed: number;
-  leaseReads: number;
-  /** Reads by lease that found none. */
-  leaseMissed: number;
-  /** Prepares, pre-votes and own elections that a lease held up. */
-  leasesRespected: number;
-  quorumReads: number;
-  /** Quorum reads that had to wait for what was accepted and not known to be chosen, and those that gave it up. */
-  quorumReadsRinsed: number;
-  quorumReadsGivenUp: number;
-  followerReads: number;
-  transfers: number;
-  staleReads: number;
-  snapshotsTaken: number;
-  snapshotsInstalled: number;
-  snapshotPartsSent: number;
-  /** Parts that did not arrive as they were sent. */
-  snapshotPartsBad: number;
-  slotsCompacted: number;
-  /**
-   * Epochs entered, by log or by snapshot; nodes added that had to be brought up before; requests refused because this
-   * node is no member.
-   */
-  membershipChanges: number;
-  learnersCaughtUp: number;
-  notMember: number;
-  unknownReplies: number;
-  refused: number;
-  /** Counted by the machine, whichever it is: told by `status`. */
-  dedupeHits: number;
-}
-
 /** Everything a replica knows. Changed in place by `step`; read it through `status`. */
 export interface ReplicaState {
   readonly config: CoreConfig;
@@ -277,7 +232,6 @@ export interface ReplicaState {
   readonly counters: Counters;
 
   now: number;
-  tickedAt: number;
 
   promised: Ballot;
   /** The write that makes the promise durable. */
@@ -359,13 +313,12 @@ export function emptyState(config: CoreConfig, now: number): ReplicaState {
     config,
     membership,
     epoch: `${config.seed}@${now}`,
-    out: new Outbox(config.bugs.has('ack-before-fsync')),
+    out: new Outbox(!waitsForFsync(config)),
     log: new Log(),
-    machine: createMachine(dedupeMode(config.bugs)),
+    machine: createMachine(dedupeMode(config)),
     random: new CoreRandom(config.seed),
     counters: zeroCounters(),
     now,
-    tickedAt: now,
     promised: NO_BALLOT,
     promisedLsn: 0,
     grant: undefined,
@@ -410,9 +363,9 @@ export function emptyState(config: CoreConfig, now: number): ReplicaState {
   };
 }
 
-/** Whether a bug is switched on. */
-export function hasBug(state: ReplicaState, name: CoreBugName): boolean {
-  return state.config.bugs.has(name);
+/** Whether a write has been waiting for the disk for longer than an election timeout. */
+export function diskHangs({ out: { oldestWriteSince }, now, config }: ReplicaState): boolean {
+  return oldestWriteSince !== undefined && now - oldestWriteSince > config.electionTimeoutMs;
 }
 
 /**
@@ -429,64 +382,12 @@ export function setMembers(state: ReplicaState, membership: Membership): void {
   Object.assign(state, votingIn(state.config, membership));
 }
 
-function votingIn(
-  { self, bugs, nodes }: CoreConfig,
-  { voters, q1, q2 }: Membership,
-): Pick<ReplicaState, 'q1' | 'q2' | 'peers' | 'bits'> {
-  const ids = voters.map(({ id }) => id);
-  const counted = bugs.has('removed-node-votes') ? [...new Set([...ids, ...nodes])] : ids;
+function votingIn(config: CoreConfig, membership: Membership): Pick<ReplicaState, 'q1' | 'q2' | 'peers' | 'bits'> {
+  const counted = countedVoters(config, membership);
   return {
-    q1: bugs.has('quorums-do-not-intersect') ? Math.max(1, ids.length - q2) : q1,
-    q2: bugs.has('write-quorum-short') ? Math.max(1, Math.floor(ids.length / 2)) : q2,
-    peers: counted.filter((id) => id !== self),
+    q1: phaseOneQuorum(config, membership),
+    q2: phaseTwoQuorum(config, membership),
+    peers: counted.filter((id) => id !== config.self),
     bits: new Map(counted.map((id, i) => [id, 1 << i])),
-  };
-}
-
-/** How the machine treats retries. */
-export function dedupeMode(bugs: ReadonlySet<string>): DedupeMode {
-  if (bugs.has('no-dedupe') || bugs.has('dedupe-leader-memory')) return 'none';
-  return bugs.has('dedupe-wrong-reply') ? 'reply-of-now' : 'first-reply';
-}
-
-/** All counters at nothing. */
-export function zeroCounters(): Counters {
-  return {
-    preVotes: 0,
-    elections: 0,
-    electionsWon: 0,
-    leaderChanges: 0,
-    stepDowns: 0,
-    preemptions: 0,
-    nacks: 0,
-    noops: 0,
-    gapsFilled: 0,
-    proposed: 0,
-    chosen: 0,
-    applied: 0,
-    learned: 0,
-    retransmissions: 0,
-    forwarded: 0,
-    readIndexServed: 0,
-    leaseReads: 0,
-    leaseMissed: 0,
-    leasesRespected: 0,
-    quorumReads: 0,
-    quorumReadsRinsed: 0,
-    quorumReadsGivenUp: 0,
-    followerReads: 0,
-    transfers: 0,
-    staleReads: 0,
-    snapshotsTaken: 0,
-    snapshotsInstalled: 0,
-    snapshotPartsSent: 0,
-    snapshotPartsBad: 0,
-    slotsCompacted: 0,
-    membershipChanges: 0,
-    learnersCaughtUp: 0,
-    notMember: 0,
-    unknownReplies: 0,
-    refused: 0,
-    dedupeHits: 0,
   };
 }

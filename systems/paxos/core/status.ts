@@ -1,7 +1,8 @@
 import { ballotText } from './ballot.js';
+import type { Counters } from './counters.js';
 import { isVoter } from './epochs.js';
 import { readableUntil } from './lease.js';
-import type { Counters, ReplicaState } from './state.js';
+import type { ReplicaState } from './state.js';
 import type { Membership, NodeId, Slot } from './types.js';
 
 /** What a replica says of itself; a snapshot. */

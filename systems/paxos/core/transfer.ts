@@ -8,7 +8,8 @@ import { sameBallot } from './ballot.js';
 import { campaign } from './election.js';
 import { releaseGrant } from './lease.js';
 import type { HandOver } from './messages.js';
-import { hasBug, type Leader, type ReplicaState, type Waiter } from './state.js';
+import { transferEndsLease } from './rules/leases.js';
+import type { Leader, ReplicaState, Waiter } from './state.js';
 import type { NodeId } from './types.js';
 import { failure, refuse, settle } from './waiters.js';
 
@@ -26,7 +27,7 @@ export function beginTransfer(state: ReplicaState, waiter: Waiter, to: NodeId | 
       waiter,
       failure('overloaded', `leadership is being handed over to node ${leader.transfer.to}`, true),
     );
-  leader.transfer = { to: target, waiter, until: state.now + state.config.electionTimeoutMs, told: false };
+  leader.transfer = { to: target, waiter, until: state.now + state.config.electionTimeoutMs, announced: false };
 }
 
 /** Tells everybody as soon as nothing is under way; or gives it up when its time has passed. */
@@ -34,8 +35,8 @@ export function advanceTransfer(state: ReplicaState, leader: Leader): void {
   const { transfer } = leader;
   if (transfer === undefined) return;
   if (state.now >= transfer.until) return abandon(state, leader);
-  if (transfer.told || leader.proposals.size > 0) return;
-  transfer.told = true;
+  if (transfer.announced || leader.proposals.size > 0) return;
+  transfer.announced = true;
   state.counters.transfers++;
   for (const peer of state.peers)
     state.out.send(peer, { type: 'hand-over', ballot: leader.ballot, to: transfer.to, sentAt: state.now });
@@ -44,7 +45,7 @@ export function advanceTransfer(state: ReplicaState, leader: Leader): void {
 /** This node leads no more: by the transfer, if it had come so far. */
 export function finishTransfer(state: ReplicaState, { transfer }: Leader): void {
   if (transfer === undefined) return;
-  if (transfer.told) settle(state, transfer.waiter, { ok: true, value: transfer.to });
+  if (transfer.announced) settle(state, transfer.waiter, { ok: true, value: transfer.to });
   else refuse(state, transfer.waiter);
 }
 
@@ -62,7 +63,7 @@ function abandon(state: ReplicaState, leader: Leader): void {
   const { transfer } = leader;
   if (transfer === undefined) return;
   leader.transfer = undefined;
-  if (!hasBug(state, 'lease-kept-in-transfer')) {
+  if (transferEndsLease(state)) {
     leader.leaseFloor = state.now;
     for (const peer of leader.peers.values()) peer.leasedAt = -Infinity;
   }

@@ -171,7 +171,7 @@ export interface CoreConfig {
   readonly maxPipeline: number;
   /** Seed of the core's own randomness (election timeouts, backoff). */
   readonly seed: number;
-  /** Names from bugs.ts that are switched on; normally none. */
+  /** Names from rules/catalogue.ts that are switched on; normally none. */
   readonly bugs: ReadonlySet<string>;
 }
 

@@ -1,7 +1,9 @@
 /**
  * Requests without reply: every one is settled exactly once, by its result, by a refusal, or by being lost sight of.
  */
-import { hasBug, type Origin, type ReplicaState, type Waiter } from './state.js';
+import { leaderTimesOut } from './rules/elections.js';
+import { requestsOutliveLeader } from './rules/sessions.js';
+import type { Origin, ReplicaState, Waiter } from './state.js';
 import type { Reply, ReplyErrorCode, Request } from './types.js';
 
 /** How long a request waits for a leader to be known, as a part of the election timeout. */
@@ -54,8 +56,8 @@ export function loseSight(state: ReplicaState, waiter: Waiter, why: string): voi
 
 /** Answers a request that was proposed here or given to the leader, when the leader stops leading. */
 export function answerDeposed(state: ReplicaState, waiter: Waiter, why: string): void {
-  if (hasBug(state, 'preempted-means-failed')) refuse(state, waiter);
-  else loseSight(state, waiter, why);
+  if (requestsOutliveLeader(state)) loseSight(state, waiter, why);
+  else refuse(state, waiter);
 }
 
 /**
@@ -75,7 +77,7 @@ export function expireWaiters(state: ReplicaState): void {
     state.held = [];
     for (const waiter of held) hold(state, waiter);
   }
-  if (state.role.kind === 'leader' && hasBug(state, 'never-steps-down')) return;
+  if (state.role.kind === 'leader' && !leaderTimesOut(state)) return;
   for (const waiter of state.waiters) {
     if (state.now < waiter.deadline) break;
     if (waiter.request.kind === 'reconfigure' && !waiter.exposed)

@@ -1,4 +1,5 @@
-import { CORE_BUGS, type CoreBug } from '../core/index.js';
+import type { CoreBug } from '../core/rules/bug.js';
+import { CORE_BUGS } from '../core/rules/catalogue.js';
 
 /**
  * The switchable bugs of the server around the core: what a careless implementation would leave out between the core

@@ -1,0 +1,48 @@
+import type { DedupeMode } from '../machine.js';
+import type { ReplicaState } from '../state.js';
+import type { CoreConfig } from '../types.js';
+import { bugsIn, hasBug } from './bug.js';
+
+const bug = bugsIn('sessions');
+
+export const DEDUPE_LEADER_MEMORY = bug('dedupe-leader-memory', {
+  meaning: 'Only the leader remembers what commands it has executed, and only those of its own time.',
+  faults: ['partition', 'pause', 'kill'],
+  workloads: ['append', 'counter', 'register'],
+  symptom: 'A retry at the next leader is executed again.',
+});
+
+/** Replies are stored in the replicated state machine, where the next leader finds them. */
+export function replicatesReplies(config: CoreConfig): boolean {
+  return !hasBug(config, DEDUPE_LEADER_MEMORY);
+}
+
+export const NO_DEDUPE = bug('no-dedupe', {
+  meaning: 'A retry of a command that was applied before is executed again.',
+  faults: ['partition', 'pause', 'kill'],
+  workloads: ['append', 'counter', 'register'],
+  symptom: 'An element is appended twice, a counter counts twice, a cas that took effect is reported as failed.',
+});
+
+export const DEDUPE_WRONG_REPLY = bug('dedupe-wrong-reply', {
+  meaning: 'A retry is not executed again, but answered by what its execution would say now.',
+  faults: ['partition', 'pause', 'kill'],
+  symptom: 'A cas that took effect is reported as failed.',
+});
+
+/** A retry gets the reply of the first execution. */
+export function dedupeMode(config: CoreConfig): DedupeMode {
+  if (hasBug(config, NO_DEDUPE) || !replicatesReplies(config)) return 'none';
+  return hasBug(config, DEDUPE_WRONG_REPLY) ? 'reply-of-now' : 'first-reply';
+}
+
+export const PREEMPTED_MEANS_FAILED = bugsIn('replies')('preempted-means-failed', {
+  meaning: 'A leader that steps down reports its proposals in flight as failed, although a successor may choose them.',
+  faults: ['pause', 'partition', 'kill'],
+  symptom: 'A write that was reported as failed is read afterwards.',
+});
+
+/** A change of leader fails no request: a proposed one has an unknown outcome, a refused one awaits the next leader. */
+export function requestsOutliveLeader(state: ReplicaState): boolean {
+  return !hasBug(state.config, PREEMPTED_MEANS_FAILED);
+}
