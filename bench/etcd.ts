@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { call, loadOf, quantileText, withPaxos, type BenchCluster, type Load } from './paxos-cluster.js';
-import { freePorts } from '../systems/paxos/server/testing/free-ports.js';
+import { freePorts } from '../systems/shared/testing/free-ports.js';
 
 const NODES = 3;
 const CLIENTS = [1, 50, 200] as const;

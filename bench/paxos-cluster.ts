@@ -4,7 +4,7 @@ import { Agent, request } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { freePorts } from '../systems/paxos/server/testing/free-ports.js';
+import { freePorts } from '../systems/shared/testing/free-ports.js';
 
 const SERVER = fileURLToPath(new URL('../systems/paxos/server/main.js', import.meta.url));
 const NODES = 3;

@@ -1,63 +1,36 @@
 import { FaultlineError, type Node, type Run } from '../../src/index.js';
+import { addressText } from '../shared/flags.js';
+import { serveCommand } from '../shared/service.js';
 import { paxosOptions, type PaxosOptions } from './options.js';
-import { COPY } from './power-loss.js';
 
-function program(node: Node): readonly [string, ...string[]] {
-  return node.javascript(new URL('./server/main.js', import.meta.url));
-}
-
-/** Makes a node's disk, under a number that no node has had before. Throws FaultlineError. */
-export async function initNode(node: Node, run: Run, id: number): Promise<void> {
-  const { exitCode, stderr } = await node.exec([...program(node), 'init', '--id', String(id), ...owner(node, run)]);
-  if (exitCode !== 0)
-    throw new FaultlineError(
-      'node-init',
-      `${node.name} cannot be initialised (exit code ${exitCode}): ${stderr.trim()}`,
-    );
-}
+/** The compiled server program. */
+export const PROGRAM = new URL('./server/main.js', import.meta.url);
 
 /** Starts the program on its disk, which knows the node's number. */
 export async function startNode(node: Node, run: Run): Promise<void> {
   await node.start({ argv: commandOf(node, run), logFile: 'paxos.log' });
 }
 
-function owner(node: Node, run: Run): readonly string[] {
-  return ['--cluster', run.id, '--data', node.dataDir];
-}
-
 function commandOf(node: Node, run: Run): [string, ...string[]] {
   const options = paxosOptions.parse(run.systemOptions);
   const { nodes } = run.cluster;
   const { q1, q2 } = quorumsOf(options, nodes.length);
-  const address = ({ host, port }: { readonly host: string; readonly port: number }): string => `${host}:${port}`;
   const others = nodes.filter((other) => other !== node);
   return [
-    ...program(node),
-    ...owner(node, run),
+    ...serveCommand(PROGRAM, node, run, options.bugs),
     // Only a node that does not go by its disk has to be told.
     ...(options.bugs.includes('wiped-disk-rejoins') ? ['--id', String(node.index + 1)] : []),
-    ...(run.needs.includes('power-loss') && run.cluster.powerCut === undefined
-      ? ['--durable-copy', `${node.dataDir}/${COPY}`]
-      : []),
-    ...['--client', address(node.listen('client')), '--peer', address(node.listen('peer'))],
-    ...['--places', others.map((other) => `${other.name}=${address(node.peer(other.name, 'peer'))}`).join(',')],
+    ...['--places', others.map((other) => `${other.name}=${addressText(node.peer(other.name, 'peer'))}`).join(',')],
     ...['--peers', others.map((other) => `${other.index + 1}=${other.name}`).join(',')],
     ...['--voters', nodes.map((each) => each.index + 1).join(',')],
     ...['--q1', String(q1), '--q2', String(q2)],
     ...['--reads', options.reads === 'mixed' ? 'log' : options.reads],
     ...(options.stableLeader ? [] : ['--no-stable-leader']),
     ...['--lease-ms', String(options.leaseMs), '--clock-error', String(options.clockError)],
-    ...[
-      '--heartbeat-ms',
-      String(options.heartbeatMs),
-      '--election-timeout-ms',
-      String(options.electionTimeoutMs),
-      '--request-timeout-ms',
-      String(options.requestTimeoutMs),
-    ],
+    ...['--heartbeat-ms', String(options.heartbeatMs), '--election-timeout-ms', String(options.electionTimeoutMs)],
+    ...['--request-timeout-ms', String(options.requestTimeoutMs)],
     ...['--snapshot-every', String(options.snapshotEvery)],
-    ...['--log-level', options.logLevel, '--exit-with-stdin'],
-    ...options.bugs.flatMap((bug) => ['--bug', bug]),
+    ...['--log-level', options.logLevel],
   ];
 }
 
@@ -66,14 +39,14 @@ function commandOf(node: Node, run: Run): [string, ...string[]] {
  * the message names the option as it was given.
  */
 export function quorumsOf(
-  { quorums, q1: given1, q2: given2 }: Pick<PaxosOptions, 'quorums' | 'q1' | 'q2'>,
+  { quorums, q1: explicitQ1, q2: explicitQ2 }: Pick<PaxosOptions, 'quorums' | 'q1' | 'q2'>,
   nodes: number,
 ): { readonly q1: number; readonly q2: number } {
   const majority = Math.floor(nodes / 2) + 1;
   const flexible = quorums === 'flexible';
   const [q1, q2] = [
-    given1 ?? (flexible ? Math.max(1, nodes - 1) : majority),
-    given2 ?? (flexible ? Math.min(2, nodes) : majority),
+    explicitQ1 ?? (flexible ? Math.max(1, nodes - 1) : majority),
+    explicitQ2 ?? (flexible ? Math.min(2, nodes) : majority),
   ];
   if (q1 <= nodes && q2 <= nodes && q1 + q2 > nodes) return { q1, q2 };
   throw new FaultlineError(

@@ -1,25 +1,20 @@
-import { waitUntil, type NodeStatus, type System } from '../../src/index.js';
+import type { NodeStatus, System } from '../../src/index.js';
+import { initNode, serviceDefaults, STATUS_MS } from '../shared/service.js';
 import { paxosClients } from './client.js';
-import { initNode, quorumsOf, startNode } from './command.js';
+import { PROGRAM, quorumsOf, startNode } from './command.js';
 import { PAXOS_CONTROLS } from './controls.js';
 import { paxosMembers } from './members.js';
 import { paxosOptions } from './options.js';
-import { powerLoss } from './power-loss.js';
 import { PAXOS_BUGS } from './server/bugs.js';
-import { pieceName, piecesAmong } from './server/files.js';
-import { paxosSimulation } from './simulate/index.js';
+import { paxosSimulation } from './simulation.js';
 import { askStatus, placeOf, type PaxosStatus } from './status.js';
 import { transferLeadership } from './transfer.js';
-
-/** Nobody waits longer for a status, milliseconds. */
-const STATUS_MS = 5000;
 
 /** The bundled target: a Multi-Paxos replicated register service. */
 export const paxosSystem: System = {
   name: 'paxos',
   description: 'The bundled Multi-Paxos replicated register service, with switchable bugs.',
-  ports: ['client', 'peer'],
-  peerPorts: ['peer'],
+  ...serviceDefaults(askStatus),
   options: paxosOptions,
   bugs: PAXOS_BUGS,
   controls: PAXOS_CONTROLS,
@@ -30,21 +25,11 @@ export const paxosSystem: System = {
   },
   workloads: ['register', 'append', 'counter'],
   capabilities: ['power-loss', 'membership', 'transfer'],
-  appendOnlyFiles: (files) => piecesAmong(files).slice(-1).map(pieceName),
-  install: async (node, run) => initNode(node, run, node.index + 1),
-  powerLoss,
+  install: async (node, run) => initNode(PROGRAM, node, run, node.index + 1),
   members: paxosMembers,
   transfer: transferLeadership,
   simulate: paxosSimulation,
   start: async (node, run) => startNode(node, run),
-  ready: async (node, run, signal) => {
-    await waitUntil(`${node.name} to answer`, () => askStatus(node, run, { timeoutMs: 1000, signal }), {
-      clock: run.clock,
-      timeoutMs: 30_000,
-      intervalMs: 25,
-      signal,
-    });
-  },
   status: async (node, run, signal) => {
     const status = await askStatus(node, run, { timeoutMs: STATUS_MS, signal });
     return status === undefined ? undefined : nodeStatusOf(status);

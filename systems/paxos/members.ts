@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { exchangerFor, FaultlineError, waitUntil, type Members, type Node, type Run } from '../../src/index.js';
-import { initNode, quorumsOf, startNode } from './command.js';
+import { initNode } from '../shared/service.js';
+import { PROGRAM, quorumsOf, startNode } from './command.js';
 import { paxosOptions } from './options.js';
 import { askStatus, placeOf, type PaxosStatus } from './status.js';
 
@@ -25,7 +26,7 @@ export const paxosMembers: Members = {
   add: async (node, run, signal) => {
     await node.wipe();
     const id = nextId(run, (await knownMembership(run, signal)).highestId);
-    await initNode(node, run, id);
+    await initNode(PROGRAM, node, run, id);
     await startNode(node, run);
     const epoch = await change(run, signal, (membership) => ({
       add: membership.voters.some((voter) => voter.id === id) ? [] : [{ id, at: node.name }],

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { exchangerFor, type ExchangeLimit, type Node, type Run } from '../../src/index.js';
+import { statusReader } from '../shared/service.js';
 
 const statusSchema = z.object({
   node: z.number(),
@@ -33,12 +33,7 @@ function areNumbers(counters: unknown): boolean {
 export type PaxosStatus = z.infer<typeof statusSchema>;
 
 /** The node's status, or undefined if it gives none within the limit. */
-export async function askStatus(node: Node, run: Run, limit: ExchangeLimit): Promise<PaxosStatus | undefined> {
-  using http = exchangerFor(run.cluster);
-  const exchange = await http.exchange('GET', node.endpoint('client'), '/status', undefined, limit);
-  const parsed = exchange.kind === 'answer' ? statusSchema.safeParse(exchange.body) : undefined;
-  return parsed?.data;
-}
+export const askStatus = statusReader(statusSchema);
 
 /**
  * The node of the run that a member lives on, by the member's number. The first members were given the nodes' own

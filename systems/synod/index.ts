@@ -1,21 +1,18 @@
 import { z } from 'zod';
 import {
   exchangerFor,
-  FaultlineError,
-  waitUntil,
   type Client,
-  type ExchangeLimit,
   type Exchanger,
   type Node,
   type Outcome,
   type Run,
   type System,
 } from '../../src/index.js';
-import { COPY, powerLoss } from '../paxos/power-loss.js';
-import { pieceName, piecesAmong } from '../paxos/server/files.js';
+import { addressText } from '../shared/flags.js';
+import { initNode, serveCommand, serviceDefaults, STATUS_MS, statusReader } from '../shared/service.js';
 import { SYNOD_BUGS } from './core/index.js';
 import { synodOptions } from './options.js';
-import { synodSimulation } from './simulate/index.js';
+import { synodSimulation } from './simulation.js';
 
 const statusSchema = z.object({
   incarnation: z.number(),
@@ -23,11 +20,11 @@ const statusSchema = z.object({
   wallMs: z.number(),
   counters: z.record(z.string(), z.number()),
 });
+const askStatus = statusReader(statusSchema);
 const answerSchema = z.object({ value: z.unknown() });
 const refusalSchema = z.object({ error: z.object({ code: z.string(), message: z.string(), definite: z.boolean() }) });
 
-/** Nobody waits longer for a status, milliseconds. */
-const STATUS_MS = 5000;
+const PROGRAM = new URL('./synod-server/main.js', import.meta.url);
 /** The call's own deadline ends it long before. */
 const CALL_MS = 60_000;
 
@@ -36,34 +33,16 @@ export const synodSystem: System = {
   name: 'synod',
   description:
     'Single-decree Paxos (Paxos Made Simple) alone: every key is decided once; no leader, no log, any node proposes.',
-  ports: ['client', 'peer'],
-  peerPorts: ['peer'],
+  ...serviceDefaults(askStatus),
   options: synodOptions,
   bugs: SYNOD_BUGS,
   workloads: ['consensus'],
   capabilities: ['power-loss'],
-  appendOnlyFiles: (files) => piecesAmong(files).slice(-1).map(pieceName),
-  powerLoss,
   simulate: synodSimulation,
-  install: async (node, run) => {
-    const { exitCode, stderr } = await node.exec([...program(node), 'init', ...owner(node, run)]);
-    if (exitCode !== 0)
-      throw new FaultlineError(
-        'node-init',
-        `${node.name} cannot be initialised (exit code ${exitCode}): ${stderr.trim()}`,
-      );
-  },
+  install: (node, run) => initNode(PROGRAM, node, run, node.index + 1),
   start: async (node, run) => node.start({ argv: commandOf(node, run), logFile: 'synod.log' }),
-  ready: async (node, run, signal) => {
-    await waitUntil(`${node.name} to answer`, () => statusOf(node, run, { timeoutMs: 1000, signal }), {
-      clock: run.clock,
-      timeoutMs: 30_000,
-      intervalMs: 25,
-      signal,
-    });
-  },
   status: async (node, run, signal) => {
-    const status = await statusOf(node, run, { timeoutMs: STATUS_MS, signal });
+    const status = await askStatus(node, run, { timeoutMs: STATUS_MS, signal });
     return status === undefined
       ? undefined
       : {
@@ -77,35 +56,15 @@ export const synodSystem: System = {
   client: { open: async ({ node, process }, run) => new SynodClient(node, exchangerFor(run.cluster, String(process))) },
 };
 
-function program(node: Node): readonly [string, ...string[]] {
-  return node.javascript(new URL('./synod-server/main.js', import.meta.url));
-}
-
-function owner(node: Node, run: Run): readonly string[] {
-  return ['--id', String(node.index + 1), '--cluster', run.id, '--data', node.dataDir];
-}
-
 function commandOf(node: Node, run: Run): [string, ...string[]] {
   const { retryMs, requestTimeoutMs, bugs } = synodOptions.parse(run.systemOptions);
-  const address = ({ host, port }: { readonly host: string; readonly port: number }): string => `${host}:${port}`;
   const others = run.cluster.nodes.filter((other) => other !== node);
   return [
-    ...program(node),
-    ...owner(node, run),
-    ...(run.needs.includes('power-loss') && run.cluster.powerCut === undefined
-      ? ['--durable-copy', `${node.dataDir}/${COPY}`]
-      : []),
-    ...['--client', address(node.listen('client')), '--peer', address(node.listen('peer'))],
-    ...['--peers', others.map((other) => `${other.index + 1}=${address(node.peer(other.name, 'peer'))}`).join(',')],
-    ...['--retry-ms', String(retryMs), '--request-timeout-ms', String(requestTimeoutMs), '--exit-with-stdin'],
-    ...bugs.flatMap((bug) => ['--bug', bug]),
+    ...serveCommand(PROGRAM, node, run, bugs),
+    ...['--id', String(node.index + 1)],
+    ...['--peers', others.map((other) => `${other.index + 1}=${addressText(node.peer(other.name, 'peer'))}`).join(',')],
+    ...['--retry-ms', String(retryMs), '--request-timeout-ms', String(requestTimeoutMs)],
   ];
-}
-
-async function statusOf(node: Node, run: Run, limit: ExchangeLimit): Promise<z.infer<typeof statusSchema> | undefined> {
-  using http = exchangerFor(run.cluster);
-  const exchange = await http.exchange('GET', node.endpoint('client'), '/status', undefined, limit);
-  return exchange.kind === 'answer' ? statusSchema.safeParse(exchange.body).data : undefined;
 }
 
 /** Proposes at one node, once: what is lost sight of may be decided or not. */

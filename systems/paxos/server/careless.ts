@@ -1,9 +1,9 @@
 /** What careless starts do to a log before they read it: bugs that are switched on. */
 import { join } from 'node:path';
-import type { FileSystem, OpenFile } from '../../../src/index.js';
-import { crc32c } from './crc32c.js';
-import { FILES, listData, pieceName } from './files.js';
-import { HEADER_BYTES, scanLog } from './wal-format.js';
+import type { FileSystem } from '../../../src/index.js';
+import { crc32c } from '../../shared/disk/crc32c.js';
+import { FILES, listData, pieceName, withFile } from '../../shared/disk/files.js';
+import { HEADER_BYTES, scanLog } from '../../shared/disk/wal-format.js';
 
 /** The bug wal-truncate-on-bad-crc: whatever comes from the first bad record on counts as a torn write. */
 export function truncateAtDamage(files: FileSystem, folder: string): void {
@@ -29,13 +29,5 @@ export function acceptDamage(files: FileSystem, folder: string): void {
       at = end;
     }
     withFile(files.open(path, 'w'), (file) => file.write(bytes));
-  }
-}
-
-function withFile(file: OpenFile, work: (file: OpenFile) => void): void {
-  try {
-    work(file);
-  } finally {
-    file.close();
   }
 }

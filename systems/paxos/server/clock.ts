@@ -1,13 +1,3 @@
-/** The node's monotonic clock, milliseconds. Never the wall clock: that may jump. */
-export function monotonicMs(): number {
-  return performance.now();
-}
-
-/** The wall clock, milliseconds, where a bug takes it for a clock that runs evenly. */
-export function wallMs(): number {
-  return Date.now();
-}
-
 /** What clocks a program has, milliseconds. */
 export interface Clocks {
   monotonicMs(): number;
@@ -31,9 +21,4 @@ function cached(clock: () => number, clocks: Clocks): () => number {
     now = clock();
   });
   return () => now;
-}
-
-/** The wall clock as text, for log lines only. */
-export function wallTime(): string {
-  return new Date().toISOString();
 }

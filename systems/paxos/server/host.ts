@@ -1,3 +1,6 @@
+import { diskFailure, SERVER_EXIT, ServerError } from '../../shared/failure.js';
+import { addressOf } from '../../shared/flags.js';
+import type { HostOptions, PeerTransport } from '../../shared/machine.js';
 import {
   createReplica,
   idleUntil,
@@ -5,67 +8,40 @@ import {
   status,
   step,
   wantsFlush,
-  type Standing,
+  type CoreConfig,
   type Effect,
   type Event,
   type Member,
   type Message,
   type NodeId,
-  type Reply,
+  type Recovered,
   type ReplicaState,
   type ReplicaStatus,
-  type Recovered,
+  type Reply,
   type Request,
   type Slot,
+  type Standing,
 } from '../core/index.js';
 import { changesBetween } from './changes.js';
-import type { DataFolder } from './data-folder.js';
-import { diskFailure, SERVER_EXIT, ServerError } from './failure.js';
-import type { Log } from './log.js';
-import { addressOf, type Address, type ServerOptions } from './options.js';
+import { clockFor } from './clock.js';
+import type { ServerOptions } from './paxos-flags.js';
 import { Storage } from './storage.js';
-import type { Timers } from './timers.js';
 
 /** How often the core is told the time while it needs that, milliseconds. */
 const TICK_MS = 10;
 type Answer = (reply: Reply) => void;
 
-export interface HostOptions {
-  readonly server: ServerOptions;
-  readonly folder: DataFolder;
-  /** Seed of the core's own randomness: another one in every life of the node. */
-  readonly seed: number;
-  /** The clock of leases and timers, monotonic unless a bug has it otherwise, milliseconds. */
-  readonly now: () => number;
-  readonly timers: Timers;
-  readonly log: Log;
-  /** Called once when the node cannot go on. */
-  readonly onFatal: (error: ServerError) => void;
-}
-
 /** What a host counts besides the core: see WalCounters and PeerTransport. */
 export type HostCounters = Readonly<Record<'walWrites' | 'walFsyncs' | 'walBytes' | 'peerMessagesDropped', number>>;
-
-/** How messages of the type M get to the other nodes. */
-export interface PeerTransport<M> {
-  /** Connects to a node, unless that is done already. */
-  reach(peer: NodeId, address: Address): void;
-  send(to: NodeId, message: M): void;
-  /** Whether what is sent waits for `flush`, so that the messages of a turn go together. */
-  readonly batches: boolean;
-  /** Lets go what was sent in this turn. */
-  flush(now: number): void;
-  /** Messages dropped because a peer took nothing for too long. */
-  readonly dropped: number;
-  close(): void;
-}
 
 /**
  * Hosts the core on a disk, a network and a clock. Events of one turn of the event loop are one batch: one flush, and
  * at most one write, for all of them.
  */
 export class Host {
-  readonly #options: HostOptions;
+  readonly #options: HostOptions<ServerOptions>;
+  /** The clock of leases and timers, monotonic unless a bug has it otherwise, milliseconds. */
+  readonly #now: () => number;
   readonly #state: ReplicaState;
   readonly #storage: Storage;
   readonly #answers = new Map<number, Answer>();
@@ -87,13 +63,15 @@ export class Host {
   readonly #lost = new Set<NodeId>();
 
   /** Recovers from the disk. Throws ServerError. */
-  constructor(options: HostOptions) {
+  constructor(options: HostOptions<ServerOptions>) {
     this.#options = options;
-    const { folder, server, log } = options;
+    const { folder, server, machine, log } = options;
+    const seed = machine.random(2 ** 31);
+    this.#now = clockFor(server.bugs, machine);
     const { storage, recovered } = Storage.open(folder.path, {
       files: folder.files,
-      sleep: (ms) => options.timers.sleep(ms),
-      stir: () => options.timers.stir(),
+      sleep: (ms) => machine.sleep(ms),
+      stir: () => machine.stir(),
       copy: folder.copy,
       sync: server.sync,
       bugs: server.bugs,
@@ -104,7 +82,7 @@ export class Host {
       onFailure: (error) => this.#fatal(diskFailure(error)),
     });
     this.#storage = storage;
-    this.#state = restore(options, recovered);
+    this.#state = restore({ ...server.core, seed }, recovered, this.#now());
     const { promised, applied } = this.status();
     log.info('recovered', {
       snapshot: recovered.snapshot?.slot ?? null,
@@ -117,7 +95,7 @@ export class Host {
   /** Joins the network: what the core says goes out from now on, and time goes on. */
   join(transport: PeerTransport<Message>): void {
     this.#transport = transport;
-    this.#planTick(this.#options.now());
+    this.#planTick(this.#now());
   }
 
   /** What the configured members were at first, as text. */
@@ -128,7 +106,7 @@ export class Host {
 
   /** Gives messages of another node to the core. */
   receive(from: NodeId, messages: readonly Message[]): void {
-    const now = this.#options.now();
+    const now = this.#now();
     for (const message of messages) this.#event({ kind: 'message', now, from, message });
   }
 
@@ -136,21 +114,21 @@ export class Host {
   request(request: Request, answer: Answer): void {
     const requestId = this.#nextRequest++;
     this.#answers.set(requestId, answer);
-    this.#event({ kind: 'request', now: this.#options.now(), requestId, request });
+    this.#event({ kind: 'request', now: this.#now(), requestId, request });
   }
 
   /** Hands leadership over if this node leads; resolves when it leads no more, or cannot help it. */
   async handOver(timeoutMs: number): Promise<void> {
     const { role, established } = this.status();
     if (role !== 'leader' || !established || this.#stopped) return;
-    const { timers } = this.#options;
+    const { machine } = this.#options;
     await new Promise<void>((resolve) => {
       const end = (): void => {
         inTime();
         resolve();
-        timers.stir();
+        machine.stir();
       };
-      const inTime = timers.after(timeoutMs, end);
+      const inTime = machine.after(timeoutMs, end);
       this.request({ kind: 'transfer' }, end);
     });
   }
@@ -187,7 +165,7 @@ export class Host {
   }
 
   #tick(): void {
-    const [now, at] = [this.#options.now(), this.#options.timers.monotonicMs()];
+    const [now, at] = [this.#now(), this.#options.machine.monotonicMs()];
     this.#longestStopMs = Math.max(this.#longestStopMs, at - (this.#dueMs ?? at));
     this.#tickAt = Infinity;
     this.#endTurn({ kind: 'tick', now });
@@ -197,13 +175,13 @@ export class Host {
   /** Plans the next tick for when the core needs it, but not sooner than after the usual time. */
   #planTick(now: number): void {
     if (this.#stopped || this.#transport === undefined) return;
-    const { timers } = this.#options;
+    const { machine } = this.#options;
     const waitMs = Math.max(TICK_MS, idleUntil(this.#state) - now);
     if (now + waitMs >= this.#tickAt) return;
     this.#ticker?.();
     this.#tickAt = now + waitMs;
-    this.#dueMs = timers.monotonicMs() + waitMs;
-    this.#ticker = timers.after(waitMs, () => this.#tick());
+    this.#dueMs = machine.monotonicMs() + waitMs;
+    this.#ticker = machine.after(waitMs, () => this.#tick());
   }
 
   #event(event: Event): void {
@@ -214,9 +192,9 @@ export class Host {
     if (this.#flushing) return;
     if (!this.#sent && !wantsFlush(this.#state)) return this.#noteChanges();
     this.#flushing = true;
-    this.#options.timers.soon(() => {
+    this.#options.machine.soon(() => {
       this.#flushing = false;
-      this.#endTurn({ kind: 'flush', now: this.#options.now() });
+      this.#endTurn({ kind: 'flush', now: this.#now() });
     });
   }
 
@@ -278,7 +256,7 @@ export class Host {
   /** What waited for this write was collected while it was on its way, and goes out at once. */
   #onDurable(upTo: number): void {
     if (this.#stopped) return;
-    const now = this.#options.now();
+    const now = this.#now();
     this.#step({ kind: 'persisted', now, upTo });
     if (!this.#flushing && wantsFlush(this.#state)) this.#endTurn({ kind: 'flush', now });
     else this.#noteChanges();
@@ -286,19 +264,23 @@ export class Host {
 
   #onSnapshot(slot: Slot): void {
     this.#options.log.info('snapshot', { slot });
-    this.#event({ kind: 'snapshot-saved', now: this.#options.now(), slot });
+    this.#event({ kind: 'snapshot-saved', now: this.#now(), slot });
   }
 
   #noteChanges(): void {
     const now = standing(this.#state, this.#standing);
     if (now === this.#standing) return;
     this.#standing = now;
-    this.#tellChanges();
+    this.#logChanges();
   }
 
-  #tellChanges(): void {
+  #logChanges(): void {
+    const { machine, log } = this.#options;
     const now = this.status();
-    for (const { message, fields } of changesBetween(this.#noted, now)) this.#options.log.info(message, fields);
+    for (const { message, fields } of changesBetween(this.#noted, now)) {
+      if (message === 'role') machine.role(now.role === 'leader' && !now.established ? 'candidate' : now.role);
+      log.info(message, fields);
+    }
     this.#noted = now;
   }
 
@@ -307,14 +289,15 @@ export class Host {
     this.#stopped = true;
     this.#ticker?.();
     this.#transport?.close();
-    this.#options.onFatal(error);
+    this.#options.log.error(error.message);
+    this.#options.machine.exit(error.exitCode);
   }
 }
 
 /** The state that the disk holds. Throws ServerError (data) if what it holds does not belong together. */
-function restore({ server, seed, now }: HostOptions, recovered: Recovered): ReplicaState {
+function restore(config: CoreConfig, recovered: Recovered, now: number): ReplicaState {
   try {
-    return createReplica({ ...server.core, seed }, recovered, now());
+    return createReplica(config, recovered, now);
   } catch (error) {
     throw new ServerError(
       SERVER_EXIT.data,

@@ -1,18 +1,11 @@
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { z } from 'zod';
+import { refusal, type Answer, type ClientRequest } from '../../shared/machine.js';
 import type { Reply, Request } from '../core/index.js';
 import type { Host } from './host.js';
-import { parseRequest, RequestError } from './http-request.js';
-import { readBody, send, type Answer } from './json-body.js';
+import { parseRequest, RequestError, requestOf } from './http-request.js';
 import { metricsText } from './metrics.js';
-import { listening } from './transport.js';
-import type { Address } from './options.js';
 
-const MAX_BODY_BYTES = 1024 * 1024;
-const TOO_LARGE: Answer = {
-  status: 413,
-  body: { error: { code: 'too-large', message: `a body may have ${MAX_BODY_BYTES} bytes`, definite: true } },
-};
+export const MAX_BODY_BYTES = 1024 * 1024;
 
 /**
  * HTTP status of each refusal: 4xx the request can never work so, 503 it may work elsewhere or later, 504 nobody knows
@@ -30,60 +23,49 @@ const STATUS: Readonly<Record<Extract<Reply, { ok: false }>['code'], number>> = 
   unknown: 504,
 };
 
-export interface HttpOptions {
-  readonly listen: Address;
+/** A node as its clients see it. */
+export interface PaxosService {
   readonly host: Host;
   /** More for GET /status. */
   readonly about: { readonly id: number; readonly cluster: string; readonly incarnation: number };
+  readonly wallMs: () => number;
 }
 
-/** The clients' side: HTTP with JSON bodies. Throws ServerError if the address is taken. */
-export async function openHttp(options: HttpOptions): Promise<Server> {
-  const server = createServer({ keepAliveTimeout: 60_000, noDelay: true }, (request, response) =>
-    handle(request, response, options),
-  );
-  await listening(server, options.listen, '--client');
-  return server;
-}
-
-function handle(request: IncomingMessage, response: ServerResponse, options: HttpOptions): void {
-  if (request.method === 'GET' && request.url === '/status')
-    return send(response, { status: 200, body: statusBody(options, Date.now()) });
-  if (request.method === 'GET' && request.url === '/metrics') {
-    const status = options.host.status();
-    const text = metricsText(
-      status,
-      { ...status.counters, ...options.host.counters() },
-      { ...options.about, longestStopMs: options.host.longestStopMs },
-    );
-    response.writeHead(200, { 'content-type': 'text/plain; version=0.0.4', 'content-length': Buffer.byteLength(text) });
-    response.end(text);
-    return;
+/** Answers a client's request, once. */
+export function respond(request: ClientRequest, service: PaxosService, answer: (answer: Answer) => void): void {
+  const { method, path } = request;
+  if (method === 'GET' && path === '/status') return answer({ status: 200, body: statusBody(service) });
+  if (method === 'GET' && path === '/metrics') return answer(metricsAnswer(service));
+  let parsed: Request;
+  try {
+    if (!('text' in request)) parsed = requestOf(path, request.body);
+    else if (request.text !== undefined) parsed = parseRequest(method, path, request.text);
+    else return answer(refusal(413, 'too-large', `a body may have ${MAX_BODY_BYTES} bytes`));
+  } catch (error) {
+    return answer(refusalOf(error));
   }
-  readBody(request, MAX_BODY_BYTES, (body) => {
-    if (body === undefined) return send(response, TOO_LARGE);
-    let parsed: Request;
-    try {
-      parsed = parseRequest(request.method ?? '', request.url ?? '', body);
-    } catch (error) {
-      return send(response, refusalOf(error));
-    }
-    options.host.request(parsed, (reply) => send(response, answerOf(reply)));
-  });
+  service.host.request(parsed, (reply) => answer(answerOf(reply)));
+}
+
+function metricsAnswer({ host, about }: PaxosService): Answer {
+  const status = host.status();
+  const counters = { ...status.counters, ...host.counters() };
+  const body = metricsText(status, counters, { ...about, longestStopMs: host.longestStopMs });
+  return { status: 200, contentType: 'text/plain; version=0.0.4', body };
 }
 
 /** What GET /status says. */
-export function statusBody({ about, host }: Pick<HttpOptions, 'about' | 'host'>, wallMs: number): unknown {
+function statusBody({ about, host, wallMs }: PaxosService): unknown {
   const status = host.status();
   // This is asked for often. What is spread comes last, and once: to add to it takes twenty times as long.
   const { walWrites, walFsyncs, walBytes, peerMessagesDropped } = host.counters();
   const counters = { walWrites, walFsyncs, walBytes, peerMessagesDropped, ...status.counters };
   const { id, cluster, incarnation } = about;
-  return { id, cluster, incarnation, longestStopMs: host.longestStopMs, wallMs, ...status, counters };
+  return { id, cluster, incarnation, longestStopMs: host.longestStopMs, wallMs: wallMs(), ...status, counters };
 }
 
 /** How the core's reply is told. */
-export function answerOf(reply: Reply): Answer {
+function answerOf(reply: Reply): Answer {
   if (reply.ok)
     return {
       status: 200,
@@ -105,14 +87,8 @@ export function answerOf(reply: Reply): Answer {
 }
 
 /** How a request that cannot be understood is refused. */
-export function refusalOf(error: unknown): Answer {
-  const refusal =
-    error instanceof RequestError
-      ? error
-      : new RequestError(
-          400,
-          'bad-request',
-          error instanceof z.ZodError ? (error.issues[0]?.message ?? 'bad request') : String(error),
-        );
-  return { status: refusal.status, body: { error: { code: refusal.code, message: refusal.message, definite: true } } };
+function refusalOf(error: unknown): Answer {
+  if (error instanceof RequestError) return refusal(error.status, error.code, error.message);
+  const message = error instanceof z.ZodError ? (error.issues[0]?.message ?? 'bad request') : String(error);
+  return refusal(400, 'bad-request', message);
 }

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, describe, expect, it } from 'vitest';
-import { freePorts } from './testing/free-ports.js';
+import { freePorts } from '../../shared/testing/free-ports.js';
 
 /** The program as it is installed; `npm test` builds it first. */
 const PROGRAM = fileURLToPath(new URL('../../../dist/systems/paxos/server/main.js', import.meta.url));

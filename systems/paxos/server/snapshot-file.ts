@@ -1,11 +1,11 @@
 import { basename, dirname } from 'node:path';
 import { z } from 'zod';
 import type { FileSystem, OpenFile } from '../../../src/index.js';
+import type { DurableCopy } from '../../shared/disk/durable-copy.js';
+import { syncFolderLater } from '../../shared/disk/files.js';
+import { encodeRecord, scanLog, TYPE_END, TYPE_PART } from '../../shared/disk/wal-format.js';
+import { whenThereIsSpace, type Waiter } from '../../shared/failure.js';
 import type { Recovered } from '../core/index.js';
-import type { DurableCopy } from './durable-copy.js';
-import { whenThereIsSpace, type Waiter } from './space.js';
-import { syncFolderLater } from './sync.js';
-import { encodeRecord, scanLog, TYPE_END, TYPE_PART } from './wal-format.js';
 
 /** The disk gets a large snapshot in doses: one fsync of all of it would hold up those of the log. */
 const SYNC_BYTES = 1024 * 1024;

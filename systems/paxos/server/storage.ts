@@ -1,13 +1,13 @@
 import { join } from 'node:path';
 import type { FileSystem } from '../../../src/index.js';
+import type { DurableCopy } from '../../shared/disk/durable-copy.js';
+import { listData, pieceName, snapshotName } from '../../shared/disk/files.js';
+import { Wal, type WalCounters } from '../../shared/disk/wal.js';
+import { SERVER_EXIT, ServerError } from '../../shared/failure.js';
 import type { Recovered, Slot, WalRecord } from '../core/index.js';
 import { acceptDamage, truncateAtDamage } from './careless.js';
-import type { DurableCopy } from './durable-copy.js';
-import { SERVER_EXIT, ServerError } from './failure.js';
-import { listData, pieceName, snapshotName } from './files.js';
 import { recordText } from './record-text.js';
 import { readSnapshot, SnapshotFile } from './snapshot-file.js';
-import { Wal, type WalCounters } from './wal.js';
 import { walRecordsSchema } from './wire.js';
 
 /** With the bug ack-before-fsync: how long the log waits for its fsync, which nobody waits for. */
@@ -16,7 +16,7 @@ const IDLE_MS = 100;
 export interface StorageOptions {
   readonly files: FileSystem;
   readonly sleep: (ms: number) => Promise<void>;
-  /** See Timers.stir. */
+  /** See Machine.stir. */
   readonly stir?: () => void;
   /** Called with the highest lsn that is durable, and everything below it. */
   readonly onDurable: (upTo: number) => void;

@@ -4,17 +4,24 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, describe, expect, it } from 'vitest';
+import { crc32c } from '../../shared/disk/crc32c.js';
+import { initDataFolder, openDataFolder } from '../../shared/disk/data-folder.js';
+import type { DurableCopy } from '../../shared/disk/durable-copy.js';
+import { FILES, pieceName } from '../../shared/disk/files.js';
+import { lock } from '../../shared/disk/lock.js';
+import { encodeMark } from '../../shared/disk/mark.js';
+import { nodeFiles } from '../../shared/disk/node-files.js';
+import {
+  encodeRecord,
+  HEADER_BYTES,
+  MAX_PAYLOAD_BYTES,
+  payloadsOf,
+  scanLog,
+  TYPE_RECORDS,
+} from '../../shared/disk/wal-format.js';
+import { Wal, type OpenedWal } from '../../shared/disk/wal.js';
+import { ServerError } from '../../shared/failure.js';
 import type { WalRecord } from '../core/index.js';
-import { crc32c } from './crc32c.js';
-import { initDataFolder, openDataFolder } from './data-folder.js';
-import type { DurableCopy } from './durable-copy.js';
-import { ServerError } from './failure.js';
-import { FILES, pieceName } from './files.js';
-import { lock } from './lock.js';
-import { encodeMark } from './mark.js';
-import { nodeFiles } from './node-files.js';
-import { encodeRecord, HEADER_BYTES, MAX_PAYLOAD_BYTES, payloadsOf, scanLog, TYPE_RECORDS } from './wal-format.js';
-import { Wal, type OpenedWal } from './wal.js';
 import { walRecordsSchema } from './wire.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'faultline-wal-'));

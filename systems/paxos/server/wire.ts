@@ -1,9 +1,6 @@
 import { z } from 'zod';
 import { MAX_NODES, READ_MODES, type Message, type WalRecord } from '../core/index.js';
 
-/** Bumped when messages change in a way that older nodes do not understand. */
-export const PROTOCOL_VERSION = 6;
-
 const count = z.int().min(0);
 const slot = z.int().min(1);
 const nodeId = z.int().min(1);
@@ -144,17 +141,6 @@ export const messageSchema = z.discriminatedUnion('type', [
   z.strictObject({ type: z.literal('quorum-read-reply'), id, epoch, last: count }),
   z.strictObject({ type: z.literal('hand-over'), ballot, to: nodeId, sentAt: z.number() }),
 ]) satisfies z.ZodType<Message>;
-
-/** The first frame on a connection: who speaks to whom, of which cluster, and what its members were at first. */
-export const helloSchema = z.strictObject({
-  type: z.literal('hello'),
-  version: z.literal(PROTOCOL_VERSION),
-  cluster: z.string(),
-  genesis: z.string(),
-  from: nodeId,
-  to: nodeId,
-});
-export type Hello = z.infer<typeof helloSchema>;
 
 /** The payload of a record of the write-ahead log. */
 export const walRecordsSchema = z.array(

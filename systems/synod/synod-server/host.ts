@@ -1,10 +1,7 @@
 import type { Json, NodeId } from '../../paxos/core/index.js';
-import type { DataFolder } from '../../paxos/server/data-folder.js';
-import { diskFailure, SERVER_EXIT, ServerError } from '../../paxos/server/failure.js';
-import type { PeerTransport } from '../../paxos/server/host.js';
-import type { Log } from '../../paxos/server/log.js';
-import type { Timers } from '../../paxos/server/timers.js';
-import { Wal } from '../../paxos/server/wal.js';
+import { Wal } from '../../shared/disk/wal.js';
+import { diskFailure, SERVER_EXIT, ServerError } from '../../shared/failure.js';
+import type { HostOptions, PeerTransport } from '../../shared/machine.js';
 import {
   Synod,
   type SynodEffect,
@@ -13,26 +10,15 @@ import {
   type SynodRecord,
   type SynodReply,
 } from '../core/index.js';
-import type { SynodServerOptions } from './options.js';
+import type { SynodServerOptions } from './synod-flags.js';
 import { recordsSchema } from './wire.js';
 
 /** How often the core is told the time, milliseconds. */
 const TICK_MS = 5;
 
-export interface SynodHostOptions {
-  readonly server: SynodServerOptions;
-  readonly folder: DataFolder;
-  /** Seed of the core's own randomness: another one in every life of the node. */
-  readonly seed: number;
-  readonly timers: Timers;
-  readonly log: Log;
-  /** Called once when the node cannot go on. */
-  readonly onFatal: (error: ServerError) => void;
-}
-
 /** Hosts the core on a disk, a network and a clock. */
 export class SynodHost {
-  readonly #options: SynodHostOptions;
+  readonly #options: HostOptions<SynodServerOptions>;
   readonly #synod: Synod;
   readonly #wal: Wal<SynodRecord>;
   readonly #answers = new Map<number, (reply: SynodReply) => void>();
@@ -42,17 +28,18 @@ export class SynodHost {
   #stopped = false;
 
   /** Recovers from the disk. Throws ServerError. */
-  constructor(options: SynodHostOptions) {
+  constructor(options: HostOptions<SynodServerOptions>) {
     this.#options = options;
-    const { server, folder, timers, log } = options;
+    const { server, folder, machine, log } = options;
+    const seed = machine.random(2 ** 31);
     const { wal, records, tornBytes } = Wal.open<SynodRecord>(folder.path, {
       files: folder.files,
-      sleep: (ms) => timers.sleep(ms),
+      sleep: (ms) => machine.sleep(ms),
       from: 0,
       schema: recordsSchema,
       sync: true,
       copy: folder.copy,
-      onDurable: (upTo) => this.#event({ kind: 'persisted', now: timers.monotonicMs(), upTo }),
+      onDurable: (upTo) => this.#event({ kind: 'persisted', now: machine.monotonicMs(), upTo }),
       onFull: () => log.warn('the disk is full: this node waits for space'),
       onFailure: (error) => this.#fatal(diskFailure(error)),
     });
@@ -63,11 +50,11 @@ export class SynodHost {
         nodes: nodesOf(server),
         retryMs: server['retry-ms'],
         requestTimeoutMs: server['request-timeout-ms'],
-        seed: options.seed,
+        seed,
         bugs: new Set<string>(server.bug),
       },
       records,
-      timers.monotonicMs(),
+      machine.monotonicMs(),
     );
     log.info('recovered', { records: records.length, tornBytes });
   }
@@ -75,7 +62,7 @@ export class SynodHost {
   /** Joins the network: what the core says goes out from now on, and time goes on. */
   join(transport: PeerTransport<SynodMessage>): void {
     this.#transport = transport;
-    this.#ticker = this.#options.timers.every(TICK_MS, () => this.#event({ kind: 'tick', now: this.#now() }));
+    this.#ticker = this.#options.machine.every(TICK_MS, () => this.#event({ kind: 'tick', now: this.#now() }));
   }
 
   /** Who the nodes are, as text: the same at all of them. */
@@ -118,7 +105,7 @@ export class SynodHost {
   }
 
   #now(): number {
-    return this.#options.timers.monotonicMs();
+    return this.#options.machine.monotonicMs();
   }
 
   #event(event: SynodEvent): void {
@@ -151,7 +138,8 @@ export class SynodHost {
     this.#stopped = true;
     this.#ticker?.();
     this.#transport?.close();
-    this.#options.onFatal(error);
+    this.#options.log.error(error.message);
+    this.#options.machine.exit(error.exitCode);
   }
 }
 

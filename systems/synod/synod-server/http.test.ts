@@ -1,14 +1,15 @@
 import { describe, expect, it } from 'vitest';
+import type { Answer, ClientRequest } from '../../shared/machine.js';
 import type { SynodHost } from './host.js';
-import { respond, type SynodAnswer, type SynodRequest } from './http.js';
+import { respond } from './http.js';
 
 /** What a node answers, and the keys that it was asked to decide. */
-function asked(request: SynodRequest): { readonly answer: SynodAnswer | undefined; readonly keys: readonly string[] } {
+function asked(request: ClientRequest): { readonly answer: Answer | undefined; readonly keys: readonly string[] } {
   const keys: string[] = [];
-  let answer: SynodAnswer | undefined;
+  let answer: Answer | undefined;
   const host = { propose: (key: string) => keys.push(key) } as unknown as SynodHost;
-  respond(request, { host, about: { node: 1, incarnation: 1 }, wallMs: () => 0 }, (given) => {
-    answer = given;
+  respond(request, { host, about: { node: 1, incarnation: 1 }, wallMs: () => 0 }, (response) => {
+    answer = response;
   });
   return { answer, keys };
 }

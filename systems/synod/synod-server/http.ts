@@ -1,22 +1,10 @@
 import type { Json } from '../../paxos/core/index.js';
+import { refusal, type Answer, type ClientRequest } from '../../shared/machine.js';
 import type { SynodHost } from './host.js';
 
 /** A value may be so large, bytes. */
 export const MAX_BODY_BYTES = 64 * 1024;
-
-/** A request of a client. */
-export interface SynodRequest {
-  readonly method: string;
-  readonly path: string;
-  /** The value that the body holds; undefined if it holds none, null, or too much. */
-  readonly body: Json | undefined;
-}
-
-/** A status line and a body of JSON. */
-export interface SynodAnswer {
-  readonly status: number;
-  readonly body: unknown;
-}
+const BAD_BODY = `the body is the value that is proposed: JSON, but not null, of at most ${MAX_BODY_BYTES} bytes`;
 
 /** A node as its clients see it. */
 export interface SynodService {
@@ -32,10 +20,11 @@ export interface SynodService {
  * `GET /status` at once.
  */
 export function respond(
-  { method, path, body }: SynodRequest,
+  request: ClientRequest,
   { host, about, wallMs }: SynodService,
-  answer: (answer: SynodAnswer) => void,
+  answer: (answer: Answer) => void,
 ): void {
+  const { method, path } = request;
   if (method === 'GET' && path === '/status')
     return answer({
       status: 200,
@@ -44,14 +33,8 @@ export function respond(
   const key = keyIn(path);
   if (method !== 'POST' || key === undefined)
     return answer(refusal(404, 'no-such-path', 'nothing here; there are POST /decide/KEY and GET /status'));
-  if (body === undefined)
-    return answer(
-      refusal(
-        400,
-        'bad-request',
-        `the body is the value that is proposed: JSON, but not null, of at most ${MAX_BODY_BYTES} bytes`,
-      ),
-    );
+  const body = proposedValue(request);
+  if (body === undefined) return answer(refusal(400, 'bad-request', BAD_BODY));
   host.propose(key, body, (reply) =>
     answer(
       reply.ok
@@ -70,6 +53,11 @@ function keyIn(path: string): string | undefined {
   }
 }
 
-function refusal(status: number, code: string, message: string): SynodAnswer {
-  return { status, body: { error: { code, message, definite: true } } };
+/** Undefined for a body that is too large, is not JSON, or is null, which is what an undecided key holds. */
+function proposedValue(request: ClientRequest): Json | undefined {
+  try {
+    return (('text' in request ? JSON.parse(request.text ?? '') : request.body) as Json) ?? undefined;
+  } catch {
+    return undefined;
+  }
 }

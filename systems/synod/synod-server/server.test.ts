@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, describe, expect, it } from 'vitest';
-import { freePorts } from '../../paxos/server/testing/free-ports.js';
+import { freePorts } from '../../shared/testing/free-ports.js';
 
 /** The program as it is installed; `npm test` builds it first. */
 const PROGRAM = fileURLToPath(new URL('../../../dist/systems/synod/synod-server/main.js', import.meta.url));

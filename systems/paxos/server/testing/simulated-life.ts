@@ -1,7 +1,7 @@
 import type { TestLife, TestMachine } from '../../../../clusters/sim/disk/testing/machine.js';
 import type { FileSystem, Random } from '../../../../src/index.js';
+import { openDataFolder } from '../../../shared/disk/data-folder.js';
 import type { WalRecord } from '../../core/index.js';
-import { openDataFolder } from '../data-folder.js';
 import { Storage } from '../storage.js';
 import type { Ledger } from './ledger.js';
 

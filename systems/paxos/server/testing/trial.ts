@@ -1,9 +1,8 @@
 import { DISK_MODEL, SimDisk } from '../../../../clusters/sim/disk/index.js';
 import { TestMachine } from '../../../../clusters/sim/disk/testing/machine.js';
 import { messageOf, Random, type DiskFault } from '../../../../src/index.js';
-import { initDataFolder } from '../data-folder.js';
-import { ServerError } from '../failure.js';
-import { isFull } from '../space.js';
+import { initDataFolder } from '../../../shared/disk/data-folder.js';
+import { isFull, ServerError } from '../../../shared/failure.js';
 import { Fuse } from './fuse.js';
 import { Ledger } from './ledger.js';
 import { Lost, SimulatedLife, type Event } from './simulated-life.js';

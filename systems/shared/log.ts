@@ -1,0 +1,24 @@
+import type { Machine } from '../../src/index.js';
+
+/** One line of JSON an event on standard output. */
+export interface Log {
+  debug(message: string, fields?: Readonly<Record<string, unknown>>): void;
+  info(message: string, fields?: Readonly<Record<string, unknown>>): void;
+  warn(message: string, fields?: Readonly<Record<string, unknown>>): void;
+  error(message: string, fields?: Readonly<Record<string, unknown>>): void;
+}
+
+const LEVELS = ['debug', 'info', 'warn', 'error'] as const;
+export type LogLevel = (typeof LEVELS)[number];
+
+/** A log that leaves out what is below the level. */
+export function makeLog(level: LogLevel, node: number, machine: Pick<Machine, 'wallMs' | 'write'>): Log {
+  const at =
+    (severity: LogLevel) =>
+    (message: string, fields: Readonly<Record<string, unknown>> = {}): void => {
+      if (LEVELS.indexOf(severity) < LEVELS.indexOf(level)) return;
+      const time = new Date(machine.wallMs()).toISOString();
+      machine.write(`${JSON.stringify({ time, level: severity, node, message, ...fields })}\n`);
+    };
+  return { debug: at('debug'), info: at('info'), warn: at('warn'), error: at('error') };
+}

@@ -1,0 +1,65 @@
+/** The tester's side of a bundled service: how its nodes are installed, started and asked for their status. */
+import type { z } from 'zod';
+import {
+  exchangerFor,
+  FaultlineError,
+  waitUntil,
+  type ExchangeLimit,
+  type Node,
+  type Run,
+  type System,
+} from '../../src/index.js';
+import { pieceName, piecesAmong } from './disk/files.js';
+import { COPY, powerLoss } from './disk/power-loss.js';
+import { addressText } from './flags.js';
+
+/** Nobody waits longer for a status, milliseconds. */
+export const STATUS_MS = 5000;
+
+/** Asks a node for its status; undefined if it gives none within the limit. */
+export type StatusReader<T> = (node: Node, run: Run, limit: ExchangeLimit) => Promise<T | undefined>;
+
+/** Reads GET /status by a schema. */
+export function statusReader<T>(schema: z.ZodType<T>): StatusReader<T> {
+  return async (node, run, limit) => {
+    using http = exchangerFor(run.cluster);
+    const exchange = await http.exchange('GET', node.endpoint('client'), '/status', undefined, limit);
+    return exchange.kind === 'answer' ? schema.safeParse(exchange.body).data : undefined;
+  };
+}
+
+/** The members of System that are the same for every service built on this folder. */
+export function serviceDefaults(
+  askStatus: StatusReader<object>,
+): Pick<System, 'ports' | 'peerPorts' | 'appendOnlyFiles' | 'powerLoss' | 'ready'> {
+  return {
+    ports: ['client', 'peer'],
+    peerPorts: ['peer'],
+    appendOnlyFiles: (files) => piecesAmong(files).slice(-1).map(pieceName),
+    powerLoss,
+    ready: async (node, run, signal) => {
+      const limit = { clock: run.clock, timeoutMs: 30_000, intervalMs: 25, signal };
+      await waitUntil(`${node.name} to answer`, () => askStatus(node, run, { timeoutMs: 1000, signal }), limit);
+    },
+  };
+}
+
+/** Makes a node's disk, under a number that no node has had before. Throws FaultlineError. */
+export async function initNode(program: URL, node: Node, run: Run, id: number): Promise<void> {
+  const flags = ['--id', String(id), '--cluster', run.id, '--data', node.dataDir];
+  const { exitCode, stderr } = await node.exec([...node.javascript(program), 'init', ...flags]);
+  if (exitCode === 0) return;
+  throw new FaultlineError('node-init', `${node.name} cannot be initialised (exit code ${exitCode}): ${stderr.trim()}`);
+}
+
+/** The start of the command line of a serving node; the service appends its own flags. */
+export function serveCommand(program: URL, node: Node, run: Run, bugs: readonly string[]): [string, ...string[]] {
+  const needsCopy = run.needs.includes('power-loss') && run.cluster.powerCut === undefined;
+  return [
+    ...node.javascript(program),
+    ...['--cluster', run.id, '--data', node.dataDir, '--exit-with-stdin'],
+    ...(needsCopy ? ['--durable-copy', `${node.dataDir}/${COPY}`] : []),
+    ...['--client', addressText(node.listen('client')), '--peer', addressText(node.listen('peer'))],
+    ...bugs.flatMap((bug) => ['--bug', bug]),
+  ];
+}
