@@ -1,8 +1,7 @@
 import type { System } from '../src/index.js';
 import { ETCD_BUGS } from './etcd/bugs.js';
 import { NATS_BUGS } from './nats/bugs.js';
-import { PAXOS_CONTROLS } from './paxos/controls.js';
-import { PAXOS_BUGS } from './paxos/server/bugs.js';
+import { PAXOS_BUGS, PAXOS_CONTROLS } from './paxos/bugs.js';
 import { SYNOD_BUGS } from './synod/core/bugs.js';
 
 /** The switchable bugs of the built-in systems as plain data, which `faultline bugs` lists without loading a system. */

@@ -1,5 +1,5 @@
 import { FaultlineError, type Node, type ProgramSpec, type Run } from '../../src/index.js';
-import { etcdOptions } from './options.js';
+import { etcdOptions } from './etcd-options.js';
 
 /** A member as the others are told of it. */
 export interface MemberAddress {

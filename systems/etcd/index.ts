@@ -1,9 +1,9 @@
 import { defineSystem, exchangerFor, waitUntil } from '../../src/index.js';
-import { etcdClients } from './client.js';
-import { addressOf, etcdProgram } from './command.js';
-import { etcdMembers, transferLeadership } from './members.js';
 import { ETCD_BUGS } from './bugs.js';
-import { etcdOptions } from './options.js';
+import { addressOf, etcdProgram } from './command.js';
+import { etcdClients } from './etcd-client.js';
+import { etcdOptions } from './etcd-options.js';
+import { etcdMembers, transferLeadership } from './members.js';
 import { askStatus, leadersOf, nodeStatusOf } from './status.js';
 
 /** etcd, as it is installed on the nodes: 3.4 or newer. */

@@ -42,12 +42,7 @@ export const etcdMembers: Members = {
       }
       return (await askStatus(node, run, signal))?.members.some((member) => member.node === node.name) === true;
     };
-    await waitUntil(`${node.name} among the members`, joined, {
-      clock: run.clock,
-      timeoutMs: LONGEST_MS,
-      intervalMs: PAUSE_MS,
-      signal,
-    });
+    await waitUntil(`${node.name} among the members`, joined, polling(run, signal));
     node.expectEnd(false);
   },
   settled: async (run, signal) => {
@@ -62,12 +57,7 @@ export const etcdMembers: Members = {
           members.length === run.cluster.nodes.length,
       );
     };
-    await waitUntil('nodes that agree on their members', agreed, {
-      clock: run.clock,
-      timeoutMs: LONGEST_MS,
-      intervalMs: PAUSE_MS,
-      signal,
-    });
+    await waitUntil('nodes that agree on their members', agreed, polling(run, signal));
   },
   list: (run, signal) =>
     atAnyOther(undefined, run, signal, async (gateway, bounded) =>
@@ -157,4 +147,8 @@ function idsOf(members: readonly EtcdMember[]): string {
     .map(({ id }) => id)
     .sort()
     .join(' ');
+}
+
+function polling({ clock }: Run, signal: AbortSignal): Parameters<typeof waitUntil>[2] {
+  return { clock, timeoutMs: LONGEST_MS, intervalMs: PAUSE_MS, signal };
 }

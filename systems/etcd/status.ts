@@ -65,15 +65,8 @@ export async function membersAt(gateway: Gateway, run: Run, signal: AbortSignal)
 }
 
 /** For the monitor. */
-export function nodeStatusOf({
-  member,
-  leader,
-  term,
-  revision,
-  raftIndex,
-  appliedIndex,
-  members,
-}: EtcdStatus): NodeStatus {
+export function nodeStatusOf(status: EtcdStatus): NodeStatus {
+  const { member, leader, term, revision, raftIndex, appliedIndex, members } = status;
   const believed = members.find(({ id }) => id === leader)?.node;
   return {
     role: leader === member ? 'leader' : members.some(({ id }) => id === member) ? 'follower' : 'no member',

@@ -1,8 +1,7 @@
-import { defineSystem, majoritySize } from '../../src/index.js';
-import { natsClients } from './client.js';
-import { natsProgram } from './command.js';
+import { announcedBy, defineSystem, majoritySize, type CommandLine, type Node, type Run } from '../../src/index.js';
 import { NATS_BUGS } from './bugs.js';
-import { natsOptions, replicasOf } from './options.js';
+import { natsClients } from './nats-client.js';
+import { natsOptions, replicasOf } from './nats-options.js';
 import { leadersOf, statusOf } from './status.js';
 
 /** NATS with JetStream, as it is installed on the nodes: 2.9 or newer. */
@@ -29,3 +28,31 @@ export const natsSystem = defineSystem({
   primaries: leadersOf,
   client: natsClients,
 });
+
+/**
+ * How a server is started: it dials all others, and tells everybody the one address at which it is reached, so that no
+ * way between two nodes goes round their link.
+ */
+function natsProgram(node: Node, run: Run): CommandLine {
+  const { nodes } = run.cluster;
+  const client = node.listen('client');
+  const peer = node.listen('peer');
+  const announced = announcedBy(node, 'peer', nodes);
+  const flags = {
+    server_name: node.name,
+    addr: client.host,
+    port: client.port,
+    http_port: node.listen('monitor').port,
+    store_dir: node.dataDir,
+    cluster_name: 'faultline',
+    cluster: `nats://${peer.host}:${peer.port}`,
+    cluster_advertise: `${announced.host}:${announced.port}`,
+    // Itself among them: by their number the first leader knows how many servers it has to wait for.
+    routes: nodes.map((other) => routeTo(other === node ? peer : node.peer(other.name, 'peer'))).join(','),
+  };
+  return ['nats-server', '--jetstream', ...Object.entries(flags).map(([name, value]) => `--${name}=${value}`)];
+}
+
+function routeTo({ host, port }: { readonly host: string; readonly port: number }): string {
+  return `nats://${host}:${port}`;
+}

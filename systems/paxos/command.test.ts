@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { quorumsOf } from './command.js';
-import { paxosOptions } from './options.js';
+import { paxosOptions } from './paxos-options.js';
 
 const of = (options: unknown, nodes: number): readonly number[] =>
   Object.values(quorumsOf(paxosOptions.parse(options), nodes));

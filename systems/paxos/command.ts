@@ -1,7 +1,7 @@
 import { FaultlineError, type Node, type Run } from '../../src/index.js';
 import { addressText } from '../shared/flags.js';
 import { serveCommand } from '../shared/service.js';
-import { paxosOptions, type PaxosOptions } from './options.js';
+import { paxosOptions, type PaxosOptions } from './paxos-options.js';
 
 /** The compiled server program. */
 export const PROGRAM = new URL('./server/main.js', import.meta.url);

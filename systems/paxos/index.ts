@@ -1,14 +1,12 @@
 import type { NodeStatus, System } from '../../src/index.js';
 import { initNode, serviceDefaults, STATUS_MS } from '../shared/service.js';
-import { paxosClients } from './client.js';
+import { PAXOS_BUGS, PAXOS_CONTROLS } from './bugs.js';
 import { PROGRAM, quorumsOf, startNode } from './command.js';
-import { PAXOS_CONTROLS } from './controls.js';
-import { paxosMembers } from './members.js';
-import { paxosOptions } from './options.js';
-import { PAXOS_BUGS } from './server/bugs.js';
+import { paxosMembers, transferLeadership } from './members.js';
+import { paxosClients } from './paxos-client.js';
+import { paxosOptions } from './paxos-options.js';
 import { paxosSimulation } from './simulation.js';
 import { askStatus, placeOf, type PaxosStatus } from './status.js';
-import { transferLeadership } from './transfer.js';
 
 /** The bundled target: a Multi-Paxos replicated register service. */
 export const paxosSystem: System = {
@@ -50,21 +48,9 @@ export const paxosSystem: System = {
 };
 
 /** A node that has won an election counts as leading once its first command is chosen: before, nobody depends on it. */
-function nodeStatusOf({
-  role,
-  ballot,
-  leader,
-  established,
-  commit,
-  applied,
-  leaseMs,
-  snapshot,
-  incarnation,
-  counters,
-  wallMs,
-  member,
-  membership,
-}: PaxosStatus): NodeStatus {
+function nodeStatusOf(status: PaxosStatus): NodeStatus {
+  const { role, ballot, leader, established, member, membership } = status;
+  const { commit, applied, leaseMs, snapshot, incarnation, counters, wallMs } = status;
   const believed =
     (role === 'leader' && !established) || leader === undefined ? undefined : placeOf(membership, leader);
   return {

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { exchangerFor, FaultlineError, waitUntil, type Members, type Node, type Run } from '../../src/index.js';
 import { initNode } from '../shared/service.js';
 import { PROGRAM, quorumsOf, startNode } from './command.js';
-import { paxosOptions } from './options.js';
+import { paxosOptions } from './paxos-options.js';
 import { askStatus, placeOf, type PaxosStatus } from './status.js';
 
 /** How long one node is given to answer. */
@@ -20,7 +20,7 @@ export const paxosMembers: Members = {
     await waitUntil(
       'a leader of the new members',
       async () => (await statusesOf(run, signal)).some((status) => leadsIn(status, epoch)),
-      { clock: run.clock, timeoutMs: 60_000, intervalMs: PAUSE_MS, signal },
+      polling(run, signal),
     );
   },
   add: async (node, run, signal) => {
@@ -41,12 +41,7 @@ export const paxosMembers: Members = {
       ]);
       return own?.member === true && own.membership.epoch >= epoch && statuses.some((status) => leadsIn(status, epoch));
     };
-    await waitUntil(`${node.name} among the members, and a leader of theirs`, arrived, {
-      clock: run.clock,
-      timeoutMs: 60_000,
-      intervalMs: PAUSE_MS,
-      signal,
-    });
+    await waitUntil(`${node.name} among the members, and a leader of theirs`, arrived, polling(run, signal));
   },
   bearableLosses: (run) => {
     const nodes = run.cluster.nodes.length;
@@ -62,12 +57,7 @@ export const paxosMembers: Members = {
         statuses.every(({ membership, member }) => member && membership.epoch === newest)
       );
     };
-    await waitUntil('nodes that agree on their members', agreed, {
-      clock: run.clock,
-      timeoutMs: 60_000,
-      intervalMs: PAUSE_MS,
-      signal,
-    });
+    await waitUntil('nodes that agree on their members', agreed, polling(run, signal));
   },
   list: async (run, signal) => {
     const membership = await knownMembership(run, signal);
@@ -135,7 +125,7 @@ async function knownMembership(run: Run, signal: AbortSignal): Promise<PaxosStat
     'a node that says who the members are',
     async () =>
       (await statusesOf(run, signal)).map(({ membership }) => membership).sort((a, b) => b.epoch - a.epoch)[0],
-    { clock: run.clock, timeoutMs: 60_000, intervalMs: PAUSE_MS, signal },
+    polling(run, signal),
   );
 }
 
@@ -143,4 +133,37 @@ async function statusesOf(run: Run, signal: AbortSignal): Promise<readonly Paxos
   return (
     await Promise.all(run.cluster.nodes.map((node) => askStatus(node, run, { timeoutMs: ANSWER_MS, signal })))
   ).filter((status) => status !== undefined);
+}
+
+/** Asks the leader by POST /transfer. It says so when somebody else leads, or why nobody does. */
+export async function transferLeadership(
+  leader: string,
+  to: Node | undefined,
+  run: Run,
+  signal: AbortSignal,
+): Promise<string> {
+  const node = run.cluster.nodes.find(({ name }) => name === leader);
+  if (node === undefined) throw new FaultlineError('no-such-node', `there is no node "${leader}"`);
+  using http = exchangerFor(run.cluster);
+  const id = to === undefined ? undefined : await idOf(to, node, run, signal);
+  if (to !== undefined && id === undefined) return `${to.name} is no member, as far as ${leader} says`;
+  const exchange = await http.exchange(
+    'POST',
+    node.endpoint('client'),
+    '/transfer',
+    id === undefined ? {} : { to: id },
+    { timeoutMs: ANSWER_MS, signal },
+  );
+  if (exchange.kind !== 'answer') return `${leader} did not answer: ${exchange.message}`;
+  return `${leader} answered ${JSON.stringify(exchange.body)}`;
+}
+
+/** The number under which a node is a member, as another one knows it. */
+async function idOf({ name }: Node, asked: Node, run: Run, signal: AbortSignal): Promise<number | undefined> {
+  const status = await askStatus(asked, run, { timeoutMs: ANSWER_MS, signal });
+  return status?.membership.voters.find(({ id }) => placeOf(status.membership, id) === name)?.id;
+}
+
+function polling({ clock }: Run, signal: AbortSignal): Parameters<typeof waitUntil>[2] {
+  return { clock, timeoutMs: 60_000, intervalMs: PAUSE_MS, signal };
 }

@@ -1,7 +1,7 @@
 import type { MessageWords, Simulation } from '../../src/index.js';
 import { runSimulated, sortOf, type Envelope } from '../shared/sim-machine.js';
 import { ballotText, type Command, type Message, type Request, type Slot } from './core/index.js';
-import { paxosOptions } from './options.js';
+import { paxosOptions } from './paxos-options.js';
 import { paxosServer } from './server/program.js';
 
 /** The service in a simulation: the same core, storage and requests, on a simulated machine. */

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { announcedBy, majoritySize, type Endpoint, type Node, type Run } from '../../src/index.js';
-import { redisOptions, type RedisOptions } from './options.js';
+import { redisOptions, type RedisOptions } from './redis-options.js';
 
 /** What the sentinels call the one group of nodes that they watch. */
 export const GROUP = 'faultline';

@@ -1,8 +1,8 @@
 import { FaultlineError, messageOf, waitUntil, type Node, type Run, type System } from '../../src/index.js';
-import { redisClients } from './client.js';
 import { sentinelConfig, serverConfig } from './config.js';
 import { askOnce } from './connection.js';
-import { redisOptions } from './options.js';
+import { redisClients } from './redis-client.js';
+import { redisOptions } from './redis-options.js';
 import { primariesOf, statusOf, viewOf } from './status.js';
 import type { Supervised } from './supervisor/main.js';
 

@@ -1,5 +1,5 @@
 import type { Call, OpError, Outcome } from '../../src/index.js';
-import type { RedisOptions } from './options.js';
+import type { RedisOptions } from './redis-options.js';
 import { ReplyError, type Reply } from './resp.js';
 
 /** A command, and what its answer says of the operation. Values are kept as JSON. */

@@ -11,8 +11,28 @@ import {
 import { addressText } from '../shared/flags.js';
 import { initNode, serveCommand, serviceDefaults, STATUS_MS, statusReader } from '../shared/service.js';
 import { SYNOD_BUGS } from './core/index.js';
-import { synodOptions } from './options.js';
 import { synodSimulation } from './simulation.js';
+
+/** The options of the system, as `faultline test -o name=value` gives them. Times in milliseconds. */
+const synodOptions = z.strictObject({
+  /** The unit of retransmissions and of the pauses of proposers that were preempted. */
+  retryMs: z
+    .int()
+    .min(5)
+    .default(50)
+    .describe(
+      'what is not answered is sent again after so long; also the unit of the random pauses after a preemption',
+    ),
+  requestTimeoutMs: z
+    .int()
+    .min(50)
+    .default(900)
+    .describe('a proposal without result for so long is answered "unknown"'),
+  bugs: z
+    .array(z.enum(SYNOD_BUGS.map(({ name }) => name)))
+    .default([])
+    .describe('switched on with --bug'),
+});
 
 const statusSchema = z.object({
   incarnation: z.number(),

@@ -1,9 +1,8 @@
 /** Learning what is chosen, applying it in slot order, and catching up on chosen values from other nodes. */
 import { compareBallots } from './ballot.js';
 import { enterEpoch, goBy } from './epochs.js';
-import { jsonEqual } from './json.js';
 import { BATCH_LIMIT, batchLength } from './log.js';
-import { applyCommand } from './machine.js';
+import { applyCommand, jsonEqual } from './machine.js';
 import type { AcceptedValue, Fetch, Learn } from './messages.js';
 import { serveAppliedReads } from './reads.js';
 import { scheduleRetry, yieldTo } from './roles.js';

@@ -1,12 +1,12 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { compareBallots } from './ballot.js';
-import { jsonEqual } from './json.js';
-import { batchLength, BATCH_LIMIT, Log } from './log.js';
+import type { Command, Json } from './index.js';
+import { BATCH_LIMIT, batchLength, Log } from './log.js';
+import { jsonEqual } from './machine.js';
 import { Outbox } from './outbox.js';
 import { CoreRandom } from './random.js';
 import { SeenIds } from './seen-ids.js';
-import type { Command, Json } from './index.js';
 
 describe('ballots', () => {
   it('are totally ordered by round, then node', () => {

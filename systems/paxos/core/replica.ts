@@ -4,7 +4,6 @@
  */
 import { onAccept, onHeartbeat, onPrepare } from './acceptor.js';
 import { compareBallots } from './ballot.js';
-import { checksum } from './checksum.js';
 import { configProblem } from './config.js';
 import { zeroCounters } from './counters.js';
 import {
@@ -28,7 +27,7 @@ import { recoversLog, recoversPromises } from './rules/durability.js';
 import { backsOff, roundToExceed } from './rules/elections.js';
 import { dedupeMode } from './rules/sessions.js';
 import { onFetchSnapshot, onSnapshotPart } from './snapshot-transfer.js';
-import { digestOf, machineOf } from './snapshot.js';
+import { checksum, digestOf, machineOf } from './snapshot.js';
 import { advanceSnapshots, onSnapshotSaved } from './snapshots.js';
 import { emptyState, ensure, setMembers, type ReplicaState } from './state.js';
 import { onHandOver } from './transfer.js';

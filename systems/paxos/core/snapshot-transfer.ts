@@ -4,12 +4,11 @@
  * whole a digest that is its name as well; the receiver reads parts as they come, and nothing of them is its state
  * before all are there and durable.
  */
-import { checksum } from './checksum.js';
 import { onFetch } from './learner.js';
 import type { Fetch, FetchSnapshot, SnapshotPart } from './messages.js';
 import { dedupeMode } from './rules/sessions.js';
 import { ignoresLateSnapshots } from './rules/snapshots.js';
-import { digestOf, SnapshotReader, type Snapshot } from './snapshot.js';
+import { checksum, digestOf, SnapshotReader, type Snapshot } from './snapshot.js';
 import { borrow } from './snapshots.js';
 import type { ReplicaState } from './state.js';
 import type { NodeId, Slot } from './types.js';

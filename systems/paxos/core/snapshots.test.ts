@@ -1,11 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { checksum } from './checksum.js';
 import { CowMap } from './cow-map.js';
 import type { Ballot, Command, Json, Operation, SessionRef, Slot, WalRecord } from './index.js';
 import { applyCommand, createMachine, machineText, readKey, type Machine } from './machine.js';
 import type { SnapshotPart } from './messages.js';
-import { digestOf, machineOf, takeParts, type Snapshot } from './snapshot.js';
+import { checksum, digestOf, machineOf, takeParts, type Snapshot } from './snapshot.js';
 import { Solo } from './testing/solo.js';
 
 const b = (round: number, node: number): Ballot => ({ round, node });

@@ -5,13 +5,12 @@
  * the snapshot before that one, so that a node that lags a little can do with the log.
  */
 import { NO_BALLOT, sameBallot } from './ballot.js';
-import { checksum } from './checksum.js';
 import { finishPhaseOne } from './election.js';
 import { enterEpoch } from './epochs.js';
 import type { Machine } from './machine.js';
 import { serveAppliedReads } from './reads.js';
 import { installKeepsAcceptor, snapshotsReplies } from './rules/snapshots.js';
-import { digestOf, takeParts, type Snapshot } from './snapshot.js';
+import { checksum, digestOf, takeParts, type Snapshot } from './snapshot.js';
 import { ensure, type ReplicaState } from './state.js';
 import type { Slot, WalRecord } from './types.js';
 

@@ -1,6 +1,7 @@
 import { diskFailure, SERVER_EXIT, ServerError } from '../../shared/failure.js';
 import { addressOf } from '../../shared/flags.js';
 import type { HostOptions, PeerTransport } from '../../shared/machine.js';
+import { clockFor } from '../bugs.js';
 import {
   createReplica,
   idleUntil,
@@ -23,7 +24,6 @@ import {
   type Standing,
 } from '../core/index.js';
 import { changesBetween } from './changes.js';
-import { clockFor } from './clock.js';
 import type { ServerOptions } from './paxos-flags.js';
 import { Storage } from './storage.js';
 

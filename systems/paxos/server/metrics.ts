@@ -6,23 +6,8 @@ export function metricsText(
   counters: Readonly<Record<string, number>>,
   about: { readonly cluster: string; readonly incarnation: number; readonly longestStopMs: number },
 ): string {
-  const {
-    role,
-    established,
-    commit,
-    applied,
-    first,
-    snapshot,
-    last,
-    inFlight,
-    sessions,
-    keys,
-    leaseMs,
-    leader,
-    grant,
-    member,
-    membership,
-  } = status;
+  const { role, established, leader, leaseMs, grant, member, membership } = status;
+  const { commit, applied, first, snapshot, last, inFlight, sessions, keys } = status;
   const gauges: readonly (readonly [string, string, number])[] = [
     ['leader', 'Whether this node leads and carries out requests.', role === 'leader' && established ? 1 : 0],
     ['knows_leader', 'Whether this node knows of a leader.', leader === undefined ? 0 : 1],

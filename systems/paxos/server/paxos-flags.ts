@@ -3,8 +3,8 @@ import type { Endpoint } from '../../../src/index.js';
 import { SERVER_EXIT, ServerError } from '../../shared/failure.js';
 import { addressOf, checkFlags, NODE_FLAGS, readFlags } from '../../shared/flags.js';
 import type { LogLevel } from '../../shared/log.js';
+import { PAXOS_BUGS } from '../bugs.js';
 import { configProblem, CORE_BUGS, READ_MODES, type CoreConfig, type NodeId } from '../core/index.js';
-import { PAXOS_BUGS } from './bugs.js';
 
 /** What the program was told. */
 export interface ServerOptions {

@@ -1,14 +1,26 @@
 import { join } from 'node:path';
 import type { FileSystem } from '../../../src/index.js';
+import { crc32c } from '../../shared/disk/crc32c.js';
 import type { DurableCopy } from '../../shared/disk/durable-copy.js';
-import { listData, pieceName, snapshotName } from '../../shared/disk/files.js';
+import { FILES, listData, pieceName, snapshotName, withFile } from '../../shared/disk/files.js';
+import { HEADER_BYTES, scanLog } from '../../shared/disk/wal-format.js';
 import { Wal, type WalCounters } from '../../shared/disk/wal.js';
 import { SERVER_EXIT, ServerError } from '../../shared/failure.js';
-import type { Recovered, Slot, WalRecord } from '../core/index.js';
-import { acceptDamage, truncateAtDamage } from './careless.js';
-import { recordText } from './record-text.js';
+import { sameBallot, type Recovered, type Slot, type WalRecord } from '../core/index.js';
 import { readSnapshot, SnapshotFile } from './snapshot-file.js';
 import { walRecordsSchema } from './wire.js';
+
+/** So many record texts are remembered, of at most so many characters each. */
+const REMEMBERED = 256;
+
+const MAX_CHARACTERS = 4096;
+
+type Accepted = Extract<WalRecord, { type: 'accepted' }>;
+
+const latest: ({ readonly record: Accepted; readonly text: string } | undefined)[] = Array.from(
+  { length: REMEMBERED },
+  () => undefined,
+);
 
 /** With the bug ack-before-fsync: how long the log waits for its fsync, which nobody waits for. */
 const IDLE_MS = 100;
@@ -235,3 +247,49 @@ function putAside(
 }
 
 const REPLACE = 'Replace this node by a new node with an empty disk and a new id; keep the file for inspection.';
+
+/**
+ * A record as JSON. In a simulation all nodes of a cluster accept the very same command, one soon after the other: it
+ * is made into text once.
+ */
+function recordText(record: WalRecord): string {
+  if (record.type !== 'accepted') return JSON.stringify(record);
+  const place = record.slot % REMEMBERED;
+  const found = latest[place];
+  if (
+    found?.record.command === record.command &&
+    found.record.slot === record.slot &&
+    sameBallot(found.record.ballot, record.ballot)
+  )
+    return found.text;
+  const text = JSON.stringify(record);
+  if (text.length <= MAX_CHARACTERS) latest[place] = { record, text };
+  return text;
+}
+
+/** The bug wal-truncate-on-bad-crc: whatever comes from the first bad record on counts as a torn write. */
+function truncateAtDamage(files: FileSystem, folder: string): void {
+  const { pieces } = listData(files, folder);
+  const bad = pieces.find((piece) => scanLog(files.read(join(folder, pieceName(piece)))).kind !== 'whole');
+  if (bad === undefined) return;
+  const path = join(folder, pieceName(bad));
+  const { records } = scanLog(files.read(path));
+  withFile(files.open(path, 'r+'), (file) => file.truncate(records.at(-1)?.end ?? 0));
+  for (const later of pieces.filter((piece) => piece > bad)) files.remove(join(folder, pieceName(later)));
+  files.remove(join(folder, FILES.mark));
+}
+
+/** The bug wal-no-crc: every record is taken for what it says; here its checksum is made to fit. */
+function acceptDamage(files: FileSystem, folder: string): void {
+  for (const piece of listData(files, folder).pieces) {
+    const path = join(folder, pieceName(piece));
+    const bytes = files.read(path);
+    for (let at = 0; at + HEADER_BYTES <= bytes.length;) {
+      const end = at + HEADER_BYTES + bytes.readUInt32BE(at);
+      if (end > bytes.length) break;
+      bytes.writeUInt32BE(crc32c(bytes, at + 8, end), at + 4);
+      at = end;
+    }
+    withFile(files.open(path, 'w'), (file) => file.write(bytes));
+  }
+}

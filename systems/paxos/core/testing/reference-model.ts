@@ -1,5 +1,5 @@
 import type { Command, Json, Operation, Slot } from '../index.js';
-import { jsonEqual } from '../json.js';
+import { jsonEqual } from '../machine.js';
 import type { HistoryOp } from './sim-client.js';
 
 type Outcome = { readonly ok: true; readonly value: Json } | { readonly ok: false };

@@ -1,7 +1,6 @@
 /** A random run: clients and faults from one seed, then healing, and everything that can be said about the outcome. */
 import type { CoreConfig, Json, NodeId, Operation, ReadMode, Reply, Request } from '../index.js';
-import { jsonEqual } from '../json.js';
-import { machineText } from '../machine.js';
+import { jsonEqual, machineText } from '../machine.js';
 import { InvariantChecker } from './invariants.js';
 import { ReferenceModel } from './reference-model.js';
 import { SimClient, type HistoryOp, type Order } from './sim-client.js';

@@ -1,8 +1,7 @@
 import { explore, FaultlineError, type Exploration } from '../../../../src/index.js';
 import { configProblem } from '../../core/index.js';
-import { REPLICA_BUGS } from './bugs.js';
 import { replicaModel } from './model.js';
-import { configOf } from './scope.js';
+import { configOf, REPLICA_BUGS } from './scope.js';
 
 /** `core`: the replica of the bundled service, as it runs there. */
 export const replicaExploration: Exploration = {

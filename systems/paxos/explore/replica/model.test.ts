@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { exploreToEnd, type ExploreResult } from '../../../../src/index.js';
-import { REPLICA_BUGS } from './bugs.js';
 import { replicaExploration } from './index.js';
+import { REPLICA_BUGS } from './scope.js';
 
 interface Options {
   readonly numbers?: Readonly<Record<string, number>>;

@@ -1,7 +1,6 @@
 import { explore, type Exploration } from '../../../../src/index.js';
-import { SYNOD_MUTANTS, type SynodMutant } from './mutants.js';
 import { synodModel } from './model.js';
-import type { SynodScope } from './scope.js';
+import { SYNOD_MUTANTS, type SynodMutant, type SynodScope } from './scope.js';
 
 /** `single-decree`: Lamport's specification of Paxos. */
 export const synodExploration: Exploration = {

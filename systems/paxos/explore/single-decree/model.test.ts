@@ -1,8 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { explore, exploreToEnd, type ExploreResult } from '../../../../src/index.js';
-import { SYNOD_MUTANTS, type SynodMutant } from './mutants.js';
 import { synodModel } from './model.js';
-import type { SynodScope } from './scope.js';
+import { SYNOD_MUTANTS, type SynodMutant, type SynodScope } from './scope.js';
 
 const SMALL: SynodScope = { acceptors: 3, values: 2, ballots: 2, q1: 2, q2: 2, owned: false };
 

@@ -7,8 +7,7 @@
  * also where several lead to the same state.
  */
 import type { Emit, Fingerprint, Model } from '../../../../src/index.js';
-import { changesBetween } from './describe.js';
-import { labelsOf, type Labels } from './labels.js';
+import { changesBetween, labelsOf, type Labels } from './labels.js';
 import { bitsOf, layoutOf, packAcceptor, withBit, type Layout, type SynodState } from './layout.js';
 import { proposable, quorumsOf, type Quorum } from './proposable.js';
 import { scopeProblem, type SynodScope } from './scope.js';

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { realClock, type Call, type Client, type ClientContext, type Outcome, type Run } from '../../src/index.js';
-import { natsClients } from './client.js';
 import { BREAK, FakeNats, NO_RESPONDERS, SILENCE, type Behaviour, type Published } from './fake-server.js';
+import { natsClients } from './nats-client.js';
 
 let server: FakeNats;
 beforeEach(async () => {

@@ -1,7 +1,32 @@
-import { expect, it } from 'vitest';
-import type { Request } from '../core/index.js';
-import { Solo } from '../core/testing/solo.js';
-import { clockFor } from './clock.js';
+import { describe, expect, it } from 'vitest';
+import { runOnce } from '../../app/run/run-once.js';
+import { calmPlan } from '../../app/search/testing/calm-plan.js';
+import { clockFor, PAXOS_BUGS, PAXOS_CONTROLS } from './bugs.js';
+import type { Request } from './core/index.js';
+import { Solo } from './core/testing/solo.js';
+
+const SEEDS = [1, 2, 3, 4, 5, 6];
+const never = new AbortController().signal;
+
+describe('honest controls', () => {
+  it.each(PAXOS_CONTROLS.map((control) => [control.name, control] as const))(
+    '%s is not found',
+    { timeout: 120_000 },
+    async (_, { bug, faults }) => {
+      const { setting } = PAXOS_BUGS.find(({ name }) => name === bug) as {
+        readonly setting?: Readonly<Record<string, unknown>>;
+      };
+      for (const seed of SEEDS) {
+        const plan = calmPlan(
+          { system: 'paxos', workload: 'register', seed },
+          { bugs: [bug], nemeses: [...faults], timeMs: 4000, systemOptions: { ...setting, bugs: [bug] } },
+        );
+        const { results } = await runOnce(plan, never);
+        expect([seed, results.verdict, results.headline]).toEqual([seed, 'valid', expect.anything()]);
+      }
+    },
+  );
+});
 
 /**
  * Whether a leader that hears nobody answers a read by its lease: at once, and a minute later, when its wall clock has

@@ -10,7 +10,7 @@ import {
   type Run,
 } from '../../src/index.js';
 import { NatsConnection } from './connection.js';
-import { natsOptions, replicasOf, type NatsOptions } from './options.js';
+import { natsOptions, replicasOf, type NatsOptions } from './nats-options.js';
 import { ask, lastAnywhere, lastAtLeader, messagesUpTo, publish, STREAM, subjectOf, type Entry } from './stream.js';
 
 /**

@@ -1,11 +1,12 @@
-import type { CoreBug } from '../core/rules/bug.js';
-import { CORE_BUGS } from '../core/rules/catalogue.js';
+import type { ControlInfo } from '../../src/index.js';
+import type { CoreBug } from './core/rules/bug.js';
+import { CORE_BUGS } from './core/rules/catalogue.js';
 
 /**
  * The switchable bugs of the server around the core: what a careless implementation would leave out between the core
  * and the disk.
  */
-export const SERVER_BUGS = [
+const SERVER_BUGS = [
   {
     name: 'skip-fsync',
     meaning: 'The log is written but never synced: what the core takes for durable is in the page cache only.',
@@ -102,3 +103,51 @@ export const SERVER_BUGS = [
 
 /** All bugs of the service, those of the core first. */
 export const PAXOS_BUGS = [...CORE_BUGS, ...SERVER_BUGS] as const;
+
+/** Faults in which every program goes on, and with it all that it has in memory. */
+const NOBODY_ENDS = ['partition', 'pause', 'slow', 'packet', 'clock'] as const;
+
+/** Bugs in settings that hide them: what fails there is a false alarm. */
+export const PAXOS_CONTROLS: readonly ControlInfo[] = [
+  {
+    name: 'ack-before-fsync-without-an-end',
+    bug: 'ack-before-fsync',
+    faults: NOBODY_ENDS,
+    survives:
+      'What was told too early becomes true: as long as no program ends and no power fails, ' +
+      'all that was written is synced in the end.',
+  },
+  {
+    name: 'no-pre-vote-without-faults',
+    bug: 'no-pre-vote',
+    faults: [],
+    survives:
+      'In a network that delivers, a node hears its leader: nobody stands for election but where there is none, ' +
+      'and then the answer of a pre-vote would be yes.',
+  },
+];
+
+/** What clocks a program has, milliseconds. */
+export interface Clocks {
+  monotonicMs(): number;
+  wallMs(): number;
+  every(ms: number, run: () => void): unknown;
+}
+
+/** The clock of leases and timers, milliseconds, as the bugs that are switched on would have it. */
+export function clockFor(bugs: readonly string[], clocks: Clocks): () => number {
+  const clock = bugs.includes('lease-wall-clock') ? () => clocks.wallMs() : () => clocks.monotonicMs();
+  return bugs.includes('lease-cached-clock') ? cached(clock, clocks) : clock;
+}
+
+/** How often a clock is read that is not read for every event, milliseconds. */
+const CACHE_MS = 100;
+
+/** A clock that is read at intervals only, where a bug does so. */
+function cached(clock: () => number, clocks: Clocks): () => number {
+  let now = clock();
+  clocks.every(CACHE_MS, () => {
+    now = clock();
+  });
+  return () => now;
+}

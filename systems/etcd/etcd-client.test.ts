@@ -2,7 +2,7 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
 import { realClock, type Call, type Client, type ClientContext, type Outcome, type Run } from '../../src/index.js';
-import { etcdClients } from './client.js';
+import { etcdClients } from './etcd-client.js';
 
 interface Asked {
   readonly path: string;

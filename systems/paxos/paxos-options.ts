@@ -1,6 +1,6 @@
 import { z } from 'zod';
+import { PAXOS_BUGS } from './bugs.js';
 import { READ_MODES } from './core/index.js';
-import { PAXOS_BUGS } from './server/bugs.js';
 
 /** The options of the bundled system, as `faultline test -o name=value` gives them. */
 export const paxosOptions = z.strictObject({

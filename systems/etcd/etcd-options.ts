@@ -32,5 +32,3 @@ export const etcdOptions = z.strictObject({
     .default([])
     .describe('switched on with --bug'),
 });
-
-export type EtcdOptions = z.infer<typeof etcdOptions>;

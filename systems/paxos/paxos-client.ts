@@ -13,7 +13,7 @@ import {
   type Outcome,
   type Run,
 } from '../../src/index.js';
-import { paxosOptions, type PaxosOptions } from './options.js';
+import { paxosOptions, type PaxosOptions } from './paxos-options.js';
 
 /** All that promise linearizability. */
 const MIXED_READS = ['read-index', 'lease', 'quorum', 'log'] as const;

@@ -2,7 +2,7 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
 import { HttpClient, realClock, type Endpoint } from '../../src/index.js';
-import { attemptOf, SessionClient } from './client.js';
+import { attemptOf, SessionClient } from './paxos-client.js';
 
 type Reply = { readonly status: number; readonly body: unknown } | 'hang' | 'break';
 interface Seen {

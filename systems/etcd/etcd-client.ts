@@ -8,9 +8,9 @@ import {
   type Exchanger,
   type Key,
 } from '../../src/index.js';
+import { etcdOptions } from './etcd-options.js';
 import { Gateway } from './gateway.js';
 import { LeaseKeeper } from './lease.js';
-import { etcdOptions } from './options.js';
 import { changeIf, get, getAll, put } from './store.js';
 
 /** What a client has of its node. */

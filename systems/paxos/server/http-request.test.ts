@@ -1,8 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { READ_MODES } from '../core/index.js';
-import { operation } from './http-request.js';
-import { plainOperation } from './plain-operation.js';
+import { operation, plainOperation } from './http-request.js';
 
 const scalar = fc.oneof(fc.constant(null), fc.boolean(), fc.integer(), fc.double(), fc.string());
 const count = fc.oneof(

@@ -11,10 +11,9 @@ import {
 } from '../../src/index.js';
 import { RedisConnection } from './connection.js';
 import { operationOf, outcomeOf } from './operations.js';
-import { redisOptions, type RedisOptions } from './options.js';
+import { redisOptions, type RedisOptions } from './redis-options.js';
 import type { Reply } from './resp.js';
-import { ASK_MASTER, beliefIn, type Belief } from './sentinel.js';
-import { viewOf } from './status.js';
+import { ASK_MASTER, beliefIn, viewOf, type Belief } from './status.js';
 
 /** A sentinel that does not say within so long who is the master is passed over, milliseconds. */
 const SENTINEL_MS = 500;

@@ -1,5 +1,4 @@
-import { createServer, type Server, type Socket } from 'node:net';
-import type { AddressInfo } from 'node:net';
+import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import {
   realClock,
@@ -10,7 +9,7 @@ import {
   type Outcome,
   type Run,
 } from '../../src/index.js';
-import { redisClients } from './client.js';
+import { redisClients } from './redis-client.js';
 import { ReplyParser } from './resp.js';
 
 /** What a server does with a command: its answer as it goes over the wire, or the word `silence` or `break`. */
