@@ -81,9 +81,8 @@ export async function benchEtcd(
           ].join(' '),
         );
     }
-    print(
-      `paxos writes ${((best.get(`paxos ${clients}`)?.perSecond ?? 0) / (best.get(`etcd ${clients}`)?.perSecond ?? 1)).toFixed(2)} times as fast as etcd with ${clients} clients`,
-    );
+    const ratio = (best.get(`paxos ${clients}`)?.perSecond ?? 0) / (best.get(`etcd ${clients}`)?.perSecond ?? 1);
+    print(`paxos writes ${ratio.toFixed(2)} times as fast as etcd with ${clients} clients`);
   }
 }
 

@@ -28,9 +28,9 @@ export function benchExplore(): void {
     const result = exploreToEnd(
       run.run({}, { now: () => performance.now(), memoryBytes: () => process.memoryUsage.rss() }),
     );
-    process.stdout.write(
-      `${model} ${JSON.stringify(run.scope)}: ${rowText(result)}${golden === undefined || (golden[0] === result.distinct && golden[1] === result.generated) ? '' : `; EXPECTED ${golden.join(' and ')}`}\n`,
-    );
+    const matches = golden === undefined || (golden[0] === result.distinct && golden[1] === result.generated);
+    const warning = matches ? '' : `; EXPECTED ${golden.join(' and ')}`;
+    process.stdout.write(`${model} ${JSON.stringify(run.scope)}: ${rowText(result)}${warning}\n`);
   }
 }
 

@@ -42,18 +42,17 @@ async function benchWrites(print: Print): Promise<void> {
     });
   }
   for (const clients of CLIENTS) {
-    print(
-      `durable writes reach ${((100 * (rates.get(`fsync ${clients}`) ?? 0)) / (rates.get(`no fsync ${clients}`) ?? 1)).toFixed(0)} % of those without fsync at ${clients} clients`,
-    );
+    const percent = (100 * (rates.get(`fsync ${clients}`) ?? 0)) / (rates.get(`no fsync ${clients}`) ?? 1);
+    print(`durable writes reach ${percent.toFixed(0)} % of those without fsync at ${clients} clients`);
   }
   print(
     'one slot: with fsync, and no slot is proposed before the one before it is chosen: ' +
       'neither pipelining nor group commit',
   );
-  for (const clients of CLIENTS)
-    print(
-      `pipelining and group commit give ${((rates.get(`fsync ${clients}`) ?? 0) / (rates.get(`one slot ${clients}`) ?? 1)).toFixed(1)} times the writes of one slot at a time at ${clients} clients`,
-    );
+  for (const clients of CLIENTS) {
+    const gain = ((rates.get(`fsync ${clients}`) ?? 0) / (rates.get(`one slot ${clients}`) ?? 1)).toFixed(1);
+    print(`pipelining and group commit give ${gain} times the writes of one slot at a time at ${clients} clients`);
+  }
 }
 
 async function writeRow(name: string, clients: number, cluster: BenchCluster, print: Print): Promise<number> {

@@ -71,7 +71,10 @@ function expectLoss({ exitCode, results: { verdict, checkers } }: Awaited<Return
   const lost = checkers.find(({ name }) => name === 'lost');
   expect([exitCode, verdict, lost?.valid]).toEqual([1, 'invalid', false]);
   expect(lost?.anomalies[0]?.message).toMatch(
-    /^\d+ acknowledged elements are gone: no node has them in the end\. All were acknowledged by n1 between .* cut off from n2 and n3/,
+    new RegExp(
+      /^\d+ acknowledged elements are gone: no node has them in the end\. /.source +
+        /All were acknowledged by n1 between .* cut off from n2 and n3/.source,
+    ),
   );
   expect(checkers.find(({ name }) => name === 'coverage')?.valid).toBe(true);
 }
@@ -80,7 +83,7 @@ describe.skipIf(obstacle !== undefined)(
   `Redis with Sentinel${obstacle === undefined ? '' : ` (skipped: ${obstacle})`}`,
   { timeout: 160_000 },
   () => {
-    it('loses what its master acknowledged while it was cut off and another one took over, and the report says so', async () => {
+    it('loses what a cut-off master acknowledged while another took over, and the report says so', async () => {
       expectLoss(await test('cut', ...CUT));
     });
 

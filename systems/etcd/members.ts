@@ -113,8 +113,8 @@ async function remove(node: Node, run: Run, signal: AbortSignal): Promise<void> 
  * them has all that came before.
  */
 async function expel(gateway: Gateway, node: Node, run: Run, signal: AbortSignal): Promise<void> {
-  const own = (await membersAt(gateway, run, signal)).find((member) => member.node === node.name);
-  if (own !== undefined) await gateway.ask('/v3/cluster/member/remove', { ID: own.id }, signal);
+  const current = (await membersAt(gateway, run, signal)).find((member) => member.node === node.name);
+  if (current !== undefined) await gateway.ask('/v3/cluster/member/remove', { ID: current.id }, signal);
   await put(gateway, 'members', `without ${node.name}`, signal);
 }
 

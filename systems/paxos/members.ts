@@ -1,5 +1,13 @@
 import { z } from 'zod';
-import { exchangerFor, FaultlineError, waitUntil, type Members, type Node, type Run } from '../../src/index.js';
+import {
+  exchangerFor,
+  FaultlineError,
+  waitUntil,
+  type Exchange,
+  type Members,
+  type Node,
+  type Run,
+} from '../../src/index.js';
 import { initNode } from '../shared/service.js';
 import { PROGRAM, quorumsOf, startNode } from './command.js';
 import { paxosOptions } from './paxos-options.js';
@@ -35,11 +43,15 @@ export const paxosMembers: Members = {
     // And until the new one knows all that was chosen before it became a member: it may be asked to make up for the
     // next that loses its disk.
     const arrived = async (): Promise<boolean> => {
-      const [own, statuses] = await Promise.all([
+      const [newcomer, statuses] = await Promise.all([
         askStatus(node, run, { timeoutMs: ANSWER_MS, signal }),
         statusesOf(run, signal),
       ]);
-      return own?.member === true && own.membership.epoch >= epoch && statuses.some((status) => leadsIn(status, epoch));
+      return (
+        newcomer?.member === true &&
+        newcomer.membership.epoch >= epoch &&
+        statuses.some((status) => leadsIn(status, epoch))
+      );
     };
     await waitUntil(`${node.name} among the members, and a leader of theirs`, arrived, polling(run, signal));
   },
@@ -66,11 +78,11 @@ export const paxosMembers: Members = {
 };
 
 /** The highest number that was given in a run: who is asked may not know of it yet. */
-const given = new WeakMap<Run, number>();
+const highestIds = new WeakMap<Run, number>();
 
 function nextId(run: Run, highest: number): number {
-  const id = Math.max(highest, given.get(run) ?? 0) + 1;
-  given.set(run, id);
+  const id = Math.max(highest, highestIds.get(run) ?? 0) + 1;
+  highestIds.set(run, id);
   return id;
 }
 
@@ -86,7 +98,7 @@ interface Change {
 async function change(
   run: Run,
   signal: AbortSignal,
-  wanted: (membership: PaxosStatus['membership']) => Change,
+  remaining: (membership: PaxosStatus['membership']) => Change,
 ): Promise<number> {
   using http = exchangerFor(run.cluster);
   let words = 'nobody was asked';
@@ -94,7 +106,7 @@ async function change(
     if (signal.aborted)
       throw new FaultlineError('members-unchanged', `the members could not be changed in time: ${words}`);
     const membership = await knownMembership(run, signal);
-    const { add, remove } = wanted(membership);
+    const { add, remove } = remaining(membership);
     if (add.length + remove.length === 0) return membership.epoch;
     const node = run.cluster.nodes[turn % run.cluster.nodes.length] as Node;
     const exchange = await http.exchange(
@@ -104,10 +116,14 @@ async function change(
       { add, remove },
       { timeoutMs: ANSWER_MS, signal },
     );
-    const refusal = exchange.kind === 'answer' ? refusalSchema.safeParse(exchange.body) : undefined;
-    words = `${node.name}: ${refusal?.success === true ? refusal.data.error.message : exchange.kind === 'answer' ? `status ${exchange.status}` : exchange.message}`;
+    words = `${node.name}: ${refusalText(exchange)}`;
     if (exchange.kind !== 'answer' || exchange.status !== 200) await run.clock.sleep(PAUSE_MS);
   }
+}
+
+function refusalText(exchange: Exchange): string {
+  if (exchange.kind !== 'answer') return exchange.message;
+  return refusalSchema.safeParse(exchange.body).data?.error.message ?? `status ${exchange.status}`;
 }
 
 /** Whether a node leads the members of an epoch, or of a later one, and knows all that was chosen before. */

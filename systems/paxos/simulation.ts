@@ -51,8 +51,13 @@ function detailOf(message: Message): string {
       return message.granted ? 'yes' : 'no';
     case 'prepare':
       return `${ballotText(message.ballot)} from slot ${message.from}`;
-    case 'promise':
-      return `${ballotText(message.ballot)}${message.accepted.length === 0 ? ', nothing accepted' : `, accepted ${message.accepted.map(({ slot, ballot, command }) => `${slot}: ${commandText(command)} (${ballotText(ballot)})`).join('; ')}`}`;
+    case 'promise': {
+      const votes = message.accepted.map(
+        ({ slot, ballot, command }) => `${slot}: ${commandText(command)} (${ballotText(ballot)})`,
+      );
+      const accepted = votes.length === 0 ? 'nothing accepted' : `accepted ${votes.join('; ')}`;
+      return `${ballotText(message.ballot)}, ${accepted}`;
+    }
     case 'nack':
       return `${ballotText(message.ballot)}, promised ${ballotText(message.promised)}`;
     case 'accept':
@@ -60,8 +65,10 @@ function detailOf(message: Message): string {
         `${ballotText(message.ballot)} slot ${message.slot}: ${message.commands.map(commandText).join(', ')}; ` +
         `commit ${message.commit}`
       );
-    case 'accepted':
-      return `${ballotText(message.ballot)} slots ${message.slots.map(([first, last]) => (first === last ? first : `${first}-${last}`)).join(', ')}`;
+    case 'accepted': {
+      const ranges = message.slots.map(([first, last]) => (first === last ? first : `${first}-${last}`));
+      return `${ballotText(message.ballot)} slots ${ranges.join(', ')}`;
+    }
     case 'heartbeat':
       return `${ballotText(message.ballot)}, commit ${message.commit}`;
     case 'heartbeat-ack':

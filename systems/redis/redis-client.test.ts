@@ -105,13 +105,13 @@ async function invoke(
 }
 
 describe('a client', () => {
-  it('goes to the master that the sentinel of its node names, and says who answered if that is another node', async () => {
+  it('goes to the master that its sentinel names, and reports it if that is another node', async () => {
     expect(await invoke('write', 7)).toEqual({ type: 'ok', value: 7 });
     expect(await invoke('write', 8, { thread: 1 })).toEqual({ type: 'ok', value: 8, node: 'n1' });
     expect([servers[0].asked, servers[1].asked]).toEqual([['SET k0 7', 'SET k0 8'], []]);
   });
 
-  it('that asks all sentinels keeps to the newest configuration, and one that asks its own does not hear of it', async () => {
+  it('follows the newest configuration if it asks all sentinels, and misses it if it asks only one', async () => {
     sentinels[1].behaviour = () => master(1, 2);
     const call: Call = { f: 'write', key: 'k0', value: 1 };
     for (const [thread, expected] of [

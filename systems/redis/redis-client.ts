@@ -51,7 +51,7 @@ function isMaster(role: Reply | undefined): boolean {
 
 class RedisClient implements Client {
   readonly #run: Run;
-  readonly #own: Node;
+  readonly #home: Node;
   readonly #options: RedisOptions;
   /** Whose sentinels it asks, in turn. */
   readonly #advisers: readonly Node[];
@@ -62,7 +62,7 @@ class RedisClient implements Client {
   constructor({ node, thread }: ClientContext, run: Run, options: RedisOptions) {
     const { nodes } = run.cluster;
     this.#run = run;
-    this.#own = node;
+    this.#home = node;
     this.#options = options;
     this.#advisers =
       Math.floor(thread / nodes.length) % 2 === 1
@@ -72,24 +72,24 @@ class RedisClient implements Client {
 
   async invoke(call: Call, signal: AbortSignal): Promise<Outcome> {
     const operation = operationOf(this.#run.workload, call);
-    const atOwn = operation.readOnly && this.#options.reads === 'own';
-    const server = atOwn ? this.#own : await this.#master(signal);
+    const atHome = operation.readOnly && this.#options.reads === 'own';
+    const server = atHome ? this.#home : await this.#master(signal);
     if (server === undefined)
       return { type: 'fail', error: { code: 'no-master', message: 'no sentinel said who is the master' } };
     const { wait, waitMs } = this.#options;
     // A replica refuses changes by itself; whether it is one that a read went to, a client has to ask.
     const more = operation.readOnly
-      ? atOwn
+      ? atHome
         ? []
         : [['ROLE']]
       : wait === 0
         ? []
         : [['WAIT', String(wait), String(waitMs)]];
     const exchange = await this.#connection(server.endpoint('redis')).exchange([operation.command, ...more], signal);
-    const at = server === this.#own ? {} : { node: server.name };
+    const at = server === this.#home ? {} : { node: server.name };
     if (exchange.kind === 'answered') {
       const outcome = outcomeOf(operation, exchange.replies, this.#options);
-      if (outcome.type !== 'ok' || !operation.readOnly || atOwn || isMaster(exchange.replies[1]))
+      if (outcome.type !== 'ok' || !operation.readOnly || atHome || isMaster(exchange.replies[1]))
         return { ...outcome, ...at };
       return {
         type: 'fail',
@@ -110,7 +110,7 @@ class RedisClient implements Client {
 
   /** The master by what the next sentinel says, or by what an earlier one said of a newer configuration. */
   async #master(signal: AbortSignal): Promise<Node | undefined> {
-    const adviser = this.#advisers[this.#asked++ % this.#advisers.length] ?? this.#own;
+    const adviser = this.#advisers[this.#asked++ % this.#advisers.length] ?? this.#home;
     const exchange = await this.#connection(adviser.endpoint('sentinel')).exchange(
       [ASK_MASTER],
       this.#run.clock.within(SENTINEL_MS, signal),

@@ -33,8 +33,10 @@ function detailOf(message: SynodMessage): string {
     case 'prepare':
     case 'accepted':
       return ballotText(message.ballot);
-    case 'promise':
-      return `${ballotText(message.ballot)}, ${message.accepted === undefined ? 'nothing accepted' : `accepted ${voteText(message.accepted)}`}`;
+    case 'promise': {
+      const vote = message.accepted === undefined ? 'nothing accepted' : `accepted ${voteText(message.accepted)}`;
+      return `${ballotText(message.ballot)}, ${vote}`;
+    }
     case 'accept':
       return voteText(message);
     case 'nack':

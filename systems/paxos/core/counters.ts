@@ -39,8 +39,8 @@ export function zeroCounters() {
     snapshotPartsBad: 0,
     slotsCompacted: 0,
     /**
-     * Epochs entered, by log or by snapshot; nodes added that had to be brought up before; requests refused because this
-     * node is no member.
+     * Epochs entered, by log or by snapshot; nodes added that had to be brought up before; requests refused because
+     * this node is no member.
      */
     membershipChanges: 0,
     learnersCaughtUp: 0,

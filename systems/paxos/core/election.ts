@@ -23,7 +23,7 @@ export function checkElectionTimer(state: ReplicaState): void {
     state.succeedsItself = false;
     if (state.role.kind === 'follower') return campaign(state);
   }
-  if (!state.config.stableLeader) return proposeForOwn(state);
+  if (!state.config.stableLeader) return campaignForHeldRequests(state);
   if (state.role.kind === 'leader' || state.now < state.electionDeadline) return;
   if (state.role.kind === 'candidate') state.failedAttempts++;
   state.leader = undefined;
@@ -36,7 +36,7 @@ export function checkElectionTimer(state: ReplicaState): void {
  * Without a stable leader: stands for election for the sake of the requests that wait here, after a random pause that
  * doubles with every failure.
  */
-function proposeForOwn(state: ReplicaState): void {
+function campaignForHeldRequests(state: ReplicaState): void {
   const { role, config, failedAttempts } = state;
   if (role.kind === 'leader' || state.held.length === 0) {
     state.proposeAt = Infinity;

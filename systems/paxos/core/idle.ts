@@ -25,7 +25,7 @@ export function idleUntil(state: ReplicaState): number {
   if (
     state.catchUpTo > state.log.chosenUpTo ||
     state.received !== undefined ||
-    state.saving?.given === false ||
+    state.saving?.emitted === false ||
     state.out.hasEffects
   )
     return now;

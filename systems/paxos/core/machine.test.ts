@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { CowMap } from './cow-map.js';
+import type { Command, Json, Operation } from './index.js';
 import {
   applyCommand,
   createMachine,
@@ -10,7 +11,6 @@ import {
   readKey,
   type Machine,
 } from './machine.js';
-import type { Command, Json, Operation } from './index.js';
 
 const run = (op: Operation, session?: { id: number; seq: number; firstUnacked: number }): Command =>
   session === undefined ? { kind: 'operation', op } : { kind: 'operation', op, session };
@@ -50,12 +50,12 @@ describe('the state machine', () => {
 
   it('never changes a value that it was given or has given away', () => {
     const machine = createMachine();
-    const given: Json[] = [1];
-    applyCommand(machine, 1, run({ f: 'write', key: 'x', value: given }));
+    const input: Json[] = [1];
+    applyCommand(machine, 1, run({ f: 'write', key: 'x', value: input }));
     applyCommand(machine, 2, run({ f: 'append', key: 'x', value: 2 }));
     const read = readKey(machine, 'x');
     applyCommand(machine, 3, run({ f: 'append', key: 'x', value: 3 }));
-    expect(given).toEqual([1]);
+    expect(input).toEqual([1]);
     expect(read).toEqual({ ok: true, value: [1, 2] });
     expect(readKey(machine, 'x')).toEqual({ ok: true, value: [1, 2, 3] });
     expect(applyCommand(machine, 4, run({ f: 'cas', key: 'x', from: [1, 2, 3], to: { a: [1] } }))).toMatchObject({
@@ -115,7 +115,7 @@ describe('the state machine', () => {
     expect(add(5000, 2, MAX_STORED_REPLIES + 1)).toMatchObject({ code: 'overloaded', definite: false });
   });
 
-  it('closes the sessions that were not used for longest when there are too many, and gives their numbers to nobody', () => {
+  it('closes the least recently used sessions when there are too many, and never reuses their numbers', () => {
     const machine = createMachine();
     for (let slot = 1; slot <= MAX_SESSIONS; slot++) applyCommand(machine, slot, { kind: 'open-session', nonce: '' });
     const add = (slot: number, id: number) =>

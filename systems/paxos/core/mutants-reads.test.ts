@@ -1,14 +1,11 @@
 /**
- * Bugs of reads, replies and recovery beside the rules that they drop, each by the interleaving that tells them apart.
- * The others are in mutants.test.ts.
+ * Bugs of reads, sessions, replies and recovery beside the rules that they drop, each by the interleaving that tells
+ * them apart. The others are in mutants.test.ts.
  */
 import { describe, expect, it } from 'vitest';
 import type { Ballot, Command, Request, WalRecord } from './index.js';
-import { both } from './testing/both.js';
-import type { Solo } from './testing/solo.js';
+import { b, both, put, Solo } from './testing/solo.js';
 
-const b = (round: number, node: number): Ballot => ({ round, node });
-const put = (value: string): Command => ({ kind: 'operation', op: { f: 'write', key: 'x', value } });
 const read = (via: 'log' | 'read-index' | 'lease'): Request => ({
   kind: 'operation',
   op: { f: 'read', key: 'x' },
@@ -186,5 +183,52 @@ describe('elections: the rule, and what comes of dropping it', () => {
       return solo.take('prepare').length;
     });
     expect([right, wrong]).toEqual([0, 2]);
+  });
+});
+
+describe('sessions: the rule, and what comes of dropping it', () => {
+  const op = { f: 'cas', key: 'x', from: null, to: 1 } as const;
+  const session = { id: 2, seq: 1, firstUnacked: 1 };
+
+  /** A single node that opens a session in slot 2, and executes a command of it twice over the log. */
+  function twice(solo: Solo): readonly unknown[] {
+    solo.wait(401);
+    for (let i = 0; i < 3; i++) solo.sync();
+    const run = (request: Request): unknown => {
+      const id = solo.request(request);
+      solo.sync();
+      return solo.replies.get(id);
+    };
+    run({ kind: 'open-session' });
+    return [run({ kind: 'operation', op, session }), run({ kind: 'operation', op, session })];
+  }
+
+  it('dedupe-wrong-reply: a retry gets the first reply', () => {
+    const { right, wrong } = both('dedupe-wrong-reply', (make) => twice(make({ nodes: [1], q1: 1, q2: 1 }))[1]);
+    expect(right).toMatchObject({ ok: true });
+    expect(wrong).toMatchObject({ ok: false, code: 'cas-mismatch' });
+  });
+
+  it("dedupe-leader-memory: a successor knows the retries of its predecessor's commands", () => {
+    const { right, wrong } = both('dedupe-leader-memory', (make) => {
+      const add: Command = {
+        kind: 'operation',
+        op: { f: 'add', key: 'x', value: 1 },
+        session: { id: 1, seq: 1, firstUnacked: 1 },
+      };
+      const records: WalRecord[] = [
+        { type: 'accepted', slot: 1, ballot: b(1, 2), command: { kind: 'open-session', nonce: 'n' } },
+        { type: 'accepted', slot: 2, ballot: b(1, 2), command: add },
+        { type: 'chosen', upTo: 2 },
+      ];
+      const solo = make({ nodes: [1], q1: 1, q2: 1 }, records);
+      solo.wait(401);
+      for (let i = 0; i < 3; i++) solo.sync();
+      const id = solo.request({ kind: 'operation', op: add.op, session: { id: 1, seq: 1, firstUnacked: 1 } });
+      solo.sync();
+      return solo.replies.get(id);
+    });
+    expect(right).toMatchObject({ ok: true, value: 1 });
+    expect(wrong).toMatchObject({ ok: true, value: 2 });
   });
 });

@@ -1,19 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import {
-  CORE_BUGS,
-  type Ballot,
-  type Command,
-  type CoreBugName,
-  type NodeId,
-  type Request,
-  type WalRecord,
-} from './index.js';
-import { both } from './testing/both.js';
-import type { Solo } from './testing/solo.js';
+import type { Ballot, Command, CoreBugName, NodeId, Request } from './index.js';
+import { b, both, noop, put, Solo } from './testing/solo.js';
 
-const b = (round: number, node: number): Ballot => ({ round, node });
-const put = (value: string): Command => ({ kind: 'operation', op: { f: 'write', key: 'x', value } });
-const noop: Command = { kind: 'noop' };
 const FIVE = { nodes: [1, 2, 3, 4, 5], q1: 3, q2: 3 };
 
 /** What a new leader proposes first, by slot. */
@@ -269,7 +257,7 @@ describe('who leads: the rule, and what comes of dropping it', () => {
     expect([right, wrong]).toEqual([false, true]);
   });
 
-  it('prepare-disrupts: a node that hears nobody asks before it stands for election, and a leader with a lease is not given up for it', () => {
+  it('prepare-disrupts: a deaf node holds a pre-vote first, and does not depose a leader with a lease', () => {
     const { right, wrong } = both('prepare-disrupts', (make) => {
       const deaf = make();
       deaf.wait(401);
@@ -376,59 +364,4 @@ describe('learning: the rule, and what comes of dropping it', () => {
     });
     expect([right, wrong]).toEqual([0, 2]);
   });
-});
-
-describe('sessions: the rule, and what comes of dropping it', () => {
-  const op = { f: 'cas', key: 'x', from: null, to: 1 } as const;
-  const session = { id: 2, seq: 1, firstUnacked: 1 };
-
-  /** A single node that opens a session in slot 2, and executes a command of it twice over the log. */
-  function twice(solo: Solo): readonly unknown[] {
-    solo.wait(401);
-    for (let i = 0; i < 3; i++) solo.sync();
-    const run = (request: Request): unknown => {
-      const id = solo.request(request);
-      solo.sync();
-      return solo.replies.get(id);
-    };
-    run({ kind: 'open-session' });
-    return [run({ kind: 'operation', op, session }), run({ kind: 'operation', op, session })];
-  }
-
-  it('dedupe-wrong-reply: a retry gets the first reply', () => {
-    const { right, wrong } = both('dedupe-wrong-reply', (make) => twice(make({ nodes: [1], q1: 1, q2: 1 }))[1]);
-    expect(right).toMatchObject({ ok: true });
-    expect(wrong).toMatchObject({ ok: false, code: 'cas-mismatch' });
-  });
-
-  it("dedupe-leader-memory: a successor knows the retries of its predecessor's commands", () => {
-    const { right, wrong } = both('dedupe-leader-memory', (make) => {
-      const add: Command = {
-        kind: 'operation',
-        op: { f: 'add', key: 'x', value: 1 },
-        session: { id: 1, seq: 1, firstUnacked: 1 },
-      };
-      const records: WalRecord[] = [
-        { type: 'accepted', slot: 1, ballot: b(1, 2), command: { kind: 'open-session', nonce: 'n' } },
-        { type: 'accepted', slot: 2, ballot: b(1, 2), command: add },
-        { type: 'chosen', upTo: 2 },
-      ];
-      const solo = make({ nodes: [1], q1: 1, q2: 1 }, records);
-      solo.wait(401);
-      for (let i = 0; i < 3; i++) solo.sync();
-      const id = solo.request({ kind: 'operation', op: add.op, session: { id: 1, seq: 1, firstUnacked: 1 } });
-      solo.sync();
-      return solo.replies.get(id);
-    });
-    expect(right).toMatchObject({ ok: true, value: 1 });
-    expect(wrong).toMatchObject({ ok: true, value: 2 });
-  });
-});
-
-it('every bug has a part of the protocol, faults and workloads that show it, and a name of its own', () => {
-  expect(new Set(CORE_BUGS.map(({ name }) => name)).size).toBe(CORE_BUGS.length);
-  for (const { part, faults, workloads, symptom, meaning } of CORE_BUGS) {
-    expect([part, symptom, meaning].every((text) => text.length > 0)).toBe(true);
-    expect(faults.length * workloads.length).toBeGreaterThan(0);
-  }
 });

@@ -1,12 +1,13 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { compareBallots } from './ballot.js';
-import type { Command, Json } from './index.js';
+import { createReplica, step, type Command, type Json } from './index.js';
 import { BATCH_LIMIT, batchLength, Log } from './log.js';
 import { jsonEqual } from './machine.js';
 import { Outbox } from './outbox.js';
 import { CoreRandom } from './random.js';
 import { SeenIds } from './seen-ids.js';
+import { Solo, soloConfig } from './testing/solo.js';
 
 describe('ballots', () => {
   it('are totally ordered by round, then node', () => {
@@ -115,5 +116,47 @@ describe('random numbers', () => {
         expect(drawn >= low && drawn < low + 7).toBe(true);
       }),
     );
+  });
+});
+
+describe('configuration', () => {
+  const five = [1, 2, 3, 4, 5];
+  it.each([
+    [five, 4, 2, true],
+    [five, 3, 3, true],
+    [five, 2, 4, true],
+    [five, 5, 1, true],
+    [five, 2, 3, false],
+    [five, 2, 2, false],
+    [[1, 2, 3, 4], 3, 2, true],
+    [[1, 2, 3, 4], 2, 2, false],
+    [[1], 1, 1, true],
+    [five, 6, 1, false],
+    [[1, 1, 2], 2, 2, false],
+    [[2, 3], 2, 2, false],
+  ])('nodes %j with q1 %i and q2 %i: %s', (nodes, q1, q2, good) => {
+    const create = () => createReplica(soloConfig({ nodes, q1, q2 }), { records: [] }, 0);
+    if (good) expect(create).not.toThrow();
+    else expect(create).toThrow(RangeError);
+  });
+
+  it('refuses unknown bugs by name', () => {
+    expect(() => createReplica(soloConfig({ bugs: new Set(['no-bug']) }), { records: [] }, 0)).toThrow(/no-bug/);
+  });
+
+  it('leads alone at once', () => {
+    const solo = new Solo({ nodes: [1], q1: 1, q2: 1 });
+    solo.wait(401);
+    solo.sync();
+    solo.sync();
+    const id = solo.request({ kind: 'operation', op: { f: 'add', key: 'n', value: 2 } });
+    expect(solo.replies.get(id)).toBeUndefined();
+    solo.sync();
+    expect(solo.replies.get(id)).toMatchObject({ ok: true, value: 2 });
+  });
+
+  it('refuses the news that something is durable which it never wrote', () => {
+    const { state } = new Solo();
+    expect(() => step(state, { kind: 'persisted', now: 0, upTo: 1 })).toThrow(/asked for/);
   });
 });

@@ -1,10 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { createReplica, step, type Command, type Request, type WalRecord } from './index.js';
-import { Solo, soloConfig } from './testing/solo.js';
-
-const put = (value: string): Command => ({ kind: 'operation', op: { f: 'write', key: 'x', value } });
-const noop: Command = { kind: 'noop' };
-const b = (round: number, node: number) => ({ round, node });
+import type { Request, WalRecord } from './index.js';
+import { b, noop, put, Solo } from './testing/solo.js';
 
 describe('phase 1', () => {
   it('tells nobody of a ballot before the own promise is durable', () => {
@@ -64,7 +60,7 @@ describe('phase 1', () => {
     expect(solo.state.role.kind).toBe('leader');
   });
 
-  it('does not ask again at every copy of an answer that has nothing: a network that makes copies would make ever more of them', () => {
+  it('does not ask again at each duplicate of an empty answer, which would multiply messages', () => {
     const solo = new Solo({ nodes: [1, 2, 3, 4, 5], q1: 3, q2: 3 });
     solo.wait(401);
     const attempt = solo.take('pre-vote')[0]?.message.attempt ?? -1;
@@ -358,47 +354,5 @@ describe('leadership', () => {
     });
     expect(new Set(deadlines).size).toBe(4);
     expect(Math.max(...deadlines)).toBeLessThanOrEqual(40);
-  });
-});
-
-describe('configuration', () => {
-  const five = [1, 2, 3, 4, 5];
-  it.each([
-    [five, 4, 2, true],
-    [five, 3, 3, true],
-    [five, 2, 4, true],
-    [five, 5, 1, true],
-    [five, 2, 3, false],
-    [five, 2, 2, false],
-    [[1, 2, 3, 4], 3, 2, true],
-    [[1, 2, 3, 4], 2, 2, false],
-    [[1], 1, 1, true],
-    [five, 6, 1, false],
-    [[1, 1, 2], 2, 2, false],
-    [[2, 3], 2, 2, false],
-  ])('nodes %j with q1 %i and q2 %i: %s', (nodes, q1, q2, good) => {
-    const create = () => createReplica(soloConfig({ nodes, q1, q2 }), { records: [] }, 0);
-    if (good) expect(create).not.toThrow();
-    else expect(create).toThrow(RangeError);
-  });
-
-  it('refuses unknown bugs by name', () => {
-    expect(() => createReplica(soloConfig({ bugs: new Set(['no-bug']) }), { records: [] }, 0)).toThrow(/no-bug/);
-  });
-
-  it('leads alone at once', () => {
-    const solo = new Solo({ nodes: [1], q1: 1, q2: 1 });
-    solo.wait(401);
-    solo.sync();
-    solo.sync();
-    const id = solo.request({ kind: 'operation', op: { f: 'add', key: 'n', value: 2 } });
-    expect(solo.replies.get(id)).toBeUndefined();
-    solo.sync();
-    expect(solo.replies.get(id)).toMatchObject({ ok: true, value: 2 });
-  });
-
-  it('refuses the news that something is durable which it never wrote', () => {
-    const { state } = new Solo();
-    expect(() => step(state, { kind: 'persisted', now: 0, upTo: 1 })).toThrow(/asked for/);
   });
 });

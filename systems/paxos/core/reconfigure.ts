@@ -16,7 +16,7 @@ const LAG = 64;
  * A learner for which nobody asks is forgotten after so many election timeouts: who asks for a change has to ask again
  * when a large state takes longer than a request may.
  */
-const WANTED_TIMEOUTS = 10;
+const LEARNER_TIMEOUTS = 10;
 
 /** Takes a change in, unless it is made already, cannot be made, or another is under way. */
 export function beginChange(state: ReplicaState, leader: Leader, waiter: Waiter, { add, remove }: MemberChange): void {
@@ -32,16 +32,16 @@ export function beginChange(state: ReplicaState, leader: Leader, waiter: Waiter,
   if (busy)
     return settle(state, waiter, failure('overloaded', 'the members or the leader are being changed already', true));
   leader.change = { add, remove, waiter };
-  const wantedUntil = state.now + WANTED_TIMEOUTS * state.config.electionTimeoutMs;
+  const expiresAt = state.now + LEARNER_TIMEOUTS * state.config.electionTimeoutMs;
   for (const { id, at } of add)
-    leader.learners.set(id, { ...(leader.learners.get(id) ?? { upTo: 0, heardAt: -Infinity }), at, wantedUntil });
+    leader.learners.set(id, { ...(leader.learners.get(id) ?? { upTo: 0, heardAt: -Infinity }), at, expiresAt });
   state.out.reach(add);
   if (!excludesLearners(state)) countLearners(state, leader);
 }
 
 /** Proposes the end of the epoch as soon as all that are to be added are brought up. */
 export function advanceChange(state: ReplicaState, leader: Leader): void {
-  for (const [id, { wantedUntil }] of leader.learners) if (state.now >= wantedUntil) leader.learners.delete(id);
+  for (const [id, { expiresAt }] of leader.learners) if (state.now >= expiresAt) leader.learners.delete(id);
   const { change } = leader;
   if (change === undefined || leader.stopAt !== undefined) return;
   if (change.waiter.settled) {

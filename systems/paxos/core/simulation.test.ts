@@ -94,7 +94,7 @@ describe('simulated clusters', { timeout: 120_000 }, () => {
     expect(changes.reduce((sum, n) => sum + n, 0)).toBeGreaterThan(8);
   });
 
-  it('elect the one node that reaches a quorum, where links are cut so that no other does; and one that hears nobody deposes nobody', () => {
+  it('elect the only node that reaches a quorum; a node that hears nobody deposes nobody', () => {
     const write = { kind: 'operation', op: { f: 'add', key: 'k', value: 1 } } as const;
     for (const hub of [1, 3, 5]) {
       const cluster = new SimCluster({ nodes: 5, seed: hub });
@@ -116,7 +116,7 @@ describe('simulated clusters', { timeout: 120_000 }, () => {
     expect(askUntil(cluster, leader, write, cluster.now + 1000)?.ok).toBe(true);
   });
 
-  it('are replaced to the last node, whoever leads: a new node is told the way to those that it was not configured with', () => {
+  it('are all replaced, whoever leads: a new node learns the addresses that it was not configured with', () => {
     const cluster = new SimCluster({ nodes: 3, seed: 1 });
     cluster.run(1000);
     for (let i = 0; i < 6; i++) {

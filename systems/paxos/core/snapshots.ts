@@ -46,7 +46,7 @@ export interface Saving {
   /** Of another node's: what is to become this node's state when it is durable. */
   readonly machine: Machine | undefined;
   /** Whether the host has all parts. */
-  given: boolean;
+  emitted: boolean;
 }
 
 /** Begins a snapshot if enough has been applied since the last. */
@@ -74,7 +74,7 @@ export function advanceSnapshots(state: ReplicaState): void {
 /** The snapshot is durable: it replaces the one before, and another node's becomes the state. */
 export function onSnapshotSaved(state: ReplicaState, slot: Slot): void {
   const { saving, snapshot: previous } = state;
-  if (saving?.slot !== slot || !saving.given)
+  if (saving?.slot !== slot || !saving.emitted)
     throw new Error(`node ${state.config.self}: a snapshot of slot ${slot} was saved that it did not ask for`);
   state.saving = undefined;
   state.snapshot = { slot, parts: saving.parts, digest: digestOf(slot, saving.sums) };
@@ -99,7 +99,7 @@ function lending(state: ReplicaState, snapshot: Snapshot, read: boolean): Lent {
 
 function begin(state: ReplicaState, slot: Slot, source: Iterator<string>, machine: Machine | undefined): void {
   state.out.checkpoint(stillNeeded(state, slot), state.now);
-  state.saving = { slot, source, parts: [], sums: [], machine, given: false };
+  state.saving = { slot, source, parts: [], sums: [], machine, emitted: false };
   state.appliedCharacters = 0;
 }
 
@@ -117,18 +117,18 @@ function stillNeeded(state: ReplicaState, slot: Slot): WalRecord[] {
 }
 
 function give(state: ReplicaState, saving: Saving): void {
-  if (saving.given) return;
+  if (saving.emitted) return;
   const parts: string[] = [];
   let characters = 0;
-  while (parts.length < PARTS_A_TICK && characters < CHARACTERS_A_TICK && !saving.given) {
+  while (parts.length < PARTS_A_TICK && characters < CHARACTERS_A_TICK && !saving.emitted) {
     const next = saving.source.next();
-    if (next.done === true) saving.given = true;
+    if (next.done === true) saving.emitted = true;
     else parts.push(next.value);
     characters += parts.at(-1)?.length ?? 0;
   }
   saving.parts.push(...parts);
   saving.sums.push(...parts.map(checksum));
-  state.out.saveSnapshot(saving.slot, parts, saving.given);
+  state.out.saveSnapshot(saving.slot, parts, saving.emitted);
 }
 
 /**

@@ -123,7 +123,7 @@ export interface Learner {
   upTo: Slot;
   heardAt: number;
   /** Nobody wants it to be a member any more after this. */
-  wantedUntil: number;
+  expiresAt: number;
 }
 
 /** A leader's attempt to change the members. */

@@ -70,11 +70,11 @@ export function standing(
 export function status(state: ReplicaState): ReplicaStatus {
   const { role, leader, grant, now } = state;
   const readable = role.kind === 'leader' ? readableUntil(state, role) : undefined;
-  const own = role.kind === 'leader' || role.kind === 'candidate' ? role.ballot : state.leaderBallot;
+  const ballot = role.kind === 'leader' || role.kind === 'candidate' ? role.ballot : state.leaderBallot;
   return {
     node: state.config.self,
     role: role.kind,
-    ballot: ballotText(own),
+    ballot: ballotText(ballot),
     promised: ballotText(state.promised),
     ...(leader === undefined ? {} : { leader }),
     established: role.kind === 'leader' && state.log.chosenUpTo >= role.barrier,

@@ -40,8 +40,8 @@ const body = fc.oneof(
 
 /** The same without what does not belong to its operation, so that it has a chance. */
 function trimmed(input: Readonly<Record<string, unknown>>, sessions: boolean): Readonly<Record<string, unknown>> {
-  const own = input['f'] === 'read' ? ['via'] : input['f'] === 'cas' ? ['from', 'to'] : ['value'];
-  const kept = new Set(['f', 'key', ...own, ...(sessions ? ['session', 'seq', 'firstUnacked'] : [])]);
+  const fields = input['f'] === 'read' ? ['via'] : input['f'] === 'cas' ? ['from', 'to'] : ['value'];
+  const kept = new Set(['f', 'key', ...fields, ...(sessions ? ['session', 'seq', 'firstUnacked'] : [])]);
   return Object.fromEntries(Object.entries(input).filter(([name]) => kept.has(name)));
 }
 
@@ -49,12 +49,12 @@ it('understands a plain operation as the schemas do, to the order of its members
   let understood = 0;
   fc.assert(
     fc.property(body, fc.boolean(), fc.boolean(), (input, trims, sessions) => {
-      const given =
+      const candidate =
         trims && typeof input === 'object' && input !== null && 'f' in input ? trimmed(input, sessions) : input;
-      const plain = plainOperation(given);
+      const plain = plainOperation(candidate);
       if (plain === undefined) return;
       understood++;
-      expect(JSON.stringify(plain)).toBe(JSON.stringify(operation(given)));
+      expect(JSON.stringify(plain)).toBe(JSON.stringify(operation(candidate)));
     }),
     { numRuns: 3000 },
   );

@@ -255,7 +255,10 @@ describe('three nodes', () => {
     await expect
       .poll(() => text, { timeout: 10_000 })
       .toMatch(
-        /node 3 began with other members or quorums \(nodes 1, 2, 3, q1 3, q2 2\) than this node \(nodes 1, 2, 3, q1 2, q2 2\)/,
+        new RegExp(
+          /node 3 began with other members or quorums \(nodes 1, 2, 3, /.source +
+            /q1 3, q2 2\) than this node \(nodes 1, 2, 3, q1 2, q2 2\)/.source,
+        ),
       );
     wrong.kill('SIGKILL');
   });

@@ -1,163 +1,15 @@
 import { execFileSync } from 'node:child_process';
-import {
-  cpSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statfsSync,
-  statSync,
-  truncateSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, describe, expect, it } from 'vitest';
 import { initDataFolder, openDataFolder } from '../../shared/disk/data-folder.js';
 import { DurableCopy } from '../../shared/disk/durable-copy.js';
 import { listData, pieceName, snapshotName } from '../../shared/disk/files.js';
-import { lock } from '../../shared/disk/lock.js';
-import { nodeFiles } from '../../shared/disk/node-files.js';
 import { diskFailure, lastWords, type ServerError } from '../../shared/failure.js';
-import type { WalRecord } from '../core/index.js';
 import { parseOptions } from './paxos-flags.js';
-import { Storage, type OpenedStorage } from './storage.js';
+import { cleanUp, folder, fresh, frozen, held, InUse, tools, withSnapshots } from './testing/real-disk.js';
 
-const folder = mkdtempSync(join(tmpdir(), 'faultline-storage-'));
-const tools = { files: nodeFiles, lock };
-const inUse: InUse[] = [];
-afterAll(() => {
-  for (const disk of inUse) disk.opened.storage.close();
-  rmSync(folder, { recursive: true });
-});
-let folders = 0;
-
-/** The folder of a new node. */
-function fresh(): string {
-  const path = join(folder, `n${folders++}`);
-  initDataFolder(tools, path, 'c', 1);
-  return path;
-}
-
-/** What a node would find if it ended now. */
-function frozen(path: string): string {
-  // What was given to the operating system goes on while this process stands still, and a copy takes its time: it is
-  // good if nothing has changed meanwhile.
-  for (;;) {
-    const copy = join(folder, `n${folders++}`);
-    try {
-      const before = sizesIn(path);
-      cpSync(path, copy, { recursive: true });
-      if (sizesIn(path) === before) return copy;
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
-    }
-  }
-}
-
-function sizesIn(path: string): string {
-  return readdirSync(path, { recursive: true, encoding: 'utf8' })
-    .map((name) => `${name} ${statSync(join(path, name)).size}`)
-    .join();
-}
-
-/** A disk in use: record n says that slot n was accepted; a snapshot of slot n holds it and those before. */
-class InUse {
-  readonly warnings: string[] = [];
-  readonly opened: OpenedStorage;
-  readonly folder: string;
-  durable = 0;
-  saved = 0;
-  readonly #waiting: { readonly until: () => boolean; readonly done: () => void }[] = [];
-  #lsn = 0;
-  #slot: number;
-
-  constructor(
-    path: string,
-    more: { readonly copy?: DurableCopy; readonly bugs?: readonly string[]; readonly sync?: boolean } = {},
-  ) {
-    this.folder = path;
-    const changed = (): void => this.#waiting.filter(({ until }) => until()).forEach(({ done }) => done());
-    this.opened = Storage.open(path, {
-      files: nodeFiles,
-      sleep,
-      sync: true,
-      copy: undefined,
-      bugs: [],
-      ...more,
-      onDurable: (upTo) => {
-        this.durable = upTo;
-        changed();
-      },
-      onSnapshot: (slot) => {
-        this.saved = slot;
-        changed();
-      },
-      onFull: () => this.warnings.push('full'),
-      onFailure: (error) => {
-        throw error;
-      },
-      onWarning: (text) => this.warnings.push(text),
-    });
-    inUse.push(this);
-    this.#slot = this.slots().length;
-  }
-
-  /** The slots that it holds, which must be those from 1 to some number, each known by the snapshot or by the log. */
-  slots(): readonly number[] {
-    const { snapshot, records } = this.opened.recovered;
-    const held = new Set([
-      ...Array.from({ length: snapshot?.slot ?? 0 }, (_, i) => i + 1),
-      ...records.flatMap((record) => (record.type === 'chosen' ? [record.upTo] : [])),
-    ]);
-    if (snapshot !== undefined) expect(snapshot.parts.join('')).toBe(textOf(snapshot.slot));
-    expect([...held].sort((a, b) => a - b)).toEqual(Array.from({ length: held.size }, (_, i) => i + 1));
-    return [...held];
-  }
-
-  /** Accepts so many more slots. */
-  async accept(count: number): Promise<void> {
-    for (let i = 0; i < count; i++) {
-      const slot = ++this.#slot;
-      this.opened.storage.append(
-        ++this.#lsn,
-        [
-          { type: 'accepted', slot, ballot: { round: 1, node: 1 }, command: { kind: 'noop' } },
-          { type: 'chosen', upTo: slot },
-        ],
-        false,
-      );
-    }
-    await this.until(() => this.durable === this.#lsn);
-  }
-
-  /** Begins a snapshot of what there is, and gives its parts; resolves when it is durable. */
-  async snapshot(more: readonly WalRecord[] = []): Promise<void> {
-    const slot = this.#slot;
-    this.opened.storage.append(++this.#lsn, [{ type: 'promised', ballot: { round: 1, node: 1 } }, ...more], true);
-    const text = textOf(slot);
-    const middle = text.length >> 1;
-    this.opened.storage.saveSnapshot(slot, [text.slice(0, middle)], false);
-    this.opened.storage.saveSnapshot(slot, [text.slice(middle)], true);
-    await this.until(() => this.saved === slot);
-  }
-
-  /** Takes another node's snapshot of a later slot. */
-  async install(slot: number): Promise<void> {
-    this.#slot = slot;
-    await this.snapshot();
-  }
-
-  async until(condition: () => boolean): Promise<void> {
-    if (!condition()) await new Promise<void>((done) => this.#waiting.push({ until: condition, done }));
-  }
-}
-
-const textOf = (slot: number): string => `state after ${slot}: ${'x'.repeat(2000)}`;
-const held = (path: string): ReturnType<typeof listData> => listData(nodeFiles, path);
+afterAll(cleanUp);
 
 describe('the disk of a node', () => {
   it('gives back snapshot and log, and keeps the two newest snapshots with what belongs to them', async () => {
@@ -232,138 +84,6 @@ describe('the disk of a node', () => {
   });
 });
 
-/** A folder with two snapshots, 4 and 8 of 9 slots. */
-async function withSnapshots(): Promise<string> {
-  const disk = new InUse(fresh());
-  for (let round = 0; round < 2; round++) {
-    await disk.accept(4);
-    await disk.snapshot();
-  }
-  await disk.accept(1);
-  return frozen(disk.folder);
-}
-
-describe('damage to the disk of a node', () => {
-  const flip = (path: string, at: number): void => {
-    const bytes = readFileSync(path);
-    bytes[at] = (bytes[at] ?? 0) ^ 1;
-    writeFileSync(path, bytes);
-  };
-
-  it.each([
-    ['a bit of the newest snapshot', (path: string) => flip(join(path, snapshotName(2)), 500)],
-    ['the end of the newest snapshot', (path: string) => truncateSync(join(path, snapshotName(2)), 1000)],
-    [
-      'the last record of the newest snapshot',
-      (path: string) => truncateSync(join(path, snapshotName(2)), readFileSync(join(path, snapshotName(2))).length - 1),
-    ],
-  ])('%s: it is put aside, said, and does not matter', async (_, damage) => {
-    const path = await withSnapshots();
-    damage(path);
-    const disk = new InUse(path);
-    expect(disk.opened.recovered.snapshot?.slot).toBe(4);
-    expect(disk.slots().length).toBe(9);
-    expect(disk.warnings).toEqual([
-      expect.stringMatching(/snapshot-000002\.dat cannot be used: it is damaged\. It is put aside/),
-    ]);
-    expect(readdirSync(path)).toContain('snapshot-000002.dat.damaged');
-    await disk.accept(1);
-    await disk.snapshot();
-    expect(new InUse(frozen(path)).slots().length).toBe(10);
-  });
-
-  it('the newest snapshot, which came from another node: nothing else here holds its slots; it is left in its place, and put right the node starts', async () => {
-    const disk = new InUse(fresh());
-    await disk.accept(3);
-    await disk.install(20);
-    await disk.accept(2);
-    const path = frozen(disk.folder);
-    const snapshot = join(path, snapshotName(1));
-    const whole = readFileSync(snapshot);
-    flip(snapshot, 500);
-    expect(() => new InUse(path)).toThrow(
-      /snapshot-000001\.dat cannot be used: it is damaged; and it came from another node: slot 4 is in nothing else here\. Replace this node/,
-    );
-    writeFileSync(snapshot, whole);
-    expect(new InUse(path).slots().length).toBe(22);
-  });
-
-  it('both snapshots: the log is whole since the beginning, as long as it is', async () => {
-    const path = await withSnapshots();
-    // The third start has its pieces from the first snapshot on only.
-    for (const generation of [1, 2]) flip(join(path, snapshotName(generation)), 500);
-    if (existsSync(join(path, pieceName(0)))) rmSync(join(path, pieceName(0)));
-    expect(() => new InUse(path)).toThrow(
-      /snapshot-000001\.dat cannot be used: it is damaged; and what came before it has been removed\. Replace this node/,
-    );
-    const young = new InUse(fresh());
-    await young.accept(4);
-    await young.snapshot();
-    const whole = frozen(young.folder);
-    flip(join(whole, snapshotName(1)), 500);
-    expect(new InUse(whole).slots().length).toBe(4);
-  });
-
-  it.each([
-    [
-      'a piece that is gone',
-      (path: string) => rmSync(join(path, pieceName(2))),
-      /log-000002\.wal is missing, and the log goes from piece 2 to 2/,
-    ],
-    [
-      'a piece that is gone below another',
-      (path: string) => {
-        rmSync(join(path, snapshotName(2)));
-        rmSync(join(path, pieceName(1)));
-      },
-      /log-000001\.wal is missing, and the log goes from piece 1 to 2/,
-    ],
-    [
-      'a piece that is cut below another',
-      (path: string) => {
-        rmSync(join(path, snapshotName(2)));
-        truncateSync(join(path, pieceName(1)), 70);
-      },
-      /log-000001\.wal ends in the middle of a record, and a later piece/,
-    ],
-    [
-      'a changed bit in a piece below another',
-      (path: string) => {
-        rmSync(join(path, snapshotName(2)));
-        flip(join(path, pieceName(1)), 30);
-      },
-      /log-000001\.wal is corrupt/,
-    ],
-    [
-      'lost records at the end',
-      (path: string) => truncateSync(join(path, pieceName(2)), 0),
-      /log-000002\.wal has lost records/,
-    ],
-  ])('%s is refused', async (_, damage, message) => {
-    const path = await withSnapshots();
-    damage(path);
-    const before = readdirSync(path);
-    expect(() => new InUse(path)).toThrow(message);
-    expect(readdirSync(path)).toEqual(before);
-  });
-
-  it('removes what is left of a snapshot that was being written', async () => {
-    const path = await withSnapshots();
-    writeFileSync(join(path, `${snapshotName(7)}.tmp`), 'half');
-    new InUse(path);
-    expect(readdirSync(path)).not.toContain(`${snapshotName(7)}.tmp`);
-  });
-
-  it('is what compact-before-snapshot-durable takes for health', async () => {
-    const disk = new InUse(fresh(), { bugs: ['compact-before-snapshot-durable'] });
-    await disk.accept(4);
-    disk.opened.storage.append(5, [{ type: 'promised', ballot: { round: 1, node: 1 } }], true);
-    await expect.poll(() => held(disk.folder).pieces).toEqual([1]);
-    expect(() => new InUse(frozen(disk.folder))).toThrow(/is missing/);
-    expect(new InUse(frozen(disk.folder), { bugs: ['compact-before-snapshot-durable'] }).slots()).toEqual([]);
-  });
-});
-
 const tiny = ((): string | undefined => {
   const path = join(folder, 'tiny');
   mkdirSync(path);
@@ -381,7 +101,7 @@ afterAll(() => {
 describe.skipIf(tiny === undefined)(
   `a full disk${tiny === undefined ? ' (skipped: this user may not mount a small file system)' : ''}`,
   () => {
-    it('is waited for, by log and snapshot: what was not written is not acknowledged, and nothing of it is lost', async () => {
+    it('makes log and snapshot wait: unwritten data is neither acknowledged nor lost', async () => {
       const path = join(tiny ?? '', 'n1');
       initDataFolder(tools, path, 'c', 1);
       const disk = new InUse(path);
@@ -532,37 +252,6 @@ describe('the fsync of the folder', () => {
     copy.folderSync()();
     expect(held(copyFolder)).toEqual({ snapshots: [1], pieces: [1] });
     copy.close();
-  });
-});
-
-describe('careless starts', () => {
-  const flip = (path: string, at: number): void => {
-    const bytes = readFileSync(path);
-    bytes[at] = (bytes[at] ?? 0) ^ 1;
-    writeFileSync(path, bytes);
-  };
-
-  it('with wal-truncate-on-bad-crc go on with what lies before the damage: what was acknowledged after it is forgotten', async () => {
-    const disk = new InUse(fresh());
-    await disk.accept(5);
-    const path = frozen(disk.folder);
-    // In the second of five records of the same size.
-    const piece = join(path, pieceName(0));
-    flip(piece, Math.round(readFileSync(piece).length * 0.3));
-    expect(() => new InUse(frozen(path))).toThrow(/is corrupt/);
-    const careless = new InUse(path, { bugs: ['wal-truncate-on-bad-crc'] });
-    expect(careless.slots()).toEqual([1]);
-    await careless.accept(1);
-    expect(new InUse(frozen(path), { bugs: ['wal-truncate-on-bad-crc'] }).slots()).toEqual([1, 2]);
-  });
-
-  it('with wal-no-crc take a changed bit for what was written', async () => {
-    const disk = new InUse(fresh());
-    await disk.accept(3);
-    const path = frozen(disk.folder);
-    const at = readFileSync(join(path, pieceName(0))).indexOf('"upTo":3') + 7;
-    flip(join(path, pieceName(0)), at);
-    expect(new InUse(path, { bugs: ['wal-no-crc'] }).slots()).toEqual([1, 2]);
   });
 });
 

@@ -148,7 +148,7 @@ describe('proposers: the rule, and what comes of dropping it', () => {
     ]);
   });
 
-  it('count-acks-not-nodes: a value is chosen when a majority of nodes has accepted it, however often each says so', () => {
+  it('count-acks-not-nodes: a value needs a majority of distinct nodes, however often each acknowledges', () => {
     const ran = both('count-acks-not-nodes', (make) => {
       const solo = make(5);
       const ballot = solo.propose('a');

@@ -265,9 +265,9 @@ export class InvariantChecker implements SimObserver {
     const reports: { ballot: Ballot; value: string | undefined }[] = [];
     const membership = this.#memberships[epochOf(ballot)];
     if (membership === undefined) return false;
-    const own = this.#acceptor(node).accepted.get(slot);
+    const held = this.#acceptor(node).accepted.get(slot);
     const heeded =
-      own !== undefined && epochOf(own.ballot) === epochOf(ballot) ? own : { ballot: NO_BALLOT, value: undefined };
+      held !== undefined && epochOf(held.ballot) === epochOf(ballot) ? held : { ballot: NO_BALLOT, value: undefined };
     if (isMember(membership, node)) reports.push(heeded);
     for (const [voter, promise] of this.#promises.get(ballotText(ballot)) ?? []) {
       if (!isMember(membership, voter)) continue;

@@ -4,23 +4,23 @@
  */
 import {
   createReplica,
-  step,
   idleUntil,
+  step,
   wantsFlush,
   type CoreConfig,
   type Effect,
   type Event,
   type NodeId,
   type Recovered,
-  type Reply,
   type ReplicaState,
+  type Reply,
   type Request,
   type WalRecord,
 } from '../index.js';
 import { CoreRandom } from '../random.js';
 import { EventQueue } from './event-queue.js';
-import { SimDisk } from './sim-disk.js';
 import { SimNetwork, type NetworkModel } from './sim-network.js';
+import { newNode, type SimNode } from './sim-node.js';
 
 /** What a simulation is made of; the rest of a node's configuration has defaults that suit virtual time. */
 export interface SimOptions {
@@ -51,27 +51,6 @@ export interface SimObserver {
   saved?(node: NodeId, snapshot: NonNullable<Recovered['snapshot']>): void;
   /** A node has started from its disk, first or again. */
   started?(node: NodeId, state: ReplicaState): void;
-}
-
-interface SimNode {
-  readonly id: NodeId;
-  readonly disk: SimDisk;
-  state: ReplicaState | undefined;
-  /** Counts the starts, so that nothing of a former life reaches a later one. */
-  life: number;
-  paused: boolean;
-  inbox: Event[];
-  turnScheduled: boolean;
-  writes: Extract<Effect, { kind: 'persist' }>[];
-  writing: boolean;
-  /** Of the snapshot that is being saved: its parts so far. */
-  parts: string[];
-  replies: Map<number, (reply: Reply) => void>;
-  /** Whom it knows the way to; what is sent to others is lost. */
-  reaches: Set<NodeId>;
-  /** The clock at the last tick. */
-  tickedAt: number;
-  clock: { readonly zero: number; readonly rate: number };
 }
 
 const CLOCK_ERROR = 0.05;
@@ -314,14 +293,14 @@ export class SimCluster {
       for (const event of events) {
         if (event.kind === 'tick') node.tickedAt = this.clockOf(node.id);
         const idle = event.kind === 'tick' && this.#nowAt(node) < idleUntil(state);
-        const wanted = wantsFlush(state);
+        const needsFlush = wantsFlush(state);
         const did = this.#step(node, state, { ...event, now: this.#nowAt(node) });
-        if (idle && did && !wanted)
+        if (idle && did && !needsFlush)
           throw new Error(`node ${node.id} had something to do at a tick, and said that it would be idle`);
       }
-      const wanted = wantsFlush(state);
+      const needsFlush = wantsFlush(state);
       const did = this.#step(node, state, { kind: 'flush', now: this.#nowAt(node) });
-      if (did && !wanted) throw new Error(`node ${node.id} had something to flush, and did not say so`);
+      if (did && !needsFlush) throw new Error(`node ${node.id} had something to flush, and did not say so`);
     });
   }
 
@@ -404,23 +383,4 @@ export class SimCluster {
     };
     this.queue.at(this.now + this.#diskRandom.between(1, 40), save);
   }
-}
-
-function newNode(id: NodeId, clock: SimNode['clock']): SimNode {
-  return {
-    id,
-    clock,
-    tickedAt: clock.zero,
-    disk: new SimDisk(),
-    parts: [],
-    state: undefined,
-    life: 0,
-    paused: false,
-    inbox: [],
-    turnScheduled: false,
-    writes: [],
-    writing: false,
-    replies: new Map(),
-    reaches: new Set(),
-  };
 }

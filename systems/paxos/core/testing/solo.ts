@@ -1,14 +1,17 @@
 import {
   createReplica,
   step,
+  type Ballot,
+  type Command,
+  type CoreBugName,
   type CoreConfig,
   type Effect,
   type Member,
   type Message,
   type NodeId,
-  type Reply,
   type Recovered,
   type ReplicaState,
+  type Reply,
   type Request,
   type WalRecord,
 } from '../index.js';
@@ -53,7 +56,7 @@ export class Solo {
   readonly reached: Member[] = [];
   readonly saving: string[] = [];
   /** The snapshot that was given to the disk, and is not durable yet. */
-  given: NonNullable<Recovered['snapshot']> | undefined;
+  emitted: NonNullable<Recovered['snapshot']> | undefined;
   now = 0;
   #lsn = 0;
   #requests = 0;
@@ -100,12 +103,12 @@ export class Solo {
 
   /** The snapshot that was given becomes durable. */
   saved(): NonNullable<Recovered['snapshot']> {
-    const { given } = this;
-    if (given === undefined) throw new Error('no snapshot was given');
-    this.given = undefined;
-    this.#take(step(this.state, { kind: 'snapshot-saved', now: this.now, slot: given.slot }));
+    const { emitted } = this;
+    if (emitted === undefined) throw new Error('no snapshot was emitted');
+    this.emitted = undefined;
+    this.#take(step(this.state, { kind: 'snapshot-saved', now: this.now, slot: emitted.slot }));
     this.#flush();
-    return given;
+    return emitted;
   }
 
   /** Messages of a type sent since the last call for that type. */
@@ -158,8 +161,35 @@ export class Solo {
       } else if (effect.kind === 'reach') this.reached.push(...effect.members);
       else {
         this.saving.push(...effect.parts);
-        if (effect.last) this.given = { slot: effect.slot, parts: this.saving.splice(0) };
+        if (effect.last) this.emitted = { slot: effect.slot, parts: this.saving.splice(0) };
       }
     }
   }
 }
+
+/** Makes a replica that the test drives by hand. */
+export type SoloMaker = (changes?: Parameters<typeof soloConfig>[0], records?: readonly WalRecord[]) => Solo;
+
+/** The same interleaving without and with a bug: what comes out, in each case. */
+export function both<T>(bug: CoreBugName, run: (make: SoloMaker) => T): { readonly right: T; readonly wrong: T } {
+  const maker =
+    (bugs: readonly string[]): SoloMaker =>
+    (changes = {}, records = []) =>
+      new Solo({ ...changes, bugs: new Set(bugs) }, records);
+  return { right: run(maker([])), wrong: run(maker([bug])) };
+}
+
+/** Short forms of a ballot and of commands. */
+export const b = (round: number, node: number): Ballot => ({ round, node });
+
+export const put = (value: string): Command => ({ kind: 'operation', op: { f: 'write', key: 'x', value } });
+
+export const noop: Command = { kind: 'noop' };
+
+export const read = (via: 'lease' | 'read-index' | 'quorum'): Request => ({
+  kind: 'operation',
+  op: { f: 'read', key: 'x' },
+  via,
+});
+
+export const write = (value: string): Request => ({ kind: 'operation', op: { f: 'write', key: 'x', value } });

@@ -146,8 +146,10 @@ export function count(votes: readonly Extract<Fact, { kind: 'vote' }>[], q2: num
   let agreement: string | undefined;
   let ballotTwice: string | undefined;
   for (const { slot, ballot, values } of tallies) {
-    if (values.size > 1)
-      ballotTwice ??= `One value a ballot: ${[...values.values()].map(({ command }) => commandText(command)).join(' and ')} are accepted in slot ${slot}, ballot ${ballotText(ballot)}`;
+    if (values.size > 1) {
+      const rivals = [...values.values()].map(({ command }) => commandText(command)).join(' and ');
+      ballotTwice ??= `One value a ballot: ${rivals} are accepted in slot ${slot}, ballot ${ballotText(ballot)}`;
+    }
     for (const { command, nodes } of values.values()) {
       if (nodes.size < q2) continue;
       const before = chosen.get(slot);

@@ -165,9 +165,9 @@ describe('messages that are spent', () => {
       fc.property(draws, (path) => {
         const { locals, facts, met } = walk(path);
         for (const node of [1, 2, 3]) {
-          const own = met.filter((state) => state.node === node);
-          own.slice(1).forEach(({ number }, i) => {
-            const before = own[i] as (typeof own)[number];
+          const ofNode = met.filter((state) => state.node === node);
+          ofNode.slice(1).forEach(({ number }, i) => {
+            const before = ofNode[i] as (typeof ofNode)[number];
             for (let name = 0; name < before.known; name++) {
               const fact = facts.at(name);
               if (fact.kind === 'sent' && fact.to === node && isSpent(locals.at(before.number), fact.message))

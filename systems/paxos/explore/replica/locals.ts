@@ -33,7 +33,7 @@ export interface Local {
   /** In a line, for people. */
   readonly summary: string;
   /** The ballot that it stands for election or leads in. */
-  readonly own: { readonly kind: 'candidate' | 'leader'; readonly ballot: Ballot } | undefined;
+  readonly proposer: { readonly kind: 'candidate' | 'leader'; readonly ballot: Ballot } | undefined;
   readonly chosenUpTo: Slot;
   /** Whether it may stand for election. */
   readonly stands: boolean;
@@ -194,7 +194,8 @@ export class Locals {
         start,
         disk,
         summary: replicaSummary(replica),
-        own: role.kind === 'leader' || role.kind === 'candidate' ? { kind: role.kind, ballot: role.ballot } : undefined,
+        proposer:
+          role.kind === 'leader' || role.kind === 'candidate' ? { kind: role.kind, ballot: role.ballot } : undefined,
         chosenUpTo: log.chosenUpTo,
         stands: role.kind === 'follower' || role.kind === 'pre-candidate',
         applied,
@@ -210,7 +211,7 @@ export class Locals {
       start: undefined,
       disk,
       summary: 'down',
-      own: undefined,
+      proposer: undefined,
       chosenUpTo: 0,
       stands: false,
       applied: new Map(),

@@ -84,7 +84,10 @@ describe('a bug of the core', () => {
     const text = counterexample?.steps.map(({ label, changes }) => [label, ...changes].join('\n')).join('\n') ?? '';
     expect(text).toMatch(/node 1 stands for election/);
     expect(text).toMatch(
-      /node 2 receives from node 1: prepare 1\.1 from slot 1\nnode 2: follower, promised 1\.1, log empty\nnode 2 -> node 1: promise 1\.1/,
+      new RegExp(
+        /node 2 receives from node 1: prepare 1\.1 from slot 1\nnode 2: follower, /.source +
+          /promised 1\.1, log empty\nnode 2 -> node 1: promise 1\.1/.source,
+      ),
     );
     expect(text).toMatch(/a client asks node \d for x = 1 \(request 1\)/);
     expect(text).toMatch(/slot 2: x = 1 is chosen/);

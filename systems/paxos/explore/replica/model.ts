@@ -165,7 +165,7 @@ class ReplicaModel implements Model<ClusterState> {
       const request = requestOf(this.scope, command);
       const name = this.#facts.numberOf({ kind: 'asked', request: requestId });
       for (let node = 1; node <= nodes; node++) {
-        if (this.#locals.at(state[node - 1] as number).own?.kind !== 'leader') continue;
+        if (this.#locals.at(state[node - 1] as number).proposer?.kind !== 'leader') continue;
         const label =
           `a client asks node ${node} for ${commandText({ kind: 'operation', op: request.op })} ` +
           `(request ${requestId})`;

@@ -61,10 +61,10 @@ export function brokenByStage(node: NodeId, disk: readonly WalRecord[], stages: 
   let records = disk;
   for (const stage of stages) {
     for (const effect of stage.said) {
-      const told = effect.kind === 'send' ? toldBy(node, effect.message) : undefined;
-      if (told !== undefined && compareBallots(told, highestBallot(records)) > 0)
+      const announced = effect.kind === 'send' ? announcedBallot(node, effect.message) : undefined;
+      if (announced !== undefined && compareBallots(announced, highestBallot(records)) > 0)
         return (
-          `Durability: node ${node} tells of ballot ${ballotText(told)} ` +
+          `Durability: node ${node} tells of ballot ${ballotText(announced)} ` +
           `(${effect.kind === 'send' ? effect.message.type : ''}) before it is on its disk`
         );
     }
@@ -73,7 +73,7 @@ export function brokenByStage(node: NodeId, disk: readonly WalRecord[], stages: 
   return undefined;
 }
 
-function toldBy(node: NodeId, message: Message): Ballot | undefined {
+function announcedBallot(node: NodeId, message: Message): Ballot | undefined {
   if (message.type === 'prepare') return message.ballot.node === node ? message.ballot : undefined;
   return message.type === 'promise' || message.type === 'accepted' || message.type === 'heartbeat-ack'
     ? message.ballot

@@ -18,21 +18,21 @@ const HEEDFUL: ReadonlySet<string | undefined> = new Set([
  * round, and make it skip some: that is given up.
  */
 export function isSpent(
-  { node, own, chosenUpTo }: Pick<Local, 'node' | 'own' | 'chosenUpTo'>,
+  { node, proposer, chosenUpTo }: Pick<Local, 'node' | 'proposer' | 'chosenUpTo'>,
   message: Message,
 ): boolean {
-  const isOwn = (kind: 'candidate' | 'leader' | undefined, ballot: Ballot): boolean =>
-    own !== undefined && (kind === undefined || own.kind === kind) && sameBallot(own.ballot, ballot);
+  const isCurrent = (kind: 'candidate' | 'leader' | undefined, ballot: Ballot): boolean =>
+    proposer !== undefined && (kind === undefined || proposer.kind === kind) && sameBallot(proposer.ballot, ballot);
   switch (message.type) {
     case 'promise':
-      return message.ballot.node === node && !isOwn('candidate', message.ballot);
+      return message.ballot.node === node && !isCurrent('candidate', message.ballot);
     case 'accepted':
       return (
         message.ballot.node === node &&
-        (!isOwn('leader', message.ballot) || message.slots.every(([, last]) => last <= chosenUpTo))
+        (!isCurrent('leader', message.ballot) || message.slots.every(([, last]) => last <= chosenUpTo))
       );
     case 'nack':
-      return message.ballot.node === node && !isOwn(undefined, message.ballot);
+      return message.ballot.node === node && !isCurrent(undefined, message.ballot);
     default:
       return false;
   }

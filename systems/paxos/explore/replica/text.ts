@@ -21,20 +21,30 @@ export function messageText(message: Message): string {
   switch (message.type) {
     case 'prepare':
       return `prepare ${ballotText(message.ballot)} from slot ${message.from}`;
-    case 'promise':
-      return `promise ${ballotText(message.ballot)}, chosen up to ${message.chosenUpTo}, accepted ${message.accepted.map(({ slot, ballot, command }) => slotText(slot, command, ballotText(ballot))).join(', ') || 'nothing'}`;
+    case 'promise': {
+      const accepted =
+        message.accepted.map(({ slot, ballot, command }) => slotText(slot, command, ballotText(ballot))).join(', ') ||
+        'nothing';
+      return `promise ${ballotText(message.ballot)}, chosen up to ${message.chosenUpTo}, accepted ${accepted}`;
+    }
     case 'nack':
       return `no to ${ballotText(message.ballot)}: promised ${ballotText(message.promised)}`;
-    case 'accept':
-      return `accept in ${ballotText(message.ballot)}: ${message.commands.map((command, i) => slotText(message.slot + i, command)).join(', ')}; chosen up to ${message.commit}`;
-    case 'accepted':
-      return `accepted in ${ballotText(message.ballot)}: slots ${message.slots.map(([first, last]) => (first === last ? first : `${first} to ${last}`)).join(', ')}`;
+    case 'accept': {
+      const slots = message.commands.map((command, i) => slotText(message.slot + i, command));
+      return `accept in ${ballotText(message.ballot)}: ${slots.join(', ')}; chosen up to ${message.commit}`;
+    }
+    case 'accepted': {
+      const ranges = message.slots.map(([first, last]) => (first === last ? first : `${first} to ${last}`));
+      return `accepted in ${ballotText(message.ballot)}: slots ${ranges.join(', ')}`;
+    }
     case 'heartbeat':
       return `heartbeat ${ballotText(message.ballot)}, chosen up to ${message.commit}`;
     case 'fetch':
       return `what is chosen from slot ${message.from} on?`;
-    case 'learn':
-      return `chosen from slot ${message.from} on: ${message.values.map(({ command }) => commandText(command)).join(', ') || 'nothing more'}`;
+    case 'learn': {
+      const commands = message.values.map(({ command }) => commandText(command));
+      return `chosen from slot ${message.from} on: ${commands.join(', ') || 'nothing more'}`;
+    }
     case 'forward':
       return `a client's request, for the leader of ${ballotText(message.ballot)}`;
     case 'forward-reply':

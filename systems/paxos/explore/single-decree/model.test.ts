@@ -106,7 +106,10 @@ describe('a counterexample', () => {
     const text = counterexample?.steps.map(({ label, changes }) => [label, ...changes].join('; ')) ?? [];
     expect(text).toContain('p1 -> all acceptors: prepare ballot 0 (1a)');
     expect(text.join('\n')).toMatch(
-      /a\d -> p1: promise ballot 0, nothing accepted \(1b\); a\d: promised nothing, accepted nothing -> promised 0, accepted nothing/,
+      new RegExp(
+        /a\d -> p1: promise ballot 0, nothing accepted \(1b\); a\d: promised /.source +
+          /nothing, accepted nothing -> promised 0, accepted nothing/.source,
+      ),
     );
     expect(text.at(-1)).toMatch(/accepted v\d in ballot \d \(2b\);.*v\d is chosen in ballot \d$/);
   });

@@ -33,14 +33,14 @@ export function proposable(
     let reports = 0;
     let promised = true;
     for (const acceptor of quorum) {
-      const told = bitsOf(state, layout.promises[acceptor]?.[ballot] as Field) & mask;
-      promised &&= told !== 0;
-      reports |= told;
+      const reported = bitsOf(state, layout.promises[acceptor]?.[ballot] as Field) & mask;
+      promised &&= reported !== 0;
+      reports |= reported;
     }
     if (!promised) continue;
-    const own = ballot % values;
+    const proposerValue = ballot % values;
     if (reports >>> 1 === 0 || mutant === 'own-value') {
-      if (owned) found(own);
+      if (owned) found(proposerValue);
       else for (let value = 0; value < values; value++) found(value);
       continue;
     }

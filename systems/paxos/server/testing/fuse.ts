@@ -29,9 +29,9 @@ export class Fuse {
       get: (_, name) => {
         const member: unknown = Reflect.get(target, name, target);
         if (typeof member !== 'function') return member;
-        return (...given: readonly unknown[]): unknown => {
+        return (...args: readonly unknown[]): unknown => {
           if (COUNTED.has(String(name)) && this.#left-- <= 0) throw new Error(`the program ends at ${String(name)}`);
-          const result: unknown = member.apply(target, given);
+          const result: unknown = member.apply(target, args);
           return name === 'open' ? this.#wrapped(result as object) : result;
         };
       },

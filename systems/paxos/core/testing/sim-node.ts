@@ -1,4 +1,4 @@
-import type { Recovered, WalRecord } from '../index.js';
+import type { Effect, Event, NodeId, Recovered, ReplicaState, Reply, WalRecord } from '../index.js';
 
 /**
  * What of a node survives a crash: pieces of the log, each begun by a checkpoint, and the snapshots that belong to
@@ -35,4 +35,45 @@ export class SimDisk {
       .flatMap((piece) => piece.records);
     return newest === undefined ? { records } : { snapshot: newest.snapshot, records };
   }
+}
+
+/** A replica with its disk, clock and pending work. */
+export interface SimNode {
+  readonly id: NodeId;
+  readonly disk: SimDisk;
+  state: ReplicaState | undefined;
+  /** Counts the starts, so that nothing of a former life reaches a later one. */
+  life: number;
+  paused: boolean;
+  inbox: Event[];
+  turnScheduled: boolean;
+  writes: Extract<Effect, { kind: 'persist' }>[];
+  writing: boolean;
+  /** Of the snapshot that is being saved: its parts so far. */
+  parts: string[];
+  replies: Map<number, (reply: Reply) => void>;
+  /** Whom it knows the way to; what is sent to others is lost. */
+  reaches: Set<NodeId>;
+  /** The clock at the last tick. */
+  tickedAt: number;
+  clock: { readonly zero: number; readonly rate: number };
+}
+
+export function newNode(id: NodeId, clock: SimNode['clock']): SimNode {
+  return {
+    id,
+    clock,
+    tickedAt: clock.zero,
+    disk: new SimDisk(),
+    parts: [],
+    state: undefined,
+    life: 0,
+    paused: false,
+    inbox: [],
+    turnScheduled: false,
+    writes: [],
+    writing: false,
+    replies: new Map(),
+    reaches: new Set(),
+  };
 }

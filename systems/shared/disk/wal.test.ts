@@ -1,28 +1,19 @@
 import fc from 'fast-check';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, describe, expect, it } from 'vitest';
-import { crc32c } from '../../shared/disk/crc32c.js';
-import { initDataFolder, openDataFolder } from '../../shared/disk/data-folder.js';
-import type { DurableCopy } from '../../shared/disk/durable-copy.js';
-import { FILES, pieceName } from '../../shared/disk/files.js';
-import { lock } from '../../shared/disk/lock.js';
-import { encodeMark } from '../../shared/disk/mark.js';
-import { nodeFiles } from '../../shared/disk/node-files.js';
-import {
-  encodeRecord,
-  HEADER_BYTES,
-  MAX_PAYLOAD_BYTES,
-  payloadsOf,
-  scanLog,
-  TYPE_RECORDS,
-} from '../../shared/disk/wal-format.js';
-import { Wal, type OpenedWal } from '../../shared/disk/wal.js';
-import { ServerError } from '../../shared/failure.js';
-import type { WalRecord } from '../core/index.js';
-import { walRecordsSchema } from './wire.js';
+import { z } from 'zod';
+import { crc32c } from './crc32c.js';
+import { initDataFolder, openDataFolder } from './data-folder.js';
+import type { DurableCopy } from './durable-copy.js';
+import { FILES, pieceName } from './files.js';
+import { lock } from './lock.js';
+import { encodeMark } from './mark.js';
+import { nodeFiles } from './node-files.js';
+import { encodeRecord, HEADER_BYTES, MAX_PAYLOAD_BYTES, payloadsOf, scanLog, TYPE_RECORDS } from './wal-format.js';
+import { Wal, type OpenedWal } from './wal.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'faultline-wal-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -38,6 +29,10 @@ const freshLog = (): string => {
 };
 const fileOf = (path: string, piece = 0): string => join(path, pieceName(piece));
 const markOf = (path: string): string => join(path, FILES.mark);
+
+/** The log does not care what its records mean. */
+type WalRecord = Record<string, unknown>;
+const walRecordsSchema = z.array(z.record(z.string(), z.unknown()));
 
 const record = fc.oneof(
   fc
@@ -80,7 +75,7 @@ describe('crc32c', () => {
 });
 
 describe('the write-ahead log', () => {
-  it('gives back what was durable, over several lives, with fewer fsyncs than writes when they come together', async () => {
+  it('returns what was durable across restarts, and syncs concurrent writes together', async () => {
     const path = freshLog();
     const expected: WalRecord[] = [];
     for (let life = 0; life < 3; life++) {
@@ -239,7 +234,7 @@ describe('what an earlier life wrote and did not sync', () => {
 });
 
 describe('the mark of what is durable', () => {
-  it('tells records that are missing from a torn write: what was durable is refused once it is damaged, what comes after it is cut off', async () => {
+  it('tells lost records from a torn write: damage before it is refused, damage after it is cut off', async () => {
     await fc.assert(
       fc.asyncProperty(
         batches,
@@ -354,72 +349,5 @@ describe('the durable copy', () => {
     });
     expect(readFileSync(join(data, 'log-000000.wal')).length).toBeGreaterThan(0);
     expect(readFileSync(join(data, '.durable', 'log-000000.wal')).length).toBe(0);
-  });
-});
-
-describe('the data folder', () => {
-  const open = (path: string, cluster = 'c', node = 1): ReturnType<typeof openDataFolder> =>
-    openDataFolder(tools, path, cluster, node);
-
-  const init = (): string => {
-    const path = freshPath();
-    initDataFolder(tools, path, 'c', 1);
-    return path;
-  };
-
-  it('counts the lives of a node', () => {
-    const path = init();
-    for (let life = 1; life <= 3; life++) {
-      const data = open(path);
-      expect(data.identity.incarnation).toBe(life);
-      data.release();
-    }
-  });
-
-  it.each([
-    ['another node', 'c', 2],
-    ['another cluster', 'd', 1],
-  ])('refuses %s', (_, cluster, node) => {
-    const path = init();
-    expect(() => open(path, cluster, node)).toThrow(/belongs to node 1 of cluster c/);
-  });
-
-  it('refuses to start without the log it had', () => {
-    const path = init();
-    rmSync(join(path, 'log-000000.wal'));
-    expect(() => open(path)).toThrow(/has lost its log/);
-    expect(() => open(path)).toThrow(ServerError);
-  });
-
-  it('refuses to start without an identity, and leaves the folder as it is', () => {
-    const path = freshPath();
-    expect(() => open(path)).toThrow(/has lost its disk or was never initialised.*paxos-server init/s);
-    expect(existsSync(path)).toBe(false);
-    const lost = init();
-    rmSync(join(lost, 'identity.json'));
-    expect(() => open(lost)).toThrow(/has lost its disk/);
-    writeFileSync(join(lost, 'log-000000.wal'), 'something');
-    expect(() => open(lost)).toThrow(/has a log but no identity.json/);
-    expect(() => initDataFolder(tools, lost, 'c', 1)).toThrow(/has a log but no identity.json/);
-  });
-
-  it('is initialised once, also after an attempt that was cut short', () => {
-    const path = init();
-    expect(() => initDataFolder(tools, path, 'c', 1)).toThrow(/is the folder of a node already/);
-    rmSync(join(path, 'identity.json'));
-    initDataFolder(tools, path, 'c', 1);
-    expect(open(path).identity.incarnation).toBe(1);
-  });
-
-  it('refuses an identity of which any bit has changed', () => {
-    const path = init();
-    const text = readFileSync(join(path, 'identity.json'));
-    for (let bit = 0; bit < text.length * 8; bit++) {
-      writeFileSync(
-        join(path, 'identity.json'),
-        text.map((byte, i) => (i === bit >> 3 ? byte ^ (1 << (bit & 7)) : byte)),
-      );
-      expect(() => open(path)).toThrow(/cannot be understood/);
-    }
   });
 });
