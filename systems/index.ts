@@ -7,7 +7,6 @@ import { synodSystem } from './synod/index.js';
 
 /** The built-in systems under test. One with switchable bugs is also listed in bugs.ts. */
 export const SYSTEMS: readonly System[] = [paxosSystem, synodSystem, etcdSystem, redisSystem, natsSystem];
-export { etcdSystem, natsSystem, paxosSystem, redisSystem, synodSystem };
 
 /** What can be explored exhaustively. */
 export { replicaExploration } from './paxos/explore/replica/index.js';
