@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { runOnce } from '../../app/run/run-once.js';
+import { runInMemory } from '../../app/run/run.js';
 import { calmPlan } from '../../app/search/testing/calm-plan.js';
 import { clockFor, PAXOS_BUGS, PAXOS_CONTROLS } from './bugs.js';
 import type { Request } from './core/index.js';
@@ -21,7 +21,7 @@ describe('honest controls', () => {
           { system: 'paxos', workload: 'register', seed },
           { bugs: [bug], nemeses: [...faults], timeMs: 4000, systemOptions: { ...setting, bugs: [bug] } },
         );
-        const { results } = await runOnce(plan, never);
+        const { results } = await runInMemory(plan, never);
         expect([seed, results.verdict, results.headline]).toEqual([seed, 'valid', expect.anything()]);
       }
     },

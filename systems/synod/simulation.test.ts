@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { runOnce } from '../../app/run/run-once.js';
+import { runInMemory } from '../../app/run/run.js';
 import { calmPlan } from '../../app/search/testing/calm-plan.js';
 
 const planOf = (seed: number): ReturnType<typeof calmPlan> =>
@@ -9,8 +9,8 @@ const never = new AbortController().signal;
 describe('the single decree in a simulation', () => {
   it('is told the same twice by the same plan, and messages say what they carry', { timeout: 30_000 }, async () => {
     const [once, again] = [
-      await runOnce(planOf(1), never, { trace: true }),
-      await runOnce(planOf(1), never, { trace: true }),
+      await runInMemory(planOf(1), never, { trace: true }),
+      await runInMemory(planOf(1), never, { trace: true }),
     ];
     expect(once.results.verdict).toBe('valid');
     expect([once.ops, once.trace]).toEqual([again.ops, again.trace]);
@@ -22,7 +22,7 @@ describe('the single decree in a simulation', () => {
 
   it('comes back after a quorum was left alone', { timeout: 60_000 }, async () => {
     for (let seed = 1; seed <= 12; seed++) {
-      const { results } = await runOnce(planOf(seed), never);
+      const { results } = await runInMemory(planOf(seed), never);
       expect([seed, results.verdict, results.headline]).toEqual([seed, 'valid', expect.anything()]);
     }
   });

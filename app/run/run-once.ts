@@ -1,1 +1,0 @@
-export { runInMemory as runOnce } from './run.js';
