@@ -16,9 +16,10 @@ const POOL_RUNS = 60;
 
 const AREAS: Areas = [
   ['/systems/paxos/core/', 'Paxos: the core'],
-  ['/systems/paxos/client', 'clients'],
+  ['/systems/paxos/paxos-client', 'clients'],
   ['/src/control/http-client', 'clients'],
   ['/systems/paxos/', 'Paxos: log, snapshots, requests, status'],
+  ['/systems/shared/', 'Paxos: log, snapshots, requests, status'],
   ['/clusters/sim/disk/', 'simulated disk'],
   ['/clusters/sim/clock', 'virtual time'],
   ['/clusters/sim/', 'simulated network and machines'],
