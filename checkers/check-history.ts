@@ -1,6 +1,7 @@
 import type { CheckResult, Operation, OpTable } from '../src/index.js';
 import { LEVELS, weakerPromises } from './consistency/index.js';
-import { checkTable, type CheckOptions } from './linearizable/check.js';
+import { checkTable } from './linearizable/check.js';
+import type { CheckOptions } from './linearizable/judge.js';
 import { checkInParallel } from './linearizable/parallel.js';
 import { modelOf, type AnyModel } from './linearizable/models/index.js';
 

@@ -1,8 +1,7 @@
 import { z } from 'zod';
 import { FaultlineError, type Checker, type CheckerRef } from '../src/index.js';
-import { append } from './append/index.js';
 import { consistency, LEVELS } from './consistency/index.js';
-import { counter } from './counter/index.js';
+import { append, counter } from './linearizable/lists-and-counters.js';
 import { coverage } from './coverage/index.js';
 import { linearizable, modelOf, type AnyModel } from './linearizable/index.js';
 import { liveness } from './liveness/index.js';
@@ -10,11 +9,10 @@ import { lost } from './lost/index.js';
 import { stats } from './stats/index.js';
 import { watched } from './streaming/index.js';
 
-export { append } from './append/index.js';
 export { checkHistory, operationsIn } from './check-history.js';
 export * from './consistency/index.js';
 export { judge, type CheckerOutcome, type Judgement } from './combine.js';
-export { counter } from './counter/index.js';
+export { append, counter } from './linearizable/lists-and-counters.js';
 export { coverage } from './coverage/index.js';
 export * from './linearizable/index.js';
 export { unlessMistyped } from './linearizable/mistyped.js';

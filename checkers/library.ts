@@ -5,7 +5,8 @@
 import { assertModel, FaultlineError, tableOf, type Anomaly, type Verdict } from '../src/index.js';
 import { judgeLevel, PROMISES, type Level } from './consistency/index.js';
 import { acceptHistory, type Accepted, type GivenHistory } from './library/given-history.js';
-import { checkTable, type CheckOptions, type KeyFinding } from './linearizable/check.js';
+import { checkTable } from './linearizable/check.js';
+import type { CheckOptions, KeyFinding } from './linearizable/judge.js';
 import type { Explained } from './linearizable/explanation.js';
 import { modelOf, whoKnows, type AnyModel } from './linearizable/models/index.js';
 import { checkInParallel } from './linearizable/parallel.js';

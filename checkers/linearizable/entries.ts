@@ -1,29 +1,6 @@
-import { canonical, OUTCOME, type Operation, type OpTable } from '../../src/index.js';
-import type { ModelOp } from './model.js';
+import { OUTCOME, type OpTable } from '../../src/index.js';
 import type { AnyModel } from './models/index.js';
-import { modelOp, operationOf, type ObjectHistory, type Results } from './object-history.js';
-
-/** An operation on one object, for an explanation. */
-export interface Entry {
-  readonly operation: Operation;
-  readonly op: ModelOp;
-  /** Event of its invocation. */
-  readonly inv: number;
-  /** Event of its completion; Infinity if it is indeterminate. a precedes b in real time exactly if a.ret < b.inv. */
-  readonly ret: number;
-}
-
-/** An operation of a history with all that is known of it. */
-export function entryOf(history: ObjectHistory, number: number): Entry {
-  const operation = operationOf(history, number);
-  const op = modelOp(history, number);
-  return {
-    operation,
-    op,
-    inv: operation.invoke.index,
-    ret: op.known ? (operation.completion?.index ?? Infinity) : Infinity,
-  };
-}
+import { type Results } from './object-history.js';
 
 /**
  * Whether the answers of the model's `echoes` are results: not if each of them only repeats its argument, as Jepsen's
@@ -42,9 +19,4 @@ export function resultsOf(table: OpTable, model: AnyModel): Results {
 /** Names of operations whose results are not to be judged. */
 export function ignoredResults(model: AnyModel, results: Results): readonly string[] {
   return [...(model.silent ?? []), ...(results === 'ignore' ? (model.echoes ?? []) : [])];
-}
-
-/** Whether two values are deeply equal. */
-export function same(a: unknown, b: unknown): boolean {
-  return a === b || canonical(a) === canonical(b);
 }

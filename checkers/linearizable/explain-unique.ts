@@ -1,15 +1,24 @@
-import { OUTCOME, type Anomaly, type Operation } from '../../src/index.js';
+import { type Anomaly, type Operation } from '../../src/index.js';
 import { canonical } from '../shared/canonical.js';
 import { eventsOf, listOf, showCall, showOperation, showRefusal, showValue } from '../shared/words.js';
-import { entryOf, same, type Entry } from './entries.js';
-import type { RegisterRole } from './model.js';
-import type { ObjectHistory } from './object-history.js';
+import type { ModelOp, RegisterRole } from './model.js';
+import { failedOperations, modelOp, operationOf, type ObjectHistory } from './object-history.js';
 import type { BlockEnds as BlockEndNumbers, UniqueChecker, UniqueFault as FaultNumbers } from './unique.js';
 
 /** What is wrong, in words, and the operations it takes to see it: they alone are impossible. */
 export interface Explanation {
   readonly anomaly: Omit<Anomaly, 'key'>;
   readonly operations: readonly Operation[];
+}
+
+/** An operation on one object, for an explanation. */
+interface Entry {
+  readonly operation: Operation;
+  readonly op: ModelOp;
+  /** Event of its invocation. */
+  readonly inv: number;
+  /** Event of its completion; Infinity if it is indeterminate. a precedes b in real time exactly if a.ret < b.inv. */
+  readonly ret: number;
 }
 
 /** The faults of unique.ts with their operations and values in place of numbers. */
@@ -72,6 +81,18 @@ export function explainUnique(
   );
 }
 
+/** An operation of a history with all that is known of it. */
+function entryOf(history: ObjectHistory, number: number): Entry {
+  const operation = operationOf(history, number);
+  const op = modelOp(history, number);
+  return {
+    operation,
+    op,
+    inv: operation.invoke.index,
+    ret: op.known ? (operation.completion?.index ?? Infinity) : Infinity,
+  };
+}
+
 function resolved(fault: FaultNumbers, checker: UniqueChecker, entry: (op: number) => Entry): UniqueFault {
   const ends = (block: BlockEndNumbers): BlockEnds => ({
     firstEnd: block.firstEnd < 0 ? undefined : entry(block.firstEnd),
@@ -105,16 +126,6 @@ function resolved(fault: FaultNumbers, checker: UniqueChecker, entry: (op: numbe
   }
 }
 
-/** Operations on the object that certainly had no effect. */
-function failedOperations({ table, key }: ObjectHistory): readonly Operation[] {
-  const failed: Operation[] = [];
-  for (let row = 0; row < table.size; row++) {
-    if (table.outcome[row] === OUTCOME.fail && table.keys[table.key[row] as number] === key)
-      failed.push(table.operation(row));
-  }
-  return failed;
-}
-
 function tell(
   fault: UniqueFault,
   failed: () => readonly Operation[],
@@ -139,7 +150,7 @@ function neverWritten(
   failed: readonly Operation[],
   roles: Readonly<Record<string, RegisterRole>>,
 ): Explanation {
-  const aborted = failed.find(({ invoke }) => same(written(roles[invoke.f], invoke.value), value));
+  const aborted = failed.find(({ invoke }) => canonical(written(roles[invoke.f], invoke.value)) === canonical(value));
   if (aborted === undefined)
     return explanation('phantom-value', `${name(seen)} saw ${showValue(value)}, which was never written.`, [
       seen.operation,

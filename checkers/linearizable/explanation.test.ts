@@ -6,7 +6,8 @@ import { listTxnMachine, queueMachine, stringMachine } from '../testing/machines
 import { longRun, registerService } from '../testing/long-run.js';
 import { script } from '../testing/script.js';
 import { stackMachine } from '../testing/stack-machines.js';
-import { checkOperations, type KeyFinding } from './check.js';
+import { checkOperations } from './check.js';
+import type { KeyFinding } from './judge.js';
 import { modelOf } from './models/index.js';
 import type { Op, Operation } from '../../src/index.js';
 

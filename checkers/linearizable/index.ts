@@ -2,7 +2,8 @@ import { tableOf, type Checker } from '../../src/index.js';
 import { checkHistory } from '../check-history.js';
 import { modelOf, type AnyModel } from './models/index.js';
 
-export { checkOperations, checkTable, type CheckOptions, type KeyFinding } from './check.js';
+export { checkOperations, checkTable } from './check.js';
+export type { CheckOptions, KeyFinding } from './judge.js';
 export type { Model, ModelOp, RegisterRole } from './model.js';
 export { PENDING, type ObjectHistory, type Quick, type Violation } from './object-history.js';
 export { modelOf, models, opaque, type AnyModel } from './models/index.js';

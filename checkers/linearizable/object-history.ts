@@ -47,6 +47,13 @@ export interface Violation {
   readonly message: string;
   /** Operations that are impossible together, as numbers. */
   readonly operations: readonly number[];
+  /**
+   * Set if `operations` are only those that the message names: further operations that the proof may rest on. The
+   * counterexample is then chosen among both.
+   */
+  readonly premises?: readonly number[];
+  /** An operation that failed, and so has no number, but whose effect was seen. */
+  readonly failed?: Operation;
 }
 
 /**
@@ -59,7 +66,7 @@ export const TOGETHER = 'not-linearizable';
 export type Quick =
   | { readonly kind: 'not-applicable'; readonly reason: string }
   | { readonly kind: 'valid' }
-  | { readonly kind: 'invalid'; readonly violation: Violation };
+  | { readonly kind: 'invalid'; readonly violation: Violation; readonly others?: readonly Violation[] };
 
 /** An operation for a model. */
 export function modelOp(history: ObjectHistory, op: number): ModelOp {
@@ -77,6 +84,16 @@ export function modelOp(history: ObjectHistory, op: number): ModelOp {
 /** An operation as it was recorded, for people. */
 export function operationOf(history: ObjectHistory, op: number): Operation {
   return history.table.operation(history.row[op] ?? 0);
+}
+
+/** Operations on the object that certainly had no effect. */
+export function failedOperations({ table, key }: ObjectHistory): readonly Operation[] {
+  const failed: Operation[] = [];
+  for (let row = 0; row < table.size; row++) {
+    if (table.outcome[row] === OUTCOME.fail && table.keys[table.key[row] as number] === key)
+      failed.push(table.operation(row));
+  }
+  return failed;
 }
 
 /** Splits a table by object. `ignored`: names of operations whose results are not to be judged. */

@@ -1,6 +1,6 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { messageOf } from '../../src/index.js';
-import { Judge } from './check.js';
+import { Judge } from './judge.js';
 import { budgetOf } from '../shared/budget.js';
 import { ignoredResults } from './entries.js';
 import { modelOf } from './models/index.js';

@@ -1,9 +1,9 @@
-import { FaultlineError, type OpTable } from '../../src/index.js';
+import { FaultlineError } from '../../src/index.js';
 import { eventsOf, showOperation } from '../shared/words.js';
 import { MistypedAnswer, typeSlipOf } from './mistyped.js';
 import type { ModelOp } from './model.js';
 import { whoKnows, type AnyModel } from './models/index.js';
-import { modelOp, objectsOf, operationOf, type ObjectHistory } from './object-history.js';
+import { modelOp, operationOf, type ObjectHistory } from './object-history.js';
 
 /** Throws FaultlineError `model-operation` (usage) if an operation of the history is not one of the model's. */
 export function assertOperations(history: ObjectHistory, model: AnyModel): void {
@@ -22,11 +22,6 @@ export function assertOperations(history: ObjectHistory, model: AnyModel): void 
     if (how === 1 || (how === 2 && (history.argument2[i] as number) < 0))
       assertFits(history, i, modelOp(history, i), model);
   }
-}
-
-/** The same for all objects of a table. */
-export function assertAll(table: OpTable, model: AnyModel): void {
-  for (const object of objectsOf(table, 'judge', [])) assertOperations(object, model);
 }
 
 function assertFits(history: ObjectHistory, op: number, asked: ModelOp, model: AnyModel): void {

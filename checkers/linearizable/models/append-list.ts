@@ -1,5 +1,6 @@
 import { canonical } from '../../shared/canonical.js';
 import type { Model } from '../model.js';
+import { appendListQuick } from '../quick/append-list.js';
 
 /**
  * A list as a node of the tree of all lists that were built from one initial list: an append costs the same for lists
@@ -45,6 +46,7 @@ export const appendList: Model<ListNode> = {
   observes: (op) => op.f === 'read',
   blind: (op) => op.f === 'append' && typeof op.result !== 'number',
   echoes: ['append'],
+  quick: appendListQuick,
 };
 
 /** The list with an element more at its end. */

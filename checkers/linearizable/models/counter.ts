@@ -1,6 +1,6 @@
 import { isNumber, wholeNumber } from '../../../src/index.js';
 import type { Model } from '../model.js';
-import { counterQuick } from '../quick/counter.js';
+import { counterQuick, DIGITS } from '../quick/counter.js';
 
 /** A total: a whole number beyond those that a double holds exactly is a bigint. */
 export type Total = number | bigint;
@@ -38,9 +38,6 @@ export const counterModel: Model<Total> = {
   },
   quick: counterQuick,
 };
-
-/** Of the 17 digits that tell doubles apart, those that survive some sums. */
-const DIGITS = 15;
 
 /** The total that a number of a history stands for: equal ones are the same. */
 export function totalOf(number: number): Total {

@@ -1,6 +1,6 @@
 import { showValue } from '../../shared/words.js';
 import { PENDING, type ObjectHistory, type Quick } from '../object-history.js';
-import { argumentId, invalid, NONE, notApplicable, resultId, told } from './shared.js';
+import { argumentId, invalid, NONE, notApplicable, resultId, showOp } from './shared.js';
 
 /**
  * An object that is decided once, exactly, in linear time. Valid if and only if nobody was told two decisions d, and a
@@ -18,7 +18,10 @@ export function consensusQuick(history: ObjectHistory, initial: unknown): Quick 
     if (told1 === NONE) continue;
     if (first === NONE) first = op;
     else if (resultId(history, first) !== told1)
-      return invalid('two-decisions', `Two decisions: ${told(history, first)}, and ${told(history, op)}.`, [first, op]);
+      return invalid('two-decisions', `Two decisions: ${showOp(history, first)}, and ${showOp(history, op)}.`, [
+        first,
+        op,
+      ]);
   }
   if (first === NONE) return { kind: 'valid' };
   const decision = resultId(history, first);
@@ -26,13 +29,13 @@ export function consensusQuick(history: ObjectHistory, initial: unknown): Quick 
   for (let op = 0; op < size && proposer === NONE; op++) if (argumentId(history, op) === decision) proposer = op;
   const words = showValue(values.value(decision));
   if (proposer === NONE)
-    return invalid('never-proposed', `${told(history, first)} gives ${words}, which was never proposed.`, [first]);
+    return invalid('never-proposed', `${showOp(history, first)} gives ${words}, which was never proposed.`, [first]);
   // The earliest proposal of it comes first, as operations are numbered in the order of invocation.
   if ((inv[proposer] as number) > (ret[ended] as number))
     return invalid(
       'decided-before',
-      `${words} was decided, and not proposed before another proposal had ended: ${told(history, ended)}; ` +
-        `first proposed by ${told(history, proposer)}.`,
+      `${words} was decided, and not proposed before another proposal had ended: ${showOp(history, ended)}; ` +
+        `first proposed by ${showOp(history, proposer)}.`,
       [ended, proposer, first],
     );
   return { kind: 'valid' };

@@ -1,7 +1,15 @@
 import { showValue } from '../../shared/words.js';
-import { PENDING, type ObjectHistory, type Quick } from '../object-history.js';
-import type { CounterEvents } from './counter-events.js';
-import { againstTime, invalid, NONE, OpHeap, told } from './shared.js';
+import { PENDING, type ObjectHistory, type Quick, type Violation } from '../object-history.js';
+import { againstTime, invalid, NONE, OpHeap, showOp } from './shared.js';
+
+/** A counter's operations as numbers. */
+export interface CounterEvents {
+  readonly initial: number;
+  /** By operation: what it adds; 0 for a read. */
+  readonly amounts: Float64Array;
+  /** By operation: the total that it saw, at its end; NaN: it saw none. */
+  readonly seen: Float64Array;
+}
 
 /**
  * What is known of the totals that were seen. Step k of the counter is the addition that makes the total
@@ -63,18 +71,18 @@ function floats({ amounts, seen }: CounterEvents, op: number): boolean {
 }
 
 function layOut(history: ObjectHistory, events: CounterEvents, amount: number): Steps | Quick {
-  const { seen, own, amounts, initial } = events;
+  const { seen, amounts, initial } = events;
   // Layer 2k: total initial + k * amount; layer 2k + 1: step k.
   const layer = new Int32Array(history.size).fill(NONE);
   let greatest = 0;
   for (let op = 0; op < history.size; op++) {
     const total = seen[op] as number;
     if (Number.isNaN(total)) continue;
-    const k = (total - (own[op] as number) - initial) / amount;
+    const k = (total - (amounts[op] as number) - initial) / amount;
     if (!Number.isInteger(k) || k < 0)
       return invalid(
         'wrong-total',
-        `${told(history, op)}: no number of additions of ${amount} to ${initial} makes that total.`,
+        `${showOp(history, op)}: no number of additions of ${amount} to ${initial} makes that total.`,
         [op],
       );
     const adds = (amounts[op] as number) > 0;
@@ -89,7 +97,7 @@ function layOut(history: ObjectHistory, events: CounterEvents, amount: number): 
     if (other !== NONE)
       return invalid(
         'repeated-total',
-        `Two additions answered the same total: ${told(history, other)} and ${told(history, op)}.`,
+        `Two additions answered the same total: ${showOp(history, other)} and ${showOp(history, op)}.`,
         [other, op],
       );
     taken[at >> 1] = op;
@@ -100,12 +108,15 @@ function layOut(history: ObjectHistory, events: CounterEvents, amount: number): 
 function outOfOrder(history: ObjectHistory, layer: Int32Array): Quick | undefined {
   const [ended, begun] = againstTime(history, layer) ?? [];
   if (ended === undefined || begun === undefined) return undefined;
-  return invalid(
-    'stale-read',
-    `${told(history, begun)} goes back: ${told(history, ended)} had ended before it began, ` +
-      'and nothing is ever subtracted.',
-    [ended, begun],
-  );
+  return { kind: 'invalid', violation: goesBack(history, ended, begun) };
+}
+
+/** `begun` saw a smaller total than `ended`, which precedes it. */
+export function goesBack(history: ObjectHistory, ended: number, begun: number): Violation {
+  const message =
+    `${showOp(history, begun)} goes back: ${showOp(history, ended)} had ended before it began, ` +
+    'and nothing is ever subtracted.';
+  return { kind: 'stale-read', message, operations: [ended, begun] };
 }
 
 /**
@@ -138,7 +149,7 @@ function possible(history: ObjectHistory, layer: Int32Array, count: number): Pic
 function noPlace(history: ObjectHistory, op: number): Quick {
   return invalid(
     'lost-add',
-    `${told(history, op)} is lost: the totals seen before it began and after it ended leave no place for it among ` +
+    `${showOp(history, op)} is lost: the totals seen before it began and after it ended leave no place for it among ` +
       'the other additions.',
     [op],
   );
@@ -154,7 +165,7 @@ function nothingFor(history: ObjectHistory, { seen }: CounterEvents, total: numb
       witness = op;
   return invalid(
     'over-count',
-    `${told(history, witness)}: too much. No addition can have made the total ${showValue(total)}: ` +
+    `${showOp(history, witness)}: too much. No addition can have made the total ${showValue(total)}: ` +
       'those that began in time are needed for others, or for later totals.',
     [witness],
   );

@@ -1,100 +1,161 @@
-import { showValue } from '../../shared/words.js';
-import type { ObjectHistory, Quick } from '../object-history.js';
-import { counterEvents, type CounterEvents } from './counter-events.js';
-import { fillSlots } from './counter-slots.js';
-import { invalid, notApplicable, told } from './shared.js';
+import { isNumber } from '../../../src/index.js';
+import { count } from '../../shared/words.js';
+import { PENDING, type ObjectHistory, type Quick, type Violation } from '../object-history.js';
+import { fillSlots, goesBack, type CounterEvents } from './counter-slots.js';
+import { argumentId, invalidIfAny, nameOf, NONE, notApplicable, resultId, showOp } from './shared.js';
 
-/** Acknowledged additions that a lost one is told with at most. */
-const TOLD = 20;
+/** Of the 17 digits that tell doubles apart, those that survive some sums. */
+export const DIGITS = 15;
+/** Violations reported for one counter: later ones follow from them. */
+const MAX_REPORTED = 5;
+/** Acknowledged additions that one violation points at. */
+const MAX_WITNESSES = 20;
 
-/**
- * Counters to which nothing negative is added, in O(n log n). Totals must not go down, and must lie between what is
- * acknowledged and what may have been added: what breaks that is invalid, whatever the amounts (but that does not make
- * a history valid). If all amounts are equal, the verdict is exact: see fillSlots. Additions of 0 matter to nobody and
- * are dropped: they take effect anywhere.
- */
-export function counterQuick(history: ObjectHistory, initial: unknown): Quick {
-  const events = counterEvents(history, typeof initial === 'number' ? initial : 0);
-  if (typeof events === 'string') return notApplicable(events);
-  const wrong = goingDown(history, events) ?? outOfBounds(history, events);
-  if (wrong !== undefined) return wrong;
-  return events.amount === undefined
-    ? notApplicable('additions of different amounts')
-    : fillSlots(history, events, events.amount);
+/** The totals that an operation may see. */
+interface Bounds {
+  /** How many additions were acknowledged before it began, and the total of those and its own. */
+  readonly acknowledged: number;
+  readonly certain: number;
+  readonly low: number;
+  readonly high: number;
 }
 
 /**
- * A total below one that had been seen before: one pass in order of time. What is seen by an addition holds before it,
- * less its amount, and after it.
+ * Counters of integers, in O(n log n). Every total must lie between what must have been added by then and what may have
+ * been, and if nothing is subtracted, totals must not go down. That is necessary but not sufficient. If all amounts are
+ * equal and positive, the verdict is exact: see fillSlots. Additions of 0 can take effect anywhere.
  */
-function goingDown(history: ObjectHistory, { seen, own }: CounterEvents): Quick | undefined {
-  let greatest = -1;
+export function counterQuick(history: ObjectHistory, initial: unknown): Quick {
+  const events = counterEvents(history, isNumber(initial) ? Number(initial) : 0);
+  if (events === undefined) return notApplicable('totals that are not exact');
+  const { amounts } = events;
+  const outside = invalidIfAny(outOfBounds(history, events));
+  if (outside !== undefined) return outside;
+  if (amounts.some((amount) => amount < 0)) return notApplicable('something is subtracted');
+  const stale = invalidIfAny(goingDown(history, events));
+  if (stale !== undefined) return stale;
+  const step = amounts.find((amount) => amount > 0) ?? 1;
+  return amounts.every((amount) => amount === 0 || amount === step)
+    ? fillSlots(history, events, step)
+    : notApplicable('additions of different amounts');
+}
+
+/** Undefined unless all sums are safe integers, which do not depend on the order of the additions. */
+function counterEvents(history: ObjectHistory, initial: number): CounterEvents | undefined {
+  const { size, values, ret } = history;
+  const add = nameOf(history, 'add');
+  const amounts = new Float64Array(size);
+  const seen = new Float64Array(size).fill(NaN);
+  let sum = Math.abs(initial);
+  for (let op = 0; op < size; op++) {
+    const adds = history.f[op] === add;
+    const result = resultId(history, op);
+    if (ret[op] !== PENDING && result !== NONE && (!adds || isNumber(values.value(result)))) {
+      const total = Number(values.value(result) ?? 0);
+      seen[op] = Number.isInteger(total) ? total : Number(total.toPrecision(DIGITS));
+    }
+    if (!adds) continue;
+    const amount = values.value(argumentId(history, op)) as number;
+    if (!Number.isInteger(amount)) return undefined;
+    sum += Math.abs(amount);
+    amounts[op] = amount;
+  }
+  return Number.isInteger(initial) && Number.isSafeInteger(sum) ? { initial, amounts, seen } : undefined;
+}
+
+/**
+ * An addition counts for certain if it was acknowledged before an operation began, and may count if it was invoked
+ * before that operation ended. One pass in order of time, with separate sums of positive and negative amounts.
+ */
+function outOfBounds(history: ObjectHistory, events: CounterEvents): readonly Violation[] {
+  const { seen, amounts, initial } = events;
+  const add = nameOf(history, 'add');
+  const begun = { plus: 0, minus: 0 };
+  const ended = { plus: 0, minus: 0 };
+  // By operation: `ended` at its invocation.
+  const before = { plus: new Float64Array(history.size), minus: new Float64Array(history.size) };
+  const violations: Violation[] = [];
+  for (const event of history.events) {
+    const op = event >> 1;
+    const amount = amounts[op] as number;
+    const sums = (event & 1) === 0 ? begun : ended;
+    if (amount > 0) sums.plus += amount;
+    else sums.minus += amount;
+    if (sums === begun) {
+      before.plus[op] = ended.plus;
+      before.minus[op] = ended.minus;
+      continue;
+    }
+    const total = seen[op] as number;
+    const plus = (before.plus[op] as number) + Math.max(amount, 0);
+    const minus = (before.minus[op] as number) + Math.min(amount, 0);
+    const low = initial + plus + begun.minus;
+    const high = initial + minus + begun.plus;
+    if (Number.isNaN(total) || (low <= total && total <= high)) continue;
+    const acknowledged = history.ret.filter(
+      (end, i) => history.f[i] === add && end < (history.inv[op] as number),
+    ).length;
+    violations.push(boundViolation(history, events, op, { acknowledged, certain: initial + plus + minus, low, high }));
+    if (violations.length === MAX_REPORTED) break;
+  }
+  return violations;
+}
+
+function boundViolation(
+  history: ObjectHistory,
+  { seen, amounts }: CounterEvents,
+  op: number,
+  bounds: Bounds,
+): Violation {
+  const { acknowledged, certain, low, high } = bounds;
+  const total = seen[op] as number;
+  const operations = [...witnesses(history, amounts, op, (total < low ? low : high) - total), op];
+  const sum = `${count(acknowledged, 'addition')} had been acknowledged before it began, which make ${certain}`;
+  if (total < low) {
+    const open = low === certain ? '' : `, or ${low} with every subtraction that may have happened`;
+    const message = `${showOp(history, op)}: too little. ${sum}${open}: ${low - total} is lost.`;
+    return { kind: 'lost-add', message, operations };
+  }
+  const open = high === certain ? ' and no other was open' : `, or ${high} with every addition that may have happened`;
+  const excess = `${total - high} was never added, or was added twice`;
+  return { kind: 'over-count', message: `${showOp(history, op)}: too much. ${sum}${open}: ${excess}.`, operations };
+}
+
+/**
+ * The latest acknowledged additions that suffice to put an operation's total out of bounds. `shortfall` is the bound
+ * minus the total; if it is negative, the witnesses are subtractions.
+ */
+function witnesses({ inv, ret }: ObjectHistory, amounts: Float64Array, op: number, shortfall: number): number[] {
+  const needed: number[] = [];
+  let slack = Math.abs(shortfall);
+  for (let other = 0; other < op; other++) {
+    const amount = (amounts[other] as number) * Math.sign(shortfall);
+    if (amount <= 0 || (ret[other] as number) > (inv[op] as number)) continue;
+    slack -= amount;
+    if (slack <= 0) needed.push(other);
+  }
+  return needed.slice(-MAX_WITNESSES);
+}
+
+/**
+ * Totals below one that had been seen before: one pass in order of time. The total that an addition returns holds after
+ * it and, less its amount, before it.
+ */
+function goingDown(history: ObjectHistory, { seen, amounts }: CounterEvents): readonly Violation[] {
+  let greatest = NONE;
   const before = new Int32Array(history.size);
+  const violations: Violation[] = [];
   for (const event of history.events) {
     const op = event >> 1;
     const total = seen[op] as number;
     if ((event & 1) === 0) before[op] = greatest;
     else if (!Number.isNaN(total)) {
       const earlier = before[op] as number;
-      if (earlier >= 0 && total - (own[op] as number) < (seen[earlier] as number)) {
-        return invalid(
-          'stale-read',
-          `${told(history, op)} goes back: ${told(history, earlier)} had ended before it began, ` +
-            'and nothing is ever subtracted.',
-          [earlier, op],
-        );
-      }
-      if (greatest < 0 || total > (seen[greatest] as number)) greatest = op;
+      if (earlier !== NONE && total - (amounts[op] as number) < (seen[earlier] as number))
+        violations.push(goesBack(history, earlier, op));
+      if (violations.length === MAX_REPORTED) break;
+      if (greatest === NONE || total > (seen[greatest] as number)) greatest = op;
     }
   }
-  return undefined;
-}
-
-/** A total below all that was acknowledged before, or above all that had begun by then. One pass in order of time. */
-function outOfBounds(history: ObjectHistory, { seen, amounts, own, initial }: CounterEvents): Quick | undefined {
-  let [begun, acknowledged] = [initial, initial];
-  const least = new Float64Array(history.size);
-  for (const event of history.events) {
-    const op = event >> 1;
-    if ((event & 1) === 0) {
-      begun += amounts[op] as number;
-      least[op] = acknowledged;
-      continue;
-    }
-    const total = seen[op] as number;
-    acknowledged += amounts[op] as number;
-    if (Number.isNaN(total)) continue;
-    const certain = (least[op] as number) + (own[op] as number);
-    if (total < certain) return lost(history, op, certain, { amounts, seen, own, initial });
-    if (total > begun) {
-      return invalid(
-        'over-count',
-        `${told(history, op)}: too much. All additions that began before it ended make ${begun}: ` +
-          `${showValue(total - begun)} was never added, or was added twice.`,
-        [op],
-      );
-    }
-  }
-  return undefined;
-}
-
-/** Names the latest additions that are too much by themselves, or as many of them as anybody reads. */
-function lost(
-  history: ObjectHistory,
-  sight: number,
-  certain: number,
-  { amounts, seen, own, initial }: Pick<CounterEvents, 'amounts' | 'seen' | 'own' | 'initial'>,
-): Quick {
-  const total = seen[sight] as number;
-  const missing: number[] = [];
-  let sum = initial + (own[sight] as number);
-  for (let op = history.size - 1; op >= 0 && sum <= total && missing.length < TOLD; op--) {
-    if (op === sight || amounts[op] === 0 || (history.ret[op] as number) > (history.inv[sight] as number)) continue;
-    sum += amounts[op] as number;
-    missing.push(op);
-  }
-  const message =
-    `${told(history, sight)}: too little. What had been acknowledged before it began makes ${certain}: ` +
-    `${showValue(certain - total)} is lost.`;
-  return invalid('lost-add', message, [...missing.reverse(), sight]);
+  return violations;
 }

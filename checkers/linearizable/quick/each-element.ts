@@ -6,7 +6,7 @@ import type { Model } from '../model.js';
 import { TOGETHER, type ObjectHistory, type Quick } from '../object-history.js';
 import { partOf } from '../part.js';
 import { States } from '../states.js';
-import { argumentId, invalid, nameOf, notApplicable, told } from './shared.js';
+import { argumentId, invalid, nameOf, notApplicable, showOp } from './shared.js';
 
 /** Reads of the whole, times elements: more are not looked at one by one. */
 const MOST_VIEWS = 100_000;
@@ -41,7 +41,7 @@ export function eachElement(history: ObjectHistory, initial: unknown, set: Model
     if (decision.valid === 'unknown') return notApplicable('a limit was hit');
     const first = own[0] as number;
     if (!decision.valid) {
-      return invalid(TOGETHER, `${told(history, first)} and the others on this element have no order.`, operations);
+      return invalid(TOGETHER, `${showOp(history, first)} and the others on this element have no order.`, operations);
     }
   }
   return reads.length === 0 ? { kind: 'valid' } : notApplicable('the set is read as a whole');

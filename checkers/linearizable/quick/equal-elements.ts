@@ -1,7 +1,7 @@
 import { atMost, type Budget } from '../../shared/budget.js';
 import { PENDING, TOGETHER, type ObjectHistory, type Quick } from '../object-history.js';
 import { ANYTHING, NOTHING, Replay, type Contents, type Discipline } from './replay.js';
-import { argumentId, invalid, LocalIds, NONE, notApplicable, resultId, told } from './shared.js';
+import { argumentId, invalid, LocalIds, NONE, notApplicable, resultId, showOp } from './shared.js';
 
 /** A container whose elements may be equal. */
 export interface Container {
@@ -62,7 +62,7 @@ function explain(
     if (new Replay(history, contents, discipline, effort, kept).run(at + 1).kind !== 'invalid') kept.add(value);
   }
   const operations = begun.filter((op) => valueOf(op) < 0 || kept.has(valueOf(op)));
-  const message = `${told(history, last)} cannot take effect: no order of what it follows allows it.`;
+  const message = `${showOp(history, last)} cannot take effect: no order of what it follows allows it.`;
   return invalid(TOGETHER, message, operations);
 }
 

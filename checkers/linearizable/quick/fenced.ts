@@ -1,6 +1,6 @@
 import { isNumber, wholeNumber } from '../../../src/index.js';
 import { PENDING, type ObjectHistory, type Quick } from '../object-history.js';
-import { againstTime, argumentId, invalid, nameOf, NONE, notApplicable, resultId, told } from './shared.js';
+import { againstTime, argumentId, invalid, nameOf, NONE, notApplicable, resultId, showOp } from './shared.js';
 
 /** A grant whose token is known, and what releases it: operations, NONE if there is none. */
 interface Grant {
@@ -30,7 +30,7 @@ export function fencedQuick(history: ObjectHistory, initial: unknown): Quick {
     if (release === NONE && next !== undefined) {
       return invalid(
         'double-grant',
-        `${told(history, acquire)} was never released, but ${told(history, next.acquire)} was granted after it.`,
+        `${showOp(history, acquire)} was never released, but ${showOp(history, next.acquire)} was granted after it.`,
         [acquire, next.acquire],
       );
     }
@@ -42,7 +42,7 @@ export function fencedQuick(history: ObjectHistory, initial: unknown): Quick {
   const [ended, begun] = pair;
   return invalid(
     'tokens-against-time',
-    `By their tokens ${told(history, begun)} comes before ${told(history, ended)}, but that had ended before it began.`,
+    `By their tokens ${showOp(history, begun)} comes before ${showOp(history, ended)}, but that had ended before it began.`,
     involved(grants, pair),
   );
 }
@@ -57,7 +57,7 @@ function grantsOf(history: ObjectHistory, last: number | bigint): Grant[] | Quic
     const token = isNumber(result) ? wholeNumber(result) : undefined;
     if (token === undefined) return notApplicable('a grant without a token');
     if (token <= last)
-      return invalid('stale-token', `${told(history, op)}: the token ${last} had been granted before all.`, [op]);
+      return invalid('stale-token', `${showOp(history, op)}: the token ${last} had been granted before all.`, [op]);
     grants.push({ acquire: op, token, release: NONE, released: false });
   }
   grants.sort((a, b) => Number(a.token > b.token) - Number(a.token < b.token));
@@ -66,7 +66,7 @@ function grantsOf(history: ObjectHistory, last: number | bigint): Grant[] | Quic
   if (twice < 0 || first === undefined || second === undefined) return grants;
   return invalid(
     'duplicate-token',
-    `Two grants have one token: ${told(history, first.acquire)} and ${told(history, second.acquire)}.`,
+    `Two grants have one token: ${showOp(history, first.acquire)} and ${showOp(history, second.acquire)}.`,
     [first.acquire, second.acquire],
   );
 }
@@ -85,9 +85,9 @@ function addReleases(history: ObjectHistory, grants: readonly Grant[]): Quick | 
     if ((value ?? null) === null || (grant === undefined && unknown))
       return notApplicable('a release of a token that is not known');
     if (grant === undefined) {
-      if (certain) return invalid('never-granted', `${told(history, op)}: that token was never granted.`, [op]);
+      if (certain) return invalid('never-granted', `${showOp(history, op)}: that token was never granted.`, [op]);
     } else if (certain && grant.released) {
-      return invalid('double-release', `${told(history, grant.release)} and ${told(history, op)} both succeeded.`, [
+      return invalid('double-release', `${showOp(history, grant.release)} and ${showOp(history, op)} both succeeded.`, [
         grant.acquire,
         grant.release,
         op,

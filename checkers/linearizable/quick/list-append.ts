@@ -3,7 +3,7 @@ import { Interner } from '../../shared/canonical.js';
 import { showValue } from '../../shared/words.js';
 import { isRead, type MicroOp } from '../models/micro-ops.js';
 import { modelOp, PENDING, TOGETHER, type ObjectHistory, type Quick } from '../object-history.js';
-import { invalid, NONE, notApplicable, told } from './shared.js';
+import { invalid, NONE, notApplicable, showOp } from './shared.js';
 import { timeGraph } from './time-graph.js';
 
 /** An element that a transaction appends. */
@@ -129,7 +129,7 @@ class Lists {
   #putInOrder(list: List): Quick | undefined {
     const { longest, reader, byElement, name } = list;
     const order: Append[] = [];
-    const reads = (): string => `${told(this.#history, reader)} reads`;
+    const reads = (): string => `${showOp(this.#history, reader)} reads`;
     for (const element of longest) {
       const id = this.#elements.find(element) ?? NONE;
       const append = byElement.get(id);
@@ -153,7 +153,7 @@ class Lists {
         (next === undefined || i + 1 === order.length || order[i + 1] === next)
       )
         continue;
-      const what = `what ${told(this.#history, op)} appended to ${showValue(name)} at once`;
+      const what = `what ${showOp(this.#history, op)} appended to ${showValue(name)} at once`;
       return invalid('torn-transaction', `${reads()} ${what} in another order, or not in one piece.`, [op, reader]);
     }
     list.order = order;
@@ -195,7 +195,7 @@ class Lists {
     read: readonly unknown[],
   ): Quick | undefined {
     const { own, found } = dealing;
-    const who = told(this.#history, op);
+    const who = showOp(this.#history, op);
     const list = showValue(name);
     const differs = read.findIndex(
       (element, i) => element !== longest[i] && this.#elements.find(element) !== this.#elements.find(longest[i]),
@@ -203,7 +203,7 @@ class Lists {
     if (differs >= 0)
       return invalid(
         'incompatible-order',
-        `${who} and ${told(this.#history, reader)} read lists in ${list} of which neither begins with the other.`,
+        `${who} and ${showOp(this.#history, reader)} read lists in ${list} of which neither begins with the other.`,
         [op, reader],
       );
     const there = read.length - own.length;
@@ -216,7 +216,7 @@ class Lists {
     if (last?.next !== undefined)
       return invalid(
         'torn-transaction',
-        `${who} reads only a part of what ${told(this.#history, last.op)} appended to ${list} at once.`,
+        `${who} reads only a part of what ${showOp(this.#history, last.op)} appended to ${list} at once.`,
         [last.op, op],
       );
     dealing.found = there;

@@ -5,7 +5,7 @@ import { isRead, type MicroOp } from '../models/micro-ops.js';
 import { modelOp, PENDING, TOGETHER, type ObjectHistory, type Quick } from '../object-history.js';
 import { hasOrder } from './placing.js';
 import { addBlock, orderBlocks, type Block, type Version } from './register-blocks.js';
-import { invalid, NONE, notApplicable, told } from './shared.js';
+import { invalid, NONE, notApplicable, showOp } from './shared.js';
 import { TIME, timeGraph } from './time-graph.js';
 
 interface Register {
@@ -156,7 +156,7 @@ class Registers {
 
   #faultOf(op: number, { name, writers }: Register, { found, left }: Dealing, value: number): Quick | undefined {
     const seen = showValue(this.#values.value(value));
-    const reads = (): string => `${told(this.#history, op)} reads from ${showValue(name)} ${seen}`;
+    const reads = (): string => `${showOp(this.#history, op)} reads from ${showValue(name)} ${seen}`;
     if (left !== NONE)
       return left === value
         ? undefined
@@ -171,7 +171,7 @@ class Registers {
     if ((this.#history.inv[writer] as number) < (this.#history.ret[op] as number)) return undefined;
     return invalid(
       'future-read',
-      `${reads()}, but had ended before ${told(this.#history, writer)} began, the first that writes it.`,
+      `${reads()}, but had ended before ${showOp(this.#history, writer)} began, the first that writes it.`,
       [writer, op],
     );
   }
@@ -191,8 +191,8 @@ class Registers {
 
   #torn(op: number, { name, writers }: Register, found: number): Quick {
     const writer = writers.get(found)?.[0] ?? NONE;
-    const reads = `${told(this.#history, op)} reads ${showValue(this.#values.value(found))} from ${showValue(name)}`;
-    const message = `${reads}, which ${told(this.#history, writer)} overwrote at once.`;
+    const reads = `${showOp(this.#history, op)} reads ${showValue(this.#values.value(found))} from ${showValue(name)}`;
+    const message = `${reads}, which ${showOp(this.#history, writer)} overwrote at once.`;
     return invalid('torn-transaction', message, [writer, op]);
   }
 }

@@ -1,5 +1,5 @@
 import { PENDING, type ObjectHistory, type Quick } from '../object-history.js';
-import { invalid, nameOf, NONE, OpHeap, told } from './shared.js';
+import { invalid, nameOf, NONE, OpHeap, showOp } from './shared.js';
 
 /**
  * A lock without owners, exactly, for any history, in O(n log n). Nothing takes effect before a completion forces it.
@@ -58,18 +58,18 @@ function refused(history: ObjectHistory, op: number, acquires: boolean, last: nu
       ? acquires
         ? 'it was held from the start'
         : 'it was free from the start'
-      : `the last before that was ${told(history, last)}`;
+      : `the last before that was ${showOp(history, last)}`;
   const sometimes = history.ret.includes(PENDING) ? ', those of unknown outcome among them,' : '';
   return acquires
     ? invalid(
         'double-grant',
-        `The lock was granted while it was held: ${told(history, op)}; ` +
+        `The lock was granted while it was held: ${showOp(history, op)}; ` +
           `${before}, and all releases that began by then${sometimes} are needed by earlier grants.`,
         [last, op],
       )
     : invalid(
         'release-of-free',
-        `The lock was released while it was free: ${told(history, op)}; ` +
+        `The lock was released while it was free: ${showOp(history, op)}; ` +
           `${before}, and all grants that began by then${sometimes} are followed by other releases.`,
         [last, op],
       );

@@ -1,7 +1,7 @@
 import { listOf, showValue } from '../../shared/words.js';
 import { PENDING, type ObjectHistory, type Quick } from '../object-history.js';
 import type { Elements } from './queue-elements.js';
-import { argumentId, invalid, NONE, told } from './shared.js';
+import { argumentId, invalid, NONE, showOp } from './shared.js';
 
 /**
  * Finds a dequeue that answered "empty" though at no moment between its ends everything can have been out. At a moment
@@ -83,7 +83,7 @@ function explain(history: ObjectHistory, elements: Elements, empty: number): Qui
   const operations = named.flatMap((element) => [enqueue[element] as number, dequeue[element] as number]);
   return invalid(
     'false-empty',
-    `${told(history, empty)} found nothing, but at every moment of it something was in: ${names}${takers}.`,
+    `${showOp(history, empty)} found nothing, but at every moment of it something was in: ${names}${takers}.`,
     [...operations, ...unknown.slice(0, Math.max(0, stays - 1)), empty],
   );
 }

@@ -1,7 +1,7 @@
 import { showValue } from '../../shared/words.js';
 import { PENDING, type ObjectHistory, type Quick } from '../object-history.js';
 import type { Elements } from './queue-elements.js';
-import { argumentId, invalid, NONE, told } from './shared.js';
+import { argumentId, invalid, NONE, showOp } from './shared.js';
 
 const BEGINS = 0;
 const ENDS = 1;
@@ -39,9 +39,9 @@ export function outOfOrder(history: ObjectHistory, elements: Elements): Quick | 
     const proof = inTo[a] === history.ret[putA] ? 'ended' : 'must have taken effect';
     return invalid(
       'out-of-order',
-      `${nameOf(history, putA)} went in before ${nameOf(history, putB)} (${told(history, putA)} ${proof} before ` +
-        `${told(history, putB)} began), but came out after it: ` +
-        `${told(history, takenB)} had ended before ${told(history, takenA)} began.`,
+      `${nameOf(history, putA)} went in before ${nameOf(history, putB)} (${showOp(history, putA)} ${proof} before ` +
+        `${showOp(history, putB)} began), but came out after it: ` +
+        `${showOp(history, takenB)} had ended before ${showOp(history, takenA)} began.`,
       [putA, putB, takenB, takenA],
     );
   }
@@ -86,8 +86,8 @@ export function tooManyGone(history: ObjectHistory, elements: Elements): Quick |
       : 'the dequeues of unknown result that can have taken it are needed for others';
   return invalid(
     'lost-element',
-    `${nameOf(history, put)} is lost: ${told(history, put)} had ended before ${told(history, later)} began, ` +
-      `which came out by ${told(history, taken)}; ${spare}.`,
+    `${nameOf(history, put)} is lost: ${showOp(history, put)} had ended before ${showOp(history, later)} began, ` +
+      `which came out by ${showOp(history, taken)}; ${spare}.`,
     [
       put,
       later,

@@ -1,6 +1,6 @@
 import { showValue } from '../../shared/words.js';
 import { PENDING, type ObjectHistory, type Quick } from '../object-history.js';
-import { argumentId, invalid, LocalIds, nameOf, NONE, notApplicable, resultId, told } from './shared.js';
+import { argumentId, invalid, LocalIds, nameOf, NONE, notApplicable, resultId, showOp } from './shared.js';
 
 /** What is known of one element; operations or NONE. */
 interface Member {
@@ -140,7 +140,7 @@ function explain(history: ObjectHistory, member: Member): Quick {
   const operations = [add, remove, firstFound, lastFound, ...culprits].filter(
     (op, i, all) => op !== NONE && all.indexOf(op) === i,
   );
-  const words = operations.map((op) => told(history, op)).join('; ');
+  const words = operations.map((op) => showOp(history, op)).join('; ');
   const why =
     kind === 'never-added'
       ? 'it was never added'

@@ -1,6 +1,6 @@
 import { showValue } from '../../shared/words.js';
 import { PENDING, type ObjectHistory, type Quick } from '../object-history.js';
-import { againstTime, argumentId, invalid, LocalIds, nameOf, NONE, resultId, told } from './shared.js';
+import { againstTime, argumentId, invalid, LocalIds, nameOf, NONE, resultId, showOp } from './shared.js';
 
 /** A read of the whole set; elements as local numbers. */
 interface WholeRead {
@@ -63,7 +63,7 @@ function additionsOf(history: ObjectHistory): Additions | Quick {
     } else if (news.has(id)) {
       return invalid(
         'wrong-answer',
-        `${told(history, first)} and ${told(history, op)} both found that the element was new, ` +
+        `${showOp(history, first)} and ${showOp(history, op)} both found that the element was new, ` +
           'and nothing is ever removed.',
         [first, op],
       );
@@ -77,13 +77,13 @@ function additionsOf(history: ObjectHistory): Additions | Quick {
     const first = ops[ids.find(argumentId(history, op))] as number;
     if (first === op) continue;
     again[op] = 1;
-    const refused = `${told(history, op)}: the element was there already, it says,`;
+    const refused = `${showOp(history, op)}: the element was there already, it says,`;
     if (first === NONE) return invalid('wrong-answer', `${refused} but no other operation added it.`, [op]);
     if ((history.ret[op] as number) > (history.inv[first] as number)) continue;
     const why =
       resultId(history, op) === no
-        ? `${refused} but had ended before the first that can have added it began: ${told(history, first)}.`
-        : `${told(history, first)} found that the element was new, but ${told(history, op)} had ended before it began.`;
+        ? `${refused} but had ended before the first that can have added it began: ${showOp(history, first)}.`
+        : `${showOp(history, first)} found that the element was new, but ${showOp(history, op)} had ended before it began.`;
     return invalid('wrong-answer', why, [op, first]);
   }
   return { ids, ops, again };
@@ -99,7 +99,7 @@ function readOf(history: ObjectHistory, op: number, ids: LocalIds): WholeRead | 
   const stranger = elements.indexOf(NONE);
   if (stranger < 0) return { op, elements };
   const name = showValue(whole === undefined ? values.value(stranger === 0 ? first : second) : whole[stranger]);
-  return invalid('never-added', `${told(history, op)} has ${name}, which was never added.`, [op]);
+  return invalid('never-added', `${showOp(history, op)} has ${name}, which was never added.`, [op]);
 }
 
 /** Gives every operation its layer, and sees to it that reads are a chain of sets. */
@@ -115,7 +115,7 @@ function inLayers(history: ObjectHistory, additions: Additions, reads: readonly 
     if (elements.length > (smaller?.elements.length ?? 0)) top += 2;
     for (const element of elements) {
       if (lastIn[element] === at)
-        return invalid('duplicate-element', `${told(history, op)} has an element twice.`, [op]);
+        return invalid('duplicate-element', `${showOp(history, op)} has an element twice.`, [op]);
       if (lastIn[element] !== NONE) common++;
       else layer[ops[element] as number] = top;
       lastIn[element] = at;
@@ -140,8 +140,8 @@ function noChain(history: ObjectHistory, ops: readonly number[], a: WholeRead, b
   const [addA, addB] = [ops[onlyA] ?? NONE, ops[onlyB] ?? NONE];
   return invalid(
     'incomparable-reads',
-    `${told(history, a.op)} has ${element(history, addA)} and not ${element(history, addB)}; ` +
-      `${told(history, b.op)} has ${element(history, addB)} and not ${element(history, addA)}. ` +
+    `${showOp(history, a.op)} has ${element(history, addA)} and not ${element(history, addB)}; ` +
+      `${showOp(history, b.op)} has ${element(history, addB)} and not ${element(history, addA)}. ` +
       'One of them was added first.',
     [addA, addB, a.op, b.op],
   );
@@ -156,7 +156,7 @@ function explain(
   [ended, begun]: readonly [number, number],
 ): Quick {
   const add = nameOf(history, 'add');
-  const [x, y] = [told(history, ended), told(history, begun)];
+  const [x, y] = [showOp(history, ended), showOp(history, begun)];
   if (history.f[begun] === add) {
     if (history.f[ended] !== add)
       return invalid('future-read', `${x} has ${element(history, begun)}, but had ended before ${y} began.`, [
@@ -171,7 +171,7 @@ function explain(
     );
     return invalid(
       'reordered',
-      `${x} had ended before ${y} began, but ${told(history, witness)} has ${element(history, begun)} and not ` +
+      `${x} had ended before ${y} began, but ${showOp(history, witness)} has ${element(history, begun)} and not ` +
         `${element(history, ended)}.`,
       [ended, begun, witness],
     );

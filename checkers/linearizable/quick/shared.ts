@@ -1,5 +1,5 @@
 import { showOperation } from '../../shared/words.js';
-import { operationOf, type ObjectHistory, type Quick } from '../object-history.js';
+import { operationOf, type ObjectHistory, type Quick, type Violation } from '../object-history.js';
 
 /** No operation, or no value. */
 export const NONE = -1;
@@ -24,7 +24,7 @@ export function nameOf(history: ObjectHistory, f: string): number {
 }
 
 /** An operation in a sentence. */
-export function told(history: ObjectHistory, op: number): string {
+export function showOp(history: ObjectHistory, op: number): string {
   return showOperation(operationOf(history, op));
 }
 
@@ -34,6 +34,11 @@ export function invalid(kind: string, message: string, operations: readonly numb
     kind: 'invalid',
     violation: { kind, message, operations: [...new Set(operations)].filter((op) => op >= 0) },
   };
+}
+
+/** A verdict of invalid with all of these violations; undefined if there are none. */
+export function invalidIfAny([violation, ...others]: readonly Violation[]): Quick | undefined {
+  return violation === undefined ? undefined : { kind: 'invalid', violation, others };
 }
 
 /** That the algorithm does not apply, and why not. */

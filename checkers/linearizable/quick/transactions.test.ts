@@ -5,7 +5,8 @@ import { historyOf, operationsOf, type Machine } from '../../testing/arbitrary.j
 import { bruteObject } from '../../testing/brute-object.js';
 import { longRun, type Service } from '../../testing/long-run.js';
 import { wildHistoryOf } from '../../testing/machines.js';
-import { checkOperations, type KeyFinding } from '../check.js';
+import { checkOperations } from '../check.js';
+import type { KeyFinding } from '../judge.js';
 import { modelOf } from '../models/index.js';
 import { objectsOf } from '../object-history.js';
 

@@ -1,6 +1,6 @@
 import { showValue } from '../../shared/words.js';
 import type { ObjectHistory, Quick } from '../object-history.js';
-import { invalid, LocalIds, NONE, notApplicable, resultId, startsFilled, told } from './shared.js';
+import { invalid, LocalIds, NONE, notApplicable, resultId, startsFilled, showOp } from './shared.js';
 
 /**
  * Identifiers, exactly, in linear time: valid if and only if no two answers are equal. If they all differ, any order
@@ -17,7 +17,7 @@ export function uniqueIdsQuick(history: ObjectHistory, initial: unknown): Quick 
     if (first !== undefined) {
       return invalid(
         'duplicate-id',
-        `${showValue(history.values.value(id))} was given twice: ${told(history, first)} and ${told(history, op)}.`,
+        `${showValue(history.values.value(id))} was given twice: ${showOp(history, first)} and ${showOp(history, op)}.`,
         [first, op],
       );
     }

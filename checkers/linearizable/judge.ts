@@ -1,0 +1,317 @@
+import { type Anomaly, type Key, type Operation, type OpTable, type Verdict } from '../../src/index.js';
+import { atMost, expired, remainingMs, type Budget } from '../shared/budget.js';
+import { count, eventsOf, grouped } from '../shared/words.js';
+import { coreAmong, coreBefore, type Core } from './core.js';
+import { decide, type Context, type Decision } from './decide.js';
+import { explainCore } from './explain-search.js';
+import { explainUnique } from './explain-unique.js';
+import { firstInvalidPrefix, prefixOf } from './prefix.js';
+import { staleReads, staleWords } from './stale-reads.js';
+import { explainedByCore, explainedByOperations, type Ending, type Explained } from './explanation.js';
+import { Kinds } from './kinds.js';
+import { type AnyModel } from './models/index.js';
+import {
+  operationOf,
+  TOGETHER,
+  type ObjectHistory,
+  type Quick,
+  type Results,
+  type Violation,
+} from './object-history.js';
+import { withoutUnseen } from './part.js';
+import type { Limit } from './search.js';
+import { States } from './states.js';
+import { UniqueChecker, type UniqueFault } from './unique.js';
+
+/** Limits and conventions of a check. */
+export interface CheckOptions {
+  /** State of an object that nothing was done to; undefined: the model's own. */
+  readonly initial?: unknown;
+  readonly timeLimitMs: number;
+  readonly memoryLimitBytes: number;
+  /** `search` leaves out the near-linear algorithms, for comparison. Default: auto. */
+  readonly algorithm?: 'auto' | 'search';
+  /**
+   * False: only the verdict is wanted, without operations at fault or an explanation; an invalid history takes less
+   * time.
+   */
+  readonly explain?: boolean;
+  /** False: anomalies are described, but findings get no `explained`, which takes further searches. */
+  readonly draw?: boolean;
+  /** How the `ok` values of additions and appends are taken; default: found out from the operations. */
+  readonly results?: Results;
+}
+
+/** What was found for one key, as data for results.json. */
+export interface KeyFinding {
+  readonly key?: Key;
+  readonly valid: Verdict;
+  /** `unique`: register of unique values, linear; `quick`: the model's own near-linear algorithm. */
+  readonly algorithm: 'unique' | 'quick' | 'search';
+  readonly operations: number;
+  /** Configurations that a search visited. */
+  readonly visited?: number;
+  /** Of an invalid key: operations that are impossible together, as events in order. */
+  readonly counterexample?: readonly Operation[];
+  /** Of a search: completions that could be put in order, of how many, and what was possible then. */
+  readonly prefix?: { readonly completions: number; readonly of: number; readonly states?: readonly string[] };
+  /** Of an invalid key: what can be drawn of it. */
+  readonly explained?: Explained;
+}
+
+type BaseFinding = Omit<KeyFinding, 'valid'>;
+
+/** Milliseconds spent at most on making a counterexample of one key small, and for how many keys that is done. */
+const SHRINK_MS = 4000;
+const SHRUNK_KEYS = 5;
+/**
+ * The same for finding where the order of a key ends that a near-linear algorithm found invalid, and operations that it
+ * may have.
+ */
+const ENDING_MS = 1000;
+const MOST_FOR_ENDING = 50_000;
+
+/** What was found for one key, in data and in words. */
+export interface Judged {
+  readonly finding: KeyFinding;
+  /** Earliest first. The finding explains the first one. */
+  readonly anomalies?: readonly Anomaly[];
+  /** Why it is unknown. */
+  readonly limit?: string;
+}
+
+/** Judges the objects of one table, which share what was learnt of the model. */
+export class Judge {
+  readonly #model: AnyModel;
+  readonly #budget: Budget;
+  readonly #context: Context;
+  readonly #unique: UniqueChecker | undefined;
+  readonly #explains: boolean;
+  readonly #draws: boolean;
+  readonly #searchesOnly: boolean;
+  #shrunk = 0;
+
+  constructor(table: OpTable, model: AnyModel, options: CheckOptions, budget: Budget) {
+    const { initial, algorithm, explain = true, draw = true } = options;
+    this.#draws = draw;
+    this.#explains = explain;
+    this.#searchesOnly = algorithm === 'search';
+    this.#model = model;
+    this.#budget = budget;
+    const kinds = new Kinds(model, table.values);
+    this.#context = { model, initial, kinds, states: new States(model, kinds) };
+    if (model.register !== undefined) this.#unique = new UniqueChecker(model, initial, table.names, table.values);
+  }
+
+  quickly(object: ObjectHistory): Judged | undefined {
+    const operations = object.size;
+    if (this.#unique !== undefined) {
+      const result = this.#unique.check(object);
+      if (result.kind === 'not-applicable') return undefined;
+      const base = { ...keyed(object.key), algorithm: 'unique' as const, operations };
+      if (result.kind === 'valid' || !this.#explains) return { finding: { ...base, valid: result.kind === 'valid' } };
+      const roles = this.#model.register ?? {};
+      const { fault, history } = firstFault(object, result.fault, this.#unique);
+      const explanation = explainUnique(fault, this.#unique, history, roles);
+      const all = staleWords(staleReads(object, roles, this.#model.init(this.#context.initial)), object.key);
+      const anomaly =
+        all === undefined
+          ? explanation.anomaly
+          : { ...explanation.anomaly, message: `${explanation.anomaly.message} ${all}` };
+      const finding = this.#findingOf(object, base, anomaly.message, explanation.operations);
+      return { finding, anomalies: [{ ...anomaly, ...keyed(object.key) }] };
+    }
+    return this.#judged(object, this.#model.quick?.(object, this.#context.initial));
+  }
+
+  /** What an algorithm of the model's own found; undefined: nothing. */
+  #judged(object: ObjectHistory, result: Quick | undefined): Judged | undefined {
+    if (result === undefined || result.kind === 'not-applicable') return undefined;
+    const operations = object.size;
+    const base = { ...keyed(object.key), algorithm: 'quick' as const, operations };
+    if (result.kind === 'valid' || !this.#explains) return { finding: { ...base, valid: result.kind === 'valid' } };
+    const { kind, operations: suspects } = result.violation;
+    return kind === TOGETHER
+      ? this.#impossibleTogether(object, base, suspects)
+      : this.#violatedBy(object, base, [result.violation, ...(result.others ?? [])]);
+  }
+
+  #impossibleTogether(object: ObjectHistory, base: BaseFinding, suspects: readonly number[]): Judged {
+    const smaller =
+      this.#shrunk++ < SHRUNK_KEYS
+        ? coreAmong(object, this.#context, suspects, atMost(this.#budget, SHRINK_MS))
+        : undefined;
+    return this.#explained(
+      object,
+      base,
+      smaller ?? { operations: [...new Set(suspects)].sort((a, b) => a - b), minimal: false },
+    );
+  }
+
+  #violatedBy(object: ObjectHistory, base: BaseFinding, violations: readonly Violation[]): Judged {
+    const sorted = inOrder(violations.map((found) => ({ ...found, ops: eventsOf(operationsOf(object, found)) })));
+    const anomalies = sorted.map(({ kind, message, ops }) => ({ kind, message, ops, ...keyed(object.key) }));
+    const first = sorted[0] as Violation;
+    const core = this.#coreOf(object, first);
+    // The operations that the message names are no counterexample without their premises.
+    if (core === undefined && first.premises !== undefined)
+      return { finding: { ...base, valid: false, counterexample: [] }, anomalies };
+    return {
+      finding: this.#findingOf(object, base, first.message, operationsOf(object, core ?? first), core),
+      anomalies,
+    };
+  }
+
+  /** The proof of a violation with premises: among the operations that it names, if those suffice. */
+  #coreOf(object: ObjectHistory, { operations, premises }: Violation): Core | undefined {
+    if (premises === undefined || !this.#draws || this.#shrunk >= SHRUNK_KEYS) return undefined;
+    const effort = atMost(this.#budget, SHRINK_MS);
+    // Nearby premises first: distant ones may prove another violation instead.
+    const last = Math.max(...operations);
+    for (let reach = 0; reach < 8 * object.size && !expired(effort); reach = 8 * reach || 1) {
+      const near = premises.filter((op) => Math.abs(op - last) <= reach);
+      const core = coreAmong(object, this.#context, [...operations, ...near], effort);
+      if (core !== undefined) return core;
+    }
+    return undefined;
+  }
+
+  #findingOf(
+    object: ObjectHistory,
+    base: BaseFinding,
+    message: string,
+    counterexample: readonly Operation[],
+    core?: Core,
+  ): KeyFinding {
+    const finding = { ...base, valid: false, counterexample };
+    if (!this.#draws) return finding;
+    const ending = this.#ending(object, counterexample);
+    const explained =
+      core === undefined
+        ? explainedByOperations(object, this.#context, message, counterexample, this.#budget, ending)
+        : explainedByCore(object, this.#context, core, message, this.#budget, ending);
+    return { ...finding, explained };
+  }
+
+  /**
+   * Where no order of the whole object goes on, which a near-linear algorithm does not tell. Undefined if that would
+   * take long, or is elsewhere: there may be several violations.
+   */
+  #ending(object: ObjectHistory, counterexample: readonly Operation[]): Ending | undefined {
+    if (this.#shrunk++ >= SHRUNK_KEYS || object.size > MOST_FOR_ENDING) return undefined;
+    const decision = decide(object, this.#context, atMost(this.#budget, ENDING_MS));
+    if (decision.valid !== false) return undefined;
+    const { stuck } = decision;
+    if (stuck === undefined) return undefined;
+    const last = Math.max(
+      ...counterexample.map(({ completion }) => (completion?.type === 'ok' ? completion.index : -1)),
+    );
+    return operationOf(object, stuck.op).completion?.index === last
+      ? { stuck, completions: decision.completions }
+      : undefined;
+  }
+
+  bySearch(object: ObjectHistory): Judged {
+    const base = { ...keyed(object.key), algorithm: 'search' as const, operations: object.size };
+    const budget = this.#budget;
+    if (expired(budget))
+      return {
+        finding: { ...base, valid: 'unknown', visited: 0 },
+        limit: `${inKey(object.key)}not begun within ${budget.timeMs / 1000} s`,
+      };
+    const thorough = this.#searchesOnly
+      ? undefined
+      : this.#model.thorough?.(object, this.#context.initial, atMost(budget, remainingMs(budget) / 2));
+    const judged = this.#judged(object, thorough);
+    if (judged !== undefined) return judged;
+    const seen = withoutUnseen(object, this.#model);
+    const decision = decide(seen, this.#context, budget, this.#explains);
+    const found = { ...base, visited: decision.visited };
+    if (decision.valid === true) return { finding: { ...found, valid: true } };
+    if (decision.valid === 'unknown')
+      return {
+        finding: { ...found, valid: 'unknown', prefix: { completions: decision.ordered, of: decision.completions } },
+        limit: limitInWords(object.key, decision, budget),
+      };
+    const { stuck, completions } = decision;
+    if (stuck === undefined) return { finding: { ...found, valid: false } };
+    const core =
+      this.#shrunk++ < SHRUNK_KEYS ? coreBefore(seen, this.#context, stuck, atMost(budget, SHRINK_MS)) : undefined;
+    return this.#explained(
+      seen,
+      { ...found, prefix: { completions: stuck.steps, of: completions, states: stuck.states } },
+      core,
+      { stuck, completions },
+    );
+  }
+
+  #explained(history: ObjectHistory, found: BaseFinding, core: Core | undefined, ending?: Ending): Judged {
+    const { anomaly, operations } = explainCore(history, core, ending);
+    const explained =
+      core === undefined || !this.#draws
+        ? undefined
+        : explainedByCore(history, this.#context, core, anomaly.message, this.#budget, ending);
+    return {
+      finding: {
+        ...found,
+        valid: false,
+        counterexample: operations,
+        ...(explained === undefined ? {} : { explained }),
+      },
+      anomalies: [{ ...anomaly, ...keyed(history.key) }],
+    };
+  }
+}
+
+/** Anomalies by their last event: the one that could be known first becomes the headline. */
+export function inOrder<A extends Pick<Anomaly, 'ops'>>(anomalies: readonly A[]): readonly A[] {
+  return anomalies.toSorted((a, b) => (a.ops.at(-1) ?? 0) - (b.ops.at(-1) ?? 0));
+}
+
+/** The operations of a violation as they were recorded, in order of invocation. */
+function operationsOf(
+  object: ObjectHistory,
+  { operations, failed }: Pick<Violation, 'operations' | 'failed'>,
+): readonly Operation[] {
+  const recorded = [...new Set(operations)].map((op) => operationOf(object, op));
+  return recorded.concat(failed ?? []).sort((a, b) => a.invoke.index - b.invoke.index);
+}
+
+/** What is wrong with a register first, of all that may be: leaves the checker as that was found. */
+function firstFault(
+  object: ObjectHistory,
+  fault: UniqueFault,
+  unique: UniqueChecker,
+): { readonly fault: UniqueFault; readonly history: ObjectHistory } {
+  const first = firstInvalidPrefix(object, (prefix) => unique.check(prefix).kind === 'invalid');
+  const found = unique.check(first);
+  if (found.kind !== 'invalid') return { fault, history: object };
+  if (found.fault.kind !== 'never-written') return { fault: found.fault, history: first };
+  // Who writes the value has begun only later, perhaps: then that is what is wrong.
+  const writer = unique.writerOf(object, found.fault.value);
+  const longer = writer === undefined ? first : prefixOf(object, (object.inv[writer] as number) + 1);
+  const again = unique.check(longer);
+  return again.kind === 'invalid' ? { fault: again.fault, history: longer } : { fault, history: object };
+}
+
+function limitInWords(key: Key | undefined, decision: Extract<Decision, { valid: 'unknown' }>, budget: Budget): string {
+  return (
+    `${inKey(key)}${limitOf(decision.limit, budget)} was hit with ${grouped(decision.ordered)} of ` +
+    `${count(decision.completions, 'completion')} in order, after ${count(decision.visited, 'configuration')}`
+  );
+}
+
+function limitOf(limit: Limit, { timeMs, memoryBytes }: Budget): string {
+  if (limit === 'heap') return "Node's own limit for objects (NODE_OPTIONS=--max-old-space-size=MIB raises it)";
+  return limit === 'time'
+    ? `the time limit of ${timeMs / 1000} s`
+    : `the memory limit of ${Math.round(memoryBytes / 2 ** 20)} MiB`;
+}
+
+function keyed(key: Key | undefined): { readonly key?: Key } {
+  return key === undefined ? {} : { key };
+}
+
+function inKey(key: Key | undefined): string {
+  return key === undefined ? '' : `key ${key}: `;
+}

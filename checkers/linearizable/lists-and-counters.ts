@@ -1,0 +1,100 @@
+/**
+ * The checkers `append` and `counter`: linearizability by the models `append-list` and `counter`, summarized by kind of
+ * anomaly.
+ */
+import {
+  mergeVerdicts,
+  tableOf,
+  type Anomaly,
+  type CheckContext,
+  type Checker,
+  type CheckResult,
+  type History,
+  type Verdict,
+} from '../../src/index.js';
+import { budgetOf, remainingMs } from '../shared/budget.js';
+import { count, listOf } from '../shared/words.js';
+import { checkOperations } from './check.js';
+import { resultsOf } from './entries.js';
+import { inOrder } from './judge.js';
+import { modelOf } from './models/index.js';
+
+interface KeyResults {
+  readonly valid: Verdict;
+  readonly anomalies: readonly Anomaly[];
+  readonly keys: readonly CheckResult[];
+  /** The summaries of the keys that hit a limit. */
+  readonly undecided: readonly string[];
+  /** Whether the lengths or totals that updates return were judged. */
+  readonly resultsJudged: boolean;
+  /** `3 keys, 120 operations`. */
+  readonly size: string;
+}
+
+/** Judges lists with appends and whole-list reads; fastest if the elements are unique. */
+export const append: Checker = {
+  name: 'append',
+  description:
+    'Lists of unique elements: nothing acknowledged is lost, doubled, out of order or out of nowhere, ' +
+    'and every list is linearizable.',
+  judges: 'safety',
+  check: async (history, context) => {
+    const { valid, anomalies, keys, undecided, resultsJudged, size } = checkKeys(history, 'append-list', context);
+    const byKind: Record<string, number> = {};
+    for (const { kind } of anomalies) byKind[kind] = (byKind[kind] ?? 0) + 1;
+    const kinds = listOf(Object.entries(byKind).map(([kind, n]) => `${n} × ${kind}`));
+    const summary =
+      valid === 'unknown'
+        ? `undecided: ${listOf(undecided, 3)}`
+        : `${valid ? 'lists are linearizable' : kinds} (${size})`;
+    const searched = keys.filter(({ details }) => details?.searched !== 0).length;
+    return {
+      valid,
+      summary,
+      anomalies,
+      details: { keys: keys.length, searched, lengthsJudged: resultsJudged, byKind },
+    };
+  },
+};
+
+/** Judges counters. A number that an addition returns is the new total, unless all additions echo their amount. */
+export const counter: Checker = {
+  name: 'counter',
+  description:
+    'Counters: every total is one that the additions can make, in an order that real time allows; ' +
+    'nothing is lost or added twice.',
+  judges: 'safety',
+  check: async (history, context) => {
+    const { valid, anomalies, keys, undecided, resultsJudged, size } = checkKeys(history, 'counter', context);
+    const kinds = listOf([...new Set(anomalies.map(({ kind }) => kind))]);
+    const invalidKeys = count(keys.filter((key) => key.valid === false).length, 'key');
+    const undecidedKeys = `${undecided.length} of ${count(keys.length, 'key')}`;
+    const summary =
+      valid === 'unknown'
+        ? `all totals are within bounds, but ${undecidedKeys} could not be decided: ${listOf(undecided, 3)}`
+        : `${valid ? 'counters are linearizable' : `${kinds} on ${invalidKeys}`} (${size})`;
+    const details = { keys: keys.length, totalsJudged: resultsJudged, undecided: undecided.length };
+    return { valid, summary, anomalies, details };
+  },
+};
+
+/** Checks one key at a time, the small ones first: keys have few states in common, and each gets all the memory. */
+function checkKeys(history: History, modelName: string, context: CheckContext): KeyResults {
+  const model = modelOf(modelName);
+  const operations = history.clientOperations();
+  const results = resultsOf(tableOf(operations.filter(({ invoke }) => model.echoes?.includes(invoke.f))), model);
+  const budget = budgetOf(context);
+  const keys = [...history.byKey().values()]
+    .sort((a, b) => a.length - b.length)
+    .map((ofKey) =>
+      checkOperations(ofKey, model, { ...context, timeLimitMs: remainingMs(budget), results, draw: false }),
+    );
+  return {
+    valid: mergeVerdicts(keys.map(({ valid }) => valid)),
+    anomalies: inOrder(keys.flatMap(({ anomalies }) => anomalies)),
+    keys,
+    undecided: keys.filter(({ valid }) => valid === 'unknown').map(({ summary }) => summary),
+    resultsJudged: results === 'judge',
+    size: `${count(keys.length, 'key')}, ${count(operations.length, 'operation')}`,
+  };
+}

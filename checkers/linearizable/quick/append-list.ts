@@ -1,0 +1,263 @@
+import { showOperation, showRefusal, showSpan, showValue } from '../../shared/words.js';
+import {
+  failedOperations,
+  modelOp,
+  operationOf,
+  PENDING,
+  type ObjectHistory,
+  type Quick,
+  type Violation,
+} from '../object-history.js';
+import { argumentId, invalidIfAny, notApplicable, showOp } from './shared.js';
+
+/** Limits on the violations reported for one list: those of timing or of length, and forks. */
+const MAX_REPORTED = 20;
+const MAX_FORKS = 3;
+
+interface Read {
+  readonly op: number;
+  readonly elements: readonly number[];
+}
+
+interface Append {
+  readonly op: number;
+  readonly element: number;
+  /** The length that it returned, if that is judged. */
+  readonly length: number | undefined;
+}
+
+type AppendWithLength = Append & { readonly length: number };
+
+/** The history of one list. Elements are value ids. */
+interface List {
+  readonly history: ObjectHistory;
+  readonly initial: readonly number[];
+  readonly reads: readonly Read[];
+  /** Appends that may have happened, by element. */
+  readonly appends: ReadonlyMap<number, Append>;
+  /** The longest list seen. Unless the list forked, every read is a prefix of it. */
+  readonly longest: readonly number[];
+}
+
+/** An operation in a layer. `unread` is an acknowledged append that no read contains. */
+type Layered = ({ readonly kind: 'read' } & Read) | ({ readonly kind: 'append' | 'unread' } & Append);
+
+/**
+ * Lists of unique elements, exactly, in time near-linear in what was read. If all reads are prefixes of the longest,
+ * every linearization has the same layers: the first element's append, the reads of one element, the second element's
+ * append ..., and last the acknowledged appends that no read contains. An order exists if and only if no operation
+ * ended before one of an earlier layer began (the same argument as for the layers of a block in unique.ts). Where
+ * returned lengths leave gaps beyond the longest read, only a search can fill them.
+ */
+export function appendListQuick(history: ObjectHistory, initial: unknown): Quick {
+  const list = parseList(history, initial);
+  if (list === undefined) return notApplicable('an element is appended more than once');
+  const unread = unreadAppends(list);
+  const placed = unread
+    .filter((append): append is AppendWithLength => append.length !== undefined)
+    .sort((a, b) => a.length - b.length);
+  const loose = unread.filter(({ length }) => length === undefined);
+  const hasGaps = placed.some(({ length }, i) => length !== list.longest.length + 1 + i);
+  const structural = [...duplicates(list), ...phantoms(list), ...forks(list)];
+  const timing = timingViolations(history, layersOf(list, placed, loose), hasGaps);
+  // A malformed list has no order of layers, but its lost elements are still lost.
+  const violations =
+    structural.length > 0
+      ? [...structural, ...timing.filter(({ kind }) => kind === 'lost-append')]
+      : [...timing, ...wrongLengths(list, placed)];
+  if (violations.length === 0 && hasGaps) return notApplicable('returned lengths leave gaps that no read fills');
+  const premises = [...list.reads, ...placed].map(({ op }) => op);
+  return invalidIfAny(violations.map((violation) => ({ ...violation, premises }))) ?? { kind: 'valid' };
+}
+
+/** Undefined if the elements are not unique. */
+function parseList(history: ObjectHistory, initialValue: unknown): List | undefined {
+  const idsOf = (list: unknown): number[] => (Array.isArray(list) ? list.map((value) => history.values.id(value)) : []);
+  const initial = idsOf(initialValue);
+  const initialElements = new Set(initial);
+  if (initialElements.size < initial.length) return undefined;
+  const reads: Read[] = [];
+  const appends = new Map<number, Append>();
+  let longest = initial;
+  for (let op = 0; op < history.size; op++) {
+    const { f, known, result } = modelOp(history, op);
+    if (f === 'append') {
+      const element = argumentId(history, op);
+      if (appends.has(element) || initialElements.has(element)) return undefined;
+      appends.set(element, { op, element, length: typeof result === 'number' ? result : undefined });
+    } else if (known) {
+      const elements = idsOf(result);
+      reads.push({ op, elements });
+      if (elements.length > longest.length) longest = elements;
+    }
+  }
+  return { history, initial, reads, appends, longest };
+}
+
+function unreadAppends({ history, reads, appends }: List): readonly Append[] {
+  const seen = new Set<number>();
+  for (const { elements } of reads) for (const element of elements) seen.add(element);
+  return [...appends.values()].filter(({ op, element }) => history.ret[op] !== PENDING && !seen.has(element));
+}
+
+/** Elements that a read contains twice, each reported once. */
+function duplicates({ history, reads, appends }: List): Iterable<Violation> {
+  const found = new Map<number, Violation>();
+  // Shared by all reads: an entry counts only if the current read has the element there.
+  const positions = new Map<number, number>();
+  for (const { op, elements } of reads) {
+    elements.forEach((element, at) => {
+      const before = positions.get(element) ?? Infinity;
+      if (before > at || elements[before] !== element) positions.set(element, at);
+      else if (before < at && !found.has(element)) {
+        const append = appends.get(element);
+        const once = append === undefined ? '' : `, though it was appended once: ${showOp(history, append.op)}`;
+        const message =
+          `${showElement(history, element)} stands at positions ${before + 1} and ${at + 1} of ` +
+          `${showOp(history, op)}${once}. The append was executed twice.`;
+        found.set(element, { kind: 'duplicate', message, operations: append === undefined ? [op] : [append.op, op] });
+      }
+    });
+  }
+  return found.values();
+}
+
+/** Elements that were read although no append of them can have happened, each reported once. */
+function phantoms({ history, reads, appends, initial }: List): readonly Violation[] {
+  const possible = new Set([...initial, ...appends.keys()]);
+  const readers = new Map<number, number>();
+  for (const { op, elements } of reads)
+    for (const element of elements) if (!possible.has(element) && !readers.has(element)) readers.set(element, op);
+  if (readers.size === 0) return [];
+  const failedAppends = failedOperations(history).filter(({ invoke }) => invoke.f === 'append');
+  const byElement = new Map(failedAppends.map((append) => [history.values.id(append.invoke.value), append]));
+  return [...readers].map(([element, op]) => {
+    const seen = `${showOp(history, op)} has ${showElement(history, element)}`;
+    const failed = byElement.get(element);
+    if (failed === undefined)
+      return { kind: 'phantom', message: `${seen}, which was never appended.`, operations: [op] };
+    const message = `${seen}, whose only append, ${showOperation(failed)}, ${showRefusal(failed)}.`;
+    return { kind: 'aborted-append-seen', message, operations: [op], failed };
+  });
+}
+
+/** Reads that do not extend the initial list, or are not prefixes of the longest one. */
+function* forks({ history, reads, initial, longest }: List): Iterable<Violation> {
+  const wrongStart = reads.find(({ elements }) => firstDifference(initial, elements) >= 0);
+  if (wrongStart !== undefined) {
+    const message = `${showOp(history, wrongStart.op)} does not begin with what the list held at first.`;
+    yield { kind: 'fork', message, operations: [wrongStart.op] };
+  }
+  for (const read of reads.filter(({ elements }) => firstDifference(elements, longest) >= 0).slice(0, MAX_FORKS)) {
+    const at = firstDifference(read.elements, longest);
+    // The first read that disagrees: the longest one may come much later.
+    const rival = reads.find(({ elements }) => elements.length > at && elements[at] !== read.elements[at]);
+    if (rival === undefined) continue;
+    const show = ({ op, elements }: Read): string =>
+      `${showOp(history, op)} has ${showElement(history, elements[at] as number)}`;
+    const message =
+      `The list forked: at position ${at + 1} ${show(read)}, but ${show(rival)}. ` +
+      'One append was written over the other, or two copies went apart.';
+    yield { kind: 'fork', message, operations: [read.op, rival.op] };
+  }
+}
+
+/** -1 if `list` begins with `prefix`. */
+function firstDifference(prefix: readonly number[], list: readonly number[]): number {
+  return prefix.findIndex((element, at) => element !== list[at]);
+}
+
+/** `placed` and `loose` are the unread appends with and without a returned length. */
+function layersOf({ reads, appends, longest }: List, placed: readonly Append[], loose: readonly Append[]): Layered[][] {
+  const layers = Array.from({ length: 2 * longest.length + 1 }, (): Layered[] => []);
+  for (const [at, element] of longest.entries()) {
+    const append = appends.get(element);
+    if (append !== undefined) layers[2 * at + 1]?.push({ kind: 'append', ...append });
+  }
+  for (const read of reads) layers[2 * read.elements.length]?.push({ kind: 'read', ...read });
+  const unread = (append: Append): Layered => ({ kind: 'unread', ...append });
+  return [...layers, ...placed.map((append) => [unread(append)]), loose.map(unread)];
+}
+
+/** One pass over the layers with the latest invocation so far. A stale read is reported once, however much it lacks. */
+function timingViolations(history: ObjectHistory, layers: readonly Layered[][], hasGaps: boolean): Violation[] {
+  const began = (entry: Layered | undefined): number => (entry === undefined ? -1 : (history.inv[entry.op] as number));
+  const staleReads = new Set<number>();
+  const violations: Violation[] = [];
+  let latest: Layered | undefined;
+  let latestRead: Layered | undefined;
+  for (const layer of layers) {
+    for (const later of layer) {
+      const earlier = [latestRead, latest].find((entry) => (history.ret[later.op] as number) < began(entry));
+      if (earlier === undefined) continue;
+      // An append that returned no length may fill a gap before one that did.
+      if (hasGaps && earlier.kind === 'unread' && later.kind === 'unread' && later.length === undefined) continue;
+      if (earlier.kind === 'read' && later.kind !== 'unread') {
+        if (staleReads.has(earlier.op)) continue;
+        staleReads.add(earlier.op);
+      }
+      if (violations.push(outOfOrder(history, earlier, later)) === MAX_REPORTED) return violations;
+    }
+    for (const entry of layer) {
+      if (began(entry) > began(latest)) latest = entry;
+      if (entry.kind === 'read' && began(entry) > began(latestRead)) latestRead = entry;
+    }
+  }
+  return violations;
+}
+
+/** `later` follows `earlier` in the list's order, but had ended before `earlier` began. */
+function outOfOrder(history: ObjectHistory, earlier: Layered, later: Layered): Violation {
+  const violation = (kind: string, message: string): Violation => ({
+    kind,
+    message,
+    operations: [earlier.op, later.op],
+  });
+  const [first, second] = [showOp(history, earlier.op), showOp(history, later.op)];
+  if (later.kind === 'read') {
+    if (earlier.kind === 'read')
+      return violation('stale-read', `${first} shows less than ${second}, which had ended before that began.`);
+    const element = showElement(history, earlier.element);
+    return violation('future-read', `${second} already has ${element}, but had ended before ${first} began.`);
+  }
+  const element = showElement(history, later.element);
+  const acknowledged = `${second} had been acknowledged`;
+  if (earlier.kind !== 'read')
+    return violation('reordered', `${acknowledged} before ${first} began, but stands behind it in the list.`);
+  if (later.kind === 'append')
+    return violation('stale-read', `${first} lacks ${element}: ${acknowledged} before that read began.`);
+  const span = showSpan(operationOf(history, earlier.op));
+  return violation(
+    'lost-append',
+    `${element} is lost: ${acknowledged} before the read (${span}) began, which does not have it; nor does any read.`,
+  );
+}
+
+/** Returned lengths that contradict the reads, or each other. */
+function wrongLengths({ history, appends, longest }: List, placed: readonly AppendWithLength[]): readonly Violation[] {
+  const wrong: [Append, reason: string][] = [];
+  for (const [at, element] of longest.entries()) {
+    const append = appends.get(element);
+    if (append?.length !== undefined && append.length !== at + 1)
+      wrong.push([append, `reads have it as element ${at + 1}`]);
+  }
+  let previous: Append | undefined;
+  for (const append of placed) {
+    const { length } = append;
+    if (length <= longest.length || !Number.isInteger(length)) wrong.push([append, 'reads have another one there']);
+    else if (previous?.length === length) wrong.push([append, `${showOp(history, previous.op)} answered the same`]);
+    else previous = append;
+  }
+  return wrong.slice(0, MAX_REPORTED).map(([{ op, element, length }, reason]) => {
+    const answer = `${showElement(history, element)} became element ${length}`;
+    return {
+      kind: 'wrong-length',
+      message: `${showOp(history, op)} answered that ${answer}, but ${reason}.`,
+      operations: [op],
+    };
+  });
+}
+
+function showElement({ values }: ObjectHistory, element: number): string {
+  return showValue(values.value(element));
+}
