@@ -4,10 +4,10 @@ import { consistency, LEVELS } from './consistency/index.js';
 import { append, counter } from './linearizable/lists-and-counters.js';
 import { coverage } from './coverage/index.js';
 import { linearizable, modelOf, type AnyModel } from './linearizable/index.js';
+import { withMonitor } from './linearizable/monitor.js';
 import { liveness } from './liveness/index.js';
 import { lost } from './lost/index.js';
 import { stats } from './stats/index.js';
-import { watched } from './streaming/index.js';
 
 export { checkHistory, operationsIn } from './check-history.js';
 export * from './consistency/index.js';
@@ -20,7 +20,6 @@ export { liveness } from './liveness/index.js';
 export { lost } from './lost/index.js';
 export { evidenceIn, unjudgedWords, type Evidence } from './stats/evidence.js';
 export { stats } from './stats/index.js';
-export * from './streaming/index.js';
 
 /** Makes a checker of its options. Throws FaultlineError (usage) for options it does not know. */
 export type CheckerFactory = (options?: unknown) => Checker;
@@ -41,11 +40,11 @@ const CONSISTENCY_OPTIONS = z
 export const checkers: Readonly<Record<string, CheckerFactory>> = {
   linearizable: (options) => {
     const chosen = parsed('linearizable', LINEARIZABLE_OPTIONS, options);
-    return watched(linearizable(chosen), modelOf(chosen.model), chosen.init);
+    return withMonitor(linearizable(chosen), modelOf(chosen.model), chosen.init);
   },
   consistency: (options) => consistency(parsed('consistency', CONSISTENCY_OPTIONS, options)),
-  append: without(watched(append, modelOf('append-list'))),
-  counter: without(watched(counter, modelOf('counter'))),
+  append: without(withMonitor(append, modelOf('append-list'))),
+  counter: without(withMonitor(counter, modelOf('counter'))),
   lost: without(lost),
   stats: without(stats),
   liveness: without(liveness),

@@ -19,7 +19,7 @@ export type Limit = 'time' | 'memory' | 'heap';
 const HEAP_BYTES = getHeapStatistics().heap_size_limit;
 const HEAP_SHARE = 0.6;
 /** Configurations between two looks at the limits. */
-const CHECK_EVERY = 256;
+export const CHECK_EVERY = 256;
 /**
  * Tiers of moves: the operation that must come now; what enables it, blind writes after others, indeterminate ones
  * last; the rest in the same order.

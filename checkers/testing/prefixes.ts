@@ -1,18 +1,6 @@
 import type { Op } from '../../src/index.js';
-import { checkOperations, modelOf } from '../linearizable/index.js';
-import { streamingMonitor } from '../streaming/index.js';
+import { checkOperations } from '../linearizable/index.js';
 import { operationsOf } from './arbitrary.js';
-
-/** Where a monitor reports, or -1; and how many keys it gave up, which it does past so many configurations. */
-export function reported(
-  ops: readonly Op[],
-  model: string,
-  maxConfigurations?: number,
-): { readonly at: number; readonly givenUp: number } {
-  const monitor = streamingMonitor(modelOf(model), maxConfigurations === undefined ? {} : { maxConfigurations });
-  const at = ops.findIndex((op) => monitor.observe(op) !== undefined);
-  return { at, givenUp: monitor.watching.givenUp };
-}
 
 /** The last event of the first prefix that has no linearization, or -1, by checking every prefix from scratch. */
 export function firstInvalid(ops: readonly Op[], model: string): number {
@@ -20,6 +8,6 @@ export function firstInvalid(ops: readonly Op[], model: string): number {
 }
 
 /** Whether the check finds that events have no linearization. */
-export function isInvalid(ops: readonly Op[], model: string): boolean {
+function isInvalid(ops: readonly Op[], model: string): boolean {
   return checkOperations(operationsOf(ops), model, { timeLimitMs: 20_000, memoryLimitBytes: 2 ** 29 }).valid === false;
 }

@@ -20,6 +20,12 @@ describe('failing fast', () => {
     expect(failFast.found).toEqual({ event: 2, message: 'key k1: read 7 found what was gone' });
   });
 
+  it('names the proving event of a monitor that reports late', () => {
+    const failFast = new FailFast([{ ...finds(5), provenAt: 2 }], () => undefined);
+    expect(failFast.observe(event(5))).toBe(true);
+    expect(failFast.found?.event).toBe(2);
+  });
+
   it('leaves a monitor out that throws, and says so', () => {
     const troubles: string[] = [];
     const broken: HistoryMonitor = {

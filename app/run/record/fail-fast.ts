@@ -48,14 +48,14 @@ export class FailFast {
     return [...this.#monitors].flatMap(({ unfollowed }) => unfollowed ?? []);
   }
 
-  /** Whether this event proves a violation, the first of the run. */
+  /** Whether a monitor reports the run's first violation now. An earlier event may have proved it. */
   observe(op: Op): boolean {
     if (this.#found !== undefined) return false;
     for (const monitor of this.#monitors) {
       const anomaly = this.#ask(monitor, op);
       if (anomaly === undefined) continue;
       this.#found = {
-        event: op.index,
+        event: monitor.provenAt ?? op.index,
         message: `${anomaly.key === undefined ? '' : `key ${anomaly.key}: `}${anomaly.message}`,
       };
       return true;

@@ -1,0 +1,201 @@
+import {
+  FaultlineError,
+  isClientOp,
+  NS_PER_MS,
+  realClock,
+  TableBuilder,
+  type Anomaly,
+  type Checker,
+  type CheckResult,
+  type Clock,
+  type HistoryMonitor,
+  type Key,
+  type Op,
+  type ProcessId,
+  canonical,
+} from '../../src/index.js';
+import { count, listOf } from '../shared/words.js';
+import { checkTable } from './check.js';
+import type { AnyModel } from './models/index.js';
+import { CHECK_EVERY } from './search.js';
+
+export interface MonitorOptions {
+  /** State of an object that nothing was done to; undefined: the model's own. */
+  readonly initial?: unknown;
+  /** Configurations that a check may visit, besides CONFIGURATIONS_PER_EVENT, before its key is given up. */
+  readonly maxConfigurations?: number;
+  /** Events kept over all keys. Beyond that, the least recently used keys are given up. */
+  readonly maxEvents?: number;
+}
+
+const DEFAULTS = { initial: undefined, maxConfigurations: 2 ** 16, maxEvents: 2 ** 20 };
+const CONFIGURATIONS_PER_EVENT = 16;
+const MEMORY_LIMIT_BYTES = 2 ** 28;
+/** How many events may be checked again for each new event, and for each millisecond of the history's time. */
+const CREDIT = { perEvent: 10, perMs: 1 };
+const REASONS_SHOWN = 3;
+
+/** The events of one key. */
+interface KeyLog {
+  readonly key: Key | undefined;
+  readonly events: Op[];
+}
+
+/**
+ * Adds to a checker a monitor for the model that it judges. `init`: the state of a key that was never written; default:
+ * the context's, else the model's own.
+ */
+export function withMonitor(checker: Checker, model: AnyModel, init?: unknown): Checker {
+  return {
+    ...checker,
+    model,
+    monitor: ({ initial }) => new LinearizabilityMonitor(model, { initial: init === undefined ? initial : init }),
+  };
+}
+
+/**
+ * Runs the ordinary check on a history while it grows. A prefix without a linearization gets none by going on, so an
+ * anomaly is a proof, and bisection finds the first event that proves it.
+ *
+ * Keys that have changed are checked together, once the history has grown by a tenth of their length. That keeps the
+ * total work proportional to the history, and a key that goes quiet is checked like any other. Passing time counts as
+ * growth, and a note of the runner (a new phase) triggers a check at once. Nothing depends on a real clock, so a
+ * simulated run ends at the same event every time.
+ */
+export class LinearizabilityMonitor implements HistoryMonitor {
+  provenAt: number | undefined;
+  readonly #model: AnyModel;
+  readonly #options: Required<MonitorOptions>;
+  /** Least recently used first. */
+  readonly #logs = new Map<Key | undefined, KeyLog>();
+  readonly #givenUp = new Map<Key | undefined, string>();
+  readonly #invocations = new Map<ProcessId, Op>();
+  #keptEvents = 0;
+  /** The keys that have changed since the last check, and their total length. */
+  readonly #changed = new Set<KeyLog>();
+  #changedEvents = 0;
+  #lastCheck: Pick<Op, 'index' | 'time'> = { index: -1, time: 0 };
+  /** The first event at which one of the model's `echoes` did not repeat its argument: see resultsOf. */
+  #firstResult = Infinity;
+
+  constructor(model: AnyModel, options: MonitorOptions = {}) {
+    this.#model = model;
+    this.#options = { ...DEFAULTS, ...options };
+  }
+
+  get unfollowed(): string | undefined {
+    const { size } = this.#givenUp;
+    if (size === 0) return undefined;
+    const counts = new Map<string, number>();
+    for (const reason of this.#givenUp.values()) counts.set(reason, (counts.get(reason) ?? 0) + 1);
+    const reasons = [...counts].map(([reason, n]) => `${n}: ${reason}`);
+    return `${size} of ${count(this.#logs.size + size, 'key')} (${listOf(reasons, REASONS_SHOWN)})`;
+  }
+
+  observe(op: Op): Anomaly | undefined {
+    if (this.provenAt !== undefined) return undefined;
+    if (isClientOp(op)) this.#record(op);
+    const { index, time } = this.#lastCheck;
+    const credit = CREDIT.perEvent * (op.index - index) + (CREDIT.perMs * (op.time - time)) / NS_PER_MS;
+    const isDue = op.process === 'runner' || (op.type !== 'invoke' && credit >= this.#changedEvents);
+    return isDue ? this.#checkChanged(op) : undefined;
+  }
+
+  #record(op: Op): void {
+    const invoke = op.type === 'invoke' ? op : this.#invocations.get(op.process);
+    if (invoke === undefined) return;
+    if (op === invoke) this.#invocations.set(op.process, op);
+    else this.#invocations.delete(op.process);
+    const { key, f, value } = invoke;
+    const mayEcho = op.type === 'ok' && this.#firstResult === Infinity && this.#model.echoes?.includes(f) === true;
+    if (mayEcho && canonical(op.value) !== canonical(value)) {
+      this.#firstResult = op.index;
+      for (const log of this.#logs.values()) this.#markChanged(log);
+    }
+    if (this.#givenUp.has(key)) return;
+    const log = this.#logs.get(key) ?? { key, events: [] };
+    this.#logs.delete(key);
+    this.#logs.set(key, log);
+    this.#markChanged(log);
+    log.events.push(op);
+    this.#keptEvents++;
+    this.#changedEvents++;
+  }
+
+  #markChanged(log: KeyLog): void {
+    if (!this.#changed.has(log)) this.#changedEvents += log.events.length;
+    this.#changed.add(log);
+  }
+
+  #checkChanged(now: Op): Anomaly | undefined {
+    let earliest: KeyLog | undefined;
+    for (const log of this.#changed) {
+      // Once one key has a violation, only an earlier one on another key matters.
+      const event = this.#firstViolation(log, this.provenAt === undefined ? now.index : this.provenAt - 1);
+      if (event !== undefined) [earliest, this.provenAt] = [log, event];
+    }
+    this.#changed.clear();
+    this.#changedEvents = 0;
+    this.#lastCheck = now;
+    for (const log of this.#logs.values()) {
+      if (this.#keptEvents <= this.#options.maxEvents) break;
+      this.#giveUp(log, 'too many events to keep');
+    }
+    return earliest === undefined ? undefined : this.#check(earliest, this.provenAt ?? now.index, true).anomalies[0];
+  }
+
+  /**
+   * The first event up to `end` at which a key is invalid. A key that cannot be judged is given up, unless it was
+   * invalid before it became so.
+   */
+  #firstViolation(log: KeyLog, end: number): number | undefined {
+    let result = this.#check(log, end);
+    if (result.valid === true) return undefined;
+    let [good, bad] = [this.#lastCheck.index, end];
+    while (bad - good > 1) {
+      const middle = Math.floor((good + bad) / 2);
+      const prefix = this.#check(log, middle);
+      if (prefix.valid === false || prefix.valid === result.valid) [bad, result] = [middle, prefix];
+      else good = middle;
+    }
+    if (result.valid === false) return bad;
+    this.#giveUp(log, result.summary);
+    return undefined;
+  }
+
+  /** Judges a key as it was after event `end`. The summary of an unknown verdict is the reason to give the key up. */
+  #check({ events }: KeyLog, end: number, explain = false): CheckResult {
+    const { initial, maxConfigurations } = this.#options;
+    const builder = new TableBuilder(events.length);
+    for (const event of events) if (event.index <= end) builder.add(event);
+    const limits = {
+      timeLimitMs: (maxConfigurations + CONFIGURATIONS_PER_EVENT * events.length) / CHECK_EVERY,
+      memoryLimitBytes: MEMORY_LIMIT_BYTES,
+    };
+    const results = end >= this.#firstResult ? 'judge' : 'ignore';
+    try {
+      const options = { ...limits, initial, results, explain, draw: false } as const;
+      const result = checkTable(builder.build(), this.#model, options, workClock());
+      return result.valid === 'unknown' ? { ...result, summary: 'too many configurations' } : result;
+    } catch (error) {
+      if (!(error instanceof FaultlineError) || error.code !== 'model-operation') throw error;
+      // The final check reports the operation.
+      return { valid: 'unknown', summary: `an operation does not fit the model ${this.#model.name}`, anomalies: [] };
+    }
+  }
+
+  #giveUp({ key, events }: KeyLog, reason: string): void {
+    this.#logs.delete(key);
+    this.#keptEvents -= events.length;
+    this.#givenUp.set(key, reason);
+  }
+}
+
+/**
+ * A clock that advances a millisecond whenever it is read. A search reads its clock every CHECK_EVERY configurations,
+ * so this turns all time limits of a check into limits on work.
+ */
+function workClock(): Clock {
+  let readings = 0;
+  return { ...realClock(), now: () => readings++ * NS_PER_MS };
+}
