@@ -158,10 +158,11 @@ function growth(print: Print): void {
       seconds.push(best(length < 100_000 ? 3 : 1, () => expectValid(table, model)));
     }
     const scaled = seconds.map((took, i) => took / ((LENGTHS[i] as number) * Math.log2(LENGTHS[i] as number)));
-    const ratio = scaled.length < 2 ? '' : `x ${((scaled.at(-1) as number) / (scaled[1] as number)).toFixed(2)}`;
-    print(
-      `  ${`${label}, c${clients}`.padEnd(44)} ${LENGTHS.map((length, i) => (seconds[i] === undefined ? '-' : Math.round(length / seconds[i]).toLocaleString('en-US')).padStart(11)).join(' ')}   ${ratio}`,
+    const rates = LENGTHS.map((length, i) =>
+      (seconds[i] === undefined ? '-' : Math.round(length / seconds[i]).toLocaleString('en-US')).padStart(11),
     );
+    const ratio = scaled.length < 2 ? '' : `x ${((scaled.at(-1) as number) / (scaled[1] as number)).toFixed(2)}`;
+    print(`  ${`${label}, c${clients}`.padEnd(44)} ${rates.join(' ')}   ${ratio}`);
   }
 }
 

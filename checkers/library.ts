@@ -83,8 +83,8 @@ export function checkLinearizable(
   model: string | AnyModel,
   options: LibraryOptions = {},
 ): LinearizabilityResult {
-  const { given, chosen, limits } = accepted(history, model, options);
-  return linearizabilityResult(checkTable(tableOf(given.operations), chosen, limits), given);
+  const { input, chosen, limits } = accepted(history, model, options);
+  return linearizabilityResult(checkTable(tableOf(input.operations), chosen, limits), input);
 }
 
 /** The same on all cores: worth it for long histories of many keys, and models of ours. */
@@ -93,11 +93,11 @@ export async function checkLinearizableParallel(
   model: string | AnyModel,
   options: LibraryOptions = {},
 ): Promise<LinearizabilityResult> {
-  const { given, chosen, limits } = accepted(history, model, options);
-  const table = tableOf(given.operations);
+  const { input, chosen, limits } = accepted(history, model, options);
+  const table = tableOf(input.operations);
   return linearizabilityResult(
     (await checkInParallel(table, chosen, limits)) ?? checkTable(table, chosen, limits),
-    given,
+    input,
   );
 }
 
@@ -112,33 +112,33 @@ export function checkPromise(level: Level, history: GivenHistory, options: Libra
       kind: 'usage',
       hint: `Known are: ${Object.keys(PROMISES).join(', ')}.`,
     });
-  const given = acceptHistory(history, (f) => Object.hasOwn(casRegisterModel.operations, f));
-  if (!given.hasProcesses)
+  const input = acceptHistory(history, (f) => Object.hasOwn(casRegisterModel.operations, f));
+  if (!input.hasProcesses)
     throw new FaultlineError(
       'history-input',
       'operation 0: it has no process, and a weaker promise is made to sessions',
       { kind: 'usage', hint: 'Give every operation the process that it belongs to.' },
     );
-  const { valid, summary, anomalies } = judgeLevel(level, given.operations, { ...LIMITS, ...limitsOf(options) });
-  return { valid, summary, anomalies: located(anomalies, given) };
+  const { valid, summary, anomalies } = judgeLevel(level, input.operations, { ...LIMITS, ...limitsOf(options) });
+  return { valid, summary, anomalies: located(anomalies, input) };
 }
 
 function accepted(
   history: GivenHistory,
   model: string | AnyModel,
   options: LibraryOptions,
-): { readonly given: Accepted; readonly chosen: AnyModel; readonly limits: CheckOptions } {
+): { readonly input: Accepted; readonly chosen: AnyModel; readonly limits: CheckOptions } {
   const chosen = typeof model === 'string' ? modelOf(model) : assertModel(Object(model) as AnyModel);
   const limits = { ...LIMITS, ...limitsOf(options) };
-  const given = acceptHistory(history, (f) => Object.hasOwn(chosen.operations, f));
-  const strange = given.operations.find(({ invoke }) => !Object.hasOwn(chosen.operations, invoke.f));
-  if (strange === undefined) return { given, chosen, limits };
+  const input = acceptHistory(history, (f) => Object.hasOwn(chosen.operations, f));
+  const strange = input.operations.find(({ invoke }) => !Object.hasOwn(chosen.operations, invoke.f));
+  if (strange === undefined) return { input, chosen, limits };
   const known = Object.entries(chosen.operations)
     .map(([f, shape]) => `${f} (${shape})`)
     .join('; ');
-  const where = `${given.noun} ${given.at([strange.invoke.index])[0]}`;
+  const where = `${input.noun} ${input.at([strange.invoke.index])[0]}`;
   const message = `${where}: the model ${chosen.name} has no operation ${JSON.stringify(strange.invoke.f)}`;
-  const hint = `It knows ${known}. ${whoKnows(given.operations.map(({ invoke }) => invoke.f))}`;
+  const hint = `It knows ${known}. ${whoKnows(input.operations.map(({ invoke }) => invoke.f))}`;
   throw new FaultlineError('model-operation', message, { kind: 'usage', hint });
 }
 
@@ -161,20 +161,20 @@ function limitsOf(options: LibraryOptions): Partial<CheckOptions> {
 
 function linearizabilityResult(
   { valid, summary, anomalies, details }: ReturnType<typeof checkTable>,
-  given: Accepted,
+  input: Accepted,
 ): LinearizabilityResult {
   const findings = (details?.findings ?? []) as readonly KeyFinding[];
   return {
     valid,
     summary,
-    anomalies: located(anomalies, given),
+    anomalies: located(anomalies, input),
     explained: findings.flatMap(({ explained }) => explained ?? []),
     findings,
   };
 }
 
-function located(anomalies: readonly Anomaly[], given: Accepted): readonly LocatedAnomaly[] {
-  return anomalies.map((anomaly) => ({ ...anomaly, at: given.at(anomaly.ops) }));
+function located(anomalies: readonly Anomaly[], input: Accepted): readonly LocatedAnomaly[] {
+  return anomalies.map((anomaly) => ({ ...anomaly, at: input.at(anomaly.ops) }));
 }
 
 /** A register: the last value written is read. `read`, `write`. */

@@ -1,59 +1,20 @@
 import { describe, expect, it } from 'vitest';
-import type { CheckContext, History, Op } from '../src/index.js';
+import type { History } from '../src/index.js';
 import { coverage, liveness, stats } from './index.js';
+import {
+  NODES,
+  context,
+  op,
+  phase,
+  nemesis,
+  seen,
+  unseen,
+  cut,
+  cutEnd,
+  run,
+  type Event,
+} from './testing/run-events.js';
 import { CONTEXT, history } from './testing/script.js';
-
-type Event = Omit<Op, 'index'>;
-
-const NODES = ['n1', 'n2', 'n3'];
-const context: CheckContext = { ...CONTEXT, nodes: NODES, nemeses: ['partition'] };
-
-/** Client operations from `ms` on, lasting 1 ms. */
-function op(
-  ms: number,
-  process: number,
-  f: string,
-  type: 'ok' | 'fail' | 'info' | 'open',
-  more: Partial<Op> = {},
-): readonly Event[] {
-  const invoke: Event = {
-    time: ms * 1e6,
-    process,
-    type: 'invoke',
-    f,
-    value: 1,
-    node: NODES[process % 3] ?? 'n1',
-    ...more,
-  };
-  return type === 'open' ? [invoke] : [invoke, { ...invoke, time: (ms + 1) * 1e6, type }];
-}
-
-function phase(ms: number, value: string): Event {
-  return { time: ms * 1e6, process: 'runner', type: 'info', f: 'phase', value };
-}
-
-function nemesis(ms: number, f: 'start' | 'stop', value: unknown, name = 'partition'): readonly Event[] {
-  const invoke: Event = { time: ms * 1e6, process: `nemesis/${name}`, type: 'invoke', f, value: null };
-  return [invoke, { ...invoke, type: 'info', value }];
-}
-
-const seen = { observed: true, evidence: 'seen' };
-const unseen = { observed: false, evidence: 'nothing changed' };
-const cut = { kind: 'one', targets: ['n1'] };
-const cutEnd = { ...cut, effect: seen, healed: seen };
-
-function run(finals: readonly Event[], end = 3000): History {
-  return history(
-    phase(0, 'load'),
-    ...op(10, 0, 'write', 'ok'),
-    ...op(20, 1, 'write', 'ok'),
-    ...op(30, 2, 'write', 'ok'),
-    phase(100, 'heal'),
-    phase(200, 'final'),
-    ...finals,
-    phase(end, 'done'),
-  );
-}
 
 describe('liveness', () => {
   it('is given when every node and key is served again within the bound', async () => {
@@ -413,7 +374,7 @@ describe('stats', () => {
     expect((await stats.check(history(...nemesis(0, 'start', cut), ...doubtful), CONTEXT)).anomalies).toEqual([]);
   });
 
-  it('is unknown if a function was tried in earnest and never succeeded, if nothing did, or if nothing was tried', async () => {
+  it('is unknown if a much-tried function never succeeded, if nothing did, or if nothing was tried', async () => {
     const tried = (times: number) =>
       stats.check(
         history(

@@ -29,12 +29,12 @@ export interface Blocks {
 /** What no order whatever can explain: values from nowhere, a value consumed twice, cas that need each other. */
 export function valueFaults(history: Steps, register: Register): readonly Anomaly[] {
   const { steps, versions } = history;
-  const own = register.versions.map((id) => versions[id] as Version);
-  const found = own.flatMap((version) => nowhereFault(version, steps, register) ?? []);
+  const ofRegister = register.versions.map((id) => versions[id] as Version);
+  const found = ofRegister.flatMap((version) => nowhereFault(version, steps, register) ?? []);
   if (register.repeated !== undefined) return found;
   return [
     ...found,
-    ...own.flatMap((version) => consumedTwice(version, steps, register) ?? []),
+    ...ofRegister.flatMap((version) => consumedTwice(version, steps, register) ?? []),
     ...casCycle(history, register),
   ];
 }

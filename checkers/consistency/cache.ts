@@ -85,7 +85,7 @@ function crossed({ steps, versions }: Steps, register: Register, pairs: readonly
     (steps[earlier] as Step).operation,
     (steps[later] as Step).operation,
   ]);
-  const told = pairs.map(({ earlier, later, from, to }) => {
+  const reasons = pairs.map(({ earlier, later, from, to }) => {
     const [a, b] = [steps[earlier] as Step, steps[later] as Step];
     return (
       `after ${showOperation(a.operation)} the same session did ${showOperation(b.operation)}, ` +
@@ -101,7 +101,7 @@ function crossed({ steps, versions }: Steps, register: Register, pairs: readonly
     writes.length === 0 ? '' : ` (Written by: ${writes.map((operation) => showSpan(operation)).join('; ')}.)`;
   return anomalyOf(
     'no-order-of-writes',
-    `${capital([...told, ...start].join('; and '))}: that cannot all be.${sources}`,
+    `${capital([...reasons, ...start].join('; and '))}: that cannot all be.${sources}`,
     [...operations, ...writes],
     register,
   );

@@ -146,7 +146,10 @@ describe('session guarantees', () => {
     const found = judge('0: write x 1 fail', '1: read x 1');
     expect(found.strongest).toEqual([]);
     expect(found.levels['read-your-writes'].anomalies[0]?.message).toMatch(
-      /^read 1 \(#2–#3, process 1\) saw 1, but its only writer, write 1 \(#0–#1, process 0, failed\), had failed, which is to say that it took no effect\./,
+      new RegExp(
+        String.raw`^read 1 \(#2–#3, process 1\) saw 1, but its only writer, write 1 \(#0–#1, ` +
+          String.raw`process 0, failed\), had failed, which is to say that it took no effect\.`,
+      ),
     );
   });
 });

@@ -48,8 +48,8 @@ export function demandGraph({ steps, versions, registers }: Steps, { blocks, of 
       if (initial >= 0) graph.edge(steps.length + initial, head, EDGE.initial);
     }
   });
-  registers.forEach(({ steps: own, repeated }) => {
-    if (repeated === undefined) keepSessionsApart(graph, steps, own, of, blocks);
+  registers.forEach(({ steps: stepIds, repeated }) => {
+    if (repeated === undefined) keepSessionsApart(graph, steps, stepIds, of, blocks);
   });
   return graph;
 }
@@ -61,11 +61,11 @@ export function demandGraph({ steps, versions, registers }: Steps, { blocks, of 
 function keepSessionsApart(
   graph: Digraph,
   steps: Steps['steps'],
-  own: readonly number[],
+  stepIds: readonly number[],
   of: Int32Array,
   blocks: Blocks['blocks'],
 ): void {
-  predecessors(steps, own).forEach((earlier, id) => {
+  predecessors(steps, stepIds).forEach((earlier, id) => {
     const head = blocks[of[id] as number]?.head ?? -1;
     if (earlier >= 0 && of[earlier] !== of[id] && head >= 0)
       graph.edge(steps.length + (of[earlier] as number), head, EDGE.apart);

@@ -36,7 +36,7 @@ export function explainCycle(cycle: readonly number[], graph: Digraph, history: 
   return anomalyOf(
     'no-order-of-operations',
     `Each of these comes before the next, and the last before the first: ${story}.${because}`,
-    teller.told,
+    teller.mentioned,
   );
 }
 
@@ -55,7 +55,7 @@ export function explainExhausted({ steps }: Steps, placed: number, of: number, s
 }
 
 class Teller {
-  readonly told = new Set<Operation>();
+  readonly mentioned = new Set<Operation>();
   readonly #graph: Digraph;
   readonly #history: Steps;
   readonly #blocks: Blocks;
@@ -77,8 +77,8 @@ class Teller {
 
   name({ head, register, members }: Block): string {
     const { steps, versions, registers } = this.#history;
-    const { key, versions: own } = registers[register] as (typeof registers)[number];
-    const value = showValue(versions[head < 0 ? (own[0] as number) : (steps[head] as Step).makes]?.value);
+    const { key, versions: versionIds } = registers[register] as (typeof registers)[number];
+    const value = showValue(versions[head < 0 ? (versionIds[0] as number) : (steps[head] as Step).makes]?.value);
     const more = members.some((id) => steps[id]?.role === 'cas') ? ' (with what cas made of it)' : '';
     return `${head < 0 ? 'the initial value ' : ''}${value}${key === undefined ? '' : ` of ${key}`}${more}`;
   }
@@ -118,8 +118,8 @@ class Teller {
     const { operation } = this.#history.steps[id] as Step;
     const { invoke } = operation;
     const key = invoke.key === undefined ? '' : ` on ${invoke.key}`;
-    if (this.told.has(operation)) return `#${invoke.index}`;
-    this.told.add(operation);
+    if (this.mentioned.has(operation)) return `#${invoke.index}`;
+    this.mentioned.add(operation);
     return `${showCall(operation)}${key}${showOperation(operation).slice(showCall(operation).length)}`;
   }
 }

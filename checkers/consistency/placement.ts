@@ -52,7 +52,7 @@ export class Placement {
     this.#loose = Uint8Array.from(steps, ({ register }) => (registers[register]?.repeated === undefined ? 0 : 1));
     this.#loosely = this.#loose.includes(1);
     this.#latch = new Int32Array(registers.length).fill(NONE);
-    this.#value = Int32Array.from(registers, ({ versions: own }) => own[0] as number);
+    this.#value = Int32Array.from(registers, ({ versions: versionIds }) => versionIds[0] as number);
     for (const { register, root, readers, consumers } of versions) {
       const seen = root ? (readers[0] ?? consumers[0]) : undefined;
       if (seen !== undefined && this.#loose[seen] === 0) this.#latch[register] = blocks.of[seen] as number;

@@ -118,15 +118,15 @@ function keepApart(
 }
 
 /** The last of some blocks of a lane whose place is at most `reach`, other than `self`; -1: none. */
-function lastUpTo(own: readonly number[], place: Int32Array, reach: number, self: number): number {
-  let [low, high] = [0, own.length];
+function lastUpTo(laneBlocks: readonly number[], place: Int32Array, reach: number, self: number): number {
+  let [low, high] = [0, laneBlocks.length];
   while (low < high) {
     const middle = (low + high) >> 1;
-    if ((place[own[middle] as number] as number) <= reach) low = middle + 1;
+    if ((place[laneBlocks[middle] as number] as number) <= reach) low = middle + 1;
     else high = middle;
   }
-  const found = own[low - 1] ?? -1;
-  return found === self ? (own[low - 2] ?? -1) : found;
+  const found = laneBlocks[low - 1] ?? -1;
+  return found === self ? (laneBlocks[low - 2] ?? -1) : found;
 }
 
 /**
@@ -151,12 +151,12 @@ function lanesOf(steps: readonly Step[], blocks: readonly Block[], registers: nu
   for (const b of heads) {
     const { session, certain } = stepOf(b);
     const apart = !certain && final.get(session) !== b;
-    const own = apart ? open() : (bySession.get(session) ?? open());
-    if (!apart) bySession.set(session, own);
-    lane[b] = own;
-    place[b] = ++sizes[own]!;
+    const sessionLane = apart ? open() : (bySession.get(session) ?? open());
+    if (!apart) bySession.set(session, sessionLane);
+    lane[b] = sessionLane;
+    place[b] = ++sizes[sessionLane]!;
     const { register } = blocks[b] as Block;
-    ((lists[own] as (number[] | undefined)[])[register] ??= []).push(b);
+    ((lists[sessionLane] as (number[] | undefined)[])[register] ??= []).push(b);
   }
   return { count: lists.length, lane, place, blocks: lists };
 }

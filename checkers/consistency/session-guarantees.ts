@@ -53,7 +53,9 @@ function inWords(guarantee: Guarantee, { steps }: Steps, register: Register, dem
     if (earlier === later)
       return `${showOperation(a.operation)} made ${showValue(younger.value)} of ${showValue(older.value)}`;
     const b = step(later);
-    return `process ${a.session} ${act(a, older, guarantee !== 'monotonic-writes')} and later ${act(b, younger, guarantee !== 'writes-follow-reads' && guarantee !== 'monotonic-writes')}`;
+    const firstAct = act(a, older, guarantee !== 'monotonic-writes');
+    const secondAct = act(b, younger, guarantee !== 'writes-follow-reads' && guarantee !== 'monotonic-writes');
+    return `process ${a.session} ${firstAct} and later ${secondAct}`;
   };
   const [first, ...rest] = ordered as [Demanded, ...Demanded[]];
   const contrary = rest.map(

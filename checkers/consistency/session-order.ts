@@ -78,11 +78,11 @@ const DEMANDS: Readonly<Record<Guarantee, (demand: Demand, session: Session) => 
  * kept, so that each is demanded once.
  */
 function readYourWrites({ graph, steps, node }: Demand, session: Session): void {
-  const own = session.filter((id) => (steps[id] as Step).certain && (steps[id] as Step).makes >= 0);
-  const place = new Map(own.map((id, i) => [(steps[id] as Step).makes, i]));
+  const certainWrites = session.filter((id) => (steps[id] as Step).certain && (steps[id] as Step).makes >= 0);
+  const place = new Map(certainWrites.map((id, i) => [(steps[id] as Step).makes, i]));
   const ranges = new Ranges(
     graph,
-    own.map((id) => ({ node: node((steps[id] as Step).makes), label: id })),
+    certainWrites.map((id) => ({ node: node((steps[id] as Step).makes), label: id })),
   );
   const demanded = new Map<number, number>();
   let written = 0;

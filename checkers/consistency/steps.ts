@@ -80,14 +80,14 @@ export function stepsOf(operations: readonly Operation[], initial: unknown): Ste
   const numbers = new Map<Key | undefined, number>();
   const versions: GrowingVersion[] = [];
   const versionOf = (register: number, value: unknown): number => {
-    const { byValue, versions: own } = registers[register] as Growing;
+    const { byValue, versions: versionIds } = registers[register] as Growing;
     const name = canonical(value);
     const known = byValue.get(name);
     if (known !== undefined) return known;
     const root = byValue.size === 0;
     versions.push({ register, value: value ?? null, root, writers: [], readers: [], consumers: [], failed: [] });
     byValue.set(name, versions.length - 1);
-    own.push(versions.length - 1);
+    versionIds.push(versions.length - 1);
     return versions.length - 1;
   };
   const registerOf = (key: Key | undefined): number => {
@@ -154,8 +154,8 @@ function callOf({ invoke, completion }: Operation): Call {
   );
 }
 
-function repetition({ versions: own }: Growing, versions: readonly Version[]): string | undefined {
-  for (const id of own) {
+function repetition({ versions: versionIds }: Growing, versions: readonly Version[]): string | undefined {
+  for (const id of versionIds) {
     const { root, writers, value } = versions[id] as Version;
     if (root && writers.length > 0) return `the initial value ${canonical(value)} is written again`;
     if (writers.length > 1) return `the value ${canonical(value)} is written more than once`;
@@ -201,9 +201,9 @@ function numbered(
   return {
     steps,
     versions,
-    registers: registers.map(({ key, versions: own }, i) => {
+    registers: registers.map(({ key, versions: versionIds }, i) => {
       const why = repeated[i];
-      return { key, steps: kept[i] ?? [], versions: own, ...(why === undefined ? {} : { repeated: why }) };
+      return { key, steps: kept[i] ?? [], versions: versionIds, ...(why === undefined ? {} : { repeated: why }) };
     }),
   };
 }

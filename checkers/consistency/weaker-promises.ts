@@ -98,11 +98,8 @@ function budgetFor({ timeLimitMs, memoryLimitBytes = MEMORY_BYTES, clock }: Prom
 }
 
 function implied<L extends Level>(by: string, levels: readonly L[]): Readonly<Record<L, LevelResult>> {
-  const result: LevelResult = {
-    valid: true,
-    summary: `holds, as the history is ${by === 'linearizable' ? by : `${by === 'sequential' ? 'sequentially' : 'cache'} consistent`}`,
-    anomalies: [],
-  };
+  const stronger = by === 'linearizable' ? by : `${by === 'sequential' ? 'sequentially' : 'cache'} consistent`;
+  const result: LevelResult = { valid: true, summary: `holds, as the history is ${stronger}`, anomalies: [] };
   return Object.fromEntries(levels.map((level) => [level, result])) as Record<L, LevelResult>;
 }
 

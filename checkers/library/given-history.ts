@@ -89,33 +89,33 @@ export function acceptHistory(history: GivenHistory, isOperation: IsOperation): 
 }
 
 function acceptEvents(items: readonly unknown[], isOperation: IsOperation): Accepted {
-  const given = items.map((item, i) => eventOf(fieldsOf(item, `event ${i}`, EVENT), i));
+  const parsed = items.map((item, i) => eventOf(fieldsOf(item, `event ${i}`, EVENT), i));
   const names = new Set(
-    given.flatMap(({ process, type, f }) =>
+    parsed.flatMap(({ process, type, f }) =>
       typeof process === 'string' && type === 'invoke' && isNamedClient(process, { type, f }, false, isOperation)
         ? [process]
         : [],
     ),
   );
   if (
-    given.length > 0 &&
-    given.every(({ process, type }) => typeof process === 'string' && (type === 'invoke' || !names.has(process)))
+    parsed.length > 0 &&
+    parsed.every(({ process, type }) => typeof process === 'string' && (type === 'invoke' || !names.has(process)))
   ) {
     throw inputError(
       'event 0',
-      `process: ${JSON.stringify(given[0]?.process)} is a name, and so are all others, none of which completes an ` +
+      `process: ${JSON.stringify(parsed[0]?.process)} is a name, and so are all others, none of which completes an ` +
         'operation of the model',
       'Give every client a whole number. Names are for those that are not judged, such as a nemesis.',
     );
   }
   const numbers = numbersFor(
     names,
-    given.flatMap(({ process }) => (typeof process === 'number' ? [process] : [])),
+    parsed.flatMap(({ process }) => (typeof process === 'number' ? [process] : [])),
   );
   const ops =
     names.size === 0
-      ? given
-      : given.map((op) =>
+      ? parsed
+      : parsed.map((op) =>
           typeof op.process === 'string' ? { ...op, process: numbers.get(op.process) ?? op.process } : op,
         );
   const { operations } = History.from(ops);

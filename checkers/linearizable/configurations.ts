@@ -61,6 +61,13 @@ export class Configurations {
     return this.#data[id * this.stride + field] ?? 0;
   }
 
+  /** The distinct states of the configurations at a step. */
+  statesAt(step: number): readonly number[] {
+    const states = new Set<number>();
+    for (let id = 0; id < this.size; id++) if (this.field(id, STEP) === step) states.add(this.field(id, STATE));
+    return [...states];
+  }
+
   /** Stores the configuration unless one that dominates it is there. Returns its number, or -1. */
   add(from: Int32Array, offset: number): number {
     const step = from[offset + STEP] ?? 0;

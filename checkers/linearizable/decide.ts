@@ -1,9 +1,9 @@
-import { atMost, expired, type Budget } from '../shared/budget.js';
+import { atMost, expired, type Budget, type Limit } from '../shared/budget.js';
 import type { Kinds } from './kinds.js';
 import type { AnyModel } from './models/index.js';
 import type { ObjectHistory } from './object-history.js';
 import { orderOf } from './order.js';
-import { Search, type Limit, type Outcome } from './search.js';
+import { Search, type Outcome } from './search.js';
 import type { States } from './states.js';
 import { classify, layOut, type Classified, type Piece, type Timeline } from './timeline.js';
 

@@ -3,7 +3,8 @@ import { canonical } from '../shared/canonical.js';
 import { eventsOf, listOf, showCall, showOperation, showRefusal, showValue } from '../shared/words.js';
 import type { ModelOp, RegisterRole } from './model.js';
 import { failedOperations, modelOp, operationOf, type ObjectHistory } from './object-history.js';
-import type { BlockEnds as BlockEndNumbers, UniqueChecker, UniqueFault as FaultNumbers } from './unique.js';
+import type { BlockEnds as BlockEndNumbers, UniqueFault as FaultNumbers } from './unique-blocks.js';
+import type { UniqueChecker } from './unique.js';
 
 /** What is wrong, in words, and the operations it takes to see it: they alone are impossible. */
 export interface Explanation {
@@ -60,8 +61,8 @@ export function explainUnique(
     numbers.set(made.operation, op);
     return made;
   };
-  const told = tell(resolved(fault, checker, entry), () => failedOperations(history), roles);
-  const operations = new Set(told.operations);
+  const described = tell(resolved(fault, checker, entry), () => failedOperations(history), roles);
+  const operations = new Set(described.operations);
   const reasons: string[] = [];
   // A Set hands out what is added during the iteration too: what proves an operation may need a proof itself.
   for (const operation of operations) {
@@ -73,9 +74,10 @@ export function explainUnique(
         `as ${showOperation(entry(by).operation)} saw its value`,
     );
   }
-  const message = reasons.length === 0 ? told.anomaly.message : `${told.anomaly.message} (${listOf(reasons, 4)}.)`;
+  const message =
+    reasons.length === 0 ? described.anomaly.message : `${described.anomaly.message} (${listOf(reasons, 4)}.)`;
   return explanation(
-    told.anomaly.kind,
+    described.anomaly.kind,
     message,
     [...operations].sort((a, b) => a.invoke.index - b.invoke.index),
   );

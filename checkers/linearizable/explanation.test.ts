@@ -65,7 +65,7 @@ describe.each(MACHINES)('an explanation, %s of %s', (name, _, machine) => {
   const model = modelOf(name);
   const edited = historyOf(machine as Machine<never>, { maxOps: 9, processes: 5, edited: true });
 
-  it('names operations that are impossible whatever the others did, mostly minimal, and where the order of all ends', () => {
+  it('names a mostly minimal set of impossible operations, and where every order ends', () => {
     const seen = { invalid: 0, minimal: 0, ends: 0 };
     fc.assert(
       fc.property(edited, (ops) => {

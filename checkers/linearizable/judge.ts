@@ -1,5 +1,5 @@
 import { type Anomaly, type Key, type Operation, type OpTable, type Verdict } from '../../src/index.js';
-import { atMost, expired, remainingMs, type Budget } from '../shared/budget.js';
+import { atMost, expired, remainingMs, type Budget, type Limit } from '../shared/budget.js';
 import { count, eventsOf, grouped } from '../shared/words.js';
 import { coreAmong, coreBefore, type Core } from './core.js';
 import { decide, type Context, type Decision } from './decide.js';
@@ -19,9 +19,9 @@ import {
   type Violation,
 } from './object-history.js';
 import { withoutUnseen } from './part.js';
-import type { Limit } from './search.js';
 import { States } from './states.js';
-import { UniqueChecker, type UniqueFault } from './unique.js';
+import type { UniqueFault } from './unique-blocks.js';
+import { UniqueChecker } from './unique.js';
 
 /** Limits and conventions of a check. */
 export interface CheckOptions {

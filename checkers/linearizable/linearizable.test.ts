@@ -302,7 +302,10 @@ describe('words', () => {
       findings: [{ prefix: { completions: 62, of: 93, states: ['8'] } }],
     });
     expect(result.anomalies[0]?.message).toMatch(
-      /these 3 cannot all be right: write 7 \(#60–#61, process 1\), write 8 \(#122–#123, process 1\) and read 7 .* 62 completions before #125 can be put in order/,
+      new RegExp(
+        String.raw`these 3 cannot all be right: write 7 \(#60–#61, process 1\), write 8 \(#122–#123, ` +
+          String.raw`process 1\) and read 7 .* 62 completions before #125 can be put in order`,
+      ),
     );
     expect(result.anomalies[0]?.ops).toEqual([60, 61, 122, 123, 124, 125]);
   });

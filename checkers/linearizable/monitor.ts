@@ -1,4 +1,5 @@
 import {
+  canonical,
   FaultlineError,
   isClientOp,
   NS_PER_MS,
@@ -12,12 +13,11 @@ import {
   type Key,
   type Op,
   type ProcessId,
-  canonical,
 } from '../../src/index.js';
+import { CHECK_EVERY } from '../shared/budget.js';
 import { count, listOf } from '../shared/words.js';
 import { checkTable } from './check.js';
 import type { AnyModel } from './models/index.js';
-import { CHECK_EVERY } from './search.js';
 
 export interface MonitorOptions {
   /** State of an object that nothing was done to; undefined: the model's own. */

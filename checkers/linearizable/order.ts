@@ -1,3 +1,4 @@
+import { MOVE, PARENT, STEP, type Configurations } from './configurations.js';
 import type { Kinds } from './kinds.js';
 import { IMPOSSIBLE, type States } from './states.js';
 import type { Timeline } from './timeline.js';
@@ -72,4 +73,20 @@ export function orderOf(way: Way, line: Timeline, kinds: Kinds, states: States, 
     for (; step < until; welcome()) complete(line.returns[step++] as number);
   }
   return order.map(({ op, state }) => ({ op, state }));
+}
+
+/** The way to `final`, the configuration that completes an order; without one, to the last one at step `deepest`. */
+export function wayTo(visited: Configurations, deepest: number, final: Int32Array | undefined): Way {
+  const [steps, moves]: [number[], number[]] = [[], []];
+  let id = visited.size - 1;
+  if (final !== undefined) {
+    steps.push(final[STEP] as number);
+    moves.push(final[MOVE] as number);
+    id = final[PARENT] as number;
+  } else while (id >= 0 && visited.field(id, STEP) !== deepest) id--;
+  for (; id >= 0; id = visited.field(id, PARENT)) {
+    steps.push(visited.field(id, STEP));
+    moves.push(visited.field(id, MOVE));
+  }
+  return { start: -2 - (moves.at(-1) as number), steps: steps.reverse(), moves: moves.reverse() };
 }

@@ -1,9 +1,8 @@
-import { getHeapStatistics } from 'node:v8';
-import { expired, type Budget } from '../shared/budget.js';
+import { CHECK_EVERY, limitHit, type Budget, type Limit } from '../shared/budget.js';
 import { Configurations, MASKS, MOVE, PARENT, STATE, STEP, UNSEEN, USES } from './configurations.js';
 import { Foresight } from './foresight.js';
 import type { Kinds } from './kinds.js';
-import type { Way } from './order.js';
+import { wayTo, type Way } from './order.js';
 import { Reach } from './reach.js';
 import { IMPOSSIBLE, type States } from './states.js';
 import { WORD, type Timeline } from './timeline.js';
@@ -12,14 +11,6 @@ import { Uses } from './uses.js';
 /** How far a search came: an order was found, there is none, it stopped deepening, or a limit was hit. */
 export type Outcome = 'valid' | 'invalid' | 'stalled' | Limit;
 
-/** What ended a search: its time, its memory, or what Node allows for objects. */
-export type Limit = 'time' | 'memory' | 'heap';
-
-/** What Node allows for objects, whatever the memory limit, and how much of it a search may fill. */
-const HEAP_BYTES = getHeapStatistics().heap_size_limit;
-const HEAP_SHARE = 0.6;
-/** Configurations between two looks at the limits. */
-export const CHECK_EVERY = 256;
 /**
  * Tiers of moves: the operation that must come now; what enables it, blind writes after others, indeterminate ones
  * last; the rest in the same order.
@@ -136,7 +127,8 @@ export class Search {
         this.#progressAt = this.#visited.size;
       }
       if (this.#visited.size % CHECK_EVERY === 0) {
-        const limit = this.#limitHit(budget);
+        const objectBytes = this.#states.bytes + this.#uses.bytes;
+        const limit = limitHit(budget, objectBytes, this.#visited.bytes + this.#stack.byteLength);
         if (limit !== undefined) return limit;
       }
       if (this.#visited.size - this.#progressAt > stallAfter && this.#depth > 0) return 'stalled';
@@ -146,28 +138,12 @@ export class Search {
 
   /** States seen at the deepest step. */
   deepestStates(): readonly number[] {
-    const states = new Set<number>();
-    for (let id = 0; id < this.#visited.size; id++)
-      if (this.#visited.field(id, STEP) === this.deepest) states.add(this.#visited.field(id, STATE));
-    return [...states];
+    return this.#visited.statesAt(this.deepest);
   }
 
   /** The way to the order that was found (after `valid`), or to one of the deepest configurations. See orderOf. */
   way(): Way {
-    const visited = this.#visited;
-    const found = (this.#at[STEP] as number) === this.#line.returns.length;
-    const [steps, moves]: [number[], number[]] = [[], []];
-    let id = visited.size - 1;
-    if (found) {
-      steps.push(this.#at[STEP] as number);
-      moves.push(this.#at[MOVE] as number);
-      id = this.#at[PARENT] as number;
-    } else while (id >= 0 && visited.field(id, STEP) !== this.deepest) id--;
-    for (; id >= 0; id = visited.field(id, PARENT)) {
-      steps.push(visited.field(id, STEP));
-      moves.push(visited.field(id, MOVE));
-    }
-    return { start: -2 - (moves.at(-1) as number), steps: steps.reverse(), moves: moves.reverse() };
+    return wayTo(this.#visited, this.deepest, this.#at[STEP] === this.#line.returns.length ? this.#at : undefined);
   }
 
   #leftState(): number {
@@ -253,13 +229,12 @@ export class Search {
     const { kind, classes } = this.#line;
     const states = this.#states;
     const state = this.#at[STATE] as number;
-    const wanted = kind[target] as number;
-    const candidates = this.#candidates;
+    const targetKind = kind[target] as number;
     const found = this.#findCandidates();
     let count = 0;
     const unseen = this.#at[UNSEEN] === 1;
     for (let i = 0; i < found; i++) {
-      const op = candidates[i] as number;
+      const op = this.#candidates[i] as number;
       if (unseen && this.#overwrites[kind[op] as number] === 1) continue;
       const next = states.step(state, kind[op] as number);
       if (next === IMPOSSIBLE) continue;
@@ -268,7 +243,7 @@ export class Search {
       this.#tiers[count++] =
         op === target
           ? 0
-          : (states.step(next, wanted) !== IMPOSSIBLE ? 1 : 4) + (this.#overwrites[kind[op] as number] as number);
+          : (states.step(next, targetKind) !== IMPOSSIBLE ? 1 : 4) + (this.#overwrites[kind[op] as number] as number);
     }
     const step = this.#at[STEP] as number;
     const vector = this.#at[USES] as number;
@@ -282,7 +257,7 @@ export class Search {
       if (used >= from.length || (from[used] as number) > step) continue;
       this.#moves[count] = -1 - i;
       this.#nexts[count] = next;
-      this.#tiers[count++] = states.step(next, wanted) !== IMPOSSIBLE ? 3 : 6;
+      this.#tiers[count++] = states.step(next, targetKind) !== IMPOSSIBLE ? 3 : 6;
     }
     return count;
   }
@@ -421,12 +396,5 @@ export class Search {
       const op = returns[this.#cursor] as number;
       open[slot[op] as number] = op;
     }
-  }
-
-  #limitHit(budget: Budget): Limit | undefined {
-    const objects = this.#states.bytes + this.#uses.bytes;
-    if (objects > HEAP_SHARE * HEAP_BYTES) return 'heap';
-    if (objects + this.#visited.bytes + 4 * this.#stack.length > budget.memoryBytes) return 'memory';
-    return expired(budget) ? 'time' : undefined;
   }
 }

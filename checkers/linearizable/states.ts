@@ -151,6 +151,6 @@ export class States {
  */
 function sizeOf(state: unknown, key: string): number {
   if (typeof state === 'string') return STATE_BYTES;
-  const own = Array.isArray(state) ? 8 * state.length : 0;
-  return STATE_BYTES + key.length + own + (typeof state === 'object' ? OBJECT_BYTES : 0);
+  const elementBytes = Array.isArray(state) ? 8 * state.length : 0;
+  return STATE_BYTES + key.length + elementBytes + (typeof state === 'object' ? OBJECT_BYTES : 0);
 }

@@ -1,3 +1,4 @@
+import { getHeapStatistics } from 'node:v8';
 import { NS_PER_MS, realClock, type Clock } from '../../src/index.js';
 
 /** What a check may still spend. A limit that is hit makes a verdict unknown, never false. */
@@ -9,6 +10,15 @@ export interface Budget {
   /** The limits in words, for the summary: `30 s`. */
   readonly timeMs: number;
 }
+
+/** What ended a search: its time, its memory, or what Node allows for objects. */
+export type Limit = 'time' | 'memory' | 'heap';
+
+/** What Node allows for objects, whatever the memory limit, and how much of it a search may fill. */
+const HEAP_BYTES = getHeapStatistics().heap_size_limit;
+const HEAP_SHARE = 0.6;
+/** Configurations that a search visits between two calls of limitHit. */
+export const CHECK_EVERY = 256;
 
 /** A budget that starts now. */
 export function budgetOf(
@@ -35,4 +45,11 @@ export function expired(budget: Budget): boolean {
 /** Milliseconds left, at least 0. */
 export function remainingMs(budget: Budget): number {
   return Math.max(0, (budget.deadline - budget.clock.now()) / NS_PER_MS);
+}
+
+/** The limit that a search has reached, if any. Typed arrays lie outside Node's heap. */
+export function limitHit(budget: Budget, objectBytes: number, arrayBytes: number): Limit | undefined {
+  if (objectBytes > HEAP_SHARE * HEAP_BYTES) return 'heap';
+  if (objectBytes + arrayBytes > budget.memoryBytes) return 'memory';
+  return expired(budget) ? 'time' : undefined;
 }

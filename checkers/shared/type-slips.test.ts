@@ -112,10 +112,10 @@ describe('a client that changes the types of values is suspected:', () => {
       'does the client return numbers as text?',
     ],
   ])('%s, %j', async (model, lines, expected) => {
-    const [valid, told] = await judged('linearizable', model, script(...lines));
+    const [valid, report] = await judged('linearizable', model, script(...lines));
     expect(valid).toBe(false);
-    expect(told).toContain(expected);
-    expect(told.split('does the client')).toHaveLength(2);
+    expect(report).toContain(expected);
+    expect(report.split('does the client')).toHaveLength(2);
     const { anomalies, explained } = checkLinearizable(script(...lines), model);
     expect(anomalies[0]?.message).toContain(expected);
     expect(explained.map(({ message }) => message)).toEqual(anomalies.map(({ message }) => message));
@@ -169,9 +169,9 @@ describe('a client that changes the types of values is suspected:', () => {
     ['kv', ['0 put "3"', '0 ok null', '0 get null', '0 ok 3'], 'text as numbers'],
     ['multi-register', ['0 txn [["r",1,null]]', '0 ok [["r","1",null]]'], 'numbers as text'],
   ])('%s, %j: then nothing is decided', async (model, lines, types) => {
-    const [valid, told] = await judged('linearizable', model, script(...lines));
+    const [valid, report] = await judged('linearizable', model, script(...lines));
     expect(valid).toBe('unknown');
-    expect(told).toContain(`does the client return ${types}?`);
+    expect(report).toContain(`does the client return ${types}?`);
   });
 });
 
@@ -189,9 +189,9 @@ describe('a client is not suspected', () => {
       ['0 write 1', '0 ok "1"', '0 write 2', '0 ok "2"', '0 read null', '0 ok 1'],
     ],
   ])('%s', async (_, model, lines) => {
-    const [valid, told] = await judged('linearizable', model, script(...lines));
+    const [valid, report] = await judged('linearizable', model, script(...lines));
     expect(valid).toBe(false);
-    expect(told).not.toContain('does the client');
+    expect(report).not.toContain('does the client');
   });
 
   it('of an answer that the model would not know in any type', async () => {

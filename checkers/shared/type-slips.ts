@@ -15,7 +15,7 @@ const DONE: Readonly<Record<string, string>> = {
 };
 
 /** What was done with a value that was given to the system; undefined: none such was. */
-type Given = (value: unknown) => string | undefined;
+type Origins = (value: unknown) => string | undefined;
 
 /**
  * Adds the likely cause to an anomaly of a history, if there is one besides the system: a client that returns numbers
@@ -25,14 +25,14 @@ export function typeSlips(
   table: OpTable,
   initial: unknown,
 ): <A extends Pick<Anomaly, 'message' | 'ops'>>(anomaly: A) => A {
-  let given: Given | undefined;
+  let originOf: Origins | undefined;
   return (anomaly) => {
-    given ??= givenIn(table, initial);
+    originOf ??= originsIn(table, initial);
     for (const row of rowsOf(anomaly.ops, table)) {
       for (const seen of partsOf(valueOf(table.values, table.result[row] as number, table.result2[row] as number))) {
-        if (seen !== null && given(seen) !== undefined) continue;
+        if (seen !== null && originOf(seen) !== undefined) continue;
         for (const meant of otherTypesOf(seen)) {
-          const how = given(meant);
+          const how = originOf(meant);
           if (how !== undefined) return { ...anomaly, message: withCause(anomaly.message, seen, meant, how) };
         }
       }
@@ -76,7 +76,7 @@ function withCause(message: string, seen: unknown, meant: unknown, how: string):
   );
 }
 
-function givenIn(table: OpTable, initial: unknown): Given {
+function originsIn(table: OpTable, initial: unknown): Origins {
   const { size, names, f, values, argument, argument2 } = table;
   const done = names.map((name) => DONE[name] ?? (name === 'propose' ? 'proposed' : 'written'));
   /**

@@ -14,16 +14,24 @@ const MAX_SEARCHED = 1000;
  * refusal too: Jepsen's clients record it that way.
  */
 const REFUSALS: Readonly<Record<string, RegExp>> = {
-  cas: /^$|mismatch|not.?match|did.?not.?succeed|precondition|condition.*failed|compar|differ|not.?equal|(wrong|unexpected|current).?value|\bexpected.*(found|got|was|is)\b|key.?not.?found|^(not.?found|conflict|409|412)$/i,
-  acquire:
-    /^$|^(locked|taken|owned|in.?use)$|^held|(?<!(database|table|file).)(already|is|lock).?(held|locked|taken|owned|acquired)|not.?(acquired|granted)/i,
+  cas: anyOf(
+    /^$|mismatch|not.?match|did.?not.?succeed|precondition|condition.*failed|compar|differ|not.?equal/,
+    /(wrong|unexpected|current).?value|\bexpected.*(found|got|was|is)\b/,
+    /key.?not.?found|^(not.?found|conflict|409|412)$/,
+  ),
+  acquire: anyOf(
+    /^$|^(locked|taken|owned|in.?use)$|^held/,
+    /(?<!(database|table|file).)(already|is|lock).?(held|locked|taken|owned|acquired)|not.?(acquired|granted)/,
+  ),
   release: /^$|^free$|not.?(held|locked|acquired|granted|(the.|lock.)?(owner|holder))|held.by/i,
   dequeue: /^$|^(empty|exhausted|nothing)$|(queue|is|was).?empty|no.?(element|message|item|job)/i,
   pop: /^$|^(empty|exhausted|nothing)$|(stack|is|was).?empty|no.?(element|item)/i,
   'extract-min': /^$|^(empty|exhausted|nothing)$|(queue|heap|is|was).?empty|no.?(element|item)/i,
   add: /exists|duplicate|^(present|there)$|(already|was|is).?(there|present|added|a.?member)/i,
-  remove:
-    /^$|^(absent|missing|not.?found|does.?not.?exist)$|not.?(there|present|a.?member)|(element|member|item|value).*(not.?found|not.?exist)/i,
+  remove: anyOf(
+    /^$|^(absent|missing|not.?found|does.?not.?exist)$|not.?(there|present|a.?member)/,
+    /(element|member|item|value).*(not.?found|not.?exist)/,
+  ),
 };
 
 /** The operations of one name, none of which was answered. */
@@ -126,8 +134,13 @@ function canBeWrong(table: OpTable, model: SequentialModel<unknown>): boolean {
     if (outcome[row] !== OUTCOME.ok) continue;
     const name = names[f[row] as number] as string;
     const answer = ignored.includes(name) ? undefined : valueOf(values, result[row] as number, result2[row] as number);
-    const given = valueOf(values, argument[row] as number, argument2[row] as number);
-    if (!model.blind({ f: name, argument: given, known: true, result: answer })) return true;
+    const argumentValue = valueOf(values, argument[row] as number, argument2[row] as number);
+    if (!model.blind({ f: name, argument: argumentValue, known: true, result: answer })) return true;
   }
   return false;
+}
+
+/** Matches what any of the patterns matches, ignoring case. */
+function anyOf(...patterns: readonly RegExp[]): RegExp {
+  return new RegExp(patterns.map(({ source }) => source).join('|'), 'i');
 }

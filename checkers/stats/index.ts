@@ -51,10 +51,10 @@ function check(history: History, { models = [] }: CheckContext): CheckResult {
       '; ',
     ),
     anomalies: [
-      ...unanswered.map(({ f, attempts, operations: own }) => ({
+      ...unanswered.map(({ f, attempts, operations: attempted }) => ({
         kind: 'never-succeeded',
         message: `${f} was tried ${count(attempts, 'time')} and never succeeded, so it was not tested.`,
-        ops: firstOf(own),
+        ops: firstOf(attempted),
       })),
       ...(doubtful.length === 0
         ? []

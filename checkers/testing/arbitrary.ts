@@ -95,9 +95,9 @@ function eventsOf(
   let fresh = 100;
   return ends.map(({ i, end }, index): Op => {
     const { f, value, result, outcome } = drafts[i] as Draft;
-    const wanted = calls[i]?.process ?? 0;
+    const preferred = calls[i]?.process ?? 0;
     if (!end) {
-      processes[i] = busy.has(wanted) ? fresh++ : wanted;
+      processes[i] = busy.has(preferred) ? fresh++ : preferred;
       busy.set(processes[i] ?? 0, i);
     } else if (outcome === 'ok' || outcome === 'fail') busy.delete(processes[i] ?? 0);
     const type = end ? (outcome === 'none' ? 'info' : outcome) : 'invoke';

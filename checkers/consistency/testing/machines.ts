@@ -127,8 +127,8 @@ class Machine {
   }
 
   see(lane: number, key: number): unknown {
-    const own = (this.#buffers.get(lane) ?? []).findLast((entry) => entry.key === key);
-    if (own !== undefined) return own.value;
+    const buffered = (this.#buffers.get(lane) ?? []).findLast((entry) => entry.key === key);
+    if (buffered !== undefined) return buffered.value;
     const { name, log } = this.#place(lane, key);
     return log.slice(0, this.#positions.get(name) ?? 0).findLast((entry) => entry.key === key)?.value ?? null;
   }

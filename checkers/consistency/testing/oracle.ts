@@ -8,12 +8,12 @@ export function oracle(level: Level, operations: readonly Operation[], initial: 
   const keys = [...new Set(counted.map((op) => op.invoke.key))].map((key) =>
     counted.filter((op) => op.invoke.key === key),
   );
-  if (level === 'cache') return keys.every((own) => possible(own, initial));
-  return keys.every((own) =>
-    subsets(own.filter((op) => !known(op))).some((happened) =>
+  if (level === 'cache') return keys.every((ofKey) => possible(ofKey, initial));
+  return keys.every((ofKey) =>
+    subsets(ofKey.filter((op) => !known(op))).some((happened) =>
       ordered(
         level,
-        own.filter((op) => known(op) || happened.includes(op)),
+        ofKey.filter((op) => known(op) || happened.includes(op)),
         initial,
       ),
     ),

@@ -28,10 +28,10 @@ export function microOpsOf(
 /** Whether a transaction's answer is the list that it was given, but for values read. */
 export function answersWhatWasAsked(argument: unknown, result: unknown, changes?: readonly string[]): boolean {
   const asked = microOpsOf(argument, changes);
-  const told = microOpsOf(result, changes);
+  const answered = microOpsOf(result, changes);
   return (
     asked !== undefined &&
-    told?.length === asked.length &&
-    told.every(([f, key], i) => isRead(f) === isRead(asked[i]?.[0]) && canonical(key) === canonical(asked[i]?.[1]))
+    answered?.length === asked.length &&
+    answered.every(([f, key], i) => isRead(f) === isRead(asked[i]?.[0]) && canonical(key) === canonical(asked[i]?.[1]))
   );
 }

@@ -228,8 +228,8 @@ describe('operations that a model does not know', () => {
     ['register', ['0 Write 3', '0 ok 3'], 'It knows read (null -> the value'],
     ['mutex', ['0 acquire 1', '1 launch 1'], 'No built-in model knows all operations of this history.'],
   ])('of a %s: %j is answered by naming those that do', (name, lines, hint) => {
-    const told = expect.objectContaining({ hint: expect.stringContaining(hint) as string }) as Error;
-    expect(() => checkOperations(operationsOf(script(...lines)), name, LIMITS)).toThrow(told);
+    const errorWithHint = expect.objectContaining({ hint: expect.stringContaining(hint) as string }) as Error;
+    expect(() => checkOperations(operationsOf(script(...lines)), name, LIMITS)).toThrow(errorWithHint);
   });
 });
 

@@ -71,8 +71,8 @@ export const fencedMutex: Model<Fenced> = {
   },
   init: (initial) => ({ token: null, last: tokenIn(initial) ?? -Infinity }),
   complaint: (op) => {
-    const given = op.f === 'acquire' ? op.result : released(op);
-    if ((given ?? null) === null || tokenIn(given) !== undefined) return undefined;
+    const tokenValue = op.f === 'acquire' ? op.result : released(op);
+    if ((tokenValue ?? null) === null || tokenIn(tokenValue) !== undefined) return undefined;
     return op.f === 'acquire'
       ? 'a granted acquire answers its token, an integer, or null'
       : 'the value of a release is a token, [token] or null';
@@ -85,9 +85,9 @@ export const fencedMutex: Model<Fenced> = {
       return granted > last ? { token: granted, last: granted } : undefined;
     }
     if (token === null) return undefined;
-    const given = tokenIn(released(op));
-    if (given === undefined || given === token) return { token: null, last };
-    return token === undefined && given >= last ? { token: null, last: given } : undefined;
+    const releasedToken = tokenIn(released(op));
+    if (releasedToken === undefined || releasedToken === token) return { token: null, last };
+    return token === undefined && releasedToken >= last ? { token: null, last: releasedToken } : undefined;
   },
   key: ({ token, last }) => `${token === undefined ? '?' : String(token)} ${last}`,
   show: ({ token, last }) => (token === null ? `free, last token ${last}` : `held with token ${token ?? 'unknown'}`),

@@ -11,12 +11,12 @@ export const uniqueIds: Model<readonly string[]> = {
   description: 'A generator of identifiers: no two are alike.',
   operations: { generate: 'anything -> the identifier' },
   init: (initial) => (Array.isArray(initial) ? initial.map(canonical).sort() : []),
-  step: (given, op) => {
-    if (op.result === undefined) return given;
+  step: (issued, op) => {
+    if (op.result === undefined) return issued;
     const id = canonical(op.result);
-    return given.includes(id) ? undefined : [...given, id].sort();
+    return issued.includes(id) ? undefined : [...issued, id].sort();
   },
-  key: (given) => given.join(','),
+  key: (issued) => issued.join(','),
   // One of which the answer is not known can always have been given another identifier.
   observes: (op) => !op.known,
   quick: uniqueIdsQuick,

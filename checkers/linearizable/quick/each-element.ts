@@ -22,24 +22,24 @@ export function eachElement(history: ObjectHistory, initial: unknown, set: Model
   const elements = new Map<number, number[]>();
   for (let op = 0; op < history.size; op++) {
     const id = argumentId(history, op);
-    const own = elements.get(id);
+    const ofElement = elements.get(id);
     if (history.f[op] === read) reads.push(op);
-    else if (own === undefined) elements.set(id, [op]);
-    else own.push(op);
+    else if (ofElement === undefined) elements.set(id, [op]);
+    else ofElement.push(op);
   }
   if (reads.length * elements.size > MOST_VIEWS) return notApplicable('the set is often read as a whole');
   const shown = new Map<unknown, ReadonlySet<string>>();
-  const given = new Set(Array.isArray(initial) ? initial.map((element) => history.values.id(element)) : []);
-  for (const [id, own] of elements) {
+  const initialIds = new Set(Array.isArray(initial) ? initial.map((element) => history.values.id(element)) : []);
+  for (const [id, ofElement] of elements) {
     const element = history.values.value(id);
     const model = reads.length === 0 ? set : memberOf(set, element, shown);
     const kinds = new Kinds(model, history.values);
-    const operations = [...own, ...reads].sort((a, b) => a - b);
+    const operations = [...ofElement, ...reads].sort((a, b) => a - b);
     const part = partOf(history, operations, () => true);
-    const context = { model, initial: given.has(id) ? [element] : [], kinds, states: new States(model, kinds) };
+    const context = { model, initial: initialIds.has(id) ? [element] : [], kinds, states: new States(model, kinds) };
     const decision = decide(part, context, budget, false);
     if (decision.valid === 'unknown') return notApplicable('a limit was hit');
-    const first = own[0] as number;
+    const first = ofElement[0] as number;
     if (!decision.valid) {
       return invalid(TOGETHER, `${showOp(history, first)} and the others on this element have no order.`, operations);
     }

@@ -89,9 +89,9 @@ function contentsOf(
     made.to.push(to);
     made.priority.push(made.priorities[value] as number | bigint);
   };
-  const given = Array.isArray(initial) ? (initial as readonly unknown[]) : [];
-  for (const [i, element] of given.entries()) {
-    const position = 2 * (i - given.length);
+  const initialElements = Array.isArray(initial) ? (initial as readonly unknown[]) : [];
+  for (const [i, element] of initialElements.entries()) {
+    const position = 2 * (i - initialElements.length);
     add(values.id(element), position, position + 1);
   }
   const element = new Int32Array(size).fill(NONE);

@@ -42,7 +42,8 @@ export function fencedQuick(history: ObjectHistory, initial: unknown): Quick {
   const [ended, begun] = pair;
   return invalid(
     'tokens-against-time',
-    `By their tokens ${showOp(history, begun)} comes before ${showOp(history, ended)}, but that had ended before it began.`,
+    `By their tokens ${showOp(history, begun)} comes before ${showOp(history, ended)}, ` +
+      `but that had ended before it began.`,
     involved(grants, pair),
   );
 }
@@ -102,6 +103,6 @@ function addReleases(history: ObjectHistory, grants: readonly Grant[]): Quick | 
 
 /** Two operations, and those of the grants that they belong to. */
 function involved(grants: readonly Grant[], pair: readonly number[]): readonly number[] {
-  const own = grants.filter(({ acquire, release }) => pair.includes(acquire) || pair.includes(release));
-  return [...pair, ...own.flatMap(({ acquire, release }) => [acquire, release])];
+  const ofPair = grants.filter(({ acquire, release }) => pair.includes(acquire) || pair.includes(release));
+  return [...pair, ...ofPair.flatMap(({ acquire, release }) => [acquire, release])];
 }

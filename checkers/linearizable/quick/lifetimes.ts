@@ -50,17 +50,17 @@ export type Refusal = Exclude<Quick, { kind: 'valid' }>;
  * too early.
  */
 export function lifetimesOf(history: ObjectHistory, initial: unknown, words: Words): Lifetimes | Refusal {
-  const given = Array.isArray(initial) ? (initial as readonly unknown[]) : [];
+  const initialElements = Array.isArray(initial) ? (initial as readonly unknown[]) : [];
   const ids = new ElementIds(history.values, history.size);
-  const insert: number[] = given.map(() => -1);
-  if (given.some((value) => value === null || value === undefined))
+  const insert: number[] = initialElements.map(() => -1);
+  if (initialElements.some((value) => value === null || value === undefined))
     return notApplicable('null was there from the beginning');
-  if (!given.every((value, element) => ids.setValue(value, element)))
+  if (!initialElements.every((value, element) => ids.setValue(value, element)))
     return notApplicable('an element was there twice from the beginning');
   const reason = readInsertions(history, words, ids, insert);
   if (reason !== undefined) return notApplicable(reason);
   const remove = new Int32Array(insert.length).fill(-1);
-  const rest: Rest = { start: 2 * given.length, empties: [], open: [] };
+  const rest: Rest = { start: 2 * initialElements.length, empties: [], open: [] };
   return readRemovals(history, words, ids, insert, remove, rest) ?? boundsOf(history, words, insert, remove, rest);
 }
 

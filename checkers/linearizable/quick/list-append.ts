@@ -35,7 +35,7 @@ interface List {
 interface Dealing {
   found: number;
   /** Undefined for an element that was appended more than once and never read. */
-  readonly own: (Append | undefined)[];
+  readonly appended: (Append | undefined)[];
 }
 
 /**
@@ -169,12 +169,12 @@ class Lists {
     const dealings = new Map<List, Dealing>();
     for (const [f, name, value] of (result ?? []) as readonly MicroOp[]) {
       const list = this.#listOf(name);
-      const dealing = dealings.get(list) ?? { found: NONE, own: [] };
+      const dealing = dealings.get(list) ?? { found: NONE, appended: [] };
       dealings.set(list, dealing);
       if (isRead(f)) {
         const fault = this.#faultOf(op, list, dealing, (value ?? []) as readonly unknown[]);
         if (fault !== undefined) return fault;
-      } else dealing.own.push(list.byElement.get(this.#elements.id(value)));
+      } else dealing.appended.push(list.byElement.get(this.#elements.id(value)));
     }
     for (const [list, { found }] of dealings) {
       if (found === NONE) continue;
@@ -194,7 +194,7 @@ class Lists {
     dealing: Dealing,
     read: readonly unknown[],
   ): Quick | undefined {
-    const { own, found } = dealing;
+    const { appended, found } = dealing;
     const who = showOp(this.#history, op);
     const list = showValue(name);
     const differs = read.findIndex(
@@ -206,8 +206,8 @@ class Lists {
         `${who} and ${showOp(this.#history, reader)} read lists in ${list} of which neither begins with the other.`,
         [op, reader],
       );
-    const there = read.length - own.length;
-    if (own.some((append, i) => append === undefined || order[there + i] !== append))
+    const there = read.length - appended.length;
+    if (appended.some((append, i) => append === undefined || order[there + i] !== append))
       return invalid('internal', `${who} does not read at the end of ${list} what it has just appended.`, [op]);
     if (found !== NONE && found !== there)
       return invalid('internal', `${who} reads ${list} twice and finds different elements of others.`, [op]);

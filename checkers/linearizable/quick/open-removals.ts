@@ -42,9 +42,10 @@ export function decide(history: ObjectHistory, lifetimes: Lifetimes, container: 
   if (lifetimes.open.length === 0) return found();
   const left = [...lifetimes.remove.keys()].filter((element) => (lifetimes.remove[element] as number) < 0);
   for (const sure of [true, false]) {
-    const given = assign(history, lifetimes, left, container.before(left, sure));
-    if (sure && given.tooMany !== undefined) return tooMany(history, lifetimes, given.tooMany, container.words);
-    if (container.judge(given.lifetimes) === undefined) return { kind: 'valid' };
+    const assignment = assign(history, lifetimes, left, container.before(left, sure));
+    if (sure && assignment.tooMany !== undefined)
+      return tooMany(history, lifetimes, assignment.tooMany, container.words);
+    if (container.judge(assignment.lifetimes) === undefined) return { kind: 'valid' };
   }
   const first = beganAt(history, lifetimes, 0);
   const goesFrom = Int32Array.from(lifetimes.goesFrom);
@@ -129,10 +130,13 @@ function tooMany(
       texts.slice(lost.length, lost.length + seen.length),
       texts.slice(lost.length + seen.length),
     ].map((part) => listOf(part));
-    return `${elements.length === 1 ? 'An element was never' : `${elements.length} elements were never`} ${removed} and yet must have been gone before others: ${parts[0]}; see ${parts[1]}. ${
+    const subject = elements.length === 1 ? 'An element was' : `${elements.length} elements were`;
+    const unknown = `${remove} of unknown outcome`;
+    const begun =
       removals.length === 0
-        ? `No ${remove} of unknown outcome had begun by then`
-        : `Only ${count(removals.length, `${remove} of unknown outcome`, `operations ${remove} of unknown outcome`)} had begun by then: ${parts[2]}`
-    }.`;
+        ? `No ${unknown} had begun by then`
+        : `Only ${count(removals.length, unknown, `operations ${unknown}`)} had begun by then: ${parts[2]}`;
+    const evidence = `${parts[0]}; see ${parts[1]}`;
+    return `${subject} never ${removed} and yet must have been gone before others: ${evidence}. ${begun}.`;
   });
 }

@@ -6,7 +6,7 @@ import { checkOperations } from '../check.js';
 const LIMITS = { timeLimitMs: 20_000, memoryLimitBytes: 2 ** 29 };
 
 /** What is said of a history of the lock k1, whose events are a second apart. */
-function told(
+function anomaliesOf(
   ...lines: readonly string[]
 ): readonly { readonly kind: string; readonly message: string; readonly ops: readonly number[] }[] {
   const ops = script(...lines).map((op) => ({
@@ -24,7 +24,7 @@ function told(
 
 describe('a lock that is held twice is told in the words of locks', () => {
   it('with who has it, since when, and until when at least', () => {
-    expect(told('2 acquire 7', '2 ok 7', '6 acquire 8', '6 ok 8', '2 release 7', '2 ok 7')).toEqual([
+    expect(anomaliesOf('2 acquire 7', '2 ok 7', '6 acquire 8', '6 ok 8', '2 release 7', '2 ok 7')).toEqual([
       {
         kind: 'double-grant',
         message:
@@ -36,25 +36,36 @@ describe('a lock that is held twice is told in the words of locks', () => {
   });
 
   it('when both asked at the same time, and when one came and went meanwhile', () => {
-    const [first] = told('2 acquire 7', '6 acquire 8', '6 ok 8', '2 ok 7');
+    const [first] = anomaliesOf('2 acquire 7', '6 acquire 8', '6 ok 8', '2 ok 7');
     expect(first?.message).toMatch(
-      /^Two clients held k1 at once: process 6 acquired it as 8 at #2 .* and never released it; process 2 acquired it as 7 at #3/,
+      new RegExp(
+        '^Two clients held k1 at once: process 6 acquired it as 8 ' +
+          'at #2 .* and never released it; process 2 acquired it as 7 at #3',
+      ),
     );
-    const [second] = told('2 acquire 7', '2 ok 7', '6 acquire 8', '6 info 8', '14 release 8', '14 ok 8');
+    const [second] = anomaliesOf('2 acquire 7', '2 ok 7', '6 acquire 8', '6 info 8', '14 release 8', '14 ok 8');
     expect(second?.message).toMatch(
-      /^Two clients held k1 at once: process 2 acquired it as 7 .* and never released it; process 14 released it as 8 at #5/,
+      new RegExp(
+        '^Two clients held k1 at once: process 2 acquired it as ' +
+          '7 .* and never released it; process 14 released it as 8 at #5',
+      ),
     );
   });
 
   it('when it was the same client that had lost it', () => {
-    expect(told('2 acquire 7', '2 ok 7', '2 release 7', '2 fail 7', '2 acquire 9', '2 ok 9')[0]?.message).toMatch(
-      /^k1 was granted twice with no release between: process 2 acquired it as 7 .* never released it: its release was refused at #3 \(3.000 s\); process 2 acquired it as 9 at #5/,
+    expect(
+      anomaliesOf('2 acquire 7', '2 ok 7', '2 release 7', '2 fail 7', '2 acquire 9', '2 ok 9')[0]?.message,
+    ).toMatch(
+      new RegExp(
+        '^k1 was granted twice with no release between: process 2 acquired it as 7 .* never ' +
+          String.raw`released it: its release was refused at #3 \(3.000 s\); process 2 acquired it as 9 at #5`,
+      ),
     );
   });
 });
 
 it('what is wrong otherwise is told in general words', () => {
-  expect(told('2 release 7', '2 ok 7')).toMatchObject([{ kind: 'not-linearizable' }]);
+  expect(anomaliesOf('2 release 7', '2 ok 7')).toMatchObject([{ kind: 'not-linearizable' }]);
 });
 
 it.each<[string, readonly string[]]>([
@@ -76,5 +87,5 @@ it.each<[string, readonly string[]]>([
     ],
   ],
 ])('nobody is accused after %s', (_, lines) => {
-  expect(told(...lines)).toEqual([]);
+  expect(anomaliesOf(...lines)).toEqual([]);
 });

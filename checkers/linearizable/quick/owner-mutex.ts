@@ -45,16 +45,20 @@ function certainEnds(history: ObjectHistory): Int32Array {
   for (let op = size - 1; op >= 0; op--) {
     if (f[op] !== release) continue;
     const owner = argumentId(history, op);
-    const own = releases.get(owner);
-    if (own === undefined) releases.set(owner, [op]);
-    else own.push(op);
+    const ownerReleases = releases.get(owner);
+    if (ownerReleases === undefined) releases.set(owner, [op]);
+    else ownerReleases.push(op);
   }
   const ends = new Int32Array(size).fill(PENDING);
   for (let op = 0; op < size; op++) {
-    const own = f[op] === release ? undefined : releases.get(argumentId(history, op));
-    while (own !== undefined && own.length > 0 && (ret[own.at(-1) as number] as number) < (inv[op] as number))
-      own.pop();
-    const next = own?.at(-1);
+    const ownerReleases = f[op] === release ? undefined : releases.get(argumentId(history, op));
+    while (
+      ownerReleases !== undefined &&
+      ownerReleases.length > 0 &&
+      (ret[ownerReleases.at(-1) as number] as number) < (inv[op] as number)
+    )
+      ownerReleases.pop();
+    const next = ownerReleases?.at(-1);
     if (next !== undefined) ends[op] = inv[next] as number;
   }
   return ends;
@@ -78,13 +82,13 @@ function heldTwice(history: ObjectHistory, holder: number, other: number, end: n
  * That the owner tried to release the lock after all, and was told that it has it no more; nothing if it did not try.
  */
 function refusal({ table, key, argument, row }: ObjectHistory, holder: number): string {
-  const own = row[holder] as number;
-  for (let other = own + 1; other < table.size; other++) {
-    const isOwn =
+  const holderRow = row[holder] as number;
+  for (let other = holderRow + 1; other < table.size; other++) {
+    const isByHolder =
       table.outcome[other] === OUTCOME.fail &&
       table.argument[other] === argument[holder] &&
       table.keys[table.key[other] as number] === key;
-    if (!isOwn || table.names[table.f[other] as number] !== 'release') continue;
+    if (!isByHolder || table.names[table.f[other] as number] !== 'release') continue;
     const { completion } = table.operation(other);
     if (completion?.error?.code === 'not-held') return `: its release was refused at ${at(completion)}`;
   }

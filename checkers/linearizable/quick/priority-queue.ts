@@ -58,14 +58,14 @@ export function quickPriorityQueue(history: ObjectHistory, initial: unknown): Qu
 function prioritiesOf(
   { argument, argument2, values }: ObjectHistory,
   { count, insert }: Lifetimes,
-  given: readonly unknown[],
+  initialElements: readonly unknown[],
 ): Float64Array | undefined {
   const priorities = new Array<number | bigint>(count);
   for (let element = 0; element < count; element++) {
     const op = insert[element] as number;
     // The initial elements are first, and none of them was left out.
     const priority = priorityOf(
-      op < 0 ? given[element] : valueOf(values, argument[op] as number, argument2[op] as number),
+      op < 0 ? initialElements[element] : valueOf(values, argument[op] as number, argument2[op] as number),
     );
     if (priority === undefined) return undefined;
     priorities[element] = priority;

@@ -83,7 +83,8 @@ function additionsOf(history: ObjectHistory): Additions | Quick {
     const why =
       resultId(history, op) === no
         ? `${refused} but had ended before the first that can have added it began: ${showOp(history, first)}.`
-        : `${showOp(history, first)} found that the element was new, but ${showOp(history, op)} had ended before it began.`;
+        : `${showOp(history, first)} found that the element was new, ` +
+          `but ${showOp(history, op)} had ended before it began.`;
     return invalid('wrong-answer', why, [op, first]);
   }
   return { ids, ops, again };

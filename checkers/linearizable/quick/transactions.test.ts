@@ -20,11 +20,11 @@ type Store = Readonly<Record<string, unknown>>;
 /** What a transaction reads and leaves. */
 function carryOut(store: Store, value: unknown): { readonly result: readonly Micro[]; readonly state: Store } {
   const state = { ...store };
-  const result = (value as readonly Micro[]).map(([f, key, given]): Micro => {
-    if (f === 'append') state[key] = [...((state[key] ?? []) as readonly unknown[]), given];
-    else if (f === 'w') state[key] = given;
+  const result = (value as readonly Micro[]).map(([f, key, argument]): Micro => {
+    if (f === 'append') state[key] = [...((state[key] ?? []) as readonly unknown[]), argument];
+    else if (f === 'w') state[key] = argument;
     else return [f, key, state[key] ?? null];
-    return [f, key, given];
+    return [f, key, argument];
   });
   return { result, state };
 }

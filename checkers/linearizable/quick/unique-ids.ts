@@ -9,11 +9,11 @@ import { invalid, LocalIds, NONE, notApplicable, resultId, startsFilled, showOp 
 export function uniqueIdsQuick(history: ObjectHistory, initial: unknown): Quick {
   if (startsFilled(initial)) return notApplicable('identifiers had been given before');
   const ids = new LocalIds(history);
-  const given: number[] = [];
+  const firstOpById: number[] = [];
   for (let op = 0; op < history.size; op++) {
     const id = resultId(history, op);
     if (id === NONE) continue;
-    const first = given[ids.find(id)];
+    const first = firstOpById[ids.find(id)];
     if (first !== undefined) {
       return invalid(
         'duplicate-id',
@@ -21,7 +21,7 @@ export function uniqueIdsQuick(history: ObjectHistory, initial: unknown): Quick 
         [first, op],
       );
     }
-    given[ids.of(id)] = op;
+    firstOpById[ids.of(id)] = op;
   }
   return { kind: 'valid' };
 }
