@@ -151,6 +151,15 @@ describe.each(MACHINES)('watching a %s, %s', (model, _kind, machine) => {
   });
 });
 
+it('judges a list as it was returned, even if the client changes it later', () => {
+  const monitor = new LinearizabilityMonitor(modelOf('append-list'));
+  const list: unknown[] = [];
+  for (const op of script('0 read null', '0 ok []', '0 append 5', '0 ok null')) {
+    if (op.index === 2) list.push(5);
+    expect(monitor.observe(op.index === 1 ? { ...op, value: list } : op)).toBeUndefined();
+  }
+});
+
 it('follows a crowded key', () => {
   expect(reported(CROWDED, 'counter')).toEqual({ at: firstInvalid(CROWDED, 'counter'), givenUp: 0 });
 });

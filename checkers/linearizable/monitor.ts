@@ -3,6 +3,7 @@ import {
   FaultlineError,
   isClientOp,
   NS_PER_MS,
+  parseJson,
   realClock,
   TableBuilder,
   type Anomaly,
@@ -94,7 +95,7 @@ export class LinearizabilityMonitor implements HistoryMonitor {
 
   observe(op: Op): Anomaly | undefined {
     if (this.provenAt !== undefined) return undefined;
-    if (isClientOp(op)) this.#record(op);
+    if (isClientOp(op)) this.#record(snapshot(op));
     const { index, time } = this.#lastCheck;
     const credit = CREDIT.perEvent * (op.index - index) + (CREDIT.perMs * (op.time - time)) / NS_PER_MS;
     const isDue = op.process === 'runner' || (op.type !== 'invoke' && credit >= this.#changedEvents);
@@ -189,6 +190,11 @@ export class LinearizabilityMonitor implements HistoryMonitor {
     this.#keptEvents -= events.length;
     this.#givenUp.set(key, reason);
   }
+}
+
+/** The event as it is now: a client may go on changing a list or object that it has returned. */
+function snapshot(op: Op): Op {
+  return typeof op.value === 'object' && op.value !== null ? { ...op, value: parseJson(canonical(op.value)) } : op;
 }
 
 /**
