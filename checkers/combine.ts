@@ -9,7 +9,7 @@ import {
   type History,
   type Verdict,
 } from '../src/index.js';
-import { unlessMistyped } from './linearizable/mistyped.js';
+import { unlessMistyped } from './linearizable/validate.js';
 
 /** What came of one checker: a verdict, or a crash of the tool, which is no verdict. */
 export type CheckerOutcome =

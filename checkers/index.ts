@@ -15,7 +15,7 @@ export { judge, type CheckerOutcome, type Judgement } from './combine.js';
 export { append, counter } from './linearizable/lists-and-counters.js';
 export { coverage } from './coverage/index.js';
 export * from './linearizable/index.js';
-export { unlessMistyped } from './linearizable/mistyped.js';
+export { unlessMistyped } from './linearizable/validate.js';
 export { liveness } from './liveness/index.js';
 export { lost } from './lost/index.js';
 export { evidenceIn, unjudgedWords, type Evidence } from './stats/evidence.js';

@@ -1,5 +1,4 @@
-import { FaultlineError, isClientOp, type Key, type Operation } from '../../src/index.js';
-import { canonical } from '../shared/canonical.js';
+import { canonical, FaultlineError, isClientOp, type Key, type Operation } from '../../src/index.js';
 
 /** An operation that certainly happened, or an indeterminate one that may have to be placed. */
 export interface Step {

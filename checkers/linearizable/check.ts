@@ -2,10 +2,9 @@ import { mergeVerdicts, tableOf, type CheckResult, type Clock, type Operation, t
 import { budgetOf } from '../shared/budget.js';
 import { typeSlips } from '../shared/type-slips.js';
 import { count, listOf } from '../shared/words.js';
-import { ignoredResults, resultsOf } from './entries.js';
+import { ignoredResults, resultsOf, objectsOf, type ObjectHistory } from './object-history.js';
 import { inOrder, Judge, type CheckOptions, type Judged, type KeyFinding } from './judge.js';
 import { modelOf, type AnyModel } from './models/index.js';
-import { objectsOf, type ObjectHistory } from './object-history.js';
 import { assertOperations } from './validate.js';
 
 /** The same as checkTable, for operations as objects. */

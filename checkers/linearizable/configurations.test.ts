@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Configurations, MASKS, STATE, STEP, USES } from './configurations.js';
-import { Uses } from './uses.js';
+import { Configurations, MASKS, STATE, STEP, USES, Uses } from './configurations.js';
 
 function configuration(fields: {
   readonly step?: number;
@@ -59,5 +58,31 @@ describe('a visited configuration', () => {
     for (let step = 0; step < 3000; step++)
       expect(store.add(configuration({ step, state: step % 7, used: 0 }), 0)).toBe(-1);
     expect(store.field(2999, STEP)).toBe(2999);
+  });
+});
+
+import fc from 'fast-check';
+
+describe.each([
+  ['few classes, counted by one number', [5, 5, 5]],
+  ['many, counted by texts', Array.from({ length: 40 }, () => 99)],
+] as const)('uses of %s', (_, sizes) => {
+  const steps = fc.array(fc.nat({ max: sizes.length - 1 }), { maxLength: 5 });
+
+  it('have one number for equal counts, in whatever order they came about, and others for others', () => {
+    const uses = new Uses(sizes);
+    const run = (path: readonly number[]): number =>
+      path.reduce((vector, index) => uses.plusOne(vector, index), uses.none);
+    const counts = (path: readonly number[]): readonly number[] =>
+      sizes.map((_size, index) => path.filter((other) => other === index).length);
+    fc.assert(
+      fc.property(steps, steps, (a, b) => {
+        expect(run(a)).toBe(run(a.toReversed()));
+        expect(run(a) === run(b)).toBe(String(counts(a)) === String(counts(b)));
+        expect(sizes.map((_size, index) => uses.of(run(a), index))).toEqual(counts(a));
+        expect(uses.atMost(run(a), run(b))).toBe(counts(a).every((n, index) => n <= (counts(b)[index] ?? 0)));
+      }),
+      { numRuns: 500 },
+    );
   });
 });

@@ -4,10 +4,9 @@ import { budgetOf } from '../shared/budget.js';
 import { operationsOf } from '../testing/arbitrary.js';
 import { longRun, registerService, stringService, type Service } from '../testing/long-run.js';
 import { decide } from './decide.js';
-import { ignoredResults } from './entries.js';
+import { ignoredResults, objectsOf } from './object-history.js';
 import { Kinds } from './kinds.js';
 import { modelOf } from './models/index.js';
-import { objectsOf } from './object-history.js';
 import { States } from './states.js';
 
 const CALLS = 600;

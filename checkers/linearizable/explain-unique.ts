@@ -1,5 +1,4 @@
-import { type Anomaly, type Operation } from '../../src/index.js';
-import { canonical } from '../shared/canonical.js';
+import { canonical, type Anomaly, type Operation } from '../../src/index.js';
 import { eventsOf, listOf, showCall, showOperation, showRefusal, showValue } from '../shared/words.js';
 import type { ModelOp, RegisterRole } from './model.js';
 import { failedOperations, modelOp, operationOf, type ObjectHistory } from './object-history.js';

@@ -1,15 +1,15 @@
 import { tableOf, type Key, type Operation } from '../../src/index.js';
 import type { Budget } from '../shared/budget.js';
-import { showCall } from '../shared/words.js';
+import { showCall, count, eventsOf, listOf, showOperation } from '../shared/words.js';
 import { orderOfSome, type Core } from './core.js';
 import { searchOf, type Context, type Stuck } from './decide.js';
-import { ignoredResults } from './entries.js';
+import { ignoredResults, objectsOf, operationOf, type ObjectHistory, TOGETHER } from './object-history.js';
 import { Kinds } from './kinds.js';
-import { objectsOf, operationOf, type ObjectHistory } from './object-history.js';
 import { orderOf } from './order.js';
 import { States } from './states.js';
 import { classify } from './timeline.js';
 import { UniqueChecker } from './unique.js';
+import type { Explanation } from './explain-unique.js';
 
 /** Why a key is not linearizable, as data to be drawn: for results.json and the interactive view. */
 export interface Explained {
@@ -73,7 +73,7 @@ const PATIENCE = 20_000;
 const MOST_WITHOUT = 12;
 
 /** What is known of an operation of an explanation. */
-export function explainedOperation(operation: Operation): ExplainedOperation {
+function explainedOperation(operation: Operation): ExplainedOperation {
   const { invoke, completion } = operation;
   const type = completion?.type;
   const node = completion?.node ?? invoke.node;
@@ -310,4 +310,33 @@ function endOf({ stuck, completions }: Ending, shown: Shown, blames: boolean): P
     ...(blames ? { blocked: shown.id(stuck.op) } : {}),
     prefix: { end: shown.end(stuck.op), completions: stuck.steps, of: completions, order, states: stuck.states },
   };
+}
+
+/**
+ * Says which operations cannot all be right, and how far the history can be put in order. No operation is singled out:
+ * the one at which a search ends may have answered rightly, and an earlier one wrongly.
+ */
+export function explainCore(history: ObjectHistory, core: Core | undefined, ending?: Ending): Explanation {
+  const operations = core?.operations.map((op) => operationOf(history, op)) ?? [];
+  const end = ending === undefined ? undefined : operationOf(history, ending.stuck.op).completion?.index;
+  const what = core === undefined ? 'No order of the operations explains their results.' : inWords(operations, core);
+  const before = count(ending?.stuck.steps ?? 0, 'completion');
+  const where =
+    end === undefined ? '' : ` ${before} before #${end} can be put in order, but not with the one at #${end}.`;
+  const ops = core === undefined && end !== undefined ? [end] : eventsOf(operations);
+  return { anomaly: { kind: TOGETHER, message: what + where, ops }, operations };
+}
+
+function inWords(operations: readonly Operation[], { minimal, onTimeSince }: Core): string {
+  const names = listOf(operations.map(showOperation));
+  const anyway =
+    onTimeSince === undefined
+      ? 'Whatever came of the other operations,'
+      : 'Unless another operation took effect after it had ended,';
+  if (operations.length === 1) return `${anyway} this one is impossible: ${names}.`;
+  const [all, alone] =
+    operations.length === 2
+      ? ['these two cannot both be right', 'Each of them could be without the other.']
+      : [`these ${operations.length} cannot all be right`, 'Without any one of them the rest could be.'];
+  return `${anyway} ${all}: ${names}.${minimal ? ` ${alone}` : ''}`;
 }

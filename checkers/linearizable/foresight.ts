@@ -1,8 +1,7 @@
-import { MASKS, STATE, STEP, UNSEEN, USES } from './configurations.js';
+import { MASKS, STATE, STEP, UNSEEN, USES, type Uses } from './configurations.js';
 import type { Kinds } from './kinds.js';
 import type { States } from './states.js';
 import { WORD, type Timeline } from './timeline.js';
-import type { Uses } from './uses.js';
 
 const NONE = -1;
 

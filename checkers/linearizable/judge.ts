@@ -1,15 +1,14 @@
-import { type Anomaly, type Key, type Operation, type OpTable, type Verdict } from '../../src/index.js';
+import type { Anomaly, Key, Operation, OpTable, Verdict } from '../../src/index.js';
 import { atMost, expired, remainingMs, type Budget, type Limit } from '../shared/budget.js';
 import { count, eventsOf, grouped } from '../shared/words.js';
 import { coreAmong, coreBefore, type Core } from './core.js';
 import { decide, type Context, type Decision } from './decide.js';
-import { explainCore } from './explain-search.js';
+import { explainCore, explainedByCore, explainedByOperations, type Ending, type Explained } from './explanation.js';
 import { explainUnique } from './explain-unique.js';
-import { firstInvalidPrefix, prefixOf } from './prefix.js';
+import { firstInvalidPrefix, prefixOf, withoutUnseen } from './part.js';
 import { staleReads, staleWords } from './stale-reads.js';
-import { explainedByCore, explainedByOperations, type Ending, type Explained } from './explanation.js';
 import { Kinds } from './kinds.js';
-import { type AnyModel } from './models/index.js';
+import type { AnyModel } from './models/index.js';
 import {
   operationOf,
   TOGETHER,
@@ -18,7 +17,6 @@ import {
   type Results,
   type Violation,
 } from './object-history.js';
-import { withoutUnseen } from './part.js';
 import { States } from './states.js';
 import type { UniqueFault } from './unique-blocks.js';
 import { UniqueChecker } from './unique.js';

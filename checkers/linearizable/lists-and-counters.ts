@@ -15,7 +15,7 @@ import {
 import { budgetOf, remainingMs } from '../shared/budget.js';
 import { count, listOf } from '../shared/words.js';
 import { checkOperations } from './check.js';
-import { resultsOf } from './entries.js';
+import { resultsOf } from './object-history.js';
 import { inOrder } from './judge.js';
 import { modelOf } from './models/index.js';
 

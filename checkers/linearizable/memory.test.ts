@@ -5,14 +5,13 @@ import { tableOf } from '../../src/index.js';
 import { budgetOf } from '../shared/budget.js';
 import { operationsOf } from '../testing/arbitrary.js';
 import { script } from '../testing/script.js';
-import { Configurations, STEP } from './configurations.js';
+import { Configurations, STEP, Uses } from './configurations.js';
 import { searchOf } from './decide.js';
 import { Kinds } from './kinds.js';
 import { modelOf } from './models/index.js';
 import { objectsOf } from './object-history.js';
 import { States } from './states.js';
 import { classify } from './timeline.js';
-import { Uses } from './uses.js';
 
 setFlagsFromString('--expose-gc');
 const collect = runInNewContext('gc') as () => void;

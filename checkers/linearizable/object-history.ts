@@ -1,5 +1,6 @@
 import { OUTCOME, valueOf, type Key, type Operation, type OpTable, type ValueTable } from '../../src/index.js';
 import type { ModelOp } from './model.js';
+import type { AnyModel } from './models/index.js';
 
 /** Position of a completion that is not known: after everything. */
 export const PENDING = 2 ** 31 - 1;
@@ -180,4 +181,23 @@ function fill(table: OpTable, objects: readonly ObjectHistory[], silent: Uint8Ar
     object.argument[op] = table.argument[row] as number;
     object.argument2[op] = table.argument2[row] as number;
   }
+}
+
+/**
+ * Whether the answers of the model's `echoes` are results: not if each of them only repeats its argument, as Jepsen's
+ * clients do. Decided over a whole history, so that a broken service cannot pass for one that echoes on a single key.
+ */
+export function resultsOf(table: OpTable, model: AnyModel): Results {
+  const echoes = table.names.map((name) => model.echoes?.includes(name) === true);
+  if (!echoes.includes(true)) return 'judge';
+  for (let row = 0; row < table.size; row++) {
+    if (table.outcome[row] !== OUTCOME.ok || echoes[table.f[row] as number] !== true) continue;
+    if (table.argument[row] !== table.result[row] || table.argument2[row] !== table.result2[row]) return 'judge';
+  }
+  return 'ignore';
+}
+
+/** Names of operations whose results are not to be judged. */
+export function ignoredResults(model: AnyModel, results: Results): readonly string[] {
+  return [...(model.silent ?? []), ...(results === 'ignore' ? (model.echoes ?? []) : [])];
 }

@@ -2,11 +2,9 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { messageOf } from '../../src/index.js';
 import { Judge } from './judge.js';
 import { budgetOf } from '../shared/budget.js';
-import { ignoredResults } from './entries.js';
+import { ignoredResults, objectsOf } from './object-history.js';
 import { modelOf } from './models/index.js';
-import { objectsOf } from './object-history.js';
-import type { SearchAnswer, SearchTask } from './parallel.js';
-import { tableOfShared } from './shared-table.js';
+import { type SearchAnswer, type SearchTask, tableOfShared } from './parallel.js';
 
 /** A thread of checkInParallel: takes one object after the other until none is left. */
 function work(

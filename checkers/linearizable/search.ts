@@ -1,12 +1,11 @@
 import { CHECK_EVERY, limitHit, type Budget, type Limit } from '../shared/budget.js';
-import { Configurations, MASKS, MOVE, PARENT, STATE, STEP, UNSEEN, USES } from './configurations.js';
+import { Configurations, MASKS, MOVE, PARENT, STATE, STEP, UNSEEN, USES, Uses } from './configurations.js';
 import { Foresight } from './foresight.js';
 import type { Kinds } from './kinds.js';
 import { wayTo, type Way } from './order.js';
 import { Reach } from './reach.js';
 import { IMPOSSIBLE, type States } from './states.js';
 import { WORD, type Timeline } from './timeline.js';
-import { Uses } from './uses.js';
 
 /** How far a search came: an order was found, there is none, it stopped deepening, or a limit was hit. */
 export type Outcome = 'valid' | 'invalid' | 'stalled' | Limit;

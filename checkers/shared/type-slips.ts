@@ -1,5 +1,4 @@
-import { isNumber, OUTCOME, parseJson, valueOf, type Anomaly, type OpTable } from '../../src/index.js';
-import { canonical } from './canonical.js';
+import { canonical, isNumber, OUTCOME, parseJson, valueOf, type Anomaly, type OpTable } from '../../src/index.js';
 import { showValue } from './words.js';
 
 /** What was done with a value that an operation took, by its name. What it answered only confirms that. */

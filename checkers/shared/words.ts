@@ -1,5 +1,4 @@
-import type { Operation } from '../../src/index.js';
-import { canonical } from './canonical.js';
+import { canonical, type Operation } from '../../src/index.js';
 
 /** Longest text of a value in a sentence, characters. */
 const VALUE_LENGTH = 60;

@@ -1,5 +1,5 @@
 import { OUTCOME, valueOf, type Operation, type OpTable, type SequentialModel } from '../../src/index.js';
-import { ignoredResults, resultsOf } from '../linearizable/entries.js';
+import { ignoredResults, resultsOf } from '../linearizable/object-history.js';
 import { reasonOf } from '../shared/figures.js';
 import { count, listOf } from '../shared/words.js';
 

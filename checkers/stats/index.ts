@@ -1,4 +1,6 @@
 import {
+  anyInForce,
+  faultsOf,
   tableOf,
   type CheckContext,
   type Checker,
@@ -6,7 +8,6 @@ import {
   type History,
   type Operation,
 } from '../../src/index.js';
-import { faultsOf, inForce } from '../shared/faults.js';
 import { groupBy, latenciesOf, outcomesOf, type Latencies, type Outcomes } from '../shared/figures.js';
 import { count } from '../shared/words.js';
 import { because, evidenceIn, unansweredWords, unjudgedWords } from './evidence.js';
@@ -72,7 +73,7 @@ function check(history: History, { models = [] }: CheckContext): CheckResult {
       total,
       byFunction: eachFigures(byFunction),
       byNode: eachFigures(groupBy(operations, ({ invoke }) => invoke.node)),
-      duringFaults: figures(operations.filter(({ invoke }) => inForce(faults, invoke.time))),
+      duringFaults: figures(operations.filter(({ invoke }) => anyInForce(faults, invoke.time))),
       errors: errorCounts(operations),
     },
   };

@@ -1,4 +1,4 @@
-import { canonical } from '../../shared/canonical.js';
+import { canonical } from '../../../src/index.js';
 import type { Model } from '../model.js';
 import { appendListQuick } from '../quick/append-list.js';
 

@@ -40,7 +40,7 @@ export const counterModel: Model<Total> = {
 };
 
 /** The total that a number of a history stands for: equal ones are the same. */
-export function totalOf(number: number): Total {
+function totalOf(number: number): Total {
   return wholeNumber(number) ?? Number(Number(number).toPrecision(DIGITS));
 }
 
@@ -56,3 +56,21 @@ export function sumOf(a: Total, b: Total): Total {
 function isWhole(total: Total): boolean {
   return typeof total === 'bigint' || Number.isInteger(total);
 }
+
+/** A counter that only grows (a G-counter): nothing negative is added, so that totals never go down. */
+export const growOnlyCounter: Model<Total> = {
+  ...counterModel,
+  name: 'grow-only-counter',
+  description: 'A counter that only grows: additions of numbers that are not negative, reads of the total.',
+  operations: {
+    read: 'null -> the total; null counts as 0',
+    add:
+      'a number that is not negative -> the new total, or anything else; ' +
+      'not judged if every add only repeats its number',
+  },
+  complaint: (op) =>
+    counterModel.complaint?.(op) ??
+    (op.f === 'add' && (op.argument as number) < 0
+      ? 'a counter that only grows takes no negative numbers; the model counter does'
+      : undefined),
+};

@@ -1,9 +1,15 @@
 import { FaultlineError } from '../../../src/index.js';
 import type { Model } from '../model.js';
 import { appendList } from './append-list.js';
-import { appendString } from './append-string.js';
-import { counterModel } from './counter.js';
-import { moreModels } from './more.js';
+import { appendString, kv } from './append-string.js';
+import { counterModel, growOnlyCounter } from './counter.js';
+import { consensus } from './consensus.js';
+import { listAppend } from './list-append.js';
+import { multiRegister } from './multi-register.js';
+import { fencedMutex, mutex, ownerMutex } from './mutex.js';
+import { fifoQueue, unorderedQueue } from './queue.js';
+import { setModel } from './set.js';
+import { uniqueIds } from './unique-ids.js';
 import { priorityQueue } from './priority-queue.js';
 import { casRegister, register } from './register.js';
 import { stack } from './stack.js';
@@ -19,7 +25,18 @@ export const models: Readonly<Record<string, AnyModel>> = Object.fromEntries(
     opaque(appendString),
     opaque(appendList),
     opaque(counterModel),
-    ...moreModels,
+    fifoQueue,
+    unorderedQueue,
+    setModel,
+    growOnlyCounter,
+    mutex,
+    ownerMutex,
+    fencedMutex,
+    uniqueIds,
+    multiRegister,
+    listAppend,
+    kv,
+    consensus,
     opaque(stack),
     opaque(priorityQueue),
   ].map((model) => [model.name, model]),

@@ -1,8 +1,8 @@
-import { canonical } from '../../shared/canonical.js';
+import { canonical } from '../../../src/index.js';
 import type { Model, ModelOp } from '../model.js';
 import { beginsWith, child, elements, emptyList, holds, type ListNode } from './append-list.js';
 import { listAppendQuick } from '../quick/list-append.js';
-import { sourcesOf } from '../quick/sources.js';
+import { sourcesOf } from '../quick/transactions.js';
 import { answersWhatWasAsked, isRead, microOpsOf, type MicroOp } from './micro-ops.js';
 
 const CHANGES = ['append'];

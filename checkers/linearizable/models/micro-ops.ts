@@ -1,4 +1,4 @@
-import { canonical } from '../../shared/canonical.js';
+import { canonical } from '../../../src/index.js';
 
 /** One step of a transaction: read or write, a key, a value. */
 export type MicroOp = readonly [string, unknown, unknown?];

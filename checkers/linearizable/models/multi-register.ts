@@ -1,7 +1,7 @@
-import { canonical } from '../../shared/canonical.js';
+import { canonical } from '../../../src/index.js';
 import type { Model } from '../model.js';
 import { multiRegisterQuick } from '../quick/multi-register.js';
-import { sourcesOf } from '../quick/sources.js';
+import { sourcesOf } from '../quick/transactions.js';
 import { answersWhatWasAsked, isRead, microOpsOf, type MicroOp } from './micro-ops.js';
 
 /** Registers by the text of their key; texts of values. Those that hold the value that all begin with are left out. */

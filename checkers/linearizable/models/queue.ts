@@ -1,4 +1,4 @@
-import { canonical } from '../../shared/canonical.js';
+import { canonical } from '../../../src/index.js';
 import type { Model, ModelOp } from '../model.js';
 import { firstInFirstOut, leastFirst } from '../quick/disciplines.js';
 import { replayEqual } from '../quick/equal-elements.js';

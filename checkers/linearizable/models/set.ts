@@ -1,7 +1,10 @@
-import { canonical } from '../../shared/canonical.js';
+import { canonical } from '../../../src/index.js';
 import type { Model, ModelOp } from '../model.js';
 import { eachElement } from '../quick/each-element.js';
-import { setQuick } from '../quick/set.js';
+import type { ObjectHistory, Quick } from '../object-history.js';
+import { membersQuick } from '../quick/set-members.js';
+import { readsQuick } from '../quick/set-reads.js';
+import { nameOf, notApplicable, startsFilled } from '../quick/shared.js';
 
 /**
  * A set, as the sorted texts of its elements. Initial state: a list. An answer of add or remove that is not true or
@@ -48,4 +51,21 @@ function sameElements(set: readonly string[], read: readonly unknown[]): boolean
   if (set.length !== read.length) return false;
   const sorted = read.map(canonical).sort();
   return set.every((element, i) => element === sorted[i]);
+}
+
+/**
+ * Sets, in time linear in the operations and the sizes of whole reads. If there is nothing but additions and whole
+ * reads, the reads order everything; without whole reads every element is an object of its own. Anything else is left
+ * to a search.
+ */
+function setQuick(history: ObjectHistory, initial: unknown): Quick {
+  if (startsFilled(initial)) return notApplicable('it was filled at the start');
+  const [read, remove, contains] = [nameOf(history, 'read'), nameOf(history, 'remove'), nameOf(history, 'contains')];
+  let [reads, others] = [false, false];
+  for (const f of history.f) {
+    if (f === read) reads = true;
+    else if (f === remove || f === contains) others = true;
+  }
+  if (!others) return readsQuick(history);
+  return reads ? notApplicable('whole reads beside removals or questions for one element') : membersQuick(history);
 }

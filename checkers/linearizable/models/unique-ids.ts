@@ -1,6 +1,8 @@
-import { canonical } from '../../shared/canonical.js';
+import { canonical } from '../../../src/index.js';
 import type { Model } from '../model.js';
-import { uniqueIdsQuick } from '../quick/unique-ids.js';
+import { showValue } from '../../shared/words.js';
+import type { ObjectHistory, Quick } from '../object-history.js';
+import { invalid, LocalIds, NONE, notApplicable, resultId, startsFilled, showOp } from '../quick/shared.js';
 
 /**
  * A generator of identifiers, no two alike; the state is those it gave. Initial state: a list of identifiers already
@@ -21,3 +23,27 @@ export const uniqueIds: Model<readonly string[]> = {
   observes: (op) => !op.known,
   quick: uniqueIdsQuick,
 };
+
+/**
+ * Identifiers, exactly, in linear time: valid if and only if no two answers are equal. If they all differ, any order
+ * will do; one that is not known may have been another one still.
+ */
+function uniqueIdsQuick(history: ObjectHistory, initial: unknown): Quick {
+  if (startsFilled(initial)) return notApplicable('identifiers had been given before');
+  const ids = new LocalIds(history);
+  const firstOpById: number[] = [];
+  for (let op = 0; op < history.size; op++) {
+    const id = resultId(history, op);
+    if (id === NONE) continue;
+    const first = firstOpById[ids.find(id)];
+    if (first !== undefined) {
+      return invalid(
+        'duplicate-id',
+        `${showValue(history.values.value(id))} was given twice: ${showOp(history, first)} and ${showOp(history, op)}.`,
+        [first, op],
+      );
+    }
+    firstOpById[ids.of(id)] = op;
+  }
+  return { kind: 'valid' };
+}

@@ -1,5 +1,5 @@
+import { canonical } from '../../../src/index.js';
 import type { Budget } from '../../shared/budget.js';
-import { canonical } from '../../shared/canonical.js';
 import { decide } from '../decide.js';
 import { Kinds } from '../kinds.js';
 import type { Model } from '../model.js';

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Op } from '../../../src/index.js';
 import { operationsOf } from '../../testing/arbitrary.js';
-import { bruteObject } from '../../testing/brute-object.js';
+import { bruteObject } from '../../testing/brute-force.js';
 import { longRun, type Service } from '../../testing/long-run.js';
 import { script } from '../../testing/script.js';
 import { anyHistory, historyColumns } from '../../testing/stack-machines.js';

@@ -1,10 +1,10 @@
+import { ValueTable } from '../../../src/index.js';
 import type { Digraph } from '../../shared/digraph.js';
-import { Interner } from '../../shared/canonical.js';
 import { showValue } from '../../shared/words.js';
 import { isRead, type MicroOp } from '../models/micro-ops.js';
 import { modelOp, PENDING, TOGETHER, type ObjectHistory, type Quick } from '../object-history.js';
 import { invalid, NONE, notApplicable, showOp } from './shared.js';
-import { timeGraph } from './time-graph.js';
+import { timeGraph } from './transactions.js';
 
 /** An element that a transaction appends. */
 interface Append {
@@ -53,8 +53,8 @@ export function listAppendQuick(history: ObjectHistory): Quick {
 
 class Lists {
   readonly #history: ObjectHistory;
-  readonly #elements = new Interner();
-  readonly #names = new Interner();
+  readonly #elements = new ValueTable();
+  readonly #names = new ValueTable();
   /** By number of the name. */
   readonly #lists: List[] = [];
   /** By operation: 1 if it certainly happened. */
@@ -131,7 +131,7 @@ class Lists {
     const order: Append[] = [];
     const reads = (): string => `${showOp(this.#history, reader)} reads`;
     for (const element of longest) {
-      const id = this.#elements.find(element) ?? NONE;
+      const id = this.#elements.find(element);
       const append = byElement.get(id);
       if (append === undefined && byElement.has(id))
         return notApplicable('an element that was read was appended to its list more than once');

@@ -1,12 +1,12 @@
+import { ValueTable } from '../../../src/index.js';
 import type { Digraph } from '../../shared/digraph.js';
-import { Interner } from '../../shared/canonical.js';
 import { showValue } from '../../shared/words.js';
 import { isRead, type MicroOp } from '../models/micro-ops.js';
 import { modelOp, PENDING, TOGETHER, type ObjectHistory, type Quick } from '../object-history.js';
 import { hasOrder } from './placing.js';
 import { addBlock, orderBlocks, type Block, type Version } from './register-blocks.js';
 import { invalid, NONE, notApplicable, showOp } from './shared.js';
-import { TIME, timeGraph } from './time-graph.js';
+import { TIME, timeGraph } from './transactions.js';
 
 interface Register {
   readonly name: unknown;
@@ -42,8 +42,8 @@ class Registers {
   readonly #history: ObjectHistory;
   readonly #initial: unknown;
   readonly #byKey: boolean;
-  readonly #names = new Interner();
-  readonly #values = new Interner();
+  readonly #names = new ValueTable();
+  readonly #values = new ValueTable();
   readonly #registers: Register[] = [];
   #repeats = false;
 

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { tableOf, type Op } from '../../../src/index.js';
 import { counterMachine, historyOf, operationsOf, type Machine } from '../../testing/arbitrary.js';
-import { bruteObject } from '../../testing/brute-object.js';
+import { bruteObject } from '../../testing/brute-force.js';
 import {
   bagMachine,
   fencedMachine,
@@ -21,7 +21,7 @@ import { priorityQueueMachine, stackMachine } from '../../testing/stack-machines
 import { budgetOf } from '../../shared/budget.js';
 import type { Model } from '../model.js';
 import { counterModel } from '../models/counter.js';
-import { moreModels } from '../models/more.js';
+import { modelOf } from '../models/index.js';
 import { priorityQueue } from '../models/priority-queue.js';
 import { stack } from '../models/stack.js';
 import { objectsOf, type ObjectHistory, type Quick } from '../object-history.js';
@@ -42,35 +42,34 @@ interface Case {
   readonly core: boolean;
 }
 
-const model = (name: string): Model<unknown> => moreModels.find((other) => other.name === name) as Model<unknown>;
 const ADDS = counterModel as Model<unknown>;
 const machine = (of: unknown): Machine<never> => of as Machine<never>;
 
 const CASES: readonly Case[] = [
   {
     name: 'fifo-queue of unique elements',
-    model: model('fifo-queue'),
+    model: modelOf('fifo-queue'),
     machine: machine(queueMachine('unique')),
     decides: 100,
     core: true,
   },
   {
     name: 'fifo-queue of repeated elements',
-    model: model('fifo-queue'),
+    model: modelOf('fifo-queue'),
     machine: machine(queueMachine('repeated')),
     decides: 100,
     core: true,
   },
   {
     name: 'unordered-queue of unique elements',
-    model: model('unordered-queue'),
+    model: modelOf('unordered-queue'),
     machine: machine(bagMachine('unique')),
     decides: 100,
     core: true,
   },
   {
     name: 'unordered-queue of repeated elements',
-    model: model('unordered-queue'),
+    model: modelOf('unordered-queue'),
     machine: machine(bagMachine('repeated')),
     decides: 100,
     core: true,
@@ -89,24 +88,24 @@ const CASES: readonly Case[] = [
     decides: 100,
     core: true,
   },
-  { name: 'set with whole reads', model: model('set'), machine: machine(readSetMachine), decides: 100, core: true },
-  { name: 'set with questions', model: model('set'), machine: machine(memberSetMachine), decides: 100, core: true },
-  { name: 'mutex', model: model('mutex'), machine: machine(mutexMachine), decides: 100, core: false },
+  { name: 'set with whole reads', model: modelOf('set'), machine: machine(readSetMachine), decides: 100, core: true },
+  { name: 'set with questions', model: modelOf('set'), machine: machine(memberSetMachine), decides: 100, core: true },
+  { name: 'mutex', model: modelOf('mutex'), machine: machine(mutexMachine), decides: 100, core: false },
   {
     name: 'owner-mutex, held twice',
-    model: model('owner-mutex'),
+    model: modelOf('owner-mutex'),
     machine: machine(ownerMachine),
     decides: 2,
     core: true,
   },
   {
     name: 'fenced-mutex',
-    model: model('fenced-mutex'),
+    model: modelOf('fenced-mutex'),
     machine: machine(fencedMachine('named')),
     decides: 50,
     core: false,
   },
-  { name: 'unique-ids', model: model('unique-ids'), machine: machine(idMachine), decides: 100, core: true },
+  { name: 'unique-ids', model: modelOf('unique-ids'), machine: machine(idMachine), decides: 100, core: true },
   {
     name: 'counter of ones with totals',
     model: ADDS,
@@ -132,14 +131,14 @@ const CASES: readonly Case[] = [
   },
   {
     name: 'counter of several amounts',
-    model: model('grow-only-counter'),
+    model: modelOf('grow-only-counter'),
     machine: machine(counterMachine(fc.nat({ max: 3 }))),
     silent: ['add'],
     decides: 55,
     core: false,
   },
-  { name: 'multi-register', model: model('multi-register'), machine: machine(txnMachine), decides: 100, core: true },
-  { name: 'list-append', model: model('list-append'), machine: machine(listTxnMachine), decides: 100, core: true },
+  { name: 'multi-register', model: modelOf('multi-register'), machine: machine(txnMachine), decides: 100, core: true },
+  { name: 'list-append', model: modelOf('list-append'), machine: machine(listTxnMachine), decides: 100, core: true },
 ];
 
 describe.each(CASES)('the quick algorithm for a $name', ({ model, machine, silent, decides, core }) => {

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { tableOf, type Op, type Random } from '../../../src/index.js';
 import { historyOf, operationsOf, type Machine } from '../../testing/arbitrary.js';
-import { bruteObject } from '../../testing/brute-object.js';
+import { bruteObject } from '../../testing/brute-force.js';
 import { longRun, type Service } from '../../testing/long-run.js';
 import { wildHistoryOf } from '../../testing/machines.js';
 import { checkOperations } from '../check.js';

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { History, tableOf, type Op } from '../../../src/index.js';
 import { readJepsenEdn } from '../../../app/formats/import/jepsen-edn.js';
 import { historyOf, operationsOf, type Machine } from '../../testing/arbitrary.js';
-import { bruteObject } from '../../testing/brute-object.js';
+import { bruteObject } from '../../testing/brute-force.js';
 import { corporaPresent, overCorpora, recorded } from '../../testing/corpora.js';
 import {
   bagMachine,
@@ -20,14 +20,11 @@ import {
 } from '../../testing/machines.js';
 import { script } from '../../testing/script.js';
 import { checkOperations } from '../check.js';
-import type { Model } from '../model.js';
 import { objectsOf } from '../object-history.js';
-import { moreModels } from './more.js';
+import { modelOf } from './index.js';
 
 const LIMITS = { timeLimitMs: 20_000, memoryLimitBytes: 2 ** 29 };
 const SIZE = { maxOps: 7, processes: 4 };
-
-const model = (name: string): Model<unknown> => moreModels.find((other) => other.name === name) as Model<unknown>;
 
 const MACHINES: readonly (readonly [string, string, unknown])[] = [
   ['fifo-queue', 'unique elements', queueMachine('unique')],
@@ -46,7 +43,7 @@ const MACHINES: readonly (readonly [string, string, unknown])[] = [
 
 describe.each(MACHINES)('linearizable as %s (%s)', (name, _, of) => {
   const machine = of as Machine<never>;
-  const judged = model(name);
+  const judged = modelOf(name);
 
   it('has the verdict of brute force, by search and by whatever is quickest', () => {
     let invalid = 0;
@@ -137,13 +134,13 @@ describe('violations', () => {
     ['multi-register', 'never-written', ['0 txn [["r","x",null]]', '0 ok [["r","x",1]]']],
     ['multi-register', 'internal', ['0 txn [["w","x",1],["r","x",null]]', '0 ok [["w","x",1],["r","x",null]]']],
   ])('of a %s are named %s', (name, kind, lines) => {
-    const result = checkOperations(operationsOf(script(...lines)), model(name), { ...LIMITS, results: 'judge' });
+    const result = checkOperations(operationsOf(script(...lines)), modelOf(name), { ...LIMITS, results: 'judge' });
     expect(result.anomalies.map((anomaly) => anomaly.kind)).toEqual([kind]);
   });
 
   it('are told in plain words', () => {
     const ops = script('0 enqueue 1', '0 ok 1', '1 enqueue 2', '1 ok 2', '2 dequeue null', '2 ok 2');
-    expect(checkOperations(operationsOf(ops), model('fifo-queue'), LIMITS).anomalies[0]?.message).toBe(
+    expect(checkOperations(operationsOf(ops), modelOf('fifo-queue'), LIMITS).anomalies[0]?.message).toBe(
       '1 is lost: enqueue 1 (#0–#1, process 0) had ended before enqueue 2 (#2–#3, process 1) began, ' +
         'which came out by dequeue 2 (#4–#5, process 2); no dequeue can have taken it.',
     );
@@ -182,7 +179,7 @@ describe('an element that several clients add to a set that is read whole', () =
   ])('may be %s', (_, lines) => {
     for (const algorithm of ['auto', 'search'] as const) {
       expect(
-        checkOperations(operationsOf(script(...lines)), model('set'), { ...LIMITS, algorithm, results: 'judge' }),
+        checkOperations(operationsOf(script(...lines)), modelOf('set'), { ...LIMITS, algorithm, results: 'judge' }),
       ).toMatchObject({ valid: true, details: { searched: algorithm === 'auto' ? 0 : 1 } });
     }
   });
@@ -198,7 +195,7 @@ describe('what a model does not take', () => {
     ['fenced-mutex', ['0 acquire null', '0 ok 1.5']],
     ['owner-mutex', ['0 acquire null']],
   ])('%s: %j is a usage error', (name, lines) => {
-    expect(() => checkOperations(operationsOf(script(...lines)), model(name), LIMITS)).toThrow(
+    expect(() => checkOperations(operationsOf(script(...lines)), modelOf(name), LIMITS)).toThrow(
       /not an operation of the model/,
     );
   });
@@ -249,8 +246,8 @@ describe('initial states', () => {
     ['multi-register', 0, ['0 txn [["r","x",null]]', '0 ok [["r","x",0]]']],
   ])('of a %s count', (name, initial, lines) => {
     const operations = operationsOf(script(...lines));
-    expect(checkOperations(operations, model(name), { ...LIMITS, initial, results: 'judge' }).valid).toBe(true);
-    expect(checkOperations(operations, model(name), { ...LIMITS, results: 'judge' }).valid).toBe(
+    expect(checkOperations(operations, modelOf(name), { ...LIMITS, initial, results: 'judge' }).valid).toBe(true);
+    expect(checkOperations(operations, modelOf(name), { ...LIMITS, results: 'judge' }).valid).toBe(
       name === 'fenced-mutex',
     );
   });
@@ -280,7 +277,7 @@ describe.skipIf(!corporaPresent)(overCorpora('recorded histories'), () => {
       const operations = History.from(
         history.map((op, index) => ({ ...op, index, time: index, value: unwrapped(op.value) })),
       ).clientOperations();
-      return [id, checkOperations(operations, model(by[checker] ?? ''), LIMITS).valid];
+      return [id, checkOperations(operations, modelOf(by[checker] ?? ''), LIMITS).valid];
     });
     expect(cases.length).toBeGreaterThan(6);
     expect(verdicts).toEqual(cases.map(({ id, expected }) => [id, expected['valid?']]));
@@ -291,13 +288,13 @@ describe.skipIf(!corporaPresent)(overCorpora('recorded histories'), () => {
       readJepsenEdn(recorded('knossos-old/data/multi-register.edn'), { source: 'multi-register.edn' }),
     );
     expect(
-      checkOperations(history.clientOperations(), model('multi-register'), { ...LIMITS, initial: 0 }),
+      checkOperations(history.clientOperations(), modelOf('multi-register'), { ...LIMITS, initial: 0 }),
     ).toMatchObject({ valid: true, anomalies: [] });
   });
 
   it.each(['ok', 'bad'])("have Porcupine's key-value log c10-%s by its name", (kind) => {
     const history = History.from(readJepsenEdn(recorded(`porcupine/kv/c10-${kind}.txt`), { source: kind }));
-    expect(checkOperations(history.clientOperations(), model('kv'), LIMITS).valid).toBe(kind === 'ok');
+    expect(checkOperations(history.clientOperations(), modelOf('kv'), LIMITS).valid).toBe(kind === 'ok');
   });
 });
 

@@ -1,1 +1,0 @@
-export { faultsOf, anyInForce as inForce } from '../../src/index.js';
