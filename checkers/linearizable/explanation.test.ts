@@ -78,7 +78,8 @@ describe.each(MACHINES)('an explanation, %s of %s', (name, _, machine) => {
         const core = new Set(explained.core);
         expect(bruteForce(operations, model, undefined, ({ invoke }) => core.has(invoke.index), 'judge')).toBe(false);
         // What makes a value stays with who saw it; a read is there only because without it the rest would be possible.
-        if (algorithm === 'search') {
+        const isShrunk = algorithm === 'search' || name === 'append-list';
+        if (isShrunk) {
           const isCore = ({ invoke }: Operation): boolean => core.has(invoke.index);
           expect(possibleAlone(operations, isCore, model)).toBe(false);
           for (const left of explained.minimal ? core : [])
@@ -88,7 +89,7 @@ describe.each(MACHINES)('an explanation, %s of %s', (name, _, machine) => {
           if (explained.blocked !== undefined) expect(explained.core).toEqual([explained.blocked]);
         }
         const reads =
-          explained.minimal && algorithm !== 'search'
+          explained.minimal && !isShrunk
             ? operations.filter(({ invoke }) => core.has(invoke.index) && invoke.f === 'read')
             : [];
         for (const { invoke: left } of reads)

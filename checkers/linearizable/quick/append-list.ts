@@ -4,11 +4,13 @@ import {
   modelOp,
   operationOf,
   PENDING,
+  TOGETHER,
   type ObjectHistory,
   type Quick,
   type Violation,
 } from '../object-history.js';
-import { argumentId, invalidIfAny, notApplicable, showOp } from './shared.js';
+import { fillSlots } from './counter-slots.js';
+import { argumentId, invalid, invalidIfAny, notApplicable, showOp } from './shared.js';
 
 /** Limits on the violations reported for one list: those of timing or of length, and forks. */
 const MAX_REPORTED = 20;
@@ -46,8 +48,8 @@ type Layered = ({ readonly kind: 'read' } & Read) | ({ readonly kind: 'append' |
  * Lists of unique elements, exactly, in time near-linear in what was read. If all reads are prefixes of the longest,
  * every linearization has the same layers: the first element's append, the reads of one element, the second element's
  * append ..., and last the acknowledged appends that no read contains. An order exists if and only if no operation
- * ended before one of an earlier layer began (the same argument as for the layers of a block in unique.ts). Where
- * returned lengths leave gaps beyond the longest read, only a search can fill them.
+ * ended before one of an earlier layer began (the same argument as for the layers of a block in unique.ts). Returned
+ * lengths may leave gaps beyond the longest read: see fillGaps.
  */
 export function appendListQuick(history: ObjectHistory, initial: unknown): Quick {
   const list = parseList(history, initial);
@@ -65,7 +67,7 @@ export function appendListQuick(history: ObjectHistory, initial: unknown): Quick
     structural.length > 0
       ? [...structural, ...timing.filter(({ kind }) => kind === 'lost-append')]
       : [...timing, ...wrongLengths(list, placed)];
-  if (violations.length === 0 && hasGaps) return notApplicable('returned lengths leave gaps that no read fills');
+  if (violations.length === 0 && hasGaps) return fillGaps(list);
   const premises = [...list.reads, ...placed].map(({ op }) => op);
   return invalidIfAny(violations.map((violation) => ({ ...violation, premises }))) ?? { kind: 'valid' };
 }
@@ -256,6 +258,25 @@ function wrongLengths({ history, appends, longest }: List, placed: readonly Appe
       operations: [op],
     };
   });
+}
+
+/**
+ * Whether unread appends can fill the gaps between the returned lengths. Once the reads agree on the elements, only
+ * lengths matter, and the length of a list is a counter to which every append adds 1.
+ */
+function fillGaps({ history, initial, reads, appends, longest }: List): Quick {
+  const positions = new Map(longest.map((element, at) => [element, at + 1]));
+  const amounts = new Float64Array(history.size);
+  const seen = new Float64Array(history.size).fill(NaN);
+  for (const { op, elements } of reads) seen[op] = elements.length;
+  for (const { op, element, length } of appends.values()) {
+    amounts[op] = 1;
+    seen[op] = positions.get(element) ?? length ?? NaN;
+  }
+  const tooLong = seen.some((length) => length > initial.length + appends.size);
+  return !tooLong && fillSlots(history, { initial: initial.length, amounts, seen }, 1).kind === 'valid'
+    ? { kind: 'valid' }
+    : invalid(TOGETHER, 'No order of the appends gives the lengths that they returned.', [...amounts.keys()]);
 }
 
 function showElement({ values }: ObjectHistory, element: number): string {

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { tableOf, type Op } from '../../../src/index.js';
-import { counterMachine, historyOf, operationsOf, type Machine } from '../../testing/arbitrary.js';
+import { counterMachine, historyOf, listMachine, operationsOf, type Machine } from '../../testing/arbitrary.js';
 import { bruteObject } from '../../testing/brute-force.js';
 import {
   bagMachine,
@@ -138,6 +138,7 @@ const CASES: readonly Case[] = [
     core: false,
   },
   { name: 'multi-register', model: modelOf('multi-register'), machine: machine(txnMachine), decides: 100, core: true },
+  { name: 'append-list', model: modelOf('append-list'), machine: machine(listMachine), decides: 100, core: false },
   { name: 'list-append', model: modelOf('list-append'), machine: machine(listTxnMachine), decides: 100, core: true },
 ];
 
