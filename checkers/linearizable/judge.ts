@@ -34,7 +34,10 @@ export interface CheckOptions {
    * time.
    */
   readonly explain?: boolean;
-  /** False: anomalies are described, but findings get no `explained`, which takes further searches. */
+  /**
+   * By default a key has one anomaly, its earliest, with `explained` to draw it, which takes further searches. False:
+   * every anomaly found is listed, and none is drawn.
+   */
   readonly draw?: boolean;
   /** How the `ok` values of additions and appends are taken; default: found out from the operations. */
   readonly results?: Results;
@@ -148,7 +151,8 @@ export class Judge {
 
   #violatedBy(object: ObjectHistory, base: BaseFinding, violations: readonly Violation[]): Judged {
     const sorted = inOrder(violations.map((found) => ({ ...found, ops: eventsOf(operationsOf(object, found)) })));
-    const anomalies = sorted.map(({ kind, message, ops }) => ({ kind, message, ops, ...keyed(object.key) }));
+    const reported = this.#draws ? sorted.slice(0, 1) : sorted;
+    const anomalies = reported.map(({ kind, message, ops }) => ({ kind, message, ops, ...keyed(object.key) }));
     const first = sorted[0] as Violation;
     const core = this.#coreOf(object, first);
     // The operations that the message names are no counterexample without their premises.

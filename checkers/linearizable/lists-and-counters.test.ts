@@ -68,7 +68,9 @@ describe('append', () => {
     const result = await checkList(script(...lines));
     expect(result.valid).toBe(false);
     expect(result.anomalies.map((anomaly) => anomaly.kind)).toContain(kind);
-    expect(checkOperations(operationsOf(script(...lines)), 'append-list', CONTEXT).anomalies).toEqual(result.anomalies);
+    expect(checkOperations(operationsOf(script(...lines)), 'append-list', CONTEXT).anomalies).toEqual(
+      result.anomalies.slice(0, 1),
+    );
   });
 
   it('tells a read that lacks much once, and each element that is lost', async () => {
@@ -161,7 +163,9 @@ describe('counter', () => {
     const result = await checkCounter(script(...lines));
     expect(result.valid).toBe(false);
     expect(result.anomalies[0]?.kind).toBe(kind);
-    expect(checkOperations(operationsOf(script(...lines)), 'counter', CONTEXT).anomalies).toEqual(result.anomalies);
+    expect(checkOperations(operationsOf(script(...lines)), 'counter', CONTEXT).anomalies).toEqual(
+      result.anomalies.slice(0, 1),
+    );
   });
 
   it('accuses no database of how it rounds fractions', async () => {

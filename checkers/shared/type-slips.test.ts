@@ -115,8 +115,8 @@ describe('a client that changes the types of values is suspected:', () => {
     const [valid, report] = await judged('linearizable', model, script(...lines));
     expect(valid).toBe(false);
     expect(report).toContain(expected);
+    expect(report.split('does the client')).toHaveLength(2);
     const { anomalies, explained } = checkLinearizable(script(...lines), model);
-    expect(report.split('does the client')).toHaveLength(anomalies.length + 1);
     expect(anomalies[0]?.message).toContain(expected);
     expect(explained.map(({ message }) => message)).toEqual(anomalies.map(({ message }) => message));
   });
