@@ -3,7 +3,14 @@ import { History } from '../../../src/history/history.js';
 import type { Op } from '../../../src/history/op.js';
 import type { Anomaly } from '../../../src/plugin/checker.js';
 import { NS_PER_MS, realClock } from '../../../src/time/clock.js';
-import { judge, standardCheckers, workloads, type CheckerOutcome, type Judgement } from '../../registry/built-ins.js';
+import {
+  checkerOf,
+  judge,
+  standardCheckers,
+  workloads,
+  type CheckerOutcome,
+  type Judgement,
+} from '../../registry/built-ins.js';
 import { DEFAULT_LIMITS, type JudgeLimits } from '../../registry/models.js';
 import { defined } from '../../shared/defined.js';
 import { lookUp } from '../../shared/suggest.js';
@@ -32,7 +39,10 @@ export async function judgeRun(
   const history = History.from(ops);
   const checkers = [
     ...promisedCheckers(lookUp('workload', plan.workload, workloads), plan.promise),
-    ...standardCheckers.filter(({ judges }) => judges !== 'liveness' || plan.progress !== false),
+    // Looked up by name, because a plug-in may have replaced them.
+    ...standardCheckers
+      .map(({ name }) => checkerOf({ checker: name }))
+      .filter(({ judges }) => judges !== 'liveness' || plan.progress !== false),
   ];
   const judgement = await judge(checkers, history, {
     ...limits,
