@@ -40,12 +40,14 @@ export const IMPORT_RULES: readonly ImportRule[] = [
 
   { from: 'systems/paxos/core/', to: [], pure: [] },
   { from: 'systems/synod/core/', to: ['systems/paxos/core/'], pure: [] },
+  { from: 'systems/shared/', to: ['src/index.ts'] },
+  { from: 'systems/synod/', to: ['src/index.ts', 'systems/shared/', 'systems/paxos/core/'] },
   { from: 'systems/paxos/explore/', to: ['systems/paxos/core/', 'src/index.ts'], pure: [] },
   ...['shared', 'local', 'docker', 'ssh', 'sim'].map((name) => ({
     from: `clusters/${name}/`,
     to: ['src/index.ts', 'clusters/shared/'],
   })),
-  { from: 'clusters/index.ts', to: ['clusters/'] },
+  { from: 'clusters/index.ts', to: ['src/index.ts', 'clusters/'] },
   ...['systems/', 'nemeses/', 'workloads/', 'checkers/'].map((from) => ({ from, to: ['src/index.ts'] })),
 
   { from: 'app/registry/', to: ['src/', 'app/shared/', ...PLUGINS] },
