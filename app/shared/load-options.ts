@@ -33,12 +33,12 @@ export type OptionLayer = (
  * Throws FaultlineError (usage) that names the flag, the variable or the file and key at fault.
  */
 export function loadOptions<T extends OptionTable>(table: T, sources: OptionSources): OptionValues<T> {
-  return layeredOptions(table, [...givenLayers(sources), fileLayer(table, sources.configFile)]);
+  return layeredOptions(table, [...commandLineLayers(sources), fileLayer(table, sources.configFile)]);
 }
 
 /** Reads the options of a command that has only flags. Throws FaultlineError (usage) that names the flag. */
 export function parseFlags<T extends OptionTable>(table: T, flags: Readonly<Record<string, unknown>>): OptionValues<T> {
-  return layeredOptions(table, givenLayers({ flags, environment: {} }));
+  return layeredOptions(table, commandLineLayers({ flags, environment: {} }));
 }
 
 /** Each option from the first layer that has it. Throws what the option's parser throws. */
@@ -49,7 +49,7 @@ export function layeredOptions<T extends OptionTable>(table: T, layers: readonly
 }
 
 /** What the user gives at the call: flags over environment. */
-export function givenLayers({
+export function commandLineLayers({
   flags,
   environment,
 }: Pick<OptionSources, 'flags' | 'environment'>): readonly OptionLayer[] {

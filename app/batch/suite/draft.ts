@@ -1,6 +1,6 @@
 import {
   fileLayer,
-  givenLayers,
+  commandLineLayers,
   layeredOptions,
   type OptionLayer,
   type OptionSources,
@@ -51,7 +51,7 @@ export interface Drafts {
  */
 export function draftsOf(source: SuiteSource, suite: Suite, entry: SuiteEntry, sources: SuiteSources): Drafts {
   const path = ['entries', suite.entries.indexOf(entry)];
-  const callLayers = givenLayers(sources).map(
+  const callLayers = commandLineLayers(sources).map(
     (layer): OptionLayer =>
       (spec) =>
         OF_THE_SUITE.includes(optionKey(spec)) ? undefined : layer(spec),

@@ -2,7 +2,7 @@ import type { z } from 'zod';
 import { longFlag } from '../../../src/options/option-spec.js';
 import type { TestOptionRow } from '../../../src/options/test-option-row.js';
 import { TEST_OPTION_ROWS, type PLAN_FIELDS, type TestOptions } from '../../../src/options/test-options.js';
-import { givenLayers, optionText, type OptionSources } from '../../shared/load-options.js';
+import { commandLineLayers, optionText, type OptionSources } from '../../shared/load-options.js';
 import { shellWord } from '../../shared/text.js';
 
 type PlanFields = z.infer<z.ZodObject<typeof PLAN_FIELDS>>;
@@ -45,7 +45,7 @@ function wordsOf(row: TestOptionRow, value: unknown): readonly string[] {
 
 /** The command that repeats a whole batch: its flags and variables as the user wrote them, and the seed. */
 export function batchCommand(sources: OptionSources, seed: number): string {
-  const layers = givenLayers(sources);
+  const layers = commandLineLayers(sources);
   const words = TEST_OPTION_ROWS.flatMap(([key, row]) => {
     const [setting] = layers.flatMap((layer) => layer(row) ?? []);
     if (setting === undefined || key === 'seed' || row.repeatIn === 'none') return [];
