@@ -17,7 +17,7 @@ const NONE = '–';
 /** From here on a percentage says less than a factor. */
 const MANY_TIMES = 5;
 /** They differ in every pair of runs, or say the same as others. */
-const NOT_COMPARED = ['format', 'command', 'origin', 'script'];
+const NOT_COMPARED = ['format', 'command', 'origin', 'script', 'nemesisTraits'];
 
 /** What was planned. */
 export function comparePlans(first: StoredPlan | undefined, second: StoredPlan | undefined): readonly ComparedRow[] {
