@@ -7,3 +7,8 @@ export function verdictWords({ verdict, kind }: Pick<StoredResults, 'verdict' | 
     return kind === 'coverage' ? 'UNKNOWN: the test showed too little' : 'UNKNOWN: not decided';
   return kind === 'liveness' ? 'INVALID: safe but stuck' : 'INVALID: a promise was broken';
 }
+
+/** What went wrong around a run, apart from its findings. */
+export function troublesOf({ troubles, interrupted }: StoredResults): readonly string[] {
+  return interrupted ? ['The run was interrupted: it is shorter than planned.', ...troubles] : troubles;
+}

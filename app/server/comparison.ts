@@ -12,6 +12,10 @@ export interface ComparedRow {
   readonly change?: string;
 }
 
+/** Undefined for a run that has not finished. */
+type Results = StoredResults | undefined;
+type Figure = number | null | undefined;
+
 /** What was not there, or not measured. */
 const NONE = '–';
 /** From here on a percentage says less than a factor. */
@@ -28,15 +32,9 @@ export function comparePlans(first: StoredPlan | undefined, second: StoredPlan |
 }
 
 /** Figures of the runs, with the change from the first to the second. */
-export function compareFigures(
-  first: StoredResults | undefined,
-  second: StoredResults | undefined,
-): readonly ComparedRow[] {
-  const figure = (
-    name: string,
-    show: (value: number) => string,
-    of: (results: StoredResults) => number | null | undefined,
-  ): ComparedRow => measured(name, show, first && of(first), second && of(second));
+export function compareFigures(first: Results, second: Results): readonly ComparedRow[] {
+  const figure = (name: string, show: (value: number) => string, of: (results: StoredResults) => Figure): ComparedRow =>
+    measured(name, show, first && of(first), second && of(second));
   const share = (value: number): string => `${(value * 100).toFixed(0)}%`;
   return [
     figure('ok a second', showRate, ({ figures }) => figures?.okPerSecond),
@@ -53,11 +51,8 @@ export function compareFigures(
 }
 
 /** Operations by function: how many ended how. */
-export function compareOperations(
-  first: StoredResults | undefined,
-  second: StoredResults | undefined,
-): readonly ComparedRow[] {
-  const counts = (results: StoredResults | undefined): ReadonlyMap<string, number> =>
+export function compareOperations(first: Results, second: Results): readonly ComparedRow[] {
+  const counts = (results: Results): ReadonlyMap<string, number> =>
     new Map(
       results?.operations.flatMap(({ f, ok, fail, info }) => [
         [`${f} ok`, ok],
@@ -69,10 +64,7 @@ export function compareOperations(
 }
 
 /** Faults by nemesis and kind: how many of them, and how many had an effect that was seen. */
-export function compareFaults(
-  first: StoredResults | undefined,
-  second: StoredResults | undefined,
-): readonly ComparedRow[] {
+export function compareFaults(first: Results, second: Results): readonly ComparedRow[] {
   const [one, other] = [faultsOf(first), faultsOf(second)];
   return [...new Set([...one.keys(), ...other.keys()])]
     .sort()
@@ -80,10 +72,7 @@ export function compareFaults(
 }
 
 /** What the nodes counted. */
-export function compareExercised(
-  first: StoredResults | undefined,
-  second: StoredResults | undefined,
-): readonly ComparedRow[] {
+export function compareExercised(first: Results, second: Results): readonly ComparedRow[] {
   return compareCounts(
     new Map(Object.entries(first?.exercised ?? {})),
     new Map(Object.entries(second?.exercised ?? {})),
@@ -92,7 +81,7 @@ export function compareExercised(
 
 /** What each checker said. */
 export function compareCheckers({ results: first }: RunFiles, { results: second }: RunFiles): readonly ComparedRow[] {
-  const words = (results: StoredResults | undefined, name: string): string => {
+  const words = (results: Results, name: string): string => {
     const found = results?.checkers.find((checker) => checker.name === name);
     return found === undefined
       ? NONE
@@ -111,7 +100,7 @@ function compareCounts(
   );
 }
 
-function faultsOf(results: StoredResults | undefined): ReadonlyMap<string, string> {
+function faultsOf(results: Results): ReadonlyMap<string, string> {
   const counts = new Map<string, { all: number; bit: number }>();
   for (const { nemesis, kind, effect } of results?.faults ?? []) {
     const name = `${nemesis} ${kind}`;
@@ -121,14 +110,8 @@ function faultsOf(results: StoredResults | undefined): ReadonlyMap<string, strin
   return new Map([...counts].map(([name, { all, bit }]) => [name, `${all}, ${bit} with effect`]));
 }
 
-function measured(
-  name: string,
-  show: (value: number) => string,
-  first: number | null | undefined,
-  second: number | null | undefined,
-): ComparedRow {
-  const shown = (value: number | null | undefined): string =>
-    value === null || value === undefined ? NONE : show(value);
+function measured(name: string, show: (value: number) => string, first: Figure, second: Figure): ComparedRow {
+  const shown = (value: Figure): string => (value === null || value === undefined ? NONE : show(value));
   const compared = row(name, shown(first), shown(second));
   if (!compared.differs || !first || second === null || second === undefined) return compared;
   if (second / first >= MANY_TIMES) return { ...compared, change: `×${showCount(second / first)}` };

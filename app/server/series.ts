@@ -1,4 +1,5 @@
 import type { ListedRun, RunState } from './state.js';
+import { groupBy } from '../report/group-by.js';
 
 /**
  * Runs that test the same thing again and again: those of a suite's entry, or, where there is none, of the same
@@ -29,15 +30,9 @@ export function seriesName({ entry, system, cluster, workload, nemeses, bugs }: 
 
 /** All series, in order of suite and name. */
 export function seriesOf(runs: readonly ListedRun[]): readonly Series[] {
-  const found = new Map<string, { readonly suite: string; readonly name: string; readonly runs: ListedRun[] }>();
-  for (const run of runs) {
-    const name = seriesName(run);
-    const key = JSON.stringify([run.suite, name]);
-    const series = found.get(key);
-    if (series === undefined) found.set(key, { suite: run.suite, name, runs: [run] });
-    else series.runs.push(run);
-  }
-  return [...found.values()].sort((a, b) => order(a.suite, b.suite) || order(a.name, b.name));
+  return [...groupBy(runs, (run) => JSON.stringify([run.suite, seriesName(run)])).values()]
+    .map((group) => ({ suite: group[0].suite, name: seriesName(group[0]), runs: group }))
+    .sort((a, b) => order(a.suite, b.suite) || order(a.name, b.name));
 }
 
 /** The runs before and after one in its series. */
@@ -54,8 +49,8 @@ export function neighbours(
 
 /** Revisions whose finished runs have different verdicts, the latest last. */
 export function flakyOf({ runs }: Pick<Series, 'runs'>): readonly Flaky[] {
-  return [...groupRuns(runs, ({ verdict, revision }) => (verdict === 'unfinished' ? undefined : revision))]
-    .map(([revision, group]) => ({ revision, runs: group }))
+  return [...groupBy(runs, ({ verdict, revision }) => (verdict === 'unfinished' ? undefined : revision))]
+    .flatMap(([revision, group]) => (revision === undefined ? [] : { revision, runs: group }))
     .filter((group) => new Set(group.runs.map(({ state }) => state)).size > 1);
 }
 
@@ -80,21 +75,6 @@ export function countStates(runs: readonly ListedRun[]): string {
     .sort(([, a], [, b]) => b - a)
     .map(([state, count]) => `${count} ${state}`)
     .join(', ');
-}
-
-/** Groups runs by a key, in order of first appearance. Runs without a key are left out. */
-export function groupRuns(
-  runs: readonly ListedRun[],
-  keyOf: (run: ListedRun) => string | undefined,
-): ReadonlyMap<string, readonly ListedRun[]> {
-  const groups = new Map<string, ListedRun[]>();
-  for (const run of runs) {
-    const key = keyOf(run);
-    if (key === undefined) continue;
-    if (!groups.has(key)) groups.set(key, []);
-    groups.get(key)?.push(run);
-  }
-  return groups;
 }
 
 function order(a: string, b: string): number {

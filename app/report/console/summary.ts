@@ -1,9 +1,10 @@
-import type { StoredAnomaly, StoredChecker, StoredFault, StoredPlan, StoredResults } from '../../store/schema.js';
+import type { StoredAnomaly, StoredChecker, StoredPlan, StoredResults } from '../../store/schema.js';
 import { verdictOf } from '../batch.js';
-import { verdictWords } from '../verdict.js';
+import { troublesOf, verdictWords } from '../verdict.js';
 import { clip, plural, printable, shellWord, showCount, showMs, wrap } from '../../shared/text.js';
 import { painter, type Paint, type Style } from './style.js';
 import { table } from './table.js';
+import { groupBy } from '../group-by.js';
 
 /** How the summary is laid out, and where the run lies. */
 export interface SummaryOptions {
@@ -36,14 +37,15 @@ export function summaryText(results: StoredResults, plan: StoredPlan, options: S
     width: Math.max(NARROWEST, Math.min(WIDEST, options.columns)) - 1,
     paint: painter(options.color),
   };
+  const exits = results.nodes.flatMap(({ name, unexpectedExits }) => unexpectedExits.map((exit) => `${name}: ${exit}`));
   const sections = [
     verdict(results, page),
     findings(results, page),
     operations(results, page),
     faults(results, page),
-    nodes(results, page),
+    warnings('Programs that ended by themselves', exits, page),
     exercised(results, page),
-    troubles(results, page),
+    warnings('Trouble around the run', troublesOf(results), page),
     whatNext(results, plan, options, page),
   ];
   return `\n${sections
@@ -107,15 +109,8 @@ function anomaliesOf({ valid, anomalies }: StoredChecker, headline: string, { wi
     ].map((line) => `${' '.repeat(10)}${line}`);
   });
   const more = anomalies.length - MOST_LISTED;
-  return more > 0
-    ? [
-        ...listed,
-        paint(
-          'dim',
-          `${' '.repeat(10)}and ${showCount(more)} more ${more === 1 ? 'anomaly' : 'anomalies'}: see the report`,
-        ),
-      ]
-    : listed;
+  const rest = `and ${showCount(more)} more ${more === 1 ? 'anomaly' : 'anomalies'}: see the report`;
+  return more > 0 ? [...listed, paint('dim', ' '.repeat(10) + rest)] : listed;
 }
 
 function anomalyName({ kind, key }: StoredAnomaly): string {
@@ -146,7 +141,7 @@ function operations({ operations, events, leaderChanges }: StoredResults, { widt
 
 function faults({ faults }: StoredResults, { width, paint }: Page): readonly string[] {
   if (faults.length === 0) return ['No fault was injected.'];
-  const kinds = grouped(faults);
+  const kinds = groupBy(faults, ({ nemesis, kind }) => `${nemesis} ${kind}`);
   const rows = [...kinds].map(([name, ofKind]) => [
     printable(name),
     showCount(ofKind.length),
@@ -160,30 +155,8 @@ function faults({ faults }: StoredResults, { width, paint }: Page): readonly str
   return [paint('dim', title), ...lines];
 }
 
-function grouped(faults: readonly StoredFault[]): ReadonlyMap<string, readonly StoredFault[]> {
-  const groups = new Map<string, StoredFault[]>();
-  for (const fault of faults) {
-    const name = `${fault.nemesis} ${fault.kind}`;
-    groups.set(name, [...(groups.get(name) ?? []), fault]);
-  }
-  return groups;
-}
-
-function nodes({ nodes }: StoredResults, { width, paint }: Page): readonly string[] {
-  const exits = nodes.flatMap(({ name, unexpectedExits }) => unexpectedExits.map((words) => `${name}: ${words}`));
-  return exits.length === 0
-    ? []
-    : [
-        paint('yellow', 'Programs that ended by themselves'),
-        ...exits.flatMap((exit) => indent(printable(exit), width)),
-      ];
-}
-
-function troubles({ troubles, interrupted }: StoredResults, { width, paint }: Page): readonly string[] {
-  const all = [...(interrupted ? ['The run was interrupted: it is shorter than planned.'] : []), ...troubles];
-  return all.length === 0
-    ? []
-    : [paint('yellow', 'Trouble around the run'), ...all.flatMap((trouble) => indent(printable(trouble), width))];
+function warnings(title: string, items: readonly string[], { width, paint }: Page): readonly string[] {
+  return items.length === 0 ? [] : [paint('yellow', title), ...items.flatMap((item) => indent(printable(item), width))];
 }
 
 /**

@@ -160,20 +160,11 @@ function drawnOrder(
   const byId = new Map(operations.map((operation) => [operation.id, operation]));
   const known = steps.flatMap(({ operation, state }) => {
     const found = byId.get(operation);
-    return found === undefined
-      ? []
-      : [
-          {
-            operation,
-            state: text(state),
-            interval: found.end < 0 ? { begin: found.begin } : { begin: found.begin, end: found.end },
-          },
-        ];
+    if (found === undefined) return [];
+    const { begin, end } = found;
+    return { operation, state: text(state), begin, ...(end < 0 ? {} : { end }) };
   });
-  const points = pointsOf(
-    known.map(({ interval }) => interval),
-    until,
-  );
+  const points = pointsOf(known, until);
   return { without, steps: known.map(({ operation, state }, i) => ({ operation, state, at: points[i] ?? 0 })) };
 }
 

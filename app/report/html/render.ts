@@ -4,7 +4,7 @@ import type { StoredPlan, StoredResults, StoredRun } from '../../store/schema.js
 import { placeLines } from '../log-lines.js';
 import { spansOf } from '../spans.js';
 import { showCount, showMs } from '../../shared/text.js';
-import { verdictWords } from '../verdict.js';
+import { troublesOf, verdictWords } from '../verdict.js';
 import { findingsSection } from './anomalies.js';
 import { html, Markup } from './escape.js';
 import {
@@ -50,7 +50,9 @@ export function renderHtml(input: ReportInput): string {
   const { lines, undated } = placeLines(logs, ops, results.zeroWallMs ?? Date.parse(run.started));
   const omitted = Object.fromEntries(logs.flatMap((log) => (log.omitted === 0 ? [] : [[log.source, log.omitted]])));
   const data = pageData(ops, operations, spans, results, { lines, omitted });
-  const body = html`${head(input, operations.list.length)}<main>${troubles(results)}
+  const troubles = listItems(troublesOf(results));
+  const body = html`${head(input, operations.list.length)}<main>
+    ${troubles.length > 0 && section('troubles', 'Trouble around the run', html`<ul>${troubles}</ul>`)}
     ${findingsSection(results, operations, { spans, nodes: data.nodes, log: lines }, { explanation, messages })}
     ${timelineSection(data, undated)}
     ${latenciesSection(operations, results)}
@@ -96,9 +98,4 @@ function head({ results, plan, run, bugs = [] }: ReportInput, operations: number
 function endedEarly(event: number): Markup {
   return html`<p class="meta" id="ended-early">Ended early by --fail-fast, at event #${event}:
     the first violation that was proven while the run went on.</p>`;
-}
-
-function troubles({ troubles, interrupted }: StoredResults): Markup | undefined {
-  const all = [...(interrupted ? ['The run was interrupted: it is shorter than planned.'] : []), ...troubles];
-  return all.length === 0 ? undefined : section('troubles', 'Trouble around the run', html`<ul>${listItems(all)}</ul>`);
 }

@@ -6,6 +6,7 @@ import { isRecord } from '../../../src/history/is-record.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { outcomeOf, OUTCOME_NAMES, type Operations } from './operations.js';
 import { link, listItems, mark, scrolling, section } from './parts.js';
+import { groupBy } from '../group-by.js';
 
 /** Names of the pages that lie beside the report; undefined: there is none. */
 export interface PagesBeside {
@@ -131,18 +132,14 @@ function seconds(ms: number): string {
  * How many operations ended how, and how long they took, by function and outcome; and what clients had of the service.
  */
 export function latenciesSection({ list }: Operations, { figures }: StoredResults): Markup {
-  const took = new Map<string, number[]>();
-  for (const operation of list) {
-    const { invoke, completion } = operation;
-    const name = `${invoke.f}\n${outcomeOf(operation)}`;
-    const group = took.get(name) ?? [];
-    if (group.length === 0) took.set(name, group);
-    group.push(((completion?.time ?? invoke.time) - invoke.time) / NS_PER_MS);
-  }
+  const groups = groupBy(list, (operation) => `${operation.invoke.f}\n${outcomeOf(operation)}`);
   const functions = [...new Set(list.map(({ invoke }) => invoke.f))].sort();
   const rows = functions.flatMap((f) =>
     OUTCOME_NAMES.flatMap((outcome) => {
-      const sorted = took.get(`${f}\n${outcome}`)?.sort((a, b) => a - b);
+      const sorted = groups
+        .get(`${f}\n${outcome}`)
+        ?.map(({ invoke, completion = invoke }) => (completion.time - invoke.time) / NS_PER_MS)
+        .sort((a, b) => a - b);
       if (sorted === undefined) return [];
       const quantiles = QUANTILES.map((q) => sorted[Math.min(sorted.length - 1, Math.floor(q * sorted.length))]);
       const latencies = quantiles.map((ms) => (outcome === 'open' ? '–' : showMs(ms ?? null)));

@@ -60,15 +60,8 @@ export function arrowCandidates(arrow: Arrow, lanes: readonly PlacedLane[], bold
       return [0, -0.6, 0.6, -1, 1].flatMap((shift) =>
         [-4, 12].map((off, side) => {
           const x = (from + to) / 2 + spare * shift;
-          return along({
-            x,
-            y: y1 + (x - x1) * slope,
-            slope,
-            off,
-            text,
-            font,
-            cost: aside + order * 0.4 + shorter * 6 + cut + side * 0.5 + Math.abs(shift) * 0.3,
-          });
+          const cost = aside + order * 0.4 + shorter * 6 + cut + side * 0.5 + Math.abs(shift) * 0.3;
+          return along({ x, y: y1 + (x - x1) * slope, slope, off, text, font, cost });
         }),
       );
     });
@@ -118,17 +111,9 @@ function flat([at, dx]: readonly [number, number], y: number, text: string, font
   const width = Math.max(...lines.map((line) => widthOf(line, font)));
   const toRight = dx > 0;
   const x = at + dx;
-  return {
-    text,
-    x,
-    y,
-    angle: 0,
-    anchor: toRight ? 'start' : 'end',
-    boxes: [
-      { x: toRight ? x : x - width, y: y - font + 1, width, height: font + 1 + (lines.length - 1) * SECOND_LINE },
-    ],
-    cost,
-  };
+  const height = font + 1 + (lines.length - 1) * SECOND_LINE;
+  const box = { x: toRight ? x : x - width, y: y - font + 1, width, height };
+  return { text, x, y, angle: 0, anchor: toRight ? 'start' : 'end', boxes: [box], cost };
 }
 
 interface Along {
@@ -150,13 +135,6 @@ function along({ x, y, slope, off, text, font, cost }: Along): Candidate {
   const [bx, by] = [x - dy * off, y + dx * off];
   // The middle of the letters stands above the baseline.
   const [mx, my] = [bx + dy * 4, by - dx * 4];
-  return {
-    text,
-    x: bx,
-    y: by,
-    angle: (angle * 180) / Math.PI,
-    anchor: 'middle',
-    boxes: alongLine([mx - dx * half, my - dy * half], [mx + dx * half, my + dy * half], MESSAGE_FONT),
-    cost,
-  };
+  const boxes = alongLine([mx - dx * half, my - dy * half], [mx + dx * half, my + dy * half], MESSAGE_FONT);
+  return { text, x: bx, y: by, angle: (angle * 180) / Math.PI, anchor: 'middle', boxes, cost };
 }

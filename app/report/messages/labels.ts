@@ -4,6 +4,7 @@ import { alongLine, Occupied, type Box } from './occupied.js';
 import type { Arrow, Scene } from './scene.js';
 import { SIZE } from './scene.js';
 import type { Life } from './lives.js';
+import { groupBy } from '../group-by.js';
 
 /** A text of the diagram that was given a place. */
 export interface Label {
@@ -110,30 +111,17 @@ function carries(group: readonly Arrow[]): boolean {
 
 /** Arrows that say the same from the same lane at the same time in the same direction: a broadcast. */
 function groupsOf(arrows: readonly Arrow[]): readonly (readonly Arrow[])[] {
-  const groups = new Map<string, Arrow[]>();
-  for (const arrow of arrows) {
-    const { from, sentNs, sort, detail } = arrow.message;
-    const key = JSON.stringify([from, sentNs, sort, detail, arrow.x2 > arrow.x1]);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [arrow]);
-    else group.push(arrow);
-  }
-  return [...groups.values()];
+  const broadcast = ({ message: { from, sentNs, sort, detail }, x1, x2 }: Arrow): string =>
+    JSON.stringify([from, sentNs, sort, detail, x2 > x1]);
+  return [...groupBy(arrows, broadcast).values()];
 }
 
 /** The notes of one moment at one node are one point. */
 function pointsOf({ story }: Scene): readonly Point[] {
-  const points = new Map<string, Point>();
-  for (const { node, atNs, text } of story.notes) {
-    const key = JSON.stringify([node, atNs]);
-    const before = points.get(key);
-    points.set(key, {
-      node,
-      atNs,
-      full: before === undefined ? printable(text) : `${before.full}; ${printable(text)}`,
-    });
-  }
-  return [...points.values()];
+  return [...groupBy(story.notes, ({ node, atNs }) => JSON.stringify([node, atNs])).values()].map((notes) => {
+    const [{ node, atNs }] = notes;
+    return { node, atNs, full: notes.map(({ text }) => printable(text)).join('; ') };
+  });
 }
 
 interface Taken {
@@ -146,14 +134,14 @@ interface Taken {
 function cheapest(
   candidates: readonly Candidate[],
   taken: Taken,
-  labelledArrows: ReadonlySet<string>,
+  arrowIds: ReadonlySet<string>,
 ): Candidate | undefined {
   let best: { readonly candidate: Candidate; readonly cost: number } | undefined;
   for (const candidate of candidates) {
     if (best !== undefined && candidate.cost >= best.cost) continue;
     const boxes: readonly Box[] = candidate.boxes;
     if (taken.texts.owners(boxes).size > 0) continue;
-    const crossed = [...taken.lines.owners(boxes)].filter((id) => !labelledArrows.has(id));
+    const crossed = [...taken.lines.owners(boxes)].filter((id) => !arrowIds.has(id));
     const cost = candidate.cost + crossed.reduce((sum, id) => sum + (taken.thick.has(id) ? 2.5 : 1), 0);
     if (best === undefined || cost < best.cost) best = { candidate, cost };
   }

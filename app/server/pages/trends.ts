@@ -2,11 +2,12 @@ import { html, type Markup } from '../../report/html/escape.js';
 import { plural, showMs } from '../../shared/text.js';
 import { lineChart } from '../line-chart.js';
 import { showRate, showStarted } from '../run-columns.js';
-import { countStates, flakyOf, groupRuns, turnOf, type Flaky, type Series } from '../series.js';
+import { countStates, flakyOf, turnOf, type Flaky, type Series } from '../series.js';
 import { stateShape, type ListedRun } from '../state.js';
 import { compareUrl, runUrl, trendsUrl } from '../urls.js';
 import { pageHtml } from './layout.js';
 import { link } from '../../report/html/parts.js';
+import { groupBy } from '../../report/group-by.js';
 
 /** So many of a series' last runs are drawn: four weeks of nights among others, more on its own page. */
 const MOST_RUNS = 28;
@@ -91,7 +92,7 @@ function flakyNote(flaky: readonly Flaky[]): Markup | undefined {
 
 /** A mark for every run, by night (the day, in UTC, on which it began). */
 function strip(runs: readonly ListedRun[]): Markup {
-  const nights = [...groupRuns(runs, ({ started }) => started.slice(0, 10))].map(
+  const nights = [...groupBy(runs, ({ started }) => started.slice(0, 10))].map(
     ([night, ofNight]) =>
       html`<li><span class="marks">${ofNight.map(mark)}</span><span class="night">${night.slice(5) || '?'}</span></li>`,
   );

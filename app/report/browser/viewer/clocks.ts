@@ -1,23 +1,12 @@
 import type { ClockLine } from './format.js';
-import {
-  clipped,
-  drawCursor,
-  drawFaultBands,
-  drawLevel,
-  drawTimeGrid,
-  LEFT,
-  type Colors,
-  type Hit,
-  type Panel,
-  type Plot,
-} from './plot.js';
+import { drawLevel, drawLine, drawOnGrid, LEFT, type Hit, type Panel, type Plot } from './plot.js';
 import type { View } from './view.js';
 
 const HEIGHT = 130;
 const MARGIN = 12;
 /** Milliseconds: up to here the scale is linear, beyond it logarithmic. */
 const LINEAR = 10;
-const DASHES: readonly (readonly number[])[] = [[], [7, 3], [2, 2]];
+const DASHES = [[], [7, 3], [2, 2]];
 
 /**
  * How far each node's wall clock was ahead of the controller's: milliseconds and hours on one scale. Undefined if
@@ -32,22 +21,9 @@ export function clocksPanel({ run: { clocks } }: View): Panel | undefined {
     height: () => HEIGHT,
     draw: (plot) => {
       for (const level of levels(most)) drawLevel(plot, y(level), duration(level));
-      clipped(plot, () => {
-        drawFaultBands(plot);
-        drawTimeGrid(plot, false);
-        clocks.forEach((clock, n) => drawClock(plot, clock, n, y));
-        drawCursor(plot);
-      });
+      drawOnGrid(plot, () => clocks.forEach((clock, n) => drawClock(plot, clock, n, y)));
     },
     at: (x, _y, plot) => at(x, plot, clocks),
-  };
-}
-
-/** The look of a node's line; the page's key (clock-key.ts) has the same order. */
-function clockLook(colors: Colors, n: number): { readonly color: string; readonly dashes: readonly number[] } {
-  return {
-    color: [colors.s0, colors.s1, colors.s2, colors.s3, colors.s4][n % 5] ?? colors.ink,
-    dashes: DASHES[Math.floor(n / 5) % DASHES.length] ?? [],
   };
 }
 
@@ -71,20 +47,11 @@ function duration(ms: number): string {
   return ms < 0 ? `−${words}` : words;
 }
 
-function drawClock({ pen, colors, x }: Plot, { points }: ClockLine, n: number, y: (ms: number) => number): void {
-  const { color, dashes } = clockLook(colors, n);
-  pen.strokeStyle = color;
-  pen.lineWidth = 1.8;
-  pen.setLineDash([...dashes]);
-  pen.beginPath();
-  let joined = false;
-  for (const [time, offset] of points) {
-    if (offset !== null && joined) pen.lineTo(x(time), y(offset));
-    else if (offset !== null) pen.moveTo(x(time), y(offset));
-    joined = offset !== null;
-  }
-  pen.stroke();
-  pen.setLineDash([]);
+/** Colors and dashes follow the order of the chart's key in html/timeline.ts. */
+function drawClock(plot: Plot, { points }: ClockLine, n: number, y: (ms: number) => number): void {
+  const { s0, s1, s2, s3, s4, ink } = plot.colors;
+  const line = points.map(([time, offset]) => ({ x: plot.x(time), y: offset === null ? undefined : y(offset) }));
+  drawLine(plot, line, [s0, s1, s2, s3, s4][n % 5] ?? ink, DASHES[Math.floor(n / 5) % DASHES.length]);
 }
 
 function at(x: number, plot: Plot, clocks: readonly ClockLine[]): Hit | undefined {

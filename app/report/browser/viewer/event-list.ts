@@ -1,4 +1,5 @@
-import { entryOf, eventsOf, firstFrom, visibleEvents, type Events } from './events.js';
+import { entryOf, eventsOf, visibleEvents, type Events } from './events.js';
+import { firstFrom } from './load.js';
 import type { View } from './view.js';
 import { byId, classes, element } from '../dom.js';
 

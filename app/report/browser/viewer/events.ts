@@ -1,6 +1,6 @@
 import { isEmpty } from './filter.js';
 import { OUTCOMES } from './format.js';
-import { callText, milliseconds, textOf, type Run } from './load.js';
+import { callText, firstFrom, milliseconds, textOf, type Run } from './load.js';
 import type { View } from './view.js';
 
 /** What an entry of the list tells of. */
@@ -119,42 +119,19 @@ export function visibleEvents(events: Events, { run, matches, filter, from, to }
   return found.slice(0, count);
 }
 
-/** Number of the first event at or after a time. */
-export function firstFrom(times: Float64Array, time: number): number {
-  let low = 0;
-  let high = times.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((times[middle] ?? 0) < time) low = middle + 1;
-    else high = middle;
-  }
-  return low;
-}
-
 /** An event in words. */
 export function entryOf(run: Run, events: Events, n: number): Entry {
   const time = events.time[n] ?? 0;
   const of = events.of[n] ?? 0;
   switch (events.kind[n]) {
-    case KINDS.invoke:
-      return {
-        time,
-        ...operationPlace(run, of),
-        words: `#${run.invoke[of]} ${textOf(run, run.f[of])} ${textOf(run, run.argument[of])}`.trimEnd(),
-        look: 'invoke',
-        operation: of,
-      };
+    case KINDS.invoke: {
+      const call = `${textOf(run, run.f[of])} ${textOf(run, run.argument[of])}`;
+      return operationEntry(run, of, time, 'invoke', `#${run.invoke[of]} ${call}`.trimEnd());
+    }
     case KINDS.completion: {
       const outcome = OUTCOMES[run.outcome[of] ?? 0] ?? 'ok';
-      return {
-        time,
-        ...operationPlace(run, of),
-        words:
-          `#${run.completion[of]} ${callText(run, of)}: ` +
-          `${outcome} after ${milliseconds(time - (run.start[of] ?? 0))}`,
-        look: outcome,
-        operation: of,
-      };
+      const ending = `${outcome} after ${milliseconds(time - (run.start[of] ?? 0))}`;
+      return operationEntry(run, of, time, outcome, `#${run.completion[of]} ${callText(run, of)}: ${ending}`);
     }
     case KINDS.log:
       return { time, source: textOf(run, run.log.source[of]), words: run.log.text[of] ?? '', look: 'log' };
@@ -172,12 +149,7 @@ export function entryOf(run: Run, events: Events, n: number): Entry {
   }
 }
 
-function operationPlace(run: Run, i: number): { readonly source: string } {
-  const node = textOf(run, run.node[i]);
-  const key = textOf(run, run.key[i]);
-  return {
-    source: [`process ${textOf(run, run.process[i])}`, node === '' ? '' : `at ${node}`, key === '' ? '' : `key ${key}`]
-      .filter((part) => part !== '')
-      .join(' '),
-  };
+function operationEntry(run: Run, operation: number, time: number, look: string, words: string): Entry {
+  const [process, node, key] = [run.process, run.node, run.key].map((column) => textOf(run, column[operation]));
+  return { time, source: `process ${process}${node && ` at ${node}`}${key && ` key ${key}`}`, words, look, operation };
 }

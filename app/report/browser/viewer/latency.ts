@@ -1,16 +1,5 @@
-import { describe, firstStartedAt, milliseconds } from './load.js';
-import {
-  clipped,
-  drawCursor,
-  drawFaultBands,
-  drawLevel,
-  drawTimeGrid,
-  innerWidth,
-  LEFT,
-  type Hit,
-  type Panel,
-  type Plot,
-} from './plot.js';
+import { describe, firstFrom, milliseconds } from './load.js';
+import { drawLevel, drawLine, drawOnGrid, innerWidth, LEFT, type Hit, type Panel, type Plot } from './plot.js';
 import type { View } from './view.js';
 
 const HEIGHT = 170;
@@ -63,13 +52,10 @@ function scaleOf({ run }: View): Scale {
 function draw(plot: Plot, scale: Scale): void {
   for (let power = scale.low; power <= scale.high; power++)
     drawLevel(plot, scale.y(10 ** power), power >= 6 ? `${10 ** (power - 6)} s` : `${10 ** (power - 3)} ms`);
-  clipped(plot, () => {
-    drawFaultBands(plot);
-    drawTimeGrid(plot, false);
+  drawOnGrid(plot, () => {
     const windows = drawPoints(plot, scale);
     drawQuantile(plot, windows, 0.5, []);
     drawQuantile(plot, windows, 0.99, [5, 3]);
-    drawCursor(plot);
   });
 }
 
@@ -81,7 +67,7 @@ function drawPoints(plot: Plot, { y }: Scale): readonly (Uint32Array | undefined
   const down = Math.ceil(HEIGHT / CELL) + 1;
   const cells = [0, 1, 2].map(() => new Uint16Array(across * down));
   const windows: (Uint32Array | undefined)[] = Array.from({ length: Math.ceil(innerWidth(plot) / WINDOW) });
-  for (let i = firstStartedAt(run.start, view.from); i < run.total; i++) {
+  for (let i = firstFrom(run.start, view.from); i < run.total; i++) {
     const start = run.start[i] ?? 0;
     if (start > view.to) break;
     const outcome = run.outcome[i] ?? 0;
@@ -123,30 +109,9 @@ function drawCells({ pen, colors }: Plot, cells: Uint16Array, across: number, ou
   pen.globalAlpha = 1;
 }
 
-function drawQuantile(
-  { pen, colors }: Plot,
-  windows: readonly (Uint32Array | undefined)[],
-  q: number,
-  dashes: readonly number[],
-): void {
-  pen.strokeStyle = colors.ink;
-  pen.lineWidth = 1.6;
-  pen.setLineDash([...dashes]);
-  pen.beginPath();
-  let joined = false;
-  windows.forEach((window, n) => {
-    const y = window === undefined ? undefined : quantile(window, q);
-    if (y === undefined) {
-      joined = false;
-      return;
-    }
-    const x = LEFT + (n + 0.5) * WINDOW;
-    if (joined) pen.lineTo(x, y);
-    else pen.moveTo(x, y);
-    joined = true;
-  });
-  pen.stroke();
-  pen.setLineDash([]);
+function drawQuantile(plot: Plot, windows: readonly (Uint32Array | undefined)[], q: number, dashes: number[]): void {
+  const line = windows.map((window, n) => ({ x: LEFT + (n + 0.5) * WINDOW, y: window && quantile(window, q) }));
+  drawLine(plot, line, plot.colors.ink, dashes, 1.6);
 }
 
 /** Steps count from the top, the slowest, down. */
@@ -169,7 +134,7 @@ function at(x: number, y: number, plot: Plot, scale: Scale): Hit | undefined {
   let best = -1;
   let least = 49;
   for (
-    let i = firstStartedAt(run.start, plot.time(x) - reach);
+    let i = firstFrom(run.start, plot.time(x) - reach);
     i < run.total && (run.start[i] ?? 0) <= plot.time(x) + reach;
     i++
   ) {

@@ -75,13 +75,13 @@ export function runOf(data: RunData): Run {
   };
 }
 
-/** Invocations stand in order of time: the first at or after `time`. */
-export function firstStartedAt(start: Float64Array, time: number): number {
+/** The position of the first of the sorted `times` at or after `time`. */
+export function firstFrom(times: Float64Array, time: number): number {
   let low = 0;
-  let high = start.length;
+  let high = times.length;
   while (low < high) {
     const middle = (low + high) >> 1;
-    if ((start[middle] ?? 0) < time) low = middle + 1;
+    if ((times[middle] ?? 0) < time) low = middle + 1;
     else high = middle;
   }
   return low;

@@ -105,6 +105,34 @@ export function clipped(plot: Plot, draw: () => void): void {
   pen.restore();
 }
 
+/** Draws a chart's data over the fault bands and the time grid, and under the cursor. */
+export function drawOnGrid(plot: Plot, drawData: () => void): void {
+  clipped(plot, () => {
+    drawFaultBands(plot);
+    drawTimeGrid(plot, false);
+    drawData();
+    drawCursor(plot);
+  });
+}
+
+/** A point of a line in pixels. Without a `y` the line has a gap. */
+export type Point = { readonly x: number; readonly y: number | undefined };
+
+/** Connects points. */
+export function drawLine({ pen }: Plot, points: readonly Point[], color: string, dashes?: number[], width = 1.8): void {
+  pen.strokeStyle = color;
+  pen.lineWidth = width;
+  pen.setLineDash(dashes ?? []);
+  pen.beginPath();
+  points.forEach(({ x, y }, i) => {
+    if (y === undefined) return;
+    if (points[i - 1]?.y === undefined) pen.moveTo(x, y);
+    else pen.lineTo(x, y);
+  });
+  pen.stroke();
+  pen.setLineDash([]);
+}
+
 /** A light band wherever a fault was in force, from `top` down. */
 export function drawFaultBands(plot: Plot, top = 0): void {
   const { pen, colors, view, x, height } = plot;

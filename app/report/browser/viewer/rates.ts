@@ -1,10 +1,10 @@
-import { firstStartedAt, seconds, type Run } from './load.js';
+import { firstFrom, seconds, type Run } from './load.js';
 import {
-  clipped,
-  drawCursor,
   drawFaultBands,
   drawLevel,
-  drawTimeGrid,
+  drawLine,
+  drawOnGrid,
+  type Point,
   innerWidth,
   LEFT,
   roundStep,
@@ -66,7 +66,7 @@ function countBins(run: Run, matches: Uint8Array, from: number, to: number, leng
     const bin = Math.floor(time / length) - first;
     if (column !== undefined && bin >= 0 && bin < count) column[bin] = (column[bin] ?? 0) + 1;
   };
-  for (let i = firstStartedAt(run.start, from - run.longest); i < run.total && (run.start[i] ?? 0) <= to; i++) {
+  for (let i = firstFrom(run.start, from - run.longest); i < run.total && (run.start[i] ?? 0) <= to; i++) {
     if (matches[i] !== 1) continue;
     const outcome = run.outcome[i] ?? 0;
     if (outcome < 3) add(bins.ended[outcome], run.stop[i] ?? 0);
@@ -95,21 +95,13 @@ export function throughputPanel(): Panel {
       const most = Math.ceil(top / step) * step;
       const y = (rate: number): number => TOP + (1 - rate / most) * (HEIGHT - TOP - BOTTOM);
       for (let rate = 0; rate <= most + step / 2; rate += step) drawLevel(plot, y(rate), `${+rate.toFixed(3)}/s`);
-      clipped(plot, () => {
-        drawFaultBands(plot);
-        drawTimeGrid(plot, false);
+      drawOnGrid(plot, () => {
         const { colors } = plot;
         rates.forEach((column, outcome) => {
-          if (outcome === 0 || column.some((rate) => rate > 0))
-            drawSteps(
-              plot,
-              bins,
-              column.map(y),
-              [colors.ok, colors.fail, colors.unknown][outcome] ?? colors.ok,
-              [[], [6, 3], [2, 2]][outcome] ?? [],
-            );
+          if (outcome !== 0 && !column.some((rate) => rate > 0)) return;
+          const color = [colors.ok, colors.fail, colors.unknown][outcome] ?? colors.ok;
+          drawLine(plot, stepsOf(plot, bins, column.map(y)), color, [[], [6, 3], [2, 2]][outcome]);
         });
-        drawCursor(plot);
       });
     },
     at: (x, _y, plot) =>
@@ -133,59 +125,24 @@ export function availabilityPanel(): Panel {
     draw: (plot) => {
       const bins = binsOf(plot);
       for (const share of [0, 0.5, 1]) drawLevel(plot, y(share), `${share * 100} %`);
-      clipped(plot, () => {
-        drawFaultBands(plot);
-        drawTimeGrid(plot, false);
-        drawSteps(
-          plot,
-          bins,
-          Array.from(bins.begun, (begun, n) => (begun === 0 ? undefined : y((bins.succeeded[n] ?? 0) / begun))),
-          plot.colors.ok,
-          [],
-        );
-        drawCursor(plot);
-      });
+      const ys = Array.from(bins.begun, (begun, n) => (begun === 0 ? undefined : y((bins.succeeded[n] ?? 0) / begun)));
+      drawOnGrid(plot, () => drawLine(plot, stepsOf(plot, bins, ys), plot.colors.ok));
     },
     at: (x, _y, plot) => hit(x, plot, (bins, n) => `${bins.succeeded[n] ?? 0} of ${bins.begun[n] ?? 0} succeeded`),
   };
 }
 
-function drawSteps(
-  { pen, x }: Plot,
-  { length, first }: Bins,
-  heights: readonly (number | undefined)[],
-  color: string,
-  dashes: readonly number[],
-): void {
-  pen.strokeStyle = color;
-  pen.lineWidth = 1.8;
-  pen.setLineDash([...dashes]);
-  pen.beginPath();
-  let joined = false;
-  heights.forEach((height, n) => {
-    if (height === undefined) {
-      joined = false;
-      return;
-    }
-    const [left, right] = [x((first + n) * length), x((first + n + 1) * length)];
-    if (joined) pen.lineTo(left, height);
-    else pen.moveTo(left, height);
-    pen.lineTo(right, height);
-    joined = true;
-  });
-  pen.stroke();
-  pen.setLineDash([]);
+/** A line with one horizontal step per bin. */
+function stepsOf({ x }: Plot, { length, first }: Bins, heights: readonly (number | undefined)[]): readonly Point[] {
+  return heights.flatMap((y, n) => [n, n + 1].map((edge) => ({ x: x((first + edge) * length), y })));
 }
 
 function hit(x: number, plot: Plot, words: (bins: Bins, n: number) => string): Hit | undefined {
   if (x < LEFT) return undefined;
   const bins = binsOf(plot);
   const n = Math.floor(plot.time(x) / bins.length) - bins.first;
-  return {
-    words:
-      `${words(bins, n)}\n` +
-      `${seconds((bins.first + n) * bins.length)} – ${seconds((bins.first + n + 1) * bins.length)}`,
-  };
+  const edge = (bin: number): string => seconds((bins.first + bin) * bins.length);
+  return { words: `${words(bins, n)}\n${edge(n)} – ${edge(n + 1)}` };
 }
 
 /** The whole run in a strip, with what is seen marked: drag it to move. */

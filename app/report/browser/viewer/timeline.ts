@@ -14,14 +14,13 @@ import {
   type Seen,
 } from './plot.js';
 import { firstAt, type Row } from './rows.js';
+import { clip } from '../../../shared/text.js';
 
 /** Pixels: the time axis, a track, the gap below the tracks; and what all rows of operations may take together. */
 const AXIS = 24;
 const TRACK = 20;
 const GAP = 8;
 const ROWS = 560;
-/** Which outcome is seen where several share a pixel: the later in the list. */
-const SEVERITY = [0, 1, 2, 3];
 
 /** The timeline: phases, leaders, faults and what they did to the nodes, above the operations in rows. */
 export function timelinePanel(): Panel {
@@ -84,15 +83,9 @@ function drawTrack(plot: Plot, { label: name, group, spans }: Track, top: number
     pen.lineWidth = 0.7;
     pen.strokeRect(left + 0.5, top + 0.5, Math.max(1, width - 1), tall - 1);
     const dark = kind === 'killed' || kind === 'paused';
-    const words = Math.max(left, LEFT);
-    write(
-      plot,
-      group === 'node' ? label.replace(/ \(.*/, '') : label.replace(`${name} `, ''),
-      words,
-      top + tall / 2,
-      Math.min(right, left + width) - words,
-      dark ? colors.paper : colors.ink,
-    );
+    const textX = Math.max(left, LEFT);
+    const text = group === 'node' ? label.replace(/ \(.*/, '') : label.replace(`${name} `, '');
+    write(plot, text, textX, top + tall / 2, Math.min(right, left + width) - textX, dark ? colors.paper : colors.ink);
   }
   // That a node leads is seen whatever else befalls it.
   pen.fillStyle = colors.good;
@@ -105,7 +98,7 @@ function write({ pen }: Plot, words: string, x: number, y: number, room: number,
   const fit = Math.floor((room - 8) / 6);
   if (room < 26 || fit < 3) return;
   pen.fillStyle = color;
-  pen.fillText(words.length > fit ? `${words.slice(0, fit - 1)}…` : words, x + 4, y);
+  pen.fillText(clip(words, fit), x + 4, y);
 }
 
 /** Operations narrower than two pixels are gathered by column, so that a frame costs little however many there are. */
@@ -143,7 +136,8 @@ function drawRow(plot: Plot, row: Row, rowTop: number, hatch: CanvasPattern | st
       worst = -1;
       matched = 0;
     }
-    if (match > matched || (match === matched && (SEVERITY[outcome] ?? 0) > worst)) {
+    // Where operations share a pixel, the outcome that comes later in OUTCOMES is drawn.
+    if (match > matched || (match === matched && outcome > worst)) {
       worst = outcome;
       matched = match;
     }
@@ -245,16 +239,15 @@ function drawMarks(plot: Plot): void {
 }
 
 function drawLabels({ pen, colors, view }: Plot): void {
-  const short = (label: string): string => (label.length > 15 ? `${label.slice(0, 14)}…` : label);
   pen.fillStyle = colors.ink;
-  view.run.tracks.forEach(({ label }, n) => pen.fillText(short(label), 8, AXIS + n * TRACK + TRACK / 2));
+  view.run.tracks.forEach(({ label }, n) => pen.fillText(clip(label, 15), 8, AXIS + n * TRACK + TRACK / 2));
   pen.fillStyle = colors.soft;
   const tall = rowHeight(view);
   let free = 0;
   view.arrangement.rows.forEach(({ label, first }, n) => {
     const y = rowsTop(view) + n * tall + tall / 2;
     if (!first || y < free) return;
-    pen.fillText(short(label), 8, y);
+    pen.fillText(clip(label, 15), 8, y);
     free = y + 12;
   });
 }
