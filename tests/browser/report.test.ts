@@ -149,7 +149,11 @@ describe.skipIf(chromiumPath === undefined)(`the report in a browser${skipReason
       await page.locator('.jump').first().click();
       await expect.poll(() => said.textContent()).toMatch(/Finding 1, given away by: read → \d+/);
       const all = await page.locator('#events-count').textContent();
+      // The address lags behind the view: wait for that of the finding, then for the next one.
+      await page.waitForURL(/&op=\d+/);
+      const findingAddress = page.url();
       await page.keyboard.press('n');
+      await page.waitForURL(({ href }) => href !== findingAddress);
       await expect.poll(() => said.textContent()).toMatch(/process \d+ \(client \d+\), key k\d, node n\d/);
       await expect.poll(() => page.locator('.event.chosen').count()).toBeGreaterThan(0);
       await expect.poll(() => page.url()).toMatch(/#at=[\d.]+-[\d.]+&op=\d+/);
