@@ -22,13 +22,15 @@ const NONE = '–';
 const MANY_TIMES = 5;
 /** They differ in every pair of runs, or say the same as others. */
 const NOT_COMPARED = ['format', 'command', 'origin', 'script', 'nemesisTraits'];
+/** The fields that say what was tested come first, whatever their order in the plan. */
+const LEADING_FIELDS = ['seed', 'suite', 'system', 'systemOptions', 'bugs', 'cluster', 'nodes', 'workload', 'nemeses'];
 
 /** What was planned. */
 export function comparePlans(first: StoredPlan | undefined, second: StoredPlan | undefined): readonly ComparedRow[] {
   const [one, other] = [plannedOf(first ?? {}), plannedOf(second ?? {})];
-  return [...new Set([...one.keys(), ...other.keys()])].map((name) =>
-    row(name, one.get(name) ?? NONE, other.get(name) ?? NONE),
-  );
+  const names = [...one.keys(), ...other.keys()];
+  const leading = LEADING_FIELDS.flatMap((field) => names.filter((name) => name.split('.')[0] === field));
+  return [...new Set([...leading, ...names])].map((name) => row(name, one.get(name) ?? NONE, other.get(name) ?? NONE));
 }
 
 /** Figures of the runs, with the change from the first to the second. */
