@@ -1,5 +1,6 @@
 import { z } from 'zod';
-import { defineNemesis, Random, type Run } from '../../src/index.js';
+import type { Random } from '../../src/index.js';
+import { defineNemesis, type Run } from '../../src/index.js';
 import { ClockFault } from './fault.js';
 
 const KINDS = {

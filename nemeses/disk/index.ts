@@ -1,5 +1,6 @@
 import { z } from 'zod';
-import { defineNemesis, majoritySize, minoritySize, Random, type FaultKind, type Run } from '../../src/index.js';
+import type { Random } from '../../src/index.js';
+import { defineNemesis, majoritySize, minoritySize, type FaultKind, type Run } from '../../src/index.js';
 import { DamageFault } from './damage-fault.js';
 import { drawLuck, isDamage, luckSchema } from './damage.js';
 import { StrainFault } from './strain-fault.js';

@@ -8,10 +8,9 @@ import {
   halves,
   isolateFirst,
   muteFirst,
-  Random,
   splitMinority,
 } from '../../src/index.js';
-import type { FaultStart, Grudge, LinkFault, LinkName, Run } from '../../src/index.js';
+import type { FaultStart, Grudge, LinkFault, LinkName, Run, Random } from '../../src/index.js';
 
 /**
  * What the start of a partition carries besides its kind and the order of nodes; times in milliseconds.

@@ -30,7 +30,7 @@ export interface StartedFault extends Partial<FaultValue> {
   /**
    * Undoes the fault, even if the signal is aborted, and says what was seen. If it throws, it is called again later.
    */
-  stop(signal: AbortSignal): Promise<Pick<FaultEnd, 'effect' | 'healed'>>;
+  readonly stop: (signal: AbortSignal) => Promise<Pick<FaultEnd, 'effect' | 'healed'>>;
 }
 
 /** The short form of a nemesis: faultline schedules its faults and sees that they are ended. */

@@ -1,5 +1,5 @@
 import { parseArgs, type ParseArgsConfig } from 'node:util';
-import { z } from 'zod';
+import type { z } from 'zod';
 import type { Endpoint } from '../../src/index.js';
 import { SERVER_EXIT, ServerError } from './failure.js';
 

@@ -1,6 +1,7 @@
 import type { Ballot, Command, Json, SessionRef, Slot } from '../index.js';
 import { readKey } from '../machine.js';
-import { b, Solo } from './solo.js';
+import type { Solo } from './solo.js';
+import { b } from './solo.js';
 
 export const add = (key: string, value: Json, session?: SessionRef): Command => ({
   kind: 'operation',

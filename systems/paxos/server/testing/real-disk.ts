@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'vitest';
 import { initDataFolder } from '../../../shared/disk/data-folder.js';
-import { DurableCopy } from '../../../shared/disk/durable-copy.js';
+import type { DurableCopy } from '../../../shared/disk/durable-copy.js';
 import { listData } from '../../../shared/disk/files.js';
 import { lock } from '../../../shared/disk/lock.js';
 import { nodeFiles } from '../../../shared/disk/node-files.js';
