@@ -1,5 +1,5 @@
 import { createRequire, register } from 'node:module';
-import { pathToFileURL } from 'node:url';
+import { pathToFileURL, fileURLToPath } from 'node:url';
 
 /**
  * Imports a module of the user's by its absolute path. TypeScript is read as well, in the same way on every version of
@@ -39,7 +39,6 @@ function entryUrls(): Readonly<Record<string, string>> {
  */
 const HOOKS = `
 import { readFile } from 'node:fs/promises';
-import { fileURLToPath } from 'node:url';
 const TYPESCRIPT = /\\.[mc]?ts$/;
 let entries, esbuild;
 export function initialize(data) { ({ entries, esbuild } = data); }

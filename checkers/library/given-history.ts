@@ -1,5 +1,16 @@
-import { FaultlineError, History, isNamedClient, notData, numbersFor, withoutBigints } from '../../src/index.js';
-import type { IsOperation, Key, Op, OpType, Operation } from '../../src/index.js';
+import {
+  FaultlineError,
+  History,
+  isNamedClient,
+  notData,
+  numbersFor,
+  withoutBigints,
+  type IsOperation,
+  type Key,
+  type Op,
+  type OpType,
+  type Operation,
+} from '../../src/index.js';
 
 /**
  * An event of a history: an invocation, or the completion of the open invocation of its process. The order of the array

@@ -1,5 +1,15 @@
-import { chooseTargets, messageOf, minoritySize, NS_PER_MS } from '../../src/index.js';
-import type { Fault, FaultEnd, FaultStart, FaultValue, Node, Run } from '../../src/index.js';
+import {
+  chooseTargets,
+  messageOf,
+  minoritySize,
+  NS_PER_MS,
+  type Fault,
+  type FaultEnd,
+  type FaultStart,
+  type FaultValue,
+  type Node,
+  type Run,
+} from '../../src/index.js';
 import { evidenceOf } from '../shared/node-fault.js';
 import { baselineOf, DriftWatch, OffsetWatch, readClock, type Baseline, type Watch } from './observe.js';
 

@@ -1,6 +1,5 @@
 import { z } from 'zod';
-import type { Random } from '../../src/index.js';
-import { defineNemesis, type Run } from '../../src/index.js';
+import { type Random, defineNemesis, type Run } from '../../src/index.js';
 import { ClockFault } from './fault.js';
 
 const KINDS = {

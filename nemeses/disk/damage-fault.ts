@@ -1,6 +1,13 @@
 import { messageOf, releaseNode, slowStartMs, type FaultStart, type FaultValue, type Node } from '../../src/index.js';
-import { ALIVE, comebackOf, comebackWords, endWords, killForSure, NodeFault } from '../shared/node-fault.js';
-import type { Findings } from '../shared/node-fault.js';
+import {
+  ALIVE,
+  comebackOf,
+  comebackWords,
+  endWords,
+  killForSure,
+  NodeFault,
+  type Findings,
+} from '../shared/node-fault.js';
 import { DAMAGES, type Damage, type Luck } from './damage.js';
 
 /** A node that starts on damaged files is watched so long, and longer if it needs long to start. */

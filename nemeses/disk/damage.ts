@@ -1,6 +1,5 @@
 import { z } from 'zod';
-import type { Random } from '../../src/index.js';
-import { type Disk, type DiskFile, type Node, type Run, type System } from '../../src/index.js';
+import type { Random, Disk, DiskFile, Node, Run, System } from '../../src/index.js';
 
 /**
  * Something to do to the files of a stopped node, settled before it is done: whatever cuts it short, it can be undone.

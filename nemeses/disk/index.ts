@@ -1,6 +1,5 @@
 import { z } from 'zod';
-import type { Random } from '../../src/index.js';
-import { defineNemesis, majoritySize, minoritySize, type FaultKind, type Run } from '../../src/index.js';
+import { type Random, defineNemesis, majoritySize, minoritySize, type FaultKind, type Run } from '../../src/index.js';
 import { DamageFault } from './damage-fault.js';
 import { drawLuck, isDamage, luckSchema } from './damage.js';
 import { StrainFault } from './strain-fault.js';

@@ -1,5 +1,13 @@
-import { chooseTargets, messageOf, releaseNode, reserveNode } from '../../src/index.js';
-import type { DiskFault, FaultStart, FaultValue, Node } from '../../src/index.js';
+import {
+  chooseTargets,
+  messageOf,
+  releaseNode,
+  reserveNode,
+  type DiskFault,
+  type FaultStart,
+  type FaultValue,
+  type Node,
+} from '../../src/index.js';
 import { comebackOf, comebackWords, endWords, NodeFault, type Findings } from '../shared/node-fault.js';
 
 /** A program whose last fsync has just failed needs so long to end of it. */

@@ -7,8 +7,14 @@ import {
   releaseNode,
   reserveNode,
   slowStartMs,
+  type FaultEnd,
+  type FaultKind,
+  type FaultStart,
+  type FaultValue,
+  type Members,
+  type Node,
+  type Run,
 } from '../../src/index.js';
-import type { FaultEnd, FaultKind, FaultStart, FaultValue, Members, Node, Run } from '../../src/index.js';
 import { comebackOf, comebackWords, evidenceOf, killForSure, NodeFault, type Findings } from '../shared/node-fault.js';
 
 /** How long the cluster may take for one change while other faults are at work; longer if its nodes start slowly. */

@@ -1,5 +1,14 @@
-import { aimAtLeader, messageOf } from '../../src/index.js';
-import type { AppliedFaults, Fault, FaultEnd, FaultValue, LinkFault, LinkName, Run } from '../../src/index.js';
+import {
+  aimAtLeader,
+  messageOf,
+  type AppliedFaults,
+  type Fault,
+  type FaultEnd,
+  type FaultValue,
+  type LinkFault,
+  type LinkName,
+  type Run,
+} from '../../src/index.js';
 import { changes, seenPassing, snapshot, sumOf, type Snapshot } from '../shared/link-evidence.js';
 import type { Course, CutStart } from './courses.js';
 import type { ChangingKind } from './kinds.js';

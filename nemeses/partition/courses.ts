@@ -9,8 +9,13 @@ import {
   isolateFirst,
   muteFirst,
   splitMinority,
+  type FaultStart,
+  type Grudge,
+  type LinkFault,
+  type LinkName,
+  type Run,
+  type Random,
 } from '../../src/index.js';
-import type { FaultStart, Grudge, LinkFault, LinkName, Run, Random } from '../../src/index.js';
 
 /**
  * What the start of a partition carries besides its kind and the order of nodes; times in milliseconds.

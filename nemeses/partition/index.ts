@@ -1,7 +1,27 @@
-import { aimAtLeader, defineNemesis, grudgeFaults, grudgeRecord } from '../../src/index.js';
-import type { AppliedFaults, Fault, FaultEnd, FaultValue, LinkFault, LinkName, Run } from '../../src/index.js';
-import { changes, onceMet, seenPassing, snapshot, startProbe, sumOf } from '../shared/link-evidence.js';
-import type { LinkChange, ProbeLater, Snapshot } from '../shared/link-evidence.js';
+import {
+  aimAtLeader,
+  defineNemesis,
+  grudgeFaults,
+  grudgeRecord,
+  type AppliedFaults,
+  type Fault,
+  type FaultEnd,
+  type FaultValue,
+  type LinkFault,
+  type LinkName,
+  type Run,
+} from '../../src/index.js';
+import {
+  changes,
+  onceMet,
+  seenPassing,
+  snapshot,
+  startProbe,
+  sumOf,
+  type LinkChange,
+  type ProbeLater,
+  type Snapshot,
+} from '../shared/link-evidence.js';
 import { ChangingPartition, OWNER } from './changing.js';
 import { cutSchema, type CutStart } from './courses.js';
 import { PARTITION_KINDS, type FixedKind } from './kinds.js';

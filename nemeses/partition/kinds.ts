@@ -8,8 +8,9 @@ import {
   muteFirst,
   oneWay,
   splitMinority,
+  type FaultKind,
+  type Grudge,
 } from '../../src/index.js';
-import type { FaultKind, Grudge } from '../../src/index.js';
 import { chases, flaps, moves, swizzles, type CourseKind } from './courses.js';
 
 /** A kind of partition: a cut that keeps its `shape`, or one that follows a `course` while it lasts. */

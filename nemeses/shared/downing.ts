@@ -6,8 +6,13 @@ import {
   startLimitMs,
   waitUntil,
   whySilent,
+  type FaultStart,
+  type FaultValue,
+  type Nemesis,
+  type Node,
+  type Run,
+  type TargetRule,
 } from '../../src/index.js';
-import type { FaultStart, FaultValue, Nemesis, Node, Run, TargetRule } from '../../src/index.js';
 import { ALIVE, NodeFault, targetKinds, type Findings } from './node-fault.js';
 
 /** A way to bring nodes down. */

@@ -1,17 +1,26 @@
-import { aimAtLeader } from '../../src/index.js';
-import type {
-  Fault,
-  FaultEnd,
-  FaultKind,
-  FaultStart,
-  FaultValue,
-  LinkFault,
-  LinkName,
-  LinkProbe,
-  Run,
+import {
+  aimAtLeader,
+  type Fault,
+  type FaultEnd,
+  type FaultKind,
+  type FaultStart,
+  type FaultValue,
+  type LinkFault,
+  type LinkName,
+  type LinkProbe,
+  type Run,
 } from '../../src/index.js';
-import { changes, onceMet, seenPassing, snapshot, startProbe } from './link-evidence.js';
-import type { Healthy, LinkChange, ProbeLater, Snapshot } from './link-evidence.js';
+import {
+  changes,
+  onceMet,
+  seenPassing,
+  snapshot,
+  startProbe,
+  type Healthy,
+  type LinkChange,
+  type ProbeLater,
+  type Snapshot,
+} from './link-evidence.js';
 
 /** Which links a fault is on, and which nodes it is about, by the order of nodes. */
 export interface LinkSet extends Pick<FaultKind, 'atLeader' | 'minNodes'> {

@@ -1,5 +1,12 @@
-import { messageOf, waitUntil } from '../../src/index.js';
-import type { FaultEnd, LinkName, LinkProbe, LinkStats, Run } from '../../src/index.js';
+import {
+  messageOf,
+  waitUntil,
+  type FaultEnd,
+  type LinkName,
+  type LinkProbe,
+  type LinkStats,
+  type Run,
+} from '../../src/index.js';
 
 /** What happened on a link between two looks at its counters. */
 export type LinkChange = LinkName & Pick<LinkStats, Counter>;

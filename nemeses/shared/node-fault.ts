@@ -9,18 +9,16 @@ import {
   startLimitMs,
   waitUntil,
   whySilent,
-} from '../../src/index.js';
-import type {
-  Fault,
-  FaultEnd,
-  FaultKind,
-  FaultStart,
-  FaultValue,
-  Node,
-  ProgramEnd,
-  ProgramState,
-  Run,
-  TargetRule,
+  type Fault,
+  type FaultEnd,
+  type FaultKind,
+  type FaultStart,
+  type FaultValue,
+  type Node,
+  type ProgramEnd,
+  type ProgramState,
+  type Run,
+  type TargetRule,
 } from '../../src/index.js';
 
 /** Whom a fault of programs hits. Faults that leave no quorum are shorter, or a run has little to show. */

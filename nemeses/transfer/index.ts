@@ -1,5 +1,14 @@
-import { defineNemesis, messageOf, waitUntil, whoLeads } from '../../src/index.js';
-import type { Fault, FaultEnd, FaultStart, FaultValue, Run } from '../../src/index.js';
+import {
+  defineNemesis,
+  messageOf,
+  waitUntil,
+  whoLeads,
+  type Fault,
+  type FaultEnd,
+  type FaultStart,
+  type FaultValue,
+  type Run,
+} from '../../src/index.js';
 
 /** So long somebody else may take to lead, milliseconds. */
 const LEADS_MS = 3000;

@@ -1,9 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { readEdn } from './edn.js';
+import { readEdn, plain } from './edn.js';
 import { readJepsenEdn } from './jepsen-edn.js';
 import { readJepsenLog } from './jepsen-lines.js';
-import { plain } from './edn.js';
 
 const edn = (text: string): unknown => readEdn(text, 'x.edn').map(plain);
 

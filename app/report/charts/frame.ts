@@ -1,5 +1,4 @@
-import { D3Node } from 'd3-node';
-import type { ContinuousScale, SvgSelection } from 'd3-node';
+import { D3Node, type ContinuousScale, type SvgSelection } from 'd3-node';
 import { NS_PER_S } from '../../../src/time/clock.js';
 import type { Spans } from '../spans.js';
 

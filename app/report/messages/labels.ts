@@ -1,8 +1,7 @@
 import { printable } from '../../shared/text.js';
 import { arrowCandidates, lossCandidates, messageText, sideCandidates, type Candidate } from './candidates.js';
 import { alongLine, Occupied, type Box } from './occupied.js';
-import type { Arrow, Scene } from './scene.js';
-import { SIZE } from './scene.js';
+import { type Arrow, type Scene, SIZE } from './scene.js';
 import type { Life } from './lives.js';
 import { groupBy } from '../group-by.js';
 

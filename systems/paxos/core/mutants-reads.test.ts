@@ -4,8 +4,7 @@
  */
 import { describe, expect, it } from 'vitest';
 import type { Ballot, Command, Request, WalRecord } from './index.js';
-import type { Solo } from './testing/solo.js';
-import { b, both, put } from './testing/solo.js';
+import { type Solo, b, both, put } from './testing/solo.js';
 
 const read = (via: 'log' | 'read-index' | 'lease'): Request => ({
   kind: 'operation',

@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Ballot, Command, CoreBugName, NodeId, Request } from './index.js';
-import type { Solo } from './testing/solo.js';
-import { b, both, noop, put } from './testing/solo.js';
+import { type Solo, b, both, noop, put } from './testing/solo.js';
 
 const FIVE = { nodes: [1, 2, 3, 4, 5], q1: 3, q2: 3 };
 

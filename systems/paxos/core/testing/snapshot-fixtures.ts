@@ -1,7 +1,6 @@
 import type { Ballot, Command, Json, SessionRef, Slot } from '../index.js';
 import { readKey } from '../machine.js';
-import type { Solo } from './solo.js';
-import { b } from './solo.js';
+import { type Solo, b } from './solo.js';
 
 export const add = (key: string, value: Json, session?: SessionRef): Command => ({
   kind: 'operation',
