@@ -1,5 +1,5 @@
 import { createRequire, register } from 'node:module';
-import { pathToFileURL, fileURLToPath } from 'node:url';
+import { pathToFileURL } from 'node:url';
 
 /**
  * Imports a module of the user's by its absolute path. TypeScript is read as well, in the same way on every version of
@@ -34,11 +34,12 @@ function entryUrls(): Readonly<Record<string, string>> {
 }
 
 /**
- * Node runs these in a thread of their entries, whence it asks them for every module (node:module, "Customization
+ * Node runs these in a thread of their own, whence it asks them for every module (node:module, "Customization
  * hooks"). As in TypeScript, `./other.js` may be `./other.ts`.
  */
 const HOOKS = `
 import { readFile } from 'node:fs/promises';
+import { fileURLToPath } from 'node:url';
 const TYPESCRIPT = /\\.[mc]?ts$/;
 let entries, esbuild;
 export function initialize(data) { ({ entries, esbuild } = data); }
