@@ -16,13 +16,17 @@ function tracked(): readonly string[] {
  * Places where time and chance enter: everywhere else they are handed in, so that a seed decides and a simulation can
  * replace them.
  */
-const CLOCKS =
-  /^src\/(time|random)\/|^systems\/paxos\/server\/|^clusters\/shared\/links\/(netem|prober)\.ts$|^bench\/|\.test\.ts$|\/testing\//;
+const CLOCKS = [
+  /^src\/(time|random)\//,
+  /^systems\/shared\/(real-machine|net\/peer-link)\.ts$/,
+  /^clusters\/shared\/links\/(netem|prober)\.ts$/,
+  /^bench\/|\.test\.ts$|\/testing\//,
+];
 
 describe('the repository', () => {
   it('reads no clock and rolls no dice outside src/time and src/random', () => {
     const culprits = tracked()
-      .filter((name) => name.endsWith('.ts') && !CLOCKS.test(name))
+      .filter((name) => name.endsWith('.ts') && !CLOCKS.some((place) => place.test(name)))
       .filter((name) =>
         /\bDate\.now\(|\bMath\.random\(|\bperformance\.now\(|\bnew Date\(\)|\bhrtime\b/.test(
           readFileSync(join(ROOT, name), 'utf8'),

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { judgeKey, knownName, knownTypes, parseKnownHosts } from './known-hosts.js';
 
 const [hostKey, other] = [Buffer.from('own key'), Buffer.from('other key')];
-const [hostText, otherText] = [hostKey.toString('base64'), other.toString('base64')];
+const [keyText, otherText] = [hostKey.toString('base64'), other.toString('base64')];
 
 function judge(text: string, host: string, port = 22, key = hostKey): string {
   return judgeKey(parseKnownHosts(text, 'known'), knownName(host, port), key).kind;
@@ -17,7 +17,7 @@ function hashed(name: string): string {
 
 describe('the keys of known hosts', () => {
   it('are those of the host and port that they stand beside', () => {
-    const text = `# a comment\n\nh1,10.0.0.1 ssh-ed25519 ${hostText} user@somewhere\n[h2]:2222 ssh-ed25519 ${hostText}\n`;
+    const text = `# a comment\n\nh1,10.0.0.1 ssh-ed25519 ${keyText} user@somewhere\n[h2]:2222 ssh-ed25519 ${keyText}\n`;
     expect([judge(text, 'h1'), judge(text, 'H1'), judge(text, '10.0.0.1'), judge(text, 'h2', 2222)]).toEqual([
       'known',
       'known',
@@ -37,7 +37,7 @@ describe('the keys of known hosts', () => {
       fc.property(fc.domain(), fc.integer({ min: 1, max: 65_535 }), (host, port) => {
         const text =
           `${hashed(knownName('elsewhere', 22))} ssh-ed25519 ${otherText}\n` +
-          `${hashed(knownName(host, port))} ssh-ed25519 ${hostText}`;
+          `${hashed(knownName(host, port))} ssh-ed25519 ${keyText}`;
         expect(judge(text, host, port)).toBe('known');
         expect(judge(text, `x${host}`, port)).toBe('unknown');
       }),
@@ -45,7 +45,7 @@ describe('the keys of known hosts', () => {
   });
 
   it('may stand beside patterns, with exceptions', () => {
-    const text = `*.lab,!bad.lab,db-? ssh-ed25519 ${hostText}`;
+    const text = `*.lab,!bad.lab,db-? ssh-ed25519 ${keyText}`;
     expect([
       judge(text, 'a.lab'),
       judge(text, 'bad.lab'),
@@ -63,13 +63,13 @@ describe('the keys of known hosts', () => {
   });
 
   it('that are revoked are refused, also where another line knows them', () => {
-    const text = `h1 ssh-ed25519 ${hostText}\n@revoked * ssh-ed25519 ${hostText}`;
+    const text = `h1 ssh-ed25519 ${keyText}\n@revoked * ssh-ed25519 ${keyText}`;
     expect([judge(text, 'h1'), judge(text, 'h1', 22, other)]).toEqual(['revoked', 'changed']);
   });
 
   it('tell the types that a host is asked for; authorities of certificates are not followed', () => {
     const known = parseKnownHosts(
-      `h1 ssh-rsa ${hostText}\nh1 ecdsa-sha2-nistp256 ${otherText}\n@cert-authority * ssh-ed25519 ${hostText}`,
+      `h1 ssh-rsa ${keyText}\nh1 ecdsa-sha2-nistp256 ${otherText}\n@cert-authority * ssh-ed25519 ${keyText}`,
       'known',
     );
     expect(knownTypes(known, 'h1')).toEqual(['ssh-rsa', 'ecdsa-sha2-nistp256']);
