@@ -24,9 +24,9 @@ const ENTRIES = {
   index: PUBLIC_API,
   checkers: 'dist/checkers/library.js',
   ...systemPrograms(),
-  'docker-agent': 'dist/clusters/docker/agent/main.js',
-  'docker-clocks': 'dist/clusters/docker/clocks/main.js',
-  'ssh-host': 'dist/clusters/ssh/host/main.js',
+  'docker-agent': 'dist/clusters/shared/helpers/agent-program.js',
+  'docker-clocks': 'dist/clusters/docker/clocks/clock-program.js',
+  'ssh-host': 'dist/clusters/ssh/host/host-program.js',
   'run-worker': 'dist/app/search/run-worker.js',
   'search-worker': 'dist/checkers/linearizable/search-worker.js',
 };

@@ -2,7 +2,7 @@ import { readFile, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { Random, type Disk, type Node } from '../src/index.js';
-import { tracerSupport } from '../clusters/shared/process/tracer.js';
+import { tracerSupport } from '../clusters/shared/disks/tracer.js';
 import { drawLuck } from './disk/damage.js';
 import { diskNemesis } from './disk/index.js';
 import { killNemesis } from './kill/index.js';

@@ -27,7 +27,6 @@ export * from './control/file-system.js';
 export * from './control/host-report.js';
 export * from './control/machine.js';
 export * from './control/links.js';
-export * from './control/grudge.js';
 export * from './control/grudges.js';
 export * from './generator/types.js';
 /** The combinators: `gen.mix`, `gen.stagger` ... The essay is at the head of generator/index.ts. */

@@ -66,7 +66,7 @@ describe('import rules', () => {
       "import { step } from '../core/index.js'; import { explore } from '../../../src/index.js';",
     ],
     ['nemeses/kill/index.ts', "import { FaultlineError } from '../../src/index.js';"],
-    ['clusters/local/cluster.ts', "import { LocalNode } from '../shared/process/node.js';"],
+    ['clusters/local/cluster.ts', "import { ProcessNode } from '../shared/programs/process-node.js';"],
     ['app/cli/main.ts', "import { registry } from '../registry/built-ins.js';"],
   ])('allow in %s: %s', (file, source) => {
     expect(violations(file, source)).toEqual([]);

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { build } from 'vite';
-import { clockSupport, faketimeLeftovers, forgetFaketime } from '../shared/process/clock.js';
+import { clockSupport, faketimeLeftovers, forgetFaketime } from '../shared/clocks/node-clock.js';
 import { localProvider } from './index.js';
 import { LEDGER_FILE, readLedger, RUN_VARIABLE } from '../shared/programs/ledger.js';
 import { environmentOf, groupMembers, listProcesses } from '../shared/programs/process-table.js';

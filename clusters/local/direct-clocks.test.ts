@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { wallClock, type Cluster, type Node } from '../../src/index.js';
-import { clockSupport } from '../shared/process/clock.js';
+import { clockSupport } from '../shared/clocks/node-clock.js';
 import { isOff, readClocks } from './testing/clock.js';
 import { Folder, logOf, nodeAt, PROGRAM, provisionTest } from './testing/cluster.js';
 import { eventually } from './testing/sockets.js';

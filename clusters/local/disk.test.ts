@@ -5,7 +5,7 @@ import type { Cluster, Node } from '../../src/index.js';
 import { isAlive, LEDGER_FILE, readLedger } from '../shared/programs/ledger.js';
 import { Folder, logOf, nodeAt, provisionTest, startProgram } from './testing/cluster.js';
 import { eventually } from './testing/sockets.js';
-import { tracerSupport } from '../shared/process/tracer.js';
+import { tracerSupport } from '../shared/disks/tracer.js';
 
 let folder: Folder;
 let cluster: Cluster;

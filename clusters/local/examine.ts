@@ -1,7 +1,7 @@
 import { cpus, totalmem } from 'node:os';
 import type { Capability, HostReport, Support } from '../../src/index.js';
-import { clockSupport } from '../shared/process/clock.js';
-import { tracerSupport } from '../shared/process/tracer.js';
+import { clockSupport } from '../shared/clocks/node-clock.js';
+import { tracerSupport } from '../shared/disks/tracer.js';
 
 const NO_PACKETS: Support = {
   ok: false,

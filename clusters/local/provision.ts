@@ -8,7 +8,7 @@ import {
   type Support,
 } from '../../src/index.js';
 import { findFaketime } from '../shared/clocks/faketime.js';
-import { clockSupport } from '../shared/process/clock.js';
+import { clockSupport } from '../shared/clocks/node-clock.js';
 import { Detours } from './detours.js';
 import { canTellDiallers, diallerOf, sourceOf, type Groups } from './connections.js';
 import { noteResource, selfName } from '../shared/programs/ledger.js';
@@ -16,7 +16,7 @@ import { capabilitiesOf } from './examine.js';
 import { LocalNet } from './net.js';
 import { ProcessNode } from '../shared/programs/process-node.js';
 import { allocatePorts } from './ports.js';
-import { tracerSupport } from '../shared/process/tracer.js';
+import { tracerSupport } from '../shared/disks/tracer.js';
 
 const UNPREPARED: Support = { ok: false, why: 'the run was not prepared for it' };
 

@@ -1,7 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { grudgeFaults, type Grudge } from './grudge.js';
 import {
+  grudgeFaults,
+  type Grudge,
   bridge,
   completeGrudge,
   deafenFirst,

@@ -1,4 +1,4 @@
-import type { Grudge } from './grudge.js';
+import type { LinkFault } from './links.js';
 
 /**
  * Shapes of partitions, as pure functions of a list of nodes. The order of the list decides who plays which part, so a
@@ -105,4 +105,12 @@ export function grudgeRecord(grudge: Grudge): Readonly<Record<string, readonly s
   return Object.fromEntries(
     [...grudge].flatMap(([node, senders]) => (senders.size === 0 ? [] : [[node, [...senders].sort()]])),
   );
+}
+
+/** Who does not hear whom: receiver -> the senders whose messages it does not get. */
+export type Grudge = ReadonlyMap<string, ReadonlySet<string>>;
+
+/** The link faults that put a grudge into force. */
+export function grudgeFaults(grudge: Grudge, drop: 'stall' | 'reset'): readonly LinkFault[] {
+  return [...grudge].flatMap(([to, senders]) => [...senders].map((from) => ({ from, to, drop })));
 }

@@ -1,6 +1,5 @@
 import type { Run } from './run-context.js';
 import type { NodeStatus, System } from './system.js';
-import { compareTerms } from './terms.js';
 import { heeding } from '../time/within.js';
 
 /** Roles by which a node says that it leads. */
@@ -59,4 +58,15 @@ export async function leadersByStatus(status: Ask, run: Run, signal: AbortSignal
 function isDenied(node: string, statuses: ReadonlyMap<string, NodeStatus>): boolean {
   const { leader, role } = statuses.get(node) ?? {};
   return leader === undefined ? role !== undefined : leader !== node;
+}
+
+/** Compares terms such as `12` or `12.3` number by number. */
+export function compareTerms(a: string, b: string): number {
+  const left = a.split('.').map(Number);
+  const right = b.split('.').map(Number);
+  for (let i = 0; i < Math.max(left.length, right.length); i++) {
+    const difference = (left[i] ?? 0) - (right[i] ?? 0);
+    if (difference !== 0) return difference;
+  }
+  return 0;
 }

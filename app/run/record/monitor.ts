@@ -1,6 +1,6 @@
 import { FaultlineError } from '../../../src/errors.js';
 import { leaderLimitMs } from '../../../src/plugin/limits.js';
-import { compareTerms } from '../../../src/plugin/terms.js';
+import { compareTerms } from '../../../src/plugin/leaders.js';
 import type { Node } from '../../../src/control/cluster.js';
 import type { NodeStatus, System } from '../../../src/plugin/system.js';
 import type { Run } from '../../../src/plugin/run-context.js';

@@ -2,7 +2,7 @@ import { cp, mkdir, readdir, rename, truncate } from 'node:fs/promises';
 import { dirname, join, resolve, sep } from 'node:path';
 import { FaultlineError, messageOf, type Disk, type DiskFault, type DiskFile } from '../../../src/index.js';
 import { emptyFolder, listFiles, readPart, writePart } from './files.js';
-import { attachTracer, type TracerSpec } from '../process/tracer.js';
+import { attachTracer, type TracerSpec } from './tracer.js';
 
 /** What a tracer needs of the node; undefined while its program does not run. */
 export type TracedProgram = () => TracerSpec | undefined;

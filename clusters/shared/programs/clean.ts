@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { realClock, waitUntil, type CleanOptions } from '../../../src/index.js';
-import { faketimeLeftovers, forgetFaketime } from '../process/clock.js';
+import { faketimeLeftovers, forgetFaketime } from '../clocks/node-clock.js';
 import {
   CONTROLLER_VARIABLE,
   isAlive,

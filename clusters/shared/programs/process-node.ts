@@ -19,7 +19,7 @@ import {
 } from '../../../src/index.js';
 import { Turns } from '../async.js';
 import { emptyFolder } from '../disks/files.js';
-import { forgetFaketime, NodeClock } from '../process/clock.js';
+import { forgetFaketime, NodeClock } from '../clocks/node-clock.js';
 import { runCommand } from './command.js';
 import type { DirectClocks } from '../clocks/direct-clocks.js';
 import { FolderDisk } from '../disks/folder-disk.js';
@@ -27,7 +27,7 @@ import { marksOf, noteResource } from './ledger.js';
 import { noPort, onNode } from './node-errors.js';
 import { killMarked, signalGroup } from './process-table.js';
 import { Program } from './program.js';
-import { isTraced, type TracerSpec } from '../process/tracer.js';
+import { isTraced, type TracerSpec } from '../disks/tracer.js';
 
 const LOOPBACK = '127.0.0.1';
 const EXEC_TIMEOUT_MS = 30_000;

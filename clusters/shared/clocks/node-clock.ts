@@ -2,9 +2,9 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, wr
 import { endianness, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { Clock, Support } from '../../../src/index.js';
-import { faketimeEnvironment, faketimeText, copyFaketime, findFaketime } from '../clocks/faketime.js';
-import { SteppedClock } from '../clocks/stepped-clock.js';
-import { DirectClocks } from '../clocks/direct-clocks.js';
+import { faketimeEnvironment, faketimeText, copyFaketime, findFaketime } from './faketime.js';
+import { SteppedClock } from './stepped-clock.js';
+import { DirectClocks } from './direct-clocks.js';
 
 /** How often a drifting clock is set anew, milliseconds: it moves in steps of this times the rate's excess. */
 const DRIFT_STEP_MS = 10;

@@ -1,11 +1,11 @@
 import { messageOf } from '../../../src/index.js';
-import { fileHandlers } from '../../shared/disks/remote-files.js';
-import { Volume } from '../../shared/disks/volume.js';
-import { KernelLinks, tryPackets } from '../../shared/links/kernel-links.js';
-import { AgentError } from '../../shared/helpers/run-tool.js';
-import { dispatcher, serveStandardInput, type Dispatcher, type Failure } from '../../shared/helpers/requests.js';
-import { AGENT_REQUESTS, configSchema } from '../../shared/helpers/agent-requests.js';
-import { copyFaketime, findFaketime } from '../../shared/clocks/faketime.js';
+import { fileHandlers } from '../disks/remote-files.js';
+import { Volume } from '../disks/volume.js';
+import { KernelLinks, tryPackets } from '../links/kernel-links.js';
+import { AgentError } from './run-tool.js';
+import { dispatcher, serveStandardInput, type Dispatcher, type Failure } from './requests.js';
+import { AGENT_REQUESTS, configSchema } from './agent-requests.js';
+import { copyFaketime, findFaketime } from '../clocks/faketime.js';
 
 /**
  * The program in a node's holder. Standard input is its lease: when that ends, or nothing comes for a while, it opens
