@@ -22,6 +22,7 @@ const PAGES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'docs/getting-started.md': SHORT,
   'docs/reading-a-report.md': SHORT,
   'docs/your-own-system.md': {},
+  'docs/your-own-nemesis.md': {},
   'docs/suites.md': { ...SHORT, FAULTLINE_RUNS: '1', FAULTLINE_SHARD: '1/3' },
 };
 
