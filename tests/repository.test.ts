@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
@@ -9,7 +9,7 @@ const ROOT = fileURLToPath(new URL('..', import.meta.url));
 function tracked(): readonly string[] {
   return execFileSync('git', ['ls-files'], { cwd: ROOT, encoding: 'utf8' })
     .split('\n')
-    .filter((name) => /\.(ts|js|md|json|yml)$|^\.ci\//.test(name));
+    .filter((name) => /\.(ts|m?js|css|py|md|json|ya?ml)$|^\.ci\//.test(name));
 }
 
 /**
@@ -23,7 +23,32 @@ const CLOCKS = [
   /^bench\/|\.test\.ts$|\/testing\//,
 ];
 
+const linesOf = (name: string): readonly string[] => readFileSync(join(ROOT, name), 'utf8').trimEnd().split('\n');
+
 describe('the repository', () => {
+  const withoutData = tracked().filter((name) => !name.endsWith('.json'));
+
+  it('has no line longer than 120 columns, except table rows and pictures in Markdown', () => {
+    const culprits = withoutData.flatMap((name) =>
+      linesOf(name).flatMap((line, i) =>
+        [...line].length <= 120 || (name.endsWith('.md') && /^ *(\||!\[)/.test(line)) ? [] : `${name}:${i + 1}`,
+      ),
+    );
+    expect(culprits).toEqual([]);
+  });
+
+  it('has no file longer than 400 lines, except the generated reference', () => {
+    expect(withoutData.filter((name) => name !== 'docs/reference.md' && linesOf(name).length > 400)).toEqual([]);
+  });
+
+  it('has every file and folder that the docs name', () => {
+    const PATH = /(?<=`)(src|app|clusters|systems|nemeses|workloads|checkers|tests|bench|examples)\/[a-z0-9./-]*(?=`)/g;
+    const pages = tracked().filter((name) => name.endsWith('.md'));
+    const paths = pages.flatMap(linesOf).flatMap((line) => line.match(PATH) ?? []);
+    expect(paths).toContain('app/run/run.ts');
+    expect(paths.filter((path) => !existsSync(join(ROOT, path)))).toEqual([]);
+  });
+
   it('reads no clock and rolls no dice outside src/time and src/random', () => {
     const culprits = tracked()
       .filter((name) => name.endsWith('.ts') && !CLOCKS.some((place) => place.test(name)))
