@@ -212,6 +212,21 @@ describe('clients that have names', () => {
     ).toMatchObject({ code: 0, err: expect.stringContaining('2 events of chaos') as string });
   });
 
+  it('are judged in a log that writes their names without a colon', async () => {
+    for (const [value, code] of [
+      [1, 1],
+      [2, 0],
+    ] as const) {
+      const log = named('0', 'worker-1', value)['jepsen-log'].replaceAll(':worker', 'worker');
+      expect((await run(['check', '-', '--model', 'register'], log)).code).toBe(code);
+    }
+  });
+
+  it('are not taken for a nemesis because they capitalize an operation', async () => {
+    const history = named('0', 'bob', 1).ndjson.replace(/(bob.*)write/g, '$1Write');
+    expect((await run(['check', '-', '--model', 'register'], history)).code).toBe(2);
+  });
+
   it('complete what they invoked, like those that have numbers', async () => {
     expect(
       (await run(['check', '-', '--model', 'register'], '{"process":"alice","type":"ok","f":"read","value":1}\n')).err,

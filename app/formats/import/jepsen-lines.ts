@@ -6,7 +6,7 @@ import { errorOf, opType } from './event-of.js';
 import { formatError, type Place } from './text-error.js';
 
 /** `INFO  jepsen.util - 1 :invoke :cas [0 1]`: the console of an old Jepsen. */
-const LOG_EVENT = /^INFO\s+jepsen\.util\s+-\s+(\d+|:\S+|"[^"]+")\s+:(invoke|ok|fail|info)\s+:(\S+)\s+(.*)$/;
+const LOG_EVENT = /^INFO\s+jepsen\.util\s+-\s+("[^"]+"|\S+)\s+:(invoke|ok|fail|info)\s+:(\S+)\s+(.*)$/;
 /**
  * `94  :fail :write  0 :conn-not-ready`, `1	:info	:txn	[[:append 9 2]]	:timeout`: Jepsen's history.txt, and Knossos's.
  */

@@ -66,7 +66,7 @@ export class NamedClients {
     return [...this.#passedOver].map(([process, passed]) => ({
       process,
       ...passed,
-      isClient: this.#numbers.has(process),
+      isClient: this.#numbers.has(process) || this.#isOperation(passed.f.toLowerCase()),
     }));
   }
 
