@@ -98,12 +98,21 @@ describe('an operation that was tried five times', () => {
     expect(missing('cas-register', after(tried(4, 'cas [1,2]', 'info')))).toBeUndefined();
   });
 
+  it.each([{ code: 'expected 200, got 503' }, { code: 'protocol version mismatch' }, { code: 'Error', message: '' }])(
+    'was not answered by %j',
+    (error) => {
+      expect(missing('cas-register', after(tried(5, 'cas [1,2]', 'fail', error)))).toMatch(/^cas \(5 attempts\)/);
+    },
+  );
+
   it('was answered if a cas was refused because of the value', () => {
     for (const error of [
       undefined,
       { code: 'mismatch' },
       { code: 'cas-mismatch', message: 'it holds 3' },
       { code: 'did-not-succeed' },
+      { code: 'cas-failed' },
+      { code: 'Error', message: 'value mismatch' },
     ])
       expect(missing('cas-register', after(tried(5, 'cas [1,2]', 'fail', error)))).toBeUndefined();
   });

@@ -1,4 +1,4 @@
-import { OUTCOME, valueOf, type Operation, type OpTable, type SequentialModel } from '../../src/index.js';
+import { OUTCOME, valueOf, type Operation, type OpError, type OpTable, type SequentialModel } from '../../src/index.js';
 import { ignoredResults, resultsOf } from '../linearizable/object-history.js';
 import { reasonOf } from '../shared/figures.js';
 import { count, listOf } from '../shared/words.js';
@@ -17,7 +17,7 @@ const REFUSALS: Readonly<Record<string, RegExp>> = {
   cas: anyOf(
     /^$|mismatch|not.?match|did.?not.?succeed|precondition|condition.*failed|compar|differ|not.?equal/,
     /(wrong|unexpected|current).?value|\bexpected.*(found|got|was|is)\b/,
-    /key.?not.?found|^(not.?found|conflict|409|412)$/,
+    /key.?not.?found|^(cas.?(fail(ed|ure)?|conflict|rejected|refused)|not.?found|conflict|409|412)$/,
   ),
   acquire: anyOf(
     /^$|^(locked|taken|owned|in.?use)$|^held/,
@@ -33,6 +33,12 @@ const REFUSALS: Readonly<Record<string, RegExp>> = {
     /(element|member|item|value).*(not.?found|not.?exist)/,
   ),
 };
+
+/** Errors of the transport or the server, which may contain words of a refusal: "expected 200, got 503". */
+const FAILURE =
+  /timed?.?out|connect|unavailable|protocol|checksum|certificate|leader|\b(200|http|status)\b.*\b5\d\d\b/i;
+/** Codes that leave it to the message to say what happened. */
+const VAGUE_CODE = /^(err(or)?|exception|fail(ed|ure)?)$/i;
 
 /** The operations of one name, none of which was answered. */
 export interface Unanswered {
@@ -55,11 +61,12 @@ export interface Evidence {
 
 /** Whether an operation was answered: it succeeded, or the rules of its object forbade it. */
 export function isAnswered({ invoke, completion }: Operation): boolean {
-  return completion?.type === 'ok' || (completion?.type === 'fail' && isRefusal(invoke.f, completion.error?.code));
+  return completion?.type === 'ok' || (completion?.type === 'fail' && isRefusal(invoke.f, completion.error));
 }
 
-function isRefusal(f: string, error = ''): boolean {
-  return Object.hasOwn(REFUSALS, f) && REFUSALS[f]?.test(error) === true;
+function isRefusal(f: string, { code, message }: OpError = { code: '' }): boolean {
+  const reason = VAGUE_CODE.test(code) ? message || code : code;
+  return Object.hasOwn(REFUSALS, f) && REFUSALS[f]?.test(reason) === true && !FAILURE.test(reason);
 }
 
 /**
