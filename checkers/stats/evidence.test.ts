@@ -105,6 +105,20 @@ describe('an operation that was tried five times', () => {
     },
   );
 
+  it.each([
+    ['list-append', 'append'],
+    ['multi-register', 'w'],
+  ])('may be a transaction of %s that writes', (model, f) => {
+    const write = (value: number, end: string) => ['txn', end].map((word) => `0 ${word} [["${f}","x",${value}]]`);
+    const events = [
+      '0 txn [["r","x",null]]',
+      '0 ok [["r","x",null]]',
+      ...[1, 2, 3, 4, 5].flatMap((value) => write(value, 'fail')),
+    ];
+    expect(missing(model, script(...events))).toMatch(/^txn that writes \(5 attempts\) never succeeded/);
+    expect(missing(model, script(...events, ...write(6, 'ok')))).toBeUndefined();
+  });
+
   it('was answered if a cas was refused because of the value', () => {
     for (const error of [
       undefined,

@@ -91,6 +91,8 @@ export function evidenceIn(table: OpTable, models: readonly SequentialModel<unkn
     if (attempts[i] === 0 || answered[i] === 1) return [];
     return [{ f: name, attempts: attempts[i] as number, operations: firstRows(table, (row) => f[row] === i) }];
   });
+  if (answered[names.indexOf('txn')] === 1)
+    unanswered.push(...models.flatMap((model) => unansweredWrites(table, model)));
   const untested = unanswered.filter((operation) => operation.attempts >= ENOUGH_ATTEMPTS);
   const ignored = models.flatMap((model) => (resultsOf(table, model) === 'ignore' ? (model.echoes ?? []) : []));
   const echoes = [...new Set(ignored)].filter((name) => names.includes(name));
@@ -105,6 +107,23 @@ export function evidenceIn(table: OpTable, models: readonly SequentialModel<unkn
             ? 'nothing was read, so no answer could be wrong'
             : undefined;
   return { unanswered, missing, failed, echoes };
+}
+
+/** The transactions that write, if none succeeded. They share their name with those that only read. */
+function unansweredWrites(table: OpTable, model: SequentialModel<unknown>): readonly Unanswered[] {
+  const { size, names, f, outcome, values, argument, argument2 } = table;
+  const writes = (row: number): boolean => {
+    if (names[f[row] as number] !== 'txn') return false;
+    const microOps = valueOf(values, argument[row] as number, argument2[row] as number);
+    return model.observes?.({ f: 'txn', argument: microOps, known: false, result: undefined }) === false;
+  };
+  let attempts = 0;
+  for (let row = 0; row < size; row++) {
+    if (!writes(row)) continue;
+    if (outcome[row] === OUTCOME.ok) return [];
+    attempts++;
+  }
+  return attempts === 0 ? [] : [{ f: 'txn that writes', attempts, operations: firstRows(table, writes) }];
 }
 
 /** `read (6 attempts) never succeeded: mostly "timeout"`. */
