@@ -45,6 +45,12 @@ describe('EventOrder', () => {
 
   it.each<readonly [string, Disorder['field'], RegExp, readonly string[]]>([
     ['events by process', 'index', /above 5, found 2/, ['0 invoke #0', '0 ok #5', '1 invoke #2', '1 ok #3']],
+    [
+      'a short operation logged after a long one',
+      'time',
+      /whole operation/,
+      ['0 invoke 1000', '0 ok 3000', '1 invoke 2850', '1 ok 2900'],
+    ],
     ['a second run', 'index', /above 1, found 0/, ['0 invoke #0', '0 ok #1', '0 invoke #0', '0 ok #1']],
     [
       'operations put down when they ended',

@@ -38,6 +38,8 @@ export class EventOrder {
   /** When the open operation of each process began. */
   readonly #began: (number | undefined)[] = [];
   readonly #beganOf = new Map<ProcessId, number | undefined>();
+  /** By process: the end that its open operation follows in the file, although it began a little before that. */
+  readonly #overtaken = new Map<ProcessId, number>();
 
   /** An event is in order for certain if its index is above this, */
   get lastIndex(): number {
@@ -57,13 +59,21 @@ export class EventOrder {
     else this.#index = index;
     if (type === 'invoke') {
       this.#setBegan(process, time);
+      if (time !== undefined && time < this.#end && !this.#indexed) this.#overtaken.set(process, this.#end);
       return time === undefined ? undefined : this.#begins(time);
     }
     const began =
       typeof process === 'number' && process < DENSE_PROCESSES ? this.#began[process] : this.#beganOf.get(process);
     this.#setBegan(process, undefined);
+    const overtaken = this.#overtaken.size === 0 ? undefined : this.#overtaken.get(process);
+    if (overtaken !== undefined) this.#overtaken.delete(process);
     // An operation whose end is not known, or that did nothing, is before no other.
     if (type !== 'ok' || time === undefined) return undefined;
+    // One event may be logged late, but not a whole operation.
+    if (overtaken !== undefined && time < overtaken) {
+      const message = `expected at least ${overtaken}, found ${time}: the whole operation follows one that ended later`;
+      return { field: 'time', message };
+    }
     return began === undefined ? (this.#begins(time) ?? this.#ends(time, time)) : this.#ends(time, began);
   }
 
