@@ -14,8 +14,8 @@ import { leadersByStatus, statusOf, type RawStatus } from './leaders.js';
 export type CommandLine = readonly [program: string, ...rest: string[]];
 
 /** What faultline waits for: these may answer directly as well as by a promise. */
-const AWAITED = ['primaries', 'transfer', 'powerLoss'] as const;
-type AwaitedPart = (typeof AWAITED)[number];
+const AWAITED = ['transfer', 'powerLoss'] as const;
+type AwaitedPart = 'primaries' | (typeof AWAITED)[number];
 /** What it asks before a run, or in the middle of a decision: these have to answer directly. */
 const DIRECT = ['promise', 'quorum', 'appendOnlyFiles'] as const;
 
@@ -129,6 +129,10 @@ function methodsOf(draft: SystemDraft): Partial<System> {
   const leaders: System['primaries'] = (run, signal) => leadersByStatus(status, run, signal);
   return {
     ...(typeof draft.status === 'function' ? { status, primaries: leaders } : {}),
+    // An adapter in JavaScript may return one name, or nothing.
+    ...(typeof draft.primaries === 'function'
+      ? { primaries: async (run, signal) => [(await draft.primaries?.(run, signal)) ?? []].flat() }
+      : {}),
     ...functionsOf(
       draft,
       AWAITED,

@@ -22,6 +22,8 @@ describe('the leader by what nodes say of themselves', () => {
     ['it alone knows, by its role', { n1: { role: 'standby', leader: null }, n2: { role: 'PRIMARY' } }, ['n2']],
     ['only those that follow it know', { n1: { leader: 'n2' }, n2: {}, n3: { leader: 'n2' } }, ['n2']],
     ['an old one knows no better', { n1: { leader: 'n1', term: 9 }, n2: { leader: 'n2', term: 10 } }, ['n2', 'n1']],
+    ['it names no leader but has the role', { n1: { leader: '' }, n2: { leader: '', role: 'leader' } }, ['n2']],
+    ['it answers with a boolean', { n1: { leader: false as never }, n2: { leader: true as never } }, ['n2']],
     ['it denies that', { n1: { leader: 'n2' }, n2: { role: 'follower' }, n3: {} }, []],
     ['there is none', { n1: { role: 'candidate' }, n2: {}, n3: null }, []],
   ])('is found if %s', async (_when, statuses, found) => {
@@ -68,4 +70,11 @@ describe('the functions of a system', () => {
   ])('are functions, and limits are numbers: %o', (part, message) => {
     expect(() => defineSystem({ ...MYDB, ...part } as unknown as SystemDraft)).toThrow(`system "mydb": ${message}`);
   });
+});
+
+it.each([
+  ['n2', ['n2']],
+  [undefined, []],
+])('primaries may return %s instead of a list', async (answer, expected) => {
+  expect(await defineSystem({ ...MYDB, primaries: () => answer as never }).primaries?.(RUN, soon())).toEqual(expected);
 });

@@ -13,7 +13,12 @@ export type RawStatus = { readonly [K in Exclude<keyof NodeStatus, 'term'>]?: No
 /** The status of a node as faultline knows it. A node whose role says that it leads need not name itself as leader. */
 export function statusOf(node: string, raw: RawStatus | null | undefined): NodeStatus | undefined {
   if (typeof raw !== 'object' || raw === null) return undefined;
-  const present = Object.entries(raw).filter(([, value]) => value !== null && value !== undefined);
+  // Servers also say `leader: true` of themselves, and `false` or '' if they know no leader.
+  const named: unknown = raw.leader;
+  const present = Object.entries({
+    ...raw,
+    leader: named === true ? node : named === false || named === '' ? null : named,
+  }).filter(([, value]) => value !== null && value !== undefined);
   const known = Object.fromEntries(present) as Omit<NodeStatus, 'term'> & { readonly term?: string | number | bigint };
   const { leader = LEADING.test(known.role ?? '') ? node : undefined, term, ...rest } = known;
   const about = term === undefined ? {} : { term: String(term) };
