@@ -56,18 +56,24 @@ const system = (name, more) => defineSystem({
 });
 export const hasty = system('hasty', { startMs: 1500 });
 export const unaware = system('unaware', { nodes: 2, detectionMs: 4000 });
+export const linked = system('linked', { nodes: 3, ports: ['client', 'peer'], detectionMs: 4000 });
 export const patient = system('patient', { startMs: 20_000, statusMs: 2000 });`;
 
 writeFileSync(join(folder, 'server.mjs'), SERVER);
 writeFileSync(join(folder, 'slow.mjs'), ADAPTER);
 
-interface Told {
+interface Output {
   readonly exitCode: number | undefined;
   /** All that it printed, on one line. */
   readonly text: string;
 }
 
-async function faultline(command: string, system: string, options: string, ...more: readonly string[]): Promise<Told> {
+async function faultline(
+  command: string,
+  system: string,
+  options: string,
+  ...more: readonly string[]
+): Promise<Output> {
   const argv = [BIN, command, '--plugin', './slow.mjs', '--system', system, '-o', options, ...more];
   const how = { cwd: folder, reject: false, timeout: 80_000 } as const;
   const { exitCode, stdout, stderr } = await execa(process.execPath, argv, how);
@@ -84,6 +90,11 @@ describe('the length of faults', () => {
     expect(await plan('--nemesis', 'pause')).toMatchObject({ faultLengthMs: 7000, timeMs: 30_000 });
     expect(await plan('--nemesis', 'none')).not.toHaveProperty('faultLengthMs');
   }, 90_000);
+
+  it.each(['flapping', 'moving'])('also stretches the steps of partition/%s', async (kind) => {
+    const { text } = await faultline('plan', 'linked', 'first=0', '--seed', '1', '--nemesis', `partition/${kind}`);
+    expect(text).toMatch(/(downMs|stepMs)\W+4\d{3}\b/);
+  });
 
   it('is an option before that, on the command line, in the environment, a file and a suite', async () => {
     const withFlag = await plan('--nemesis', 'pause', '--fault-length', '20s');

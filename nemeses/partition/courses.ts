@@ -87,6 +87,13 @@ function drawMoves(
   return Array.from({ length: MOVES }, () => ({ order: [...random.shuffle(nodes)], shape: random.pick(shapes) }));
 }
 
+/** Adds the system's detection time to each step of a changing cut, so that it notices every one. */
+export function noticeable(start: CourseStart, { system: { detectionMs = 0 }, faultLengthMs = 0 }: Run): CourseStart {
+  if (faultLengthMs <= detectionMs) return start;
+  const step = start.downMs === undefined ? 'stepMs' : 'downMs';
+  return { ...start, [step]: (start[step] ?? 0) + detectionMs };
+}
+
 /** One node is cut off, and joined again. */
 export const flaps: CourseKind = {
   draw: (_, random) => ({ downMs: random.pick(STEPS_MS), upMs: random.pick(STEPS_MS) }),

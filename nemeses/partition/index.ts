@@ -23,7 +23,7 @@ import {
   type Snapshot,
 } from '../shared/link-evidence.js';
 import { ChangingPartition, OWNER } from './changing.js';
-import { cutSchema, type CutStart } from './courses.js';
+import { cutSchema, noticeable, type CutStart } from './courses.js';
 import { PARTITION_KINDS, type FixedKind } from './kinds.js';
 
 /** Of ten partitions so many stall their links rather than reset them: a cut that nobody notices is the harder one. */
@@ -39,11 +39,11 @@ export const partitionNemesis = defineNemesis({
   kinds: PARTITION_KINDS,
   parameters: {
     schema: cutSchema,
-    draw: (name, random, { cluster }) => {
+    draw: (name, random, run) => {
       const kind = PARTITION_KINDS[name];
-      const nodes = cluster.nodes.map((node) => node.name);
+      const nodes = run.cluster.nodes.map((node) => node.name);
       const drop = random.int(10) < STALLS_OF_TEN ? 'stall' : 'reset';
-      return { drop, ...('course' in kind ? kind.draw(nodes, random) : {}) };
+      return { drop, ...('course' in kind ? noticeable(kind.draw(nodes, random), run) : {}) };
     },
   },
   prepare: (start, run) => {
