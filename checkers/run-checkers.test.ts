@@ -237,7 +237,6 @@ describe('coverage', () => {
 
     it.each([
       ['nodes used the links', { used: true, detours: [] }],
-      ['one was a client of another one besides', { used: true, detours: [{ ...detour, asClient: true }] }],
       ['a later version notes something else', { carried: 5 }],
     ])('is given if %s', async (_, value) => {
       expect(await judged(value)).toMatchObject({ valid: true, anomalies: [] });
@@ -247,7 +246,6 @@ describe('coverage', () => {
     it.each([
       ['the nodes sent nothing over them', { used: false, detours: [] }, 1, /^the nodes sent nothing over the links/],
       ['some also talk past them', { used: true, detours: [detour, { ...detour, from: 'n3' }] }, 2, named],
-      ['they talk at a port for clients alone', { used: false, detours: [{ ...detour, asClient: true }] }, 1, named],
     ])('is unknown if %s', async (_, value, count, summary) => {
       const { valid, summary: said, anomalies } = await judged(value);
       expect([valid, said]).toEqual(['unknown', expect.stringMatching(summary)]);

@@ -28,7 +28,7 @@ export async function checkLinks(trial: Trial, use: LinkUse | string, signal: Ab
     await Promise.all([lookWhileStill(node, run, signal), trial.perform(work)]);
   }
   const { used, detours } = await use.seen();
-  const [detour] = detours.filter(({ asClient }) => asClient !== true || !used);
+  const [detour] = detours;
   if (detour !== undefined) return failure('links', detourWords(detour), `${detour.remedy}.`);
   if (used) return ok('links', 'what the nodes say to each other goes over the links, where faults reach it');
   return silence(run);

@@ -28,7 +28,6 @@ const detourNote = z.looseObject({
   to: z.string(),
   address: z.string(),
   remedy: z.string(),
-  asClient: z.literal(true).optional(),
 });
 const linksNote = z.looseObject({
   used: z.boolean(),
@@ -126,8 +125,7 @@ function pastLinks(history: History): readonly Anomaly[] {
   const note = linksNote.safeParse(op?.value).data;
   if (op === undefined || note === undefined) return [];
   const { used, detours } = note;
-  const past = detours.filter(({ asClient }) => asClient !== true || !used);
-  const messages = past.map(({ remedy, ...detour }) => `${detourWords(detour)}. ${remedy}`);
+  const messages = detours.map(({ remedy, ...detour }) => `${detourWords(detour)}. ${remedy}`);
   if (messages.length === 0 && !used) messages.push(UNUSED);
   return messages.map((message) => ({ kind: 'past-links', message, ops: [op.index] }));
 }

@@ -1,3 +1,5 @@
+import { execFile } from 'node:child_process';
+import { subscribe } from 'node:diagnostics_channel';
 import { readdirSync, readlinkSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import type { Socket } from 'node:net';
@@ -47,6 +49,29 @@ export function readTable(table: Table): Promise<string> {
   const reading = { text, waits: true };
   readings.set(table, reading);
   return text;
+}
+
+/**
+ * Reads a table in another process. The kernel returns one page per read, so a busy event loop takes ten times as long
+ * for a table of thousands of rows.
+ */
+export function readLongTable(table: Table): Promise<string> {
+  return new Promise((resolve) => execFile('cat', [table], { maxBuffer: 2 ** 26 }, (_error, text) => resolve(text)));
+}
+
+const MAX_DIALLED = 50_000;
+let dialled: Set<string> | undefined;
+
+/** The latest connections that this process has made since the first call, each as `local port>remote port`. */
+export function dialledByController(): ReadonlySet<string> {
+  if (dialled !== undefined) return dialled;
+  const latest = new Set<string>();
+  subscribe('net.client.socket', (message) => {
+    const { socket } = message as { readonly socket: Socket };
+    if (latest.size >= MAX_DIALLED) latest.clear();
+    socket.once('connect', () => latest.add(`${socket.localPort}>${socket.remotePort}`));
+  });
+  return (dialled = latest);
 }
 
 export function connectionsIn(table: string): readonly Connection[] {

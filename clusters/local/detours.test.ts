@@ -83,6 +83,14 @@ describe.skipIf(!canTellDiallers)(
       for (const socket of queue) socket.destroy();
     });
 
+    it('are seen if each lasts only a moment', async () => {
+      await start(n1());
+      const program = `setInterval(() => require('node:net').connect(${n1().listen('peer').port}, '127.0.0.1')
+        .on('error', () => {}).end(), 10)`;
+      await n2().start({ argv: [process.execPath, '-e', program], logFile: 'node.log' });
+      await expect.poll(look, { interval: 1000, timeout: 25_000 }).toMatchObject([{ from: 'n2', to: 'n1' }]);
+    });
+
     it('are none of those over the links, to oneself, of a client, or of a command on a node', async () => {
       await start(n1());
       await start(n2(), [n2().peer('n1', 'peer'), n2().listen('peer'), n2().listen('client')]);
@@ -102,18 +110,14 @@ describe.skipIf(!canTellDiallers)(
       expect([...looks, await look()]).toEqual([[], [], []]);
     });
 
-    it('may be meant at a port for clients, and are a mistake at one that nobody was told of', async () => {
+    it('are found at a client port, and at a port that the adapter did not declare', async () => {
       // A port that is free: n3 does not run.
       const hidden = n3().listen('client');
       await start(n1(), [], [hidden.port]);
       await start(n2(), [n1().listen('client'), hidden]);
       const found = await eventually('both', async () => ((await look()).length === 2 ? look() : undefined));
-      expect(found.map(({ address, asClient }) => [address, asClient])).toEqual(
-        expect.arrayContaining([
-          [`127.0.0.1:${n1().listen('client').port}`, true],
-          [`127.0.0.1:${hidden.port}`, undefined],
-        ]),
-      );
+      const addresses = [n1().listen('client'), hidden].map(({ port }) => `127.0.0.1:${port}`);
+      expect(found.map(({ address }) => address).sort()).toEqual(addresses.sort());
       expect(found.map(({ remedy }) => remedy)).toEqual(
         expect.arrayContaining([
           expect.stringMatching(/^Say peerPorts: \['peer', 'client'\]/),

@@ -1,6 +1,16 @@
-import type { Detour } from '../../src/index.js';
+import { within, type Detour } from '../../src/index.js';
 import { listProcesses, type ProcessInfo } from '../shared/programs/process-table.js';
-import { connectionsIn, isLoopback, readTable, socketsOf, TABLES, wordsOf, type Place } from './connections.js';
+import {
+  connectionsIn,
+  dialledByController,
+  readLongTable,
+  isLoopback,
+  readTable,
+  socketsOf,
+  TABLES,
+  wordsOf,
+  type Place,
+} from './connections.js';
 
 /** What is to be known of a node whose connections are watched. */
 export interface WatchedNode {
@@ -11,26 +21,22 @@ export interface WatchedNode {
   readonly ports: ReadonlyMap<string, number>;
 }
 
-/**
- * Stands for what is held by the controller, and by what it has started besides the nodes' programs: clients, and
- * commands on nodes.
- */
-const CONTROLLER = '';
-
-interface Found {
-  readonly detour: Detour;
-  readonly to: WatchedNode;
-  readonly port: number;
-}
+/** This many connections to one port, closed between two looks, suggest connections that are too short to be seen. */
+const MANY_CLOSED = 5;
+/** The tables are then read without a pause for this many milliseconds. */
+const BURST_MS = 5000;
+const MAX_BURSTS = 6;
 
 /** Sees in the kernel's tables of connections which nodes are connected to each other past the relays. Needs Linux. */
 export class Detours {
   readonly #nodes: readonly WatchedNode[];
   readonly #peerPorts: readonly string[];
   readonly #aliasHosts: ReadonlyMap<string, string>;
-  readonly #found = new Map<string, Found>();
-  /** Ports at which clients were seen. */
-  readonly #served = new Set<number>();
+  readonly #found = new Map<string, Detour>();
+  /** The closed connections to nodes that the tables still listed at the last look. */
+  #closed: ReadonlyMap<string, number> | undefined;
+  #bursts = 0;
+  readonly #dialled = dialledByController();
 
   /** `aliasHosts`: by node, the address that leads to it by a proxy alone. */
   constructor(nodes: readonly WatchedNode[], peerPorts: readonly string[], aliasHosts: ReadonlyMap<string, string>) {
@@ -39,9 +45,33 @@ export class Detours {
     this.#aliasHosts = aliasHosts;
   }
 
-  /** Looks once, and gives all that were ever seen. */
+  /** Looks for connections past the relays, and returns all that were ever seen. */
   async look(): Promise<readonly Detour[]> {
-    const { text, holders } = await this.#tables();
+    const processes = holdersOf(this.#nodes);
+    let closed = await this.#sample(processes, readTable);
+    if (this.#bursts < MAX_BURSTS && this.#areManyNew(closed)) {
+      this.#bursts++;
+      const deadline = within(BURST_MS);
+      while (this.#found.size === 0 && !deadline.aborted) closed = await this.#sample(processes, readLongTable);
+    }
+    this.#closed = closed;
+    return [...this.#found.values()];
+  }
+
+  #areManyNew(closed: ReadonlyMap<string, number>): boolean {
+    const counts = new Map<number, number>();
+    for (const [key, port] of closed)
+      if (this.#closed?.has(key) === false) counts.set(port, (counts.get(port) ?? 0) + 1);
+    return Math.max(...counts.values()) >= MANY_CLOSED;
+  }
+
+  /**
+   * Reads the tables once and notes the detours in them. Returns the closed connections to nodes, each with the node's
+   * port: the kernel lists them for a minute, but no longer knows which process made them. Those of relays and clients
+   * in this process are left out.
+   */
+  async #sample(processes: ReadonlyMap<number, string>, read: typeof readTable): Promise<ReadonlyMap<string, number>> {
+    const { text, holders } = await this.#tables(processes, read);
     const all = text.flatMap(connectionsIn);
     const nodeOf = (inode: string): WatchedNode | undefined =>
       this.#nodes.find(({ name }) => name === holders.get(inode));
@@ -57,11 +87,15 @@ export class Detours {
       const isHere = isLoopback(remote) || ends.has(`${keyOf(remote)} ${keyOf(local)}`);
       const to = isHere ? listeners.find(({ at }) => leadsTo(remote, at))?.node : this.#aliased(remote);
       if (to === undefined || to.name === from) continue;
-      if (from === CONTROLLER) this.#served.add(remote.port);
-      else this.#note(from, to, remote, isHere);
+      this.#note(from, to, remote, isHere);
     }
-    return [...this.#found.values()].map(({ detour, to, port }) =>
-      this.#isForClients(to, port) ? { ...detour, asClient: true } : detour,
+    const ports = new Set(listeners.map(({ at }) => at.port));
+    return new Map(
+      all.flatMap(({ inode, local, remote }) => {
+        const [from, to] = ports.has(local.port) ? [remote.port, local.port] : [local.port, remote.port];
+        const key = `${from}>${to}`;
+        return inode === '0' && ports.has(to) && !this.#dialled.has(key) ? [[key, to] as const] : [];
+      }),
     );
   }
 
@@ -75,30 +109,25 @@ export class Detours {
     const remedy = isHere
       ? this.#remedyFor(to, place.port)
       : `That address leads to ${to.name} by the proxy node.alias.proxy alone: let the program dial through it`;
-    this.#found.set(`${from} ${address}`, { to, port: place.port, detour: { from, to: to.name, address, remedy } });
+    this.#found.set(`${from} ${address}`, { from, to: to.name, address, remedy });
   }
 
   /**
    * The tables, and who held each socket at any moment while the kernel made them: some connections are shorter than
    * that takes.
    */
-  async #tables(): Promise<{ readonly text: readonly string[]; readonly holders: ReadonlyMap<string, string> }> {
-    const processes = holdersOf(this.#nodes);
+  async #tables(
+    processes: ReadonlyMap<number, string>,
+    read: typeof readTable,
+  ): Promise<{ readonly text: readonly string[]; readonly holders: ReadonlyMap<string, string> }> {
     const holders = new Map<string, string>();
     let text: readonly string[] | undefined;
-    const made = Promise.all(TABLES.map(readTable)).then((texts) => (text = texts));
+    const made = Promise.all(TABLES.map(read)).then((texts) => (text = texts));
     while (text === undefined) {
       for (const [pid, holder] of processes) for (const inode of socketsOf(pid)) holders.set(inode, holder);
       await new Promise((resolve) => setImmediate(resolve));
     }
     return { text: await made, holders };
-  }
-
-  /** The first port is what `ready` asks, and where the clients of most systems go. */
-  #isForClients({ ports }: WatchedNode, number: number): boolean {
-    const [name] = [...ports].find(([, port]) => port === number) ?? [];
-    if (name !== undefined && this.#peerPorts.includes(name)) return false;
-    return this.#served.has(number) || (name !== undefined && name === [...ports.keys()][0]);
   }
 
   #remedyFor({ name, ports }: WatchedNode, number: number): string {
@@ -125,7 +154,7 @@ function leadsTo({ address, port }: Place, at: Place): boolean {
   return port === at.port && (address === at.address || /^0+$/.test(at.address));
 }
 
-/** The processes of the nodes' programs and of the controller, each with whose it is. */
+/** The processes of the nodes' programs, each with the name of its node. */
 function holdersOf(nodes: readonly WatchedNode[]): ReadonlyMap<number, string> {
   const programs = new Map(
     nodes.flatMap(({ name, programId }) => (programId === undefined ? [] : [[programId, name] as const])),
@@ -136,7 +165,7 @@ function holdersOf(nodes: readonly WatchedNode[]): ReadonlyMap<number, string> {
     return (
       programs.get(info.pid) ??
       programs.get(info.session) ??
-      (info.pid === process.pid ? CONTROLLER : holderOf(processes.get(info.parent)))
+      (info.pid === process.pid ? undefined : holderOf(processes.get(info.parent)))
     );
   };
   return new Map(

@@ -77,8 +77,6 @@ export interface Detour extends LinkName {
   readonly address: string;
   /** What the adapter has to do so that the connection goes over the links, in words. */
   readonly remedy: string;
-  /** It is at a port for clients, where `from` may be one on purpose, as a proxy is. */
-  readonly asClient?: true;
 }
 
 /** A detour in a sentence, without its end. */

@@ -16,8 +16,9 @@ export interface LinksNote {
 
 /** Minimum pause between two searches for connections that bypass the links, milliseconds. */
 const PAUSE_MS = 250;
-/** The pause is at least this many times as long as the search before it. */
+/** The pause is this many times as long as the search before it, up to a maximum. */
 const PAUSE_FACTOR = 30;
+const MAX_PAUSE_MS = 3000;
 
 /** Starts to watch the links, if the faults of a run act on them. */
 export async function watchLinks(recording: Recording): Promise<LinkUse | undefined> {
@@ -77,7 +78,9 @@ export class LinkUse implements AsyncDisposable {
       // A search that fails now may work later. If none does, `seen` rejects with the reason.
       await this.#cluster.detours().catch(() => undefined);
       const tookMs = (this.#clock.now() - beganNs) / NS_PER_MS;
-      await this.#clock.sleep(Math.max(PAUSE_MS, PAUSE_FACTOR * tookMs), signal).catch(() => undefined);
+      await this.#clock
+        .sleep(Math.min(MAX_PAUSE_MS, Math.max(PAUSE_MS, PAUSE_FACTOR * tookMs)), signal)
+        .catch(() => undefined);
     }
   }
 }
