@@ -33,5 +33,5 @@ export const stack: Model<readonly unknown[]> = {
   silent: ['push'],
   quick: quickStack,
   thorough: (history, initial, budget) =>
-    replayEqual(history, initial, { insert: 'push', discipline: lastInFirstOut }, budget),
+    replayEqual(history, initial, { insert: 'push', discipline: lastInFirstOut, confirmBy: stack }, budget),
 };

@@ -95,7 +95,10 @@ describe.each(CONTAINERS)('a %s with equal elements', (...container) => {
         const first = tested.quick?.(history, undefined);
         const found =
           first?.kind === 'not-applicable' ? tested.thorough?.(history, undefined, budgetOf(LIMITS)) : first;
-        expect(found?.kind).toBe(expected);
+        // A stack leaves it to the search if it misses an order.
+        const isSearched = model === 'stack' && found?.kind === 'not-applicable';
+        if (isSearched) expect(checkOperations(operationsOf(ops), model, LIMITS).valid).toBe(expected === 'valid');
+        else expect(found?.kind).toBe(expected);
         seen[expected]++;
       }),
       { numRuns: RUNS },
@@ -155,5 +158,11 @@ it.each([
 it('finds the order in which two equal elements of a stack leave before the next one comes', () => {
   const lines = ['0 push 2', '0 ok 2', '1 push 1', '0 push 2', '0 ok 2', '2 pop null', '3 pop null'];
   const ends = ['1 ok 1', '2 ok 2', '3 ok 2', '0 pop null', '0 ok 1'];
+  expect(checkOperations(operationsOf(script(...lines, ...ends)), 'stack', LIMITS)).toMatchObject({ valid: true });
+});
+
+it('accepts a stack in which an early pop lets an equal element be pushed above a later one', () => {
+  const lines = ['0 push 2', '1 push 2', '2 pop null', '0 ok 2', '3 push 4', '1 ok 2', '3 ok 4'];
+  const ends = ['4 pop null', '2 ok 2', '4 ok 2'];
   expect(checkOperations(operationsOf(script(...lines, ...ends)), 'stack', LIMITS)).toMatchObject({ valid: true });
 });

@@ -1,5 +1,11 @@
 import { atMost, type Budget } from '../../shared/budget.js';
 import { PENDING, TOGETHER, type ObjectHistory, type Quick } from '../object-history.js';
+import { decide } from '../decide.js';
+import { Kinds } from '../kinds.js';
+import type { Model } from '../model.js';
+import { partOf } from '../part.js';
+import { States } from '../states.js';
+import { leastFirst } from './disciplines.js';
 import { ANYTHING, NOTHING, Replay, type Contents, type Discipline } from './replay.js';
 import { argumentId, invalid, LocalIds, NONE, notApplicable, resultId, showOp } from './shared.js';
 
@@ -8,6 +14,8 @@ export interface Container {
   /** What its insertions are called. */
   readonly insert: string;
   readonly discipline: (history: ObjectHistory, contents: Contents) => Discipline;
+  /** For a discipline that may miss an order: the model by which the exact search must confirm a violation. */
+  readonly confirmBy?: Model<unknown>;
   /** Default: all are equal. */
   readonly priorityOf?: (element: unknown) => number | bigint;
 }
@@ -27,43 +35,69 @@ export function replayEqual(history: ObjectHistory, initial: unknown, container:
   const contents = contentsOf(history, initial, container);
   if (contents === undefined) return notApplicable('a removal succeeded, but it is not known with what');
   const discipline = container.discipline(history, contents);
+  // With a single value, every container is a bag.
+  const bag = leastFirst(history, contents);
   const values = contents.priorities.length;
   for (let value = 0; value < values && values * history.positions <= MOST_STEPS; value++) {
     const only = new Set([value]);
-    const found = new Replay(history, contents, discipline, atMost(budget, VALUE_MS), only).run();
-    if (found.kind === 'invalid') return explain(history, contents, discipline, found.at, budget, only);
+    const found = new Replay(history, contents, bag, atMost(budget, VALUE_MS), only).run();
+    if (found.kind === 'invalid') return violationAt(history, contents, found.at, only);
   }
   const found = new Replay(history, contents, discipline, budget).run();
   if (found.kind === 'limit') return notApplicable('equal elements, and a limit was hit');
-  return found.kind === 'valid' ? found : explain(history, contents, discipline, found.at, budget);
+  if (found.kind === 'valid') return found;
+  const suspects = fewestValues(history, contents, discipline, found.at, atMost(budget, EXPLAIN_MS));
+  const model = container.confirmBy;
+  if (model !== undefined) {
+    const part = partOf(history, operationsOn(contents, suspects), () => true);
+    const start = Array.isArray(initial) ? initial.filter((_, i) => suspects.has(contents.value[i] as number)) : [];
+    const kinds = new Kinds(model, history.values);
+    const { valid } = decide(part, { model, initial: start, kinds, states: new States(model, kinds) }, budget, false);
+    if (valid !== false) return notApplicable('equal elements, and no order was found');
+  }
+  return violationAt(history, contents, found.at, suspects);
 }
 
 /**
- * Names the removal that nothing can serve, and the operations on as few values as make it impossible. The others can
- * be left out: an order of all would still be one without them.
+ * As few values as make the removal at a position impossible. The others can be left out: an order of all would still
+ * be one without them.
  */
-function explain(
+function fewestValues(
   history: ObjectHistory,
   contents: Contents,
   discipline: Discipline,
   at: number,
-  budget: Budget,
-  only?: ReadonlySet<number>,
-): Quick {
-  const { element, wants, value: values } = contents;
+  effort: Budget,
+): ReadonlySet<number> {
   const last = (history.events[at] as number) >> 1;
-  const valueOf = (op: number): number => (element[op] === NONE ? wants[op] : values[element[op] as number]) as number;
-  const begun = Array.from(element.keys()).filter((op) => (history.inv[op] as number) < at);
-  const kept = new Set(only ?? begun.map(valueOf).filter((value) => value >= 0));
-  const effort = atMost(budget, EXPLAIN_MS);
+  const begun = Array.from(contents.element.keys()).filter((op) => (history.inv[op] as number) < at);
+  const initial = contents.value.filter((_, element) => (contents.from[element] as number) < 0);
+  const kept = new Set([...initial, ...begun.map((op) => valueOf(contents, op)).filter((value) => value >= 0)]);
   for (const value of [...kept]) {
-    if (value === wants[last]) continue;
+    if (value === contents.wants[last]) continue;
     kept.delete(value);
     if (new Replay(history, contents, discipline, effort, kept).run(at + 1).kind !== 'invalid') kept.add(value);
   }
-  const operations = begun.filter((op) => valueOf(op) < 0 || kept.has(valueOf(op)));
+  return kept;
+}
+
+/** Names the removal that nothing can serve, and the earlier operations on the values that make it impossible. */
+function violationAt(history: ObjectHistory, contents: Contents, at: number, values: ReadonlySet<number>): Quick {
+  const last = (history.events[at] as number) >> 1;
+  const operations = operationsOn(contents, values).filter((op) => (history.inv[op] as number) < at);
   const message = `${showOp(history, last)} cannot take effect: no order of what it follows allows it.`;
   return invalid(TOGETHER, message, operations);
+}
+
+/** The operations on some values, and the removals that found nothing or are in doubt. */
+function operationsOn(contents: Contents, values: ReadonlySet<number>): readonly number[] {
+  return Array.from(contents.element.keys()).filter(
+    (op) => valueOf(contents, op) < 0 || values.has(valueOf(contents, op)),
+  );
+}
+
+function valueOf({ element, wants, value }: Contents, op: number): number {
+  return (element[op] === NONE ? wants[op] : value[element[op] as number]) as number;
 }
 
 /** Reads a history of a container; undefined: a removal succeeded, but it is not known with what. */

@@ -10,6 +10,9 @@ import { NONE } from './shared.js';
  *
  * Of equal elements x may be taken rather than y if x came in no earlier, y may have come in as early as x, and as
  * late: then y can take the place of x.
+ *
+ * Every order that this finds is real, but it may miss one in which a pop must take effect early to keep a moment open
+ * for another push. Its violations therefore need confirmation.
  */
 export function lastInFirstOut(history: ObjectHistory, contents: Contents): Discipline {
   const { from, to, value: values, wants } = contents;
