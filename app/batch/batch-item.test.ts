@@ -7,7 +7,7 @@ const items = (flags: Record<string, unknown>) =>
   itemsOf({ name: 'paxos-register', options: parseFlags(TEST_OPTIONS, flags), seeds: [1], expected: 'valid' });
 
 describe('runs of one command', () => {
-  it('are called by their workloads, or as they are told to be', () => {
+  it('are named after their workloads unless a name is set', () => {
     expect(items({ workload: 'register,append', runs: '3' }).map(({ name }) => name)).toEqual([
       'paxos-register #1',
       'paxos-append #2',

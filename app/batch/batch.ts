@@ -136,7 +136,7 @@ function ciLog(context: CliContext, id: string): CiLog {
     : plainLog;
 }
 
-/** Everybody who is to know. A report that cannot be written is told of, and changes no verdict. */
+/** Writes the reports of a batch. A report that cannot be written gives a warning and changes no verdict. */
 function reportBatch(batch: Batch, report: ReportedBatch, code: number, context: CliContext): void {
   const { options } = batch;
   if (hasSummary(batch)) context.err(batchSummaryText(report, { columns: context.columns, color: hasColor(context) }));

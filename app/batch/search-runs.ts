@@ -20,7 +20,7 @@ import { runRow, type RunRow } from '../store/run-row.js';
 import type { StoredPlan } from '../store/schema.js';
 import { itemCommand, printJson, resultOf, type BatchItem, type ItemResult } from './batch-item.js';
 
-/** Of many failures so many are repeated and stored. */
+/** The maximum number of failing runs that are repeated and stored. */
 const STORED = 10;
 
 /**

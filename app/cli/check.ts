@@ -276,7 +276,7 @@ function resultText(source: string, operations: number, result: CheckResult, ms:
   ].join('\n');
 }
 
-/** Wrapped, so that a given null is told from nothing given. */
+/** Wraps the value, to distinguish `--init null` from a missing option. */
 function jsonValue(value: string, source: string): { readonly value: unknown } {
   try {
     return { value: parseJson(value) };

@@ -56,7 +56,7 @@ export function doctorCommand(context: CliContext, done: (code: number) => void)
       return done(await examineAdapter({ ...options, system: options.system }, context));
     const system = lookUp('system', 'paxos', systems);
     const access = accessOf(options);
-    // Hosts that nobody names are no shortcoming of this one.
+    // If no ssh hosts were named, that is not a problem of this machine.
     const all = Object.values(clusters)
       .filter((provider) => provider.hosts !== true || access !== undefined)
       .map(({ name }) => name);

@@ -5,7 +5,7 @@ import type { ReadResult } from '../formats/read-history.js';
 import type { CliContext } from '../shared/context.js';
 import { lookUp } from '../shared/suggest.js';
 
-/** How a history file is to be read: what `check` and `convert` share. */
+/** The `--format` option of `check` and `convert`. */
 export const formatOption: OptionSpec<string> = {
   flag: '--format <name>',
   help: `of the file: ${FORMAT_NAMES.join(', ')}`,

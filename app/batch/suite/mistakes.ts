@@ -24,7 +24,7 @@ export function parseSuite(source: SuiteSource): Suite {
 }
 
 /**
- * One error for all mistakes of a file, in the order of its lines; what several entries have in common is told once.
+ * One error for all mistakes of a file, in line order. A mistake that several entries share is listed once.
  */
 export function mistaken(file: string, mistakes: readonly Mistake[]): FaultlineError {
   const line = ({ message }: Mistake): number => Number(/^:(\d+):/.exec(message.slice(file.length))?.[1] ?? 0);

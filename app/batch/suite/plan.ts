@@ -51,7 +51,7 @@ function refuse(file: string, mistakes: readonly Mistake[]): void {
   if (mistakes.length > 0) throw mistaken(file, mistakes);
 }
 
-/** The host cannot be had at all: it is told which entry wants it. */
+/** If the host is unavailable, the error names the entry that needs it. */
 function refuseHost({ whence, at }: Draft, error: unknown): never {
   if (!(error instanceof FaultlineError)) throw error;
   const { code, message, hint, exitCode } = error;
@@ -62,7 +62,7 @@ function refuseHost({ whence, at }: Draft, error: unknown): never {
   });
 }
 
-/** Names that nobody knows are told one after the other: the rest is looked at without them. */
+/** Reports each unknown name, then checks the rest of the entry without it. */
 function planMistakes({ options, seeds, whence, at }: Draft, host?: HostReport): readonly Mistake[] {
   const found: Mistake[] = [];
   for (let rest = options; ;) {
