@@ -5,7 +5,7 @@ import { realClock, wallClock } from '../../src/time/clock.js';
 import { replacedParts } from '../registry/registered.js';
 import { SearchProgressLine } from '../report/console/search-progress.js';
 import { searchSummaryText } from '../report/console/search-summary.js';
-import { isLive } from '../report/console/style.js';
+import { isLive } from '../shared/style.js';
 import { exitCodeOf, worstExitCode } from '../run/judge/judge.js';
 import { bugsText } from '../run/report.js';
 import { runAndStore, type StoreOptions } from '../run/run.js';

@@ -4,7 +4,7 @@ import { leastLoadMs, LONGEST_FAULT } from '../../src/plugin/limits.js';
 import { replacedParts } from '../registry/registered.js';
 import { verdictOf, type RunVerdict } from '../report/batch.js';
 import { Progress } from '../report/console/progress.js';
-import { isLive, wantsColor } from '../report/console/style.js';
+import { isLive, wantsColor } from '../shared/style.js';
 import { summaryText } from '../report/console/summary.js';
 import type { CliContext } from '../shared/context.js';
 import { plural } from '../shared/text.js';

@@ -116,6 +116,8 @@ export const runSchema = z.object({
 const anomalySchema = z.object({
   kind: z.string(),
   message: z.string(),
+  /** One short sentence without event numbers. */
+  brief: z.string().exactOptional(),
   /** Indices of the events to look at. */
   ops: z.array(z.int()),
   key: z.union([z.string(), z.number()]).exactOptional(),
@@ -140,6 +142,9 @@ export const resultsSchema = z.object({
   kind: z.enum(['safety', 'liveness', 'coverage']).exactOptional(),
   /** One sentence for people. */
   headline: z.string(),
+  /** For a stuck or unknown run: the likely cause, and what to do about it. */
+  cause: z.string().exactOptional(),
+  advice: z.string().exactOptional(),
   checkers: z.array(checkerSchema),
   /** Client operations by function and outcome; `open` never completed. Latencies of ok operations, milliseconds. */
   operations: z.array(

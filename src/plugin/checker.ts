@@ -9,6 +9,11 @@ export interface Anomaly {
   readonly kind: string;
   /** In plain words, operations by index, e.g. "read 7 (#123, process 3) after ...". */
   readonly message: string;
+  /**
+   * The finding in one sentence of at most 120 characters, without event and process numbers: "n4 returned null for
+   * k1, although 22 had been written." It can become the headline of the verdict. Default: the start of `message`.
+   */
+  readonly brief?: string;
   /** Indices of the events to look at (invocations and completions), in order. */
   readonly ops: readonly number[];
   readonly key?: Key;

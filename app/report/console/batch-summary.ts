@@ -1,7 +1,7 @@
 import { flakyWords } from '../../store/flaky.js';
 import { complaint, flakinessOf, type ReportedBatch, type ReportedRun } from '../batch.js';
 import { clip, plural, printable, showMs, wrap } from '../../shared/text.js';
-import { painter, type Paint, type Style } from './style.js';
+import { painter, type Paint, type Style } from '../../shared/style.js';
 import { table } from './table.js';
 
 const STYLES: Readonly<Record<ReportedRun['outcome'], Style>> = {

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { realClock, type Clock } from '../../../src/time/clock.js';
 import { syntheticRun } from '../testing/synthetic-run.js';
 import { wrap } from '../../shared/text.js';
-import { isLive, wantsColor } from './style.js';
+import { isLive, wantsColor } from '../../shared/style.js';
 import { Progress } from './progress.js';
 import { summaryText } from './summary.js';
 

@@ -1,7 +1,7 @@
 import type { Op } from '../../../src/history/op.js';
 import { NS_PER_MS, NS_PER_S, realClock, type Clock } from '../../../src/time/clock.js';
 import { clip, printable, showCount } from '../../shared/text.js';
-import { painter, type Paint } from './style.js';
+import { painter, type Paint } from '../../shared/style.js';
 import { Tally } from './tally.js';
 
 /** The phases of a run, in order. */

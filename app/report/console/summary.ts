@@ -2,7 +2,7 @@ import type { StoredAnomaly, StoredChecker, StoredPlan, StoredResults } from '..
 import { verdictOf } from '../batch.js';
 import { troublesOf, verdictWords } from '../verdict.js';
 import { clip, plural, printable, shellWord, showCount, showMs, wrap } from '../../shared/text.js';
-import { painter, type Paint, type Style } from './style.js';
+import { painter, type Paint, type Style } from '../../shared/style.js';
 import { table } from './table.js';
 import { groupBy } from '../group-by.js';
 

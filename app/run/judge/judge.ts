@@ -13,6 +13,7 @@ import {
 } from '../../registry/built-ins.js';
 import { DEFAULT_LIMITS, type JudgeLimits } from '../../registry/models.js';
 import { defined } from '../../shared/defined.js';
+import { briefOf, simplestFirst } from '../../shared/findings.js';
 import { lookUp } from '../../shared/suggest.js';
 import { plural } from '../../shared/text.js';
 import type { StoredChecker, StoredFault, StoredPlan, StoredResults } from '../../store/schema.js';
@@ -153,7 +154,7 @@ function headlineOf(judgement: Judgement, history: History, faults: readonly Sto
     case false:
       return judgement.kind === 'liveness'
         ? `Safe but stuck: nothing wrong was answered, but ${summary.replace(/^stuck: /, '')}.`
-        : (decisive?.anomalies[0]?.message ?? summary);
+        : briefOf(simplestFirst(decisive?.anomalies ?? [])[0] ?? { message: summary });
   }
 }
 

@@ -1,0 +1,60 @@
+import { painter, type Style } from './style.js';
+import { printable, wrap } from './text.js';
+
+/** What a reader needs to know first. */
+export interface Answer {
+  readonly verdict: 'valid' | 'invalid' | 'stuck' | 'unknown';
+  /** What happened, in at most 120 characters. */
+  readonly sentence: string;
+  /** How much was affected or tested, in short phrases: "8 of 8 keys affected", "887 operations". */
+  readonly extent: readonly string[];
+  /** The likely cause, in one or two sentences. */
+  readonly cause?: string | undefined;
+  /** What to do next, in one or two sentences. */
+  readonly advice?: string | undefined;
+}
+
+/** The mark, word and color of each verdict. Being stuck is a kind of invalid, with the same exit code. */
+export const VERDICT_LOOKS: Readonly<Record<Answer['verdict'], { mark: string; word: string; style: Style }>> = {
+  valid: { mark: '✓', word: 'VALID', style: 'green' },
+  invalid: { mark: '✗', word: 'INVALID', style: 'red' },
+  stuck: { mark: '✗', word: 'INVALID', style: 'red' },
+  unknown: { mark: '?', word: 'UNKNOWN', style: 'yellow' },
+};
+
+/** A label of at most 8 characters, and a path or command. It is never wrapped, so that it can be copied. */
+export type NextStep = readonly [label: string, target: string];
+
+/** How text is laid out on the console. */
+export interface Layout {
+  readonly columns: number;
+  readonly color: boolean;
+}
+
+const INDENT = 11;
+const MAX_WIDTH = 110;
+const MIN_WIDTH = 40;
+
+/** The width to which console text is wrapped. */
+export function textWidth(columns: number): number {
+  return Math.max(MIN_WIDTH, Math.min(MAX_WIDTH, columns)) - 1;
+}
+
+/** The last lines of a command: the verdict, its sentence and what to do next. Ends in a newline. */
+export function answerText(answer: Answer, steps: readonly NextStep[], { columns, color }: Layout): string {
+  const paint = painter(color);
+  const { mark, word, style } = VERDICT_LOOKS[answer.verdict];
+  const label = (name: string): string => paint('dim', `  ${name}`.padEnd(INDENT));
+  const blank = ' '.repeat(INDENT);
+  const paragraph = (head: string, text = ''): readonly string[] =>
+    wrap(printable(text), textWidth(columns) - INDENT).map((line, i) => (i === 0 ? head : blank) + line);
+  const lines = [
+    ...paragraph(paint('bold', paint(style, `${mark} ${word}`.padEnd(INDENT))), answer.sentence),
+    ...paragraph(blank, answer.extent.join(' · ')),
+    '',
+    ...paragraph(label('cause'), answer.cause),
+    ...paragraph(label('next'), answer.advice),
+    ...steps.map(([name, target]) => label(name) + printable(target)),
+  ];
+  return `${lines.join('\n').trimEnd()}\n`;
+}
