@@ -5,7 +5,7 @@ import { bugCatalogues } from '../registry/bug-catalogues.js';
 import type { BugInfo, ControlInfo } from '../../src/plugin/system.js';
 import type { CliContext } from '../shared/context.js';
 import { commandWith } from './options.js';
-import { wrap } from '../shared/columns.js';
+import { wrap } from '../shared/text.js';
 
 const OPTIONS = {
   json: { flag: '--json', help: 'as JSON on standard output', parse: flag } satisfies OptionSpec<boolean>,

@@ -11,7 +11,7 @@ import { openHistory } from '../formats/import/open-history.js';
 import { jsonOf, parseJson } from '../../src/history/json.js';
 import { scanHistory } from '../formats/scan/scan-history.js';
 import { TableBuilder, type OpTable } from '../../src/history/table/index.js';
-import { plural } from '../shared/text.js';
+import { plural, wrap } from '../shared/text.js';
 import {
   checkHistory,
   evidenceIn,
@@ -42,7 +42,6 @@ import {
 import { tellNamed } from './named-clients.js';
 import { commandWith } from './options.js';
 import { lookUp } from '../shared/suggest.js';
-import { wrap } from '../shared/columns.js';
 
 const OPTIONS = {
   model: option({

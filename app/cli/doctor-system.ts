@@ -7,9 +7,9 @@ import { examineSystem } from '../doctor/examine-system.js';
 import type { Finding } from '../doctor/finding.js';
 import { clusters, systems } from '../registry/built-ins.js';
 import { planRun } from '../run/plan/plan.js';
-import { wrap } from '../shared/columns.js';
 import type { CliContext } from '../shared/context.js';
 import { lookUp } from '../shared/suggest.js';
+import { wrap } from '../shared/text.js';
 
 /** What `faultline doctor --system` is asked. */
 export interface AdapterOptions {

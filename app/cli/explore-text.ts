@@ -1,5 +1,6 @@
 import type { Exploration, ExploreProgress, ExploreResult } from '../../src/explore/index.js';
-import { columns, wrap } from '../shared/columns.js';
+import { columns } from '../shared/columns.js';
+import { wrap } from '../shared/text.js';
 
 /** What was explored. */
 export interface Explored {

@@ -1,7 +1,9 @@
 import { EXIT, FaultlineError } from '../../src/errors.js';
-import type { CliContext } from '../shared/context.js';
+import { notice, requestedColumns, type CliContext } from '../shared/context.js';
 import { main } from './main.js';
 import { messageWithPlace } from '../../src/plugin/client-errors.js';
+
+const DEFAULT_COLUMNS = 100;
 
 /**
  * The command as a process: signals, streams, exit code. Of a command that asks for `signal` the first SIGINT or
@@ -13,10 +15,10 @@ export async function runProcess(): Promise<void> {
   const abort = new AbortController();
   const onSignal = (signal: NodeJS.Signals): void => {
     if (abort.signal.aborted) {
-      process.stderr.write('faultline: ended at once; faultline clean removes what is left\n');
+      notice(context, 'faultline: ended at once; faultline clean removes what is left\n');
       process.exit(EXIT.interrupted);
     }
-    process.stderr.write(`\nfaultline: ${signal}: ending in order (once more: at once)\n`);
+    notice(context, `\nfaultline: ${signal}: ending in order (once more: at once)\n`);
     abort.abort(new Error(`interrupted by ${signal}`));
   };
   let listening = false;
@@ -26,7 +28,8 @@ export async function runProcess(): Promise<void> {
     if (crashed) return;
     crashed = true;
     const unhandled = unhandledError(error);
-    process.stderr.write(
+    notice(
+      context,
       `\nfaultline: ${unhandled.message}\n  ${unhandled.hint}\n` +
         `${process.env['FAULTLINE_DEBUG'] === '1' ? `${error.stack}\n` : ''}`,
     );
@@ -58,7 +61,8 @@ export async function runProcess(): Promise<void> {
     },
     terminal: process.stderr.isTTY === true,
     get columns() {
-      return process.stderr.columns ?? 100;
+      const terminal = [process.stderr, process.stdout].find((stream) => stream.isTTY && stream.columns > 0);
+      return terminal?.columns ?? requestedColumns(process.env) ?? DEFAULT_COLUMNS;
     },
     stdin: process.stdin,
   };

@@ -18,8 +18,8 @@ import {
 import type { Nemesis } from '../../src/plugin/nemesis.js';
 import type { BugInfo } from '../../src/plugin/system.js';
 import type { CliContext } from '../shared/context.js';
-import { wrap } from '../shared/columns.js';
 import { commandWith } from './options.js';
+import { wrap } from '../shared/text.js';
 
 /** `faultline reference`: docs/reference.md, made from the code; a test fails when the stored page is stale. */
 export function referenceCommand(context: CliContext, done: (code: number) => void): Command {

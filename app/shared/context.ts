@@ -1,3 +1,6 @@
+import { textWidth } from './answer.js';
+import { wrapMessage } from './text.js';
+
 /** What a command gets from the process that runs it; tests give their own. */
 export interface CliContext {
   /** Results: what a program would read. */
@@ -11,7 +14,23 @@ export interface CliContext {
   readonly signal: AbortSignal;
   /** Whether standard error is a terminal. */
   readonly terminal: boolean;
-  /** Its width in columns. */
+  /** The width of the terminal, or else COLUMNS, or else a default. */
   readonly columns: number;
   readonly stdin: NodeJS.ReadableStream;
+}
+
+/** The width that COLUMNS asks for, if it is a positive whole number. */
+export function requestedColumns(environment: CliContext['environment']): number | undefined {
+  const text = environment['COLUMNS'] ?? '';
+  return /^[1-9]\d*$/.test(text) ? Number(text) : undefined;
+}
+
+/** The width for messages. Without a terminal or COLUMNS there is no limit, so that logs can be searched. */
+export function messageWidth({ terminal, environment, columns }: CliContext): number {
+  return terminal || requestedColumns(environment) !== undefined ? textWidth(columns) : Infinity;
+}
+
+/** Writes a message to standard error, wrapped by `wrapMessage`. Adds the final newline if it is missing. */
+export function notice(context: CliContext, text: string): void {
+  context.err(wrapMessage(text.endsWith('\n') ? text : `${text}\n`, messageWidth(context)));
 }

@@ -21,23 +21,48 @@ export function clip(text: string, width: number): string {
 }
 
 /**
- * Breaks into lines of at most `width` characters, at spaces where it can. Lines are never empty; no words: no lines.
+ * Breaks text at spaces into lines of at most `width` characters. A longer word, such as a path, stays whole on a line
+ * by itself so that it can be copied. No line is empty.
  */
 export function wrap(text: string, width: number): readonly string[] {
-  const room = Math.max(1, width);
+  return fill(text.match(/\S+/g) ?? [], width);
+}
+
+function fill(words: readonly string[], width: number): readonly string[] {
   const lines: string[] = [];
   let line = '';
-  for (const word of text.split(/\s+/).filter((part) => part !== '')) {
-    if (line !== '' && line.length + 1 + word.length <= room) {
-      line += ` ${word}`;
-      continue;
-    }
-    if (line !== '') lines.push(line);
-    line = word;
-    for (; line.length > room; line = line.slice(room)) lines.push(line.slice(0, room));
+  for (const word of words) {
+    if (line !== '' && line.length + 1 + word.length > width) {
+      lines.push(line);
+      line = word;
+    } else line = line === '' ? word : `${line} ${word}`;
   }
-  if (line !== '') lines.push(line);
-  return lines;
+  return line === '' ? lines : [...lines, line];
+}
+
+/** Wraps `text` to the right of `head`, which appears on the first line only. */
+export function hang(head: string, text: string, width: number): readonly string[] {
+  return wrap(text, width - head.length).map((line, i) => (i === 0 ? head : ' '.repeat(head.length)) + line);
+}
+
+/** Like `hang` for a shell command: lines end in a backslash, and a flag stays with its value. */
+export function hangCommand(head: string, command: string, width: number): readonly string[] {
+  if (head.length + command.length <= width) return [head + command];
+  const words = command.match(/(?:--[\w-]+ (?!-))?(?:\\.|'[^']*'|"(?:\\.|[^"\\])*"|\S)+/g) ?? [];
+  const indent = ' '.repeat(head.length + 2);
+  return (head + fill(words, width - indent.length - 2).join(` \\\n${indent}`)).split('\n');
+}
+
+/**
+ * Wraps the long lines of a message with a hanging indent. As in Markdown, a line indented by four or more spaces is
+ * code (a command, a quoted log) and stays as it is.
+ */
+export function wrapMessage(text: string, width: number): string {
+  return text.replace(/^( {0,3})\S.*/gm, (line, indent: string) => {
+    if (line.length <= width) return line;
+    const hanging = indent.padEnd(2);
+    return indent + wrap(line, width - hanging.length).join(`\n${hanging}`);
+  });
 }
 
 /** A value as people read it in a history: JSON, at most `limit` characters. */
