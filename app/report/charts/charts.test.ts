@@ -2,11 +2,15 @@ import { describe, expect, it } from 'vitest';
 import type { Op } from '../../../src/history/op.js';
 import { syntheticRun } from '../testing/synthetic-run.js';
 import { isWellFormed } from '../testing/well-formed.js';
+import { topWithoutBurst } from './burst.js';
 import { clockChart } from './clock.js';
 import { latencyChart } from './latency.js';
 import { throughputChart } from './throughput.js';
 
 const run = syntheticRun({ seed: 4, operations: 20_000, hostile: '</svg><script>&' });
+
+/** The labels of both axes, with their positions. */
+const axesOf = (svg = ''): readonly string[] => svg.match(/<text x=[^>]*text-anchor[^>]*>[^<]*/g) ?? [];
 
 describe.each([
   ['latency', latencyChart],
@@ -28,6 +32,46 @@ describe.each([
   it('can be drawn of nothing', () => {
     expect(isWellFormed(chart([]))).toBe(true);
     expect(chart([])).not.toMatch(/NaN|Infinity/);
+  });
+});
+
+it.each([
+  ['latency', latencyChart],
+  ['throughput', throughputChart],
+  ['clock', (ops: readonly Op[], others?: readonly (readonly Op[])[]) => clockChart(ops, undefined, others)],
+])('compared %s charts have the same axes', (_name, chart) => {
+  const long = syntheticRun({ seed: 1, operations: 100, clocks: true }).ops;
+  const fast = syntheticRun({ seed: 2, operations: 3000, clocks: true }).ops.filter(({ time }) => time < 5e9);
+  expect(axesOf(chart(long))).not.toEqual(axesOf(chart(fast)));
+  expect(axesOf(chart(long, [fast]))).toEqual(axesOf(chart(fast, [long])));
+});
+
+describe('the throughput chart', () => {
+  const { ops } = syntheticRun({ seed: 1, operations: 1000 });
+  const withBurst = (time: number): string => {
+    const burst = Array.from({ length: 1000 }, (_, i): Op => ({
+      index: 0,
+      time,
+      process: 999,
+      type: i % 2 === 0 ? 'invoke' : 'ok',
+      f: 'read',
+      value: null,
+    }));
+    return throughputChart([...ops, ...burst].sort((a, b) => a.time - b.time).map((op, index) => ({ ...op, index })));
+  };
+
+  it('leaves the burst after healing out of the scale, and says how high it was', () => {
+    expect(axesOf(withBurst(29.6e9))).toEqual(axesOf(throughputChart(ops)));
+    expect(withBurst(29.6e9)).toContain('2,000/s after healing');
+  });
+
+  it('has room for a burst before healing', () => {
+    expect(withBurst(5e9)).toContain('>2,000/s<');
+  });
+
+  it('has room for a lasting rate after healing, and for a burst that is all there is', () => {
+    expect(topWithoutBurst([[2, 2, 90, 90, 90]], 2)).toBe(90);
+    expect(topWithoutBurst([[0, 0, 0, 0, 0, 90]], 5)).toBe(90);
   });
 });
 

@@ -7,7 +7,7 @@ export type Outcome = (typeof OUTCOMES)[number];
 /** Outcomes as people read them. */
 export const OUTCOME_WORDS: Readonly<Record<Outcome, string>> = {
   ok: 'ok',
-  fail: 'fail (certainly no effect)',
+  fail: 'failed',
   info: 'unknown',
 };
 

@@ -10,6 +10,7 @@ declare module 'd3-node' {
   /** A continuous scale: its domain is given in the data's unit, its range in pixels (d3-scale). */
   export interface ContinuousScale {
     (value: number): number;
+    domain(): readonly [number, number];
     domain(bounds: readonly [number, number]): this;
     range(bounds: readonly [number, number]): this;
     nice(): this;

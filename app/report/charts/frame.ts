@@ -1,18 +1,16 @@
 import { D3Node, type ContinuousScale, type SvgSelection } from 'd3-node';
+import type { Op } from '../../../src/history/op.js';
 import { NS_PER_S } from '../../../src/time/clock.js';
 import type { Spans } from '../spans.js';
 
 /** Size of a chart in pixels, and the room around its plot. */
 export const SIZE = { width: 960, height: 330, left: 64, right: 16, top: 40, bottom: 46 } as const;
 
-/**
- * Colors of lines that stand beside each other, on light and on dark paper: those of Okabe and Ito without yellow,
- * somewhat darker where white paper asks for it.
- */
+/** Colors that tell lines apart, light and dark. Red and green are reserved for findings and for ok. */
 const SERIES = [
   ['#0072b2', '#56b4e9'],
-  ['#c23b00', '#ff8a5c'],
-  ['#00805c', '#2fc795'],
+  ['#6f42c1', '#b392f0'],
+  ['#007c80', '#39c5bb'],
   ['#a8467f', '#e79bc6'],
   ['#8a6200', '#e6b000'],
   ['#1b1f24', '#e6edf3'],
@@ -25,15 +23,15 @@ export function seriesClass(number: number): string {
 }
 
 /**
- * The look of every chart, light and dark. Colors after Okabe and Ito, "Color Universal Design" (2008); outcomes also
+ * The look of every chart, light and dark. The colors are those of the pages (parts/colors.css); outcomes also
  * differ in shape or dash. All rules are below `.fl-chart`, so that a page may hold the chart too.
  */
 const CHART_STYLE = `
-.fl-chart { --paper: #fff; --ink: #1b1f24; --soft: #57606a; --grid: #d9dee3; --band: #7a5ea8; --ok: #0072b2;
-  --fail: #9a6a00; --info: #c23b00; font: 12px system-ui, sans-serif; }
+.fl-chart { --paper: #fff; --ink: #1b1f24; --soft: #57606a; --grid: #d9dee3; --band: #7a5ea8; --ok: #1a7538;
+  --fail: #626b75; --info: #946200; font: 12px system-ui, sans-serif; }
 @media (prefers-color-scheme: dark) {
-  .fl-chart { --paper: #0d1117; --ink: #e6edf3; --soft: #9aa4af; --grid: #30363d; --band: #b79be6; --ok: #56b4e9;
-    --fail: #e6b000; --info: #ff8a5c; }
+  .fl-chart { --paper: #0d1117; --ink: #e6edf3; --soft: #9aa4af; --grid: #30363d; --band: #b79be6; --ok: #56c278;
+    --fail: #919ba6; --info: #e8b84a; }
 }
 .fl-chart text { fill: var(--soft); }
 .fl-chart .title { fill: var(--ink); font-weight: 600; font-size: 14px; }
@@ -72,6 +70,7 @@ export interface Frame {
   readonly node: D3Node;
   /** Nanoseconds to pixels. */
   readonly x: ContinuousScale;
+  /** The end of the time axis, which is that of the longest compared run. */
   readonly end: number;
 }
 
@@ -90,10 +89,17 @@ export interface LegendEntry {
   readonly sample: (x: number, y: number) => void;
 }
 
+/** The histories of other runs. Charts that name each other's history get the same axes, so they can be compared. */
+export type ComparedWith = readonly (readonly Op[])[];
+
 /** Begins a chart: title, time axis in seconds, and a band for each fault in force. */
-export function frame({ title, description, shaded = 'a fault in force' }: FrameText, spans: Spans): Frame {
+export function frame(
+  { title, description, shaded = 'a fault in force' }: FrameText,
+  spans: Spans,
+  others: ComparedWith,
+): Frame {
   const node = new D3Node();
-  const end = Math.max(spans.end, 1);
+  const end = Math.max(spans.end, 1, ...others.map((ops) => ops.at(-1)?.time ?? 0));
   const svg = node.createSVG(SIZE.width, SIZE.height, {
     viewBox: `0 0 ${SIZE.width} ${SIZE.height}`,
     role: 'img',
