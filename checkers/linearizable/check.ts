@@ -96,7 +96,11 @@ function withSlips(judged: Judged, slips: ReturnType<typeof typeSlips>): Judged 
   if (anomalies?.[0] === undefined) return judged;
   const { finding } = judged;
   if (finding.explained === undefined) return { finding, anomalies };
-  return { finding: { ...finding, explained: { ...finding.explained, message: anomalies[0].message } }, anomalies };
+  const { message, brief } = anomalies[0];
+  return {
+    finding: { ...finding, explained: { ...finding.explained, message, ...(brief === undefined ? {} : { brief }) } },
+    anomalies,
+  };
 }
 
 function resultOf(judged: readonly Judged[], model: AnyModel, operations: number): CheckResult {

@@ -1,4 +1,5 @@
-import { canonical, type Anomaly, type Operation } from '../../src/index.js';
+import { canonical, type Operation } from '../../src/index.js';
+import { brief, type Brief, type Finding } from '../shared/brief.js';
 import { eventsOf, listOf, showCall, showOperation, showRefusal, showValue } from '../shared/words.js';
 import type { ModelOp, RegisterRole } from './model.js';
 import { failedOperations, modelOp, operationOf, type ObjectHistory } from './object-history.js';
@@ -7,7 +8,7 @@ import type { UniqueChecker } from './unique.js';
 
 /** What is wrong, in words, and the operations it takes to see it: they alone are impossible. */
 export interface Explanation {
-  readonly anomaly: Omit<Anomaly, 'key'>;
+  readonly anomaly: Omit<Finding, 'key'>;
   readonly operations: readonly Operation[];
 }
 
@@ -77,6 +78,7 @@ export function explainUnique(
     reasons.length === 0 ? described.anomaly.message : `${described.anomaly.message} (${listOf(reasons, 4)}.)`;
   return explanation(
     described.anomaly.kind,
+    described.anomaly.brief,
     message,
     [...operations].sort((a, b) => a.invoke.index - b.invoke.index),
   );
@@ -153,11 +155,15 @@ function neverWritten(
 ): Explanation {
   const aborted = failed.find(({ invoke }) => canonical(written(roles[invoke.f], invoke.value)) === canonical(value));
   if (aborted === undefined)
-    return explanation('phantom-value', `${name(seen)} saw ${showValue(value)}, which was never written.`, [
-      seen.operation,
-    ]);
+    return explanation(
+      'phantom-value',
+      although(seen, '{0} was never written', value),
+      `${name(seen)} saw ${showValue(value)}, which was never written.`,
+      [seen.operation],
+    );
   return explanation(
     'aborted-write-seen',
+    although(seen, 'the write of {0} was reported as failed', value),
     `${name(seen)} saw ${showValue(value)}, whose only writer, ${showOperation(aborted)}, ${showRefusal(aborted)}.`,
     [aborted, seen.operation],
   );
@@ -176,6 +182,7 @@ function consumedTwice({
 }: Extract<UniqueFault, { kind: 'consumed-twice' }>): Explanation {
   return explanation(
     'lost-update',
+    although(second, 'another cas replaced the same {0} with {1}', value, made(first)),
     `${name(first)} and ${name(second)} both replaced the value ${showValue(value)}, which was there only once: ` +
       `${origin(writer)}. After the first of them it was gone.`,
     [...(writer === undefined ? [] : [writer.operation]), first.operation, second.operation],
@@ -185,6 +192,7 @@ function consumedTwice({
 function casCycle({ cas }: Extract<UniqueFault, { kind: 'cas-cycle' }>): Explanation {
   return explanation(
     'cyclic-cas',
+    although(cas[0] as Entry, '{from} could only have been written as a result of that cas'),
     `${listOf(cas.map(name))} need each other's values in a circle: none of them can have been the first.`,
     cas.map((entry) => entry.operation),
   );
@@ -198,6 +206,7 @@ function tooEarly({ earlier, later, chain }: Extract<UniqueFault, { kind: 'too-e
     const by = forced.length === 0 ? showCall(later.operation) : forced[0];
     return explanation(
       'stale-read',
+      staleBrief(earlier, earlier.op.result, made(chain[0] ?? later)),
       `${name(earlier)} saw a value that ${by ?? ''} had replaced: ${name(later)} ${ended}.`,
       operations,
     );
@@ -206,13 +215,16 @@ function tooEarly({ earlier, later, chain }: Extract<UniqueFault, { kind: 'too-e
     forced.length === 0
       ? `the value of ${name(earlier)}`
       : `a value that came only after ${name(earlier)} (by ${forced.join(', ')})`;
-  return explanation('future-read', `${name(later)} built on ${link}, but it ${ended}.`, operations);
+  const depends = forced.length === 0 ? '' : ', which derives from {0},';
+  const early = brief(later.operation, `{node} {did}${depends} before the write of {0} began.`, made(earlier));
+  return explanation('future-read', early, `${name(later)} built on ${link}, but it ${ended}.`, operations);
 }
 
 /** Two blocks that must each come first: told as the value that comes back. */
 function crossed({ a, b }: Extract<UniqueFault, { kind: 'crossed' }>): Explanation {
   const [old, other] = a.lastBegin.inv > b.lastBegin.inv ? [a, b] : [b, a];
   const late = old.lastBegin;
+  const sentence = crossedBrief(old, other);
   const was = firstEvidence(old, other);
   const gone = `${nameOf(other.firstEnd)} had ended at #${other.firstEnd?.ret ?? 0} before that began`;
   if (
@@ -225,6 +237,7 @@ function crossed({ a, b }: Extract<UniqueFault, { kind: 'crossed' }>): Explanati
     const { firstEnd } = other;
     return explanation(
       'stale-read',
+      sentence,
       `${name(late)} saw the initial value, but ${name(firstEnd)} had ended at #${firstEnd.ret}, before it began.`,
       [...other.chain, firstEnd, late].map(({ operation }) => operation),
     );
@@ -243,6 +256,7 @@ function crossed({ a, b }: Extract<UniqueFault, { kind: 'crossed' }>): Explanati
       `${showCall(overwriter.operation)} began after ${seen}, and ended at #${overwriter.ret}, before the read began.`;
     return explanation(
       'stale-read',
+      sentence,
       message,
       [...old.chain, old.firstEnd, overwriter, late]
         .map(({ operation }) => operation)
@@ -255,11 +269,37 @@ function crossed({ a, b }: Extract<UniqueFault, { kind: 'crossed' }>): Explanati
   );
   return explanation(
     kind,
+    sentence,
     `${name(late)} ${late.op.f === 'write' ? 'put' : 'found'} ${showValue(needed(late, old))} in place, ` +
       `but ${gone}, with ${showValue(other.firstValue)} in place, which came after ${showValue(old.firstValue)}: ` +
       `${was}. ${runs([old, other])}A value that was overwritten does not come back, as each was written once.`,
     [...new Set(operations)].sort((x, y) => x.invoke.index - y.invoke.index),
   );
+}
+
+function crossedBrief(old: BlockEnds, other: BlockEnds): Brief {
+  const { lastBegin: late, firstValue } = old;
+  if (canonical(needed(late, old)) !== canonical(firstValue)) {
+    const template = '{node} {did}, which derives from {0}, although {1} had been written after {0}.';
+    return brief(late.operation, template, firstValue, other.firstValue);
+  }
+  return old.firstEnd === undefined
+    ? although(late, '{0} had been written', other.firstValue)
+    : staleBrief(late, firstValue, other.firstValue);
+}
+
+function staleBrief(late: Entry, old: unknown, newer: unknown): Brief {
+  if (late.op.f !== 'read') return although(late, '{0} had been written after {1}', newer, old);
+  return although(late, `${old === null ? '' : 'the newer value '}{0} had been written`, newer);
+}
+
+function although({ operation }: Entry, clause: string, ...values: readonly unknown[]): Brief {
+  return brief(operation, `{node} {did}, although ${clause}.`, ...values);
+}
+
+/** The value that a write or cas puts in place. */
+function made({ op }: Entry): unknown {
+  return written(op.f === 'cas' ? 'cas' : 'write', op.argument);
 }
 
 /** Values of one block are not the same value: what ties them together is a run of cas. */
@@ -299,7 +339,7 @@ function name(entry: Entry): string {
   return showOperation(entry.operation);
 }
 
-function explanation(kind: string, message: string, operations: readonly Operation[]): Explanation {
+function explanation(kind: string, brief: Brief, message: string, operations: readonly Operation[]): Explanation {
   const unique = [...new Set(operations)];
-  return { anomaly: { kind, message, ops: eventsOf(unique) }, operations: unique };
+  return { anomaly: { kind, message, brief, ops: eventsOf(unique) }, operations: unique };
 }
