@@ -38,9 +38,9 @@ const PLANS = SEEDS.map((seed, number): StoredPlan =>
  * they should be, then copy the hashes that the failing test shows.
  */
 const GOLDEN: Readonly<Record<number, string>> = {
-  12: '74bb41a82fe367c5f8b646c09ef9f423',
-  20: '88e30ee3e6f924650039cc552fe7205d',
-  26: '507d0cfb84600e5906c1588af06c4853',
+  12: 'c0733ac58b2c77b260cbcc7c55ddabdf',
+  20: '54feaec70b79155c569612ea18cf0851',
+  26: 'd23d72d3c8e72dc896c058e419172bbb',
 };
 
 /** For what a plain action of the clock may have overlooked: every nemesis and both systems, some seeds. */

@@ -76,6 +76,12 @@ describe('format numbers', () => {
     expect((await faultline('replay', run, '--results', elsewhere)).stderr).toContain('the same history, to the byte');
   });
 
+  it('replay alike without the notes that a leader stopped leading, which older versions did not write', async () => {
+    const lines = journal.split('\n').filter((line) => !line.includes('"f":"leading"'));
+    writeFileSync(history, lines.map((line, index) => line.replace(/\d+/, `${index}`)).join('\n'));
+    expect((await faultline('replay', run, '--results', elsewhere)).stderr).toContain('the same history, with added');
+  });
+
   it('keep a newer history from being misread', async () => {
     writeFileSync(history, journal.replace('"format":1', '"format":2'));
     for (const argv of [[run], [history, '--model', 'cas-register']]) {

@@ -55,9 +55,11 @@ async function replayVirtual(
 ): Promise<number> {
   const again = await repeat({ ...plan, origin: plan.origin ?? folder.dir }, folder, options, context);
   const events = (run: RunFolder): string => withoutFormat(readFileSync(run.path(FILES.history), 'utf8'));
-  const difference = firstDifference(events(folder), events(again.folder));
+  const [before, after] = [events(folder), events(again.folder)];
+  const difference = firstDifference(before, before.includes(LEADING_NOTE) ? after : withoutLeadingNotes(after));
   if (difference === undefined) {
-    context.err(`the same history, to the byte: ${again.results.events} events\n`);
+    const how = before === after ? 'to the byte' : 'with added notes on the leader';
+    context.err(`the same history, ${how}: ${again.results.events} events\n`);
     return exitCodeOf(again.results);
   }
   const by = folder.run().version;
@@ -67,6 +69,14 @@ async function replayVirtual(
       : `the run is of faultline ${by}, this is ${version()}`;
   context.err(`the history differs from event ${difference} on: ${why}\n`);
   return worstExitCode([exitCodeOf(again.results), EXIT.unknown]);
+}
+
+const LEADING_NOTE = '"process":"monitor","type":"info","f":"leading"';
+
+/** A history as versions before 0.4.0 recorded it: they did not note when a leader stopped leading. */
+function withoutLeadingNotes(history: string): string {
+  const lines = history.split('\n').filter((line) => !line.includes(LEADING_NOTE));
+  return lines.map((line, index) => line.replace(/"index":\d+/, `"index":${index}`)).join('\n');
 }
 
 /** Number of the first line that differs; undefined: none does. */

@@ -7,6 +7,8 @@ const leaderSchema = z.object({ node: z.string(), term: z.union([z.string(), z.n
 /** A change of leader as the monitor saw it. */
 export type LeaderNote = z.infer<typeof leaderSchema>;
 
+const leadingSchema = leaderSchema.extend({ leads: z.boolean() });
+
 const clocksSchema = z.record(z.string(), z.number());
 
 /**
@@ -24,6 +26,11 @@ export function nemesisOf(op: Pick<Op, 'process'>): string | undefined {
 /** The change of leader that an event notes, if it does. */
 export function leaderNote(op: Op): LeaderNote | undefined {
   return op.process === 'monitor' && op.f === 'leader' ? leaderSchema.safeParse(op.value).data : undefined;
+}
+
+/** Reads the note that the latest leader has stopped leading, or leads again. */
+export function leadingNote(op: Op): z.infer<typeof leadingSchema> | undefined {
+  return op.process === 'monitor' && op.f === 'leading' ? leadingSchema.safeParse(op.value).data : undefined;
 }
 
 /** The offsets of clocks that an event notes, if it does. */

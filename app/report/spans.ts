@@ -2,7 +2,7 @@ import { faultsOf, type FaultNote } from '../../src/history/faults.js';
 import { type Harm, type TraitsByNemesis } from '../../src/history/harm.js';
 import { History } from '../../src/history/history.js';
 import { isClientOp, type Op } from '../../src/history/op.js';
-import { faultWords, leaderNote } from './notes.js';
+import { faultWords, leaderNote, leadingNote } from './notes.js';
 
 /** A stretch of a run, in nanoseconds of it. What never ended ends with the history. */
 export interface Span {
@@ -44,8 +44,10 @@ export function spansOf(ops: readonly Op[], traits?: TraitsByNemesis): Spans {
   const leaders: LeaderSpan[] = [];
   const phases: Span[] = [];
   for (const op of notes) {
-    const leader = leaderNote(op);
-    if (leader !== undefined)
+    const leading = leadingNote(op);
+    const leader = leading ?? leaderNote(op);
+    if (leading?.leads === false) endLast(leaders, op.time);
+    else if (leader !== undefined)
       follow(leaders, { from: op.time, to: end, node: leader.node, label: `${leader.node} (term ${leader.term})` });
     else if (op.process === 'runner' && op.f === 'phase' && typeof op.value === 'string')
       follow(phases, { from: op.time, to: end, label: op.value });
@@ -69,7 +71,7 @@ function faultSpans(history: History, end: number, traits?: TraitsByNemesis): re
     });
 }
 
-/** The monitor notes who leads, not that nobody does any more: who goes down leads no longer. */
+/** Ends a leader's span when a fault kills the node, which the monitor notices only later. */
 function untilDown(leader: LeaderSpan, faults: readonly FaultSpan[]): LeaderSpan {
   const down = faults.find((fault) => fault.from > leader.from && fault.from < leader.to && isDown(fault, leader.node));
   return down === undefined ? leader : { ...leader, to: down.from };
@@ -82,9 +84,13 @@ function isDown({ harm, note }: FaultSpan, node: string): boolean {
 
 /** A state lasts until the next one begins. */
 function follow<T extends Span>(states: T[], next: T): void {
-  const last = states.at(-1);
-  if (last !== undefined) states[states.length - 1] = { ...last, to: next.from };
+  endLast(states, next.from);
   states.push(next);
+}
+
+function endLast(states: Span[], time: number): void {
+  const last = states.at(-1);
+  if (last !== undefined) states[states.length - 1] = { ...last, to: Math.min(last.to, time) };
 }
 
 /** What a node suffers while a fault is in force, from worst to mildest. */

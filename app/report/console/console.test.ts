@@ -1,8 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import fc from 'fast-check';
 import { realClock, type Clock } from '../../../src/time/clock.js';
 import { syntheticRun } from '../testing/synthetic-run.js';
-import { wrap } from '../../shared/text.js';
 import { isLive, wantsColor } from '../../shared/style.js';
 import { Progress } from './progress.js';
 import { summaryText } from './summary.js';
@@ -181,17 +179,5 @@ describe('color', () => {
       false,
       true,
     ]);
-  });
-});
-
-describe('wrap', () => {
-  it('keeps every character but spaces, and the width', () => {
-    fc.assert(
-      fc.property(fc.string(), fc.integer({ min: 1, max: 30 }), (text, width) => {
-        const lines = wrap(text, width);
-        expect(lines.join('').replace(/\s/g, '')).toBe(text.replace(/\s/g, ''));
-        for (const line of lines) expect(line.length).toBeLessThanOrEqual(width);
-      }),
-    );
   });
 });

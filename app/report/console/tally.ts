@@ -1,5 +1,5 @@
 import type { Op } from '../../../src/history/op.js';
-import { faultWords, leaderNote, nemesisOf, type LeaderNote } from '../notes.js';
+import { faultWords, leaderNote, leadingNote, nemesisOf, type LeaderNote } from '../notes.js';
 import { faultNote } from '../../../src/history/faults.js';
 
 /** Something worth a line while a run goes on. `time` in nanoseconds of the run. */
@@ -22,6 +22,7 @@ export class Tally {
   info = 0;
   /** The time of the newest event, nanoseconds of the run. */
   time = 0;
+  /** Undefined while no node leads. */
   leader: LeaderNote | undefined;
   /** Leaders seen, the first one included. */
   leaders = 0;
@@ -68,6 +69,11 @@ export class Tally {
       this.leaders += 1;
       this.#remember({ time: op.time, words: `${leader.node} leads (term ${leader.term})` });
       return;
+    }
+    const leading = leadingNote(op);
+    if (leading !== undefined) {
+      this.leader = leading.leads ? leading : undefined;
+      this.#remember({ time: op.time, words: `${leading.node} ${leading.leads ? 'leads again' : 'no longer leads'}` });
     }
     const nemesis = nemesisOf(op);
     if (nemesis !== undefined && op.type !== 'invoke') this.#fault(nemesis, op);

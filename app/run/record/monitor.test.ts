@@ -64,6 +64,24 @@ describe('the monitor', () => {
     expect(leaders).toEqual([{ node: 'n2', term: '1.2' }]);
   });
 
+  it('notes when the leader steps down, stays silent or leads again', async () => {
+    const leader = { leader: 'n2', term: '1' };
+    let status: NodeStatus | undefined;
+    let noted = '';
+    const monitor = new Monitor(
+      runOf(
+        () => status,
+        () => 0,
+      ),
+      { leader: () => (noted += 'L'), leading: ({ leads }) => (noted += leads ? '+' : '-') },
+    );
+    for (status of [leader, undefined, leader, undefined, undefined, undefined, leader, { term: '2' }, undefined]) {
+      await monitor.poll();
+      noted += '.';
+    }
+    expect(noted).toBe('L.....-.+.-..');
+  });
+
   it('has the node read the clock of a program whose status has none, if it can', async () => {
     const notes: ClocksNote[] = [];
     const run = runOf(

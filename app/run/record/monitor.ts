@@ -13,6 +13,8 @@ const INTERVAL_MS = 200;
 const ANSWER_MS = 150;
 /** A node that is late so often, and more often than not, is slow. */
 const SLOW = 2;
+/** A leader that misses this many polls in a row no longer counts as leading. */
+const MAX_MISSED_POLLS = 3;
 
 /** How a node has answered so far: in time, and too late although it ran. */
 interface Punctuality {
@@ -29,6 +31,8 @@ export interface LeaderNote {
 /** Where the monitor's notes go. */
 export interface MonitorNotes {
   leader(note: LeaderNote): void;
+  /** The latest leader has stopped leading without a successor, or leads again in the same term. */
+  leading?(note: LeaderNote & { readonly leads: boolean }): void;
   /** Left out: the clocks are nobody's concern. */
   clocks?(note: ClocksNote): void;
   /** An abstract state of the cluster, as a hash. */
@@ -53,6 +57,7 @@ export class Monitor implements AsyncDisposable {
   /** The leader that `primaries` named last, as long as no status tells of one. */
   #primary: string | undefined;
   #term: string | undefined;
+  #leader: { readonly note: LeaderNote; leads: boolean; missed: number } | undefined;
   #loop: Promise<void> | undefined;
 
   constructor(run: Run, notes: MonitorNotes) {
@@ -102,6 +107,8 @@ export class Monitor implements AsyncDisposable {
     inTime();
     this.#notes.state?.(fingerprintOf(cluster.nodes.map(({ name }) => answers.get(name))));
     this.#noteLeader();
+    if (this.#primary === undefined)
+      this.#noteLeading((node) => (answers.has(node) ? answers.get(node)?.leader === node : undefined));
     this.#noteClocks(Object.fromEntries(offsets.flat()));
   }
 
@@ -174,7 +181,23 @@ export class Monitor implements AsyncDisposable {
     if (this.#primary === undefined && this.#term !== undefined && compareTerms(newest.term, this.#term) < 0) return;
     this.#primary = undefined;
     this.#term = newest.term;
-    if (!isKnown) this.#notes.leader(newest);
+    if (!isKnown) this.#noteNewLeader(newest);
+  }
+
+  #noteNewLeader(note: LeaderNote): void {
+    this.#leader = { note, leads: true, missed: 0 };
+    this.#notes.leader(note);
+  }
+
+  /** `isLeading` returns undefined if there was no answer. */
+  #noteLeading(isLeading: (node: string) => boolean | undefined): void {
+    const leader = this.#leader;
+    if (leader === undefined) return;
+    const answer = isLeading(leader.note.node);
+    leader.missed = answer === undefined ? leader.missed + 1 : 0;
+    const leads = answer ?? (leader.leads && leader.missed < MAX_MISSED_POLLS);
+    if (leads !== leader.leads) this.#notes.leading?.({ ...leader.note, leads });
+    leader.leads = leads;
   }
 
   /** Who leads by `primaries`, where no status has told it yet. Such leaders are numbered as they come. */
@@ -182,12 +205,12 @@ export class Monitor implements AsyncDisposable {
     const { system, clock, cluster } = this.#run;
     if (system.primaries === undefined) return;
     const inTime = clock.within(leaderLimitMs(system), this.#stop.signal);
-    const leading = await heeding(inTime, system.primaries(this.#run, inTime)).catch(() => []);
-    const node = leading.find((name) => cluster.nodes.some((known) => known.name === name));
-    if (node === undefined || node === this.#primary) return;
+    const leading = await heeding(inTime, system.primaries(this.#run, inTime)).catch(() => undefined);
+    const node = leading?.find((name) => cluster.nodes.some((known) => known.name === name));
+    if (node === undefined || node === this.#primary) return this.#noteLeading((name) => leading?.includes(name));
     this.#primary = node;
     this.#term = String(++this.#claimed);
-    this.#notes.leader({ node, term: this.#term });
+    this.#noteNewLeader({ node, term: this.#term });
   }
 
   #noteClocks(offsets: ClocksNote): void {

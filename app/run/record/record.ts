@@ -66,7 +66,11 @@ async function recordPhases(recording: Recording): Promise<RunOutcome> {
 function startMonitor({ run, parts, sinks, recorder }: Recording): Monitor {
   const note = (f: string) => (value: unknown) => void recorder.note('monitor', f, value);
   const clocks = parts.nemeses.some(({ needs }) => needs.includes('clock')) ? note('clocks') : undefined;
-  const monitor = new Monitor(run, { leader: note('leader'), ...defined({ clocks, state: sinks.state }) });
+  const monitor = new Monitor(run, {
+    leader: note('leader'),
+    leading: note('leading'),
+    ...defined({ clocks, state: sinks.state }),
+  });
   monitor.start();
   return monitor;
 }

@@ -1,0 +1,31 @@
+import { expect, it } from 'vitest';
+import type { Op } from '../../src/history/op.js';
+import { Tally } from './console/tally.js';
+import { spansOf } from './spans.js';
+
+const ops = [
+  { f: 'leader', value: { node: 'n1', term: '1' } },
+  { f: 'leading', value: { node: 'n1', term: '1', leads: false } },
+  { f: 'leading', value: { node: 'n1', term: '1', leads: true } },
+  { f: 'leading', value: { node: 'n1', term: '1', leads: false } },
+  { f: 'leader', value: { node: 'n2', term: '2' } },
+  { f: 'clocks', value: {} },
+].map((note, index): Op => ({ index, time: index, process: 'monitor', type: 'info', ...note }));
+
+it('shows a node as leader only while it leads', () => {
+  expect(spansOf(ops).leaders.map(({ node, from, to }) => `${node} ${from}-${to}`)).toEqual([
+    'n1 0-1',
+    'n1 2-3',
+    'n2 4-5',
+  ]);
+});
+
+it('does the same in the live view', () => {
+  const tally = new Tally();
+  const leaders = ops.map((op) => {
+    tally.add(op);
+    return tally.leader?.node;
+  });
+  expect(leaders).toEqual(['n1', undefined, 'n1', undefined, 'n2', 'n2']);
+  expect(tally.leaders).toBe(2);
+});
