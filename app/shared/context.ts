@@ -1,5 +1,6 @@
-import { textWidth } from './answer.js';
-import { wrapMessage } from './text.js';
+import { textWidth, type Layout } from './answer.js';
+import { clip, wrapMessage } from './text.js';
+import { isLive, wantsColor } from './style.js';
 
 /** What a command gets from the process that runs it; tests give their own. */
 export interface CliContext {
@@ -14,6 +15,8 @@ export interface CliContext {
   readonly signal: AbortSignal;
   /** Whether standard error is a terminal. */
   readonly terminal: boolean;
+  /** Whether standard output is a terminal. */
+  readonly outTerminal?: boolean;
   /** The width of the terminal, or else COLUMNS, or else a default. */
   readonly columns: number;
   readonly stdin: NodeJS.ReadableStream;
@@ -33,4 +36,19 @@ export function messageWidth({ terminal, environment, columns }: CliContext): nu
 /** Writes a message to standard error, wrapped by `wrapMessage`. Adds the final newline if it is missing. */
 export function notice(context: CliContext, text: string): void {
   context.err(wrapMessage(text.endsWith('\n') ? text : `${text}\n`, messageWidth(context)));
+}
+
+/** Writes one message to standard output, wrapped like a notice. */
+export function printLine(context: CliContext, text: string): void {
+  context.out(`${wrapMessage(text, messageWidth(context))}\n`);
+}
+
+/** The layout of text on standard output, which has no color when it is redirected. */
+export function outLayout({ columns, environment, outTerminal = false }: CliContext): Layout {
+  return { columns, color: wantsColor(environment, outTerminal) };
+}
+
+/** Replaces the line of progress on a terminal; an empty text removes it. */
+export function showProgress(context: CliContext, text: string): void {
+  if (isLive(context.environment, context.terminal)) context.err(`\r${clip(text, context.columns - 1)}\u001b[K`);
 }

@@ -1,11 +1,22 @@
+import type { FaultlineError } from '../../src/errors.js';
 import { usageError } from '../../src/options/option-spec.js';
 
-/** Looks a name up; an unknown one is a usage error that lists the known names and the nearest. */
+/** Looks a name up; an unknown one is a usage error. */
 export function lookUp<T>(what: string, name: string, table: Readonly<Record<string, T>>): T {
   const found = Object.hasOwn(table, name) ? table[name] : undefined;
   if (found !== undefined) return found;
-  const names = Object.keys(table);
-  throw usageError(`unknown ${what} "${name}".${guess(name, names)}`, `Known are: ${names.join(', ') || 'none'}.`);
+  throw unknownName(what, name, Object.keys(table));
+}
+
+/** A usage error that suggests the nearest name. Only if none is near does it have a hint, by default all names. */
+export function unknownName(
+  what: string,
+  name: string,
+  names: readonly string[],
+  hint = `Known are: ${names.join(', ') || 'none'}.`,
+): FaultlineError {
+  const suggestion = guess(name, names);
+  return usageError(`unknown ${what} "${name}".${suggestion}`, suggestion === '' ? hint : undefined);
 }
 
 /** ` Did you mean kill?`, with a space before it; empty if no known name is near. */

@@ -20,12 +20,20 @@ export function clip(text: string, width: number): string {
   return width <= 1 ? '…'.slice(0, Math.max(0, width)) : `${text.slice(0, width - 1)}…`;
 }
 
+/** Like `clip`, but cuts after a word if there is room for one. */
+export function clipWords(text: string, width: number): string {
+  const end = text.length <= width ? -1 : text.lastIndexOf(' ', width - 1);
+  return end > 0 ? `${text.slice(0, end).replace(/[,;:.]$/, '')}…` : clip(text, width);
+}
+
 /**
  * Breaks text at spaces into lines of at most `width` characters. A longer word, such as a path, stays whole on a line
- * by itself so that it can be copied. No line is empty.
+ * by itself so that it can be copied. A short command in backticks stays on one line. No line is empty.
  */
 export function wrap(text: string, width: number): readonly string[] {
-  return fill(text.match(/\S+/g) ?? [], width);
+  const parts = text.match(/`[^`\n]{1,60}`\S*|\S+/g) ?? [];
+  const words = parts.flatMap((part) => (part.length > width ? part.split(/\s+/) : part));
+  return fill(words, width);
 }
 
 function fill(words: readonly string[], width: number): readonly string[] {
