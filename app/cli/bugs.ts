@@ -1,75 +1,110 @@
 import type { Command } from 'commander';
-import { flag, type OptionSpec } from '../../src/options/option-spec.js';
-import { parseFlags } from '../shared/load-options.js';
-import { bugCatalogues } from '../registry/bug-catalogues.js';
+import { EXIT } from '../../src/errors.js';
+import { flag } from '../../src/options/option-spec.js';
 import type { BugInfo, ControlInfo } from '../../src/plugin/system.js';
+import { bugCatalogues } from '../registry/bug-catalogues.js';
+import { textWidth } from '../shared/answer.js';
 import type { CliContext } from '../shared/context.js';
+import { parseFlags } from '../shared/load-options.js';
+import { unknownName } from '../shared/suggest.js';
+import { clipWords, hang, hangCommand, wrap } from '../shared/text.js';
 import { commandWith } from './options.js';
-import { wrap } from '../shared/text.js';
 
 const OPTIONS = {
-  json: { flag: '--json', help: 'as JSON on standard output', parse: flag } satisfies OptionSpec<boolean>,
+  verbose: { flag: '--verbose', help: 'the details of every bug', parse: flag },
+  json: { flag: '--json', help: 'as JSON on standard output', parse: flag },
 } as const;
+
+/** A bug, or a setting in which a bug does no harm. */
+type Entry = (BugInfo | ControlInfo) & { readonly system: string };
+
+/** The few longer names push their text to the right, so that the others keep their room. */
+const NAME_WIDTH = 26;
+const LABEL_WIDTH = 13;
 
 /** `faultline bugs`: the bugs that can be switched on in bundled systems, and the settings that must hide some. */
 export function bugsCommand(context: CliContext, done: (code: number) => void): Command {
-  return commandWith('bugs', OPTIONS).action((flags: Record<string, unknown>) => {
-    const { json } = parseFlags(OPTIONS, flags);
-    const rows = [...bugCatalogues.values()].flatMap((system) =>
-      (system.bugs ?? []).map((bug) => ({ system: system.name, ...bug })),
-    );
-    const controls = [...bugCatalogues.values()].flatMap((system) =>
-      (system.controls ?? []).map((control) => ({ system: system.name, ...control })),
-    );
-    if (json === true) context.out(`${JSON.stringify([...rows, ...controls], null, 2)}\n`);
-    else
-      context.out(
-        [
-          ...rows.map((row) => bugText(row, context.columns)),
-          ...controls.map((control) => controlText(control, context.columns)),
-        ].join(''),
-      );
-    done(0);
-  });
+  return commandWith('bugs', OPTIONS)
+    .argument('[name]', 'shows the details of this bug')
+    .action((name: string | undefined, flags: Record<string, unknown>) => {
+      const { json, verbose } = parseFlags(OPTIONS, flags);
+      const entries = entriesNamed(name);
+      const width = textWidth(context.columns);
+      if (json === true) context.out(`${JSON.stringify(entries, null, 2)}\n`);
+      else if (name === undefined && verbose !== true) context.out(overview(entries, width));
+      else context.out(entries.map((entry) => details(entry, width)).join('\n'));
+      done(EXIT.valid);
+    });
 }
 
-function bugText(bug: BugInfo & { readonly system: string }, columns: number): string {
-  const width = widthOf(columns);
-  return entry(bug.name, [
-    ...wrap(bug.meaning, width),
+/** Several systems may have a bug of the same name. Without a name: all entries. */
+function entriesNamed(name: string | undefined): readonly Entry[] {
+  const all = (['bugs', 'controls'] as const).flatMap((list) =>
+    [...bugCatalogues.values()].flatMap((system) =>
+      (system[list] ?? []).map((entry) => ({ system: system.name, ...entry })),
+    ),
+  );
+  if (name === undefined) return all;
+  const names = all.map((entry) => entry.name);
+  if (!names.includes(name)) throw unknownName('bug', name, names, '`faultline bugs` lists them all.');
+  return all.filter((entry) => entry.name === name);
+}
+
+function overview(entries: readonly Entry[], width: number): string {
+  const line = (entry: Entry): string => {
+    const head = `  ${entry.name.padEnd(NAME_WIDTH)}  `;
+    const text = 'bug' in entry ? `${entry.bug} in a setting that hides it` : entry.symptom;
+    return head + clipWords(entry.survives === undefined ? text : `(harmless) ${text}`, width - head.length);
+  };
+  return [
+    ...[...new Set(entries.map(({ system }) => system))].flatMap((system) => [
+      `Bugs of --system ${system}`,
+      ...entries.filter((entry) => entry.system === system).map(line),
+      '',
+    ]),
+    ...wrap('`faultline bugs NAME` explains a bug and shows how to run it.', width),
+    '',
+  ].join('\n');
+}
+
+function details(entry: Entry, width: number): string {
+  const label = (name: string): string => `  ${name}`.padEnd(LABEL_WIDTH);
+  const { meaning, fields, flags } = 'bug' in entry ? describeControl(entry) : describeBug(entry);
+  return [
+    `${entry.name} (${entry.system})`,
+    ...hang('  ', meaning, width),
+    '',
+    ...Object.entries(fields).flatMap(([name, text]) => hang(label(name), text, width)),
+    ...hangCommand(label('run'), `faultline test --system ${entry.system} ${flags}`, width),
+    '',
+  ].join('\n');
+}
+
+interface Description {
+  readonly meaning: string;
+  /** Texts by label; empty ones are not shown. */
+  readonly fields: Readonly<Record<string, string>>;
+  readonly flags: string;
+}
+
+function describeBug(bug: BugInfo): Description {
+  const setting = Object.entries(bug.setting ?? {}).map(([name, value]) => `-o ${name}=${JSON.stringify(value)}`);
+  const fields = {
     ...(bug.survives === undefined
-      ? wrap(`Symptom: ${bug.symptom} (${bug.kind === 'safety' ? 'safety violated' : 'safe but stuck'}).`, width)
-      : [...wrap(`Cost: ${bug.symptom}`, width), ...wrap(`Must survive: ${bug.survives}`, width)]),
-    ...wrap(`Part: ${bug.part}. Faults: ${bug.faults.join(', ')}. Workloads: ${bug.workloads.join(', ')}.`, width),
-    ...(bug.setting === undefined
-      ? []
-      : wrap(
-          `Run with ${Object.entries(bug.setting)
-            .map(([name, value]) => `-o ${name}=${JSON.stringify(value)}`)
-            .join(' ')}, unless you say otherwise.`,
-          width,
-        )),
-    `faultline test --system ${bug.system} --bug ${bug.name}`,
-  ]);
+      ? { symptom: bug.symptom, verdict: bug.kind === 'safety' ? 'invalid' : 'stuck' }
+      : { cost: bug.symptom, harmless: bug.survives }),
+    part: bug.part,
+    faults: bug.faults.join(', '),
+    workloads: bug.workloads.join(', '),
+    defaults: setting.join(' '),
+  };
+  return { meaning: bug.meaning, fields, flags: `--bug ${bug.name}` };
 }
 
-function controlText(
-  { name, system, bug, faults, survives }: ControlInfo & { readonly system: string },
-  columns: number,
-): string {
-  const width = widthOf(columns);
-  const allowed = faults.length === 0 ? 'no faults' : `no other faults than ${faults.join(', ')}`;
-  return entry(name, [
-    ...wrap(`The bug ${bug} where it is hidden: with ${allowed}.`, width),
-    ...wrap(`Must survive: ${survives}`, width),
-    `faultline test --system ${system} --bug ${bug} --nemesis ${faults.join(',') || 'none'}`,
-  ]);
-}
-
-function widthOf(columns: number): number {
-  return Math.min(columns, 110) - 2;
-}
-
-function entry(name: string, lines: readonly string[]): string {
-  return `${name}\n${lines.map((line) => `  ${line}\n`).join('')}\n`;
+function describeControl({ bug, faults, survives }: ControlInfo): Description {
+  return {
+    meaning: `The bug ${bug} in a setting that hides it.`,
+    fields: { harmless: survives, faults: faults.length === 0 ? 'none' : `only ${faults.join(', ')}` },
+    flags: `--bug ${bug} --nemesis ${faults.join(',') || 'none'}`,
+  };
 }

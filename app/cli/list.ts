@@ -1,13 +1,14 @@
-import { resolve } from 'node:path';
+import { relative, resolve } from 'node:path';
 import type { Command } from 'commander';
 import { parseFlags } from '../shared/load-options.js';
 import { flag, text, type OptionSpec } from '../../src/options/option-spec.js';
 import { EXIT } from '../../src/errors.js';
 import { storedRuns } from '../store/run-index.js';
-import { verdictWord } from '../store/run-row.js';
-import type { CliContext } from '../shared/context.js';
+import { verdictWord, type RunRow } from '../store/run-row.js';
+import { notice, type CliContext } from '../shared/context.js';
 import { commandWith } from './options.js';
 import { columns } from '../shared/columns.js';
+import { clip, printable, shellWord } from '../shared/text.js';
 
 const OPTIONS = {
   results: {
@@ -16,6 +17,7 @@ const OPTIONS = {
     defaultText: 'results',
     parse: text,
   } satisfies OptionSpec<string>,
+  verbose: { flag: '--verbose', help: 'every column in full, and the faults', parse: flag },
   json: { flag: '--json', help: 'one JSON object a run on standard output', parse: flag } satisfies OptionSpec<boolean>,
 } as const;
 
@@ -26,23 +28,49 @@ export function listCommand(context: CliContext, done: (code: number) => void): 
     const root = options.results ?? 'results';
     const { rows, damaged } = storedRuns(root);
     const path = ({ dir }: { readonly dir: string }): string => resolve(root, dir);
-    for (const run of damaged) context.err(`faultline: ${run.message}\n`);
+    for (const run of damaged) notice(context, `faultline: ${run.message}`);
     if (options.json === true)
       for (const row of rows) context.out(`${JSON.stringify({ ...row, verdict: verdictWord(row), dir: path(row) })}\n`);
     else if (rows.length === 0) context.out('No stored runs.\n');
-    else
-      for (const line of columns([
-        ['VERDICT', 'SEED', 'WORKLOAD', 'NEMESES', 'BUGS', 'FOLDER'],
-        ...rows.map((row) => [
-          verdictWord(row),
-          String(row.seed),
-          row.workload,
-          row.nemeses.join(',') || 'none',
-          row.bugs.join(',') || '-',
-          path(row),
-        ]),
-      ]))
-        context.out(`${line}\n`);
+    else context.out(`${tableOf(rows, root, options.verbose === true ? undefined : context.columns).join('\n')}\n`);
     done(EXIT.valid);
   });
+}
+
+const GAP = 2;
+const MIN_BUGS_WIDTH = 8;
+
+/**
+ * One line for each run. The folder is never cut, because other commands take it. To fit `width`, the seed and the
+ * workload go first (the folder usually names both), then the bugs are shortened.
+ */
+function tableOf(rows: readonly RunRow[], root: string, width: number | undefined): readonly string[] {
+  const column = (title: string, cell: (row: RunRow) => string): readonly string[] => [
+    title,
+    ...rows.map((row) => printable(cell(row))),
+  ];
+  const verdicts = column('VERDICT', verdictWord);
+  const seeds = column('SEED', ({ seed }) => String(seed));
+  const workloads = column('WORKLOAD', ({ workload }) => workload);
+  const bugs = column('BUGS', (row) => row.bugs.join(',') || '-');
+  const folders = column('FOLDER', ({ dir }) => shellWord(shortestPath(resolve(root, dir))));
+  const table = (...middle: readonly (readonly string[])[]): readonly string[] =>
+    columns(verdicts.map((_, i) => [verdicts, ...middle, folders].map((cells) => cells[i] ?? '')));
+  if (width === undefined) {
+    const faults = column('FAULTS', ({ nemeses }) => nemeses.join(',') || 'none');
+    return table(seeds, workloads, faults, bugs);
+  }
+  const room = width - widthOf([verdicts, folders]) - GAP;
+  const shortBugs = bugs.map((cell) => clip(cell, Math.max(MIN_BUGS_WIDTH, room)));
+  const choices = [[seeds, workloads, bugs], [workloads, bugs], [shortBugs]];
+  return table(...(choices.find((choice) => widthOf(choice) <= room) ?? []));
+}
+
+function widthOf(table: readonly (readonly string[])[]): number {
+  return table.reduce((sum, cells) => sum + GAP + cells.reduce((max, cell) => Math.max(max, cell.length), 0), -GAP);
+}
+
+function shortestPath(absolute: string): string {
+  const path = relative('.', absolute);
+  return path.length < absolute.length && !path.startsWith('-') ? path : absolute;
 }
