@@ -2,11 +2,10 @@ import { execa } from 'execa';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
 import type { Finding } from '../app/doctor/finding.js';
+import { BIN, faultline } from './command.js';
 
-const BIN = fileURLToPath(new URL('../bin/faultline.js', import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), 'faultline-doctor-test-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
@@ -167,8 +166,11 @@ describe('faultline doctor --system', () => {
     expect(exitCode).toBe(0);
   }, 120_000);
 
-  it('finds nothing wrong with the bundled system', async () => {
-    expect(failed((await doctor('--system', 'paxos', '--workload', 'append')).findings)).toEqual([]);
+  it('calls the bundled system ready, and says how to test it', async () => {
+    const { exitCode, stdout } = await faultline('doctor', '--system', 'paxos', '--workload', 'append');
+    expect(stdout).toMatch(/^Ready: [^]*\nNext: +faultline test --system paxos --workload append$/);
+    expect(stdout).not.toMatch(/^ +(ok|FAILED) /m);
+    expect(exitCode).toBe(0);
   }, 120_000);
 
   it.concurrent.each([

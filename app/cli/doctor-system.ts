@@ -7,9 +7,10 @@ import { examineSystem } from '../doctor/examine-system.js';
 import type { Finding } from '../doctor/finding.js';
 import { clusters, systems } from '../registry/built-ins.js';
 import { planRun } from '../run/plan/plan.js';
-import type { CliContext } from '../shared/context.js';
+import { notice, printLine, showProgress, type CliContext } from '../shared/context.js';
 import { lookUp } from '../shared/suggest.js';
-import { wrap } from '../shared/text.js';
+import { hang, hangCommand, plural, shellWord, wrap } from '../shared/text.js';
+import { textWidth } from '../shared/answer.js';
 
 /** What `faultline doctor --system` is asked. */
 export interface AdapterOptions {
@@ -18,17 +19,19 @@ export interface AdapterOptions {
   readonly nodes?: number | undefined;
   readonly workload?: readonly string[] | undefined;
   readonly option?: Readonly<Record<string, unknown>> | undefined;
+  readonly plugin?: string | undefined;
+  readonly verbose?: boolean | undefined;
   readonly json?: boolean | undefined;
 }
 
-const MARKS = { ok: 'ok', failed: 'FAILED', 'not-checked': '–' } as const;
+const MARKS = { ok: 'ok', failed: 'FAILED', 'not-checked': 'skipped' } as const;
 
 /**
- * Checks the adapter of a system with each of its workloads, and tells each finding when it is made. The exit code is 1
- * if a check failed.
+ * Checks the adapter of a system with each of its workloads, and prints each failure as soon as it is found. The exit
+ * code is 1 if a check failed.
  */
 export async function examineAdapter(asked: AdapterOptions, context: CliContext): Promise<number> {
-  const { cluster = ['local'], json = false } = asked;
+  const { cluster = ['local'], json = false, verbose = false } = asked;
   const provider = lookUp('cluster', cluster[0] ?? 'local', clusters);
   if (cluster.length !== 1 || provider.virtual !== undefined)
     throw usageError(
@@ -40,33 +43,77 @@ export async function examineAdapter(asked: AdapterOptions, context: CliContext)
   const options = { system: system.name, cluster: provider.name, nemesis: ['none'], option, workload, nodes };
   // Workloads take turns over the runs, so this many plans cover all that were asked for.
   const names = new Set(system.workloads.map((_, number) => planRun(options, 1, number).workload));
-  let failures = 0;
+  const width = textWidth(context.columns);
+  const findings: Finding[] = [];
   for (const name of names) {
     const plan = planRun({ ...options, workload: [name] }, 1, 0);
     const dir = mkdtempSync(join(tmpdir(), 'faultline-doctor-'));
     // The system's program may run as another user, whose folder lies below.
     chmodSync(dir, 0o711);
     const size = nodes === 1 ? 'one node' : `${nodes} nodes`;
-    if (!json) context.out(`${system.name}, workload ${name}, ${size} (${provider.name})\n`);
-    let failed = 0;
-    for await (const finding of examineSystem(plan, dir, context.signal)) {
-      if (finding.status === 'failed') failed++;
-      context.out(json ? `${JSON.stringify(finding)}\n` : lineOf(finding, context.columns));
+    const title = `${system.name}, workload ${name}, ${size} (${provider.name})`;
+    const start = findings.length;
+    if (verbose && !json) printLine(context, title);
+    for await (const finding of withProgress(examineSystem(plan, dir, context.signal), title, context)) {
+      if (!json && !verbose && isFailure(finding) && !findings.slice(start).some(isFailure))
+        printLine(context, `Not ready: ${title}`);
+      findings.push(finding);
+      if (json) context.out(`${JSON.stringify(finding)}\n`);
+      else if (verbose || isFailure(finding)) context.out(`${findingText(finding, width)}\n`);
     }
-    failures += failed;
-    if (failed === 0) rmSync(dir, { recursive: true, force: true });
-    else context.err(`The data and logs of the nodes are in ${dir}\n`);
+    if (findings.slice(start).some(isFailure)) notice(context, `The data and logs of the nodes are in ${dir}`);
+    else rmSync(dir, { recursive: true, force: true });
   }
-  if (!json && failures === 0)
-    context.out(`Nothing is wrong with it: faultline test --system ${asked.system} puts it under faults.\n`);
-  return failures === 0 ? EXIT.valid : EXIT.invalid;
+  if (!json) context.out(`${conclusion(findings, asked, width).join('\n')}\n`);
+  return findings.some(isFailure) ? EXIT.invalid : EXIT.valid;
 }
 
-function lineOf({ check, status, detail, remedy }: Finding, columns: number): string {
-  const indent = ' '.repeat(22);
-  const lines = [
-    ...wrap(detail, Math.max(40, columns - indent.length)),
-    ...(remedy === undefined ? [] : wrap(`-> ${remedy}`, Math.max(40, columns - indent.length))),
+/** Shows a line of progress while the next finding is awaited. */
+async function* withProgress(
+  findings: AsyncIterable<Finding>,
+  title: string,
+  context: CliContext,
+): AsyncIterable<Finding> {
+  let count = 0;
+  try {
+    showProgress(context, `Checking ${title}`);
+    for await (const finding of findings) {
+      showProgress(context, '');
+      yield finding;
+      showProgress(context, `Checking ${title}: ${++count} done`);
+    }
+  } finally {
+    showProgress(context, '');
+  }
+}
+
+function isFailure({ status }: Finding): boolean {
+  return status === 'failed';
+}
+
+function conclusion(findings: readonly Finding[], asked: AdapterOptions, width: number): readonly string[] {
+  const failed = findings.filter(isFailure).length;
+  const skipped = findings.filter(({ status }) => status === 'not-checked');
+  const passed = plural(findings.length - failed - skipped.length, 'check');
+  const more = asked.verbose === true ? '' : ' Add --verbose to see every check.';
+  if (failed > 0) return ['', ...wrap(`${passed} passed, ${failed} failed, ${skipped.length} skipped.${more}`, width)];
+  return [
+    ...hang('Ready: ', `the adapter of ${asked.system} passed ${passed}.${more}`, width),
+    ...new Set(asked.verbose === true ? [] : skipped.map((finding) => findingText(finding, width))),
+    ...hangCommand('Next:  ', testCommand(asked), width),
   ];
-  return `  ${MARKS[status].padEnd(7)} ${check.padEnd(12)}${lines.join(`\n${indent}`)}\n`;
+}
+
+/** The command that tests the same setup under faults. */
+function testCommand({ plugin, system, cluster, nodes, workload, option = {} }: AdapterOptions): string {
+  const flags = Object.entries({ plugin, system, cluster, nodes, workload }).flatMap(([name, value]) =>
+    value === undefined ? [] : [`--${name}`, String(value)],
+  );
+  const settings = Object.entries(option).flatMap(([name, value]) => ['-o', `${name}=${JSON.stringify(value)}`]);
+  return ['faultline', 'test', ...flags, ...settings].map(shellWord).join(' ');
+}
+
+function findingText({ check, status, detail, remedy = '' }: Finding, width: number): string {
+  const head = `  ${MARKS[status].padEnd(7)} ${check.padEnd(11)} `;
+  return [...hang(head, detail, width), ...hang('fix: '.padStart(head.length), remedy, width)].join('\n');
 }

@@ -3,18 +3,18 @@ import { accessOf, HOST_OPTIONS, nodeCountOf } from '../../src/options/host-opti
 import { parseFlags } from '../shared/load-options.js';
 import { TEST_OPTIONS } from '../../src/options/test-options.js';
 import { flag, integer, list, text } from '../../src/options/option-spec.js';
-import { CAPABILITIES, type Capability } from '../../src/control/capability.js';
+import { type Capability } from '../../src/control/capability.js';
 import type { HostReport } from '../../src/control/host-report.js';
 import { EXIT, FaultlineError, messageOf } from '../../src/errors.js';
 import { clusters, nemeses, systems } from '../registry/built-ins.js';
-import type { Nemesis } from '../../src/plugin/nemesis.js';
 import type { System } from '../../src/plugin/system.js';
 import type { CliContext } from '../shared/context.js';
 import { examineAdapter } from './doctor-system.js';
 import { obstacles } from '../run/plan/nemeses.js';
 import { commandWith } from './options.js';
 import { lookUp } from '../shared/suggest.js';
-import { columns } from '../shared/columns.js';
+import { doctorText, isReady, neededFromSystem } from './doctor-text.js';
+import { textWidth } from '../shared/answer.js';
 
 const OPTIONS = {
   cluster: {
@@ -42,6 +42,7 @@ const OPTIONS = {
   },
   option: TEST_OPTIONS.option,
   ...HOST_OPTIONS,
+  verbose: { flag: '--verbose', help: 'lists every check, not only what is missing', parse: flag },
   json: { flag: '--json', help: 'one JSON object a cluster, or a check, on standard output', parse: flag },
 } as const;
 
@@ -52,8 +53,9 @@ const OPTIONS = {
 export function doctorCommand(context: CliContext, done: (code: number) => void): Command {
   return commandWith('doctor', OPTIONS).action(async (flags: Record<string, unknown>) => {
     const options = parseFlags(OPTIONS, flags);
+    const plugin = typeof flags['plugin'] === 'string' ? flags['plugin'] : undefined;
     if (options.system !== undefined)
-      return done(await examineAdapter({ ...options, system: options.system }, context));
+      return done(await examineAdapter({ ...options, system: options.system, plugin }, context));
     const system = lookUp('system', 'paxos', systems);
     const access = accessOf(options);
     // If no ssh hosts were named, that is not a problem of this machine.
@@ -61,7 +63,7 @@ export function doctorCommand(context: CliContext, done: (code: number) => void)
       .filter((provider) => provider.hosts !== true || access !== undefined)
       .map(({ name }) => name);
     const names = options.cluster === undefined || options.cluster.join() === 'all' ? all : options.cluster;
-    let usable = true;
+    const reports: HostReport[] = [];
     for (const name of names) {
       const provider = lookUp('cluster', name, clusters);
       const report = await provider
@@ -71,12 +73,12 @@ export function doctorCommand(context: CliContext, done: (code: number) => void)
           signal: context.signal,
         })
         .catch((error: unknown) => unusable(name, error));
-      usable &&= report.facts.every(({ ok }) => ok);
-      context.out(
-        options.json === true ? `${JSON.stringify(plain(report, system))}\n` : `${reportText(report, system)}\n`,
-      );
+      reports.push(report);
+      if (options.json === true) context.out(`${JSON.stringify(plain(report, system))}\n`);
     }
-    done(usable ? EXIT.valid : EXIT.crash);
+    if (options.json !== true)
+      context.out(doctorText(reports, system, textWidth(context.columns), options.verbose === true));
+    done(reports.every(isReady) ? EXIT.valid : EXIT.crash);
   });
 }
 
@@ -97,60 +99,6 @@ function unusable(provider: string, error: unknown): HostReport {
   };
 }
 
-function reportText(report: HostReport, system: System): string {
-  const facts = report.facts.map(({ what, ok, detail, remedy }) => [
-    mark(ok),
-    what,
-    `${detail}${remedy === undefined ? '' : ` (${remedy})`}`,
-  ]);
-  const capabilities = [...report.capabilities].map(([capability, support]) => [
-    mark(support.ok),
-    CAPABILITIES[capability],
-    support.ok ? support.by : `${support.why}${support.remedy === undefined ? '' : ` (${support.remedy})`}`,
-  ]);
-  const faults =
-    report.capabilities.size === 0
-      ? []
-      : Object.values(nemeses).map((nemesis) => {
-          const found = obstacles(nemesis, report, system);
-          const fromSystem = found.length === 0 ? helpOf(nemesis, report) : [];
-          if (fromSystem.length > 0)
-            return [
-              'if',
-              `nemesis ${nemesis.name}`,
-              `the system itself can ${fromSystem.map((capability) => CAPABILITIES[capability]).join(' and ')}, ` +
-                `as ${ableTo(fromSystem).join(' and ')} can`,
-            ];
-          return [
-            mark(found.length === 0),
-            `nemesis ${nemesis.name}`,
-            found.length === 0
-              ? nemesis.description
-              : `cannot ${found.map(({ capability }) => CAPABILITIES[capability]).join(', ')}`,
-          ];
-        });
-  return [
-    `Cluster ${report.provider}`,
-    ...columns([...facts, ...capabilities, ...faults]).map((line) => `  ${line}`),
-    '',
-  ].join('\n');
-}
-
-/** What a nemesis needs that no host gives, and so the system has to. */
-function helpOf({ needs }: Nemesis, report: HostReport): readonly Capability[] {
-  return needs.filter((capability) => report.capabilities.get(capability)?.ok !== true);
-}
-
-function ableTo(needs: readonly Capability[]): readonly string[] {
-  return Object.values(systems)
-    .filter(({ capabilities = [] }) => needs.every((capability) => capabilities.includes(capability)))
-    .map(({ name }) => name);
-}
-
-function mark(ok: boolean): string {
-  return ok ? 'yes' : 'no';
-}
-
 /** The report as JSON, every capability and every nemesis with its answer. */
 function plain(report: HostReport, system: System): unknown {
   const capabilities = Object.fromEntries(
@@ -161,8 +109,8 @@ function plain(report: HostReport, system: System): unknown {
   );
   const help = Object.fromEntries(
     Object.values(nemeses).flatMap((nemesis) =>
-      helpOf(nemesis, report).length > 0 && able[nemesis.name]?.length === 0
-        ? [[nemesis.name, helpOf(nemesis, report)]]
+      neededFromSystem(nemesis, report).length > 0 && able[nemesis.name]?.length === 0
+        ? [[nemesis.name, neededFromSystem(nemesis, report)]]
         : [],
     ),
   );

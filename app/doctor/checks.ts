@@ -69,7 +69,7 @@ function resources(): number {
     .length;
 }
 
-/** What nobody answers is in doubt, ends at its deadline, and is done at most once. */
+/** What nobody answers has an unknown outcome, ends at its deadline, and is done at most once. */
 export async function checkTimeouts(trial: Trial, workload: Workload): Promise<readonly Finding[]> {
   await Promise.all(trial.nodes.map((node) => node.signal('SIGSTOP')));
   let unanswered: readonly Op[];
@@ -114,12 +114,12 @@ function doubtOf({ run }: Trial, unanswered: readonly Op[], refusal: string | un
     return failure(
       'time-outs',
       `after the pause ${refusal}`,
-      'A new client follows each operation in doubt: does connect open a new connection, ' +
+      'A new client follows each unknown outcome: does connect open a new connection, ' +
         'and does close end the old one, with what it had begun?',
     );
   const doubtful = changes.filter(({ type }) => type === 'info').length;
   return doubtful > 0
-    ? ok('time-outs', `${doubtful} changes that paused nodes did not answer are in doubt (info)`)
+    ? ok('time-outs', `${doubtful} changes that paused nodes did not answer have an unknown outcome`)
     : notChecked('time-outs', 'no change reached a paused node');
 }
 
@@ -151,8 +151,8 @@ async function retriesOf(trial: Trial, { name }: Workload, unanswered: readonly 
       'retries',
       'a register does not show whether a write was done twice; the workloads append and counter do',
     );
-  if (!unanswered.some(({ type }) => type === 'info')) return notChecked('retries', 'nothing was in doubt');
-  return ok('retries', 'what was in doubt took effect once or never');
+  if (!unanswered.some(({ type }) => type === 'info')) return notChecked('retries', 'no outcome was unknown');
+  return ok('retries', 'operations with an unknown outcome took effect at most once');
 }
 
 /** A node that is gone is noticed at once, and what was meant for it has failed. */
@@ -170,7 +170,7 @@ export async function checkUnreachable(trial: Trial): Promise<readonly Finding[]
       ),
     ];
   const stopping = ok('stopping', 'nothing answers on the ports of a node whose program was killed');
-  // The first may find its old connection broken, and be in doubt.
+  // The first may find its old connection broken, and end as unknown.
   const [, ...completions] = await trial.perform({ count: 8, thread: 0 });
   const hung = completions.find(
     ({ error }) => error?.code === 'timeout' || /no client within/.test(error?.message ?? ''),
@@ -190,7 +190,7 @@ export async function checkUnreachable(trial: Trial): Promise<readonly Finding[]
       stopping,
       failure(
         'unreachable',
-        `${doubtful.f} was in doubt though its node was gone before it began (${doubtful.error?.message ?? ''})`,
+        `${doubtful.f} ended as unknown though its node was gone before it began (${doubtful.error?.message ?? ''})`,
         'Nothing can have come of it: isDefinite: neverConnected says so.',
       ),
     ];

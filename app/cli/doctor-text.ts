@@ -1,0 +1,97 @@
+import { CAPABILITIES, type Capability } from '../../src/control/capability.js';
+import type { HostReport } from '../../src/control/host-report.js';
+import type { Nemesis } from '../../src/plugin/nemesis.js';
+import type { System } from '../../src/plugin/system.js';
+import { nemeses, systems } from '../registry/built-ins.js';
+import { obstacles } from '../run/plan/nemeses.js';
+import { definitions } from '../shared/columns.js';
+import { hang, wrapMessage } from '../shared/text.js';
+
+/** Whether tests can run on the cluster, although perhaps not with every fault. */
+export function isReady({ facts }: HostReport): boolean {
+  return facts.every(({ ok }) => ok);
+}
+
+/** The capabilities that a fault needs from the system, because the host lacks them. */
+export function neededFromSystem({ needs }: Nemesis, report: HostReport): readonly Capability[] {
+  return needs.filter((capability) => report.capabilities.get(capability)?.ok !== true);
+}
+
+/** Which clusters are ready, then what each lacks and how to get it; with `verbose`, everything that was checked. */
+export function doctorText(reports: readonly HostReport[], system: System, width: number, verbose: boolean): string {
+  const ready = reports.filter(isReady);
+  const unready = reports.filter((report) => !isReady(report));
+  const names = (some: readonly HostReport[]): string => some.map(({ provider }) => provider).join(' or ');
+  const headline = [
+    ...(ready.length === 0 ? [] : [`Ready to test with --cluster ${names(ready)}.`]),
+    ...(unready.length === 0 ? [] : [`Not ready for --cluster ${names(unready)}.`]),
+  ];
+  const sections = [...unready, ...ready].map((report) =>
+    [
+      wrapMessage(`${report.provider}: ${statusOf(report, system)}`, width),
+      ...(verbose ? definitions(allChecks(report, system), width) : missingLines(report, width)),
+    ].join('\n'),
+  );
+  const more = verbose ? [] : ['Add --verbose to see every check.'];
+  return `${[wrapMessage(headline.join(' '), width), ...sections, ...more].join('\n\n')}\n`;
+}
+
+function statusOf(report: HostReport, system: System): string {
+  if (!isReady(report)) return 'not ready';
+  const all = Object.values(nemeses);
+  const available = all.filter((nemesis) => obstacles(nemesis, report, system).length === 0);
+  return `${available.length} of ${all.length} kinds of fault available for ${system.name}`;
+}
+
+/** Problems with the same remedy are listed together. Capabilities matter only once the cluster is ready. */
+function missingLines(report: HostReport, width: number): readonly string[] {
+  const problems = isReady(report)
+    ? missingCapabilities(report)
+    : report.facts.flatMap(({ ok, what, detail, remedy }) => (ok ? [] : { text: `${what}: ${detail}`, remedy }));
+  // Problems without a remedy come last, where no fix seems to apply to them.
+  return [...new Set(problems.flatMap(({ remedy }) => remedy ?? [])), undefined].flatMap((remedy) => [
+    ...problems.flatMap((problem) => (problem.remedy === remedy ? hang('  - ', problem.text, width) : [])),
+    ...hang('  fix: ', remedy ?? '', width),
+  ]);
+}
+
+/** One problem for each reason. */
+function missingCapabilities({ capabilities }: HostReport): readonly { text: string; remedy: string | undefined }[] {
+  const missing = [...capabilities].flatMap(([name, support]) => (support.ok ? [] : { name, ...support }));
+  return missing.flatMap(({ name, why, remedy }) => {
+    const alike = missing.filter((other) => other.why === why && other.remedy === remedy).map((other) => other.name);
+    const text = `cannot ${alike.map((capability) => CAPABILITIES[capability]).join(', ')}: ${why}`;
+    return alike[0] === name ? { text, remedy } : [];
+  });
+}
+
+type Row = readonly [term: string, text: string];
+
+function allChecks(report: HostReport, system: System): readonly Row[] {
+  return [
+    ...report.facts.map(({ what, ok, detail, remedy }) => row(ok ? 'yes' : 'no', what, detail, remedy)),
+    ...[...report.capabilities].map(([name, support]) =>
+      support.ok
+        ? row('yes', CAPABILITIES[name], support.by)
+        : row('no', CAPABILITIES[name], support.why, support.remedy),
+    ),
+    ...(report.capabilities.size === 0 ? [] : Object.values(nemeses).map((each) => faultRow(each, report, system))),
+  ];
+}
+
+function faultRow(nemesis: Nemesis, report: HostReport, system: System): Row {
+  const name = `fault ${nemesis.name}`;
+  const lacking = obstacles(nemesis, report, system).map(({ capability }) => CAPABILITIES[capability]);
+  if (lacking.length > 0) return row('no', name, `cannot ${lacking.join(', ')}`);
+  const needs = neededFromSystem(nemesis, report);
+  if (needs.length === 0) return row('yes', name, nemesis.description);
+  const able = Object.values(systems)
+    .filter(({ capabilities = [] }) => needs.every((capability) => capabilities.includes(capability)))
+    .map((each) => each.name);
+  const abilities = needs.map((capability) => CAPABILITIES[capability]).join(' and ');
+  return row('if', name, `the system itself can ${abilities}, as ${able.join(' and ')} can`);
+}
+
+function row(mark: 'yes' | 'no' | 'if', name: string, text: string, remedy?: string): Row {
+  return [`${mark.padEnd(3)} ${name}`, remedy === undefined ? text : `${text} (${remedy})`];
+}
