@@ -18,7 +18,7 @@ describe('faultline check of a bare history', () => {
   it('finds the stale read, says so in words and exits 1', async () => {
     const { code, out } = await run(['check', file('stale.ndjson', STALE), '--model', 'register', '--init', '0']);
     expect(code).toBe(1);
-    expect(out).toMatch(/^INVALID/);
+    expect(out).toMatch(/^✗ INVALID/m);
     expect(out).toMatch(/#3/);
   });
 
@@ -73,7 +73,7 @@ describe('faultline check of a bare history', () => {
       [...ops, ...reads].join('\n'),
     );
     expect([0, 2]).toContain(code);
-    if (code === 2) expect(out).toMatch(/^UNKNOWN/);
+    if (code === 2) expect(out).toMatch(/^\? UNKNOWN/m);
   });
 });
 
@@ -95,26 +95,26 @@ describe('faultline check judges only what is evidence:', () => {
       'writes without a read',
       lines(...done('write', 1), ...done('write', 2)),
       2,
-      /^UNKNOWN.*\n {2}the history proves nothing: nothing was read/,
+      /\? UNKNOWN +The history proves nothing[^]*cause +nothing was read/,
     ],
-    ['cas that were refused because of the value', lines(...reads, ...refused()), 0, /^VALID/],
+    ['cas that were refused because of the value', lines(...reads, ...refused()), 0, /^✓ VALID/m],
     [
       'cas that were refused with a mismatch',
       lines(...reads, ...refused({ code: 'mismatch', message: 'it holds 3' })),
       0,
-      /^VALID/,
+      /^✓ VALID/m,
     ],
     [
       'cas that never came through',
       lines(...reads, ...refused('no-leader')),
       2,
-      /^UNKNOWN.*\n {2}the history proves nothing: cas \(5 attempts\) never succeeded: "no-leader"/,
+      /\? UNKNOWN +The history proves nothing[^]*cause +cas \(5 attempts\) never succeeded: "no-leader"/,
     ],
     [
       'a violation, though cas never came through',
       lines(...reads, ...done('read', null, 4), ...refused('no-leader')),
       1,
-      /^INVALID/,
+      /^✗ INVALID/m,
     ],
   ])('%s', async (_, stdin, expected, message) => {
     for (const promise of [[], ['--promise', 'sequential']]) {
@@ -215,7 +215,7 @@ describe('faultline check takes no option without effect:', () => {
 
   it('--keyed takes keys out of values in ndjson too, and is asked for where it is missing', async () => {
     const keyed = file('keyed.ndjson', STALE.replaceAll(/"value":(\w+)/g, '"value":[8,$1]').replace('[8,0]', '[8,1]'));
-    expect((await run(['check', keyed, '--model', 'register', '--keyed'])).out).toMatch(/^VALID.*\n.*1 key/);
+    expect((await run(['check', keyed, '--model', 'register', '--keyed'])).out).toMatch(/1 key[^]*✓ VALID/);
     expect((await run(['check', keyed, '--model', 'register'])).err).toMatch(
       /event 2 reads \[8,null\], which is a \[key value\] tuple\n.*--keyed/,
     );
@@ -329,10 +329,10 @@ describe('faultline', () => {
 
 describe('faultline doctor', () => {
   it('says which faults need a system that helps, and who does', async () => {
-    const { out } = await run(['doctor', '--cluster', 'local']);
-    expect(out).toMatch(
-      /if +nemesis transfer +the system itself can hand leadership over to another node, as paxos and etcd can/,
+    const { out } = await run(['doctor', '--cluster', 'local', '--verbose']);
+    expect(out.replace(/\s+/g, ' ')).toMatch(
+      /if +fault transfer +the system itself can hand leadership over to another node, as paxos and etcd can/,
     );
-    expect(out).toMatch(/yes +nemesis kill/);
+    expect(out).toMatch(/yes +fault kill/);
   });
 });

@@ -1,52 +1,25 @@
-import { closeSync, existsSync, openSync, readSync, statSync } from 'node:fs';
-import { isDeepStrictEqual } from 'node:util';
+import { existsSync, statSync } from 'node:fs';
 import type { Command } from 'commander';
 import { parseFlags } from '../shared/load-options.js';
 import { duration, flag, text, usageError, option, type OptionValues } from '../../src/options/option-spec.js';
 import { parseSize } from '../shared/size.js';
 import { EXIT, FaultlineError } from '../../src/errors.js';
-import type { ReadResult } from '../formats/read-history.js';
-import { detectFormat, SAMPLE_BYTES, type HistoryFormat } from '../formats/formats.js';
-import { openHistory } from '../formats/import/open-history.js';
-import { jsonOf, parseJson } from '../../src/history/json.js';
-import { scanHistory } from '../formats/scan/scan-history.js';
-import { TableBuilder, type OpTable } from '../../src/history/table/index.js';
-import { plural, wrap } from '../shared/text.js';
-import {
-  checkHistory,
-  evidenceIn,
-  judgeLevel,
-  models,
-  operationsIn,
-  PROMISES,
-  unjudgedWords,
-  unlessMistyped,
-  DEFAULT_LIMITS,
-  type JudgeLimits,
-  type AnyModel,
-  type Evidence,
-} from '../registry/models.js';
-import type { CheckResult } from '../../src/plugin/checker.js';
-import { NS_PER_MS, realClock } from '../../src/time/clock.js';
-import type { CliContext } from '../shared/context.js';
+import { parseJson } from '../../src/history/json.js';
+import { printable } from '../shared/text.js';
+import { models, PROMISES, DEFAULT_LIMITS, type JudgeLimits } from '../registry/models.js';
+import { notice, outLayout, type CliContext } from '../shared/context.js';
 import { explainTarget, writeExplanation } from '../run/explain-file.js';
-import {
-  formatNamed,
-  formatOption,
-  isOperation,
-  keyedOption,
-  levelNamed,
-  warnOfTornLine,
-  readProgress,
-} from './history-input.js';
-import { tellNamed } from './named-clients.js';
+import { formatOption, keyedOption } from './history-input.js';
+import type { CheckedFile } from './check-answer.js';
 import { commandWith } from './options.js';
-import { lookUp } from '../shared/suggest.js';
+import { filesText, fileText } from './check-text.js';
+import { mergeVerdicts } from '../../src/history/op.js';
+import { formatOf, judgeFile } from './check-file.js';
 
 const OPTIONS = {
   model: option({
     flag: '--model <name>',
-    help: `for a bare history: what each key must be a linearizable ${Object.keys(models).join(', ')}`,
+    help: `for a history file, the model of each key: ${Object.keys(models).join(', ')}`,
     parse: text,
   }),
   level: option({
@@ -64,22 +37,27 @@ const OPTIONS = {
   keyed: keyedOption,
   timeLimit: option({
     flag: '--time-limit <duration>',
-    help: 'then the verdict is unknown',
+    help: 'gives up with the verdict unknown after this time',
     defaultText: '60s',
     parse: duration(1),
   }),
   memoryLimit: option({
     flag: '--memory-limit <size>',
-    help: 'then the verdict is unknown',
+    help: 'gives up with the verdict unknown at this much memory',
     defaultText: '2g',
     parse: (value: string, source: string) => parseSize(source, value),
   }),
   explain: option({
     flag: '--explain <file.html>',
-    help: 'of an invalid history: a page that shows why, to step through',
+    help: 'writes a page that shows step by step why the history is invalid',
     parse: text,
   }),
-  json: option({ flag: '--json', help: 'one JSON document on standard output', parse: flag }),
+  verbose: option({ flag: '--verbose', help: 'every finding in full; for a stored run, also its tables', parse: flag }),
+  json: option({
+    flag: '--json',
+    help: 'one JSON document on standard output; an array for several files',
+    parse: flag,
+  }),
 } as const;
 
 export type CheckOptions = OptionValues<typeof OPTIONS>;
@@ -87,18 +65,21 @@ export type CheckOptions = OptionValues<typeof OPTIONS>;
 /** `faultline check`: judges a stored run again, or a bare history by a model. */
 export function checkCommand(context: CliContext, done: (code: number) => void): Command {
   return commandWith('check', OPTIONS)
-    .argument('<run or file>', 'a folder below results/ (results/latest), a history file, or -')
-    .action(async (source: string, flags: Record<string, unknown>) => {
+    .argument('<run or file...>', 'a folder below results/ (results/latest), history files, or -')
+    .action(async (sources: readonly [string, ...string[]], flags: Record<string, unknown>) => {
       const options = parseFlags(OPTIONS, flags);
       const limits = {
         timeLimitMs: options.timeLimit ?? DEFAULT_LIMITS.timeLimitMs,
         memoryLimitBytes: options.memoryLimit ?? DEFAULT_LIMITS.memoryLimitBytes,
       };
-      if (source !== '-' && !existsSync(source))
+      const absent = sources.find((source) => source !== '-' && !existsSync(source));
+      if (absent !== undefined)
         throw usageError(
-          `${source}: there is no such file or folder`,
+          `${absent}: there is no such file or folder`,
           'Give the folder of a stored run (results/latest), a history file, or - for standard input.',
         );
+      if (sources.length > 1) return done(await checkFiles(sources, options, limits, context));
+      const [source] = sources;
       if (options.explain !== undefined) {
         if (options.level !== undefined) {
           throw usageError(
@@ -108,15 +89,21 @@ export function checkCommand(context: CliContext, done: (code: number) => void):
         }
         explainTarget(options.explain);
       }
-      if (source === '-' || !statSync(source).isDirectory()) done(await checkFile(source, options, limits, context));
-      else if (options.model === undefined) {
+      if (isFolder(source) && options.model === undefined) {
         const { checkRun } = await import('./check-run.js');
         done(await checkRun(source, options, limits, context));
-      } else {
-        const { FILES, RunFolder } = await import('../store/run-folder.js');
-        done(await checkFile(RunFolder.open(source).path(FILES.history), options, limits, context));
-      }
+      } else done(await checkFile(await historyPath(source), options, limits, context));
     });
+}
+
+function isFolder(source: string): boolean {
+  return source !== '-' && statSync(source).isDirectory();
+}
+
+async function historyPath(source: string): Promise<string> {
+  if (!isFolder(source)) return source;
+  const { FILES, RunFolder } = await import('../store/run-folder.js');
+  return RunFolder.open(source).path(FILES.history);
 }
 
 async function checkFile(
@@ -125,154 +112,48 @@ async function checkFile(
   limits: JudgeLimits,
   context: CliContext,
 ): Promise<number> {
-  if (options.model === undefined)
-    throw usageError(`${source}: a bare history needs --model`, `Known are: ${Object.keys(models).join(', ')}.`);
-  const model = lookUp('model', options.model, models);
-  const level = options.level === undefined ? undefined : levelNamed(options.level);
-  if (level !== undefined && model.register === undefined)
-    throw usageError(
-      `--promise ${level}: weaker promises are judged of registers, and ${options.model} is none`,
-      `Give --model ${Object.values(models)
-        .filter(({ register }) => register !== undefined)
-        .map(({ name }) => name)
-        .join(' or ')}, or leave out --promise.`,
-    );
-  const clock = realClock();
-  const { table, torn } = await readTable(source, options, context);
-  assertUnkeyed(table, model, source === '-' ? 'standard input' : source);
-  warnOfTornLine(torn, context);
-  if (options.init !== undefined) assertBegins(options.init.value, model);
-  const initial = options.init === undefined ? {} : { initial: options.init.value };
-  const evidence = evidenceIn(table, [model]);
-  const how = { ...limits, ...initial };
-  const judged = await unlessMistyped(() =>
-    level === undefined ? checkHistory(table, model, how) : judgeLevel(level, operationsIn(table), how),
-  );
-  const result = tellNamed(weighed(judged, evidence), table, context);
-  const ms = Math.round(clock.now() / NS_PER_MS);
-  if (options.json === true) {
-    const leftOut = { failed: evidence.failed, answersOf: evidence.echoes, events: table.passedOver ?? [] };
-    const promise = level === undefined ? {} : { level };
-    const data = { source, model: options.model, ...promise, operations: table.size, leftOut, ms, ...result };
-    context.out(`${JSON.stringify(data, null, 2)}\n`);
-  } else context.out(resultText(source, table.size, result, ms, context.columns));
-  if (options.explain !== undefined)
-    await writeExplanation(
-      options.explain,
-      result,
-      { title: source === '-' ? 'standard input' : source },
-      context,
-      source === '-' ? undefined : { file: source, format: formatOf(options) },
-    );
-  return result.valid === true ? EXIT.valid : result.valid === false ? EXIT.invalid : EXIT.unknown;
-}
-
-/** JSON texts of initial states that mean "empty"; every model accepts them. */
-const EMPTY_STATES: readonly string[] = ['null', '0', '""', 'false', '[]', '{}'];
-
-/** Refuses an initial state that the model would ignore. */
-function assertBegins(value: unknown, model: AnyModel): void {
-  const json = jsonOf(value);
-  if (EMPTY_STATES.includes(json) || !isDeepStrictEqual(model.init(value), model.init())) return;
-  const hint = [
-    'A register starts with a value, a counter with a number, a string with a text,',
-    'and a queue, stack, set or list with an array of its elements.',
-  ].join(' ');
-  throw usageError(`--init: ${json} is not a state of the model ${model.name}`, hint);
-}
-
-/** Turns valid into unknown if the history proves nothing, and says what the checkers left out. */
-function weighed(result: CheckResult, { missing, failed, echoes }: Evidence): CheckResult {
-  const provesNothing = result.valid === true && missing !== undefined;
-  const valid = provesNothing ? 'unknown' : result.valid;
-  const summary = provesNothing ? `the history proves nothing: ${missing}` : result.summary;
-  const without =
-    failed === 0 ? [] : [`${plural(failed, 'operation')} failed and ${failed === 1 ? 'is' : 'are'} left out`];
-  return { ...result, valid, summary: [summary, ...without, ...unjudgedWords(echoes)].join('; ') };
-}
-
-/**
- * The operations of a file as columns. Lines of JSON are scanned without an object for each; other formats go by way of
- * events.
- */
-async function readTable(
-  source: string,
-  options: CheckOptions,
-  context: CliContext,
-): Promise<{ readonly table: OpTable; readonly torn: ReadResult['torn'] }> {
-  const name = source === '-' ? 'standard input' : source;
-  const format = formatOf(options);
-  const progress = readProgress(name, context);
-  if (
-    source !== '-' &&
-    options.keyed !== true &&
-    (format.format ?? detectFormat(beginningOf(source), name)) === 'ndjson'
-  )
-    return scanHistory(source, progress, isOperation);
-  const history = await openHistory(source === '-' ? (context.stdin as AsyncIterable<Uint8Array>) : source, {
-    name,
-    isOperation,
-    ...format,
-    ...(progress === undefined ? {} : { onProgress: progress }),
-  });
-  const builder = new TableBuilder(undefined, isOperation);
-  for await (const batch of history.batches) for (const op of batch) builder.add(op);
-  return { table: builder.build(), torn: history.torn() };
-}
-
-/**
- * A register is read without an argument: one that is read with [8 nil] is many, as jepsen.independent writes them, and
- * would be judged wrongly as one.
- */
-function assertUnkeyed(table: OpTable, { register }: AnyModel, name: string): void {
-  const { size, names, f, keys, key, argument2, invoked, values } = table;
-  const nothing = values.find(null);
-  const reads = names.map((of) => register?.[of] === 'read');
-  for (let row = 0; row < size; row++) {
-    if (
-      argument2[row] !== nothing ||
-      nothing < 0 ||
-      reads[f[row] as number] !== true ||
-      keys[key[row] as number] !== undefined
-    )
-      continue;
-    const read = jsonOf(table.operation(row).invoke.value);
-    const hint = 'Give --keyed, so that each key is judged as a register of its own.';
-    throw usageError(`${name}: event ${invoked[row]} reads ${read}, which is a [key value] tuple`, hint);
-  }
-}
-
-function formatOf({ format, keyed }: CheckOptions): { readonly format?: HistoryFormat; readonly keyed?: boolean } {
-  return {
-    ...(format === undefined ? {} : { format: formatNamed(format) }),
-    ...(keyed === undefined ? {} : { keyed }),
-  };
-}
-
-function beginningOf(path: string): Uint8Array {
-  const file = openSync(path, 'r');
+  const { explain, json = false, verbose = false } = options;
+  const file = await judgeFile(source, options, limits, context);
+  const history = source === '-' ? undefined : { file: source, format: formatOf(options) };
   try {
-    const sample = Buffer.alloc(SAMPLE_BYTES);
-    return sample.subarray(0, readSync(file, sample, 0, SAMPLE_BYTES, 0));
+    if (explain !== undefined) await writeExplanation(explain, file.result, { title: file.name }, context, history);
   } finally {
-    closeSync(file);
+    // The answer comes last, and is not lost if the page cannot be written.
+    const page = explain !== undefined && existsSync(explain) ? explain : undefined;
+    const layout = { ...outLayout(context), verbose };
+    context.out(json ? `${JSON.stringify(file.json, null, 2)}\n` : fileText(file, layout, page));
   }
+  return exitCodeOf([file]);
 }
 
-function resultText(source: string, operations: number, result: CheckResult, ms: number, width: number): string {
-  const verdict = result.valid === true ? 'VALID' : result.valid === false ? 'INVALID' : 'UNKNOWN';
-  const anomalies = result.anomalies.flatMap((anomaly) => [
-    '',
-    ...wrap(`${anomaly.key === undefined ? '' : `key ${anomaly.key}: `}${anomaly.message}`, width - 2).map(
-      (line) => `  ${line}`,
-    ),
-  ]);
-  return [
-    `${verdict}  ${source}: ${operations} operations in ${ms} ms`,
-    ...wrap(result.summary, width - 2).map((line) => `  ${line}`),
-    ...anomalies,
-    '',
-  ].join('\n');
+async function checkFiles(
+  sources: readonly string[],
+  options: CheckOptions,
+  limits: JudgeLimits,
+  context: CliContext,
+): Promise<number> {
+  const { explain, model, json = false, verbose = false } = options;
+  if (explain !== undefined) throw usageError('--explain takes one history', 'Check the files one at a time.');
+  if (sources.includes('-')) throw usageError('standard input cannot be combined with files', 'Check it separately.');
+  if (model === undefined && sources.some(isFolder))
+    throw usageError('stored runs are checked one at a time', 'Give one run, or --model to check only the histories.');
+  const files = [];
+  for (const source of sources) {
+    try {
+      files.push(await judgeFile(await historyPath(source), options, limits, context, `${printable(source)}: `));
+    } catch (error) {
+      notice(context, `faultline: stopped at ${printable(source)}`);
+      throw error;
+    }
+  }
+  const documents = files.map((file) => file.json);
+  context.out(json ? `${JSON.stringify(documents, null, 2)}\n` : filesText(files, { ...outLayout(context), verbose }));
+  return exitCodeOf(files);
+}
+
+function exitCodeOf(files: readonly CheckedFile[]): number {
+  const valid = mergeVerdicts(files.map(({ result }) => result.valid));
+  return valid === true ? EXIT.valid : valid === false ? EXIT.invalid : EXIT.unknown;
 }
 
 /** Wraps the value, to distinguish `--init null` from a missing option. */

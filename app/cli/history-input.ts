@@ -2,14 +2,14 @@ import { flag, text, type OptionSpec } from '../../src/options/option-spec.js';
 import { FORMATS, FORMAT_NAMES, type HistoryFormat } from '../formats/formats.js';
 import { models, PROMISES, type Level } from '../registry/models.js';
 import type { ReadResult } from '../formats/read-history.js';
-import type { CliContext } from '../shared/context.js';
+import { notice, showProgress, type CliContext } from '../shared/context.js';
 import { lookUp } from '../shared/suggest.js';
 
 /** The `--format` option of `check` and `convert`. */
 export const formatOption: OptionSpec<string> = {
   flag: '--format <name>',
   help: `of the file: ${FORMAT_NAMES.join(', ')}`,
-  defaultText: 'told by its beginning',
+  defaultText: 'detected from its beginning',
   parse: text,
 };
 
@@ -41,9 +41,12 @@ export function levelNamed(name: string): Level {
 }
 
 /** Says that the last line of a history is incomplete and is not judged. */
-export function warnOfTornLine(torn: ReadResult['torn'], context: CliContext): void {
+export function warnOfTornLine(torn: ReadResult['torn'], context: CliContext, prefix = ''): void {
   if (torn !== undefined)
-    context.err(`faultline: line ${torn.line} was cut off while it was written; judging what comes before it\n`);
+    notice(
+      context,
+      `faultline: ${prefix}line ${torn.line} was cut off while it was written; judging what comes before it`,
+    );
 }
 
 /** Bytes from which the progress of reading is told. */
@@ -67,6 +70,6 @@ export function readProgress(
           : `${name}: ${Math.floor((100 * bytes) / total)} % of ${Math.round(total / MEBIBYTE)} MiB read`;
     if (now === shown) return;
     shown = now;
-    context.err(`\r${now}\u001b[K`);
+    showProgress(context, now);
   };
 }

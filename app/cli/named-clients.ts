@@ -1,33 +1,48 @@
 import type { OpTable } from '../../src/history/table/index.js';
 import { plural, printable } from '../shared/text.js';
 import type { CheckResult } from '../../src/plugin/checker.js';
-import type { CliContext } from '../shared/context.js';
+import type { Reason } from './check-answer.js';
 
 /** At most this many processes are listed in a message. */
 const MAX_LISTED = 20;
+/** At most this many processes get a warning each. */
+const MAX_WARNINGS = 2;
 
-/**
- * Warns about named processes whose events are not judged, and lists the numbers that the verdict uses for named
- * clients. Returns the verdict: unknown instead of valid if events of a client were left out.
- */
-export function tellNamed(
-  result: CheckResult,
+/** Says which named processes are not judged, and which numbers the findings use for named clients. */
+export function processWarnings(
+  { valid }: CheckResult,
   { clients = new Map<string, number>(), passedOver = [] }: OpTable,
-  context: CliContext,
-): CheckResult {
-  for (const { process, f, events } of passedOver.slice(0, MAX_LISTED)) {
-    const which = `${plural(events, 'event')} of ${printable(process)} ${events === 1 ? 'is' : 'are'} not judged`;
-    context.err(`faultline: ${which}: no model has an operation ${JSON.stringify(f)}\n`);
-  }
-  const isRenamed = ([name, number]: readonly [string, number]): boolean =>
-    !new RegExp(`(^|\\D)0*${number}$`).test(name);
-  const renamed = [...clients].filter(isRenamed).slice(0, MAX_LISTED);
-  if (result.valid === false && renamed.length > 0) {
-    const names = renamed.map(([name, number]) => `${number} is ${printable(name)}`);
-    context.err(`faultline: names of the processes: ${names.join(', ')}\n`);
-  }
-  const left = passedOver.filter(({ isClient }) => isClient).map(({ process }) => printable(process));
-  if (result.valid !== true || left.length === 0) return result;
-  const names = left.slice(0, MAX_LISTED).join(', ');
-  return { ...result, valid: 'unknown', summary: `events of ${names} are not judged; without them: ${result.summary}` };
+): readonly string[] {
+  const warnings = passedOver.slice(0, MAX_WARNINGS).map(({ process, f, events }) => {
+    const why = process.startsWith('nemesis')
+      ? `it performs ${JSON.stringify(f)}, but "nemesis…" names are for faults; rename it if it is a client`
+      : `no model has an operation ${JSON.stringify(f)}`;
+    return `${plural(events, 'event')} of ${process} ${events === 1 ? 'is' : 'are'} not judged: ${why}`;
+  });
+  if (passedOver.length > MAX_WARNINGS)
+    warnings.push(`in all, events of ${passedOver.length} processes are not judged; --json lists them`);
+  const names = [...clients]
+    .filter(([name, number]) => !new RegExp(`(^|\\D)0*${number}$`).test(name))
+    .slice(0, MAX_LISTED)
+    .map(([name, number]) => `${number} is ${name}`);
+  if (valid === false && names.length > 0) warnings.push(`names of the processes: ${names.join(', ')}`);
+  return warnings.map(printable);
+}
+
+/** Set if events of a client were left out, so that the history cannot be called valid. */
+export function clientsLeftOut({ passedOver = [] }: OpTable): (Reason & { readonly cause: string }) | undefined {
+  const names = passedOver.filter(({ isClient }) => isClient).map(({ process }) => printable(process));
+  if (names.length === 0) return undefined;
+  return {
+    sentence: 'Some clients performed operations that no model knows.',
+    cause: `events of ${names.slice(0, MAX_LISTED).join(', ')} are not judged`,
+    advice: "Rename those operations to the model's, or remove them from the history if they change nothing.",
+  };
+}
+
+/** Turns valid into unknown if events of a client were left out. */
+export function unlessClientsLeftOut(result: CheckResult, table: OpTable): CheckResult {
+  const reason = clientsLeftOut(table);
+  if (result.valid !== true || reason === undefined) return result;
+  return { ...result, valid: 'unknown', summary: `${reason.cause}; without them: ${result.summary}` };
 }

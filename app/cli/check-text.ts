@@ -1,0 +1,104 @@
+import type { Anomaly } from '../../src/plugin/checker.js';
+import { answerText, textWidth, VERDICT_LOOKS, type Layout, type NextStep } from '../shared/answer.js';
+import { briefOf, groupFindings, simplestFirst, type FindingGroup } from '../shared/findings.js';
+import { clip, clipWords, hang, plural, printable, showCount, wrapMessage } from '../shared/text.js';
+import { fileAnswer, type CheckedFile } from './check-answer.js';
+
+export interface CheckLayout extends Layout {
+  readonly verbose: boolean;
+}
+
+/** Without --verbose, these limits keep the output within 30 lines. */
+const MAX_GROUPS = 3;
+const MAX_EVENTS = 8;
+const MAX_FILES = 8;
+const MAX_PARAGRAPH = 240;
+
+/** The result for one file, ending with the answer. `page` is the explanation, if one was written. */
+export function fileText(file: CheckedFile, layout: CheckLayout, page?: string): string {
+  const steps: readonly NextStep[] = page === undefined ? [] : [['why', page]];
+  const offers = [
+    ...(page === undefined && canExplain(file) ? ['`--explain why.html` for a page that shows why'] : []),
+    ...(layout.verbose ? [] : ['--verbose for every finding in full']),
+  ];
+  const answer = shortAnswer(file);
+  const advice = answer.verdict === 'invalid' && offers.length > 0 ? `Add ${offers.join(', or ')}.` : answer.advice;
+  return `${findingsText(file, layout)}\n${answerText({ ...answer, advice }, steps, layout)}`;
+}
+
+/** The results for several files, the worst first, ending with the answer for the worst. */
+export function filesText(files: readonly CheckedFile[], layout: CheckLayout): string {
+  const groups = ([false, 'unknown', true] as const).map((valid) =>
+    files.filter((file) => file.result.valid === valid),
+  );
+  const sorted = groups.flat();
+  const [worst] = sorted;
+  if (worst === undefined) return '';
+  const row = (file: CheckedFile): string => {
+    const { mark, word } = VERDICT_LOOKS[fileAnswer(file).verdict];
+    return `  ${mark} ${word.toLowerCase().padEnd(8)} ${printable(file.name)}`;
+  };
+  const body = layout.verbose
+    ? sorted.map((file) => findingsText(file, layout))
+    : [...sorted.slice(0, MAX_FILES).map(row), ...omitted(files.length - MAX_FILES, 'more file'), ''];
+  const extent = groups.flatMap(({ 0: first, length }) =>
+    first === undefined ? [] : `${showCount(length)} of ${plural(files.length, 'file')} ${fileAnswer(first).verdict}`,
+  );
+  const answer = shortAnswer(worst);
+  const advice = answer.advice ?? 'Check this file alone to see its findings.';
+  const ending =
+    answer.verdict === 'valid'
+      ? answerText({ ...answer, sentence: 'No history has a violation.', extent }, [], layout)
+      : answerText({ ...answer, extent, advice }, [['file', worst.name]], layout);
+  return [...body, ending].join('\n');
+}
+
+function shortAnswer(file: CheckedFile): ReturnType<typeof fileAnswer> {
+  const answer = fileAnswer(file);
+  return { ...answer, cause: clipWords(answer.cause ?? '', MAX_PARAGRAPH) };
+}
+
+function findingsText({ name, ms, result }: CheckedFile, { columns, verbose }: CheckLayout): string {
+  const width = textWidth(columns);
+  const groups = groupFindings(result.valid === false ? result.anomalies : []);
+  const inFull = ({ key, message }: Anomaly): string =>
+    printable(key === undefined ? message : `key ${key}: ${message}`);
+  const findings = verbose
+    ? simplestFirst(result.anomalies).flatMap((anomaly) => ['', ...hang('  ', inFull(anomaly), width)])
+    : [
+        ...groups.slice(0, MAX_GROUPS).flatMap((group, i) => groupLines(group, i === 0, width)),
+        ...omitted(groups.length - MAX_GROUPS, 'more kind'),
+      ];
+  // The answer repeats the summary of an unknown verdict as its cause.
+  const summary = verbose ? result.summary : result.valid === 'unknown' ? '' : clipWords(result.summary, MAX_PARAGRAPH);
+  return [
+    wrapMessage(`Checked ${printable(name)} in ${showCount(ms)} ms`, width),
+    ...hang('  ', printable(summary), width),
+    ...findings,
+    '',
+  ].join('\n');
+}
+
+/** A kind of finding, and where its simplest example is. The answer has the sentence of the first. */
+function groupLines({ label, anomalies }: FindingGroup, isFirst: boolean, width: number): readonly string[] {
+  const [simplest] = anomalies;
+  if (simplest === undefined) return [];
+  const { key, ops } = simplest;
+  const events = ops.slice(-MAX_EVENTS).map((index) => `#${index}`);
+  const place = [
+    ...(key === undefined ? [] : [`key ${clip(printable(String(key)), 24)}`]),
+    ...(ops.length === 0 ? [] : [`events ${ops.length > MAX_EVENTS ? '… ' : ''}${events.join(' ')}`]),
+  ].join(', ');
+  const example = [isFirst ? '' : printable(briefOf(simplest)), place === '' ? '' : `See ${place}.`];
+  return [...(isFirst ? [''] : []), `  ${label}`, ...hang('    ', example.join(' '), width)];
+}
+
+function omitted(count: number, noun: string): readonly string[] {
+  return count > 0 ? [`  and ${plural(count, noun)} (--verbose)`] : [];
+}
+
+/** Whether --explain would have something to draw. */
+function canExplain({ result }: CheckedFile): boolean {
+  const findings = result.details?.['findings'];
+  return Array.isArray(findings) && findings.some((finding: object) => 'explained' in finding);
+}
