@@ -5,7 +5,7 @@ import { flag, list, text, usageError, type OptionSpec } from '../../src/options
 import { EXIT, FaultlineError } from '../../src/errors.js';
 import { lookUp } from '../shared/suggest.js';
 import { clusters } from '../registry/built-ins.js';
-import type { CliContext } from '../shared/context.js';
+import { printLine, type CliContext } from '../shared/context.js';
 import { commandWith } from './options.js';
 
 const OPTIONS = {
@@ -47,7 +47,7 @@ export function cleanCommand(context: CliContext, done: (code: number) => void):
           ...(options.run === undefined ? {} : { runId: options.run }),
           ...(access === undefined ? {} : { access }),
         });
-        for (const line of removed) context.out(`${line}\n`);
+        for (const line of removed) printLine(context, line);
         count += removed.length;
       } catch (error) {
         failures.push(error);
@@ -61,7 +61,7 @@ export function cleanCommand(context: CliContext, done: (code: number) => void):
           { hint: 'faultline clean may be run again.' },
         ),
       );
-    if (count === 0 && failures.length === 0) context.out('Nothing was left behind.\n');
+    if (count === 0 && failures.length === 0) printLine(context, 'Nothing was left behind.');
     if (failures.length > 0) throw failures[0];
     done(EXIT.valid);
   });

@@ -28,14 +28,14 @@ export const COMMANDS: readonly CommandRow[] = [
   },
   {
     name: 'check',
-    usage: '[options] <run or file>',
-    summary: 'judges a stored run again, or a history file (- for standard input) by a model',
+    usage: '[options] <run or file...>',
+    summary: 'judges a stored run again, or history files (- for standard input) by a model',
     load: async () => (await import('./check.js')).checkCommand,
   },
   {
     name: 'replay',
     usage: '[options] <run>',
-    summary: 'does a stored run again: to the byte in virtual time, its faults at their times on real nodes',
+    summary: 'repeats a stored run: exactly in the simulation, with the same faults on real nodes',
     load: async () => (await import('./replay.js')).replayCommand,
   },
   {
@@ -47,7 +47,7 @@ export const COMMANDS: readonly CommandRow[] = [
   {
     name: 'mutants',
     usage: '[options]',
-    summary: 'the score of the tester: which switchable bugs it finds, how fast, and that it accuses no correct system',
+    summary: 'measures which switchable bugs faultline finds and how fast, and checks for false alarms',
     load: async () => (await import('./mutants.js')).mutantsCommand,
   },
   {
@@ -65,8 +65,8 @@ export const COMMANDS: readonly CommandRow[] = [
   },
   {
     name: 'bugs',
-    usage: '[options]',
-    summary: 'lists the bugs that --bug switches on in the bundled systems',
+    usage: '[options] [name]',
+    summary: 'lists the bugs that --bug switches on in the bundled systems, or explains one',
     load: async () => (await import('./bugs.js')).bugsCommand,
   },
   {
@@ -86,7 +86,7 @@ export const COMMANDS: readonly CommandRow[] = [
   {
     name: 'doctor',
     usage: '[options]',
-    summary: 'says what this host can do, and what is missing; with --system: whether an adapter tells the truth',
+    summary: 'says whether this host is ready and what is missing; with --system, checks an adapter',
     load: async () => (await import('./doctor.js')).doctorCommand,
   },
   {
@@ -98,7 +98,7 @@ export const COMMANDS: readonly CommandRow[] = [
   {
     name: 'clean',
     usage: '[options]',
-    summary: 'removes what runs left behind whose controller was killed: processes, containers, networks, volumes',
+    summary: 'removes what killed runs left behind: processes, containers, networks, volumes',
     load: async () => (await import('./clean.js')).cleanCommand,
   },
   {

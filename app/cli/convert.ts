@@ -6,7 +6,7 @@ import { EXIT, messageOf } from '../../src/errors.js';
 import { FORMATS } from '../formats/formats.js';
 import { openHistory } from '../formats/import/open-history.js';
 import type { Op } from '../../src/history/op.js';
-import type { CliContext } from '../shared/context.js';
+import { notice, type CliContext } from '../shared/context.js';
 import { formatNamed, formatOption, isOperation, keyedOption, readProgress } from './history-input.js';
 import { commandWith } from './options.js';
 import { lookUp } from '../shared/suggest.js';
@@ -61,8 +61,9 @@ export function convertCommand(context: CliContext, done: (code: number) => void
           : await toFile(history.batches, write, out, context);
       const torn = history.torn();
       if (torn !== undefined)
-        context.err(`faultline: line ${torn.line} was cut off while it was written, and is left out\n`);
-      if (out !== undefined) context.err(`${out}: ${events.toLocaleString('en-US')} events (from ${history.format})\n`);
+        notice(context, `faultline: line ${torn.line} was cut off while it was written, and is left out`);
+      if (out !== undefined)
+        notice(context, `${out}: ${events.toLocaleString('en-US')} events (from ${history.format})`);
       done(EXIT.valid);
     });
 }

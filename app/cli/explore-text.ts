@@ -1,6 +1,6 @@
 import type { Exploration, ExploreProgress, ExploreResult } from '../../src/explore/index.js';
-import { columns } from '../shared/columns.js';
-import { wrap } from '../shared/text.js';
+import { definitions } from '../shared/columns.js';
+import { hang } from '../shared/text.js';
 
 /** What was explored. */
 export interface Explored {
@@ -35,8 +35,8 @@ export function exploreText(explored: Explored, result: ExploreResult, width: nu
     ],
   ];
   return [
-    `${explored.model}: ${scopeText(explored)}`,
-    ...columns(rows).map((line) => `  ${line}`),
+    ...hang(`${explored.model}: `, scopeText(explored), width),
+    ...definitions(rows, width),
     '',
     ...verdictLines(result, width),
     '',
@@ -67,37 +67,36 @@ export function explorationsText(models: readonly Exploration[], width: number):
         ]),
         ...Object.entries(switches).map(([option, help]) => [`--${kebab(option)}`, help]),
       ];
-      const lines = [
-        ...wrap(description, width - 2),
-        ...columns(options),
-        ...wrap(`Bugs (--bug): ${bugs.map((bug) => bug.name).join(', ')}.`, width - 2),
-        `faultline explore ${name}`,
-      ];
-      return `${name}\n${lines.map((line) => `  ${line}\n`).join('')}`;
+      return [
+        name,
+        ...hang('  ', description, width),
+        ...definitions(options, width),
+        ...hang('  ', `Bugs (--bug): ${bugs.map((bug) => bug.name).join(', ')}.`, width),
+        `  faultline explore ${name}\n`,
+      ].join('\n');
     })
     .join('\n');
 }
 
 function verdictLines({ outcome, limit, counterexample }: ExploreResult, width: number): readonly string[] {
-  if (outcome === 'complete') return ['No violation: every state within this scope was seen.'];
+  if (outcome === 'complete') return hang('No violation: ', 'every state within this scope was seen.', width);
   if (counterexample === undefined)
-    return [`Unknown: ${limit === undefined ? 'it was not finished' : LIMITS[limit]}. No violation in what was seen.`];
+    return hang(
+      'Unknown: ',
+      `${limit === undefined ? 'it was not finished' : LIMITS[limit]}. No violation in what was seen.`,
+      width,
+    );
   const { violated, steps } = counterexample;
   const digits = String(steps.length).length;
   return [
-    ...wrap(`VIOLATED: ${violated}.`, width),
+    ...hang('VIOLATED: ', `${violated}.`, width),
     `A shortest way there, ${steps.length} step${steps.length === 1 ? '' : 's'}:`,
     '',
     ...steps.flatMap(({ label, changes }, i) => [
-      ...indented(wrap(label, width - digits - 3), `${String(i + 1).padStart(digits)}. `),
-      ...changes.flatMap((change) => indented(wrap(change, width - digits - 5), `${' '.repeat(digits)}    `)),
+      ...hang(`${String(i + 1).padStart(digits)}. `, label, width),
+      ...changes.flatMap((change) => hang(' '.repeat(digits + 4), change, width)),
     ]),
   ];
-}
-
-/** Lines with something before the first, and as much room before the others. */
-function indented(lines: readonly string[], first: string): readonly string[] {
-  return lines.map((line, i) => (i === 0 ? first : ' '.repeat(first.length)) + line);
 }
 
 function scopeText({ scope, bug }: Explored): string {

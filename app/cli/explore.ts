@@ -23,10 +23,11 @@ import type {
 } from '../../src/explore/index.js';
 import { explorations } from '../registry/built-ins.js';
 import { NS_PER_MS, realClock } from '../../src/time/clock.js';
-import type { CliContext } from '../shared/context.js';
+import { showProgress, type CliContext } from '../shared/context.js';
 import { explorationsText, exploreJson, exploreText, progressText } from './explore-text.js';
 import { commandWith } from './options.js';
 import { lookUp } from '../shared/suggest.js';
+import { textWidth } from '../shared/answer.js';
 
 const DEFAULT_MEMORY_BYTES = 3 * 1024 ** 3;
 
@@ -72,7 +73,9 @@ export function exploreCommand(context: CliContext, done: (code: number) => void
       const run = model.begin(settings);
       const result = await carryOut(run, limitsOf(options), context);
       const about = { model: model.name, scope: run.scope, bug: options.bug };
-      context.out(options.json === true ? exploreJson(about, result) : exploreText(about, result, context.columns));
+      context.out(
+        options.json === true ? exploreJson(about, result) : exploreText(about, result, textWidth(context.columns)),
+      );
       done({ complete: EXIT.valid, violated: EXIT.invalid, limited: EXIT.unknown }[result.outcome]);
     });
 }
@@ -161,7 +164,7 @@ function listModels(json: boolean, context: CliContext): number {
           null,
           2,
         )}\n`
-      : explorationsText(models, context.columns),
+      : explorationsText(models, textWidth(context.columns)),
   );
   return EXIT.valid;
 }
@@ -197,6 +200,6 @@ function progressOn(context: CliContext): (progress: ExploreProgress | undefined
   return (progress) => {
     if (!context.terminal || (progress !== undefined && progress.elapsedMs - shownAt < SHOW_EVERY_MS)) return;
     shownAt = progress?.elapsedMs ?? 0;
-    context.err(`\r${progress === undefined ? '' : progressText(progress)}\u001b[K`);
+    showProgress(context, progress === undefined ? '' : progressText(progress));
   };
 }

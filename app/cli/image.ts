@@ -12,9 +12,10 @@ import {
   type ImageMode,
   type OwnImage,
 } from '../registry/built-ins.js';
-import type { CliContext } from '../shared/context.js';
+import { notice, printLine, type CliContext } from '../shared/context.js';
 import { commandWith } from './options.js';
 import { columns } from '../shared/columns.js';
+import { textWidth } from '../shared/answer.js';
 
 const BUILD_OPTIONS = {
   offline: {
@@ -41,16 +42,10 @@ type Done = (code: number) => void;
 
 /** `faultline image build | list | remove`: the image that Docker nodes run in. */
 export function imageCommand(context: CliContext, done: Done): Command {
-  const command = new Command('image');
-  for (const sub of [buildCommand(context, done), listCommand(context, done), removeCommand(context, done)]) {
-    command.addCommand(
-      sub
-        .exitOverride()
-        .configureOutput({ writeOut: (text) => context.out(text), writeErr: (text) => context.err(text) })
-        .showSuggestionAfterError(),
-    );
-  }
-  return command;
+  return new Command('image')
+    .addCommand(buildCommand(context, done))
+    .addCommand(listCommand(context, done))
+    .addCommand(removeCommand(context, done));
 }
 
 function buildCommand(context: CliContext, done: Done): Command {
@@ -70,9 +65,9 @@ function buildCommand(context: CliContext, done: Done): Command {
         packages,
         force: options.force === true,
         signal: context.signal,
-        log: (line) => context.err(`${line}\n`),
+        log: (line) => notice(context, line),
       });
-      context.out(`${image.tag} ${image.built ? 'was built' : 'is there'} (${image.id.slice(0, 19)})\n`);
+      printLine(context, `${image.tag} ${image.built ? 'was built' : 'is there'} (${image.id.slice(0, 19)})`);
       done(EXIT.valid);
     });
 }
@@ -83,10 +78,9 @@ function listCommand(context: CliContext, done: Done): Command {
     .action(async () => {
       const { docker } = await connectEngine(context.environment);
       const images = await listImages(docker);
-      if (images.length === 0) context.out('There are no images of faultline. `faultline image build` makes one.\n');
-      else
-        for (const line of columns([['KIND', 'IMAGE', 'SIZE', 'MADE', 'USED BY'], ...images.map(rowOf)]))
-          context.out(`${line}\n`);
+      if (images.length === 0)
+        printLine(context, 'There are no images of faultline. `faultline image build` makes one.');
+      else for (const line of imageLines(images, context.columns)) printLine(context, line);
       done(EXIT.valid);
     });
 }
@@ -97,10 +91,18 @@ function removeCommand(context: CliContext, done: Done): Command {
     .action(async () => {
       const { docker } = await connectEngine(context.environment);
       const lines = await removeImages(docker);
-      for (const line of lines) context.out(`${line}\n`);
-      if (lines.length === 0) context.out('There are no images of faultline.\n');
+      for (const line of lines) printLine(context, line);
+      if (lines.length === 0) printLine(context, 'There are no images of faultline.');
       done(EXIT.valid);
     });
+}
+
+/** A table, or a paragraph for each image where the table is too wide. */
+function imageLines(images: readonly OwnImage[], width: number): readonly string[] {
+  const rows = images.map(rowOf);
+  const table = columns([['KIND', 'IMAGE', 'SIZE', 'MADE', 'USED BY'], ...rows]);
+  if (table.every((line) => line.length < textWidth(width))) return table;
+  return rows.map(([kind, name, size, made, users]) => `${kind}  ${name}\n  ${size}, made ${made}, used by: ${users}`);
 }
 
 function rowOf(image: OwnImage): readonly string[] {

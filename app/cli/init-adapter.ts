@@ -3,12 +3,16 @@ import { join, relative, resolve, sep } from 'node:path';
 import { usageError } from '../../src/options/option-spec.js';
 import { packageFolder } from '../shared/package-folder.js';
 import { version } from '../shared/version.js';
+import { hangCommand } from '../shared/text.js';
 
 /**
  * The files of a project that tests a system, by their path from here, and what to do with them. Throws FaultlineError
  * (usage) for a name that is none, or a folder that is there.
  */
-export function adapterProject(name: string | undefined): {
+export function adapterProject(
+  name: string | undefined,
+  width: number,
+): {
   readonly files: Readonly<Record<string, string>>;
   readonly next: string;
 } {
@@ -37,9 +41,10 @@ export function adapterProject(name: string | undefined): {
   };
   return {
     files: Object.fromEntries(Object.entries(files).map(([path, text]) => [join(name, path), text])),
-    next:
-      `faultline doctor --plugin ${name}/adapter.mjs --system ${name}   checks it. It talks to ${name}/server.mjs, ` +
-      'an example: put your own database in its place.',
+    next: [
+      `The adapter talks to the example ${name}/server.mjs: put your database in its place. Check the adapter with:`,
+      ...hangCommand('    ', `faultline doctor --plugin ${name}/adapter.mjs --system ${name}`, width),
+    ].join('\n'),
   };
 }
 

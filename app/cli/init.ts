@@ -4,7 +4,7 @@ import type { Command } from 'commander';
 import { usageError } from '../../src/options/option-spec.js';
 import { EXIT, messageOf } from '../../src/errors.js';
 import { lookUp } from '../shared/suggest.js';
-import type { CliContext } from '../shared/context.js';
+import { messageWidth, notice, type CliContext } from '../shared/context.js';
 import { commandWith } from './options.js';
 import { adapterProject } from './init-adapter.js';
 import { packageFolder } from '../shared/package-folder.js';
@@ -15,8 +15,8 @@ const FILES = {
     from: 'faultline.suite.yaml',
     to: 'faultline.suite.yaml',
     next:
-      'faultline test --suite faultline.suite.yaml --dry-run   shows what it does; without --dry-run it does it.\n' +
-      'faultline init github (or gitlab)                       makes it a nightly job.',
+      'See what it does (without --dry-run, it runs):\n    faultline test --suite faultline.suite.yaml --dry-run\n' +
+      'Make it a nightly job on github or gitlab:\n    faultline init github',
   },
   github: {
     from: 'github-nightly.yml',
@@ -27,7 +27,7 @@ const FILES = {
     from: 'gitlab-nightly.yml',
     to: '.gitlab/faultline.yml',
     next:
-      "Add  include: '.gitlab/faultline.yml'  to .gitlab-ci.yml, commit both with faultline.suite.yaml, " +
+      "Add `include: '.gitlab/faultline.yml'` to .gitlab-ci.yml, commit both with faultline.suite.yaml, " +
       'and add a schedule under Build > Pipeline schedules.',
   },
 } as const;
@@ -39,16 +39,16 @@ export function initCommand(context: CliContext, done: (code: number) => void): 
     .argument('[name]', 'with adapter: the name of your database')
     .action((what: string, name: string | undefined) => {
       if (what === 'adapter') {
-        const { files, next } = adapterProject(name);
+        const { files, next } = adapterProject(name, messageWidth(context));
         for (const [path, text] of Object.entries(files)) writeNew(path, text);
-        context.err(`${Object.keys(files).join(', ')} are written.\n${next}\n`);
+        notice(context, `${Object.keys(files).join(', ')} are written.\n${next}`);
         return done(EXIT.valid);
       }
       const { from, to, next } = lookUp<(typeof FILES)[keyof typeof FILES]>('file to write', what, FILES);
       writeNew(to, readFileSync(join(packageFolder(), 'examples/ci', from), 'utf8'));
-      context.err(`${to} is written.\n${next}\n`);
+      notice(context, `${to} is written.\n${next}`);
       if (what !== 'suite' && !existsSync(FILES.suite.to))
-        context.err(`There is no ${FILES.suite.to} yet: faultline init writes one.\n`);
+        notice(context, `There is no ${FILES.suite.to} yet: faultline init writes one.`);
       done(EXIT.valid);
     });
 }

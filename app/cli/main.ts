@@ -7,10 +7,7 @@ import { version } from '../shared/version.js';
 import { existsSync } from 'node:fs';
 import { DEFAULT_CONFIG_FILE, readConfigFile } from '../shared/load-options.js';
 import { list } from '../../src/options/option-spec.js';
-
-const EPILOGUE = `
-Exit codes: 0 valid, 1 invalid, 2 unknown, 254 usage, 255 crash, 130 interrupted.
-Start with: faultline test          then look at: results/latest/report.html`;
+import { configureHelp } from './help.js';
 
 /** Runs one command line (without the leading `node` and script) and gives its exit code. Prints every error itself. */
 export async function main(argv: readonly string[], context: CliContext): Promise<number> {
@@ -19,12 +16,7 @@ export async function main(argv: readonly string[], context: CliContext): Promis
     .description(
       'Finds consistency bugs in distributed systems: concurrent clients, injected faults, a judged history.',
     )
-    .version(version(), '-V, --version')
-    .showSuggestionAfterError()
-    .exitOverride()
-    .configureOutput({ writeOut: (text) => context.out(text), writeErr: (text) => context.err(text) })
-    .configureHelp({ subcommandTerm })
-    .addHelpText('after', EPILOGUE);
+    .version(version(), '-V, --version');
   const done = (code: number): void => {
     exitCode = code;
   };
@@ -33,16 +25,11 @@ export async function main(argv: readonly string[], context: CliContext): Promis
   try {
     for (const row of COMMANDS) {
       const command = row === called ? (await row.load())(context, done) : new Command(row.name);
-      program.addCommand(
-        command
-          .description(row.summary)
-          .exitOverride()
-          .configureOutput(program.configureOutput())
-          .showSuggestionAfterError(),
-      );
+      program.addCommand(command.description(row.summary));
     }
+    configureHelp(program, context);
     if (argv.length === 0) {
-      context.err(program.helpInformation() + EPILOGUE + '\n');
+      program.outputHelp({ error: true });
       return EXIT.usage;
     }
     const plugins = called === undefined || called.withoutPlugins ? [] : pluginsNamed(argv, context);
@@ -53,12 +40,6 @@ export async function main(argv: readonly string[], context: CliContext): Promis
     if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.valid : EXIT.usage;
     return reportFailure(error, context);
   }
-}
-
-/** The left column of the help. It comes from the table, because the commands are not loaded. */
-function subcommandTerm(command: Command): string {
-  const usage = COMMANDS.find(({ name }) => name === command.name())?.usage ?? command.usage();
-  return `${command.name()} ${usage}`.trim();
 }
 
 /**

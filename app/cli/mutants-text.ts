@@ -1,5 +1,5 @@
 import { median, type MutantScore } from '../search/mutants.js';
-import { plural } from '../shared/text.js';
+import { hang, plural } from '../shared/text.js';
 
 /** Runs of a correct system. */
 export interface Control {
@@ -11,11 +11,17 @@ export interface Control {
 const WIDTHS = [34, 9, 9, 15, 22, 7, 9, 8] as const;
 const TITLES = ['BUG', 'FOUND', 'SEEDS', 'CHECKER', 'ANOMALY', 'RUNS', 'SECONDS', 'SHRUNK TO'];
 
-export const HEADER = line(TITLES);
+/** The width of the whole table. A narrower terminal shows the first columns, and the rest below each row. */
+const TABLE_WIDTH = 130;
+const FIRST_COLUMNS = 3;
+
+export function headerText(width: number): string {
+  return line(width < TABLE_WIDTH ? TITLES.slice(0, FIRST_COLUMNS) : TITLES);
+}
 
 /** A row of the table on a terminal. */
-export function rowText(row: MutantScore): string {
-  return line([
+export function rowText(row: MutantScore, width: number): string {
+  const cells = [
     row.name,
     verdictText(row),
     `${row.foundWith} of ${row.seeds}`,
@@ -24,7 +30,14 @@ export function rowText(row: MutantScore): string {
     String(row.runs),
     row.seconds.toFixed(2),
     shrunkText(row),
-  ]);
+  ];
+  if (width >= TABLE_WIDTH) return line(cells);
+  const rest = [
+    [row.checker, row.anomaly].filter(Boolean).join(': '),
+    `${plural(row.runs, 'run')} in ${row.seconds.toFixed(2)} s`,
+    row.shrunk === null ? '' : `shrunk to ${shrunkText(row)}`,
+  ];
+  return [line(cells.slice(0, FIRST_COLUMNS)), ...hang('  ', rest.filter(Boolean).join('; '), width)].join('\n');
 }
 
 function line(cells: readonly string[]): string {
@@ -60,12 +73,11 @@ export function scoreText(rows: readonly MutantScore[], controls: readonly Contr
   return [
     '',
     `${bugs.length - missed.length} of ${plural(bugs.length, 'bug')} found${except('not found', missed)}.`,
-    ...(hinted.length === 0 ? [] : [`${hinted.length} of them only in runs about their own matter: ${names(hinted)}.`]),
+    ...(hinted.length === 0 ? [] : [`${hinted.length} of them only in runs aimed at them: ${names(hinted)}.`]),
     `${survived}${except('found all the same', accused)}.`,
     ...(shrunk.length === 0 ? [] : [`Shrunk to a median of ${operations} and ${faults} (${shrunk.length} finds).`]),
     ...controls.map(controlText),
     `${seconds.toFixed(0)} s in all.`,
-    '',
   ].join('\n');
 }
 

@@ -21,12 +21,12 @@ import { planRun } from '../run/plan/plan.js';
 import { liveScore, score, type Mutant, type MutantScore } from '../search/mutants.js';
 import { Pool } from '../search/pool.js';
 import { search } from '../search/search.js';
-import type { CliContext } from '../shared/context.js';
+import { messageWidth, printLine, type CliContext } from '../shared/context.js';
 import { defined } from '../shared/defined.js';
 import { parseFlags } from '../shared/load-options.js';
 import { lookUp } from '../shared/suggest.js';
 import { plural } from '../shared/text.js';
-import { HEADER, mutantsMarkdown, rowText, scoreText, type Control } from './mutants-text.js';
+import { headerText, mutantsMarkdown, rowText, scoreText, type Control } from './mutants-text.js';
 import { commandWith } from './options.js';
 
 const OPTIONS = {
@@ -60,8 +60,7 @@ const OPTIONS = {
   told: option({
     flag: '--told <duration>',
     help:
-      "then, if it was not found, in runs about the bug's own matter (test --about), " +
-      'for so long at most; 0ms: not at all',
+      'then, if it was not found, in runs aimed at the bug (test --about), ' + 'for so long at most; 0ms: not at all',
     defaultText: '60s',
     parse: duration(0),
   }),
@@ -110,7 +109,8 @@ export function mutantsCommand(context: CliContext, done: (code: number) => void
       );
     const host = await lookUp('cluster', cluster, clusters).examine({ nodeCount: 5, signal: context.signal });
     const mutants = mutantsOf(options, cluster, host);
-    if (options.json !== true && options.markdown !== true) context.out(`${HEADER}\n`);
+    const width = messageWidth(context) === Infinity ? Infinity : context.columns;
+    if (options.json !== true && options.markdown !== true) context.out(`${headerText(width)}\n`);
     const clock = realClock();
     const jobs = options.jobs ?? availableParallelism();
     await using pool = new Pool(cluster === 'sim' ? jobs : 0);
@@ -131,15 +131,15 @@ export function mutantsCommand(context: CliContext, done: (code: number) => void
       };
       const row = await (cluster === 'sim' ? score(mutant, { ...limits, pool }) : liveScore(mutant, limits));
       rows.push(row);
-      if (options.json !== true && options.markdown !== true) context.out(`${rowText(row)}\n`);
-      else context.err(`${rowText(row)}\n`);
+      if (options.json !== true && options.markdown !== true) context.out(`${rowText(row, width)}\n`);
+      else context.err(`${rowText(row, width)}\n`);
     }
     const controls = cluster === 'sim' ? await controlRuns(options, pool, context, host) : [];
     const seconds = clock.now() / 1e9;
     if (options.json === true)
       context.out(`${JSON.stringify({ cluster, seeds, seconds, mutants: rows, controls }, null, 2)}\n`);
     else if (options.markdown === true) context.out(mutantsMarkdown(rows, controls));
-    else context.out(scoreText(rows, controls, seconds));
+    else printLine(context, scoreText(rows, controls, seconds));
     const code = asExpected(rows, controls, options.atLeast) ? EXIT.valid : EXIT.invalid;
     done(context.signal.aborted ? EXIT.interrupted : code);
   });

@@ -10,6 +10,7 @@ import { partsOf } from '../run/plan/plan.js';
 import { clientSchedule, faultSchedule } from '../run/record/load-phase.js';
 import { buildRun } from '../run/record/provision.js';
 import type { StoredPlan } from '../store/schema.js';
+import { hang, hangCommand, wrapMessage } from '../shared/text.js';
 
 /** So many client operations are shown. */
 const SHOWN = 15;
@@ -18,25 +19,25 @@ const SHOWN = 15;
  * What a seed would do, in words: the faults in full, and the first client operations, on a system that answers
  * everything at once.
  */
-export function planText(plan: StoredPlan, host?: HostReport): string {
+export function planText(plan: StoredPlan, host?: HostReport, width = Infinity): string {
   const ops = simulated(plan, host);
   const faults = ops.filter((op) => typeof op.process === 'string' && op.type === 'invoke');
   const calls = ops.filter((op) => typeof op.process === 'number' && op.type === 'invoke');
   const count = faults.filter(({ f }) => f === 'start').length;
   const how = 'each lasts until its stop; the leader is looked up when a fault starts';
-  return [
-    plan.command,
+  const text = [
     ...replacedParts(),
     '',
     ...[shortLoadText(plan)].flatMap((short) => (short === undefined ? [] : [`Warning: ${short}.`, ''])),
     `Faults (${count}${faultLengthText(plan)}; ${how}):`,
-    ...faults.map(faultLine),
+    ...faults.flatMap((op) => faultLines(op, width)),
     '',
     `Client operations (${calls.length} in the load phase if none is held up; ` +
       `the first ${Math.min(SHOWN, calls.length)}):`,
-    ...calls.slice(0, SHOWN).map(callLine),
+    ...calls.slice(0, SHOWN).flatMap((op) => callLines(op, width)),
     '',
   ].join('\n');
+  return [...hangCommand('', plan.command, width), wrapMessage(text, width)].join('\n');
 }
 
 /** The simulated history of the load phase. */
@@ -60,12 +61,24 @@ function imagined(plan: StoredPlan, host?: HostReport): Cluster {
   } as unknown as Cluster;
 }
 
-function faultLine({ time, process, f, value }: Op): string {
-  return `  ${at(time)}  ${pad(process, 18)} ${pad(f, 5)} ${f === 'start' ? JSON.stringify(value) : ''}`.trimEnd();
+function faultLines({ time, process, f, value }: Op, width: number): readonly string[] {
+  return row(`  ${at(time)}  ${pad(process, 18)} ${pad(f, 5)}`, f === 'start' ? JSON.stringify(value) : '', width);
 }
 
-function callLine({ time, process, f, key, value }: Op): string {
-  return `  ${at(time)}  process ${pad(process, 4)} ${pad(f, 6)} ${pad(key ?? '', 5)} ${JSON.stringify(value)}`;
+function callLines({ time, process, f, key, value }: Op, width: number): readonly string[] {
+  return row(
+    `  ${at(time)}  process ${pad(process, 4)} ${pad(f, 6)} ${pad(key ?? '', 5)}`,
+    JSON.stringify(value),
+    width,
+  );
+}
+
+/** JSON that does not fit beside `head` goes below it, with spaces between its parts so that it can wrap. */
+function row(head: string, json: string, width: number): readonly string[] {
+  const line = `${head} ${json}`.trimEnd();
+  if (line.length <= width) return [line];
+  const spaced = json.replace(/"(?:\\.|[^"\\])*"|,/g, (token) => (token === ',' ? ', ' : token));
+  return [head.trimEnd(), ...hang(' '.repeat(16), spaced, width)];
 }
 
 const at = (timeNs: number): string => `${(timeNs / 1e9).toFixed(3).padStart(8)} s`;

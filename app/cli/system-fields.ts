@@ -71,6 +71,6 @@ export const CLIENT_FIELDS: Readonly<Record<keyof ClientParts<unknown>, string>>
     'the signal ends at its deadline',
   isDefinite:
     '`(error)`: whether the operation certainly had no effect and never will; default: only what `failed` made',
-  readOnly: "operations that change nothing, so that errors of them are no doubt; default: `['read']`",
+  readOnly: "operations that change nothing, so that an error counts as failed; default: `['read']`",
   close: '`(connection)`: ends it',
 };

@@ -1,0 +1,37 @@
+import type { Command } from 'commander';
+import { textWidth } from '../shared/answer.js';
+import { definition } from '../shared/columns.js';
+import { messageWidth, type CliContext } from '../shared/context.js';
+import { wrapMessage } from '../shared/text.js';
+import { COMMANDS } from './commands.js';
+
+const EPILOGUE = `
+Exit codes: 0 valid, 1 invalid, 2 unknown, 254 usage, 255 crash, 130 interrupted.
+Start with \`faultline test\`, then open results/latest/report.html.`;
+
+/** Sends the help and the usage errors of a command and its subcommands to the context, wrapped to its width. */
+export function configureHelp(command: Command, context: CliContext): void {
+  const width = textWidth(context.columns);
+  command
+    .exitOverride()
+    .showSuggestionAfterError()
+    .configureOutput({
+      writeOut: (text) => context.out(text),
+      writeErr: (text) => context.err(text),
+      outputError: (text, write) => write(wrapMessage(text, messageWidth(context))),
+    })
+    .configureHelp({
+      ...(command.parent === null ? { subcommandTerm } : {}),
+      // Commander stops wrapping when fewer than 40 columns are left.
+      boxWrap: (text) => wrapMessage(text, width),
+      formatItem: (term, termWidth, text) => definition(term, termWidth, text, width).join('\n'),
+    });
+  if (command.parent === null) command.addHelpText('after', wrapMessage(EPILOGUE, width));
+  for (const subcommand of command.commands) configureHelp(subcommand, context);
+}
+
+/** The left column of the help. It comes from the table, because the commands are not loaded. */
+function subcommandTerm(command: Command): string {
+  const usage = COMMANDS.find(({ name }) => name === command.name())?.usage ?? command.usage();
+  return `${command.name()} ${usage}`.trim();
+}
