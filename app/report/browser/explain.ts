@@ -13,7 +13,8 @@ const SHORTCUTS: Readonly<Record<string, () => void>> = {
   End: () => goToStep(Infinity),
   n: () => selectNeighbor(1),
   p: () => selectNeighbor(-1),
-  t: () => setRealTime(!view.realTime),
+  o: toggleOthers,
+  t: toggleRealTime,
   Escape: () => {
     view.step = undefined;
     select(-1);
@@ -26,6 +27,7 @@ const scroller = byId('scroller');
 const actions: Actions = { hover, select, goToStep };
 let view: View;
 let diagram: Diagram;
+let drawnWidth: number;
 
 byId('view').hidden = false;
 restoreFromUrl();
@@ -34,20 +36,18 @@ window.addEventListener('hashchange', () => {
 });
 document.addEventListener('keydown', onKey);
 scroller.addEventListener('scroll', keepOpenLabelsInView);
-byId('by-order').addEventListener('click', () => setRealTime(false));
-byId('by-time').addEventListener('click', () => setRealTime(true));
-keyMenu?.addEventListener('change', () => {
-  const { realTime } = view;
-  view = new View(keys, `#key=${keyMenu.value}`, actions);
-  setRealTime(realTime && view.data.timed);
-});
-let drawnWidth = scroller.clientWidth;
+byId('by-time').addEventListener('click', toggleRealTime);
+byId('others').addEventListener('click', toggleOthers);
+byId('walk').addEventListener('click', startStepping);
+keyMenu?.addEventListener('change', () => switchTo({ key: Number(keyMenu.value), op: undefined, all: 0 }));
 new ResizeObserver(() => {
-  if (scroller.clientWidth === drawnWidth) return;
-  drawnWidth = scroller.clientWidth;
-  drawKey();
-  drawChoice();
-}).observe(scroller);
+  // Drawing resizes the stage, which an observer must not do within the same frame.
+  requestAnimationFrame(() => {
+    if (byId('stage').clientWidth === drawnWidth) return;
+    drawKey();
+    drawChoice();
+  });
+}).observe(byId('stage'));
 
 function restoreFromUrl(): void {
   view = new View(keys, location.hash, actions);
@@ -95,14 +95,30 @@ function selectNeighbor(direction: 1 | -1): void {
   const neighbor = bars.at(Math.max(-1, at + direction) % bars.length);
   if (neighbor === undefined) return;
   select(neighbor.op.id);
-  for (const bar of bars) bar.group.setAttribute('tabindex', bar === neighbor ? '0' : '-1');
-  neighbor.group.focus({ preventScroll: true });
+  neighbor.group.focus();
   reveal(xAt(neighbor.op.begin), 80);
 }
 
-function setRealTime(on: boolean): void {
-  if (on && !view.data.timed) return;
-  view.realTime = on;
+function toggleOthers(): void {
+  if (view.otherCount > 0) switchTo({ all: Number(!view.showsAll) });
+}
+
+/** Goes to the first step of the order shown, or else of one that involves other operations. */
+function startStepping(): void {
+  const order = view.finding.all.orders.find(({ steps }) => steps.length > 0);
+  if (view.order?.steps[0] === undefined) switchTo({ all: Number(view.otherCount > 0), op: order?.without });
+  goToStep(1);
+  byId('go-next').focus();
+}
+
+function switchTo(changes: Parameters<View['hashWith']>[0]): void {
+  view = new View(keys, view.hashWith({ step: undefined, ...changes }), actions);
+  drawKey();
+  commitChoice();
+}
+
+function toggleRealTime(): void {
+  view.realTime = view.data.timed && !view.realTime;
   drawKey();
   commitChoice();
 }
@@ -120,10 +136,12 @@ function commitChoice(): void {
 
 function drawKey(): void {
   writeSummary(view);
+  const focused = byId('diagram').querySelector(':focus')?.getAttribute('data-op');
+  drawnWidth = byId('stage').clientWidth;
   diagram = drawDiagram(view);
-  byId('by-order').setAttribute('aria-pressed', String(!view.realTime));
-  byId('by-time').setAttribute('aria-pressed', String(view.realTime));
-  byId('by-time').toggleAttribute('disabled', !view.data.timed);
+  diagram.bars.find(({ op }) => String(op.id) === focused)?.group.focus({ preventScroll: true });
+  for (const symbol of document.querySelectorAll<HTMLElement>('[data-for]'))
+    symbol.hidden = byId('stage').querySelector(symbol.dataset['for'] ?? '*') === null;
   if (keyMenu !== null) keyMenu.value = String(view.keyIndex);
 }
 
@@ -149,6 +167,7 @@ function reveal(x: number, width: number): void {
 }
 
 function keepOpenLabelsInView(): void {
+  if (!view.showsAll || view.realTime) return;
   const { scrollLeft } = scroller;
   for (const { op, label } of diagram.bars)
     if (op.end < 0) label?.setAttribute('x', String(Math.max(diagram.xAt(op.begin), scrollLeft) + 6));

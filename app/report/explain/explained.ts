@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { simplestFirst } from '../../shared/findings.js';
 
 /** So many keys get a picture. */
 export const MOST_KEYS = 50;
@@ -40,31 +41,48 @@ export const explainedSchema = z.object({
   without: z.array(z.object({ operation: z.int(), order: z.array(stepSchema) })),
 });
 
-export type Explained = z.infer<typeof explainedSchema>;
+/** A stored explanation, with the plain sentence of its finding if that has one. */
+export type Explained = z.infer<typeof explainedSchema> & { readonly brief?: string };
 export type ExplainedOperation = Explained['operations'][number];
 export type ExplainedStep = z.infer<typeof stepSchema>;
 
 /** What is read of results, of one checker or of several; anything else about them is left alone. */
-const detailsSchema = z.object({ details: z.object({ findings: z.array(z.unknown()) }) });
+const detailsSchema = z.object({
+  details: z.object({ findings: z.array(z.unknown()) }),
+  anomalies: z
+    .array(
+      explainedSchema
+        .pick({ key: true, message: true })
+        .extend({ kind: z.string(), brief: z.string().exactOptional(), ops: z.array(z.number()) }),
+    )
+    .catch([]),
+});
 const findingSchema = z.object({ explained: explainedSchema });
 const checkersSchema = z.object({ checkers: z.array(z.unknown()) });
 
 /**
- * The explanations in the results of a run or of one checker, in their order. Those of another form, and whatever has
- * none, give nothing.
+ * The explanations in the results of a run or of one checker, in the order of their findings: the simplest first.
+ * Malformed ones are skipped.
  */
 export function parseExplained(results: unknown): readonly Explained[] {
-  const several = checkersSchema.safeParse(results);
-  return (several.success ? several.data.checkers : [results])
-    .flatMap(ofChecker)
-    .filter(({ operations }) => operations.length > 0);
+  const checkers = (checkersSchema.safeParse(results).data?.checkers ?? [results]).flatMap(
+    (checker) => detailsSchema.safeParse(checker).data ?? [],
+  );
+  const anomalies = simplestFirst(checkers.flatMap((checker) => checker.anomalies));
+  const ranks = new Map(anomalies.map((anomaly, rank) => [identity(anomaly), rank]));
+  return checkers
+    .flatMap(({ details }) => details.findings)
+    .flatMap((finding) => findingSchema.safeParse(finding).data?.explained ?? [])
+    .filter(({ operations }) => operations.length > 0)
+    .map((explained) => ({ explained, rank: ranks.get(identity(explained)) ?? anomalies.length }))
+    .sort((a, b) => a.rank - b.rank)
+    .map(({ explained, rank }) => {
+      const brief = anomalies[rank]?.brief;
+      return brief === undefined ? explained : { ...explained, brief };
+    });
 }
 
-function ofChecker(result: unknown): readonly Explained[] {
-  const parsed = detailsSchema.safeParse(result);
-  if (!parsed.success) return [];
-  return parsed.data.details.findings.flatMap((finding) => {
-    const found = findingSchema.safeParse(finding);
-    return found.success ? [found.data.explained] : [];
-  });
+/** What an explanation has in common with its finding. */
+function identity({ key, message }: Pick<Explained, 'key' | 'message'>): string {
+  return JSON.stringify([key, message]);
 }

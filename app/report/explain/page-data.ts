@@ -1,9 +1,13 @@
+import { MAX_SENTENCE } from '../../shared/findings.js';
 import { clip, printable } from '../../shared/text.js';
 import type { Explained, ExplainedOperation, ExplainedStep } from './explained.js';
 import { pointsOf } from './points.js';
+import { proofOf, unexplainedOf } from './proof.js';
+import { shorten } from './shorten.js';
 
 /** Longest label of a bar, characters; the whole text stands in the panel. */
 const LABEL_CHARS = 18;
+const CLAIM_CHARS = 40;
 /** Longest text of a state or call, characters. */
 const TEXT_CHARS = 2000;
 /** Width of a character of a label, and what a bar has besides it, pixels. */
@@ -15,16 +19,30 @@ const WIDE_GAP_PX = 34;
 const FEW_EVENTS = 20;
 const POINT_PX = 13;
 
-/** What the page's script draws for one key. Events are numbered by rank: their order among those that are shown. */
+/** What the page's script shows for one key. */
 export interface ExplainData {
   readonly key: string;
   readonly model: string;
+  readonly headline: string;
+  /** The title of the picture: "No order of these operations explains read 128". */
+  readonly claim: string;
   readonly message: string;
-  readonly hidden: number;
   readonly minimal: boolean;
   readonly core: readonly number[];
-  /** Id of the operation that nothing can take; -1: none. */
+  /** Id of the operation that no order explains; -1: none. */
   readonly blocked: number;
+  /** Whether the checker blames that operation. If not, another one of the proof may be the wrong one. */
+  readonly blamed: boolean;
+  /** The operations of the proof, each in a lane by itself. */
+  readonly proof: Scene;
+  /** The proof and the operations around it, with one lane per process. */
+  readonly all: Scene;
+}
+
+/** One picture. Events are numbered by rank: their order among those that are shown. */
+export interface Scene {
+  /** How many operations of the key are not shown. */
+  readonly hidden: number;
   /** The event that no order reaches; -1: not known. */
   readonly cut: number;
   /** How far the longest order got, and the states possible there. */
@@ -48,7 +66,6 @@ export interface DrawnOperation {
   readonly process: number;
   readonly node: string;
   readonly call: string;
-  readonly label: string;
   readonly begin: number;
   readonly end: number;
   readonly outcome: ExplainedOperation['outcome'];
@@ -62,7 +79,27 @@ export interface DrawnOrder {
 
 /** What is drawn of an explanation. Text becomes printable: no character in it hides or turns what stands around it. */
 export function explainData(explained: Explained): ExplainData {
-  const { operations, blocked, prefix } = explained;
+  const unexplained = unexplainedOf(explained);
+  const blocked = unexplained?.id ?? -1;
+  const subject = explained.core.length === 1 ? 'No order of operations' : 'No order of these operations';
+  const claim = `${subject} explains ${shorten(text(unexplained?.call ?? 'all their results'), CLAIM_CHARS)}`;
+  return {
+    key: text(String(explained.key ?? '')),
+    model: text(explained.model),
+    headline: clip(text(explained.brief ?? claim), MAX_SENTENCE),
+    claim,
+    message: text(explained.message),
+    minimal: explained.minimal,
+    core: explained.core,
+    blocked,
+    blamed: explained.blocked !== undefined,
+    proof: sceneOf(proofOf(explained), blocked, lanePerOperation),
+    all: sceneOf(explained, blocked, lanePerProcess),
+  };
+}
+
+function sceneOf(explained: Explained, blocked: number, lanesOf: typeof lanePerProcess): Scene {
+  const { operations, prefix } = explained;
   const { events, rankOf } = eventsOf(operations);
   const { lanes, laneOf } = lanesOf(operations);
   const drawn = operations.map((operation, i) => drawnOperation(operation, laneOf[i] ?? 0, rankOf));
@@ -70,18 +107,13 @@ export function explainData(explained: Explained): ExplainData {
   const until = cut < 0 ? events.length : cut;
   const order = (without: number, steps: readonly ExplainedStep[]): DrawnOrder =>
     drawnOrder(without, steps, drawn, until);
+  const longest = prefix ?? explained.without.find(({ operation }) => operation === blocked);
   const orders = [
-    ...(prefix === undefined ? [] : [order(-1, prefix.order)]),
+    ...(longest === undefined ? [] : [order(-1, longest.order)]),
     ...explained.without.map(({ operation, order: steps }) => order(operation, steps)),
   ];
   return {
-    key: explained.key === undefined ? '' : text(String(explained.key)),
-    model: text(explained.model),
-    message: text(explained.message),
     hidden: explained.hidden,
-    minimal: explained.minimal,
-    core: explained.core,
-    blocked: blocked ?? -1,
     cut,
     ...(prefix === undefined
       ? {}
@@ -100,7 +132,7 @@ function text(from: string): string {
 }
 
 function eventsOf(operations: readonly ExplainedOperation[]): {
-  readonly events: ExplainData['events'];
+  readonly events: Scene['events'];
   readonly rankOf: ReadonlyMap<number, number>;
 } {
   const times = new Map(
@@ -113,11 +145,18 @@ function eventsOf(operations: readonly ExplainedOperation[]): {
   return { events, rankOf: new Map(events.map(([index], rank) => [index, rank])) };
 }
 
-/** A lane a process, by number; one that runs several operations at once gets more. */
-function lanesOf(operations: readonly ExplainedOperation[]): {
-  readonly lanes: ExplainData['lanes'];
+interface Lanes {
+  readonly lanes: Scene['lanes'];
   readonly laneOf: readonly number[];
-} {
+}
+
+function lanePerOperation(operations: readonly ExplainedOperation[]): Lanes {
+  const lanes = operations.map(({ process, node }) => ({ process, nodes: node === undefined ? [] : [text(node)] }));
+  return { lanes, laneOf: [...lanes.keys()] };
+}
+
+/** A process that runs several operations at once gets several lanes. */
+function lanePerProcess(operations: readonly ExplainedOperation[]): Lanes {
   const lanes: { process: number; until: number; nodes: Set<string>; members: number[] }[] = [];
   operations.forEach(({ process, begin, end, node }, i) => {
     let lane = lanes.find((other) => other.process === process && other.until < begin);
@@ -137,14 +176,12 @@ function drawnOperation(
   lane: number,
   rankOf: ReadonlyMap<number, number>,
 ): DrawnOperation {
-  const whole = text(call);
   return {
     id,
     lane,
     process,
     node: text(node ?? ''),
-    call: whole,
-    label: clip(whole, LABEL_CHARS),
+    call: text(call),
     begin: rankOf.get(begin) ?? 0,
     end: end === undefined ? -1 : (rankOf.get(end) ?? -1),
     outcome,
@@ -174,14 +211,15 @@ function placesOf(
   orders: readonly DrawnOrder[],
   count: number,
 ): readonly number[] {
-  const width = ({ label, begin }: DrawnOperation): readonly [number, number] => [
+  const width = ({ call, begin }: DrawnOperation): readonly [number, number] => [
     begin,
-    label.length * CHAR_PX + PADDING_PX,
+    Math.min(call.length, LABEL_CHARS) * CHAR_PX + PADDING_PX,
   ];
   const ending = new Map(
     operations.filter(({ end }) => end >= 0).map((operation) => [operation.end, width(operation)]),
   );
   const gaps: number[] = Array.from({ length: count }, () => (count <= FEW_EVENTS ? WIDE_GAP_PX : GAP_PX));
+  gaps[count - 1] = GAP_PX;
   for (const { steps } of orders) {
     const points = new Map<number, number>();
     for (const { at } of steps) points.set(Math.floor(at), (points.get(Math.floor(at)) ?? 0) + 1);

@@ -1,7 +1,8 @@
 import { html, type Markup, scriptJson } from '../html/escape.js';
 import { plural, printable } from '../../shared/text.js';
 import { MOST_KEYS, type Explained } from './explained.js';
-import { explainData } from './page-data.js';
+import { explainData, type ExplainData } from './page-data.js';
+import { shorten } from './shorten.js';
 import { standalonePage } from '../html/page.js';
 
 /** Name of the page beside the report of a run. */
@@ -14,25 +15,25 @@ export interface ExplainOptions {
   readonly system?: string;
   /** Name of the report beside it. */
   readonly report?: string;
+  /** Name of the page of messages beside it. */
+  readonly messages?: string | undefined;
 }
 
-const PICTURE = html`<section class="picture" aria-label="Operations in time">
-  <div class="toolbar"><div class="switch" role="group" aria-label="What the axis shows">
-    <button type="button" id="by-order" aria-pressed="true">Order of events</button>
-    <button type="button" id="by-time" aria-pressed="false">Real time</button>
-  </div><span class="note" id="axis-note"></span></div>
-  <div class="stage"><div id="gutter" class="gutter" aria-hidden="true"></div>
-    <div id="scroller" class="scroller"><div id="diagram"></div></div></div>
-  <div id="facts" aria-live="polite"></div><p id="hidden" class="note"></p>
-  <div class="legend" aria-label="Legend">
-    <span><i class="ok"></i>succeeded: it took effect at one point of its bar</span>
-    <span><i class="core"></i>cannot all be right</span>
-    <span><i class="blocked">×</i>no order can take its result</span>
-    <span><i class="unknown"></i>outcome unknown: at any time from here on, or never</span>
-    <span><i class="failed"></i>failed: it had no effect</span>
-    <span><i class="point">3</i>where it takes effect in the order shown</span>
-    <span><b>◂</b><b>▸</b>ended before it, began after it: the one pointed at</span>
-  </div></section>`;
+const TOOLBAR = html`<div class="toolbar"><h2 id="claim"></h2>
+  <button type="button" id="others"></button>
+  <button type="button" id="by-time" aria-pressed="false">Real time</button></div>`;
+
+const DETAILS = html`<section class="details" aria-label="Details">
+  <div class="symbols" role="group" aria-label="Legend">
+    <span data-for=".ok:not(.blocked)"><i></i>ok: took effect at one point of its bar</span>
+    <span data-for=".op:not(.core)"><i class="core"></i>part of the proof</span>
+    <span data-for=".blocked"><i class="blocked">×</i>no order explains its result</span>
+    <span data-for=".unknown"><i class="unknown"></i>unknown: may take effect at any later time, or never</span>
+    <span data-for=".failed"><i class="failed"></i>failed: had no effect</span>
+    <span data-for=".state-name"><i class="point">1</i>where it takes effect in the order shown</span>
+    <span data-for=".fold"><i class="folded"></i>folded time</span></div>
+  <h3>In detail</h3><p id="sentence"></p><p id="scope" class="note"></p>
+  <p class="note">Select an operation to see what ended before it (◂) and what began after it (▸).</p></section>`;
 
 /**
  * Why keys are not linearizable, as one HTML file to look at and to step through: it needs no network, and its content
@@ -44,32 +45,42 @@ export function explainHtml(explained: readonly Explained[], options: ExplainOpt
   const items = data.map(
     ({ key, message }) => html`<li>${key !== '' && html`key <code>${key}</code>: `}${message}</li>`,
   );
-  const body = html`${head(explained, options)}
-    <main class="explain"><div id="view" class="view" hidden>${PICTURE}
-      <aside class="panel" aria-label="One order, step by step"><div id="steps"></div></aside></div>
-      <noscript><p>Without scripts there is only text:</p><ul>${items}</ul></noscript></main>
-    <footer>Keys: <kbd>←</kbd> <kbd>→</kbd> one step, <kbd>Home</kbd> <kbd>End</kbd> first and
-      last, <kbd>n</kbd> <kbd>p</kbd> next and previous operation, <kbd>t</kbd> real time, <kbd>Esc</kbd> back to the
-      longest order. The address holds what is shown, so that it can be passed on.</footer>
+  const body = html`${head(data, explained.length, options)}
+    <main class="explain"><div id="view" class="view" hidden>${TOOLBAR}
+      <section class="picture" aria-label="Operations in time">
+        <div id="stage"><div id="gutter" aria-hidden="true"></div>
+          <div id="scroller"><div id="diagram"></div></div></div>${nextSteps(options)}</section>
+      <section id="steps" class="panel" aria-label="One order, step by step"></section>${DETAILS}</div>
+      <div id="facts" aria-live="polite"></div><div id="announcement" role="status"></div>
+      <noscript><p>The pictures need JavaScript. The findings are:</p><ul>${items}</ul></noscript></main>
+    <footer>Keyboard: <kbd>←</kbd> <kbd>→</kbd> one step, <kbd>Home</kbd> <kbd>End</kbd> first and
+      last, <kbd>n</kbd> <kbd>p</kbd> next and previous operation, <kbd>o</kbd> other operations, <kbd>t</kbd> real
+      time, <kbd>Esc</kbd> clear the selection. Copy the address to share this view.</footer>
     <script type="application/json" id="data">${scriptJson(data)}</script>`;
   const assets = { script: 'explain.js', styles: ['base.css', 'explain.css'] } as const;
-  return standalonePage({ title: `Not linearizable – ${printable(options.title)}`, body, ...assets });
+  return standalonePage({ title: `Why it is invalid – ${printable(options.title)}`, body, ...assets });
 }
 
-function head(explained: readonly Explained[], { title, system, report }: ExplainOptions): Markup {
+function head(data: readonly ExplainData[], total: number, { title, system, report }: ExplainOptions): Markup {
+  const source = printable(system === undefined ? title : `${title} · ${system}`);
   return html`<header class="explain">
-    <p class="meta">${report !== undefined && html`<a href="${report}">← The report</a> · `}
-      ${printable(title)}${system !== undefined && ` · ${printable(system)}`}</p>
-    <div class="verdict invalid">
-      <div class="top"><h1 id="heading">Not linearizable</h1>${explained.length > 1 && keyMenu(explained)}</div>
-      <p id="sentence"></p><p id="more" class="meta"></p></div></header>`;
+    <p class="meta" title="${source}">${report !== undefined && html`<a href="${report}">← Report</a> · `}${source}</p>
+    <div class="headline"><b>✗ INVALID</b>${total > 1 && keyMenu(data, total)}
+      <h1 id="heading">${data[0]?.headline}</h1></div></header>`;
 }
 
-function keyMenu(explained: readonly Explained[]): Markup {
-  const option = ({ key = 'the only object', core }: Explained, i: number): Markup =>
-    html`<option value="${i}">
-      ${key} – ${plural(core.length, 'operation')} impossible${core.length !== 1 && ' together'}</option>`;
-  const more = html` <span class="note">(the first ${MOST_KEYS} of ${plural(explained.length, 'key')})</span>`;
-  return html`<label class="keys">Key <select id="key">${explained.slice(0, MOST_KEYS).map(option)}</select>
-    ${explained.length > MOST_KEYS && more}</label>`;
+function keyMenu(data: readonly ExplainData[], total: number): Markup {
+  const options = data.map(
+    ({ key, core }, i) =>
+      html`<option value="${i}">${shorten(key || 'no key', 24)}: ${plural(core.length, 'operation')}</option>`,
+  );
+  return html`<label class="keys">${total > data.length && `${data.length} of `}${plural(total, 'key')}
+    <select id="key">${options}</select></label>`;
+}
+
+function nextSteps({ report, messages }: ExplainOptions): Markup {
+  return html`<p id="next"><b>Next</b><button type="button" id="walk">Step through an order</button>
+    ${messages !== undefined && html`<a href="${messages}">See the messages between the nodes</a>`}
+    ${report !== undefined && html`<a href="${report}#timeline">See the faults on the timeline</a>`}
+    <span id="look-up"></span></p>`;
 }

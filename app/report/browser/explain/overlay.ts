@@ -1,6 +1,7 @@
-import { clip } from '../../../shared/text.js';
+import { shorten } from '../../explain/shorten.js';
 import { classes, shape } from '../dom.js';
-import { barTop, SIZE, type Diagram } from './diagram.js';
+import type { Diagram } from './diagram.js';
+import { SIZE } from './layout.js';
 import { precedes, type VisibleOrder } from './view.js';
 
 /** Draws what depends on the reader's choice: highlights, linearization points and the states between them. */
@@ -23,13 +24,15 @@ export function drawOverlay(diagram: Diagram): void {
     drawStates(diagram, order);
     drawPoints(diagram, order);
   } else if (view.data.orders.length > 0)
-    shape(overlay, 'text', { class: 'none', x: SIZE.edge, y: lanesBottom + 24 }, 'no order has all of them');
+    shape(overlay, 'text', { class: 'none', x: SIZE.edge, y: lanesBottom + 24 }, 'no order includes them all');
+  if (order === undefined || (order.whole && order.without < 0)) drawDeadEnd(diagram, order);
 }
 
 /** A strip with one box per state; consecutive steps with the same state share a box. */
 function drawStates({ view, overlay, width, lanesBottom, xAt }: Diagram, order: VisibleOrder): void {
   const y = lanesBottom + 8;
-  const limit = view.data.cut >= 0 && order.without < 0 ? xAt(view.data.cut) : width - SIZE.edge;
+  const endsAtCut = order.without < 0 && order.steps.every(({ at }) => at < view.data.cut);
+  const limit = endsAtCut ? xAt(view.data.cut) : width - SIZE.edge;
   const changes = [...order.steps.entries()].filter(([i, { state }]) => state !== order.steps[i - 1]?.state);
   changes.forEach(([step, { state, at }], i) => {
     const next = changes[i + 1]?.[1];
@@ -40,26 +43,42 @@ function drawStates({ view, overlay, width, lanesBottom, xAt }: Diagram, order: 
     shape(box, 'rect', { x: from, y, width: Math.max(1, to - from - 1), height: SIZE.states - 10, rx: 3 });
     const room = Math.floor((to - from - 6) / SIZE.char);
     if (room >= Math.min(2, state.length))
-      shape(box, 'text', { x: from + (to - from) / 2, y: y + 16, 'text-anchor': 'middle' }, clip(state, room));
+      shape(box, 'text', { x: from + (to - from) / 2, y: y + 16, 'text-anchor': 'middle' }, shorten(state, room));
   });
 }
 
-function drawPoints({ view, overlay, underlay, xAt }: Diagram, { steps, whole, without }: VisibleOrder): void {
-  const barBottom = (id: number): number => barTop(view.operation(id).lane) + SIZE.bar;
-  const points = steps.map(({ at, operation }) => ({ x: xAt(at), y: barBottom(operation) }));
+/** Where the badges of an operation go: on its bar, but below a label inside it. */
+function badgeY({ view, barTop, bar, labels }: Diagram, id: number): number {
+  return barTop(view.operation(id).lane) + (labels === 'inside' ? bar : bar / 2);
+}
+
+function drawDeadEnd(diagram: Diagram, order: VisibleOrder | undefined): void {
+  const { view, overlay, underlay, xAt } = diagram;
+  if (view.deadEnd === undefined) return;
+  const [x, y] = [xAt(view.deadEnd.end) - 1, badgeY(diagram, view.deadEnd.id)];
+  const last = order?.steps.findLast(({ at }) => at < view.data.cut);
+  if (last !== undefined)
+    shape(underlay, 'line', {
+      class: 'way stuck',
+      x1: xAt(last.at),
+      y1: badgeY(diagram, last.operation),
+      x2: x,
+      y2: y,
+    });
+  shape(overlay, 'circle', { class: 'badge stuck', cx: x, cy: y, r: SIZE.badge + 1 });
+  shape(overlay, 'text', { class: 'number stuck', x, y: y + 4.5, 'text-anchor': 'middle' }, '×');
+}
+
+function drawPoints(diagram: Diagram, { steps }: VisibleOrder): void {
+  const { overlay, underlay, xAt, bar, labels } = diagram;
+  const points = steps.map(({ at, operation }) => ({ x: xAt(at), y: badgeY(diagram, operation) }));
   if (points.length > 1)
     shape(underlay, 'polyline', { class: 'way', points: points.map(({ x, y }) => `${x.toFixed(1)},${y}`).join(' ') });
-  const { blocked } = view;
-  if (whole && without < 0 && blocked !== undefined && blocked.end >= 0) {
-    const [x, y, last] = [xAt(blocked.end) - 1, barBottom(blocked.id), points.at(-1)];
-    if (last !== undefined) shape(underlay, 'line', { class: 'way stuck', x1: last.x, y1: last.y, x2: x, y2: y });
-    shape(overlay, 'circle', { class: 'badge stuck', cx: x, cy: y, r: SIZE.badge + 2 });
-    shape(overlay, 'text', { class: 'number stuck', x, y: y + 4.5, 'text-anchor': 'middle' }, '×');
-  }
   points.forEach(({ x, y }, i) => {
     const now = i === points.length - 1;
     const r = SIZE.badge + (i >= 99 ? 3 : 0) + (now ? 1.5 : 0);
-    shape(overlay, 'line', { class: classes('at', { now }), x1: x, x2: x, y1: y - SIZE.bar - 4, y2: y - SIZE.bar + 3 });
+    if (labels === 'inside')
+      shape(overlay, 'line', { class: classes('at', { now }), x1: x, x2: x, y1: y - bar - 4, y2: y - bar + 3 });
     shape(overlay, 'circle', { class: classes('badge', { now }), cx: x, cy: y, r });
     shape(overlay, 'text', { class: classes('number', { now }), x, y: y + 3.5, 'text-anchor': 'middle' }, `${i + 1}`);
   });

@@ -1,39 +1,72 @@
-import { clip } from '../../../shared/text.js';
+import { plural, showCount } from '../../../shared/text.js';
 import type { DrawnOperation, DrawnOrder } from '../../explain/page-data.js';
-import { byId, classes, element, listen, required, type Content } from '../dom.js';
+import { shorten } from '../../explain/shorten.js';
+import { byId, classes, element, listen, type Content } from '../dom.js';
 import { OUTCOME_WORDS, precedes, ranksOf, type View } from './view.js';
 
-const PROMPT =
-  'Point at an operation, or move to it with n and p: what is before and after it in real time, and what it excludes.';
-
-/** Writes the heading, the checker's message with its first sentence set apart, and the notes on the diagram. */
+/** Writes the texts around the picture and sets its controls. */
 export function writeSummary(view: View): void {
-  const { key, model, message, hidden, timed } = view.data;
-  byId('heading').textContent = `${key === '' ? 'Not' : `Key ${clip(key, 40)} is not`} linearizable as ${model}`;
-  const cut = message.search(/[.:] (?=[A-Z])/);
-  byId('sentence').replaceChildren(...linkEvents(view, cut < 0 ? message : message.slice(0, cut + 1)));
-  byId('more').replaceChildren(...linkEvents(view, cut < 0 ? '' : message.slice(cut + 2)));
-  const whose = key === '' ? 'of this object' : 'of this key';
-  const omitted = hidden === 1 ? `1 operation ${whose} is` : `${hidden} operations ${whose} are`;
-  byId('hidden').textContent =
-    hidden === 0
-      ? `All operations ${whose} are shown.`
-      : `${omitted} not shown: whatever came of them, what is outlined is impossible.`;
-  const scale = view.realTime ? '' : `Not to scale: ${seconds(view.timeNs(0))} – ${seconds(view.timeNs(-1))}.`;
-  byId('axis-note').textContent = timed ? scale : 'No times are known.';
+  const { finding, showsAll, otherCount, realTime, data } = view;
+  const { headline, claim, message, all } = finding;
+  byId('view').classList.toggle('all', showsAll);
+  byId('heading').textContent = headline;
+  byId('claim').textContent = claim === headline ? `Proof: ${plural(finding.core.length, 'operation')}` : claim;
+  byId('others').textContent = `${showsAll ? 'Hide' : 'Show'} ${plural(otherCount, 'other operation')}`;
+  byId('others').hidden = otherCount === 0;
+  byId('by-time').setAttribute('aria-pressed', String(realTime));
+  byId('by-time').hidden = !data.timed;
+  byId('walk').hidden = !all.orders.some(({ steps }) => steps.length > 0);
+  byId('look-up').textContent = lookUpAdvice(view);
+  byId('sentence').replaceChildren(...linkEvents(view, message));
+  byId('scope').textContent = scopeOf(view);
+}
+
+function lookUpAdvice(view: View): string {
+  const { blocked } = view;
+  if (blocked === undefined) return 'Look up these events in the history.';
+  if (blocked.node === '' || !view.data.timed) return `Look up event ${view.eventName(blocked.begin)} in the history.`;
+  return `Check what ${shorten(blocked.node, 24)} did at ${seconds(view.timeNs(blocked.begin))}.`;
+}
+
+function scopeOf(view: View): string {
+  const { key, model, blamed, core } = view.finding;
+  const { operations, hidden, timed } = view.data;
+  const span = timed ? `, from ${seconds(view.timeNs(0))} to ${seconds(view.timeNs(-1))}` : '';
+  return [
+    `${key === '' ? 'The history' : `Key ${shorten(key, 200)}`} is not linearizable (model: ${model}).`,
+    `The picture shows ${showCount(operations.length)} of ${plural(operations.length + hidden, 'operation')}${span}.`,
+    view.realTime ? '' : 'Events are in order, not to scale.',
+    blamed || core.length === 1
+      ? ''
+      : 'The results in the proof contradict each other; any of them may be the wrong one.',
+  ].join(' ');
 }
 
 /** Turns `#3` and `#3–#7` into links to their operations. */
 function linkEvents(view: View, text: string): readonly Content[] {
   const ids = new Map(view.data.operations.flatMap((op) => ranksOf(op).map((rank) => [view.eventName(rank), op.id])));
-  return text.split(/(#\d+(?:–#\d+)?)/).map((part) => {
-    const id = ids.get(part.replace(/–.*/, ''));
-    return id === undefined ? part : operationLink(view, id, part);
+  return text.split(/(\(?#\d+(?:–#\d+)?[,.)]?)/).map((part) => {
+    const [, before = '', first = '', last = '', after = ''] = /^(\(?)(#\d+)(–#\d+)?(.?)$/.exec(part) ?? [];
+    const id = ids.get(first);
+    // The span keeps punctuation on the same line as the link.
+    return id === undefined ? part : element('span', {}, before, operationLink(view, id, first + last), after);
   });
 }
 
-/** Writes the panel that steps through an order. */
+/** Writes the panel that steps through an order, keeps the focus in it, and announces the step to screen readers. */
 export function writeSteps(view: View): void {
+  const focused = byId('steps').querySelector(':focus')?.id;
+  fillSteps(view);
+  if (focused !== undefined)
+    (document.getElementById(focused) ?? byId('steps').querySelector('select'))?.focus({ preventScroll: true });
+  const step = view.order?.steps[view.stepCount - 1];
+  byId('announcement').textContent =
+    view.step === undefined || step === undefined
+      ? ''
+      : `Step ${view.stepCount}: ${callOf(view, step.operation)}, state ${shorten(step.state, 80)}`;
+}
+
+function fillSteps(view: View): void {
   const { order, stepCount } = view;
   const panel = byId('steps');
   const scrollTop = panel.querySelector('ol')?.scrollTop ?? 0;
@@ -57,47 +90,44 @@ function orderMenu(view: View): HTMLElement {
   const leftOut = view.data.orders.filter(({ without }) => without >= 0).map(({ without }) => view.operation(without));
   const option = (value: number, text: string): HTMLElement =>
     element('option', { value, selected: value === view.order?.without }, text);
-  const longest = option(-1, view.data.reached ? 'the longest possible' : 'with all of them: there is none');
-  const others = leftOut.map(({ id, call, begin }) => option(id, `without ${clip(call, 24)} ${view.eventName(begin)}`));
+  const fallback = leftOut.length < view.data.orders.length ? 'of the proof' : 'none includes them all';
+  const longest = option(-1, view.data.reached ? 'the longest possible' : fallback);
+  const others = leftOut.map(({ id, call, begin }) =>
+    option(id, `without ${shorten(call, 24)} ${view.eventName(begin)}`),
+  );
   const menu = element('select', { id: 'order' }, longest, ...others);
-  menu.addEventListener('change', () => {
-    view.actions.select(Number(menu.value));
-    byId('order').focus(); // The panel has been rebuilt.
-  });
+  menu.addEventListener('change', () => view.actions.select(Number(menu.value)));
   return element('label', { class: 'orders' }, 'Order ', menu);
 }
 
 function coreList(view: View): readonly Content[] {
-  const { core, orders } = view.data;
+  const { core } = view.finding;
   const items = core.map((id) => {
     const op = view.operations.get(id);
     const where = op ? element('span', { class: 'note' }, ` ${view.interval(op)}, process ${op.process}`) : '';
-    return element('li', {}, operationLink(view, id), where);
+    return element('li', {}, Object.assign(operationLink(view, id), { id: `proof-${id}` }), where);
   });
-  const together = `These ${core.length} operations are impossible together, whatever the others did:`;
+  const together = `These ${core.length} operations are impossible together:`;
   return [
     element('p', {}, core.length === 1 ? 'This operation is impossible by itself:' : together),
     element('ul', { class: 'culprits' }, ...items),
-    orders.length > 0 ? note('Choose one to see an order that is possible without it.') : '',
   ];
 }
 
 function orderNote(view: View, { without, steps }: DrawnOrder): HTMLElement {
   if (without >= 0)
-    return note('Without ', code(callOf(view, without), 60), ' the others outlined are possible, in this order:');
-  const { completions, of } = required(view.data.reached, 'longest order');
-  const partly = steps.length < completions ? ', of which the last are listed' : '';
-  return note(`One order of the longest part that has one: ${completions} of ${of} completions${partly}.`);
+    return note('Without ', code(callOf(view, without), 60), ' the rest of the proof is possible, in this order:');
+  if (view.data.reached === undefined) return note('An order of the rest of the proof, not of the whole history.');
+  const { completions, of } = view.data.reached;
+  const partly = steps.length < completions ? ' These are the last steps.' : '';
+  return note(`${showCount(completions)} of ${plural(of, 'completed operation')} can be put in order.${partly}`);
 }
 
 function stepControls({ stepCount, actions }: View, total: number): HTMLElement {
   const button = (sign: string, name: string, step: number): HTMLElement => {
-    const [id, title, disabled] = [`go-${name}`, `${name} step`, step === stepCount];
-    const click = (): void => {
-      actions.goToStep(step);
-      byId(id).focus(); // The panel has been rebuilt.
-    };
-    return listen(element('button', { type: 'button', id, title, 'aria-label': title, disabled }, sign), { click });
+    const labels = { title: `${name} step`, 'aria-label': `${name} step`, 'aria-disabled': String(step === stepCount) };
+    const click = (): void => actions.goToStep(step);
+    return listen(element('button', { type: 'button', id: `go-${name}`, ...labels }, sign), { click });
   };
   const back = [button('«', 'first', 0), button('‹', 'previous', Math.max(0, stepCount - 1))];
   const forward = [button('›', 'next', Math.min(total, stepCount + 1)), button('»', 'last', total)];
@@ -106,7 +136,8 @@ function stepControls({ stepCount, actions }: View, total: number): HTMLElement 
 }
 
 function stepItem(view: View, { operation: id, state }: DrawnOrder['steps'][number], number: number): HTMLElement {
-  const button = element('button', { type: 'button', class: view.isCore(id) && 'core' }, element('i', {}, `${number}`));
+  const button = element('button', { type: 'button', id: `step-${number}`, class: view.isCore(id) && 'core' });
+  button.append(element('i', {}, `${number}`));
   button.append(code(view.operation(id).call, 26), element('span', { class: 'arrow' }, '→'), code(state, 18));
   listen(button, {
     click: () => view.actions.goToStep(number),
@@ -120,18 +151,22 @@ function stepItem(view: View, { operation: id, state }: DrawnOrder['steps'][numb
 function conclusion(view: View, { without }: DrawnOrder): HTMLElement {
   if (without >= 0) {
     const link = operationLink(view, without);
-    return element('div', { class: 'end good' }, 'Without ', link, ' all the others outlined have a place.');
+    return element('div', { class: 'end good' }, 'Without ', link, ' the contradiction disappears.');
   }
-  const { blocked, data } = view;
+  const { deadEnd, data, finding } = view;
   const box = element('div', { class: 'end bad' });
   const states = data.reached?.states ?? [];
   if (states.length > 0) {
-    const several = 'Possible states here, by one order or another: ';
+    const several = 'Possible states here: ';
     box.append(states.length === 1 ? 'The only state possible here: ' : several, ...codeList(states, 40), '. ');
   }
-  if (blocked !== undefined) {
-    const deadline = blocked.end < 0 ? '' : ` before it ends at ${view.eventName(blocked.end)}`;
-    box.append('No order can take ', operationLink(view, blocked.id), `${deadline}.`);
+  if (deadEnd !== undefined) {
+    box.append(
+      'No order can take ',
+      operationLink(view, deadEnd.id),
+      ` before it ends at ${view.eventName(data.cut)}.`,
+    );
+    if (!finding.blamed && finding.core.length > 1) box.append(' The wrong result may also be another one.');
   } else box.append(data.cut < 0 ? 'No order goes further.' : `No order goes on past ${view.eventName(data.cut)}.`);
   return box;
 }
@@ -141,7 +176,7 @@ export function writeFacts(view: View): void {
   const panel = byId('facts');
   panel.className = view.hovered ? 'pointing' : '';
   const op = view.hovered ?? view.selected;
-  if (op === undefined) return panel.replaceChildren(element('p', { class: 'note', id: 'prompt' }, PROMPT));
+  if (op === undefined) return panel.replaceChildren();
   const facts = definitions({
     process: [`${op.process}${op.node === '' ? '' : ` at node ${op.node}`}`],
     interval: [view.interval(op) + (view.data.timed ? `, ${timesOf(view, op)}` : '')],
@@ -154,9 +189,9 @@ export function writeFacts(view: View): void {
     concurrent: someCalls(others.filter((other) => !precedes(other, op) && !precedes(op, other))),
   });
   panel.replaceChildren(
-    element('h2', { class: view.isCore(op.id) && 'core' }, code(op.call, 200)),
+    element('h2', {}, code(op.call, 200)),
     element('div', { class: 'columns' }, facts, relations),
-    op === view.blocked ? element('p', { class: 'excluded' }, 'No order of what came before can take its result.') : '',
+    op === view.blocked ? element('p', { class: 'excluded' }, 'No order explains its result.') : '',
     view.isCore(op.id) ? element('p', { class: 'excluded' }, ...roleInCore(view, op)) : '',
   );
 }
@@ -178,17 +213,24 @@ function someCalls(operations: readonly DrawnOperation[]): readonly Content[] {
 }
 
 function roleInCore(view: View, op: DrawnOperation): readonly Content[] {
-  const calls = view.orderWithout(op)?.steps.map(({ operation }) => view.operation(operation).call);
-  if (calls) return ['Without this operation the others are possible in this order: ', ...codeList(calls, 24, 12), '.'];
-  if (view.data.core.length === 1) return ['It is impossible by itself.'];
-  if (view.data.minimal) return ['It is impossible together with the others outlined.'];
-  return ['It is among operations that are impossible together. Perhaps they are without it, too.'];
+  const { orders, operations } = view.finding.all;
+  const steps = orders.find(({ without }) => without === op.id)?.steps ?? [];
+  const calls = steps.flatMap(({ operation }) => operations.find(({ id }) => id === operation)?.call ?? []);
+  if (calls.length > 0)
+    return ['Without this operation the others are possible in this order: ', ...codeList(calls, 24, 12), '.'];
+  if (view.finding.core.length === 1) return ['It is impossible by itself.'];
+  if (view.finding.minimal) return ['It contradicts the rest of the proof.'];
+  return ['It is part of the proof, which may also hold without it.'];
 }
 
 function operationLink(view: View, id: number, text = callOf(view, id)): HTMLElement {
   const op = view.operations.get(id);
   const title = op && `${op.call} ${view.interval(op)}`;
-  const link = element('button', { type: 'button', class: classes('op-link', { core: view.isCore(id) }), title }, text);
+  const link = element(
+    'button',
+    { type: 'button', class: classes('op-link', { blocked: id === view.finding.blocked }), title },
+    text,
+  );
   return listen(link, {
     click: () => view.actions.select(id),
     pointerenter: () => view.actions.hover(id),
@@ -197,7 +239,7 @@ function operationLink(view: View, id: number, text = callOf(view, id)): HTMLEle
 }
 
 function callOf(view: View, id: number): string {
-  return clip(view.operations.get(id)?.call ?? `#${id}`, 60);
+  return shorten(view.operations.get(id)?.call ?? `#${id}`, 60);
 }
 
 function note(...content: readonly Content[]): HTMLElement {
@@ -205,7 +247,7 @@ function note(...content: readonly Content[]): HTMLElement {
 }
 
 function code(text: string, maxChars: number): HTMLElement {
-  return element('code', { title: text.length > maxChars && text }, clip(text, maxChars));
+  return element('code', { title: text.length > maxChars && text }, shorten(text, maxChars));
 }
 
 /** `a, b, c and 2 more`. */
@@ -215,5 +257,5 @@ function codeList(texts: readonly string[], maxChars: number, maxItems = Infinit
 }
 
 function seconds(ns: number): string {
-  return `${(ns / 1e9).toFixed(4)} s`;
+  return `${(ns / 1e9).toFixed(4)}\u00a0s`;
 }

@@ -1,4 +1,4 @@
-import type { DrawnOperation, DrawnOrder, ExplainData } from '../../explain/page-data.js';
+import type { DrawnOperation, DrawnOrder, ExplainData, Scene } from '../../explain/page-data.js';
 import { required } from '../dom.js';
 
 /** What the reader can do in the diagram and the panels. Operations are named by id; -1 is none. */
@@ -15,16 +15,20 @@ export interface VisibleOrder extends DrawnOrder {
 
 /** What each outcome means. */
 export const OUTCOME_WORDS: Readonly<Record<DrawnOperation['outcome'], string>> = {
-  ok: 'succeeded',
-  unknown: 'unknown: it may take effect at any time after its beginning, or never',
-  failed: 'failed: it took no effect',
+  ok: 'ok',
+  unknown: 'unknown: it may take effect at any time after it began, or never',
+  failed: 'failed: it had no effect',
 };
 
 /** The explanation of one key, and what the reader has chosen in it. */
 export class View {
   readonly keyIndex: number;
-  readonly data: ExplainData;
+  readonly finding: ExplainData;
+  /** Whether the operations around the proof are shown too. */
+  readonly showsAll: boolean;
+  readonly data: Scene;
   readonly operations: ReadonlyMap<number, DrawnOperation>;
+  readonly #core: ReadonlySet<number>;
   selected: DrawnOperation | undefined;
   hovered: DrawnOperation | undefined;
   /** Whether the diagram previews the order without the hovered operation. */
@@ -44,19 +48,40 @@ export class View {
     const number = (name: string): number | undefined =>
       /^\d{1,9}$/.test(fields.get(name) ?? '') ? Number(fields.get(name)) : undefined;
     this.keyIndex = Math.min(keys.length - 1, number('key') ?? 0);
-    this.data = required(keys[this.keyIndex], 'explanation');
+    this.finding = required(keys[this.keyIndex], 'explanation');
+    this.#core = new Set(this.finding.core);
+    this.step = number('step');
+    this.showsAll = fields.has('all') ? fields.get('all') === '1' : this.#impliesAll(number('op'));
+    this.data = this.showsAll ? this.finding.all : this.finding.proof;
     this.operations = new Map(this.data.operations.map((op) => [op.id, op]));
     this.selected = this.operations.get(number('op') ?? -1);
-    this.step = number('step');
     this.realTime = this.data.timed && fields.get('time') === '1';
   }
 
   /** The URL fragment that restores this view. */
   get hash(): string {
-    const { keyIndex, selected, step, realTime } = this;
-    const fields = { key: keyIndex || undefined, op: selected?.id, step, time: realTime ? 1 : undefined };
+    return this.hashWith({});
+  }
+
+  /** The URL fragment of this view with some fields changed. */
+  hashWith(changes: Partial<Record<'key' | 'op' | 'step' | 'all', number | undefined>>): string {
+    const { keyIndex, selected, step, realTime, showsAll } = this;
+    const all = showsAll === this.#impliesAll(selected?.id) ? undefined : Number(showsAll);
+    const time = realTime ? 1 : undefined;
+    const fields = { key: keyIndex || undefined, op: selected?.id, step, time, all, ...changes };
     const pairs = Object.entries(fields).flatMap(([name, value]) => (value === undefined ? [] : `${name}=${value}`));
     return `#${pairs.join('&')}`;
+  }
+
+  /** Without `all`, a step counts in the order of all operations, and an operation outside the proof is shown. */
+  #impliesAll(op: number | undefined): boolean {
+    if (this.otherCount === 0) return false;
+    return this.step !== undefined || this.finding.all.operations.some(({ id }) => id === op && !this.isCore(id));
+  }
+
+  /** How many operations can be shown besides the proof. */
+  get otherCount(): number {
+    return this.finding.all.operations.length - this.finding.proof.operations.length;
   }
 
   /** The order to step through: the one without the selected operation, or else the longest. */
@@ -77,7 +102,13 @@ export class View {
 
   /** The operation whose result no order can produce. */
   get blocked(): DrawnOperation | undefined {
-    return this.operations.get(this.data.blocked);
+    return this.operations.get(this.finding.blocked);
+  }
+
+  /** The blocked operation, if the longest order ends at it. */
+  get deadEnd(): DrawnOperation | undefined {
+    const { blocked } = this;
+    return blocked !== undefined && blocked.end >= 0 && blocked.end === this.data.cut ? blocked : undefined;
   }
 
   orderWithout(op: DrawnOperation | undefined): DrawnOrder | undefined {
@@ -91,7 +122,7 @@ export class View {
 
   /** Whether an operation is among those that cannot all be right. */
   isCore(id: number): boolean {
-    return this.data.core.includes(id);
+    return this.#core.has(id);
   }
 
   eventName(rank: number): string {
