@@ -25,11 +25,11 @@ export function explainOptionsOf({ workload, seed, system, nodes, bugs }: Stored
 export function explainTarget(path: string): void {
   if (existsSync(path))
     throw usageError(
-      `--explain: ${path} exists already and is never overwritten`,
-      'Give another name, or remove it first.',
+      `--explain: ${path} already exists and is never overwritten`,
+      'Choose another name, or remove the file first.',
     );
   if (!existsSync(dirname(path)))
-    throw usageError(`--explain: there is no folder ${dirname(path)}`, 'Make it first, or give another place.');
+    throw usageError(`--explain: there is no folder ${dirname(path)}`, 'Create it first, or choose another path.');
 }
 
 /**
@@ -53,7 +53,7 @@ export async function writeExplanation(
   if (explained.length === 0) {
     const why = isValid(results)
       ? 'the history is valid, so there is nothing to explain'
-      : 'no order of operations is at fault that could be drawn';
+      : '--explain draws proofs that a history is not linearizable, and none was found';
     context.err(`faultline: ${why}; ${path} was not written\n`);
     return;
   }
