@@ -5,7 +5,7 @@ import { loadRun } from './viewer/load.js';
 import { goTo, keepAddress } from './viewer/place.js';
 import { followPointer } from './viewer/pointer.js';
 import { View } from './viewer/view.js';
-import { byId, connectCopyButtons } from './dom.js';
+import { byId } from './dom.js';
 
 /** Brings the report to life: everything else on the page stands without it. */
 async function start(): Promise<void> {
@@ -14,7 +14,6 @@ async function start(): Promise<void> {
   const events = new EventList(view);
   connectControls(view);
   followPointer(view, charts);
-  connectCopyButtons(document);
   view.onChange(() => {
     charts.draw();
     events.update();
@@ -36,6 +35,22 @@ async function start(): Promise<void> {
   view.changed();
   document.documentElement.dataset['ready'] = 'true';
 }
+
+/** Copies the command that repeats the run. It is also shown and selected, as a page may be denied the clipboard. */
+async function copyCommand(): Promise<void> {
+  const command = byId('command');
+  command.hidden = false;
+  getSelection()?.selectAllChildren(command);
+  try {
+    await navigator.clipboard.writeText(command.textContent);
+    byId('copied').textContent = 'Copied:';
+  } catch {
+    byId('copied').textContent = 'Press Ctrl+C or ⌘C to copy:';
+  }
+}
+
+byId('copy-command').hidden = false;
+byId('copy-command').addEventListener('click', () => void copyCommand());
 
 start().catch((error: unknown) => {
   const place = document.getElementById('matched');

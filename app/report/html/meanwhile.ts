@@ -12,6 +12,8 @@ import {
   type Spans,
 } from '../spans.js';
 import { html, type Markup } from './escape.js';
+import { nodeOf } from './operations.js';
+import { folded, seconds } from './parts.js';
 
 /** So many faults and lines are told. */
 const MOST_LISTED = 4;
@@ -48,19 +50,33 @@ export interface Meanwhile {
 }
 
 /**
- * The operation by whose answer it shows that something is wrong: the last of them that came back; undefined: there are
- * none.
+ * The faults in force between the first and the last event of the operations, the worst for the culprit's node first.
  */
-export function decisive(operations: readonly Operation[]): Operation | undefined {
-  const end = ({ invoke, completion }: Operation): number =>
-    completion?.type === 'ok' ? completion.index : invoke.index - 1e12;
-  return [...operations].sort((a, b) => end(b) - end(a))[0];
+export function faultsDuring(
+  operations: readonly Operation[],
+  culprit: Operation | undefined,
+  { spans, nodes }: Circumstances,
+): readonly FaultThen[] {
+  const from = operations[0]?.invoke.time ?? 0;
+  const to = operations.reduce((last, { invoke, completion = invoke }) => Math.max(last, completion.time), from);
+  const node = culprit && nodeOf(culprit);
+  return spans.faults
+    .map((fault) => (fault.harm.state === 'killed' ? { ...fault, to: Math.min(fault.to, fault.ending) } : fault))
+    .filter((fault) => fault.from <= to && fault.to >= from)
+    .sort((a, b) => severityOf(a, node, nodes) - severityOf(b, node, nodes))
+    .map((fault) => ({ ...fault, words: sufferedWords(fault, nodes) }));
+}
+
+/** How badly a fault hits a node: 0 is worst. */
+function severityOf(fault: FaultSpan, node: string | undefined, nodes: readonly string[]): number {
+  const state = node === undefined ? undefined : stateUnder(fault, node, nodes);
+  return state === undefined ? NODE_STATES.length : NODE_STATES.indexOf(state);
 }
 
 /** Gathers what went on during the operation that gives a finding away. */
 export function meanwhile(operation: Operation, { spans: { faults, leaders }, nodes, log }: Circumstances): Meanwhile {
   const { invoke, completion } = operation;
-  const node = completion?.node ?? invoke.node;
+  const node = nodeOf(operation);
   const from = invoke.time;
   const to = completion?.type === 'ok' ? completion.time : invoke.time;
   const stateOf = (fault: FaultSpan): NodeState | undefined =>
@@ -69,10 +85,7 @@ export function meanwhile(operation: Operation, { spans: { faults, leaders }, no
   // A node that is being started again answers already before its nemesis is sure of it.
   const over = (fault: FaultSpan): number => (stateOf(fault) === 'killed' ? fault.ending : fault.to);
   const inForce = faults.filter((fault) => fault.from <= to && over(fault) >= from);
-  const severity = (fault: FaultSpan): number => {
-    const state = stateOf(fault);
-    return state === undefined ? NODE_STATES.length : NODE_STATES.indexOf(state);
-  };
+  const severity = (fault: FaultSpan): number => severityOf(fault, node, nodes);
   const lately = faults
     .filter(
       (fault) =>
@@ -117,13 +130,13 @@ export function meanwhileWords({ operation, node, faults, lately, leader, isLed,
   const { invoke, completion } = operation;
   const began = seconds(invoke.time);
   const when = completion?.type === 'ok' ? `${began} – ${seconds(completion.time)}` : `from ${began}`;
-  const led = leader && ` Known to lead since ${seconds(leader.from)}: ${leader.label}.`;
+  const led = leader && ` ${leader.label} had been the leader since ${seconds(leader.from)}.`;
   const back =
-    lately && html` ${node} had come back ${showLength(invoke.time - lately.to)} before from <b>${lately.words}</b>.`;
+    lately && html` ${showLength(invoke.time - lately.to)} earlier, ${node} had recovered from <b>${lately.words}</b>.`;
   const lines = lastWords.map(({ time, text }) => html`<li><code>${seconds(time)}  ${text}</code></li>`);
-  const log = html`<p class="note">What ${node} had logged last:</p><ul class="last-words">${lines}</ul>`;
+  const log = folded(`What ${node ?? 'the node'} had logged last`, html`<ul>${lines}</ul>`);
   return html`<p class="meanwhile"><b>Meanwhile</b> (${when}): ${faultsWords(faults)}.${back}
-    ${led ?? (isLed && ' Nobody was known to lead.')}</p>${lines.length > 0 && log}`;
+    ${led ?? (isLed && ' No leader was known.')}</p>${lines.length > 0 && log}`;
 }
 
 function faultsWords(faults: readonly FaultThen[]): Markup {
@@ -135,8 +148,4 @@ function faultsWords(faults: readonly FaultThen[]): Markup {
 
 function showLength(ns: number): string {
   return ns < NS_PER_S ? `${Math.round(ns / NS_PER_MS)} ms` : `${(ns / NS_PER_S).toFixed(1)} s`;
-}
-
-function seconds(ns: number): string {
-  return `${(ns / NS_PER_S).toFixed(3)} s`;
 }

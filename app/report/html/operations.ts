@@ -13,6 +13,11 @@ export function outcomeOf({ completion }: Operation): OutcomeName {
   return completion.type === 'ok' ? 'ok' : completion.type === 'fail' ? 'fail' : 'unknown';
 }
 
+/** The node that answered an operation, or else the one that was asked. */
+export function nodeOf({ invoke, completion }: Operation): string | undefined {
+  return completion?.node ?? invoke.node;
+}
+
 /** What came back: the value if it can differ from what was asked, else the error. */
 export function resultOf({ completion }: Operation, limit?: number): string {
   if (completion === undefined) return '';

@@ -1,7 +1,10 @@
+import { NS_PER_S } from '../../../src/time/clock.js';
 import { plural } from '../../shared/text.js';
 import { faultNames } from '../../store/fault-names.js';
 import type { StoredChecker, StoredPlan } from '../../store/schema.js';
 import { html, type Markup, type Part } from './escape.js';
+import type { Finding } from './finding.js';
+import type { OutcomeName } from './operations.js';
 
 /** Copies the code beside it. Hidden until the script of the page connects it. */
 export const COPY_BUTTON = html`<button type="button" class="copy" hidden>Copy</button>`;
@@ -39,7 +42,7 @@ export function mark(outcome: string, word = outcome): Markup {
 
 /** A checker's verdict in one word. */
 export function checkerMark(valid: StoredChecker['valid']): Markup {
-  return mark(valid === true ? 'ok' : valid === false ? 'failed' : valid === 'crash' ? 'crashed' : 'unknown');
+  return mark(valid === true ? 'ok' : valid === false ? 'invalid' : valid === 'crash' ? 'crashed' : 'unknown');
 }
 
 /** What a run tested, in one sentence. */
@@ -47,4 +50,38 @@ export function planSentence(plan: StoredPlan, bugs: readonly string[] = plan.bu
   const withBugs = bugs.length > 0 && `, bugs switched on: ${bugs.join(', ')}`;
   return html`${plan.workload} on ${plural(plan.nodes, 'node')} (${plan.system}, ${plan.cluster}),
     faults: ${faultNames(plan).join(', ') || 'none'}, seed ${plan.seed}${withBugs}.`;
+}
+
+/** A table that scrolls sideways where it must; columns from `numbersFrom` on hold numbers. */
+export function tableOf(
+  label: string,
+  head: readonly string[],
+  rows: readonly (readonly Part[])[],
+  numbersFrom = Infinity,
+): Markup {
+  const numeric = (column: number): string => (column >= numbersFrom ? 'n' : '');
+  const headings = head.map((text, i) => html`<th scope="col" class="${numeric(i)}">${text}</th>`);
+  const body = rows.map((row) => html`<tr>${row.map((cell, i) => html`<td class="${numeric(i)}">${cell}</td>`)}</tr>`);
+  return scrolling(label, html`<table><thead><tr>${headings}</tr></thead><tbody>${body}</tbody></table>`);
+}
+
+/** Content that is shown on request. */
+export function folded(summary: string, content: Part): Markup {
+  return html`<details><summary>${summary}</summary>${content}</details>`;
+}
+
+/** The outcome of an operation, in its word and color. */
+export function outcomeMark(outcome: OutcomeName): Markup {
+  return mark(outcome, { ok: 'ok', fail: 'failed', unknown: 'unknown', open: 'never ended' }[outcome]);
+}
+
+/** Shows a finding in the timeline, if it has operations. */
+export function jumpButton({ number, operations }: Finding): Markup | undefined {
+  if (operations.length === 0) return undefined;
+  return html`<button type="button" class="jump" data-anomaly="${number}">Show in timeline</button>`;
+}
+
+/** A time of the run: `0.428 s`. */
+export function seconds(ns: number, digits = 3): string {
+  return `${(ns / NS_PER_S).toFixed(digits)} s`;
 }

@@ -3,23 +3,22 @@ import type { LogFile } from '../../store/node-logs.js';
 import type { StoredPlan, StoredResults, StoredRun } from '../../store/schema.js';
 import { placeLines } from '../log-lines.js';
 import { spansOf } from '../spans.js';
-import { showCount, showMs } from '../../shared/text.js';
 import { troublesOf, verdictWords } from '../verdict.js';
-import { findingsSection } from './anomalies.js';
+import { decisiveFindings } from '../answer.js';
+import { checkersSection, findingsSection } from './anomalies.js';
+import { faultsSection } from './faults.js';
+import { findingsOf } from './finding.js';
+import { answerBlock } from './head.js';
+import { exercisedSection, nodesSection } from './nodes.js';
+import { progressFigure } from './progress.js';
+import { proofFigure } from './proof.js';
 import { html, Markup } from './escape.js';
-import {
-  latenciesSection,
-  exercisedSection,
-  faultsSection,
-  filesSection,
-  nodesSection,
-  planSection,
-} from './tables.js';
+import { latenciesSection, filesSection, planSection } from './tables.js';
 import { operationsOf } from './operations.js';
 import { packed, pageData } from './page-data.js';
 import { timelineSection } from './timeline.js';
 import { standalonePage } from './page.js';
-import { COPY_BUTTON, factTiles, link, listItems, planSentence, section } from './parts.js';
+import { link, listItems, planSentence, section } from './parts.js';
 
 /** A stored run: all that a report is made of. */
 export interface ReportInput {
@@ -51,9 +50,18 @@ export function renderHtml(input: ReportInput): string {
   const omitted = Object.fromEntries(logs.flatMap((log) => (log.omitted === 0 ? [] : [[log.source, log.omitted]])));
   const data = pageData(ops, operations, spans, results, { lines, omitted });
   const troubles = listItems(troublesOf(results));
-  const body = html`${head(input, operations.list.length)}<main>
-    ${troubles.length > 0 && section('troubles', 'Trouble around the run', html`<ul>${troubles}</ul>`)}
-    ${findingsSection(results, operations, { spans, nodes: data.nodes, log: lines }, { explanation, messages })}
+  const circumstances = { spans, nodes: data.nodes, log: lines };
+  const findings = findingsOf(results, operations, explanation);
+  const [simplest] = decisiveFindings(results);
+  const lead = simplest && findings.get(simplest);
+  const proof = results.kind === 'safety' && lead !== undefined ? proofFigure(lead, circumstances) : undefined;
+  const body = html`<header><a class="skip" href="#timeline">Skip to the timeline</a>
+    ${answerBlock(results, plan.command, lead, { explanation, messages })}
+    ${proof ?? progressFigure(operations.list, spans, results.kind === 'liveness' ? simplest : undefined)}
+    ${aboutRun(input)}${contents(lead !== undefined)}</header><main>
+    ${troubles.length > 0 && section('troubles', 'Warnings', html`<ul>${troubles}</ul>`)}
+    ${findingsSection(results, findings, lead, circumstances)}
+    ${checkersSection(results, findings)}
     ${timelineSection(data, undated)}
     ${latenciesSection(operations, results)}
     ${faultsSection(results)}
@@ -64,35 +72,27 @@ export function renderHtml(input: ReportInput): string {
     </main><footer>faultline ${run.version}. This page holds the whole history and needs no network.</footer>
     <script type="text/plain" id="data">${new Markup(packed(data))}</script>`;
   const title = `${verdictWords(results)} – ${plan.workload}, seed ${plan.seed}`;
-  return standalonePage({ title, body, script: 'report.js', styles: ['base.css'] });
+  return standalonePage({ title, body, script: 'report.js', styles: ['report.css'] });
 }
 
-function head({ results, plan, run, bugs = [] }: ReportInput, operations: number): Markup {
-  const bit = results.faults.filter(({ effect }) => effect?.observed === true).length;
-  const facts = factTiles([
-    [showCount(operations), 'operations'],
-    [showCount(results.operations.reduce((sum, { info }) => sum + info, 0)), 'of unknown outcome'],
-    [`${bit} of ${results.faults.length}`, 'faults with effect'],
-    [showCount(results.leaderChanges), 'leader changes'],
-    [showMs(results.durationMs), 'in all'],
-  ]);
+function aboutRun({ results, plan, run, bugs = [] }: ReportInput): Markup {
+  return html`<p class="meta">${planSentence(plan, bugs.length > 0 ? [] : plan.bugs)} Started ${run.started}.</p>
+    ${bugs.map(({ name, meaning }) => html`<p class="meta">The bug <b>${name}</b> is switched on: ${meaning}</p>`)}
+    ${results.endedEarly && endedEarly(results.endedEarly.event)}`;
+}
+
+function contents(hasFindings: boolean): Markup {
   const links = [
-    ['findings', 'Findings'],
-    ['timeline', 'Over time'],
+    ...(hasFindings ? [['findings', 'Findings'] as const] : []),
+    ['checkers', 'Checkers'],
+    ['timeline', 'Timeline'],
     ['latencies', 'Latencies'],
     ['faults', 'Faults'],
     ['nodes', 'Nodes'],
     ['plan', 'Plan'],
     ['files', 'Files'],
   ] as const;
-  return html`<header><div class="verdict ${results.verdict}">
-      <h1>${verdictWords(results)}</h1><p>${results.headline}</p>
-      <p class="meta">${planSentence(plan, bugs.length > 0 ? [] : plan.bugs)} Started ${run.started}.</p>
-      ${bugs.map(({ name, meaning }) => html`<p class="meta"><b>${name}</b> is switched on: ${meaning}</p>`)}
-      ${results.endedEarly && endedEarly(results.endedEarly.event)}
-      <p class="repeat">Run it again: <code id="command">${plan.command}</code> ${COPY_BUTTON}</p>
-    </div>${facts}
-    <nav aria-label="Parts of the report">${links.map(([id, words]) => link(`#${id}`, words))}</nav></header>`;
+  return html`<nav aria-label="Parts of the report">${links.map(([id, words]) => link(`#${id}`, words))}</nav>`;
 }
 
 function endedEarly(event: number): Markup {

@@ -1,0 +1,53 @@
+import { showCount, showMs } from '../../shared/text.js';
+import type { StoredFault, StoredResults } from '../../store/schema.js';
+import { groupBy } from '../group-by.js';
+import { html, type Markup, type Part } from './escape.js';
+import { folded, mark, section, tableOf } from './parts.js';
+
+/** The faults counted by kind, and each one with the evidence that it took effect and was healed. */
+export function faultsSection({ faults }: StoredResults): Markup {
+  if (faults.length === 0) return section('faults', 'Faults', html`<p>No fault was injected.</p>`);
+  const kinds = [...groupBy(faults, ({ nemesis, kind }) => `${nemesis} ${kind}`).values()];
+  const totals = [...kinds.map((group) => [nameOf(group[0]), ...counts(group)]), ['all faults', ...counts(faults)]];
+  const head = ['fault', 'nodes', 'in force', 'took effect', 'healed', 'evidence'];
+  return section(
+    'faults',
+    'Faults',
+    tableOf('Faults by kind', ['fault', 'injected', 'took effect', 'healed'], totals, 1),
+    folded('Each fault, with its time and evidence', tableOf('Faults', head, faults.map(row))),
+  );
+}
+
+function nameOf({ nemesis, kind }: StoredFault): Markup {
+  return html`<strong>${nemesis}</strong> ${kind}`;
+}
+
+function counts(faults: readonly StoredFault[]): readonly string[] {
+  const effective = faults.filter(({ effect }) => effect?.observed === true);
+  return [faults, effective, faults.filter(({ healed }) => healed?.observed === true)].map(({ length }) =>
+    showCount(length),
+  );
+}
+
+function row(fault: StoredFault): readonly Part[] {
+  const { targets, fromMs, toMs, by, appliedMs, effect, healed } = fault;
+  const time = (ms: number | null): string => (ms === null ? 'never ended' : `${(ms / 1000).toFixed(2)} s`);
+  const took = appliedMs && `in ${showMs(appliedMs[1] - appliedMs[0])}`;
+  const means = [by, took].filter((part) => part !== undefined).join(', ');
+  const evidence = Object.entries({ Applied: means, Effect: effect?.evidence, Healing: healed?.evidence }).flatMap(
+    ([name, text = '']) => (text === '' ? [] : html`<p><b>${name}:</b> ${text}</p>`),
+  );
+  return [
+    nameOf(fault),
+    targets.join(', '),
+    html`<span class="n">${time(fromMs)} – ${time(toMs)}</span>`,
+    observation(effect),
+    observation(healed),
+    evidence.length > 0 && folded('details', evidence),
+  ];
+}
+
+function observation(seen: StoredFault['effect']): Markup {
+  if (seen === undefined) return mark('unknown');
+  return seen.observed ? mark('ok', 'yes') : mark('unknown', 'not seen');
+}

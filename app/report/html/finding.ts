@@ -1,0 +1,51 @@
+import type { Operation } from '../../../src/history/op.js';
+import type { StoredAnomaly, StoredResults } from '../../store/schema.js';
+import { MOST_KEYS, parseExplained } from '../explain/explained.js';
+import { operationsAt, type Operations } from './operations.js';
+
+/** An anomaly, with what the report needs to show it. */
+export interface Finding {
+  readonly anomaly: StoredAnomaly;
+  /** Its position in the timeline's data. */
+  readonly number: number;
+  /** In order of invocation. */
+  readonly operations: readonly Operation[];
+  /** The operation with the wrong answer. Only violations of safety have one. */
+  readonly culprit: Operation | undefined;
+  /** The address of its explanation. */
+  readonly explanation: string | undefined;
+}
+
+export type Findings = ReadonlyMap<StoredAnomaly, Finding>;
+
+/** The findings of all checkers. `page` is the name of the explanation page, if there is one. */
+export function findingsOf(results: StoredResults, history: Operations, page: string | undefined): Findings {
+  const explained = parseExplained(results).slice(0, MOST_KEYS);
+  const blocked = new Set(explained.map((one) => one.operations.find(({ id }) => id === one.blocked)?.begin));
+  const findings = new Map<StoredAnomaly, Finding>();
+  for (const { judges, valid, anomalies } of results.checkers) {
+    const isViolation = judges === 'safety' && valid === false;
+    for (const anomaly of anomalies) {
+      const operations = operationsAt(history, anomaly).flatMap((position) => history.list[position] ?? []);
+      const culprit = isViolation ? wrongAnswer(operations, blocked) : undefined;
+      const key = anomaly.key ?? culprit?.invoke.key;
+      const position = isViolation ? explained.findIndex((one) => one.key === key) : -1;
+      const explanation = page === undefined || position < 0 ? undefined : `${page}#key=${position}`;
+      findings.set(anomaly, { anomaly, number: findings.size, operations, culprit, explanation });
+    }
+  }
+  return findings;
+}
+
+/** The operation that the checker could not fit into any order, or else the answer that completed the proof. */
+function wrongAnswer(operations: readonly Operation[], blocked: ReadonlySet<unknown>): Operation | undefined {
+  const answered = operations
+    .filter(({ completion }) => completion?.type === 'ok')
+    .sort((a, b) => (a.completion?.index ?? 0) - (b.completion?.index ?? 0));
+  // A plain write only echoes its argument, which cannot be wrong.
+  const isInformative = ({ invoke, completion }: Operation): boolean =>
+    typeof invoke.value === 'object' || invoke.value !== completion?.value;
+  return (
+    answered.findLast(({ invoke }) => blocked.has(invoke.index)) ?? answered.findLast(isInformative) ?? answered.at(-1)
+  );
+}

@@ -1,0 +1,48 @@
+import { VERDICT_LOOKS, type Answer } from '../../shared/answer.js';
+import { MAX_SENTENCE } from '../../shared/findings.js';
+import { clip, plural } from '../../shared/text.js';
+import type { StoredResults } from '../../store/schema.js';
+import { answerOf } from '../answer.js';
+import { troublesOf } from '../verdict.js';
+import { html, type Markup } from './escape.js';
+import type { Finding } from './finding.js';
+import { jumpButton, link } from './parts.js';
+import type { PagesBeside } from './tables.js';
+
+/** For results that have no advice of their own. A violation needs none: its first button is the next step. */
+const ADVICE: Readonly<Partial<Record<Answer['verdict'], string>>> = {
+  valid: 'One run tries one schedule of faults. To test more, run it again with --runs 20 or a longer --time.',
+  stuck: 'See what the nodes logged after the last success, and which state they ended in.',
+  unknown: 'See which checker could not decide and why, then run the test again.',
+};
+
+/** The top of the report: the verdict, what happened, and what to do next. `lead` is the finding that it is about. */
+export function answerBlock(
+  results: StoredResults,
+  command: string,
+  lead: Finding | undefined,
+  pages: PagesBeside,
+): Markup {
+  const { verdict, sentence, extent, cause, advice = ADVICE[verdict] } = answerOf(results);
+  const { mark, word } = VERDICT_LOOKS[verdict];
+  const badge = html`<span class="badge"><span aria-hidden="true">${mark} </span>${word}</span>`;
+  const troubles = troublesOf(results).length;
+  return html`<div class="answer ${results.verdict}"><h1>${badge} ${clip(sentence, MAX_SENTENCE)}</h1>
+    <p class="extent">${extent.join(' · ')}${troubles > 0 && [' · ', link('#troubles', plural(troubles, 'warning'))]}
+    </p>${cause !== undefined && html`<p id="cause"><b>Cause:</b> ${cause}</p>`}
+    ${advice !== undefined && html`<p id="advice"><b>Next:</b> ${advice}</p>`}
+    <div class="steps" role="group" aria-label="Next steps">${nextSteps(verdict, lead, pages)}
+      <button type="button" id="copy-command" title="${command}" hidden>Copy command to repeat</button></div>
+    <p id="copied" role="status"></p><pre id="command" hidden>${command}</pre></div>`;
+}
+
+/** The most useful step comes first. */
+function nextSteps(verdict: Answer['verdict'], lead: Finding | undefined, { messages }: PagesBeside): Markup {
+  const toMessages = messages !== undefined && link(messages, 'Messages');
+  const toTimeline = link('#timeline', 'Timeline and logs');
+  if (verdict === 'valid') return toTimeline;
+  if (verdict === 'unknown') return html`${link('#checkers', 'What is missing')}${toTimeline}`;
+  if (verdict === 'stuck') return html`${toTimeline}${link('#nodes', 'State of the nodes')}${toMessages}`;
+  return html`${lead?.explanation !== undefined && link(lead.explanation, 'Why this is wrong')}
+    ${(lead && jumpButton(lead)) ?? link('#findings', 'Read the finding')}${toMessages}`;
+}

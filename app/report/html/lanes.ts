@@ -1,0 +1,44 @@
+import { html, type Markup, type Part } from './escape.js';
+
+/** A stretch of a track, in fractions of its width. */
+export interface Stretch {
+  readonly from: number;
+  readonly to: number;
+}
+
+/**
+ * One row of a picture: a label, and shapes on a track. Labels are HTML and shapes are placed in percent, so the
+ * picture fits every width without a script and its text keeps its size. Screen readers get only the label.
+ */
+export function lane(kind: string, label: Part, ...shapes: readonly Part[]): Markup {
+  return html`<li class="lane ${kind}"><div class="label">${label}</div>${track(shapes)}</li>`;
+}
+
+/** A row of captions above or below the tracks. */
+export function axis(...captions: readonly Part[]): Markup {
+  return html`<div class="lane axis">${track(captions)}</div>`;
+}
+
+/** A bar in the middle of a track. */
+export function bar(kind: string, { from, to }: Stretch): Markup {
+  return html`<rect class="${kind}" x="${percent(from)}" width="${percent(to - from)}" y="20%" height="60%" rx="3"/>`;
+}
+
+/** A background as high as the track. */
+export function band(kind: string, { from, to }: Stretch): Markup {
+  return html`<rect class="${kind}" x="${percent(from)}" width="${percent(to - from)}" height="100%"/>`;
+}
+
+/** Text on a track, centered on `at` except at the track's ends. */
+export function caption(kind: string, at: number, text: string): Markup {
+  const anchor = at === 0 ? 'start' : at === 1 ? 'end' : 'middle';
+  return html`<text class="${kind}" x="${percent(at)}" y="50%" text-anchor="${anchor}">${text}</text>`;
+}
+
+function track(shapes: Part): Markup {
+  return html`<div class="track"><svg aria-hidden="true">${shapes}</svg></div>`;
+}
+
+function percent(fraction: number): string {
+  return `${(fraction * 100).toFixed(2)}%`;
+}

@@ -1,0 +1,57 @@
+import { isRecord } from '../../../src/history/is-record.js';
+import { plural, showCount, showValue } from '../../shared/text.js';
+import type { StoredResults } from '../../store/schema.js';
+import { html, type Markup } from './escape.js';
+import { folded, listItems, section, tableOf } from './parts.js';
+
+type Status = Readonly<Record<string, unknown>>;
+
+/** The last status of the nodes side by side, and the exits of their programs that no fault caused. */
+export function nodesSection({ nodes, leaderChanges }: StoredResults): Markup {
+  const exits = nodes.flatMap(({ name, unexpectedExits }) => unexpectedExits.map((exit) => `${name}: ${exit}`));
+  const silent = nodes.flatMap(({ name, status }) => (status === undefined ? name : []));
+  const statuses = nodes.map(({ status = {} }) => status);
+  const table = (title: string, rows: readonly string[][]): Markup | false =>
+    rows.length > 0 && tableOf(`Nodes: ${title}`, [title, ...nodes.map(({ name }) => name)], rows, 1);
+  const groups = namesIn(statuses, isRecord).map((name) =>
+    table(name, rowsOf(statuses.map(({ [name]: group }) => (isRecord(group) ? group : {})))),
+  );
+  const plain = statuses.map((status) =>
+    Object.fromEntries(Object.entries(status).filter(([, value]) => !isRecord(value))),
+  );
+  return section(
+    'nodes',
+    'Nodes',
+    html`<p>${plural(leaderChanges, 'change')} of leader.${exits.length === 0 && ' No unexpected exits.'}
+      ${silent.length > 0 && ` No status from ${silent.join(', ')}.`}</p>`,
+    exits.length > 0 && html`<h3>Unexpected exits</h3><ul>${listItems(exits)}</ul>`,
+    html`<div class="tables">${table('last status', rowsOf(plain))}${groups}</div>`,
+  );
+}
+
+/** Which of the events that the nodes count happened, and which never did. */
+export function exercisedSection({ exercised = {} }: StoredResults): Markup | undefined {
+  const counted = Object.entries(exercised);
+  if (counted.length === 0) return undefined;
+  const never = counted.flatMap(([name, count]) => (count === 0 ? [name] : []));
+  const rows = counted.filter(([, count]) => count > 0).map(([name, count]) => [name, showCount(count)]);
+  const intro = html`<p>${rows.length} of the ${plural(counted.length, 'kind')} of event that the nodes count were seen.
+    ${never.length > 0 && `Never seen: ${never.join(', ')}.`}</p>`;
+  const table = tableOf('What was exercised', ['event', 'times'], rows, 1);
+  return section('exercised', 'What was exercised', intro, folded('Totals over all nodes and restarts', table));
+}
+
+/** A row for each figure that is not zero at every node. */
+function rowsOf(statuses: readonly Status[]): readonly string[][] {
+  return namesIn(statuses, (value) => value !== 0).map((name) => [name, ...statuses.map((one) => show(one[name]))]);
+}
+
+function namesIn(statuses: readonly Status[], matches: (value: unknown) => boolean): readonly string[] {
+  return [...new Set(statuses.flatMap((status) => Object.keys(status).filter((name) => matches(status[name]))))];
+}
+
+function show(value: unknown): string {
+  if (value === undefined) return '–';
+  if (typeof value === 'number' && Number.isSafeInteger(value)) return showCount(value);
+  return typeof value === 'string' ? value : showValue(value);
+}

@@ -1,0 +1,75 @@
+import type { Key, Operation } from '../../../src/history/op.js';
+import { clip, showCount } from '../../shared/text.js';
+import { groupBy } from '../group-by.js';
+import type { Spans } from '../spans.js';
+import { html, type Markup } from './escape.js';
+import { axis, band, bar, caption, lane, type Stretch } from './lanes.js';
+import { nodeOf, outcomeOf } from './operations.js';
+import { seconds } from './parts.js';
+
+/** The run is drawn in this many slices, however long it is. */
+const SLICES = 160;
+const MAX_ROWS = 5;
+
+/**
+ * The whole run at a glance: when there were faults, a leader, and operations that succeeded. Operations have a row
+ * for each function; in a stuck run for each node and for the key that is stuck, with the time of the last success.
+ */
+export function progressFigure(
+  operations: readonly Operation[],
+  { faults, leaders, phases, end }: Spans,
+  stuck?: { readonly key?: Key },
+): Markup | undefined {
+  if (operations.length === 0 || end === 0) return undefined;
+  const final = phases.find(({ label }) => label === 'final');
+  const background = final && band('fold', { from: final.from / end, to: 1 });
+  const bars = (kind: string, times: readonly Stretch[]): readonly Markup[] =>
+    sliced(times, end).map((stretch) => bar(kind, stretch));
+  const row = (name: string, fact: string, shapes: readonly Markup[]): Markup =>
+    lane('', html`<b>${clip(name, 16)}</b> ${fact}`, background, shapes);
+  const until = (times: readonly Stretch[]): string =>
+    latest(times) >= end ? 'at the end' : `last at ${seconds(latest(times), 1)}`;
+  const groups: (readonly [string, readonly Operation[]])[] = [
+    ...groupBy(operations, (operation) => (stuck && nodeOf(operation)) ?? operation.invoke.f),
+  ];
+  if (stuck?.key !== undefined)
+    groups.push([`key ${stuck.key}`, operations.filter(({ invoke }) => invoke.key === stuck.key)]);
+  const rows = groups
+    .map(([name, group]) => ({ name, group, ok: completions(group, 'ok') }))
+    .sort((a, b) => latest(a.ok) - latest(b.ok))
+    .slice(0, MAX_ROWS)
+    .sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }))
+    .map(({ name, group, ok }) => {
+      const lastOk = ok.length === 0 ? 'never ok' : `last ok at ${seconds(latest(ok), 1)}`;
+      const shapes = ['fail', 'unknown', 'ok'].flatMap((outcome) => bars(outcome, completions(group, outcome)));
+      return row(name, stuck ? lastOk : `${showCount(ok.length)} of ${showCount(group.length)} ok`, shapes);
+    });
+  const ticks = [0, 0.25, 0.5, 0.75, 1].map((at) => caption(at % 1 === 0 ? '' : 'minor', at, seconds(at * end, 1)));
+  return html`<figure class="lanes progress"><ul aria-label="Progress of the run">
+      ${faults.length > 0 && row('faults', stuck ? until(faults) : showCount(faults.length), bars('fault', faults))}
+      ${leaders.length > 0 && row('leader', stuck ? until(leaders) : '', bars('leader', leaders))}${rows}</ul>
+    ${axis(ticks)}<figcaption>Green: some operations were ok. Grey: all failed. Amber: unknown.
+      ${final && `Shaded: after healing, from ${seconds(final.from, 1)}. `}
+      ${groups.length > rows.length && `The ${rows.length} of ${groups.length} rows whose last success came first.`}
+    </figcaption></figure>`;
+}
+
+function completions(operations: readonly Operation[], outcome: string): readonly Stretch[] {
+  return operations
+    .filter((operation) => outcomeOf(operation) === outcome)
+    .map(({ invoke, completion = invoke }) => ({ from: completion.time, to: completion.time }));
+}
+
+function latest(times: readonly Stretch[]): number {
+  return times.reduce((last, { to }) => Math.max(last, to), 0);
+}
+
+/** The slices of the run that the times touch, with neighbors joined. */
+function sliced(times: readonly Stretch[], end: number): readonly Stretch[] {
+  const slice = (time: number): number => Math.min(SLICES - 1, Math.floor((time / end) * SLICES));
+  const touched = new Array<boolean>(SLICES + 1).fill(false);
+  for (const { from, to } of times) touched.fill(true, slice(from), slice(to) + 1);
+  return touched.flatMap((isTouched, i) =>
+    isTouched && touched[i - 1] !== true ? { from: i / SLICES, to: touched.indexOf(false, i) / SLICES } : [],
+  );
+}

@@ -1,0 +1,110 @@
+import type { Operation } from '../../../src/history/op.js';
+import { NS_PER_MS } from '../../../src/time/clock.js';
+import { briefOf } from '../../shared/findings.js';
+import { clip, plural, showMs } from '../../shared/text.js';
+import { callText } from './call-text.js';
+import { html, type Markup, type Part } from './escape.js';
+import type { Finding } from './finding.js';
+import { foldTime, type Fold, type FoldedTime } from './folded-time.js';
+import { axis, band, bar, caption, lane, type Stretch } from './lanes.js';
+import { faultsDuring, type Circumstances } from './meanwhile.js';
+import { nodeOf, outcomeOf } from './operations.js';
+import { outcomeMark, seconds } from './parts.js';
+
+/** The more operations, the lower their rows and the shorter their labels: each layout fits a phone's first screen. */
+const DENSE = { name: 'dense', operations: 22, characters: 22, faults: 1 };
+const LAYOUTS = [
+  { name: 'roomy', operations: 4, characters: 56, faults: 2 },
+  { name: 'compact', operations: 9, characters: 34, faults: 2 },
+];
+/** The part of a track that a caption needs on a wide screen, and the smallest bar that can be seen. */
+const CAPTION_WIDTH = 0.18;
+const MIN_WIDTH = 0.006;
+
+/**
+ * The picture of a finding: a row for each of its operations, with a bar from invocation to completion, and the faults
+ * of that time. Undefined for a finding without operations.
+ */
+export function proofFigure(finding: Finding, circumstances: Circumstances): Markup | undefined {
+  const { anomaly, operations, culprit } = finding;
+  if (operations.length === 0) return undefined;
+  const layout = LAYOUTS.find((candidate) => operations.length <= candidate.operations) ?? DENSE;
+  const shown = abridged(finding, layout.operations);
+  const time = foldTime(shown);
+  const folds = time.folds.map((fold) => band('fold', fold));
+  const hasSeveralKeys = new Set(operations.map(({ invoke }) => invoke.key)).size > 1;
+  const rows = shown.map((operation) => {
+    const { key, process } = operation.invoke;
+    const isWrong = operation === culprit;
+    const outcome = outcomeOf(operation);
+    const prefix = hasSeveralKeys && key !== undefined ? `${clip(String(key), 8)}: ` : '';
+    const node = clip(nodeOf(operation) ?? `p${process}`, layout === DENSE ? 8 : 16);
+    const taken = prefix.length + node.length + (outcome === 'ok' ? 0 : 6);
+    const room = isWrong ? Math.max(34, layout.characters) : Math.max(8, layout.characters + 2 - taken);
+    const verdict = isWrong ? html`<b class="wrong-mark">✗ wrong answer</b>` : outcome !== 'ok' && outcomeMark(outcome);
+    const call = html`<code>${prefix}${callText(operation, room, briefOf(anomaly))}</code>`;
+    const label = html`<span class="node">${node}</span> ${call} ${verdict}
+      <span class="spoken">${spokenTimes(operation)}</span>`;
+    return lane(`operation ${isWrong ? 'wrong' : outcome}`, label, folds, operationBar(operation, time));
+  });
+  const faults = faultsDuring(operations, culprit, circumstances);
+  const faultRows = faults.slice(0, layout.faults).map(({ from, to, words }) => {
+    const left = Math.min(1 - MIN_WIDTH, time.placeOf(from));
+    const stretch = { from: left, to: Math.max(left + MIN_WIDTH, time.placeOf(to)) };
+    const label = html`fault: ${clip(words, 56)}<span class="spoken">, from ${seconds(from)} to ${seconds(to)}</span>`;
+    return lane('cause', label, folds, bar('fault', stretch));
+  });
+  const omitted = [
+    ...(operations.length > shown.length ? [plural(operations.length - shown.length, 'more operation')] : []),
+    ...(faults.length > faultRows.length ? [plural(faults.length - faultRows.length, 'more fault')] : []),
+  ];
+  const hasUnknown = shown.some((operation) => outcomeOf(operation) === 'unknown');
+  return html`<figure class="lanes proof ${layout.name}">${folds.length > 0 && axis(foldCaptions(time.folds))}
+    <ol aria-label="Operations in the order in which they began, then faults">${rows}${faultRows}</ol>
+    <figcaption>Time runs to the right, not to scale${folds.length > 0 && '; shaded gaps are folded'}.
+      ${hasUnknown && 'An operation with an unknown outcome may take effect later. '}
+      ${omitted.length > 0 && `The timeline has ${omitted.join(' and ')}.`}</figcaption></figure>`;
+}
+
+/** At most `limit` operations of a finding: the first, the last, and always the wrong one. */
+export function abridged({ operations, culprit }: Finding, limit: number): readonly Operation[] {
+  if (operations.length <= limit) return operations;
+  const half = Math.floor((limit - 1) / 2);
+  return operations.filter((operation, i) => i < half || i >= operations.length - half || operation === culprit);
+}
+
+function operationBar(operation: Operation, time: FoldedTime): Part {
+  const { invoke, completion } = operation;
+  const stretch = time.stretchOf(operation);
+  const width = stretch.to - stretch.from;
+  const events = `#${invoke.index}${completion === undefined ? '' : `–#${completion.index}`}`;
+  const text = width < 2 * CAPTION_WIDTH ? events : `at ${seconds(invoke.time)} · ${events}`;
+  return [
+    outcomeOf(operation) === 'unknown' && bar('later', { from: stretch.to, to: 1 }),
+    bar('call', stretch),
+    width >= CAPTION_WIDTH && caption('events', middle(stretch), text),
+  ];
+}
+
+/** Says how long the folds are: the longest first, then those for which there is still room. */
+function foldCaptions(folds: readonly Fold[]): readonly Markup[] {
+  const places: number[] = [];
+  return folds
+    .toSorted((a, b) => b.ns - a.ns)
+    .flatMap((fold, rank) => {
+      const at = middle(fold);
+      if (places.some((place) => Math.abs(place - at) < CAPTION_WIDTH)) return [];
+      places.push(at);
+      const anchor = at < 0.06 ? 0 : at > 0.94 ? 1 : at;
+      return caption(rank === 0 ? '' : 'minor', anchor, `+${showMs(fold.ns / NS_PER_MS)}`);
+    });
+}
+
+function spokenTimes({ invoke, completion }: Operation): string {
+  const end = completion === undefined ? 'never ended' : `ended at ${seconds(completion.time, 4)}`;
+  return `, began at ${seconds(invoke.time, 4)}, ${end}`;
+}
+
+function middle({ from, to }: Stretch): number {
+  return (from + to) / 2;
+}
