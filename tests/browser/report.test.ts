@@ -141,7 +141,9 @@ describe.skipIf(chromiumPath === undefined)(`the report in a browser${skipReason
       const matched = page.locator('#matched');
 
       // What was wrong, and what went on meanwhile, can be read without any script or click.
-      expect(await page.locator('.verdict').textContent()).toMatch(/(read|cas) \d+ .* (had replaced|had overwritten)/);
+      expect(await page.locator('#findings p').first().textContent()).toMatch(
+        /(read|cas) \d+ .* (had replaced|had overwritten)/,
+      );
       expect(await page.locator('.meanwhile').first().textContent()).toMatch(
         /Meanwhile \([\d.]+ s – [\d.]+ s\): .+ lead/,
       );

@@ -27,9 +27,9 @@ async function start(): Promise<void> {
     });
   }
   new ResizeObserver(() => view.changed()).observe(byId('stage'));
-  if (goTo(view, location.hash)) byId('timeline').scrollIntoView();
+  goTo(view, location.hash);
   window.addEventListener('hashchange', () => {
-    if (goTo(view, location.hash)) byId('timeline').scrollIntoView();
+    goTo(view, location.hash);
   });
   keepAddress(view);
   view.changed();

@@ -142,7 +142,7 @@ describe('renderHtml', () => {
   });
 
   it('has diagrams that are well-formed', () => {
-    const diagrams = page.match(/<svg class="spacetime"[\s\S]*?<\/svg>/g) ?? [];
+    const diagrams = page.match(/<figure class="lanes proof[\s\S]*?<\/figure>/g) ?? [];
     expect(diagrams).toHaveLength(2);
     for (const diagram of diagrams) expect(isWellFormed(diagram)).toBe(true);
   });

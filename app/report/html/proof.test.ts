@@ -1,0 +1,86 @@
+import { describe, expect, it } from 'vitest';
+import { runWithProof, staleRead, stuckRun } from '../testing/proofs.js';
+import { syntheticRun } from '../testing/synthetic-run.js';
+import { foldTime } from './folded-time.js';
+import { operationsOf } from './operations.js';
+import { renderHtml, type ReportInput } from './render.js';
+
+/** The text of a report's header, or of one of its sections. */
+function textOf(run: ReportInput, id?: string): string {
+  const pattern = id === undefined ? /<header>.*?<\/header>/s : new RegExp(`<section id="${id}">.*?</section>`, 's');
+  return (pattern.exec(renderHtml(run))?.[0] ?? '').replace(/(<[^>]*>|\s)+/g, ' ');
+}
+
+describe('the picture of a proof', () => {
+  it('marks the wrong answer and says how much time is folded', () => {
+    expect(textOf(staleRead())).toMatch(/\+995 ms n1 write 22 , .* n2 read → null ✗ wrong answer/);
+  });
+
+  it('blames a read from the future, not the later write', () => {
+    expect(
+      textOf(
+        runWithProof([
+          { f: 'read', result: 7 },
+          { f: 'write', value: 7 },
+        ]),
+      ),
+    ).toContain('read → 7 ✗');
+  });
+
+  it('keeps the order of events, and folds only idle time', () => {
+    const { list } = operationsOf(runWithProof([{ f: 'a', ms: 1500 }, { f: 'b' }, { f: 'c' }]).ops);
+    const time = foldTime(list);
+    const [a, b, c] = list.map((operation) => time.stretchOf(operation));
+    const places = [0, a?.from, b?.from, b?.to, a?.to, c?.from, c?.to, 1];
+    expect(places).toEqual([...new Set(places)].sort());
+    expect(time.folds).toEqual([{ from: a?.to, to: c?.from, ns: 500e6 }]);
+  });
+
+  it('keeps the element of a long list that the finding is about', () => {
+    const run = runWithProof([{ f: 'read', result: [...Array(900).keys()] }], { brief: 'Nobody added 450.' });
+    expect(textOf(run)).toMatch(/read → \[0,…,450,…,[\d,]*899\]/);
+  });
+
+  it('says how much of a huge proof it leaves out', () => {
+    const adds = Array.from({ length: 99 }, (_, value) => ({ f: 'add', value }));
+    expect(textOf(runWithProof([...adds, { f: 'read', result: 3 }]))).toMatch(/read → 3 ✗.* 80 more operations/);
+  });
+});
+
+describe('the report', () => {
+  it('leads with the simplest finding, and groups all by kind', () => {
+    const run = runWithProof([
+      { f: 'write', value: 1 },
+      { f: 'read', result: 2 },
+      { f: 'read', result: 3 },
+    ]);
+    const anomalies = [
+      [2, 3, 4, 5],
+      [6, 7],
+    ].map((ops, key) => ({ kind: 'stale-read', message: 'stale', ops, key }));
+    const results = { ...run.results, checkers: run.results.checkers.map((checker) => ({ ...checker, anomalies })) };
+    expect(textOf({ ...run, results }).match(/read → \d/g)).toEqual(['read → 3']);
+    expect(textOf({ ...run, results }, 'findings')).toContain('stale read: 2 keys');
+  });
+
+  it('says when each node of a stuck run last succeeded, and calls no answer wrong', () => {
+    expect(textOf(stuckRun())).toContain('n1 last ok at 1.0 s n2 last ok at 2.0 s n3 never ok');
+    expect(textOf(stuckRun(), 'findings')).not.toContain('✗');
+  });
+
+  it('has a column for each node, without rows of zeros', () => {
+    const run = staleRead();
+    const nodes = [0, 1].map((n) => ({
+      name: `n${n}`,
+      status: { counters: { won: 0, elections: n * 1200 } },
+      unexpectedExits: [],
+    }));
+    expect(textOf({ ...run, results: { ...run.results, nodes } }, 'nodes')).toMatch(
+      /counters n0 n1 elections 0 1,200 $/,
+    );
+  });
+
+  it('counts the faults by kind', () => {
+    expect(textOf(syntheticRun({ seed: 1, operations: 10 }), 'faults')).toContain('kill leader 1 0 0 all faults 2 1 1');
+  });
+});
