@@ -4,7 +4,7 @@ import { FaultlineError } from '../../../src/errors.js';
 import { html, Markup } from './escape.js';
 
 type Script = `${'report' | 'explain' | 'messages' | 'results'}.js`;
-type StyleSheet = `${'base' | 'report' | 'explain' | 'messages' | 'message-diagram' | 'results'}.css`;
+type StyleSheet = `${'base' | 'report' | 'explain' | 'messages' | 'message-diagram' | 'results' | 'navigation'}.css`;
 
 /** A file that build-browser.js makes from app/report/browser. */
 export type Asset = Script | StyleSheet;
