@@ -10,7 +10,7 @@ import { throughputChart } from './throughput.js';
 const run = syntheticRun({ seed: 4, operations: 20_000, hostile: '</svg><script>&' });
 
 /** The labels of both axes, with their positions. */
-const axesOf = (svg = ''): readonly string[] => svg.match(/<text x=[^>]*text-anchor[^>]*>[^<]*/g) ?? [];
+const axesOf = (svg: string): readonly string[] => svg.match(/<text x=[^>]*text-anchor[^>]*>[^<]*/g) ?? [];
 
 describe.each([
   ['latency', latencyChart],
@@ -33,17 +33,6 @@ describe.each([
     expect(isWellFormed(chart([]))).toBe(true);
     expect(chart([])).not.toMatch(/NaN|Infinity/);
   });
-});
-
-it.each([
-  ['latency', latencyChart],
-  ['throughput', throughputChart],
-  ['clock', (ops: readonly Op[], others?: readonly (readonly Op[])[]) => clockChart(ops, undefined, others)],
-])('compared %s charts have the same axes', (_name, chart) => {
-  const long = syntheticRun({ seed: 1, operations: 100, clocks: true }).ops;
-  const fast = syntheticRun({ seed: 2, operations: 3000, clocks: true }).ops.filter(({ time }) => time < 5e9);
-  expect(axesOf(chart(long))).not.toEqual(axesOf(chart(fast)));
-  expect(axesOf(chart(long, [fast]))).toEqual(axesOf(chart(fast, [long])));
 });
 
 describe('the throughput chart', () => {

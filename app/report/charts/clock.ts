@@ -13,7 +13,6 @@ import {
   seriesClass,
   SIZE,
   svgText,
-  type ComparedWith,
   type Frame,
 } from './frame.js';
 
@@ -56,11 +55,7 @@ interface Reading {
  * logarithmic from there. SVG text; undefined of a history that does not tell. A line breaks off where its node gave no
  * answer.
  */
-export function clockChart(
-  ops: readonly Op[],
-  traits?: TraitsByNemesis,
-  others: ComparedWith = [],
-): string | undefined {
+export function clockChart(ops: readonly Op[], traits?: TraitsByNemesis): string | undefined {
   const readings = readingsOf(ops);
   if (readings.size === 0) return undefined;
   const spans = spansOf(ops, traits);
@@ -74,16 +69,12 @@ export function clockChart(
       shaded: 'a clock fault in force',
     },
     { ...spans, faults },
-    others,
   );
-  const y = scaleFor(
-    chart,
-    [readings, ...others.map(readingsOf)].flatMap((byNode) => [...byNode.values()].flat()),
-  );
+  const y = scaleFor(chart, [...readings.values()].flat());
   drawScale(chart, y);
   nameFaults(chart, faults);
   [...readings.values()].forEach((nodeReadings, i) =>
-    drawPath(chart.svg, `series ${seriesClass(i)}`, lineOf({ ...chart, end: spans.end }, y, nodeReadings)),
+    drawPath(chart.svg, `series ${seriesClass(i)}`, lineOf(chart, y, nodeReadings)),
   );
   drawTags(chart, y, readings, faults);
   legend(chart, [...readings.keys()]);

@@ -1,5 +1,4 @@
 import { D3Node, type ContinuousScale, type SvgSelection } from 'd3-node';
-import type { Op } from '../../../src/history/op.js';
 import { NS_PER_S } from '../../../src/time/clock.js';
 import type { Spans } from '../spans.js';
 
@@ -70,7 +69,6 @@ export interface Frame {
   readonly node: D3Node;
   /** Nanoseconds to pixels. */
   readonly x: ContinuousScale;
-  /** The end of the time axis, which is that of the longest compared run. */
   readonly end: number;
 }
 
@@ -89,17 +87,10 @@ export interface LegendEntry {
   readonly sample: (x: number, y: number) => void;
 }
 
-/** The histories of other runs. Charts that name each other's history get the same axes, so they can be compared. */
-export type ComparedWith = readonly (readonly Op[])[];
-
 /** Begins a chart: title, time axis in seconds, and a band for each fault in force. */
-export function frame(
-  { title, description, shaded = 'a fault in force' }: FrameText,
-  spans: Spans,
-  others: ComparedWith,
-): Frame {
+export function frame({ title, description, shaded = 'a fault in force' }: FrameText, spans: Spans): Frame {
   const node = new D3Node();
-  const end = Math.max(spans.end, 1, ...others.map((ops) => ops.at(-1)?.time ?? 0));
+  const end = Math.max(spans.end, 1);
   const svg = node.createSVG(SIZE.width, SIZE.height, {
     viewBox: `0 0 ${SIZE.width} ${SIZE.height}`,
     role: 'img',

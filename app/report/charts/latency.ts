@@ -3,17 +3,7 @@ import type { Op } from '../../../src/history/op.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { spansOf } from '../spans.js';
 import { completedOps, OUTCOME_WORDS, OUTCOMES, type Completed, type Outcome } from './completed.js';
-import {
-  drawPath,
-  lineEntry,
-  drawGrid,
-  drawLegend,
-  frame,
-  SIZE,
-  svgText,
-  type ComparedWith,
-  type Frame,
-} from './frame.js';
+import { drawPath, lineEntry, drawGrid, drawLegend, frame, SIZE, svgText, type Frame } from './frame.js';
 
 /** Side of a cell in pixels: points within one cell are drawn once, so that a chart of any history stays small. */
 const CELL = 5;
@@ -29,14 +19,13 @@ const ENOUGH = 10;
  * percentile of each 60th of the run. SVG text. Points are gathered in cells (darker: more of them); none is left out,
  * so the slowest is always seen.
  */
-export function latencyChart(ops: readonly Op[], others: ComparedWith = []): string {
+export function latencyChart(ops: readonly Op[]): string {
   const completed = completedOps(ops);
   const chart = frame(
-    { title: 'Latency', description: 'Latency of each operation over the time it began, on a log scale.' },
+    { title: 'Latency', description: 'Latency of each operation over the time it was asked, on a log scale.' },
     spansOf(ops),
-    others,
   );
-  const latencies = [completed, ...others.map(completedOps)].flat().map(latencyMs);
+  const latencies = completed.map(latencyMs);
   const top = latencies.reduce((most, ms) => Math.max(most, ms), 1);
   const bottom = latencies.reduce((least, ms) => Math.min(least, ms), top / 10);
   const y = chart.node.d3

@@ -1,29 +1,30 @@
 import type { Op } from '../../../src/history/op.js';
 import { NS_PER_S } from '../../../src/time/clock.js';
-import { spansOf, type Spans } from '../spans.js';
+import { spansOf } from '../spans.js';
 import { showCount } from '../../shared/text.js';
 import { completedOps, OUTCOME_WORDS, OUTCOMES, type Completed, type Outcome } from './completed.js';
 import { peakAbove, topWithoutBurst } from './burst.js';
-import { draw, drawPath, lineEntry, drawGrid, drawLegend, frame, SIZE, svgText, type ComparedWith } from './frame.js';
+import { draw, drawPath, lineEntry, drawGrid, drawLegend, frame, SIZE, svgText } from './frame.js';
 
 /** A run is cut into windows of such a length, nanoseconds: the first that gives no more than 160. */
 const WINDOWS_NS = [0.1, 0.25, 0.5, 1, 2, 5, 10, 30, 60, 300, 600, 3600].map((seconds) => seconds * NS_PER_S);
 const MOST_WINDOWS = 160;
 
 /** Operations completed per second over time, by outcome. SVG text. */
-export function throughputChart(ops: readonly Op[], others: ComparedWith = []): string {
+export function throughputChart(ops: readonly Op[]): string {
   const spans = spansOf(ops);
   const chart = frame(
     { title: 'Throughput', description: 'Operations completed per second over time, by outcome.' },
     spans,
-    others,
   );
   const windowNs = WINDOWS_NS.find((length) => chart.end / length <= MOST_WINDOWS) ?? chart.end / MOST_WINDOWS;
-  const { series, top } = throughputOf(ops, spans, windowNs);
-  const sharedTop = Math.max(top, ...others.map((other) => throughputOf(other, spansOf(other), windowNs).top));
+  const completed = completedOps(ops);
+  const series = OUTCOMES.map((outcome) => ratesOf(completed, outcome, windowNs, chart.end));
+  const healing = spans.phases.find(({ label }) => label === 'heal')?.from ?? Infinity;
+  const top = topWithoutBurst(series, Math.floor(healing / windowNs));
   const y = chart.node.d3
     .scaleLinear()
-    .domain([0, sharedTop * 1.05])
+    .domain([0, top * 1.05])
     .nice()
     .range([SIZE.height - SIZE.bottom, SIZE.top]);
   drawGrid(
@@ -38,7 +39,7 @@ export function throughputChart(ops: readonly Op[], others: ComparedWith = []): 
     const points = [...perSecond, perSecond.at(-1) ?? 0].map(
       (rate, i) =>
         [
-          Math.round(chart.x(Math.min(i * windowNs, spans.end)) * 10) / 10,
+          Math.round(chart.x(Math.min(i * windowNs, chart.end)) * 10) / 10,
           Math.round(y(Math.min(rate, ceiling)) * 10) / 10,
         ] as const,
     );
@@ -46,7 +47,7 @@ export function throughputChart(ops: readonly Op[], others: ComparedWith = []): 
   }
   const peak = peakAbove(series, ceiling);
   if (peak !== undefined) {
-    const x = chart.x(Math.min((peak.window + 0.5) * windowNs, spans.end));
+    const x = chart.x(Math.min((peak.window + 0.5) * windowNs, chart.end));
     const text = `${showCount(peak.rate)}/s after healing`;
     const onLeft = x > SIZE.width / 2;
     const place = { x: (onLeft ? x + 3 : x - 3).toFixed(1), y: SIZE.top - 5, 'text-anchor': onLeft ? 'end' : 'start' };
@@ -55,18 +56,6 @@ export function throughputChart(ops: readonly Op[], others: ComparedWith = []): 
   const entries = OUTCOMES.map((outcome) => lineEntry(chart.svg, OUTCOME_WORDS[outcome], `line ${outcome}`));
   drawLegend(chart.svg, entries);
   return svgText(chart);
-}
-
-/** The rates of each outcome, and the highest one that the scale must hold. */
-function throughputOf(
-  ops: readonly Op[],
-  { phases, end }: Spans,
-  windowNs: number,
-): { readonly series: readonly (readonly number[])[]; readonly top: number } {
-  const completed = completedOps(ops);
-  const series = OUTCOMES.map((outcome) => ratesOf(completed, outcome, windowNs, end));
-  const healing = phases.find(({ label }) => label === 'heal')?.from ?? Infinity;
-  return { series, top: topWithoutBurst(series, Math.floor(healing / windowNs)) };
 }
 
 /** The last window may be short: its rate is of the time that it has, if that is enough to tell. */
