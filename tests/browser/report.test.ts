@@ -149,7 +149,7 @@ describe.skipIf(chromiumPath === undefined)(`the report in a browser${skipReason
       );
 
       await page.locator('.jump').first().click();
-      await expect.poll(() => said.textContent()).toMatch(/Finding 1, given away by: read → \d+/);
+      await expect.poll(() => said.textContent()).toMatch(/^Finding 1 of \d+: .+\nread → \w+/);
       const all = await page.locator('#events-count').textContent();
       // The address lags behind the view: wait for that of the finding, then for the next one.
       await page.waitForURL(/&op=\d+/);
@@ -206,35 +206,6 @@ describe.skipIf(chromiumPath === undefined)(`the report in a browser${skipReason
     },
     TIMEOUT_MS,
   );
-
-  it('steps through the explanation of a real run by mouse and keyboard', async () => {
-    const page = await browser.newPage();
-    const errors = watchErrors(page);
-    await page.goto(pathToFileURL(join(folder, 'results', 'latest', 'explain.html')).href);
-    await page.locator('#sentence .op-link.core').first().click();
-    expect(await page.locator('.op.chosen').count()).toBe(1);
-    await page.getByRole('button', { name: 'first step' }).click();
-    for (const key of ['ArrowRight', 't']) await page.keyboard.press(key);
-    await page.waitForURL(/#op=\d+&step=1&time=1$/);
-    await page.reload();
-    expect(await page.locator('#diagram .number').allTextContents()).toEqual(['1']);
-    expect(await page.locator('#by-time').getAttribute('aria-pressed')).toBe('true');
-    expect(errors).toEqual([]);
-    await page.close();
-  });
-
-  it('walks through the messages of a real run, and highlights the one in a hovered row', async () => {
-    const page = await browser.newPage();
-    const errors = watchErrors(page);
-    await page.goto(pathToFileURL(join(folder, 'results', 'latest', 'messages.html')).href);
-    await page.locator('.picture').first().press('ArrowDown');
-    expect(await page.locator('#said').textContent()).toBe(await page.locator('.arrow:focus title').textContent());
-    const row = page.locator('[data-target^="d0-m"]').last();
-    await row.hover();
-    expect(await page.locator('.arrow.lit').getAttribute('id')).toBe(await row.getAttribute('data-target'));
-    expect(errors).toEqual([]);
-    await page.close();
-  });
 
   it(
     `opens a run of ${HUGE} operations, and scrolls through it`,

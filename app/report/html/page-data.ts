@@ -2,6 +2,8 @@ import { deflateSync } from 'node:zlib';
 import type { Op } from '../../../src/history/op.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import type { StoredResults } from '../../store/schema.js';
+import { briefOf, simplestFirst } from '../../shared/findings.js';
+import { decisiveFindings } from '../answer.js';
 import type { LogLine } from '../log-lines.js';
 import { clocksNote } from '../notes.js';
 import { NODE_STATES, stateUnder, type Spans } from '../spans.js';
@@ -47,9 +49,7 @@ export function pageData(
     argument: list.map(({ invoke }) => strings.id(invoke.value === null ? '' : showValue(invoke.value, VALUE_CHARS))),
     result: list.map((operation) => strings.id(resultOf(operation, VALUE_CHARS))),
     tracks: tracksOf(spans, nodes),
-    anomalies: results.checkers.flatMap(({ anomalies }) =>
-      anomalies.map((anomaly) => operationsAt(operations, anomaly)),
-    ),
+    ...findingsOf(results, operations),
     clocks: clockLines(ops),
     log,
     strings: strings.list,
@@ -74,6 +74,17 @@ class Strings {
     this.#ids.set(text, this.list.length);
     return this.list.push(text) - 1;
   }
+}
+
+/** The findings that decided the verdict come first, so the first is the one in the headline. */
+function findingsOf(results: StoredResults, operations: Operations): Pick<RunData, 'anomalies' | 'findings'> {
+  const all = results.checkers.flatMap(({ anomalies }) => anomalies);
+  const numbers = new Map(all.map((anomaly, n) => [anomaly, n]));
+  const anomalies = all.map((anomaly) => operationsAt(operations, anomaly));
+  const findings = [...new Set([...decisiveFindings(results), ...simplestFirst(all)])]
+    .map((anomaly) => ({ anomaly: numbers.get(anomaly) ?? 0, brief: briefOf(anomaly) }))
+    .filter(({ anomaly }) => anomalies[anomaly]?.length !== 0);
+  return { anomalies, findings };
 }
 
 function tracksOf(spans: Spans, nodes: readonly string[]): readonly Track[] {

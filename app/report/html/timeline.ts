@@ -1,6 +1,6 @@
 import type { PlacedLines } from '../log-lines.js';
 import { plural } from '../../shared/text.js';
-import type { RunData, ClockLine } from '../browser/viewer/format.js';
+import { OUTCOME_LABELS, type RunData, type ClockLine } from '../browser/viewer/format.js';
 import { html, type Markup } from './escape.js';
 import { OUTCOME_NAMES } from './operations.js';
 
@@ -10,30 +10,31 @@ const KEYS_OFFERED = 500;
 /** So many lines are shown of a log that does not say when; the file has them all. */
 const UNDATED_SHOWN = 200;
 
-const LATENCY_KEY = html`<span><b class="ok">■</b> ok</span><span><b class="fail">▲</b> fail</span>
+const LATENCY_KEY = html`<span><b class="ok">■</b> ok</span><span><b class="fail">▲</b> failed</span>
   <span><b class="unknown">◆</b> unknown</span><span><i class="line"></i>median</span>
-  <span><i class="line dashed"></i>99th percentile, of those that succeeded</span>`;
-const THROUGHPUT_KEY = html`<span><i class="line ok"></i>ok</span><span><i class="line fail dashed"></i>fail</span>
+  <span><i class="line dashed"></i>99th percentile of ok operations</span>`;
+const THROUGHPUT_KEY = html`<span><i class="line ok"></i>ok</span><span><i class="line fail dashed"></i>failed</span>
   <span><i class="line unknown dotted"></i>unknown</span>`;
 
 /** The place of the charts and of the list of events: the viewer (app/report/browser) fills it. */
 export function timelineSection(data: RunData, undated: PlacedLines['undated']): Markup {
   return html`<section id="timeline"><h2>The run over time</h2>${controls(data)}
     <div class="stage" id="stage">
-      <canvas id="overview" role="img" aria-label="The whole run, with the part that is seen below marked"></canvas>
+      <canvas id="overview" role="img" aria-label="The whole run, with a frame around the visible range"></canvas>
       <canvas id="timeline-canvas" tabindex="0" role="application"
         aria-label="Timeline of ${data.invoke.length} operations, with phases, leaders, faults and nodes above"
         aria-describedby="timeline-keys"></canvas>
       ${chart('latency', 'Latency', LATENCY_KEY)}
-      ${chart('availability', 'Succeeded, of the operations that began at a time')}
-      ${chart('throughput', 'Completed a second', THROUGHPUT_KEY)}
+      ${chart('availability', 'Share of operations that were ok, by start time')}
+      ${chart('throughput', 'Completed per second', THROUGHPUT_KEY)}
       ${data.clocks.length > 0 && clockChart(data.clocks)}
       <div id="tip" hidden></div></div>
-    <p class="note" id="timeline-keys">Drag to move, double-click or Ctrl and wheel to zoom, click an operation for its
-      words. Keys in the timeline: ← → move, + − zoom, 0 whole run, n and p next and previous operation, a next finding,
-      Esc clears. The address of this page follows what you look at: a link to it shows the same.</p>
+    <p class="note" id="timeline-keys">Drag to select a time range. To pan, drag with Shift, or drag the time axis or
+      the frame in the overview. Ctrl + wheel or a pinch zooms. Keys in the timeline: ← → pan, + − zoom, 0 whole run,
+      n / p next and previous operation, a / A next and previous finding, f fold or unfold its proof, Esc clear.
+      The page's address keeps the view, so you can share it.</p>
     <p id="said" role="status"></p>${eventList(data)}${undated.map(undatedLog)}
-    <noscript><p>The charts and the list of events need the script in this page; everything else stands without it.</p>
+    <noscript><p>The charts and the list of events need JavaScript; the rest of the page works without it.</p>
     </noscript></section>`;
 }
 
@@ -42,30 +43,31 @@ function controls(data: RunData): Markup {
     [...new Set(ids)]
       .flatMap((id) => data.strings[id] ?? [])
       .sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
-  const options = (values: readonly string[]): Markup =>
-    html`<option value="">all</option>${values.map((value) => html`<option value="${value}">${value}</option>`)}`;
+  const options = (values: readonly string[], labels = values): Markup =>
+    html`<option value="">all</option>${values.map((value, n) => html`<option value="${value}">${labels[n]}</option>`)}`;
   const keys = names(data.key).slice(0, KEYS_OFFERED);
   return html`<div class="controls">
-    <label>search<input id="filter-words" type="search" autocomplete="off" placeholder="value, error, node, #event">
+    <label>search<input id="filter-words" type="search" autocomplete="off" placeholder="value, error, log, #event">
     </label>
     <label>operation<select id="filter-f">${options(names(data.f))}</select></label>
-    <label>outcome<select id="filter-outcome">${options(OUTCOME_NAMES)}</select></label>
+    <label>outcome<select id="filter-outcome">${options(OUTCOME_NAMES, OUTCOME_LABELS)}</select></label>
     <label>key<input id="filter-key" list="keys" autocomplete="off" placeholder="all"></label>
     <datalist id="keys">${keys.map((key) => html`<option value="${key}"></option>`)}</datalist>
     <label>process<input id="filter-process" inputmode="numeric" autocomplete="off" placeholder="all"></label>
     <label>rows by<select id="group-by"><option value="client">client</option><option value="key">key</option>
       <option value="node">node</option></select></label>
-    <span class="buttons"><button type="button" id="zoom-in">Zoom in</button>
-      <button type="button" id="zoom-out">Zoom out</button><button type="button" id="zoom-all">Whole run</button></span>
-    <span class="meta" id="matched" role="status"></span></div>
+    <span class="buttons" id="timeline-buttons"><button type="button" id="zoom-in">Zoom in</button>
+      <button type="button" id="zoom-out">Zoom out</button><button type="button" id="zoom-all">Whole run</button>
+      ${data.findings.length > 0 && html`<button type="button" id="next-finding">Next finding</button>`}</span></div>
+    <p class="meta" id="matched" role="status"></p>
     <div class="key">${OUTCOME_NAMES.map((name) => html`<span><i class="${name}"></i>${OUTCOME_KEYS[name]}</span>`)}
-      <span><b class="bad">▼</b> named by a finding</span><span><i class="leads"></i>leads</span></div>`;
+      <span><b class="bad">▼</b> part of a finding</span><span><i class="leads"></i>leader</span></div>`;
 }
 
 const OUTCOME_KEYS: Readonly<Record<(typeof OUTCOME_NAMES)[number], string>> = {
   ok: 'ok',
-  fail: 'fail: certainly no effect',
-  unknown: 'unknown: may take effect later too',
+  fail: 'failed: no effect',
+  unknown: 'unknown: may take effect',
   open: 'never completed',
 };
 
@@ -76,7 +78,7 @@ function chart(name: string, title: string, key?: Markup): Markup {
 
 function eventList({ log }: RunData): Markup {
   const omitted = Object.entries(log.omitted).map(([source, lines]) => `${lines} of ${source}`);
-  const note = html`<p class="note">Lines of long logs that are only in the files: ${omitted.join(', ')}.</p>`;
+  const note = html`<p class="note">Log lines left out here (see the log files): ${omitted.join(', ')}.</p>`;
   return html`<div class="chart-head"><h3 id="events-head">Events and logs, in order of time</h3>
     <label><input type="checkbox" id="show-operations" checked> operations</label>
     <label><input type="checkbox" id="show-faults" checked> faults, leaders, phases</label>
@@ -93,7 +95,7 @@ function undatedLog({ source, lines }: PlacedLines['undated'][number]): Markup {
       ? `the last ${shown.length} of ${plural(lines.length, 'line')}`
       : plural(lines.length, 'line');
   return html`<details class="note">
-    <summary>The log of ${source} tells no times: ${which}, in the order of the file</summary>
+    <summary>The log of ${source} has no timestamps: ${which}, in the order of the file</summary>
     <pre>${shown.join('\n')}</pre></details>`;
 }
 

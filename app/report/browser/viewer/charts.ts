@@ -2,7 +2,7 @@ import { availabilityPanel, drawOverview, throughputPanel } from './rates.js';
 import { byId } from '../dom.js';
 import { clocksPanel } from './clocks.js';
 import { latencyPanel } from './latency.js';
-import { plotOf, readColors, type Colors, type Hit, type Panel, type Plot } from './plot.js';
+import { readColors, timeScale, wholeRun, type Colors, type Hit, type Panel, type Plot } from './plot.js';
 import { timelinePanel } from './timeline.js';
 import type { View } from './view.js';
 
@@ -44,16 +44,17 @@ export class Charts {
       const plot = this.#prepared(canvas, panel.height(this.#view), this.#view);
       if (plot !== undefined) panel.draw(plot);
     }
-    const { run, matches, arrangement, from, to } = this.#view;
+    const { run, matches, arrangement, tracks, brush, from, to } = this.#view;
     const whole = this.#prepared(this.overview, 34, {
       run,
       matches,
       arrangement,
       selected: -1,
-      anomaly: -1,
+      finding: undefined,
+      tracks,
+      brush,
       cursor: undefined,
-      from: 0,
-      to: run.end,
+      ...wholeRun(run),
     });
     if (whole !== undefined) drawOverview(whole, { from, to });
   }
@@ -68,7 +69,14 @@ export class Charts {
     const pen = canvas.getContext('2d');
     return pen === null || canvas.clientWidth === 0
       ? undefined
-      : plotOf(pen, this.#colors, seen, canvas.clientWidth, height);
+      : {
+          pen,
+          colors: this.#colors,
+          view: seen,
+          width: canvas.clientWidth,
+          height,
+          ...timeScale(seen, canvas.clientWidth),
+        };
   }
 
   /** Gives the canvas its size, in the screen's own pixels, and a clean ground. */

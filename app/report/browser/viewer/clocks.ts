@@ -1,5 +1,5 @@
 import type { ClockLine } from './format.js';
-import { drawLevel, drawLine, drawOnGrid, LEFT, type Hit, type Panel, type Plot } from './plot.js';
+import { drawLevel, drawLine, drawOnGrid, type Hit, type Panel, type Plot } from './plot.js';
 import type { View } from './view.js';
 
 const HEIGHT = 130;
@@ -55,7 +55,7 @@ function drawClock(plot: Plot, { points }: ClockLine, n: number, y: (ms: number)
 }
 
 function at(x: number, plot: Plot, clocks: readonly ClockLine[]): Hit | undefined {
-  if (x < LEFT) return undefined;
+  if (x < plot.left) return undefined;
   const time = plot.time(x);
   const words = clocks.map(({ node, points }) => {
     const offset = points.findLast(([when]) => when <= time)?.[1] ?? null;

@@ -1,6 +1,7 @@
+import { plural, showCount } from '../../../shared/text.js';
 import { byId } from '../dom.js';
 import { NO_FILTER, type Filter } from './filter.js';
-import { describe, textOf } from './load.js';
+import { describe, textOf, type Finding } from './load.js';
 import { GROUPINGS } from './rows.js';
 import type { View } from './view.js';
 
@@ -21,9 +22,15 @@ export function connectControls(view: View): void {
   );
   byId('zoom-in').addEventListener('click', () => view.zoom(0.5));
   byId('zoom-out').addEventListener('click', () => view.zoom(2));
-  byId('zoom-all').addEventListener('click', () => view.show(0, view.run.end));
+  byId('zoom-all').addEventListener('click', () => showWholeRun(view));
   for (const button of document.querySelectorAll<HTMLElement>('.jump'))
-    button.addEventListener('click', () => jumpTo(view, Number(button.dataset['anomaly'])));
+    button.addEventListener('click', () =>
+      jumpTo(
+        view,
+        view.run.findings.find(({ anomaly }) => anomaly === Number(button.dataset['anomaly'])),
+      ),
+    );
+  document.getElementById('next-finding')?.addEventListener('click', () => stepFinding(view, 1));
   byId('timeline-canvas').addEventListener('keydown', (event) => {
     const act = event.ctrlKey || event.metaKey || event.altKey ? undefined : KEYS[event.key];
     if (act === undefined) return;
@@ -38,49 +45,57 @@ const KEYS: Readonly<Record<string, (view: View) => void>> = {
   '+': (view) => view.zoom(0.5),
   '=': (view) => view.zoom(0.5),
   '-': (view) => view.zoom(2),
-  '0': (view) => view.show(0, view.run.end),
-  Home: (view) => view.show(0, view.to - view.from),
-  End: (view) => view.show(view.run.end - (view.to - view.from), view.run.end),
+  '0': (view) => showWholeRun(view),
+  Home: (view) => view.move(-Infinity),
+  End: (view) => view.move(Infinity),
   n: (view) => view.step(1),
   p: (view) => view.step(-1),
-  a: (view) => jumpTo(view, (view.anomaly + 1) % Math.max(1, view.run.anomalies.length)),
+  a: (view) => stepFinding(view, 1),
+  A: (view) => stepFinding(view, -1),
+  f: (view) => view.toggleFolds(),
   Escape: (view) => {
-    view.anomaly = -1;
+    view.leaveFinding();
     view.select(-1);
   },
 };
 
+function showWholeRun(view: View): void {
+  view.leaveFinding();
+  view.show(0, view.run.end);
+}
+
+/** Goes to the next or the previous finding, and wraps around at the ends. */
+function stepFinding(view: View, direction: 1 | -1): void {
+  const { findings } = view.run;
+  const next = view.finding === undefined ? Math.min(0, direction) : view.finding.number - 1 + direction;
+  jumpTo(view, findings.at(next % findings.length));
+}
+
+/** Scrolls past the filter fields, which fill half the screen of a phone. */
+export function scrollToTimeline(): void {
+  byId('timeline-buttons').scrollIntoView();
+}
+
 /** Shows a finding's operations among those of their key. */
-function jumpTo(view: View, number: number): void {
-  if ((view.run.anomalies[number]?.length ?? 0) === 0) return;
-  const keys = new Set((view.run.anomalies[number] ?? []).map((i) => textOf(view.run, view.run.key[i])));
+function jumpTo(view: View, finding: Finding | undefined): void {
+  if (finding === undefined) return;
+  const keys = new Set(finding.operations.map((i) => textOf(view.run, view.run.key[i])));
   const filter = { ...NO_FILTER, key: keys.size === 1 ? ([...keys][0] ?? '') : '' };
   writeFilter(filter);
   view.setFilter(filter);
-  view.showAnomaly(number);
-  byId('timeline').scrollIntoView();
+  view.showFinding(finding);
+  scrollToTimeline();
   byId('timeline-canvas').focus({ preventScroll: true });
 }
 
 /** Tells what is chosen and how much matches. */
 export function tellState(view: View): void {
-  const { run, selected, anomaly, matched, arrangement, note } = view;
-  const finding =
-    anomaly >= 0 && run.anomalies[anomaly]?.includes(selected) === true
-      ? `Finding ${anomaly + 1}, given away by: `
-      : '';
-  setText('said', selected >= 0 ? `${finding}${inTwoLines(describe(run, selected))}` : note);
-  const rows =
-    arrangement.more === 0 ? '' : `; ${arrangement.more} more rows are not drawn: filter for what you look for`;
-  const total = `${run.total.toLocaleString('en')} operations`;
-  const count = matched === run.total ? total : `${matched.toLocaleString('en')} of ${total} match`;
-  setText('matched', count + rows + (view.filter.words === '' ? '' : '; logs are searched too, in the list below'));
-}
-
-/** What was asked and what became of it; then who, where and when. */
-function inTwoLines(words: string): string {
-  const [call = '', outcome = '', ...rest] = words.split('\n');
-  return `${call}: ${outcome}\n${rest.join(' · ')}`;
+  const { run, selected, finding, matched, arrangement, note } = view;
+  const heading = finding === undefined ? '' : `Finding ${finding.number} of ${run.findings.length}: ${finding.brief}`;
+  setText('said', `${heading}\n${selected >= 0 ? describe(run, selected).replaceAll('\n', ' · ') : note}`.trim());
+  const total = plural(run.total, 'operation');
+  const count = matched === run.total ? total : `${showCount(matched)} of ${total} match`;
+  setText('matched', count + (arrangement.more === 0 ? '' : `; filter to see ${plural(arrangement.more, 'more row')}`));
 }
 
 /** The filter as it stands in its fields. */

@@ -46,7 +46,7 @@ export class EventList {
       this.#made = query;
       this.#visible = visibleEvents(this.#events, view, shown);
       this.#space.style.height = `${Math.min(TALLEST, this.#visible.length * LINE)}px`;
-      byId('events-count').textContent = `${this.#visible.length.toLocaleString('en')} in the time that is seen above`;
+      byId('events-count').textContent = `${this.#visible.length.toLocaleString('en')} in the visible range`;
       this.#followed = -1;
     }
     if (view.selected !== this.#followed) this.#follow(this.#events);
@@ -106,7 +106,7 @@ export class EventList {
    */
   #place(): void {
     const lines = new Set<Node>(this.#lines.values());
-    if (lines.size === 0) return this.#space.replaceChildren('Nothing that fits.');
+    if (lines.size === 0) return this.#space.replaceChildren('No events match.');
     for (const node of [...this.#space.childNodes]) if (!lines.has(node)) node.remove();
     let next = this.#space.firstChild;
     for (const line of lines) {

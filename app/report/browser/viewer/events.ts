@@ -1,6 +1,6 @@
 import { isEmpty } from './filter.js';
-import { OUTCOMES } from './format.js';
-import { callText, firstFrom, milliseconds, textOf, type Run } from './load.js';
+import { OUTCOME_LABELS, OUTCOMES } from './format.js';
+import { callText, firstFrom, milliseconds, requestText, textOf, type Run } from './load.js';
 import type { View } from './view.js';
 
 /** What an entry of the list tells of. */
@@ -36,7 +36,7 @@ export function eventsOf(run: Run): Events {
     if (group === 'node') continue;
     for (const [from, to, words] of trackSpans) {
       others.push({ time: from, kind: KINDS.begins, of: spans.length });
-      if (group === 'fault' && to < run.end) others.push({ time: to, kind: KINDS.ends, of: spans.length });
+      if (group !== 'phase' && to < run.end) others.push({ time: to, kind: KINDS.ends, of: spans.length });
       spans.push({ label, group, words });
     }
   }
@@ -124,13 +124,11 @@ export function entryOf(run: Run, events: Events, n: number): Entry {
   const time = events.time[n] ?? 0;
   const of = events.of[n] ?? 0;
   switch (events.kind[n]) {
-    case KINDS.invoke: {
-      const call = `${textOf(run, run.f[of])} ${textOf(run, run.argument[of])}`;
-      return operationEntry(run, of, time, 'invoke', `#${run.invoke[of]} ${call}`.trimEnd());
-    }
+    case KINDS.invoke:
+      return operationEntry(run, of, time, 'invoke', `#${run.invoke[of]} ${requestText(run, of)}`);
     case KINDS.completion: {
       const outcome = OUTCOMES[run.outcome[of] ?? 0] ?? 'ok';
-      const ending = `${outcome} after ${milliseconds(time - (run.start[of] ?? 0))}`;
+      const ending = `${OUTCOME_LABELS[run.outcome[of] ?? 0]} after ${milliseconds(time - (run.start[of] ?? 0))}`;
       return operationEntry(run, of, time, outcome, `#${run.completion[of]} ${callText(run, of)}: ${ending}`);
     }
     case KINDS.log:
@@ -138,7 +136,8 @@ export function entryOf(run: Run, events: Events, n: number): Entry {
     default: {
       const span = events.spans[of];
       const change = events.kind[n] === KINDS.ends ? 'ended' : 'began';
-      const prefix = span?.group === 'leader' ? 'leads' : span?.group === 'phase' ? 'phase' : change;
+      const leads = change === 'ended' ? 'no longer leads' : 'leads';
+      const prefix = span?.group === 'leader' ? leads : span?.group === 'phase' ? 'phase' : change;
       return {
         time,
         source: span?.label ?? '',

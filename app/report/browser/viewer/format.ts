@@ -26,8 +26,10 @@ export interface RunData {
   readonly argument: readonly number[];
   readonly result: readonly number[];
   readonly tracks: readonly Track[];
-  /** Operations of each finding, by position, in the order of the page. */
+  /** Operations of each finding, by position, in the order of the checkers' results. */
   readonly anomalies: readonly (readonly number[])[];
+  /** The findings that name operations, the simplest first. `anomaly` is a position in `anomalies`. */
+  readonly findings: readonly { readonly anomaly: number; readonly brief: string }[];
   /**
    * By node: how far its wall clock was ahead of the controller's, milliseconds; null: it gave no answer. Empty if
    * nobody watched.
@@ -39,6 +41,9 @@ export interface RunData {
 
 /** How an operation ended; `open`: it never did. */
 export const OUTCOMES = ['ok', 'fail', 'unknown', 'open'] as const;
+
+/** The outcomes as people read them, in the same order. */
+export const OUTCOME_LABELS = ['ok', 'failed', 'unknown', 'never completed'] as const;
 
 /** States that follow each other. `kind` chooses the look. */
 export interface Track {

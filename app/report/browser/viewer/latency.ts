@@ -1,5 +1,5 @@
 import { describe, firstFrom, milliseconds } from './load.js';
-import { drawLevel, drawLine, drawOnGrid, innerWidth, LEFT, type Hit, type Panel, type Plot } from './plot.js';
+import { drawLevel, drawLine, drawOnGrid, innerWidth, type Hit, type Panel, type Plot } from './plot.js';
 import type { View } from './view.js';
 
 const HEIGHT = 170;
@@ -72,7 +72,7 @@ function drawPoints(plot: Plot, { y }: Scale): readonly (Uint32Array | undefined
     if (start > view.to) break;
     const outcome = run.outcome[i] ?? 0;
     if (matches[i] !== 1 || outcome === 3) continue;
-    const left = x(start) - LEFT;
+    const left = x(start) - plot.left;
     const height = y((run.stop[i] ?? start) - start);
     const cell = Math.floor(height / CELL) * across + Math.floor(left / CELL);
     const outcomeCells = cells[outcome];
@@ -87,12 +87,12 @@ function drawPoints(plot: Plot, { y }: Scale): readonly (Uint32Array | undefined
 }
 
 /** ok: a square; fail: a triangle; unknown: a diamond, as everywhere. */
-function drawCells({ pen, colors }: Plot, cells: Uint16Array, across: number, outcome: number): void {
+function drawCells({ pen, colors, left }: Plot, cells: Uint16Array, across: number, outcome: number): void {
   pen.fillStyle = [colors.ok, colors.fail, colors.unknown][outcome] ?? colors.ok;
   for (let cell = 0; cell < cells.length; cell++) {
     const count = cells[cell] ?? 0;
     if (count === 0) continue;
-    const x = LEFT + (cell % across) * CELL;
+    const x = left + (cell % across) * CELL;
     const y = Math.floor(cell / across) * CELL;
     pen.globalAlpha = outcome === 0 ? Math.min(1, 0.45 + count * 0.12) : 1;
     if (outcome === 0) pen.fillRect(x, y, CELL, CELL);
@@ -110,7 +110,7 @@ function drawCells({ pen, colors }: Plot, cells: Uint16Array, across: number, ou
 }
 
 function drawQuantile(plot: Plot, windows: readonly (Uint32Array | undefined)[], q: number, dashes: number[]): void {
-  const line = windows.map((window, n) => ({ x: LEFT + (n + 0.5) * WINDOW, y: window && quantile(window, q) }));
+  const line = windows.map((window, n) => ({ x: plot.left + (n + 0.5) * WINDOW, y: window && quantile(window, q) }));
   drawLine(plot, line, plot.colors.ink, dashes, 1.6);
 }
 
@@ -128,16 +128,12 @@ function quantile(window: Uint32Array, q: number): number | undefined {
 
 /** The nearest point within a few pixels. */
 function at(x: number, y: number, plot: Plot, scale: Scale): Hit | undefined {
-  if (x < LEFT) return undefined;
+  if (x < plot.left) return undefined;
   const { run, matches } = plot.view;
-  const reach = plot.time(x + 6) - plot.time(x);
+  const until = plot.time(x + 6);
   let best = -1;
   let least = 49;
-  for (
-    let i = firstFrom(run.start, plot.time(x) - reach);
-    i < run.total && (run.start[i] ?? 0) <= plot.time(x) + reach;
-    i++
-  ) {
+  for (let i = firstFrom(run.start, plot.time(x - 6)); i < run.total && (run.start[i] ?? 0) <= until; i++) {
     if (matches[i] !== 1 || run.outcome[i] === 3) continue;
     const away = (plot.x(run.start[i] ?? 0) - x) ** 2 + (scale.y((run.stop[i] ?? 0) - (run.start[i] ?? 0)) - y) ** 2;
     if (away < least) {

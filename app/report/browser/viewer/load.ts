@@ -1,8 +1,22 @@
-import { OUTCOMES, type RunData } from './format.js';
+import { OUTCOME_LABELS, type RunData } from './format.js';
+
+/** A finding that can be shown in the timeline. */
+export interface Finding {
+  /** Its place among the findings, from 1. */
+  readonly number: number;
+  /** What the `data-anomaly` attribute of its button says. */
+  readonly anomaly: number;
+  readonly brief: string;
+  /** Its proof, in order of invocation. */
+  readonly operations: readonly number[];
+  /** The operation that reveals it: the last to end as ok, or else the last to begin. */
+  readonly culprit: number;
+}
 
 /** The run in the browser: columns as typed arrays, differences summed up. */
 export interface Run extends Pick<RunData, 'end' | 'strings' | 'nodes' | 'tracks' | 'anomalies' | 'clocks'> {
   readonly total: number;
+  readonly findings: readonly Finding[];
   /** Index of an operation's invocation and of its completion (-1: none) in the history. */
   readonly invoke: Int32Array;
   readonly completion: Int32Array;
@@ -44,12 +58,18 @@ export function runOf(data: RunData): Run {
   const start = summed(data.start);
   const atFault = new Uint8Array(total);
   for (const anomaly of data.anomalies) for (const i of anomaly) atFault[i] = 1;
+  const okAt = (i: number): number => (data.outcome[i] === 0 ? (invoke[i] ?? 0) + (data.span[i] ?? 0) : -1);
   return {
     end: Math.max(1, data.end),
     strings: data.strings,
     nodes: data.nodes,
     tracks: data.tracks,
     anomalies: data.anomalies,
+    findings: data.findings.map((finding, n) => {
+      const operations = data.anomalies[finding.anomaly] ?? [];
+      const culprit = operations.reduce((last, i) => (okAt(i) >= okAt(last) ? i : last));
+      return { ...finding, number: n + 1, operations, culprit };
+    }),
     clocks: data.clocks,
     total,
     invoke,
@@ -92,11 +112,15 @@ export function textOf(run: Run, id: number | undefined): string {
   return id === undefined || id < 0 ? '' : (run.strings[id] ?? '');
 }
 
+/** What was asked: `write 3`. */
+export function requestText(run: Run, i: number): string {
+  return `${textOf(run, run.f[i])} ${textOf(run, run.argument[i])}`.trimEnd();
+}
+
 /** What was asked, and what came back if that says more: `read → 3`. */
 export function callText(run: Run, i: number): string {
-  const asked = textOf(run, run.argument[i]);
   const result = run.result[i] === run.argument[i] ? '' : textOf(run, run.result[i]);
-  return `${textOf(run, run.f[i])}${asked === '' ? '' : ` ${asked}`}${result === '' ? '' : ` → ${result}`}`;
+  return `${requestText(run, i)}${result === '' ? '' : ` → ${result}`}`;
 }
 
 /** An operation in a few lines. */
@@ -111,9 +135,9 @@ export function describe(run: Run, i: number): string {
   ];
   return [
     callText(run, i),
-    `${OUTCOMES[run.outcome[i] ?? 0]}${run.atFault[i] === 1 ? ', named by a finding' : ''}`,
+    `${OUTCOME_LABELS[run.outcome[i] ?? 0]}${run.atFault[i] === 1 ? ', part of a finding' : ''}`,
     place.join(', '),
-    `#${run.invoke[i]}${completed ? ` – #${run.completion[i]}` : ', never completed'}`,
+    `#${run.invoke[i]}${completed ? ` – #${run.completion[i]}` : ''}`,
     `${seconds(start)}${completed ? ` – ${seconds(stop)} (${milliseconds(stop - start)})` : ''}`,
   ].join('\n');
 }

@@ -1,4 +1,4 @@
-import { readFilter, setValue, writeFilter } from './controls.js';
+import { readFilter, scrollToTimeline, setValue, writeFilter } from './controls.js';
 import { NO_FILTER, type Filter } from './filter.js';
 import { GROUPINGS } from './rows.js';
 import type { View } from './view.js';
@@ -17,10 +17,14 @@ export function fragmentOf({
   filter,
   grouping,
   selected,
-}: Pick<View, 'from' | 'to' | 'run' | 'filter' | 'grouping' | 'selected'>): string {
+  finding,
+  axis,
+}: Pick<View, 'from' | 'to' | 'run' | 'filter' | 'grouping' | 'selected' | 'finding' | 'axis'>): string {
   const parts = new URLSearchParams();
   if (from > 0 || to < run.end) parts.set('at', `${+(from / 1e6).toFixed(6)}-${+(to / 1e6).toFixed(6)}`);
   if (selected >= 0) parts.set('op', String(run.invoke[selected]));
+  if (finding !== undefined) parts.set('finding', String(finding.number));
+  if (finding !== undefined && axis.folds.length === 0) parts.set('fold', '0');
   if (grouping !== 'client') parts.set('by', grouping);
   for (const [name, value] of Object.entries<string>({ ...filter })) if (value !== '') parts.set(name, value);
   return parts.toString();
@@ -29,13 +33,15 @@ export function fragmentOf({
 /** Goes where a fragment says; what it does not name stays. Gives whether it said anything. */
 export function goTo(view: View, fragment: string): boolean {
   const parts = new URLSearchParams(fragment.replace(/^#/, ''));
-  const [, from, to] = /^([\d.]+)-([\d.]+)$/.exec(parts.get('at') ?? '') ?? [];
+  const [, from, to] = /^(\d+\.?\d*|\.\d+)-(\d+\.?\d*|\.\d+)$/.exec(parts.get('at') ?? '') ?? [];
   const operation = parts.has('op') ? view.run.invoke.indexOf(Number(parts.get('op'))) : -1;
   const filter: Filter = Object.fromEntries(
     Object.keys(NO_FILTER).map((name) => [name, parts.get(name) ?? '']),
   ) as unknown as Filter;
   const grouping = GROUPINGS.find((name) => name === parts.get('by'));
+  const finding = view.run.findings[Number(parts.get('finding')) - 1];
   const said =
+    finding !== undefined ||
     from !== undefined ||
     operation >= 0 ||
     grouping !== undefined ||
@@ -47,11 +53,16 @@ export function goTo(view: View, fragment: string): boolean {
     setValue('group-by', grouping);
     view.setGrouping(grouping);
   }
-  if (from !== undefined && to !== undefined) view.show(Number(from) * 1e6, Number(to) * 1e6);
+  if (finding === undefined) view.leaveFinding();
+  else view.showFinding(finding);
+  if (from !== undefined && to !== undefined) view.show(Number(from) * 1e6, Number(to) * 1e6, view.axis);
+  else if (finding !== undefined && parts.get('fold') === '0') view.show(0, view.run.end);
+  if (parts.get('fold') === '0') view.show(view.from, view.to);
   if (operation >= 0) {
-    view.reveal(operation);
+    if (from === undefined) view.reveal(operation);
     view.select(operation);
   }
+  scrollToTimeline();
   return true;
 }
 

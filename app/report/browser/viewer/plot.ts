@@ -1,8 +1,10 @@
+import { LINEAR, type Range } from './axis.js';
+import type { Run } from './load.js';
 import type { View } from './view.js';
 
 /** Pixels left of every plot, for labels, and right of it. */
-export const LEFT = 104;
-export const RIGHT = 10;
+const MARGINS = { left: 104, leftOnPhone: 64, right: 10 };
+const PHONE_WIDTH = 600;
 
 /** Colors by the name of their CSS variable. */
 export type Colors = Readonly<Record<ColorName, string>>;
@@ -18,12 +20,13 @@ const COLOR_NAMES = [
   'unknown',
   'open',
   'bad',
-  'good',
+  'link',
   'pale',
   'phase',
   'leader',
   'fault',
   'killed',
+  'on-killed',
   'paused',
   'cutoff',
   'partly',
@@ -43,27 +46,35 @@ export function readColors(): Colors {
 }
 
 /** What of a run is drawn. */
-export type Seen = Pick<View, 'run' | 'from' | 'to' | 'matches' | 'arrangement' | 'selected' | 'anomaly' | 'cursor'>;
+export type Seen = Pick<
+  View,
+  'run' | 'from' | 'to' | 'matches' | 'arrangement' | 'selected' | 'finding' | 'cursor' | 'axis' | 'tracks' | 'brush'
+>;
 
-/**
- * What a chart draws with: a canvas of its own, `width` by `height` pixels, on which time runs from LEFT to the right
- * as on all others.
- */
-export interface Plot {
+/** Where times lie on a canvas. It is the same for all charts. */
+export interface TimeScale {
+  /** The edges of the plot, in pixels. */
+  readonly left: number;
+  readonly right: number;
+  /** Microseconds to pixels and back. */
+  readonly x: (time: number) => number;
+  readonly time: (x: number) => number;
+}
+
+/** What a chart draws with: a canvas of `width` by `height` pixels. */
+export interface Plot extends TimeScale {
   readonly pen: CanvasRenderingContext2D;
   readonly colors: Colors;
   readonly width: number;
   readonly height: number;
   readonly view: Seen;
-  /** Microseconds to pixels and back. */
-  readonly x: (time: number) => number;
-  readonly time: (x: number) => number;
 }
 
 /** What lies at a point of a chart: words, and the operation if it is one. */
 export interface Hit {
   readonly words: string;
   readonly operation?: number;
+  readonly isFold?: boolean;
 }
 
 /** A chart of the run over time. */
@@ -74,24 +85,30 @@ export interface Panel {
   at(x: number, y: number, plot: Plot): Hit | undefined;
 }
 
-/** The plot of a canvas of such a size. */
-export function plotOf(pen: CanvasRenderingContext2D, colors: Colors, view: Seen, width: number, height: number): Plot {
-  const inner = Math.max(1, width - LEFT - RIGHT);
-  const length = view.to - view.from;
+type Viewport = Pick<View, 'from' | 'to' | 'axis'>;
+
+/** What the overview shows. */
+export function wholeRun({ end }: Run): Viewport {
+  return { from: 0, to: end, axis: LINEAR };
+}
+
+/** The time scale of a canvas of this width. */
+export function timeScale({ from, to, axis }: Viewport, width: number): TimeScale {
+  const left = width < PHONE_WIDTH ? MARGINS.leftOnPhone : MARGINS.left;
+  const right = Math.max(left + 1, width - MARGINS.right);
+  const origin = axis.position(from);
+  const pixels = (right - left) / axis.length({ from, to });
   return {
-    pen,
-    colors,
-    width,
-    height,
-    view,
-    x: (time) => LEFT + ((time - view.from) / length) * inner,
-    time: (x) => view.from + ((x - LEFT) / inner) * length,
+    left,
+    right,
+    x: (time) => left + (axis.position(time) - origin) * pixels,
+    time: (x) => axis.time(origin + (x - left) / pixels),
   };
 }
 
-/** Pixels from the beginning to the end of what is seen. */
-export function innerWidth({ width }: Plot): number {
-  return Math.max(1, width - LEFT - RIGHT);
+/** The width of the plot without its margins. */
+export function innerWidth({ left, right }: TimeScale): number {
+  return right - left;
 }
 
 /** Lets what is drawn touch only the plot, not its labels. */
@@ -99,7 +116,7 @@ export function clipped(plot: Plot, draw: () => void): void {
   const { pen, height } = plot;
   pen.save();
   pen.beginPath();
-  pen.rect(LEFT, 0, innerWidth(plot), height);
+  pen.rect(plot.left, 0, innerWidth(plot), height);
   pen.clip();
   draw();
   pen.restore();
@@ -109,7 +126,8 @@ export function clipped(plot: Plot, draw: () => void): void {
 export function drawOnGrid(plot: Plot, drawData: () => void): void {
   clipped(plot, () => {
     drawFaultBands(plot);
-    drawTimeGrid(plot, false);
+    drawTimeGrid(plot);
+    drawFolds(plot);
     drawData();
     drawCursor(plot);
   });
@@ -136,7 +154,7 @@ export function drawLine({ pen }: Plot, points: readonly Point[], color: string,
 /** A light band wherever a fault was in force, from `top` down. */
 export function drawFaultBands(plot: Plot, top = 0): void {
   const { pen, colors, view, x, height } = plot;
-  pen.globalAlpha = 0.4;
+  pen.globalAlpha = 0.28;
   pen.fillStyle = colors.fault;
   for (const track of view.run.tracks) {
     if (track.group !== 'fault') continue;
@@ -146,26 +164,64 @@ export function drawFaultBands(plot: Plot, top = 0): void {
   pen.globalAlpha = 1;
 }
 
-/** Vertical lines at round times; with `labels` their words stand at the top. */
-export function drawTimeGrid(plot: Plot, labels: boolean, top = 0): void {
-  const { pen, colors, view, x, height } = plot;
-  const step = roundStep((view.to - view.from) / Math.max(2, innerWidth(plot) / 110));
-  pen.strokeStyle = colors.rule;
-  pen.lineWidth = 1;
-  pen.beginPath();
-  for (let time = Math.ceil(view.from / step) * step; time <= view.to; time += step) {
-    pen.moveTo(Math.round(x(time)) + 0.5, top);
-    pen.lineTo(Math.round(x(time)) + 0.5, height);
+/** Round times outside the folds, at least one between two folds. All are multiples of `step`. */
+export function ticksOf(plot: Plot): { readonly times: readonly number[]; readonly step: number } {
+  const { view } = plot;
+  const step = roundStep(view.axis.length(view) / Math.max(4, innerWidth(plot) / 110));
+  const times: number[] = [];
+  const fine = 10 ** Math.floor(Math.log10(Math.max(1, view.axis.foldLength)));
+  let finest = step;
+  for (const { from, to } of view.axis.unfolded(view)) {
+    const first = Math.ceil(from / step) * step;
+    for (let time = first; time <= to; time += step) times.push(time);
+    if (first <= to || to - from < fine) continue;
+    times.push(Math.round((from + to) / 2 / fine) * fine);
+    finest = Math.min(step, fine);
   }
-  pen.stroke();
-  if (!labels) return;
-  pen.fillStyle = colors.soft;
-  for (let time = Math.ceil(view.from / step) * step; time <= view.to; time += step)
-    pen.fillText(timeLabel(time, step), Math.round(x(time)) + 3, 10);
+  return { times, step: finest };
 }
 
-/** A thin line where the pointer is on any of the charts. */
+/** Vertical lines at round times. */
+export function drawTimeGrid(plot: Plot, top = 0): void {
+  const { pen, colors, x, height } = plot;
+  pen.fillStyle = colors.rule;
+  for (const time of ticksOf(plot).times) pen.fillRect(Math.round(x(time)), top, 1, height - top);
+}
+
+export function visibleFolds({ view }: Plot): readonly Range[] {
+  return view.axis.folds.filter(({ from, to }) => to > view.from && from < view.to);
+}
+
+/** A band with zigzag edges wherever time is folded. */
+export function drawFolds(plot: Plot, top = 0): void {
+  const { pen, colors, x, height } = plot;
+  for (const { from, to } of visibleFolds(plot)) {
+    pen.globalAlpha = 0.12;
+    pen.fillStyle = colors.soft;
+    pen.fillRect(x(from), top, x(to) - x(from), height - top);
+    pen.globalAlpha = 0.6;
+    for (const edge of [x(from), x(to)]) {
+      const zigzag = Array.from({ length: (height - top) / 5 + 2 }, (_, n) => ({
+        x: edge + (n % 2) * 3 - 1.5,
+        y: top + n * 5,
+      }));
+      drawLine(plot, zigzag, colors.soft, [], 1);
+    }
+  }
+  pen.globalAlpha = 1;
+}
+
+/** The range that is being selected, or else a thin line where the pointer is on any of the charts. */
 export function drawCursor({ pen, colors, view, x, height }: Plot): void {
+  if (view.brush !== undefined) {
+    const [left, right] = [x(view.brush.from), x(view.brush.to)];
+    pen.fillStyle = colors.link;
+    for (const edge of [left, right]) pen.fillRect(Math.round(edge), 0, 1, height);
+    pen.globalAlpha = 0.18;
+    pen.fillRect(left, 0, right - left, height);
+    pen.globalAlpha = 1;
+    return;
+  }
   if (view.cursor === undefined || view.cursor < view.from || view.cursor > view.to) return;
   pen.fillStyle = colors.soft;
   pen.fillRect(Math.round(x(view.cursor)), 0, 1, height);
@@ -175,10 +231,10 @@ export function drawCursor({ pen, colors, view, x, height }: Plot): void {
 export function drawLevel(plot: Plot, y: number, label: string): void {
   const { pen, colors } = plot;
   pen.fillStyle = colors.rule;
-  pen.fillRect(LEFT, Math.round(y), innerWidth(plot), 1);
+  pen.fillRect(plot.left, Math.round(y), innerWidth(plot), 1);
   pen.fillStyle = colors.soft;
   pen.textAlign = 'right';
-  pen.fillText(label, LEFT - 6, y);
+  pen.fillText(label, plot.left - 6, y);
   pen.textAlign = 'left';
 }
 
@@ -186,11 +242,4 @@ export function drawLevel(plot: Plot, y: number, label: string): void {
 export function roundStep(least: number): number {
   const power = 10 ** Math.floor(Math.log10(Math.max(1e-9, least)));
   return [1, 2, 5].map((factor) => factor * power).find((step) => step >= least * 0.999999) ?? 10 * power;
-}
-
-function timeLabel(time: number, step: number): string {
-  if (step >= 1e5) return `${+(time / 1e6).toFixed(1)} s`;
-  if (step >= 1000)
-    return time >= 1e6 ? `${(time / 1e6).toFixed(step >= 10_000 ? 2 : 3)} s` : `${Math.round(time / 1000)} ms`;
-  return time >= 1e6 ? `${(time / 1e6).toFixed(6).replace(/0+$/, '')} s` : `${+(time / 1000).toFixed(3)} ms`;
 }

@@ -1,3 +1,6 @@
+import { showCount } from '../../../shared/text.js';
+import { peakAbove, topWithoutBurst } from '../../charts/burst.js';
+import { nameRow, writeOnPaper } from './labels.js';
 import { firstFrom, seconds, type Run } from './load.js';
 import {
   drawFaultBands,
@@ -6,7 +9,7 @@ import {
   drawOnGrid,
   type Point,
   innerWidth,
-  LEFT,
+  drawCursor,
   roundStep,
   type Hit,
   type Panel,
@@ -66,7 +69,8 @@ function countBins(run: Run, matches: Uint8Array, from: number, to: number, leng
     const bin = Math.floor(time / length) - first;
     if (column !== undefined && bin >= 0 && bin < count) column[bin] = (column[bin] ?? 0) + 1;
   };
-  for (let i = firstFrom(run.start, from - run.longest); i < run.total && (run.start[i] ?? 0) <= to; i++) {
+  const end = (first + count) * length;
+  for (let i = firstFrom(run.start, first * length - run.longest); i < run.total && (run.start[i] ?? 0) < end; i++) {
     if (matches[i] !== 1) continue;
     const outcome = run.outcome[i] ?? 0;
     if (outcome < 3) add(bins.ended[outcome], run.stop[i] ?? 0);
@@ -81,7 +85,20 @@ function lengthOf({ length, first }: Bins, n: number, end: number): number {
   return Math.max(length / 4, Math.min(length, end - (first + n) * length));
 }
 
-/** Operations completed a second, by outcome. */
+/** The bin in which healing begins. */
+function healingBin({ tracks }: Run, { length, first }: Bins): number {
+  const healing = tracks.find(({ group }) => group === 'phase')?.spans.find(([, , label]) => label === 'heal');
+  return Math.floor((healing?.[0] ?? Infinity) / length) - first;
+}
+
+/** Says how high the burst is that runs off the scale. */
+function labelPeak(plot: Plot, rate: number, time: number): void {
+  const text = `${showCount(rate)}/s after healing ↑`;
+  const end = Math.min(plot.right, plot.x(time)) - 5;
+  writeOnPaper(plot, text, Math.max(plot.left + 2, end - plot.pen.measureText(text).width), TOP, plot.colors.soft);
+}
+
+/** Operations completed per second, by outcome. */
 export function throughputPanel(): Panel {
   return {
     height: () => HEIGHT,
@@ -90,10 +107,10 @@ export function throughputPanel(): Panel {
       const rates = bins.ended.map((column) =>
         Array.from(column, (count, n) => (count * 1e6) / lengthOf(bins, n, plot.view.run.end)),
       );
-      const top = rates.flat().reduce((most, rate) => Math.max(most, rate), 1);
+      const top = topWithoutBurst(rates, healingBin(plot.view.run, bins));
       const step = roundStep(top / 4);
       const most = Math.ceil(top / step) * step;
-      const y = (rate: number): number => TOP + (1 - rate / most) * (HEIGHT - TOP - BOTTOM);
+      const y = (rate: number): number => Math.max(-TOP, TOP + (1 - rate / most) * (HEIGHT - TOP - BOTTOM));
       for (let rate = 0; rate <= most + step / 2; rate += step) drawLevel(plot, y(rate), `${+rate.toFixed(3)}/s`);
       drawOnGrid(plot, () => {
         const { colors } = plot;
@@ -102,11 +119,13 @@ export function throughputPanel(): Panel {
           const color = [colors.ok, colors.fail, colors.unknown][outcome] ?? colors.ok;
           drawLine(plot, stepsOf(plot, bins, column.map(y)), color, [[], [6, 3], [2, 2]][outcome]);
         });
+        const peak = peakAbove(rates, most);
+        if (peak !== undefined) labelPeak(plot, peak.rate, (bins.first + peak.window) * bins.length);
       });
     },
     at: (x, _y, plot) =>
       hit(x, plot, (bins, n) =>
-        ['ok', 'fail', 'unknown']
+        ['ok', 'failed', 'unknown']
           .map((name, outcome) => {
             const perSecond = ((bins.ended[outcome]?.[n] ?? 0) * 1e6) / lengthOf(bins, n, plot.view.run.end);
             return `${name} ${perSecond.toFixed(1)}/s`;
@@ -128,7 +147,7 @@ export function availabilityPanel(): Panel {
       const ys = Array.from(bins.begun, (begun, n) => (begun === 0 ? undefined : y((bins.succeeded[n] ?? 0) / begun)));
       drawOnGrid(plot, () => drawLine(plot, stepsOf(plot, bins, ys), plot.colors.ok));
     },
-    at: (x, _y, plot) => hit(x, plot, (bins, n) => `${bins.succeeded[n] ?? 0} of ${bins.begun[n] ?? 0} succeeded`),
+    at: (x, _y, plot) => hit(x, plot, (bins, n) => `${bins.succeeded[n] ?? 0} of ${bins.begun[n] ?? 0} ok`),
   };
 }
 
@@ -138,31 +157,34 @@ function stepsOf({ x }: Plot, { length, first }: Bins, heights: readonly (number
 }
 
 function hit(x: number, plot: Plot, words: (bins: Bins, n: number) => string): Hit | undefined {
-  if (x < LEFT) return undefined;
+  if (x < plot.left) return undefined;
   const bins = binsOf(plot);
   const n = Math.floor(plot.time(x) / bins.length) - bins.first;
   const edge = (bin: number): string => seconds((bins.first + bin) * bins.length);
   return { words: `${words(bins, n)}\n${edge(n)} – ${edge(n + 1)}` };
 }
 
-/** The whole run in a strip, with what is seen marked: drag it to move. */
+/** The whole run in a strip, with a frame around the visible range. */
 export function drawOverview(plot: Plot, { from, to }: Pick<View, 'from' | 'to'>): void {
   const { pen, colors, height, x } = plot;
   const bins = binsOf(plot);
-  const top = bins.begun.reduce((most, count) => Math.max(most, count), 1);
+  const top = topWithoutBurst([[...bins.begun]], healingBin(plot.view.run, bins));
   drawFaultBands(plot);
   pen.fillStyle = colors.ok;
   pen.globalAlpha = 0.7;
   bins.succeeded.forEach((count, n) => {
-    const tall = (count / top) * (height - 6);
-    pen.fillRect(x((bins.first + n) * bins.length), height - tall, Math.max(1, x(bins.length) - x(0) - 0.5), tall);
+    const tall = Math.min(1, count / top) * (height - 6);
+    const left = x((bins.first + n) * bins.length);
+    pen.fillRect(left, height - tall, Math.min(plot.right - left, x(bins.length) - x(0) - 0.5), tall);
   });
   pen.globalAlpha = 0.6;
   pen.fillStyle = colors.paper;
-  pen.fillRect(LEFT, 0, x(from) - LEFT, height);
-  pen.fillRect(x(to), 0, LEFT + innerWidth(plot) - x(to), height);
+  pen.fillRect(plot.left, 0, x(from) - plot.left, height);
+  pen.fillRect(x(to), 0, plot.right - x(to), height);
   pen.globalAlpha = 1;
   pen.strokeStyle = colors.ink;
   pen.lineWidth = 1.5;
   pen.strokeRect(x(from) + 0.75, 0.75, Math.max(3, x(to) - x(from)) - 1.5, height - 1.5);
+  drawCursor(plot);
+  nameRow(plot, 'overview', height / 2, colors.soft);
 }

@@ -1,11 +1,13 @@
+import { fitAll, LINEAR, type Range } from './axis.js';
+import type { Track } from './format.js';
 import { matchesOf, NO_FILTER, type Filter } from './filter.js';
-import type { Run } from './load.js';
+import type { Finding, Run } from './load.js';
 import { arrange, type Arrangement, type Grouping } from './rows.js';
 
 /** The shortest stretch of time that can be looked at, microseconds. */
 const SHORTEST = 20;
-/** An operation is seen with others up to so many times its length away. */
-const FAR = 60;
+/** Zooming out unfolds the axis once a fold would take less than this share of the width. */
+const THINNEST_FOLD = 0.005;
 
 /** What is looked at: everything on the page that shows the run follows it. */
 export class View {
@@ -16,8 +18,13 @@ export class View {
   selected = -1;
   /** What was clicked that is no operation, in words. */
   note = '';
-  /** The chosen finding; -1: none. */
-  anomaly = -1;
+  /** The finding whose proof is shown. */
+  finding: Finding | undefined;
+  axis = LINEAR;
+  /** The range that is being selected by dragging. */
+  brush: Range | undefined;
+  /** The tracks that are drawn: all except those of faults that do not occur in the visible range. */
+  tracks: readonly Track[];
   /** Where the pointer is, microseconds; undefined: not on a chart. */
   cursor: number | undefined;
   grouping: Grouping = 'client';
@@ -27,10 +34,12 @@ export class View {
   arrangement: Arrangement;
   readonly #listeners: (() => void)[] = [];
   #due = false;
+  #tracksHeld = false;
 
   constructor(run: Run) {
     this.run = run;
     this.to = run.end;
+    this.tracks = run.tracks;
     this.matches = matchesOf(run, this.filter);
     this.matched = run.total;
     this.arrangement = arrange(run, this.grouping, this.matches);
@@ -51,12 +60,45 @@ export class View {
     });
   }
 
-  /** Looks at a stretch of time, kept within the run. */
-  show(from: number, to: number): void {
-    const { end } = this.run;
-    const length = Math.min(end, Math.max(SHORTEST, to - from));
-    this.from = Math.max(0, Math.min(end - length, from));
-    this.to = this.from + length;
+  /** Whether only a part of the run is visible. */
+  get zoomed(): boolean {
+    return this.from > 0 || this.to < this.run.end;
+  }
+
+  /** Shows a stretch of time, kept within the run. */
+  show(from: number, to: number, axis = LINEAR): void {
+    this.axis = axis;
+    this.#place(axis.position(from), axis.length({ from, to }));
+  }
+
+  /** Shows a stretch of the axis, in its positions. */
+  #place(position: number, length: number): void {
+    const { axis, run } = this;
+    const end = axis.position(run.end);
+    const shown = Math.min(end, Math.max(SHORTEST, length));
+    const start = Math.max(0, Math.min(end - shown, position));
+    this.from = axis.time(start);
+    this.to = shown === end ? run.end : axis.time(start + shown);
+    this.cursor = undefined;
+    this.#chooseTracks();
+  }
+
+  /** While tracks are held none appears or disappears, so that the rows stay under a dragging pointer. */
+  holdTracks(held: boolean): void {
+    this.#tracksHeld = held;
+    this.#chooseTracks();
+  }
+
+  #chooseTracks(): void {
+    if (!this.#tracksHeld)
+      this.tracks = this.run.tracks.filter(
+        ({ group, spans }) => group !== 'fault' || spans.some(([from, to]) => to >= this.from && from <= this.to),
+      );
+    this.changed();
+  }
+
+  setBrush(brush: Range | undefined): void {
+    this.brush = brush;
     this.changed();
   }
 
@@ -65,15 +107,17 @@ export class View {
    * else the middle.
    */
   zoom(factor: number, around = this.#middle()): void {
-    const share = (around - this.from) / (this.to - this.from);
-    const length = (this.to - this.from) * factor;
-    this.show(around - length * share, around + length * (1 - share));
+    const { axis, from } = this;
+    const length = Math.max(SHORTEST, axis.length(this) * factor);
+    const share = axis.length({ from, to: around }) / axis.length(this);
+    this.#place(axis.position(around) - length * share, length);
+    if (factor > 1 && (!this.zoomed || axis.foldLength < length * THINNEST_FOLD)) this.axis = LINEAR;
   }
 
   /** Moves by a share of what is seen. */
   move(share: number): void {
-    const shift = (this.to - this.from) * share;
-    this.show(this.from + shift, this.to + shift);
+    const length = this.axis.length(this);
+    this.#place(this.axis.position(this.from) + length * share, length);
   }
 
   select(operation: number, note = ''): void {
@@ -85,8 +129,8 @@ export class View {
   /** Moves there if the operation is not to be seen. */
   reveal(operation: number): void {
     const start = this.run.start[operation] ?? 0;
-    const length = this.to - this.from;
-    if (start < this.from || start > this.to) this.show(start - length / 2, start + length / 2);
+    const length = this.axis.length(this);
+    if (start < this.from || start > this.to) this.#place(this.axis.position(start) - length / 2, length);
   }
 
   setFilter(filter: Filter): void {
@@ -101,43 +145,35 @@ export class View {
     this.#arrange();
   }
 
-  /**
-   * Shows the operations of a finding, and chooses the one that gives it away: the last that came back. If the others
-   * are too far off to be seen with it, it alone.
-   */
-  showAnomaly(number: number): void {
-    const operations = this.run.anomalies[number] ?? [];
-    const culprit = [...operations].sort((a, b) => this.#came(b) - this.#came(a))[0];
-    if (culprit === undefined) return;
-    let from = Infinity;
-    let to = 0;
-    for (const i of operations) {
-      const start = this.run.start[i] ?? 0;
-      from = Math.min(from, start);
-      // What never came back is judged from its beginning: its bar may reach to the end of the run.
-      to = Math.max(to, (this.run.outcome[i] ?? 0) > 1 ? start : (this.run.stop[i] ?? 0));
-    }
-    const start = this.run.start[culprit] ?? 0;
-    const length = Math.max(200, this.run.outcome[culprit] === 0 ? (this.run.stop[culprit] ?? 0) - start : 0);
-    const margin = Math.max(500, (to - from) * 0.15);
-    this.anomaly = number;
-    this.select(culprit);
-    if (to - from > length * FAR) this.show(start - length * (FAR / 4), start + length * (FAR / 4));
-    else this.show(from - margin, to + margin);
+  /** Shows all operations of a finding, with the time between them folded, and selects the one that reveals it. */
+  showFinding(finding: Finding): void {
+    const { from, to, axis } = fitAll(this.#proofOf(finding));
+    this.finding = finding;
+    this.select(finding.culprit);
+    this.show(from, to, axis);
   }
 
-  /** When an operation came back, as an index of the history; one that did not, before all that did. */
-  #came(operation: number): number {
-    return this.run.outcome[operation] === 0
-      ? (this.run.completion[operation] ?? 0)
-      : (this.run.invoke[operation] ?? 0) - 1e12;
+  /** Removes the proof and its folds; the visible range stays. */
+  leaveFinding(): void {
+    this.finding = undefined;
+    this.show(this.from, this.to);
+  }
+
+  /** Switches between the folded proof and a linear axis. */
+  toggleFolds(): void {
+    if (this.axis.folds.length > 0) this.show(this.from, this.to);
+    else if (this.finding !== undefined) this.showFinding(this.finding);
+  }
+
+  #proofOf({ operations }: Finding): readonly Range[] {
+    return operations.map((i) => ({ from: this.run.start[i] ?? 0, to: this.run.stop[i] ?? 0 }));
   }
 
   #middle(): number {
     const [start, stop] = [this.run.start[this.selected] ?? -1, this.run.stop[this.selected] ?? -1];
-    return this.selected >= 0 && stop >= this.from && start <= this.to
-      ? (Math.max(start, this.from) + Math.min(stop, this.to)) / 2
-      : (this.from + this.to) / 2;
+    const isVisible = this.selected >= 0 && stop >= this.from && start <= this.to;
+    const range = isVisible ? { from: Math.max(start, this.from), to: Math.min(stop, this.to) } : this;
+    return this.axis.time(this.axis.position(range.from) + this.axis.length(range) / 2);
   }
 
   /** The next operation in order of invocation that matches, or the one before. */

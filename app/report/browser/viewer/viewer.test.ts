@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { LINEAR } from './axis.js';
 import { eventsOf, visibleEvents } from './events.js';
 import { matchesOf, NO_FILTER, type Filter } from './filter.js';
 import { OUTCOMES, type RunData } from './format.js';
@@ -48,6 +49,7 @@ const runs = fc
       strings: STRINGS,
       nodes: ['n1', 'n2'],
       anomalies: [],
+      findings: [],
       clocks: [],
       invoke: differences(operations.map((_, i) => indexOf(i, 0))),
       span: operations.map(({ outcome }, i) => (outcome === 3 ? 0 : indexOf(i, 1) - indexOf(i, 0))),
@@ -187,7 +189,16 @@ it('an address names only what is out of the ordinary', () => {
     { numRuns: 1, seed: 1 },
   );
   if (run === undefined) throw new Error('no run');
-  const whole = { run, from: 0, to: run.end, filter: NO_FILTER, grouping: 'client', selected: -1 } as const;
+  const whole = {
+    run,
+    from: 0,
+    to: run.end,
+    filter: NO_FILTER,
+    grouping: 'client',
+    selected: -1,
+    finding: undefined,
+    axis: LINEAR,
+  } as const;
   expect(fragmentOf(whole)).toBe('');
   expect(
     fragmentOf({

@@ -1,0 +1,75 @@
+import { outline, paint, type Hatch } from './bars.js';
+import { shortened, writeOnPaper } from './labels.js';
+import { callText, textOf, type Run } from './load.js';
+import { innerWidth, type Plot, type Seen } from './plot.js';
+
+/** Pixels: a row with its label above its bar, the label, the bar, and the least width of a bar. */
+const ROW = 30;
+const LABEL = 16;
+const BAR = 10;
+const NARROWEST = 4;
+/** The operations of a larger proof share rows, so that all fit on the screen of a phone. */
+const MOST_ROWS = 10;
+
+/** The height in pixels of the rows that show the proof of the selected finding. */
+export function proofHeight({ finding }: Seen): number {
+  return finding === undefined ? 0 : Math.min(MOST_ROWS, finding.operations.length) * ROW + 6;
+}
+
+/** Draws each operation of the proof in a row of its own, whatever the filter and the grouping are. */
+export function drawProof(plot: Plot, top: number, hatch: Hatch): void {
+  const { colors, view } = plot;
+  for (const { operation, row, left, width, label } of layOut(plot)) {
+    const y = top + row * ROW;
+    const isCulprit = operation === view.finding?.culprit;
+    paint(plot, left, width, y + LABEL, BAR, view.run.outcome[operation] ?? 0, true, hatch);
+    if (isCulprit || operation === view.selected) outline(plot, left, width, y + LABEL - 2, BAR + 4, isCulprit);
+    if (label !== undefined)
+      writeOnPaper(plot, label.text, label.left, y + LABEL / 2 - 1, isCulprit ? colors.bad : colors.ink);
+  }
+}
+
+/** The operation whose bar or label is at a point; `y` counts from the first row of the proof. */
+export function proofAt(plot: Plot, x: number, y: number): number | undefined {
+  const inRow = layOut(plot).filter(({ row }) => row === Math.floor(y / ROW));
+  const isHit = ({ left, width }: Extent): boolean => x >= left - NARROWEST && x <= left + width + NARROWEST;
+  return (inRow.find(isHit) ?? inRow.find(({ label }) => label !== undefined && isHit(label)))?.operation;
+}
+
+interface Extent {
+  readonly left: number;
+  readonly width: number;
+}
+
+interface Placed extends Extent {
+  readonly operation: number;
+  readonly row: number;
+  readonly label?: Extent & { readonly text: string };
+}
+
+/** Where operations share a row, the later ones get their labels first. */
+function layOut(plot: Plot): readonly Placed[] {
+  const { run, finding, from, to } = plot.view;
+  const freeUntil = new Map<number, number>();
+  return [...(finding?.operations ?? []).entries()].reverse().flatMap(([n, operation]): readonly Placed[] => {
+    const [start = 0, stop = 0] = [run.start[operation], run.stop[operation]];
+    if (stop < from || start > to) return [];
+    const left = Math.max(plot.left - NARROWEST, plot.x(start));
+    const width = Math.max(NARROWEST, Math.min(plot.right + NARROWEST, plot.x(stop)) - left);
+    const bar = { operation, row: n % MOST_ROWS, left, width };
+    const limit = freeUntil.get(bar.row) ?? Infinity;
+    if (left + ROW > limit) return [bar];
+    const text = shortened(plot, labelOf(run, operation), innerWidth(plot) - 4);
+    const textWidth = plot.pen.measureText(text).width;
+    const textLeft = Math.max(plot.left + 2, Math.min(left, plot.right - 2 - textWidth));
+    if (textLeft + textWidth > limit) return [bar];
+    freeUntil.set(bar.row, textLeft - 10);
+    return [{ ...bar, label: { text, left: textLeft, width: textWidth } }];
+  });
+}
+
+/** For example "k1 at n4: read → null". */
+function labelOf(run: Run, i: number): string {
+  const place = [textOf(run, run.key[i]), textOf(run, run.node[i])].filter((text) => text !== '').join(' at ');
+  return `${place && `${place}: `}${callText(run, i)}`;
+}

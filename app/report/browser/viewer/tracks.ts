@@ -1,0 +1,103 @@
+import type { Track } from './format.js';
+import { labelFor, PADDING, writeOnPaper } from './labels.js';
+import { seconds } from './load.js';
+import { drawLine, innerWidth, type Colors, type Plot } from './plot.js';
+
+/** The height of a track in pixels, and of its bars. */
+export const TRACK = 20;
+const BAR = 16;
+
+/** The colors of a bar and of its label, by the kind of span. */
+const LOOKS: Readonly<Record<string, readonly [keyof Colors, keyof Colors]>> = {
+  phase: ['phase', 'ink'],
+  leader: ['leader', 'ink'],
+  killed: ['killed', 'on-killed'],
+  paused: ['paused', 'paper'],
+  'cut off': ['cutoff', 'ink'],
+  'partly cut': ['partly', 'ink'],
+  disturbed: ['disturbed', 'ink'],
+  starting: ['phase', 'ink'],
+};
+
+const EMPTY: Readonly<Record<Track['group'], string>> = {
+  phase: 'none',
+  leader: 'none known',
+  fault: 'none',
+  node: 'no fault aimed at it',
+};
+
+/** A stretch of pixels in which one span is on top, or none. */
+interface Piece {
+  readonly left: number;
+  readonly width: number;
+  readonly span: Track['spans'][number] | undefined;
+}
+
+/** Draws a row of phases, leaders or faults, or the states of a node. */
+export function drawTrack(plot: Plot, track: Track, rowTop: number): void {
+  const { pen, colors, view, x } = plot;
+  const top = rowTop + (TRACK - BAR) / 2;
+  const y = top + BAR / 2;
+  if (track.group === 'node') {
+    pen.fillStyle = colors.rule;
+    pen.fillRect(plot.left, y - 1, innerWidth(plot), 2);
+  }
+  for (const { left, width, span } of piecesOf(plot, track)) {
+    if (span !== undefined) {
+      const [, , label, kind] = span;
+      const [fill, ink] = LOOKS[kind] ?? ['fault', 'ink'];
+      pen.fillStyle = colors[fill];
+      pen.fillRect(left, top, width, BAR);
+      pen.strokeStyle = colors.soft;
+      pen.lineWidth = 0.7;
+      pen.strokeRect(left + 0.5, top + 0.5, width - 1, BAR - 1);
+      pen.fillStyle = colors[ink];
+      if (width > 4 * PADDING) pen.fillText(labelFor(plot, wordingsOf(track, label), width), left + PADDING, y);
+    } else if (track.group === 'leader') {
+      drawLine(
+        plot,
+        [left, left + width].map((end) => ({ x: end, y: y + 0.5 })),
+        colors.soft,
+        [1, 3],
+        1,
+      );
+      const text = labelFor(plot, [EMPTY.leader], width);
+      writeOnPaper(plot, text, left + (width - pen.measureText(text).width) / 2, y, colors.soft);
+    }
+  }
+  // The leader's line stays visible whatever else happens to the node.
+  pen.fillStyle = colors.link;
+  for (const [from, to, , kind] of track.spans)
+    if (kind === 'leading' && to >= view.from && from <= view.to)
+      pen.fillRect(x(from), top + BAR - 2, Math.max(2, x(to) - x(from)), 3);
+}
+
+/** Later spans cover earlier ones. Only the uncovered parts are drawn, so no label is half hidden. */
+function piecesOf({ view, x, left, right }: Plot, { spans }: Track): readonly Piece[] {
+  const onTop = new Int32Array(right).fill(-1);
+  spans.forEach(([from, to, , kind], n) => {
+    if (to < view.from || from > view.to || kind === 'leading') return;
+    const start = Math.max(left, Math.round(x(from)));
+    onTop.fill(n, start, Math.max(start + 2, Math.round(x(to))));
+  });
+  const pieces: Piece[] = [];
+  for (let start = left, end = left + 1; end <= right; end++) {
+    if (onTop[end] === onTop[start]) continue;
+    pieces.push({ left: start, width: end - start, span: spans[onTop[start] ?? -1] });
+    start = end;
+  }
+  return pieces;
+}
+
+/** For example "bridge: n1, n2 (stall)", "bridge: n1, n2" and "bridge". */
+function wordingsOf({ label: name, group }: Track, label: string): readonly string[] {
+  const full = group === 'node' ? label.replace(/ \(.*/, '') : label.replace(`${name} `, '');
+  return [full, full.replace(/ \(.*/, ''), full.replace(/(:| \().*/, '')];
+}
+
+/** What a track shows between two times, for its tooltip. */
+export function trackWords({ label, group, spans }: Track, start: number, end: number): string {
+  const found = spans.filter(([from, to]) => from <= end && start <= to);
+  if (found.length === 0) return `${label}: ${EMPTY[group]}`;
+  return found.map(([from, to, words]) => `${label}: ${words}\n${seconds(from)} – ${seconds(to)}`).join('\n');
+}
