@@ -8,7 +8,9 @@ export function lookUp<T>(what: string, name: string, table: Readonly<Record<str
   throw unknownName(what, name, Object.keys(table));
 }
 
-/** A usage error that suggests the nearest name. Only if none is near does it have a hint, by default all names. */
+const FEW_NAMES = 5;
+
+/** A usage error that suggests the nearest name. The hint is left out if there is a suggestion and the list is long. */
 export function unknownName(
   what: string,
   name: string,
@@ -16,7 +18,10 @@ export function unknownName(
   hint = `Known are: ${names.join(', ') || 'none'}.`,
 ): FaultlineError {
   const suggestion = guess(name, names);
-  return usageError(`unknown ${what} "${name}".${suggestion}`, suggestion === '' ? hint : undefined);
+  return usageError(
+    `unknown ${what} "${name}".${suggestion}`,
+    suggestion === '' || names.length <= FEW_NAMES ? hint : undefined,
+  );
 }
 
 /** ` Did you mean kill?`, with a space before it; empty if no known name is near. */
