@@ -11,6 +11,7 @@ import { notice, printLine, showProgress, type CliContext } from '../shared/cont
 import { lookUp } from '../shared/suggest.js';
 import { hang, hangCommand, plural, shellWord, wrap } from '../shared/text.js';
 import { textWidth } from '../shared/answer.js';
+import { TEST_OPTIONS } from '../../src/options/test-options.js';
 
 /** What `faultline doctor --system` is asked. */
 export interface AdapterOptions {
@@ -109,7 +110,7 @@ function testCommand({ plugin, system, cluster, nodes, workload, option = {} }: 
   const flags = Object.entries({ plugin, system, cluster, nodes, workload }).flatMap(([name, value]) =>
     value === undefined ? [] : [`--${name}`, String(value)],
   );
-  const settings = Object.entries(option).flatMap(([name, value]) => ['-o', `${name}=${JSON.stringify(value)}`]);
+  const settings = TEST_OPTIONS.option.format(option).flatMap((setting) => ['-o', setting]);
   return ['faultline', 'test', ...flags, ...settings].map(shellWord).join(' ');
 }
 
