@@ -1,4 +1,5 @@
 import type { TraceEvent } from '../../src/history/trace.js';
+import { answerOf, decisiveFindings } from '../report/answer.js';
 import { clockChart } from '../report/charts/clock.js';
 import { latencyChart } from '../report/charts/latency.js';
 import { throughputChart } from '../report/charts/throughput.js';
@@ -23,14 +24,12 @@ export async function writePages(folder: RunFolder, { plan, run, results, ops, t
   folder.write('throughput.svg', throughputChart(ops));
   const clocks = clockChart(ops, plan.nemesisTraits);
   if (clocks !== undefined) folder.write('clock.svg', clocks);
+  const anomalies = decisiveFindings(results);
+  const messages = trace.length > 0 && anomalies.length > 0 ? MESSAGES_FILE : undefined;
   const explained = parseExplained(results);
   const explanation = explained.length > 0 ? EXPLAIN_FILE : undefined;
   if (explanation !== undefined)
-    folder.write(explanation, explainHtml(explained, { ...explainOptionsOf(plan), report: FILES.report }));
-  const anomalies = results.checkers.flatMap((checker) =>
-    checker.judges === results.kind && checker.valid === false ? checker.anomalies : [],
-  );
-  const messages = trace.length > 0 && anomalies.length > 0 ? MESSAGES_FILE : undefined;
+    folder.write(explanation, explainHtml(explained, { ...explainOptionsOf(plan), report: FILES.report, messages }));
   if (messages !== undefined) {
     const input = {
       trace,
@@ -39,7 +38,10 @@ export async function writePages(folder: RunFolder, { plan, run, results, ops, t
       nemesisTraits: plan.nemesisTraits,
       nodes: results.nodes.map(({ name }) => name),
     };
-    folder.write(messages, messagesHtml(input, { title: results.headline, system: plan.system }));
+    folder.write(
+      messages,
+      messagesHtml(input, { answer: answerOf(results), report: FILES.report, shrunk: plan.script !== undefined }),
+    );
   }
   const bugs = (partsOf(plan).system.bugs ?? []).filter(({ name }) => plan.bugs.includes(name));
   const logs = (await readLogs(folder)).filter(({ source }) => plan.world === undefined || source !== 'runner');

@@ -1,7 +1,8 @@
 import { printable } from '../../shared/text.js';
 import { alongLine, type Box } from './occupied.js';
-import { SIZE, type Arrow, type PlacedLane, type Scene } from './scene.js';
-import { fit, twoLines, widthOf } from './text-width.js';
+import type { PlacedLane } from './columns.js';
+import type { Arrow, Scene } from './scene.js';
+import { BOLD, fit, twoLines, widthOf } from './text-width.js';
 
 /** A place that a label could have. */
 export interface Candidate {
@@ -23,11 +24,11 @@ export interface Candidate {
  */
 const MESSAGE_FONT = 11;
 const CARRYING_FONT = 10.5;
-const BESIDE_LANE = 9;
-/** So much wider are bold letters. */
-export const BOLD = 1.12;
+const BESIDE_LANE = 7;
+/** The widest label beside a node, in pixels. */
+const SIDE_ROOM = 170;
 /** From the first to the second line of a text, pixels. */
-export const SECOND_LINE = 12;
+export const SECOND_LINE = 13;
 
 /** What a message says, at full length. */
 export function messageText({ message: { sort, detail } }: Pick<Arrow, 'message'>): string {
@@ -48,15 +49,19 @@ export function arrowCandidates(arrow: Arrow, lanes: readonly PlacedLane[], bold
   );
   const gaps = xs.slice(1).map((to, i) => [xs[i] ?? to, to] as const);
   const fromSender = x2 > x1 ? gaps : [...gaps].reverse();
+  // As a last resort a label may cross lanes.
+  const spans = gaps.length > 1 ? [...fromSender, [left, right] as const] : fromSender;
+  const withoutQuotes = messageText(arrow).replace(/"(\w+)":/g, '$1:');
   const slope = (y2 - y1) / (x2 - x1);
   const stretch = Math.hypot(1, slope);
-  return fromSender.flatMap(([from, to], order) => {
+  return spans.flatMap(([from, to], order) => {
     const room = (to - from - 2 * BESIDE_LANE) * stretch;
-    return [messageText(arrow), printable(message.sort)].flatMap((wording, shorter) => {
+    return [withoutQuotes, printable(message.sort)].flatMap((wording, shorter) => {
       const text = fit(wording, room, font);
-      if (text === '') return [];
+      if (text === '' || (text !== wording && text.length <= Math.min(message.sort.length, 6))) return [];
       const spare = (room - widthOf(text, font)) / stretch / 2;
-      const cut = text === wording ? 0 : 2.5;
+      const cut =
+        text === wording ? 0 : text.length <= message.sort.length + 2 ? 7 : 5 - (4 * text.length) / wording.length;
       return [0, -0.6, 0.6, -1, 1].flatMap((shift) =>
         [-4, 12].map((off, side) => {
           const x = (from + to) / 2 + spare * shift;
@@ -79,7 +84,7 @@ export function lossCandidates({ x1, x2, y2 }: Arrow, full: string): readonly Ca
 
 /** Places beside a node's lane at a time. */
 export function sideCandidates(
-  { lanes, time }: Scene,
+  { lanes, time, width, divide }: Scene,
   node: string,
   atNs: number,
   full: string,
@@ -89,20 +94,14 @@ export function sideCandidates(
   if (lane === undefined || full === '') return [];
   const y = time.y(atNs);
   return [9, -9].flatMap((dx, side) => {
-    const room = roomBeside(lane, lanes, dx);
+    const room = Math.min(SIDE_ROOM, (dx > 0 ? width - lane.x : lane.x - divide) - 2 * BESIDE_LANE);
     const [first, second] = twoLines(full, room, font);
     const text = second === '' ? first : `${first}\n${second}`;
-    const cut = text.endsWith('…') ? 1.5 : 0;
+    const cut = text.endsWith('…') ? 20 : second === '' ? 0 : 4;
     return text === ''
       ? []
       : [13, 4, -6, 24].map((dy, i) => flat([lane.x, dx], y + dy, text, font, i * 0.4 + side * 0.3 + cut));
   });
-}
-
-/** From a lane to the next on one side, less what stays free. */
-function roomBeside({ x }: PlacedLane, lanes: readonly PlacedLane[], direction: number): number {
-  const distances = lanes.map((other) => (other.x - x) * Math.sign(direction)).filter((distance) => distance > 0);
-  return (distances.length === 0 ? SIZE.notes : Math.min(...distances)) - 2 * BESIDE_LANE;
 }
 
 /** A level text that begins right of a point, or ends left of it. */
@@ -111,8 +110,8 @@ function flat([at, dx]: readonly [number, number], y: number, text: string, font
   const width = Math.max(...lines.map((line) => widthOf(line, font)));
   const toRight = dx > 0;
   const x = at + dx;
-  const height = font + 1 + (lines.length - 1) * SECOND_LINE;
-  const box = { x: toRight ? x : x - width, y: y - font + 1, width, height };
+  const height = font + 3 + (lines.length - 1) * SECOND_LINE;
+  const box = { x: toRight ? x : x - width, y: y - font, width, height };
   return { text, x, y, angle: 0, anchor: toRight ? 'start' : 'end', boxes: [box], cost };
 }
 
@@ -135,6 +134,6 @@ function along({ x, y, slope, off, text, font, cost }: Along): Candidate {
   const [bx, by] = [x - dy * off, y + dx * off];
   // The middle of the letters stands above the baseline.
   const [mx, my] = [bx + dy * 4, by - dx * 4];
-  const boxes = alongLine([mx - dx * half, my - dy * half], [mx + dx * half, my + dy * half], MESSAGE_FONT);
+  const boxes = alongLine([mx - dx * half, my - dy * half], [mx + dx * half, my + dy * half], (MESSAGE_FONT + 2) / dx);
   return { text, x: bx, y: by, angle: (angle * 180) / Math.PI, anchor: 'middle', boxes, cost };
 }

@@ -13,6 +13,8 @@ export interface Lane {
 
 /** An operation of the diagram; its lane is its client's. */
 export interface ShownOperation {
+  /** The same in every view of a finding: `o3`. */
+  readonly id: string;
   readonly operation: Operation;
   readonly lane: string;
   /** Whether the anomaly names it. */
@@ -43,6 +45,14 @@ export function namedBy(anomaly: StoredAnomaly | undefined, operations: readonly
 }
 
 /**
+ * The operation at fault: the last of a finding to succeed, which completes the contradiction, or else the last one.
+ */
+export function culpritOf(named: readonly Operation[]): Operation | undefined {
+  const succeeded = named.filter(({ completion }) => completion?.type === 'ok');
+  return succeeded.sort((a, b) => (a.completion?.index ?? 0) - (b.completion?.index ?? 0)).at(-1) ?? named.at(-1);
+}
+
+/**
  * Whose lanes are drawn: all nodes, and the clients of the named operations, then of those nearest to them that work on
  * the same keys meanwhile. Of these clients every operation in the window is shown, up to 60. `named` are some of
  * `operations`.
@@ -53,23 +63,25 @@ export function castOf(
   nodes: readonly string[],
   window: Window,
 ): Cast {
-  const inWindow = operations.filter(
-    ({ invoke, completion }) => invoke.time <= window.toNs && (completion?.time ?? Infinity) >= window.fromNs,
-  );
+  const isNamed = new Set(named);
+  const culprit = culpritOf(named);
+  const lasts = ({ invoke, completion }: Operation): boolean =>
+    Math.max(invoke.time, window.fromNs) < Math.min(completion?.time ?? Infinity, window.toNs);
+  const inWindow = operations.filter((operation) => isNamed.has(operation) || lasts(operation));
+  const cost = (operation: Operation): number => (operation === culprit ? -1 : distance(operation, named));
   const keys = new Set(named.map(({ invoke }) => invoke.key));
-  const namedClients = [...new Set(named.map(laneOf))];
+  const namedClients = [...new Set([culprit ?? [], named].flat().map(laneOf))];
   const others = [...inWindow]
     .filter(({ invoke }) => named.length === 0 || keys.has(invoke.key))
-    .sort((a, b) => distance(a, named) - distance(b, named))
+    .sort((a, b) => cost(a) - cost(b))
     .map(laneOf);
   const clients = new Set(namedClients.slice(0, MOST_NAMED));
   for (const client of others) if (clients.size < MOST_CLIENTS) clients.add(client);
-  const isNamed = new Set(named);
   const theirs = inWindow.filter((operation) => clients.has(laneOf(operation)));
-  const near = new Set([...theirs].sort((a, b) => distance(a, named) - distance(b, named)).slice(0, MOST_OPERATIONS));
+  const near = new Set([...theirs].sort((a, b) => cost(a) - cost(b)).slice(0, MOST_OPERATIONS));
   const shown = theirs
     .filter((operation) => near.has(operation))
-    .map((operation) => ({ operation, lane: laneOf(operation), atFault: isNamed.has(operation) }));
+    .map((operation, i) => ({ id: `o${i}`, operation, lane: laneOf(operation), atFault: isNamed.has(operation) }));
   const inOrder = [...new Set(shown.map(({ lane }) => lane))];
   const hidden = namedClients.length - Math.min(namedClients.length, MOST_NAMED);
   return {

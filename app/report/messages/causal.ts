@@ -11,18 +11,13 @@ export interface Stretch {
 /**
  * The messages that can have carried an operation: sent after something that its invocation may have caused, and
  * arrived before something that may have caused its completion (Lamport's happened-before, CACM 21(7), 1978, with lanes
- * as processes). `messages` in order of sending; what was lost, and routine, carries nothing.
+ * as processes). `messages` in order of sending; lost ones carry nothing.
  */
 export function messagesBetween(
   messages: readonly TracedMessage[],
   { lane, fromNs, toNs }: Stretch,
 ): ReadonlySet<TracedMessage> {
-  const inside = messages
-    .filter(
-      (message) =>
-        message.routine !== true && arrived(message) && message.sentNs >= fromNs && message.arrivedNs <= toNs,
-    )
-    .filter(arrived);
+  const inside = messages.filter(arrived).filter(({ sentNs, arrivedNs }) => sentNs >= fromNs && arrivedNs <= toNs);
   const reached = new Map([[lane, fromNs]]);
   const after = inside.filter(({ from, to, sentNs, arrivedNs }) => {
     if ((reached.get(from) ?? Infinity) > sentNs) return false;

@@ -1,11 +1,8 @@
-import { mkdtempSync, rmSync, writeFileSync, readFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { TraceEvent } from '../../../src/history/trace.js';
 import { isWellFormed } from '../testing/well-formed.js';
-import { messageDiagram } from './diagram.js';
+import { drawScene } from './diagram.js';
 import type { MessagesInput } from './input.js';
 import { sceneOf } from './scene.js';
 import { storyOf } from './story.js';
@@ -54,11 +51,15 @@ function withoutFindings(events: readonly TraceEvent[]): MessagesInput {
   return { trace: events, ops: [], anomalies: [], nodes: NODES };
 }
 
+function messageDiagram(input: MessagesInput): string {
+  return drawScene(sceneOf(storyOf(input, input.anomalies[0]), 1240), '').text;
+}
+
 describe('the layout of any trace', () => {
   it('keeps the order of events on every lane, and over all of them', () => {
     fc.assert(
       fc.property(trace, (events) => {
-        const { time: layout } = sceneOf(storyOf(withoutFindings(events), undefined));
+        const { time: layout } = sceneOf(storyOf(withoutFindings(events), undefined), 1240);
         const ys = layout.timesNs.map((ns) => layout.y(ns));
         ys.slice(1).forEach((y, i) => expect(y).toBeGreaterThan(ys[i] ?? Infinity));
       }),
@@ -68,7 +69,7 @@ describe('the layout of any trace', () => {
   it('leads every arrow from the lane and time of its sending to those of its arrival, never upwards', () => {
     fc.assert(
       fc.property(trace, (events) => {
-        const { arrows, lanes, time: layout } = sceneOf(storyOf(withoutFindings(events), undefined));
+        const { arrows, lanes, time: layout } = sceneOf(storyOf(withoutFindings(events), undefined), 1240);
         const xOf = (id: string): number | undefined => lanes.find((one) => one.id === id)?.x;
         for (const { x1, y1, x2, y2, fate, message } of arrows) {
           expect([x1, y1]).toEqual([xOf(message.from), layout.y(message.sentNs)]);
@@ -88,19 +89,19 @@ describe('the layout of any trace', () => {
   });
 });
 
-describe('messageDiagram', () => {
+describe('drawScene', () => {
   const input = staleRead({ seed: 1 });
   const svg = messageDiagram(input);
 
   it('shows the operations of the anomaly by the numbers of its message, thicker than others', () => {
-    const boxes = [...svg.matchAll(/<g class="operation ok at-fault".*?<\/g>/gs)].map(([box]) => box);
+    const boxes = [...svg.matchAll(/<g class="operation ok at-fault.*?<\/g>/gs)].map(([box]) => box);
     expect(boxes.map((box) => /#\d+/.exec(box)?.[0])).toEqual(['#4', '#6']);
     expect(boxes[0]).toContain('write x 7');
     expect(boxes[1]).toContain('ok → 3');
   });
 
   it('emphasises what can have carried them: of the stale read only its request and its reply', () => {
-    const { arrows } = sceneOf(storyOf(input, input.anomalies[0]));
+    const { arrows } = sceneOf(storyOf(input, input.anomalies[0]), 1240);
     const carrying = arrows
       .filter(({ carries }) => carries)
       .map(({ between, message }) => `${message.sort} ${between}`);
@@ -143,18 +144,6 @@ describe('messageDiagram', () => {
   it('draws nothing happening', () => {
     const empty = messageDiagram({ trace: [], ops: [], anomalies: [], nodes: [] });
     expect(isWellFormed(empty)).toBe(true);
-    expect(empty).toContain('No messages in this time.');
     expect(isWellFormed(messageDiagram({ ...input, trace: [] }))).toBe(true);
-  });
-
-  it('can stand in a file of its own', () => {
-    const folder = mkdtempSync(join(tmpdir(), 'faultline-diagram-'));
-    try {
-      writeFileSync(join(folder, 'messages.svg'), svg);
-      expect(isWellFormed(readFileSync(join(folder, 'messages.svg'), 'utf8'))).toBe(true);
-      expect(svg.replaceAll('http://www.w3.org/2000/svg', '')).not.toMatch(/https?:|@import|href=/);
-    } finally {
-      rmSync(folder, { recursive: true });
-    }
   });
 });

@@ -24,14 +24,17 @@ export function arrowText(arrow: Arrow, window: Scene['story']['window']): strin
 }
 
 /** The texts of a diagram, and the points at nodes where something is noted. */
-export function drawLabels({ labels, points }: Labels, { lanes, time }: Scene): Markup {
+export function drawLabels({ labels, points }: Labels, { lanes, time, captions, divide }: Scene): Markup {
   const xOf = new Map(lanes.filter(({ kind }) => kind === 'node').map(({ id, x }) => [id, x]));
   const dots = points.map(
     ({ node, atNs, full }) =>
       html`<circle class="point" cx="${xOf.get(node) ?? 0}" cy="${round(time.y(atNs))}" r="2.6">
         <title>${full}</title></circle>`,
   );
-  return html`<g class="labels">${dots}${labels.map(drawLabel)}</g>`;
+  const rows = captions.map(
+    ({ kind, text, y }) => html`<text class="caption of-${kind}" x="${divide + 10}" y="${round(y)}">${text}</text>`,
+  );
+  return html`<g class="labels" aria-hidden="true">${dots}${rows}${labels.map(drawLabel)}</g>`;
 }
 
 function drawLabel({ kind, arrows, text, full, x, y, angle, anchor, carries }: Label): Markup {
@@ -58,7 +61,7 @@ function drawArrow(arrow: Arrow, window: Scene['story']['window'], prefix: strin
   const circle = (kind: string, x: number, y: number, radius: number): Markup =>
     html`<circle class="${kind}" cx="${round(x)}" cy="${round(y)}" r="${radius}"/>`;
   return html`<g class="arrow ${fate}${carries && ' carries'}${message.routine === true && ' routine'}"
-    id="${prefix}${id}" tabindex="-1"><title>${arrowText(arrow, window)}</title>
+    id="${prefix}${id}" data-y="${round(y1)}" role="img" tabindex="-1"><title>${arrowText(arrow, window)}</title>
     <path class="reach" d="${line}"/><path class="line" d="${line}"/>${end}
     ${early && circle('open', x1, y1, 3)}${late && circle('open', x2, y2, 3)}
     ${circle('end', x1, y1, 8)}${circle('end', x2, y2, 8)}</g>`;

@@ -1,58 +1,39 @@
+import { printable } from '../../shared/text.js';
 import { html, type Markup } from '../html/escape.js';
-import { BOLD } from './candidates.js';
-import { outcomeOf, resultOf } from '../html/operations.js';
-import { printable, showValue } from '../../shared/text.js';
-import type { Operation } from '../../../src/history/op.js';
+import { outcomeOf } from '../html/operations.js';
 import { round } from './draw-lanes.js';
-import { SIZE, type OperationBox, type Scene } from './scene.js';
-import { fit } from './text-width.js';
+import { BOX_LINE, callText, endText } from './operation-text.js';
+import type { OperationBox, Scene } from './scene.js';
 
-/**
- * The clients' operations as boxes from invocation to completion; `prefix` sets the ids of this diagram apart. Where
- * the box is open, time goes on.
- */
-export function drawOperations({ boxes }: Scene, prefix: string): Markup {
-  return html`<g class="operations">${boxes.map((box) => drawBox(box, prefix))}</g>`;
+/** A box taller than this repeats its call above the result, since its top may be out of view. */
+const TALL = 150;
+
+/** Draws operations as boxes from invocation to completion. A box is open where the operation goes on. */
+export function drawOperations(scene: Scene, prefix: string): Markup {
+  return html`<g class="operations">${scene.boxes.map((box) => drawBox(box, scene, prefix))}</g>`;
 }
 
-/** What was asked: `write x 7`. */
-export function callText({ invoke: { f, key, value } }: Operation): string {
-  const argument = value === null || value === undefined ? '' : ` ${showValue(value, 400)}`;
-  return printable(`${f}${key === undefined ? '' : ` ${key}`}${argument}`);
-}
-
-/** How it ended: `ok → 7`, `unknown: timeout`. */
-export function endText(operation: Operation): string {
-  const outcome = outcomeOf(operation);
-  const result = resultOf(operation, 400);
-  const isEcho = operation.invoke.value !== null && result === showValue(operation.invoke.value, 400);
-  return printable(result === '' || isEcho ? outcome : outcome === 'ok' ? `ok → ${result}` : `${outcome}: ${result}`);
-}
-
-function drawBox({ operation, atFault, id, x, y1, y2, begins, ends }: OperationBox, prefix: string): Markup {
+function drawBox(box: OperationBox, { boxWidth, story }: Scene, prefix: string): Markup {
+  const { operation, atFault, id, x, y1, y2, begins, ends, text } = box;
   const { invoke, completion } = operation;
   const outcome = outcomeOf(operation);
-  const left = x - SIZE.client;
-  const [top, bottom] = [round(y1 - 4), round(Math.max(y2 + 4, y1 + 30))];
-  const open = !ends || outcome === 'unknown' || outcome === 'open';
-  const shape = begins
-    ? open
-      ? `M${x} ${bottom}V${top}H${left}V${bottom}`
-      : `M${x} ${bottom}V${top}H${left}V${bottom}z`
-    : open
-      ? `M${x} ${top}V${bottom}M${left} ${top}V${bottom}`
-      : `M${x} ${top}V${bottom}H${left}V${top}`;
-  const line = (y: number, index: number, words: string, kind: string): Markup => {
-    const number = `#${index}`;
-    const room = SIZE.client - 16 - number.length * 7;
-    const text = html`<tspan class="${kind}">${fit(words, room, atFault && kind === 'call' ? 11 * BOLD : 11)}</tspan>`;
-    return html`<text x="${left + 6}" y="${round(y)}"><tspan class="index">${number}</tspan> ${text}</text>`;
-  };
+  const [left, top, bottom] = [x - boxWidth, round(y1 + 1), round(y2 - 1)];
+  const edge = (y: number, closed: boolean): string => (closed ? `M${left} ${y}H${x}` : '');
+  const outline =
+    `M${left} ${top}V${bottom}M${x} ${top}V${bottom}` + edge(top, begins) + edge(bottom, ends && outcome !== 'unknown');
+  const lines = (kind: string, words: readonly string[], y: number): readonly Markup[] =>
+    words.map(
+      (line, i) => html`<text class="${kind}" x="${left + 5}" y="${round(y + (i + 1) * BOX_LINE)}">${line}</text>`,
+    );
+  const resultY = bottom - 6 - text.result.length * BOX_LINE;
   const full =
     `${callText(operation)}: ${endText(operation)}, ` +
     `client ${invoke.process}${invoke.node === undefined ? '' : ` at ${invoke.node}`}, ` +
     `#${invoke.index}${completion === undefined ? '' : ` to #${completion.index}`}`;
-  return html`<g class="operation ${outcome}${atFault ? ' at-fault' : ''}" id="${prefix}${id}" tabindex="-1">
-    <title>${printable(full)}</title><path d="${shape}"/>${line(y1 + 9, invoke.index, callText(operation), 'call')}
-    ${ends && completion && line(bottom - 5, completion.index, endText(operation), 'outcome')}</g>`;
+  return html`<g class="operation ${outcome}${atFault && ' at-fault'}${operation === story.culprit && ' culprit'}"
+    id="${prefix}${id}" data-y="${round(y1)}" role="img" tabindex="-1"><title>${printable(full)}</title>
+    <rect x="${left}" y="${top}" width="${boxWidth}" height="${round(bottom - top)}"/><path d="${outline}"/>
+    ${lines('index', [text.name], top)}${lines('call', text.call, top + BOX_LINE)}
+    ${y2 - y1 > TALL && lines('call', text.call, resultY - text.call.length * BOX_LINE)}
+    ${(ends || atFault) && lines('outcome', text.result, resultY)}</g>`;
 }

@@ -1,7 +1,7 @@
 import { html, type Markup } from '../html/escape.js';
 import { printable } from '../../shared/text.js';
 import { messageText } from './candidates.js';
-import { callText, endText } from './draw-operations.js';
+import { callText, endText } from './operation-text.js';
 import { lossText } from './labels.js';
 import { msText, type Scene } from './scene.js';
 import { link, scrolling } from '../html/parts.js';
@@ -26,7 +26,7 @@ export function eventTable(scene: Scene, prefix: string): Markup {
       <td>${kind}</td><td>${printable(where)}</td><td><code>${what}</code></td><td>${outcome}</td></tr>`;
   });
   const headings = ['kind', 'where', 'what', 'outcome'].map((name) => html`<th scope="col">${name}</th>`);
-  const table = html`<table class="events"><thead><tr><th scope="col" class="n">ms</th>${headings}</tr></thead>
+  const table = html`<table class="trace"><thead><tr><th scope="col" class="n">ms</th>${headings}</tr></thead>
     <tbody>${rows}</tbody></table>`;
   return scrolling('Events of the diagram', table);
 }
@@ -52,8 +52,8 @@ function rowsOf({ story, arrows, boxes, bands }: Scene): readonly Row[] {
     const outcome = lost ? `lost: ${lossText(arrow)}` : `arrives at ${msText(arrivedNs, story.window)}`;
     rows.push({ atNs, kind: 'message', where: arrow.between, what: messageText(arrow), outcome, target: arrow.id });
   }
-  for (const { node, fromNs, news } of story.lives)
-    if (news !== '') rows.push({ atNs: fromNs, kind: 'state', where: node, what: printable(news) });
+  for (const { node, fromNs, news } of story.changes)
+    rows.push({ atNs: fromNs, kind: 'state', where: node, what: printable(news) });
   for (const { node, atNs, text } of story.notes) rows.push({ atNs, kind: 'note', where: node, what: printable(text) });
   return rows.sort((a, b) => a.atNs - b.atNs);
 }

@@ -1,7 +1,9 @@
 import { printable } from '../../shared/text.js';
 import { arrowCandidates, lossCandidates, messageText, sideCandidates, type Candidate } from './candidates.js';
 import { alongLine, Occupied, type Box } from './occupied.js';
-import { type Arrow, type Scene, SIZE } from './scene.js';
+import { CAPTION } from './captions.js';
+import type { Arrow, Scene } from './scene.js';
+import { BOLD, widthOf } from './text-width.js';
 import type { Life } from './lives.js';
 import { groupBy } from '../group-by.js';
 
@@ -35,8 +37,6 @@ export interface Point {
 export interface Labels {
   readonly labels: readonly Label[];
   readonly points: readonly Point[];
-  /** Texts for which there was no place: they can only be pointed at, or read in the list. */
-  readonly unplaced: number;
 }
 
 /**
@@ -51,29 +51,35 @@ export function labelsOf(scene: Scene): Labels {
     thick: new Set(scene.arrows.filter((arrow) => arrow.carries).map(({ id }) => id)),
   };
   for (const { x, y1, y2 } of scene.boxes)
-    taken.texts.add({ x: x - SIZE.client, y: y1 - 4, width: SIZE.client + 4, height: y2 - y1 + 8 }, 'operation');
+    taken.texts.add({ x: x - scene.boxWidth, y: y1, width: scene.boxWidth + 4, height: y2 - y1 }, 'operation');
+  for (const { text, y } of scene.captions)
+    taken.texts.add(
+      { x: scene.divide + 8, y: y - 11, width: widthOf(text, CAPTION.font) + 4, height: CAPTION.line },
+      'caption',
+    );
+  const isInside = ({ x, y, width, height }: Box): boolean =>
+    x >= scene.axis && y >= 0 && x + width <= scene.width && y + height <= scene.height;
   for (const { id, x1, y1, x2, y2 } of scene.arrows)
     for (const box of alongLine([x1, y1], [x2, y2], 3)) taken.lines.add(box, id);
   const labels: Label[] = [];
-  let unplaced = 0;
   const place = (
     label: Pick<Label, 'kind' | 'arrows' | 'full' | 'carries'>,
     candidates: readonly Candidate[],
   ): void => {
-    const best = cheapest(candidates, taken, new Set(label.arrows));
-    if (best === undefined) {
-      if (label.kind !== 'loss') unplaced++;
-      return;
-    }
+    const best = cheapest(
+      candidates.filter(({ boxes }) => boxes.every(isInside)),
+      taken,
+      new Set(label.arrows),
+    );
+    if (best === undefined) return;
     for (const box of best.boxes) taken.texts.add(box, 'label');
     const { text, x, y, angle, anchor } = best;
     labels.push({ ...label, text, x, y, angle, anchor });
   };
-  const news = scene.story.lives.filter((life) => life.news !== '');
-  for (const life of news)
+  for (const life of scene.story.changes)
     place(
       { kind: 'news', arrows: [], full: newsText(life), carries: false },
-      sideCandidates(scene, life.node, life.fromNs, newsText(life), 11.5),
+      sideCandidates(scene, life.node, life.fromNs, newsText(life), 11.5 * BOLD),
     );
   for (const arrow of scene.arrows)
     if (arrow.fate === 'lost')
@@ -92,7 +98,7 @@ export function labelsOf(scene: Scene): Labels {
   const points = pointsOf(scene);
   for (const { node, atNs, full } of points)
     place({ kind: 'note', arrows: [], full, carries: false }, sideCandidates(scene, node, atNs, full, 10.5));
-  return { labels, points, unplaced };
+  return { labels, points };
 }
 
 /** Why a message never arrived. */
@@ -100,8 +106,8 @@ export function lossText({ message }: Pick<Arrow, 'message'>): string {
   return printable(message.lost ?? 'never arrived');
 }
 
-function newsText({ news }: Life): string {
-  return printable(news);
+function newsText({ node, news }: Life): string {
+  return printable(`${node} ${news}`);
 }
 
 function carries(group: readonly Arrow[]): boolean {

@@ -1,28 +1,31 @@
 import { html, Markup } from '../html/escape.js';
 
+const box = (kind: string): string =>
+  `<g class="operation ${kind}"><rect x="2" y="2" width="30" height="14"/><path d="M2 2h30v14h-30z"/></g>`;
+
 /** What each sign means, and a sample of it in a box of 34 by 18 pixels. */
 const SAMPLES = {
-  'an operation that the finding names, from its invocation to its completion':
-    '<g class="operation at-fault"><path d="M2 2h30v14h-30z"/></g>',
-  'another one; dashed: failed; dotted: outcome unknown': '<g class="operation ok"><path d="M2 2h30v14h-30z"/></g>',
-  'a message that can have carried an operation of the finding':
+  'the operation at fault': box('at-fault culprit'),
+  'another operation of the finding': box('at-fault'),
+  'any other operation (dashed: failed, dotted: unknown)': box('ok'),
+  'a message that may have carried an operation of the finding':
     '<g class="arrow carries"><path class="line" d="M2 5L25 12"/><path class="tip" d="M32 14L24 16L26 9z"/></g>',
   'another message':
     '<g class="arrow"><path class="line" d="M2 5L25 12"/><path class="tip" d="M32 14L24 16L26 9z"/></g>',
   'a message that never arrived, and why':
     '<g class="arrow lost"><path class="line" d="M2 5L24 11"/><path class="cross" d="M20 7l9 9m0 -9l-9 9"/></g>',
   leader: '<path class="life leader" d="M17 1V17"/>',
+  'old leader: another node was elected since': '<path class="life leader old" d="M17 1V17"/>',
   candidate: '<rect class="life candidate" x="13" y="1" width="8" height="16"/>',
   'any other role': '<path class="life" d="M17 1V17"/>',
   paused: '<rect class="life paused" x="11" y="1" width="12" height="16"/>',
   stopped: '<path class="stop" d="M8 2h18"/><path class="life stopped" d="M17 2V18"/>',
-  'cut off: it hears no majority':
+  'cut off from the majority':
     '<rect class="cut-off" x="2" y="1" width="30" height="16"/><path class="life" d="M17 1V17"/>',
-  'cut from some nodes, or otherwise disturbed':
+  'cut off from some nodes, or otherwise disturbed':
     '<rect class="partly-cut" x="2" y="1" width="30" height="16"/><path class="life" d="M17 1V17"/>',
-  'something that the node notes; its words are beside it, or appear when pointed at':
-    '<circle class="point" cx="17" cy="9" r="2.6"/>',
-  'time cut short: how much, stands at the left': '<path class="break" d="M2 9l6 -5l6 5l6 -5l6 5l6 -5"/>',
+  'a note from the node': '<circle class="point" cx="17" cy="9" r="2.6"/>',
+  'folded time': '<path class="break" d="M2 9l6 -5l6 5l6 -5l6 5l6 -5"/>',
 };
 
 /** What the signs of a diagram mean. */

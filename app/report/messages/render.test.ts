@@ -7,18 +7,27 @@ import { staleRead } from './testing/stale-read.js';
 import { asset } from '../html/page.js';
 
 const HOSTILE = `</script></style><img src=x onerror=alert(1)><!-- "'\``;
+const OPTIONS = {
+  answer: { verdict: 'invalid', sentence: 'A read was stale.', extent: [] },
+  report: 'report.html',
+} as const;
 
 describe('messagesHtml', () => {
   const input = staleRead({ seed: 1 });
-  const page = messagesHtml(input, { title: 'run 1', system: 'paxos' });
+  const page = messagesHtml(input, OPTIONS);
 
   it("links the events of the finding's sentence to their boxes", () => {
     for (const [, target = ''] of page.matchAll(/<a href="#(d0-[mo]\d+)">/g)) expect(page).toContain(`id="${target}"`);
     expect(page).toMatch(/<p class="sentence">read 3 \(<a href="#d0-o\d+">#6<\/a>/);
   });
 
+  it('suggests shrinking a run, and replaying a shrunk one', () => {
+    expect(page.match(/faultline \w+/g)).toEqual(['faultline shrink']);
+    expect(messagesHtml(input, { ...OPTIONS, shrunk: true }).match(/faultline \w+/g)).toEqual(['faultline replay']);
+  });
+
   it('lists every arrow of the diagram in the table', () => {
-    const arrows = [...page.matchAll(/<g class="arrow [^>]*id="([^"]*)"/g)].map(([, id]) => id);
+    const arrows = [...page.matchAll(/<g class="arrow [^>]*id="(d0-m\d+)"/g)].map(([, id]) => id);
     const rows = [...page.matchAll(/<tr[^>]* data-target="([^"]*m\d+)"/g)].map(([, id]) => id);
     expect(arrows.length).toBeGreaterThan(15);
     expect(new Set(rows)).toEqual(new Set(arrows));
@@ -27,7 +36,7 @@ describe('messagesHtml', () => {
   it('keeps text from outside as text', () => {
     const hostile = messagesHtml(
       { ...staleRead({ seed: 1, hostile: HOSTILE }), nodes: ['n1', 'n2', 'n3', HOSTILE] },
-      { title: HOSTILE, system: HOSTILE },
+      { ...OPTIONS, answer: { ...OPTIONS.answer, sentence: HOSTILE, cause: HOSTILE, advice: HOSTILE } },
     );
     expect(hostile).toContain('onerror');
     expect(hostile).not.toMatch(/<img|<!--/);
@@ -42,25 +51,26 @@ describe('messagesHtml', () => {
     for (const text of texts) expect(policy).toContain(hashOf(text));
     expect(policy).not.toContain('unsafe');
     expect(page).not.toMatch(/\sstyle="|\son\w+="/);
-    for (const [, reference] of page.matchAll(/\s(?:src|href)="([^"]*)"/g)) expect(reference).toMatch(/^#/);
+    for (const [, reference] of page.matchAll(/\s(?:src|href)="([^"]*)"/g))
+      expect(reference).toMatch(/^#|^report\.html$/);
   });
 
-  it('draws the first findings, with ids of their own, and names the others', () => {
+  it('draws the first findings, with ids of their own, and counts the others', () => {
     const [anomaly] = input.anomalies;
     if (anomaly === undefined) throw new Error('no anomaly');
     const many = messagesHtml(
       { ...input, anomalies: Array.from({ length: 6 }, (_, i) => ({ ...anomaly, kind: `kind-${i}` })) },
-      { title: 'run' },
+      OPTIONS,
     );
     const ids = [...many.matchAll(/\sid="([^"]*)"/g)].map(([, id]) => id);
     expect(new Set(ids).size).toBe(ids.length);
     expect(many).toContain('2 more, without a diagram');
-    expect(many).toContain('kind-5');
+    expect(many).toContain('kind 3 on x');
     for (const [svg] of many.matchAll(/<svg[\s\S]*?<\/svg>/g)) expect(isWellFormed(svg)).toBe(true);
   });
 
   it('makes a page of an empty run', () => {
-    expect(messagesHtml({ trace: [], ops: [], anomalies: [], nodes: [] }, { title: 'run' })).toContain(
+    expect(messagesHtml({ trace: [], ops: [], anomalies: [], nodes: [] }, OPTIONS)).toContain(
       'No messages in this time.',
     );
   });

@@ -1,13 +1,17 @@
 import type { StoredAnomaly } from '../../store/schema.js';
 import { html, type Markup } from '../html/escape.js';
-import { plural, printable } from '../../shared/text.js';
-import { drawScene, drawStickyHead } from './diagram.js';
+import { VERDICT_LOOKS, type Answer } from '../../shared/answer.js';
+import { briefOf } from '../../shared/findings.js';
+import { clip, plural, printable, showCount } from '../../shared/text.js';
+import { drawScene, PATTERNS } from './diagram.js';
+import { drawHead } from './draw-head.js';
+import { fold } from './fold.js';
 import { eventTable } from './event-list.js';
 import type { MessagesInput } from './input.js';
-import { observations } from './observations.js';
+import { observations, type Observation } from './observations.js';
 import { legend } from './legend.js';
 import { msText, sceneOf, type Scene } from './scene.js';
-import { storyOf } from './story.js';
+import { storyOf, type Story } from './story.js';
 import { standalonePage } from '../html/page.js';
 import { link, listItems } from '../html/parts.js';
 
@@ -15,68 +19,117 @@ import { link, listItems } from '../html/parts.js';
 export const MESSAGES_FILE = 'messages.html';
 
 export interface MessagesOptions {
-  /** Whose messages they are: a run in words. */
-  readonly title: string;
-  /** What was tested. */
-  readonly system?: string;
+  readonly answer: Answer;
+  /** The address of the run's report. */
+  readonly report: string;
+  /** Whether the run is the result of `faultline shrink`. */
+  readonly shrunk?: boolean;
 }
 
-/** So many anomalies get a diagram; the others only their sentence. */
-const MOST_DIAGRAMS = 4;
+/** This many findings get a diagram; the report lists the rest. */
+const MAX_DIAGRAMS = 4;
+/** A folded diagram is laid out for each of these widths in pixels; messages.css shows the one that fits. */
+const WIDTHS = { narrow: 364, medium: 700, wide: 1240 };
+/** The height that a phone's first screen has left for the operation at fault, in pixels. */
+const ROOM = { usual: 380, belowCause: 280 };
 
-const HOW_TO_READ = html`<details open><summary>How to read it</summary>
-  <p>Time runs downwards, a lane for each node and each client that matters. Start at the boxes with a thick border:
-    they are what the finding names. Follow the thick arrows from and to them, and look at which node takes itself
-    for the leader meanwhile, who is cut off from whom, and which messages were lost.</p>${legend()}</details>`;
+const HOW_TO_READ = html`<h2>How to read the diagram</h2>
+  <p>Time runs down and is not to scale. Start at the red box and follow its thick arrows. A node's heading shows its
+    state at the top of the view and, after an arrow, at the bottom. Unfold the diagram for retries, other clients,
+    and the remaining faults and elections.</p>${legend()}`;
 
 /**
- * Who sent what to whom around each anomaly, as one HTML file that needs no network: the finding, a diagram, and the
- * same events as a table. Its content security policy lets only the styles and the script written here run, by their
- * hash. Of more than four anomalies the first four are drawn. Throws FaultlineError `history-pairing` for a history
- * that is none.
+ * Who sent what to whom around each finding, as one HTML file that needs no network. It opens on the first finding.
+ * Throws FaultlineError `history-pairing` for a malformed history.
  */
-export function messagesHtml(input: MessagesInput, { title, system }: MessagesOptions): string {
-  const drawn = input.anomalies.length === 0 ? [undefined] : input.anomalies.slice(0, MOST_DIAGRAMS);
-  const sections = drawn.map((anomaly, i) => section(sceneOf(storyOf(input, anomaly)), i));
-  const others = input.anomalies.slice(MOST_DIAGRAMS);
-  const rest = html`<section><div class="text"><h2>${others.length} more, without a diagram</h2>
-    <ul>${others.map(({ kind, message }) => html`<li><strong>${kind}</strong>: ${printable(message)}</li>`)}</ul>
-  </div></section>`;
-  const links = drawn.map((one, i) => link(`#d${i}`, [one?.kind, one?.key !== undefined && ` on ${one.key}`]));
-  const body = html`<header class="messages">
-      <p class="meta">${printable(title)}${system !== undefined && ` · ${printable(system)}`}</p>
-      <h1>Who sent what to whom</h1>${links.length > 1 && html`<nav aria-label="Findings">${links}</nav>`}</header>
-    <main class="messages">${sections}${others.length > 0 && rest}
-      <p id="said" class="said" aria-live="polite">Point at an arrow to see all of it,
-        or press <kbd>↓</kbd> <kbd>↑</kbd> in the diagram to go from message to message.</p></main>
-    <footer class="messages">Times are milliseconds of the run's clock. This page needs no network.</footer>`;
+export function messagesHtml(input: MessagesInput, options: MessagesOptions): string {
+  const drawn = input.anomalies.slice(0, MAX_DIAGRAMS);
+  const sections = (drawn.length === 0 ? [undefined] : drawn).map((anomaly, i) =>
+    section(storyOf(input, anomaly), i, options),
+  );
+  const others = input.anomalies.length - drawn.length;
+  const report = link(options.report, 'report');
+  const findings = html`<h2 id="findings">Findings</h2>
+    <ol>${listItems(drawn.map((anomaly, i) => link(`#d${i}`, printable(briefOf(anomaly)))))}</ol>
+    ${others > 0 && html`<p>${showCount(others)} more, without a diagram: see the ${report}.</p>`}`;
   return standalonePage({
-    title: `Messages – ${printable(title)}`,
-    body,
+    title: `Messages: ${topicOf(drawn[0])}`,
+    body: html`<main class="messages">${PATTERNS}${sections}${drawn.length > 1 && findings}${HOW_TO_READ}</main>`,
     script: 'messages.js',
-    styles: ['base.css', 'messages.css'],
-    bodyStyles: ['message-diagram.css'],
+    styles: ['base.css', 'messages.css', 'message-diagram.css'],
   });
 }
 
-function section(scene: Scene, number: number): Markup {
-  const { anomaly, window } = scene.story;
+/** A finding in a few words: `stale read on k1`. */
+function topicOf(anomaly: StoredAnomaly | undefined): string {
+  if (anomaly === undefined) return 'no findings';
+  return clip(
+    printable(`${anomaly.kind.replaceAll('-', ' ')}${anomaly.key === undefined ? '' : ` on ${anomaly.key}`}`),
+    40,
+  );
+}
+
+function section(story: Story, number: number, options: MessagesOptions): Markup {
+  const { anomaly, window, leftOut } = story;
   const prefix = `d${number}-`;
-  const facts = observations(scene.story);
-  const stretch =
-    `Shown: ${msText(window.fromNs, window)} to ${msText(window.toNs, window)} ms, ` +
-    `from the moment that ${window.since}. ${plural(scene.arrows.length, 'message')}.`;
-  const key = anomaly?.key !== undefined && html` on key <code>${anomaly.key}</code>`;
-  return html`<section id="d${number}">
-    <div class="text"><h2>${anomaly?.kind ?? 'Nothing was found to be wrong'}${key}</h2>
-      ${anomaly && html`<p class="sentence">${linked(anomaly, scene, prefix)}</p>`}
-      ${facts.length > 0 && html`<ul class="facts-of">${listItems(facts)}</ul>`}
-      ${number === 0 && HOW_TO_READ}<p class="note">${printable(stretch)}</p></div>
-    <div class="picture" data-prefix="${prefix}" tabindex="0" role="group"
-      aria-label="Diagram of messages; arrow keys go from message to message">
-      <div class="over">${drawStickyHead(scene)}</div>${drawScene(scene, prefix, number === 0)}</div>
-    <div class="text"><details${number === 0 && ' open'}><summary>The same events as a table</summary>
-      ${eventTable(scene, prefix)}</details></div></section>`;
+  const facts = observations(story);
+  const headline = story.culprit === undefined ? undefined : facts[0];
+  const rest = facts.filter((fact) => fact !== headline).map(({ text }) => `${printable(text)}.`);
+  const scene = sceneOf(story, WIDTHS.wide);
+  const folded = fold(story, WIDTHS.narrow, options.answer.cause === undefined ? ROOM.usual : ROOM.belowCause);
+  const extent =
+    `The diagram runs from ${msText(window.fromNs, window)} ms, when ${window.since}, ` +
+    `to ${msText(window.toNs, window)} ms.` +
+    (leftOut.length === 0 ? '' : ` Even unfolded, it leaves out ${leftOut.join('; ')}.`);
+  return html`<section id="d${number}" data-title="Messages: ${topicOf(anomaly)}">
+    <div class="screen">${introduction(story, headline, number, options)}${figure(folded, scene, prefix)}</div>
+    <h2 id="${prefix}details">Details</h2>${anomaly && html`<p class="sentence">${linked(anomaly, scene, prefix)}</p>`}
+    ${rest.length > 0 && html`<ul>${listItems(rest)}</ul>`}<p class="note">${printable(extent)}</p>
+    <details><summary>The unfolded diagram as a table</summary>${eventTable(scene, prefix)}</details></section>`;
+}
+
+/** What happened and what to do next. */
+function introduction(
+  { anomaly }: Story,
+  headline: Observation | undefined,
+  number: number,
+  { answer, report, shrunk }: MessagesOptions,
+): Markup {
+  const { mark, word } = VERDICT_LOOKS[answer.verdict];
+  const sentence = printable(number === 0 || anomaly === undefined ? answer.sentence : briefOf(anomaly));
+  const command =
+    shrunk === true
+      ? html`After a fix, test it with <code>faultline replay</code>.`
+      : html`For a smaller example, use <code>faultline shrink</code> on this run.`;
+  const advice =
+    answer.advice === undefined
+      ? html`${printable(headline?.advice ?? 'Unfold the diagram to see what led up to this.')} ${command}`
+      : printable(answer.advice);
+  return html`<div class="top-line"><span><b>${mark} ${word}</b> ${topicOf(anomaly)}</span>
+      ${link(`#d${number}-details`, 'Details')}${link(report, 'Report')}</div>
+    <h1>${headline === undefined ? sentence : printable(headline.text)}</h1>
+    ${headline && html`<p class="outline">${sentence}</p>`}
+    ${answer.cause !== undefined && html`<p><b>Cause:</b> ${printable(answer.cause)}</p>`}
+    <p><b>Next:</b> ${advice}</p>`;
+}
+
+/** The folded diagram in each width, and the unfolded one, in a frame that scrolls. */
+function figure(folded: Story, unfolded: Scene, prefix: string): Markup {
+  const { story } = unfolded;
+  const view = (name: string, scene: Scene, ids: string, width: number): Markup =>
+    html`<div class="view ${name}${scene.width <= width * 1.1 && ' fits'}">
+      ${drawHead(scene)}${drawScene(scene, ids)}</div>`;
+  const views = Object.entries(WIDTHS).map(([name, width]) =>
+    view(name, sceneOf(folded, width), `${prefix}${name}-`, width),
+  );
+  const count = ({ messages, sent }: Story): string =>
+    sent.length === 0 ? 'No messages in this time.' : `${messages.length} of ${plural(sent.length, 'message')}`;
+  return html`<div class="tools"><label><input type="checkbox" autocomplete="off"> Unfold</label>
+      <span class="if-folded">${count(folded)}</span><span class="if-unfolded">${count(story)}</span>
+      <span class="hint">Time runs down. Thick arrows may have carried the operations. <kbd>↑</kbd> <kbd>↓</kbd> step
+        through them.</span></div>
+    <div class="picture" tabindex="0" role="group" aria-label="Message diagram; the up and down keys step through it">
+      ${views}${view('full', unfolded, prefix, 0)}</div><p class="said" tabindex="0"></p>`;
 }
 
 /** An anomaly's sentence, its events linked to their operations in the diagram. */

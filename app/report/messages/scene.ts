@@ -1,44 +1,26 @@
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import type { FaultSpan } from '../spans.js';
 import { printable } from '../../shared/text.js';
-import type { Lane, ShownOperation } from './cast.js';
+import { CAPTION, captionsOf, faultLines, hiddenBefore, type Caption } from './captions.js';
+import type { ShownOperation } from './cast.js';
+import { columnsOf, type Columns, type PlacedLane } from './columns.js';
+import type { Life } from './lives.js';
+import { boxText, type BoxText } from './operation-text.js';
 import { arrived } from './input.js';
 import type { ShownMessage, Story } from './story.js';
 import { layOutTime, type Moment, type TimeLayout } from './time-layout.js';
 
-/** Sizes in pixels. */
-export const SIZE = {
-  /** Left of everything: the real times. */
-  axis: 70,
-  /** Right of that: bars and words of the faults, if there are any. */
-  faults: 130,
-  /** A client's boxes, and what separates one client from the next. */
-  client: 128,
-  betweenClients: 18,
-  /**
-   * From the last client to the first node; from one node to the next, where there are few and where there are many.
-   */
-  toNodes: 112,
-  node: 188,
-  narrowNode: 160,
-  /** Right of the last node: its notes. */
-  notes: 118,
-  head: 46,
-  foot: 32,
-} as const;
-
 /** So far before and after the shown time stand the ends of what goes on there. */
 const OUTSIDE = 14;
-
-/** A lane and where it stands. A client's boxes are left of its x. */
-export interface PlacedLane extends Lane {
-  readonly x: number;
-}
+/** A gap between the finding's operations is marked as a fold if it hides at least this many messages. */
+const FOLD_FROM = 6;
+/** States that follow each other within this many pixels are drawn as one. */
+const FLICKER = 2;
+/** Pixels after which a caption is wrapped. */
+const MAX_CAPTION = 600;
 
 /** A message as a line from its sender towards its receiver. */
 export interface Arrow extends ShownMessage {
-  /** Unique within the diagram: `m12`. */
-  readonly id: string;
   /** In words: `client 2 → n3`. */
   readonly between: string;
   readonly x1: number;
@@ -53,7 +35,7 @@ export interface Arrow extends ShownMessage {
 
 /** An operation as a box at its client's lane. */
 export interface OperationBox extends ShownOperation {
-  readonly id: string;
+  readonly text: BoxText;
   readonly x: number;
   readonly y1: number;
   readonly y2: number;
@@ -65,16 +47,26 @@ export interface OperationBox extends ShownOperation {
 /** A fault in force, with the heights of its beginning and end, cut to the window. */
 export interface FaultBand {
   readonly fault: FaultSpan;
+  /** Simultaneous faults are side by side. */
+  readonly column: number;
   readonly y1: number;
   readonly y2: number;
   readonly begins: boolean;
   readonly ends: boolean;
 }
 
+/** A part of a node's lane in which its state stays the same. */
+export interface Segment {
+  readonly life: Life;
+  readonly y1: number;
+  readonly y2: number;
+}
+
 /** A story with a place for everything but its texts. */
-export interface Scene {
+export interface Scene extends Columns {
   readonly story: Story;
-  readonly lanes: readonly PlacedLane[];
+  readonly segments: readonly Segment[];
+  readonly captions: readonly Caption[];
   readonly time: TimeLayout;
   readonly arrows: readonly Arrow[];
   readonly boxes: readonly OperationBox[];
@@ -82,48 +74,46 @@ export interface Scene {
   /** Where lanes begin and end, pixels: somewhat before the first and after the last event. */
   readonly top: number;
   readonly bottom: number;
-  readonly width: number;
   readonly height: number;
 }
 
-/** Places a story: time downwards, a lane for each client and node. */
-export function sceneOf(story: Story): Scene {
-  const lanes = placeLanes(story.lanes, story.faults.length > 0);
-  const time = layOutTime(momentsOf(story), SIZE.head + 26, stretchOf(story));
-  const xOf = new Map(lanes.map(({ id, x }) => [id, x]));
+/** Lays out a story for a screen that is `width` pixels wide: time runs down, with a lane for each client and node. */
+export function sceneOf(story: Story, width: number): Scene {
   const { fromNs, toNs } = story.window;
+  const bars = faultColumns(story.faults);
+  const columns = columnsOf(story, new Set(bars).size, width);
+  const xOf = new Map(columns.lanes.map(({ id, x }) => [id, x]));
+  const { time, captions } = rowsOf(story, columns);
   const top = time.top - OUTSIDE;
-  const arrows = story.messages.map((shown, i) => arrowOf(shown, `m${i}`, xOf, lanes, story, time));
-  const bottom = Math.max(time.bottom + OUTSIDE, ...arrows.map(({ y2 }) => y2 + 6));
+  const arrows = story.messages.map((shown) => arrowOf(shown, xOf, columns.lanes, story, time));
+  const boxes = story.operations.map((shown): OperationBox => {
+    const { invoke, completion } = shown.operation;
+    const [begins, ends] = [invoke.time >= fromNs, completion !== undefined && completion.time <= toNs];
+    const text = boxText(shown, columns.boxWidth);
+    const y1 = begins ? time.y(invoke.time) : top;
+    const y2 = Math.max(y1 + text.height, time.y(completion?.time ?? toNs) + (ends ? 0 : OUTSIDE));
+    return { ...shown, text, x: xOf.get(shown.lane) ?? 0, y1, y2, begins, ends };
+  });
+  const bottom = Math.max(time.bottom + OUTSIDE, ...[...arrows, ...boxes].map(({ y2 }) => y2 + 6));
   return {
+    ...columns,
     story,
-    lanes,
     time,
+    captions,
     arrows,
+    boxes,
     top,
     bottom,
-    boxes: story.operations.map((shown, i) => {
-      const { invoke, completion } = shown.operation;
-      const ends = completion !== undefined && completion.time <= toNs;
-      return {
-        ...shown,
-        id: `o${i}`,
-        x: xOf.get(shown.lane) ?? 0,
-        y1: invoke.time >= fromNs ? time.y(invoke.time) : top,
-        y2: ends ? time.y(completion.time) : bottom,
-        begins: invoke.time >= fromNs,
-        ends,
-      };
-    }),
-    bands: story.faults.map((fault) => ({
+    segments: segmentsOf(story, time, top, bottom),
+    bands: story.faults.map((fault, i) => ({
       fault,
+      column: bars[i] ?? 0,
       begins: fault.from >= fromNs,
       ends: fault.ended && fault.to <= toNs,
       y1: fault.from >= fromNs ? time.y(fault.from) : top,
       y2: fault.ended && fault.to <= toNs ? time.y(fault.to) : bottom,
     })),
-    width: (lanes.at(-1)?.x ?? SIZE.axis) + SIZE.notes,
-    height: bottom + SIZE.foot,
+    height: bottom + 8,
   };
 }
 
@@ -132,47 +122,81 @@ export function msText(timeNs: number, { fromNs, toNs }: Story['window']): strin
   return (timeNs / NS_PER_MS).toFixed(toNs - fromNs < 20 * NS_PER_MS ? 3 : toNs - fromNs < 1000 * NS_PER_MS ? 2 : 1);
 }
 
-function placeLanes(lanes: readonly Lane[], withFaults: boolean): readonly PlacedLane[] {
-  const step = lanes.filter(({ kind }) => kind === 'node').length > 5 ? SIZE.narrowNode : SIZE.node;
-  let x: number = SIZE.axis + (withFaults ? SIZE.faults : 0);
-  return lanes.map((lane, i) => {
-    if (lane.kind === 'client') x += (i === 0 ? 0 : SIZE.betweenClients) + SIZE.client;
-    else x += i === 0 ? 60 : lanes[i - 1]?.kind === 'client' ? SIZE.toNodes : step;
-    return { ...lane, x };
+function rowsOf(story: Story, { width, divide, boxWidth }: Columns): Pick<Scene, 'time' | 'captions'> {
+  const room = Math.min(MAX_CAPTION, width - divide - 14);
+  const faults = faultLines(story, room);
+  const moments = [...momentsOf(story, boxWidth), ...[...faults.keys()].map((atNs) => ({ lane: 'faults', atNs }))];
+  const hidden = hiddenBefore(
+    story,
+    [...new Set(moments.map(({ atNs }) => atNs))].sort((a, b) => a - b),
+  );
+  const isIdle = (ns: number): boolean =>
+    story.operations.every(
+      ({ operation: { invoke, completion } }) => ns <= invoke.time || ns > (completion?.time ?? Infinity),
+    );
+  const endsRetries = (ns: number): boolean =>
+    story.routes.some(({ requests }) => requests.length > 1 && requests.at(-1)?.sentNs === ns);
+  const time = layOutTime(moments, OUTSIDE + 6, stretchOf(story), (ns) => ({
+    captions: (faults.get(ns)?.length ?? 0) * CAPTION.line,
+    folded: story.folded && (endsRetries(ns) || (isIdle(ns) && (hidden.get(ns) ?? 0) >= FOLD_FROM)),
+  }));
+  return { time, captions: captionsOf(time, faults, hidden, room) };
+}
+
+function faultColumns(faults: readonly FaultSpan[]): readonly number[] {
+  const until: number[] = [];
+  return faults.map(({ from, to }) => {
+    const free = until.findIndex((ns) => ns <= from);
+    const column = free === -1 ? until.length : free;
+    until[column] = to;
+    return column;
   });
 }
 
+function segmentsOf({ lives, window }: Story, time: TimeLayout, top: number, bottom: number): readonly Segment[] {
+  const segments: Segment[] = [];
+  let wasBrief = false;
+  for (const [i, life] of lives.entries()) {
+    const y1 = life.fromNs === window.fromNs ? top : time.y(life.fromNs);
+    const y2 = lives[i + 1]?.node === life.node ? time.y(life.toNs) : bottom;
+    const merged = wasBrief && y2 - y1 < FLICKER ? segments.pop() : undefined;
+    segments.push(
+      merged ? { life: { ...life, process: 'running', role: 'changing' }, y1: merged.y1, y2 } : { life, y1, y2 },
+    );
+    wasBrief = y2 - y1 < FLICKER;
+  }
+  return segments;
+}
+
 /** Few arrows get more room, so that they are steeper and their labels lie apart. */
-function stretchOf({ messages }: Story): number {
+function stretchOf({ messages, folded }: Story): number {
+  if (folded) return messages.length <= 12 ? 1.3 : 1;
   return messages.length <= 40 ? 1.7 : messages.length <= 100 ? 1.35 : 1.1;
 }
 
 /** Everything that is drawn at a moment of its own, with the room that its texts want. */
-function momentsOf({ window, messages, notes, lives, operations, faults }: Story): readonly Moment[] {
+function momentsOf({ window, messages, notes, changes, operations }: Story, boxWidth: number): readonly Moment[] {
   const moments: Moment[] = [
     ...messages.flatMap(({ message }) => [
       { lane: message.from, atNs: message.sentNs },
       ...(arrived(message) ? [{ lane: message.to, atNs: message.arrivedNs }] : []),
     ]),
     ...notes.map(({ node, atNs }) => ({ lane: node, atNs, below: 16 })),
-    ...lives
-      .filter(({ news }) => news !== '')
-      .map(({ node, fromNs }) => ({ lane: node, atNs: fromNs, above: 10, below: 18 })),
-    ...operations.flatMap(({ operation: { invoke, completion }, lane }) => [
-      { lane: `box ${lane}`, atNs: invoke.time, above: 6, below: 36 },
-      ...(completion === undefined ? [] : [{ lane: `box ${lane}`, atNs: completion.time, below: 8 }]),
-    ]),
-    ...faults.flatMap(({ from, to, ended }) => [
-      { lane: 'faults', atNs: from, below: 50 },
-      ...(ended ? [{ lane: 'faults', atNs: to, below: 20 }] : []),
-    ]),
+    ...changes.map(({ node, fromNs }) => ({ lane: node, atNs: fromNs, above: 10, below: 18 })),
+    ...operations.flatMap((shown) => {
+      const { invoke, completion } = shown.operation;
+      return [
+        { lane: `box ${shown.id}`, atNs: Math.max(invoke.time, window.fromNs), below: boxText(shown, boxWidth).height },
+        { lane: `box ${shown.id}`, atNs: Math.min(completion?.time ?? Infinity, window.toNs) },
+      ];
+    }),
+    ...[window.fromNs, window.toNs].map((atNs) => ({ lane: 'window', atNs })),
   ];
   return moments.filter(({ atNs }) => atNs >= window.fromNs && atNs <= window.toNs);
 }
 
 function arrowOf(
   shown: ShownMessage,
-  id: string,
   xOf: ReadonlyMap<string, number>,
   lanes: readonly PlacedLane[],
   { window }: Story,
@@ -183,7 +207,7 @@ function arrowOf(
   const early = sentNs < window.fromNs;
   const y1 = early ? time.top - OUTSIDE : time.y(sentNs);
   const name = (id: string): string => printable(lanes.find((lane) => lane.id === id)?.label ?? id);
-  const ends = { ...shown, id, x1, y1, early, between: `${name(from)} → ${name(to)}` };
+  const ends = { ...shown, x1, y1, early, between: `${name(from)} → ${name(to)}` };
   if (!arrived(shown.message))
     return { ...ends, ...lossPoint(shown, x1, receiver, y1, lanes), fate: 'lost', late: false };
   const late = shown.message.arrivedNs > window.toNs;

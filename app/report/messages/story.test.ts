@@ -2,11 +2,10 @@ import { describe, expect, it } from 'vitest';
 import type { TracedMessage } from '../../../src/history/trace.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { messagesBetween } from './causal.js';
-import { linksText } from './draw-faults.js';
+import { linksText } from './captions.js';
 import { livesOf } from './lives.js';
 import { storyOf } from './story.js';
 import { staleRead } from './testing/stale-read.js';
-import { observations } from './observations.js';
 
 const ms = (ns: number): number => ns / NS_PER_MS;
 
@@ -38,12 +37,12 @@ describe('storyOf', () => {
 
   it('leaves out routine first, then what is far in time, never what carried the operations, and says so', () => {
     const input = staleRead({ seed: 2, busy: 80 });
-    const { messages, leftOut, carried } = storyOf(input, input.anomalies[0]);
+    const { messages, leftOut, routes } = storyOf(input, input.anomalies[0]);
     expect(messages.length).toBe(250);
     expect(messages.some(({ message }) => message.routine)).toBe(false);
     expect(leftOut.join()).toMatch(/\d+ routine messages.*far in time/);
     const shown = new Set(messages.map(({ message }) => message));
-    for (const one of carried) for (const message of one.messages) expect(shown.has(message)).toBe(true);
+    for (const one of routes) for (const message of one.carriers) expect(shown.has(message)).toBe(true);
   });
 
   it('caps clients and operations, and counts those it leaves out', () => {
@@ -111,7 +110,7 @@ describe('livesOf', () => {
     expect(lives.map(({ fromNs, toNs, process, role, news }) => [fromNs, toNs, process, role, news])).toEqual([
       [10, 20, 'running', 'follower', ''],
       [20, 30, 'running', 'leader', 'leader'],
-      [30, 40, 'stopped', 'leader', 'stopped'],
+      [30, 40, 'stopped', '', 'stopped'],
     ]);
   });
 });
@@ -122,15 +121,5 @@ describe('linksText', () => {
     expect(linksText({ a: ['b'] }, ['a', 'b', 'c'])).toBe('a does not hear b');
     expect(linksText({}, ['a', 'b'])).toBe('');
     expect(linksText(undefined, ['a', 'b'])).toBe('');
-  });
-});
-
-describe('observations', () => {
-  it('say in words what went wrong', () => {
-    const input = staleRead({ seed: 1 });
-    const facts = observations(storyOf(input, input.anomalies[0]));
-    expect(facts[0]).toMatch(/^n1 and n3 both take themselves for leader from/);
-    expect(facts.find((fact) => fact.startsWith('#6 read x'))).toContain('only n1 had a part in it');
-    expect(facts.at(-1)).toMatch(/did not arrive: 3 cut/);
   });
 });

@@ -4,14 +4,16 @@ import type { TracedMessage, TracedNote } from '../../../src/history/trace.js';
 import type { StoredAnomaly } from '../../store/schema.js';
 import { spansOf, type FaultSpan } from '../spans.js';
 import { plural } from '../../shared/text.js';
-import { castOf, namedBy, type Lane, type ShownOperation } from './cast.js';
-import { messagesBetween } from './causal.js';
+import { castOf, culpritOf, namedBy, type Lane, type ShownOperation } from './cast.js';
 import { arrived, sortTrace, type MessagesInput } from './input.js';
-import { livesOf, type Life } from './lives.js';
+import { livesOf, markOldLeaders, type Life } from './lives.js';
+import { keyMessages, routeOf, type Route } from './route.js';
 import { changesOf, windowOf, type Window } from './window.js';
 
 /** A message of the diagram. */
 export interface ShownMessage {
+  /** The same in every view of a finding: `m12`. */
+  readonly id: string;
   readonly message: TracedMessage;
   /** It can have carried an operation that the anomaly names. */
   readonly carries: boolean;
@@ -21,6 +23,12 @@ export interface ShownMessage {
 export interface Story {
   readonly anomaly: StoredAnomaly | undefined;
   readonly window: Window;
+  /** The operation at fault. */
+  readonly culprit: Operation | undefined;
+  readonly folded: boolean;
+  readonly nodes: readonly string[];
+  /** Every message in the window, drawn or not, in order of sending. */
+  readonly sent: readonly TracedMessage[];
   /** Clients, then nodes. */
   readonly lanes: readonly Lane[];
   readonly operations: readonly ShownOperation[];
@@ -29,15 +37,11 @@ export interface Story {
   readonly notes: readonly TracedNote[];
   readonly lives: readonly Life[];
   readonly faults: readonly FaultSpan[];
-  readonly carried: readonly Carried[];
+  /** Those of `lives` whose beginning gets a label. */
+  readonly changes: readonly Life[];
+  readonly routes: readonly Route[];
   /** What was left out, in words. */
   readonly leftOut: readonly string[];
-}
-
-/** An operation that the anomaly names, and where messages that can have carried it went. */
-export interface Carried {
-  readonly operation: Operation;
-  readonly messages: ReadonlySet<TracedMessage>;
 }
 
 /** So many arrows and notes at most; with more than so many arrows, what is routine is left out. */
@@ -63,67 +67,64 @@ export function storyOf(
     ...changesOf(sorted, faults).flatMap(({ sinceNs, atNs }) => [sinceNs, atNs]),
     ...named.flatMap(({ invoke, completion }) => [invoke.time, completion?.time ?? invoke.time]),
   ];
-  const inTime = sorted.messages.filter(({ sentNs }) => sentNs >= window.fromNs && sentNs <= window.toNs);
-  const carried = operations
-    .filter(({ atFault }) => atFault)
-    .map(({ operation, lane }) => ({
-      operation,
-      messages: messagesBetween(inTime, {
-        lane,
-        fromNs: operation.invoke.time,
-        toNs: Math.min(operation.completion?.time ?? window.toNs, window.toNs),
-      }),
-    }));
-  const messages = chooseMessages(sorted.messages, {
-    window,
-    lanes,
-    moments,
-    carries: (message) => carried.some((one) => one.messages.has(message)),
-  });
+  const sent = sorted.messages.filter(
+    (message) =>
+      message.sentNs <= window.toNs && (arrived(message) ? message.arrivedNs : message.sentNs) >= window.fromNs,
+  );
+  const routes = operations.filter(({ atFault }) => atFault).map((shown) => routeOf(shown, sent, nodes));
+  const messages = chooseMessages(sent, { lanes, moments, routes });
+  const states = markOldLeaders(sorted.states);
+  const lives = nodes.flatMap((node) => livesOf(states, node, window));
+  const changes = lives.filter(({ news }) => news !== '');
   const notes = chooseNotes(sorted.notes, window, nodes, moments);
   return {
     anomaly,
     window,
     lanes,
     operations,
-    carried,
+    routes,
+    nodes,
+    sent,
+    culprit: culpritOf(named),
+    folded: false,
     messages: messages.shown,
     notes: notes.shown,
-    lives: nodes.flatMap((node) => livesOf(sorted.states, node, window)),
+    lives,
+    changes: nearest(changes, MOST_NOTES, ({ major, fromNs }) => (major ? -fromNs : distance(fromNs, moments))),
     faults: faults.filter(({ from, to }) => from <= window.toNs && to >= window.fromNs),
     leftOut: [...messages.leftOut, ...notes.leftOut, ...leftOut],
   };
 }
 
 interface Choice {
-  readonly window: Window;
   readonly lanes: readonly Lane[];
   /** Nanoseconds: what is near to one of these matters more. */
   readonly moments: readonly number[];
-  readonly carries: (message: TracedMessage) => boolean;
+  readonly routes: readonly Route[];
 }
 
 function chooseMessages(
-  all: readonly TracedMessage[],
-  { window, lanes, moments, carries }: Choice,
+  inWindow: readonly TracedMessage[],
+  { lanes, moments, routes }: Choice,
 ): { readonly shown: readonly ShownMessage[]; readonly leftOut: readonly string[] } {
   const drawn = new Set(lanes.map(({ id }) => id));
-  const inWindow = all.filter(
-    (message) =>
-      message.sentNs <= window.toNs && (arrived(message) ? message.arrivedNs : message.sentNs) >= window.fromNs,
-  );
+  const essential = new Set(routes.flatMap(keyMessages));
+  const carries = (message: TracedMessage): boolean => routes.some(({ carriers }) => carriers.has(message));
   const between = inWindow.filter(({ from, to }) => from !== to && drawn.has(from) && drawn.has(to));
-  const telling = between.length > COMFORTABLE ? between.filter(({ routine }) => routine !== true) : between;
+  const telling =
+    between.length > COMFORTABLE
+      ? between.filter((message) => message.routine !== true || essential.has(message))
+      : between;
   const near = nearest(telling, MOST_MESSAGES, (message) =>
-    carries(message) ? -1 : distance(message.sentNs, moments),
+    essential.has(message) ? -2 - message.sentNs : carries(message) ? -1 : distance(message.sentNs, moments),
   );
   const words = [
-    [inWindow.length - between.length, 'message', 'not between two of these lanes'],
+    [inWindow.length - between.length, 'message', 'of other clients or from a node to itself'],
     [between.length - telling.length, 'routine message', ''],
     [telling.length - near.length, 'message', 'far in time from the operations and the changes'],
   ] as const;
   return {
-    shown: near.map((message) => ({ message, carries: carries(message) })),
+    shown: near.map((message, i) => ({ id: `m${i}`, message, carries: carries(message) })),
     leftOut: words.flatMap(([count, noun, which]) =>
       count === 0 ? [] : [`${plural(count, noun)}${which === '' ? '' : ` ${which}`}`],
     ),
@@ -142,7 +143,7 @@ function chooseNotes(
 }
 
 /** The `most` that cost least, in their order. */
-function nearest<T>(items: readonly T[], most: number, cost: (item: T) => number): readonly T[] {
+export function nearest<T>(items: readonly T[], most: number, cost: (item: T) => number): readonly T[] {
   if (items.length <= most) return items;
   const kept = new Set(
     items

@@ -1,11 +1,18 @@
-/** Widths of characters of a usual sans-serif face, in ems: narrow, wide, and all others. */
-const NARROW = /[ijlI.,:;'|!()[\]\s/ftr-]/;
-const WIDE = /[mwMWQGO@%#=+<>→…]/;
+/** Character widths in ems, after DejaVu Sans, the widest of the common system fonts. */
+const WIDTHS = [
+  [/[ijlI.,:;'|\s/]/, 0.32],
+  [/[!()[\]ftr-]/, 0.4],
+  [/[mMW@%…\u3000-\u{10ffff}]/u, 1],
+  [/[wA-Z#=+<>→&~^]/, 0.82],
+] as const;
+
+/** How much wider bold letters are. */
+export const BOLD = 1.14;
 
 /** About how many pixels a text takes in the system's sans-serif face; somewhat too many rather than too few. */
 export function widthOf(text: string, fontSize: number): number {
   let ems = 0;
-  for (const char of text) ems += NARROW.test(char) ? 0.34 : WIDE.test(char) ? 0.86 : char > '\u2fff' ? 1.05 : 0.56;
+  for (const char of text) ems += WIDTHS.find(([chars]) => chars.test(char))?.[1] ?? 0.635;
   return ems * fontSize;
 }
 
@@ -15,9 +22,11 @@ export function widthOf(text: string, fontSize: number): number {
 export function twoLines(text: string, width: number, fontSize: number): readonly [string, string] {
   const first = fit(text, width, fontSize);
   if (first === text) return [text, ''];
-  const space = first.lastIndexOf(' ');
-  const end = space > first.length / 3 ? space : first.length - 1;
-  return end < 1 ? [first, ''] : [first.slice(0, end), fit(text.slice(end).trimStart(), width, fontSize)];
+  // Breaking a word or a number would show something else.
+  const line = /^.+(?:[ ,]|(?<=\w)-)/.exec(text.slice(0, first.length))?.[0];
+  return line === undefined
+    ? [first, '']
+    : [line.trimEnd(), fit(text.slice(line.length).trimStart(), width, fontSize) || '…'];
 }
 
 /**

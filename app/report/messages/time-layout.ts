@@ -12,6 +12,15 @@ export interface Break {
   /** The middle of its mark, pixels. */
   readonly y: number;
   readonly lengthNs: number;
+  readonly untilNs: number;
+}
+
+/** What the gap before a moment must hold. */
+export interface Gap {
+  /** Pixels for captions directly above the moment. */
+  readonly captions: number;
+  /** Whether it is drawn as a break, however short it is. */
+  readonly folded: boolean;
 }
 
 /** Where moments stand. */
@@ -29,7 +38,7 @@ export interface TimeLayout {
 const LANE_STEP = 14;
 const STEP = 4;
 const GAP = 46;
-const BREAK = 40;
+const BREAK = 34;
 /** The gap that four of five do not exceed is so high; what exceeds it so many times is broken. */
 const USUAL = 24;
 const UNUSUAL = 5;
@@ -39,7 +48,12 @@ const UNUSUAL = 5;
  * of one time at one height. Lengths follow the clock only between near moments: gaps are cut short, and where a lane
  * is crowded it is stretched. `stretch` multiplies all but the breaks.
  */
-export function layOutTime(moments: readonly Moment[], top: number, stretch = 1): TimeLayout {
+export function layOutTime(
+  moments: readonly Moment[],
+  top: number,
+  stretch: number,
+  gapBefore: (timeNs: number) => Gap,
+): TimeLayout {
   const at = byTime(moments);
   const timesNs = [...at.keys()].sort((a, b) => a - b);
   const gaps = timesNs.slice(1).map((time, i) => time - (timesNs[i] ?? time));
@@ -51,13 +65,14 @@ export function layOutTime(moments: readonly Moment[], top: number, stretch = 1)
     const here = at.get(time) ?? [];
     const before = ys[i - 1];
     const gapNs = gaps[i - 1] ?? 0;
-    const isBreak = gapNs > usualNs * UNUSUAL;
+    const { captions, folded } = gapBefore(time);
+    const isBreak = folded || gapNs > usualNs * UNUSUAL;
     const gap = isBreak ? BREAK : stretch * Math.min(GAP, Math.max(STEP, (gapNs / usualNs) * USUAL));
     const y = Math.max(
-      before === undefined ? top : before + gap,
+      (before === undefined ? top : before + gap) + captions,
       ...here.map(({ lane, above = 0 }) => (free.get(lane) ?? -Infinity) + above),
     );
-    if (isBreak) breaks.push({ y: (y + (before ?? y)) / 2, lengthNs: gapNs });
+    if (isBreak) breaks.push({ y: (y - captions + (before ?? y)) / 2, lengthNs: gapNs, untilNs: time });
     for (const { lane, below = 0 } of here)
       free.set(lane, Math.max(y + Math.max(LANE_STEP * stretch, below), free.get(lane) ?? -Infinity));
     ys.push(y);

@@ -1,0 +1,42 @@
+import type { Operation } from '../../../src/history/op.js';
+import { printable, showValue } from '../../shared/text.js';
+import { outcomeOf, resultOf } from '../html/operations.js';
+import type { ShownOperation } from './cast.js';
+import { BOLD, fit, twoLines, widthOf } from './text-width.js';
+
+const OUTCOME_WORDS = { ok: 'ok', fail: 'failed', unknown: 'unknown', open: 'unknown' };
+/** Line height of the text in an operation's box, in pixels. */
+export const BOX_LINE = 14;
+
+/** The lines in an operation's box, and the height that they need. */
+export interface BoxText {
+  readonly name: string;
+  readonly call: readonly string[];
+  readonly result: readonly string[];
+  readonly height: number;
+}
+
+/** What was asked: `write x 7`. */
+export function callText({ invoke: { f, key, value } }: Operation): string {
+  const argument = value === null || value === undefined ? '' : ` ${showValue(value, 400)}`;
+  return printable(`${f}${key === undefined ? '' : ` ${key}`}${argument}`);
+}
+
+/** How it ended: `ok → 7`, `unknown: timeout`. */
+export function endText(operation: Operation): string {
+  const outcome = OUTCOME_WORDS[outcomeOf(operation)];
+  const result = resultOf(operation, 400);
+  const isEcho = operation.invoke.value !== null && result === showValue(operation.invoke.value, 400);
+  return printable(result === '' || isEcho ? outcome : outcome === 'ok' ? `ok → ${result}` : `${outcome}: ${result}`);
+}
+
+/** Breaks an operation's text to fit its box. Operations of the finding get more lines than the others. */
+export function boxText({ operation, atFault, lane }: ShownOperation, boxWidth: number): BoxText {
+  const room = boxWidth - 10;
+  const lines = (text: string): readonly string[] =>
+    atFault ? twoLines(text, room, 11 * BOLD).filter((line) => line !== '') : [fit(text, room, 11)];
+  const [call, result] = [lines(callText(operation)), lines(endText(operation))];
+  const number = `#${operation.invoke.index}`;
+  const name = widthOf(`${number} client ${lane}`, 10.5) <= room ? `${number} client ${lane}` : number;
+  return { name, call, result, height: (1 + call.length + result.length) * BOX_LINE + 10 };
+}
