@@ -68,11 +68,11 @@ describe('nodes that tell each other where they are', () => {
     'leave it undecided if they announce their real ports, also when it is judged again',
     async () => {
       const { exitCode, results } = await test('real');
-      expect([exitCode, results.kind, results.headline]).toEqual([
+      expect([exitCode, results.kind, results.cause]).toEqual([
         2,
         'coverage',
         expect.stringMatching(
-          /: n\d is connected to n\d at 127\.0\.0\.1:\d+, past the links, .* announcedBy\(node, 'peer'/,
+          /^n\d is connected to n\d at 127\.0\.0\.1:\d+, past the links, .* announcedBy\(node, 'peer'/,
         ),
       ]);
       const again = await faultline('check', join(folder, 'real/latest'));

@@ -1,28 +1,68 @@
-import { simplestFirst } from '../shared/findings.js';
 import type { Answer } from '../shared/answer.js';
-import { plural } from '../shared/text.js';
-import type { StoredAnomaly, StoredResults } from '../store/schema.js';
+import { briefOf, simplestFirst } from '../shared/findings.js';
+import { plural, showCount, showMs } from '../shared/text.js';
+import type { StoredAnomaly, StoredChecker, StoredResults } from '../store/schema.js';
+
+type Judged = Pick<StoredResults, 'checkers' | 'kind'>;
+
+const AFTER_VALID = 'To try other sequences of faults, add --runs 10.';
 
 /** The findings that decided the verdict, the simplest first. The headline is about the first. */
-export function decisiveFindings({
-  checkers,
-  kind,
-}: Pick<StoredResults, 'checkers' | 'kind'>): readonly StoredAnomaly[] {
+export function decisiveFindings({ checkers, kind }: Judged): readonly StoredAnomaly[] {
   return simplestFirst(
     checkers.flatMap(({ judges, valid, anomalies }) => (judges === kind && valid === false ? anomalies : [])),
   );
 }
 
+/** The first checker that kept the run from being valid. */
+export function decisiveChecker({ checkers, kind }: Judged): StoredChecker | undefined {
+  const ofKind = checkers.filter(({ judges }) => judges === kind);
+  return ofKind.find(({ valid }) => valid === false) ?? ofKind.find(({ valid }) => valid === 'unknown');
+}
+
+/** The number of client operations. */
+export function operationCount({ operations }: Pick<StoredResults, 'operations'>): number {
+  return operations.reduce((sum, { ok, fail, info }) => sum + ok + fail + info, 0);
+}
+
 /** What the console and the pages say first about a run. */
 export function answerOf(results: StoredResults): Answer {
-  const { headline, cause, advice, operations, faults } = results;
+  const { headline, cause, advice, faults } = results;
+  const sentence = briefOf({ message: headline });
+  if (results.verdict === 'valid') {
+    const next = faults.length === 0 ? 'To test under faults, use --nemesis all.' : AFTER_VALID;
+    return { verdict: 'valid', sentence, extent: validExtent(results), advice: next };
+  }
+  const effective = faults.filter(({ effect }) => effect?.observed === true).length;
   const extent = [
-    plural(
-      operations.reduce((sum, { ok, fail, info }) => sum + ok + fail + info, 0),
-      'operation',
-    ),
-    `${plural(faults.filter(({ effect }) => effect?.observed === true).length, 'fault')} took effect`,
+    ...damageOf(results),
+    plural(operationCount(results), 'operation'),
+    faults.length === 0 ? 'no faults' : `${plural(effective, 'fault')} took effect`,
   ];
   const verdict = results.verdict === 'invalid' && results.kind === 'liveness' ? 'stuck' : results.verdict;
-  return { verdict, sentence: headline, extent, cause, advice };
+  return { verdict, sentence, extent, cause, advice };
+}
+
+function validExtent({ operations, leaderChanges, figures, faults }: StoredResults): readonly string[] {
+  const recoveryMs = faults.length === 0 ? null : (figures?.recoveryMs ?? null);
+  return [
+    `${showCount(operations.reduce((sum, { ok }) => sum + ok, 0))} operations ok`,
+    ...(leaderChanges === 0 ? [] : [plural(leaderChanges, 'leader change')]),
+    ...(recoveryMs === null ? [] : [`recovered in ${showMs(recoveryMs)}`]),
+  ];
+}
+
+function damageOf(results: StoredResults): readonly string[] {
+  const safety = results.checkers.filter(({ judges }) => judges === 'safety');
+  if (safety.length > 0 && safety.every(({ valid }) => valid === true)) return ['no wrong answers'];
+  if (results.kind !== 'safety' || results.verdict !== 'invalid') return [];
+  const { keys, lost, acknowledged } = decisiveChecker(results)?.details ?? {};
+  if (typeof lost === 'number' && lost > 0 && typeof acknowledged === 'number')
+    return [`${showCount(lost)} of ${plural(acknowledged, 'write')} lost`];
+  const findings = decisiveFindings(results);
+  const affected = new Set(findings.flatMap(({ key }) => key ?? [])).size;
+  if (affected === 0) return findings.length === 0 ? [] : [plural(findings.length, 'finding')];
+  return [
+    `${typeof keys === 'number' ? `${showCount(affected)} of ${plural(keys, 'key')}` : plural(affected, 'key')} affected`,
+  ];
 }

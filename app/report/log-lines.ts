@@ -114,6 +114,11 @@ const ISO_TIMESTAMP = /\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\d\d:\d\d(?:[.,]\d+)?(?: ?(
 const DAY_FIRST_TIMESTAMP = /\d{1,2} [A-Z][a-z]{2} \d{4} \d\d:\d\d:\d\d(?:\.\d+)?/;
 const TIMESTAMP = new RegExp(`${ISO_TIMESTAMP.source}|${DAY_FIRST_TIMESTAMP.source}`);
 
+/** What a line of a log says, without its time. */
+export function logText(line: string): string {
+  return readLine(line.trim(), () => 0).text;
+}
+
 function readLine(line: string, outside: (wallMs: number) => number): ReadLine {
   if (line.startsWith('{')) {
     const fields = parseFields(line);

@@ -11,6 +11,7 @@ import {
   faultsOf,
   type RecordedFault,
 } from '../../src/index.js';
+import { shorten } from '../shared/brief.js';
 import { count, listOf } from '../shared/words.js';
 import { isAnswered } from '../stats/evidence.js';
 
@@ -112,7 +113,8 @@ function unproven(faults: readonly RecordedFault[], { nemeses, kinds = {} }: Che
       started.length === 0
         ? 'never began a fault'
         : `began ${count(started.length, 'fault')}, none with an effect that was seen`;
-    return [{ kind: 'no-effect', message: `nemesis ${nemesis} ${why}`, ops }];
+    const brief = `No ${shorten(nemesis, 28)} fault took effect, so that kind of fault was not tested.`;
+    return [{ kind: 'no-effect', message: `nemesis ${nemesis} ${why}`, brief, ops }];
   });
 }
 
@@ -127,7 +129,8 @@ function pastLinks(history: History): readonly Anomaly[] {
   const { used, detours } = note;
   const messages = detours.map(({ remedy, ...detour }) => `${detourWords(detour)}. ${remedy}`);
   if (messages.length === 0 && !used) messages.push(UNUSED);
-  return messages.map((message) => ({ kind: 'past-links', message, ops: [op.index] }));
+  const brief = 'The nodes bypassed the links that faultline controls, so network faults were not tested.';
+  return messages.map((message) => ({ kind: 'past-links', message, brief, ops: [op.index] }));
 }
 
 const UNUSED = [
@@ -147,13 +150,16 @@ function neverHit(faults: readonly RecordedFault[], whose = ''): Anomaly {
   const [first] = faults.flatMap((fault) => fault.astray ?? []);
   const what = first?.known === true ? 'hit' : 'found';
   const message = `${whose}the leader was never ${what}: ${first?.why ?? ''}`;
-  return { kind: `leader-not-${what}`, message, ops: faults.map(({ startIndex }) => startIndex) };
+  const brief = `The leader was never ${what}, so faults at the leader were not tested.`;
+  return { kind: `leader-not-${what}`, message, brief, ops: faults.map(({ startIndex }) => startIndex) };
 }
 
 /**
  * A service may need so long to get over a fault; what a shorter one shows is how it goes on afterwards. Nanoseconds.
  */
 const GET_OVER_NS = NS_PER_S;
+
+const UNSERVED = 'No operation succeeded under the faults, so the run tested too little.';
 
 /**
  * Nothing succeeded during any of the faults that leave a majority alone and last: then the service was never tested
@@ -174,7 +180,7 @@ function idle(faults: readonly RecordedFault[], history: History, { nodes }: Che
   const message =
     `none of ${count(tried.length, 'operation')} succeeded while faults were in force that left a majority alone ` +
     'for a second or more';
-  return [{ kind: 'idle-under-faults', message, ops: bearable.map(({ startIndex }) => startIndex) }];
+  return [{ kind: 'idle-under-faults', message, brief: UNSERVED, ops: bearable.map(({ startIndex }) => startIndex) }];
 }
 
 /**
@@ -189,6 +195,7 @@ function unserved(history: History, { nemeses }: CheckContext): readonly Anomaly
   return [
     {
       kind: 'never-served',
+      brief: UNSERVED,
       message: `none of ${count(load.length, 'operation')} succeeded before everything was healed`,
       ops: load.slice(0, 3).map(({ invoke }) => invoke.index),
     },
@@ -200,6 +207,7 @@ function unended(faults: readonly RecordedFault[]): readonly Anomaly[] {
     .filter(({ endIndex }) => endIndex === undefined)
     .map(({ nemesis, kind, startIndex }) => ({
       kind: 'never-ended',
+      brief: `A ${shorten(nemesis, 28)} fault was never ended, so recovery was not tested.`,
       message: `${nemesis} ${kind} (#${startIndex}) was never ended`,
       ops: [startIndex],
     }));

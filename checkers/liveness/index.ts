@@ -15,6 +15,7 @@ import {
   faultsOf,
 } from '../../src/index.js';
 import { groupBy, outcomesOf, reasonOf } from '../shared/figures.js';
+import { shorten } from '../shared/brief.js';
 import { count, listOf } from '../shared/words.js';
 
 /**
@@ -50,6 +51,8 @@ interface Phases {
   readonly end: number;
   /** What it begins with, for messages. */
   readonly what: string;
+  /** Whether only a quorum was healthy in this phase. */
+  readonly isQuorum?: boolean;
 }
 
 /**
@@ -108,7 +111,7 @@ function check(history: History, context: CheckContext): CheckResult {
       recoveryMs,
       context,
     )}${partly.map(({ f, at }) => `; ${f} succeeded at ${listOf(at)} only, in the whole run`).join('')}`,
-    anomalies: stuck.map((finding) => anomalyOf(finding, partly)),
+    anomalies: stuck.map((finding) => ({ ...anomalyOf(finding, partly), brief: briefOf(finding, tried, context) })),
     details: { recoveryMs, boundMs: context.livenessBoundMs, availability },
   };
 }
@@ -219,13 +222,23 @@ function summaryOf(
   );
 }
 
+function briefOf({ need, phases }: Finding, tried: readonly Operation[], { livenessBoundMs }: CheckContext): string {
+  const within = `within ${livenessBoundMs / 1000} s`;
+  const node = need.operations[0]?.invoke.node ?? '';
+  if (phases.isQuorum === true)
+    return `Stuck: a client of ${shorten(node, 28)} was not served ${within}, although a quorum of the nodes was healthy.`;
+  const isTotal = !tried.some(({ completion }) => completion?.type === 'ok');
+  const what = isTotal ? 'no operation succeeded' : `${shorten(need.name, 28)} had no success`;
+  return `Stuck: ${what} ${within} after all faults had ended.`;
+}
+
 function anomalyOf({ need, lasting: lastingMs, phases }: Finding, partly: readonly ServedInPart[]): Anomaly {
   const { ok, fail, info, open } = outcomesOf(need.operations);
   const reason = reasonOf(need.operations.filter(({ completion }) => completion !== undefined));
   const late =
     ok > 0
       ? 'the first success came too late'
-      : `${fail} failed, ${info} ended in doubt, ${open} never completed${reason === undefined ? '' : `; ${reason}`}`;
+      : `${fail} failed, ${info} unknown, ${open} never completed${reason === undefined ? '' : `; ${reason}`}`;
   const part = partly.find(({ f, never }) => never.some((node) => placeName(f, node) === need.name));
   return {
     kind: 'stuck',
@@ -272,6 +285,7 @@ function aloneIn(
     finalIndex: note.index,
     end: over?.time ?? history.ops.at(-1)?.time ?? note.time,
     what: `${plan.data.core.join(', ')} were left alone (${sick})`,
+    isQuorum: true,
   };
   const until = over?.index ?? Infinity;
   const atQuorum = operations.filter(

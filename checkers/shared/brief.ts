@@ -77,7 +77,7 @@ function fit(parts: readonly string[]): string {
 }
 
 /** Keeps both ends, since similar names and values mostly differ at one of them. Never splits a surrogate pair. */
-function shorten(text: string, width: number): string {
+export function shorten(text: string, width: number): string {
   if (text.length <= width) return text;
   const head = text.slice(0, width >> 1).replace(/[\ud800-\udbff]$/, '');
   const tail = text.slice(text.length - ((width - 1) >> 1)).replace(/^[\udc00-\udfff]/, '');

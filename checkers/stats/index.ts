@@ -9,6 +9,7 @@ import {
   type Operation,
 } from '../../src/index.js';
 import { groupBy, latenciesOf, outcomesOf, type Latencies, type Outcomes } from '../shared/figures.js';
+import { shorten } from '../shared/brief.js';
 import { count } from '../shared/words.js';
 import { because, evidenceIn, unansweredWords, unjudgedWords } from './evidence.js';
 
@@ -45,26 +46,30 @@ function check(history: History, { models = [] }: CheckContext): CheckResult {
   const inDoubt = doubtful.length === 0 ? '' : `, though there was no fault${because(doubtful)}`;
   const counts =
     `${count(total.total, 'operation')}: ${total.ok} ok, ${total.fail} failed, ${total.info + total.open} ` +
-    `indeterminate${inDoubt}`;
+    `unknown${inDoubt}`;
   return {
     valid: missing === undefined ? true : 'unknown',
     summary: [missing ?? (unanswered.length > 0 ? unansweredWords(unanswered) : counts), ...unjudgedWords(echoes)].join(
       '; ',
     ),
     anomalies: [
-      ...unanswered.map(({ f, attempts, operations: attempted }) => ({
-        kind: 'never-succeeded',
-        message: `${f} was tried ${count(attempts, 'time')} and never succeeded, so it was not tested.`,
-        ops: firstOf(attempted),
-      })),
+      ...unanswered
+        .toSorted((a, b) => b.attempts - a.attempts)
+        .map(({ f, attempts, operations: attempted }) => ({
+          kind: 'never-succeeded',
+          message: `${f} was tried ${count(attempts, 'time')} and never succeeded, so it was not tested.`,
+          brief: `${shorten(f, 28)} never succeeded in ${count(attempts, 'attempt')}, so it was not tested.`,
+          ops: firstOf(attempted),
+        })),
       ...(doubtful.length === 0
         ? []
         : [
             {
               kind: 'doubt-without-fault',
               message:
-                `${count(doubtful.length, 'operation')} ended in doubt though there was no ` +
+                `${count(doubtful.length, 'operation')} had an unknown outcome though there was no ` +
                 `fault${because(doubtful)}. Is the database overloaded, or does the adapter leave something open?`,
+              brief: `${count(doubtful.length, 'operation')} had an unknown outcome, although there was no fault.`,
               ops: firstOf(doubtful),
             },
           ]),

@@ -61,15 +61,21 @@ describe('a system that need not go on', () => {
 });
 
 describe('the headline of a valid run', () => {
-  it('says how many faults bit, if there were any', async () => {
+  it('says how many faults took effect, if there were any', async () => {
     const value = { kind: 'one', targets: ['n1'], effect: { observed: true, evidence: 'it stood still' } };
     const pause = ['start', 'stop'].flatMap((f) =>
       (['invoke', 'info'] as const).map((type) => ({ process: 'nemesis/pause', type, f, value })),
     );
     expect((await judged(1, { progress: false })).headline).toBe(
-      '2 operations without faults: nothing that a correct system could not have answered.',
+      'No stale or lost data in 2 operations without faults.',
     );
-    expect((await judged(1, { progress: false }, pause)).headline).toMatch(/^2 operations under 1 fault that bit: /);
+    expect((await judged(1, { progress: false }, pause)).headline).toMatch(/ 2 operations under 1 fault\.$/);
+  });
+
+  it('does not deny stale data where the promise allows it', async () => {
+    expect((await judged(1, { progress: false, promise: 'sequential' })).headline).toMatch(
+      /^No violation of sequential/,
+    );
   });
 });
 

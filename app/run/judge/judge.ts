@@ -1,7 +1,6 @@
 import { EXIT } from '../../../src/errors.js';
 import { History } from '../../../src/history/history.js';
 import type { Op } from '../../../src/history/op.js';
-import type { Anomaly } from '../../../src/plugin/checker.js';
 import { NS_PER_MS, realClock } from '../../../src/time/clock.js';
 import {
   checkerOf,
@@ -13,18 +12,18 @@ import {
 } from '../../registry/built-ins.js';
 import { DEFAULT_LIMITS, type JudgeLimits } from '../../registry/models.js';
 import { defined } from '../../shared/defined.js';
-import { briefOf, simplestFirst } from '../../shared/findings.js';
 import { lookUp } from '../../shared/suggest.js';
-import { plural } from '../../shared/text.js';
-import type { StoredChecker, StoredFault, StoredPlan, StoredResults } from '../../store/schema.js';
+import type { StoredChecker, StoredPlan, StoredResults } from '../../store/schema.js';
 import { askedKinds } from '../plan/nemeses.js';
 import { promisedCheckers } from '../plan/promised.js';
 import { earlyEndOf, type EarlyEnd } from '../record/fail-fast.js';
 import type { RunOutcome } from '../record/record.js';
 import { faultsIn, figuresOf, operationCounts } from './figures.js';
+import { headlineOf } from './headline.js';
+import type { Evidence } from './stuck-cause.js';
 
 /** What is known of a run besides its history. */
-export type RunFacts = RunOutcome & Pick<StoredResults, 'runId' | 'durationMs'>;
+export type RunFacts = RunOutcome & Pick<StoredResults, 'runId' | 'durationMs'> & Pick<Evidence, 'readLogs'>;
 
 /**
  * Judges the history of a planned run: the workload's checkers and those of every run. The same for `test` and for
@@ -56,12 +55,11 @@ export async function judgeRun(
   });
   const faults = faultsIn(history);
   const endedEarly = earlyEndOf(ops);
-  return {
+  const results: Evidence['results'] = {
     format: 1,
     runId: facts.runId,
     verdict: verdictOf(judgement),
     ...(judgement.kind === undefined ? {} : { kind: judgement.kind }),
-    headline: headlineOf(judgement, history, faults),
     checkers: judgement.outcomes.map(storedChecker),
     operations: operationCounts(history.clientOperations()),
     figures: figuresOf(history, judgement),
@@ -81,6 +79,14 @@ export async function judgeRun(
     ...defined({ zeroWallMs: facts.zeroWallMs, endedEarly }),
     durationMs: Math.round(facts.durationMs),
     checkMs: Math.round(clock.now() / NS_PER_MS),
+  };
+  const { format, runId, verdict, ...details } = results;
+  return {
+    format,
+    runId,
+    verdict,
+    ...(await headlineOf(plan, { results, history, readLogs: facts.readLogs })),
+    ...details,
   };
 }
 
@@ -130,44 +136,6 @@ function unconfirmed(endedEarly: EarlyEnd | undefined, { valid, kind, outcomes }
 
 function verdictOf({ valid }: Judgement): StoredResults['verdict'] {
   return valid === true ? 'valid' : valid === false ? 'invalid' : 'unknown';
-}
-
-/** Gaps that the adapter leaves, and no longer run fills. */
-const ADAPTERS: readonly string[] = ['past-links', 'leader-not-found'];
-
-function headlineOf(judgement: Judgement, history: History, faults: readonly StoredFault[]): string {
-  const decisive = judgement.outcomes.flatMap((outcome) =>
-    outcome.status === 'judged' && outcome.judges === judgement.kind && outcome.result.valid !== true
-      ? [outcome.result]
-      : [],
-  )[0];
-  const summary = decisive?.summary ?? judgement.summary;
-  const count = plural(history.clientOperations().length, 'operation');
-  switch (judgement.valid) {
-    case true: {
-      const safe = `${count} ${bitten(faults)}: nothing that a correct system could not have answered`;
-      if (!judgement.outcomes.some(({ judges }) => judges === 'liveness')) return `${safe}.`;
-      return `${safe}, and every client succeeded ${faults.length === 0 ? 'at the end' : 'again after healing'}.`;
-    }
-    case 'unknown':
-      return judgement.kind === 'coverage' ? tooLittle(summary, decisive?.anomalies ?? []) : `Not decided: ${summary}.`;
-    case false:
-      return judgement.kind === 'liveness'
-        ? `Safe but stuck: nothing wrong was answered, but ${summary.replace(/^stuck: /, '')}.`
-        : briefOf(simplestFirst(decisive?.anomalies ?? [])[0] ?? { message: summary });
-  }
-}
-
-function tooLittle(summary: string, anomalies: readonly Anomaly[]): string {
-  const why = `Nothing wrong was seen, but too little was tested to call it a pass: ${summary}.`;
-  if (anomalies.some(({ kind }) => ADAPTERS.includes(kind))) return why;
-  return `${why} A longer run (--time), or fewer nemeses at once (--nemesis), shows more.`;
-}
-
-function bitten(faults: readonly StoredFault[]): string {
-  return faults.length === 0
-    ? 'without faults'
-    : `under ${plural(faults.filter(({ effect }) => effect?.observed === true).length, 'fault')} that bit`;
 }
 
 function storedChecker(outcome: CheckerOutcome): StoredChecker {

@@ -1,0 +1,108 @@
+import { describe, expect, it } from 'vitest';
+import type { Op } from '../../../src/history/op.js';
+import { syntheticRun } from '../../report/testing/synthetic-run.js';
+import type { StoredPlan } from '../../store/schema.js';
+import { judgeRun, type RunFacts } from './judge.js';
+
+type Event = Omit<Op, 'index'>;
+
+const PLAN = { ...syntheticRun({ seed: 1, operations: 10 }).plan, nodes: 1, nemeses: [], livenessBoundMs: 10_000 };
+const FACTS = { runId: 'r', nodes: [], troubles: [], interrupted: false, durationMs: 1, zeroWallMs: 0 };
+
+const note = (s: number, process: string, f: string, value: unknown): Event => ({
+  time: s * 1e9,
+  process,
+  type: 'info',
+  f,
+  value,
+});
+const leader = (s: number, term = '1'): Event => note(s, 'monitor', 'leader', { node: 'n1', term });
+
+function call(s: number, f: string, error?: string, node = 'n1'): Event[] {
+  const common = { time: s * 1e9, process: 0, f, key: 'k', node, value: f === 'read' ? null : s };
+  const end = error === undefined ? ({ type: 'ok' } as const) : ({ type: 'fail', error: { code: error } } as const);
+  return [
+    { ...common, type: 'invoke' },
+    { ...common, ...end },
+  ];
+}
+
+async function judged(events: Event[], facts: Partial<RunFacts> = {}, plan: Partial<StoredPlan> = {}) {
+  const ops = events.toSorted((a, b) => a.time - b.time).map((event, index) => ({ ...event, index }));
+  const results = await judgeRun({ ...PLAN, ...plan }, ops, { ...FACTS, ...facts });
+  expect(results.headline.length).toBeLessThanOrEqual(120);
+  expect(results.headline).toMatch(/\.$/);
+  expect(results.advice).toBeDefined();
+  return results;
+}
+
+const FINAL = note(10, 'runner', 'phase', 'final');
+const STUCK = [...call(1, 'read'), FINAL, ...call(11, 'read', 'busy'), ...call(22, 'read', 'busy')];
+
+describe('the cause of a stuck run', () => {
+  const exit = 'exit code 1: starting\nError: bad checksum\n    at open (error.js)\nbye';
+  const storm = { exercised: { elections: 61_367, electionsWon: 3 } };
+
+  it.each<[string, Event[], Partial<RunFacts>]>([
+    ['Elections keep failing: the nodes started 61,367 and won 3.', [], storm],
+    ['n1 was leader', [leader(0)], storm],
+    ['No leader lasts: there were 4 in 12.0 s.', [11, 14, 17, 20].map((s) => leader(s, `${s}`)), {}],
+    [
+      'No node led for 20.0 s after n1',
+      [leader(0), note(2, 'monitor', 'leading', { node: 'n1', term: '1', leads: false })],
+      {},
+    ],
+    ['n1 crashed (exit code 1): "Error: bad checksum".', [], { nodes: [{ name: 'n1', unexpectedExits: [exit] }] }],
+    ['n1 did not come back', [], { troubles: ['not up after healing: n1: no answer'] }],
+    [`The clients' most common error was "busy".`, [], { exercised: { elections: 80, electionsWon: 60 } }],
+  ])('%s', async (start, events, facts) => {
+    const { headline, cause } = await judged([...STUCK, ...events], facts);
+    expect(headline).toBe('Stuck: no operation succeeded within 10 s after all faults had ended.');
+    expect(cause?.slice(0, start.length)).toBe(start);
+  });
+
+  it('quotes the most common warning of the standstill, not one from the time of the faults', async () => {
+    const line = (s: number, text: string): string => `${new Date(s * 1000).toISOString()} ${text}`;
+    const lines = [
+      ...[1, 2, 3, 4].map((s) => line(s, 'ERROR peer is gone')),
+      ...[12, 13].map((s) => line(s, `WARN no space for entry ${s}`)),
+      ...[14, 15, 16].map((s) => line(s, 'tick')),
+      line(17, 'WARN slow'),
+    ];
+    const { cause } = await judged(STUCK, { readLogs: async () => [{ source: 'n1', node: 'n1', lines, omitted: 0 }] });
+    expect(cause).toBe('n1 logged "WARN no space for entry 13".');
+  });
+
+  it('shortens long names in the sentence', async () => {
+    const long = 'node'.repeat(100);
+    const events = [FINAL, ...call(11, 'read'), ...call(11, 'read', 'busy', long), ...call(22, 'read', 'busy', long)];
+    expect((await judged(events)).headline).toMatch(/^Stuck: read at node.*….* had no success/);
+  });
+});
+
+describe('an unknown run', () => {
+  const served = [...call(1, 'read'), FINAL, ...call(11, 'read')];
+  const refused = [2, 3, 4, 5, 6].flatMap((s) => call(s, 'write', 'denied'));
+
+  it('points to the adapter if an operation fails without any fault', async () => {
+    const { headline, cause, advice } = await judged([...served, ...refused]);
+    expect(headline).toBe('write never succeeded in 5 attempts, so it was not tested.');
+    expect(cause).toContain('"denied"');
+    expect(advice).toContain('doctor --system');
+  });
+
+  it('says so if nothing succeeded', async () => {
+    const { headline } = await judged(refused, {}, { progress: false });
+    expect(headline).toBe('Too little was tested: none of 5 operations ever succeeded.');
+  });
+
+  it('asks for a longer run if a fault never took effect', async () => {
+    const { headline, advice } = await judged(served, {}, { nemeses: ['pause'.repeat(100)] });
+    expect(headline).toMatch(/^No pause.* fault took effect/);
+    expect(advice).toContain('--time');
+  });
+
+  it('says that it was interrupted', async () => {
+    expect((await judged(call(1, 'read'), { interrupted: true })).headline).toMatch(/^The run was interrupted/);
+  });
+});

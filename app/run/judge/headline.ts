@@ -1,0 +1,80 @@
+import { decisiveChecker, decisiveFindings, operationCount } from '../../report/answer.js';
+import { briefOf } from '../../shared/findings.js';
+import { plural } from '../../shared/text.js';
+import type { StoredChecker, StoredPlan, StoredResults } from '../../store/schema.js';
+import { crashCause, stuckCause, type Evidence } from './stuck-cause.js';
+
+type Headline = Pick<StoredResults, 'headline' | 'cause' | 'advice'>;
+
+const RUN_LONGER = 'Run longer (--time), or with fewer kinds of fault at once (--nemesis).';
+
+/** Findings of the coverage checker that point to the adapter: a longer run does not help. */
+const ADAPTER_FINDINGS: readonly string[] = ['past-links', 'leader-not-found'];
+
+/** The sentence of a verdict. A stuck or unknown run also gets its likely cause and the next step. */
+export async function headlineOf(plan: StoredPlan, evidence: Evidence): Promise<Headline> {
+  const { results } = evidence;
+  if (results.verdict === 'valid') return { headline: validSentence(plan, evidence) };
+  const checker = decisiveChecker(results);
+  if (results.verdict === 'unknown') return unknownHeadline(plan, evidence, checker);
+  const headline = briefOf(decisiveFindings(results)[0] ?? { message: checker?.summary ?? '' });
+  return results.kind === 'liveness' ? { headline, ...(await stuckCause(evidence)) } : { headline };
+}
+
+function validSentence({ promise }: StoredPlan, { results }: Evidence): string {
+  // A weaker promise allows stale reads, and a lock or a user's own checker may not be about data at all.
+  const isRegister = results.checkers.some(({ details }) => String(details?.['model']).endsWith('register'));
+  const what = promise !== undefined ? `violation of ${promise}` : isRegister ? 'stale or lost data' : 'violation';
+  const faults = results.faults.filter(({ effect }) => effect?.observed === true).length;
+  const under = results.faults.length === 0 ? 'without faults' : `under ${plural(faults, 'fault')}`;
+  return `No ${what} in ${plural(operationCount(results), 'operation')} ${under}.`;
+}
+
+function unknownHeadline(plan: StoredPlan, evidence: Evidence, checker: StoredChecker | undefined): Headline {
+  const { interrupted, checkers, faults } = evidence.results;
+  const crashed = checkers.find(({ valid }) => valid === 'crash');
+  if (crashed !== undefined || checker === undefined)
+    return {
+      headline: briefOf({
+        message: `The checker ${crashed?.name ?? ''} crashed, so the history was not fully checked.`,
+      }),
+      advice: 'Fix the checker, or report the crash if it is built in. results.json has the stack trace.',
+    };
+  const cause = `${checker.summary.replace(/^(the|no|none|nothing) /, capitalized)}${/[.?]$/.test(checker.summary) ? '' : '.'}`;
+  if (checker.judges === 'safety')
+    return /\blimit\b|not begun within/.test(cause)
+      ? {
+          headline: 'The check reached its limit of time or memory before it could decide.',
+          cause,
+          advice: 'Run faultline check on this run with a higher --time-limit or --memory-limit.',
+        }
+      : {
+          headline: briefOf({ message: `The checker ${checker.name} could not judge this history.` }),
+          cause,
+          advice: 'Compare what the client returned (see the report) with what the workload expects.',
+        };
+  if (interrupted)
+    return {
+      headline: 'The run was interrupted; nothing wrong was found until then.',
+      advice: 'Run it again to the end.',
+    };
+  if (checker.judges === 'liveness')
+    return {
+      headline: 'The run ended before it could show that the system recovers.',
+      cause,
+      advice: 'Run it again. If the system recovers slowly, raise --liveness-bound.',
+    };
+  // If a history proves nothing at all, the findings of `stats` are only details of that.
+  const [gap] = checker.name === 'stats' && !checker.summary.includes(' never succeeded') ? [] : checker.anomalies;
+  const isAdapter = faults.length + plan.nemeses.length === 0 || ADAPTER_FINDINGS.includes(gap?.kind ?? '');
+  const crash = crashCause(evidence);
+  return {
+    headline: briefOf({ message: gap?.brief ?? `Too little was tested: ${checker.summary.replace(/[:;] .*/s, '')}.` }),
+    cause: crash === undefined ? cause : `${cause} ${crash.cause}`,
+    advice: crash?.advice ?? (isAdapter ? `Check the adapter: faultline doctor --system ${plan.system}` : RUN_LONGER),
+  };
+}
+
+function capitalized(text: string): string {
+  return text.charAt(0).toUpperCase() + text.slice(1);
+}

@@ -1,0 +1,192 @@
+import { z } from 'zod';
+import { commonestError } from '../../../src/history/commonest-error.js';
+import type { History } from '../../../src/history/history.js';
+import { partWords, servedInPart } from '../../../src/history/served-in-part.js';
+import { NS_PER_MS } from '../../../src/time/clock.js';
+import { decisiveFindings } from '../../report/answer.js';
+import { groupBy } from '../../report/group-by.js';
+import { logText, placeLines } from '../../report/log-lines.js';
+import { spansOf, type LeaderSpan } from '../../report/spans.js';
+import { clip, plural, showCount, showMs } from '../../shared/text.js';
+import type { LogFile } from '../../store/node-logs.js';
+import type { StoredResults } from '../../store/schema.js';
+
+/** What is known about a judged run. */
+export interface Evidence {
+  readonly results: Omit<StoredResults, 'headline'>;
+  readonly history: History;
+  /** Absent if the run keeps no logs. */
+  readonly readLogs?: (() => Promise<readonly LogFile[]>) | undefined;
+}
+
+interface Diagnosis {
+  readonly cause: string;
+  readonly advice: string;
+}
+
+/** The phase in which the system made no progress. Times are nanoseconds of the run. */
+interface Standstill extends Evidence {
+  readonly from: number;
+  readonly to: number;
+  /** The leaders of the whole run up to the end of the phase, and those within it. */
+  readonly leadersSoFar: readonly LeaderSpan[];
+  readonly leaders: readonly LeaderSpan[];
+  /** By node: the fault that stayed in force while the other nodes had to work alone. */
+  readonly ailments: Readonly<Record<string, string>>;
+}
+
+/** A healthy cluster holds a few elections for each fault, and most have a winner. */
+const MANY_ELECTIONS = 50;
+const FEW_WON = 0.1;
+const MANY_LEADERS = 4;
+/** Characters quoted from an error or a log. */
+const MAX_QUOTE = 100;
+const ALARMING = /\b(warn(ing)?|wrn|err(or)?|fatal|panic|crit(ical)?|fail(ed|ure)?|cannot|unable)\b/i;
+const AILMENT_WORDS: Readonly<Record<string, string>> = {
+  cut: 'it was cut off',
+  deaf: 'it could not hear the others',
+  mute: 'the others could not hear it',
+  disk: 'its disk hung',
+};
+const corePhase = z.object({ ailments: z.record(z.string(), z.string()) });
+
+/** The likely cause of a stuck run: the first rule that fits, and what the nodes logged or answered meanwhile. */
+export async function stuckCause(evidence: Evidence): Promise<Diagnosis> {
+  const standstill = standstillOf(evidence);
+  const crash = crashCause(evidence);
+  if (crash !== undefined) return crash;
+  const rules = [nodesDown, onlyPrimary, sickLeader, failedElections, unstableLeader, noLeader, idleLeader];
+  const found = rules.flatMap((rule) => rule(standstill) ?? [])[0];
+  const quote = (await commonestWarning(standstill)) ?? commonestAnswer(standstill);
+  return {
+    cause: found === undefined ? quote : `${found.cause} ${quote}`,
+    advice: found?.advice ?? "Read the nodes' logs in the report. If the system is only slow, raise --liveness-bound.",
+  };
+}
+
+/** Names a node whose program ended although no fault ended it. */
+export function crashCause({ results }: Evidence): Diagnosis | undefined {
+  const [node, ...others] = results.nodes.filter(({ unexpectedExits }) => unexpectedExits.length > 0);
+  if (node === undefined) return undefined;
+  const [, how = '', tail = ''] = /^(.*?): (.*)$/s.exec(node.unexpectedExits.at(-1) ?? '') ?? [];
+  const lines = tail.trim().split('\n');
+  const line = lines.findLast((text) => /error|fatal|panic/i.test(text) && !/^\s+at /.test(text)) ?? lines.at(-1);
+  const quote = line ? `: "${clip(logText(line), MAX_QUOTE)}"` : '';
+  const more = others.length === 0 ? '' : ` So did ${plural(others.length, 'other node')}.`;
+  return {
+    cause: `${node.name} crashed (${how})${quote}.${more}`,
+    advice: `Read the end of its log, in nodes/${node.name}/log of the run's folder.`,
+  };
+}
+
+function standstillOf(evidence: Evidence): Standstill {
+  const { ops } = evidence.history;
+  const index = decisiveFindings(evidence.results)[0]?.ops[0];
+  const start = ops.find((op) => op.index === index);
+  const spans = spansOf(ops);
+  const from = start?.time ?? 0;
+  const to = spans.phases.find((phase) => phase.from > from)?.from ?? spans.end;
+  const leadersSoFar = spans.leaders.filter((leader) => leader.from < to);
+  const leaders = leadersSoFar.filter((leader) => leader.to > from);
+  return {
+    ...evidence,
+    from,
+    to,
+    leadersSoFar,
+    leaders,
+    ailments: corePhase.safeParse(start?.value).data?.ailments ?? {},
+  };
+}
+
+function nodesDown({ results }: Standstill): Diagnosis | undefined {
+  const down = results.troubles.flatMap((trouble) => /^not up after healing: ([^:]+)/.exec(trouble)?.[1] ?? []);
+  if (down.length === 0) return undefined;
+  return {
+    cause: `${clip(down.join(', '), MAX_QUOTE)} did not come back after the faults.`,
+    advice: `Read the log of ${down[0] ?? ''}. If it only starts slowly, raise startMs in the adapter.`,
+  };
+}
+
+function onlyPrimary({ history, results }: Standstill): Diagnosis | undefined {
+  const part = servedInPart(history.clientOperations()).find((each) =>
+    decisiveFindings(results).some(({ message }) => message.includes(partWords(each))),
+  );
+  if (part === undefined) return undefined;
+  return {
+    cause: `In the whole run, ${part.f} succeeded only at ${part.at.join(', ')}.`,
+    advice: 'If only a primary accepts it, the client must send it there: see docs/your-own-system.md.',
+  };
+}
+
+function sickLeader(standstill: Standstill): Diagnosis | undefined {
+  const node = steadyLeader(standstill) ?? '';
+  const ailment = AILMENT_WORDS[standstill.ailments[node] ?? ''];
+  if (ailment === undefined) return undefined;
+  return {
+    cause: `${node} stayed leader although ${ailment}, and no other node took over.`,
+    advice: 'Check that a leader steps down when it cannot commit, and that the others can replace it.',
+  };
+}
+
+function failedElections(standstill: Standstill): Diagnosis | undefined {
+  const { elections = 0, electionsWon: won } = standstill.results.exercised ?? {};
+  if (won === undefined || elections < MANY_ELECTIONS || won > elections * FEW_WON) return undefined;
+  if (steadyLeader(standstill) !== undefined) return undefined;
+  return {
+    cause: `Elections keep failing: the nodes started ${showCount(elections)} and won ${showCount(won)}.`,
+    advice: 'Check that candidates wait a random time before they retry, and do not disturb a working leader.',
+  };
+}
+
+function unstableLeader({ leaders, from, to }: Standstill): Diagnosis | undefined {
+  const count = new Set(leaders.map(({ label }) => label)).size;
+  if (count < MANY_LEADERS) return undefined;
+  return {
+    cause: `No leader lasts: there were ${count} in ${showMs((to - from) / NS_PER_MS)}.`,
+    advice: "Find out from the nodes' logs in the report why each leader stepped down.",
+  };
+}
+
+/** A system that never had a leader may not need one. */
+function noLeader({ leadersSoFar, from, to }: Standstill): Diagnosis | undefined {
+  const last = leadersSoFar.at(-1);
+  if (last === undefined || last.to > (from + to) / 2) return undefined;
+  return {
+    cause: `No node led for ${showMs((to - last.to) / NS_PER_MS)} after ${last.node} stopped leading.`,
+    advice: "Find out from the nodes' logs in the report why no election succeeds.",
+  };
+}
+
+function idleLeader(standstill: Standstill): Diagnosis | undefined {
+  const node = steadyLeader(standstill);
+  if (node === undefined) return undefined;
+  return {
+    cause: `${node} was leader, so the requests stall after the election.`,
+    advice: `Read the log of ${node} and compare the nodes' figures in the report. If the system is only slow, raise --liveness-bound.`,
+  };
+}
+
+/** The node that led for most of the standstill, without a break. */
+function steadyLeader({ leaders, from, to }: Standstill): string | undefined {
+  return leaders.find((leader) => Math.min(leader.to, to) - Math.max(leader.from, from) > (to - from) / 2)?.node;
+}
+
+/** Lines that differ only in numbers count as the same warning. */
+async function commonestWarning({ readLogs, history, results, from, to }: Standstill): Promise<string | undefined> {
+  const logs = (await readLogs?.())?.filter(({ node }) => node !== undefined) ?? [];
+  const { lines, undated } = placeLines(logs, history.ops, results.zeroWallMs ?? 0);
+  const warnings = [
+    ...lines.filter(({ time }) => time >= from && time < to),
+    ...undated.flatMap(({ source, lines: texts }) => texts.slice(-20).map((text) => ({ source, text }))),
+  ].filter(({ text }) => ALARMING.test(text));
+  const groups = groupBy(warnings, ({ source, text }) => source + text.replace(/\d+/g, ''));
+  const last = [...groups.values()].sort((a, b) => b.length - a.length)[0]?.at(-1);
+  return last && `${last.source} logged "${clip(last.text, MAX_QUOTE)}".`;
+}
+
+function commonestAnswer({ history, from, to }: Standstill): string {
+  const attempts = history.clientOperations().filter(({ invoke }) => invoke.time >= from && invoke.time < to);
+  const error = commonestError(attempts.map(({ completion }) => completion));
+  if (error === undefined) return 'The clients got no error.';
+  return `The clients' most common error was "${clip(error.text, MAX_QUOTE)}".`;
+}
