@@ -61,7 +61,19 @@ describe('format numbers', () => {
   const history = join(run, 'history.ndjson');
   let journal = '';
   beforeAll(async () => {
-    await faultline('test', '--cluster', 'sim', '--seed', '1', '--time', '1s', '--results', root);
+    await faultline(
+      'test',
+      '--cluster',
+      'sim',
+      '--seed',
+      '1',
+      '--nemesis',
+      'kill/all',
+      '--time',
+      '3s',
+      '--results',
+      root,
+    );
     journal = readFileSync(history, 'utf8');
   });
   const elsewhere = scratchFolder().folder;

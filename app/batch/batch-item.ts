@@ -1,4 +1,3 @@
-import { relative } from 'node:path';
 import type { HostReport } from '../../src/control/host-report.js';
 import { EXIT } from '../../src/errors.js';
 import type { Expectation } from '../../src/options/suite-schema.js';
@@ -7,8 +6,9 @@ import { clusters } from '../registry/built-ins.js';
 import { verdictOf, type ReportedRun } from '../report/batch.js';
 import { exitCodeOf } from '../run/judge/judge.js';
 import { planRun } from '../run/plan/plan.js';
-import type { FinishedRun } from '../run/run.js';
+import { shortPath, type FinishedRun } from '../run/report.js';
 import type { CliContext } from '../shared/context.js';
+import { defined } from '../shared/defined.js';
 import type { StoredPlan } from '../store/schema.js';
 
 /** A run, or a search of many in virtual time, that one command carries out among others. */
@@ -25,7 +25,10 @@ export interface BatchItem {
 }
 
 /** What came of an item, with the exit code that it would give on its own. */
-export interface ItemResult extends Pick<ReportedRun, 'verdict' | 'headline' | 'seed' | 'dir' | 'command'> {
+export interface ItemResult extends Pick<
+  ReportedRun,
+  'verdict' | 'headline' | 'cause' | 'advice' | 'seed' | 'dir' | 'command'
+> {
   readonly code: number;
 }
 
@@ -90,8 +93,8 @@ export function shardOf<T>(items: readonly T[], shard: Shard | undefined): reado
 export function resultOf({ folder, plan: { seed, command }, results }: FinishedRun): ItemResult {
   const code = exitCodeOf(results);
   const verdict = code === EXIT.crash ? 'crashed' : verdictOf(results);
-  const path = relative('.', folder.dir);
-  return { verdict, headline: results.headline, seed, dir: path.startsWith('..') ? folder.dir : path, command, code };
+  const { headline, cause, advice } = results;
+  return { verdict, headline, ...defined({ cause, advice }), seed, dir: shortPath(folder.dir), command, code };
 }
 
 /** With --json, prints one document about an item. */

@@ -12,7 +12,7 @@ import { batchSummaryText, runLine } from '../report/console/batch-summary.js';
 import { worstExitCode } from '../run/judge/judge.js';
 import { hasColor } from '../run/report.js';
 import { runAndStore, type StoreOptions } from '../run/run.js';
-import type { CliContext } from '../shared/context.js';
+import { notice, type CliContext } from '../shared/context.js';
 import { defined } from '../shared/defined.js';
 import { freshSeed } from '../shared/entropy.js';
 import { reportFailure } from '../shared/failure.js';
@@ -56,8 +56,14 @@ export async function runBatch(batch: Batch, context: CliContext): Promise<numbe
     if (number > 0 && isSpent()) stopped ??= `the budget of ${formatDuration(budget)} was used up`;
     if (stopped !== undefined) break;
     if (brief) context.err(log.begin(`run ${number + 1} of ${items.length}: ${item.name}`, number));
-    const labels = defined({ batch: id, revision, entry: item.entry, quietIf: brief ? item.expected : undefined });
-    const { code, ...run } = await attempt(item, { root, argv, ...labels }, isSpent, context);
+    const quietIf = brief && item.options.verbose !== true ? item.expected : undefined;
+    const labels = defined({ batch: id, revision, entry: item.entry, quietIf });
+    const { code, ...run } = await attempt(
+      item,
+      { root, argv, verbose: item.options.verbose, ...labels },
+      isSpent,
+      context,
+    );
     runs.push(run);
     codes.push(code);
     if (brief) context.err(`${log.end(number)}${runLine(run, hasColor(context))}`);
@@ -161,7 +167,7 @@ function orSay(what: string, context: CliContext, write: () => void): void {
   try {
     write();
   } catch (error) {
-    context.err(`faultline: ${what} cannot be written: ${messageOf(error)}\n`);
+    notice(context, `faultline: ${what} cannot be written: ${messageOf(error)}\n`);
   }
 }
 

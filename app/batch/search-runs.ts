@@ -4,15 +4,15 @@ import { Random } from '../../src/random/random.js';
 import { realClock, wallClock } from '../../src/time/clock.js';
 import { replacedParts } from '../registry/registered.js';
 import { SearchProgressLine } from '../report/console/search-progress.js';
-import { searchSummaryText } from '../report/console/search-summary.js';
+import { MAX_NAMED, searchSummaryText } from '../report/console/search-summary.js';
 import { isLive } from '../shared/style.js';
 import { exitCodeOf, worstExitCode } from '../run/judge/judge.js';
-import { bugsText } from '../run/report.js';
+import { bugsText, hasColor, runSummary, type FinishedRun } from '../run/report.js';
 import { runAndStore, type StoreOptions } from '../run/run.js';
 import { Pool } from '../search/pool.js';
 import { mutate, search, type SearchResult } from '../search/search.js';
 import { isFailure, Totals, type RunSummary } from '../search/summary.js';
-import type { CliContext } from '../shared/context.js';
+import { notice, type CliContext } from '../shared/context.js';
 import { defined } from '../shared/defined.js';
 import { plural } from '../shared/text.js';
 import { addToIndex } from '../store/run-index.js';
@@ -37,9 +37,13 @@ export async function searchAndStore(
   const { codes, finds } = await storeFailures(found, store, context);
   const showsNothing = found.length === 0 && runs > 0 && (figures.verdicts['valid'] ?? 0) === 0;
   const code = showsNothing ? EXIT.unknown : worstExitCode(codes);
-  const decisive = finds.find(({ verdict }) => verdict === item.expected && verdict !== 'valid') ?? finds[0];
-  if (decisive !== undefined)
-    return { ...decisive, code, headline: `Found by a search of ${plural(runs, 'run')}: ${decisive.headline}` };
+  const decisive =
+    finds.find((run) => item.expected !== 'valid' && resultOf(run).verdict === item.expected) ?? finds[0];
+  if (decisive !== undefined) {
+    const result = resultOf(decisive);
+    if (result.verdict !== store.quietIf) context.err(runSummary(decisive, store.verbose, context));
+    return { ...result, code, headline: `Found by a search of ${plural(runs, 'run')}: ${result.headline}` };
+  }
   const verdict =
     found.length > 0 ? 'crashed' : context.signal.aborted ? 'interrupted' : showsNothing ? 'unknown' : 'valid';
   if (verdict === 'valid' || verdict === 'unknown')
@@ -56,13 +60,14 @@ async function searchWithProgress(item: BatchItem, isSpent: () => boolean, conte
   const runs = options.runs ?? 1;
   const jobs = options.jobs ?? availableParallelism();
   const header = `seed ${first.seed}: ${runs} runs in virtual time on ${plural(jobs, 'thread')}`;
-  context.err([`${header} (${first.system}${bugsText(first)})`, ...replacedParts(), ''].join('\n'));
+  notice(context, [`${header} (${first.system}${bugsText(first)})`, ...replacedParts(), ''].join('\n'));
   const line = new SearchProgressLine({
     write: (text) => context.err(text),
     terminal: isLive(context.environment, context.terminal),
     columns: context.columns,
     runs,
   });
+  const inconclusive: RunSummary[] = [];
   let result: SearchResult;
   {
     await using pool = new Pool(Math.min(jobs, runs));
@@ -78,6 +83,8 @@ async function searchWithProgress(item: BatchItem, isSpent: () => boolean, conte
       enough: () => isSpent() || (options.budget !== undefined && clock.now() / 1e6 > options.budget),
       onRun: (summary, progress) => {
         totals.add(summary);
+        if (summary.verdict === 'unknown' && summary.plan.command !== '' && inconclusive.length < MAX_NAMED)
+          inconclusive.push(summary);
         line.update({ ...progress, virtualMs: totals.virtualMs, operations: totals.operations });
       },
     });
@@ -85,7 +92,8 @@ async function searchWithProgress(item: BatchItem, isSpent: () => boolean, conte
   line.end();
   const seconds = clock.now() / 1e9;
   const figures = totals.figures();
-  context.err(searchSummaryText({ ...result, ...figures, seconds }, context.columns));
+  const layout = { columns: context.columns, color: hasColor(context), verbose: options.verbose };
+  context.err(searchSummaryText({ ...result, ...figures, seconds, inconclusive }, layout));
   const counts = { runs: result.runs, failures: result.found.map(briefly), states: result.states };
   printJson(item, { seed: first.seed, ...counts, ...figures, seconds }, context);
   return { ...result, figures };
@@ -110,26 +118,28 @@ async function storeFailures(found: readonly RunSummary[], store: StoreOptions, 
   const interrupted = context.signal.aborted;
   const storing = interrupted ? { ...context, signal: new AbortController().signal } : context;
   const codes: number[] = [];
-  const finds: ItemResult[] = [];
+  const finds: FinishedRun[] = [];
   for (const { plan, verdict, headline } of found.slice(0, STORED)) {
     if (context.signal.aborted && !interrupted) break;
     if (verdict === 'failed') {
-      context.err(`faultline: seed ${plan.seed} could not be carried out: ${headline}\n`);
+      notice(context, `faultline: seed ${plan.seed} could not be carried out: ${headline}\n`);
       codes.push(EXIT.crash);
       continue;
     }
-    const run = await runAndStore(plan, store, storing);
-    finds.push(resultOf(run));
+    const run = await runAndStore(plan, { ...store, silent: true }, storing);
+    finds.push(run);
     if (!isFailure(run.results))
-      context.err(
+      notice(
+        context,
         `faultline: seed ${plan.seed} failed in the search and not when it was repeated: ` +
           'the simulation is not deterministic there; please report this\n',
       );
     codes.push(isFailure(run.results) ? exitCodeOf(run.results) : EXIT.crash);
   }
+  if (finds.length > 1) notice(context, `${finds.length} failing runs are stored: faultline list shows them`);
   const seeds = found.slice(STORED).map(({ plan }) => plan.seed);
   const listed = `${seeds.slice(0, 20).join(', ')}${seeds.length > 20 ? ' ...' : ''}`;
-  if (seeds.length > 0) context.err(`${seeds.length} more runs failed, and are not stored: ${listed}\n`);
+  if (seeds.length > 0) notice(context, `${seeds.length} more runs failed, and are not stored: ${listed}\n`);
   return { codes, finds };
 }
 

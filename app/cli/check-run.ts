@@ -1,6 +1,7 @@
 import { usageError } from '../../src/options/option-spec.js';
 import { readHistory } from '../formats/journal.js';
-import { summaryText } from '../report/console/summary.js';
+import { runSummary } from '../run/report.js';
+import { readLogs } from '../store/node-logs.js';
 import { type JudgeLimits, type Level } from '../registry/models.js';
 import { workloads } from '../registry/built-ins.js';
 import type { Workload } from '../../src/plugin/workload.js';
@@ -21,7 +22,7 @@ import type { CheckOptions } from './check.js';
  */
 export async function checkRun(
   path: string,
-  options: CheckOptions,
+  options: CheckOptions & { readonly verbose?: boolean | undefined },
   limits: JudgeLimits,
   context: CliContext,
 ): Promise<number> {
@@ -36,10 +37,13 @@ export async function checkRun(
   const before = folder.has(FILES.results) ? folder.results() : undefined;
   const nodes = before?.nodes.map(({ name, unexpectedExits }) => ({ name, unexpectedExits })) ?? [];
   const facts = { interrupted: false, durationMs: 0, ...before, runId: folder.run().id, nodes, troubles: [] };
-  const results = await judgeRun(plan, ops, facts, limits);
-  const layout = { columns: context.columns, color: false, reportPath: folder.path(FILES.report), runDir: folder.dir };
-  context.out(options.json === true ? `${JSON.stringify(results, null, 2)}\n` : summaryText(results, plan, layout));
+  const results = await judgeRun(plan, ops, { ...facts, readLogs: () => readLogs(folder) }, limits);
   if (options.explain !== undefined) await writeExplanation(options.explain, results, explainOptionsOf(plan), context);
+  context.out(
+    options.json === true
+      ? `${JSON.stringify(results, null, 2)}\n`
+      : runSummary({ folder, plan, results }, options.verbose, context),
+  );
   return exitCodeOf(results);
 }
 

@@ -9,7 +9,7 @@ import { usePlugins } from '../registry/registered.js';
 import { exitCodeOf, worstExitCode } from '../run/judge/judge.js';
 import { faultsOf } from '../run/record/script.js';
 import { runAndStore } from '../run/run.js';
-import type { CliContext } from '../shared/context.js';
+import { notice, type CliContext } from '../shared/context.js';
 import { parseFlags } from '../shared/load-options.js';
 import { version } from '../shared/version.js';
 import { FILES, RunFolder } from '../store/run-folder.js';
@@ -24,6 +24,7 @@ const OPTIONS = {
     parse: integer(1, 1000),
   }),
   results: TEST_OPTIONS.results,
+  verbose: TEST_OPTIONS.verbose,
   json: option({ flag: '--json', help: 'one JSON document a run on standard output', parse: flag }),
 } as const;
 
@@ -59,7 +60,7 @@ async function replayVirtual(
   const difference = firstDifference(before, before.includes(LEADING_NOTE) ? after : withoutLeadingNotes(after));
   if (difference === undefined) {
     const how = before === after ? 'to the byte' : 'with added notes on the leader';
-    context.err(`the same history, ${how}: ${again.results.events} events\n`);
+    notice(context, `the same history, ${how}: ${again.results.events} events\n`);
     return exitCodeOf(again.results);
   }
   const by = folder.run().version;
@@ -67,7 +68,7 @@ async function replayVirtual(
     by === version()
       ? 'the code has changed since, or the run was cut short'
       : `the run is of faultline ${by}, this is ${version()}`;
-  context.err(`the history differs from event ${difference} on: ${why}\n`);
+  notice(context, `the history differs from event ${difference} on: ${why}\n`);
   return worstExitCode([exitCodeOf(again.results), EXIT.unknown]);
 }
 
@@ -115,7 +116,11 @@ async function replayLive(
 }
 
 async function repeat(plan: StoredPlan, origin: RunFolder, options: ReplayOptions, context: CliContext) {
-  const run = await runAndStore(plan, { root: options.results, argv: ['replay', origin.dir] }, context);
+  const run = await runAndStore(
+    plan,
+    { root: options.results, verbose: options.verbose, argv: ['replay', origin.dir] },
+    context,
+  );
   if (options.json === true) context.out(`${JSON.stringify({ dir: run.folder.dir, results: run.results })}\n`);
   return run;
 }

@@ -12,7 +12,7 @@ import { runAndStore } from '../run/run.js';
 import { Pool } from '../search/pool.js';
 import { shrinkFaults, shrinkRun, type PlanSize, type ShrinkTask, type Shrunk } from '../search/shrink/shrink.js';
 import { failureOf } from '../search/summary.js';
-import type { CliContext } from '../shared/context.js';
+import { notice, type CliContext } from '../shared/context.js';
 import { parseFlags } from '../shared/load-options.js';
 import { plural } from '../shared/text.js';
 import { FILES, RunFolder } from '../store/run-folder.js';
@@ -34,6 +34,7 @@ const OPTIONS = {
   }),
   jobs: TEST_OPTIONS.jobs,
   results: TEST_OPTIONS.results,
+  verbose: TEST_OPTIONS.verbose,
   json: option({ flag: '--json', help: 'one JSON document on standard output', parse: flag }),
 } as const;
 
@@ -79,7 +80,7 @@ function progress(context: CliContext, limitMs: number): Pick<ShrinkTask, 'enoug
     onTrial: write,
     onPass: (pass, smaller) => {
       size = `, left: ${words(smaller)}`;
-      if (!context.terminal) context.err(`without the ${pass} that can be done without: ${words(smaller)}\n`);
+      if (!context.terminal) notice(context, `after removing needless ${pass}: ${words(smaller)}\n`);
     },
   };
 }
@@ -98,16 +99,21 @@ async function conclude(
   if (context.terminal) context.err('\r\u001b[2K');
   if (context.signal.aborted) return EXIT.interrupted;
   if (shrunk === undefined) {
-    context.err(
+    notice(
+      context,
       'faultline: what was done in this run does not make it fail again as it did; nothing was made smaller. ' +
         'On real nodes try --tries 10; in virtual time: does faultline replay give the same history?\n',
     );
     return EXIT.unknown;
   }
   const { before, after, trials } = shrunk;
-  context.err(`from ${words(before)} to ${words(after)}, in ${plural(trials, 'run')}\n`);
+  notice(context, `from ${words(before)} to ${words(after)}, in ${plural(trials, 'run')}\n`);
   const plan: StoredPlan = { ...shrunk.plan, origin: folder.dir, suite: suiteOf(shrunk.plan.suite) };
-  const again = await runAndStore(plan, { root: options.results, argv: ['shrink', folder.dir] }, context);
+  const again = await runAndStore(
+    plan,
+    { root: options.results, verbose: options.verbose, argv: ['shrink', folder.dir] },
+    context,
+  );
   if (options.json === true)
     context.out(`${JSON.stringify({ dir: again.folder.dir, before, after, trials, results: again.results })}\n`);
   return exitCodeOf(again.results);

@@ -61,6 +61,7 @@ const SAMPLES: Record<keyof TestOptions, readonly [value: unknown, beside?: obje
   budget: ['2m'],
   revision: ['v1'],
   failFast: [true],
+  verbose: [true],
   dryRun: [true],
   junit: ['junit.xml'],
   json: [true],

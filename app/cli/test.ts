@@ -13,7 +13,7 @@ import { batchCommand } from '../run/plan/from-options.js';
 import { leftOutText, meansAll, settledNodes } from '../run/plan/nemeses.js';
 import { planRun, targetOf } from '../run/plan/plan.js';
 import { columns } from '../shared/columns.js';
-import type { CliContext } from '../shared/context.js';
+import { notice, type CliContext } from '../shared/context.js';
 import { defined } from '../shared/defined.js';
 import { freshSeed } from '../shared/entropy.js';
 import { loadOptions, type OptionSources } from '../shared/load-options.js';
@@ -50,7 +50,7 @@ function sourcesOf({ config, ...flags }: Flags, { environment }: CliContext): Op
 
 function optionsOf(flags: Flags, context: CliContext): TestOptions {
   for (const name of unknownVariables(TEST_OPTIONS, context))
-    context.err(`faultline: ${name} is in the environment, but there is no such option\n`);
+    notice(context, `faultline: ${name} is in the environment, but there is no such option\n`);
   return loadOptions(TEST_OPTIONS, sourcesOf(flags, context));
 }
 
@@ -71,7 +71,7 @@ async function batchOf(options: TestOptions, flags: Flags, context: CliContext):
     const { name, items } = await planSuite(options.suite, { ...sourcesOf(flags, context), seed }, examine);
     const notes = new Set<string | undefined>();
     for (const item of items) notes.add(leftOutNote(item.options, await examine(item.options)));
-    for (const note of notes) if (note !== undefined) context.err(note);
+    for (const note of notes) if (note !== undefined) notice(context, note);
     return { ...common, name: options.name ?? name, isSuite: true, items: shardOf(items, options.shard) };
   }
   const plan = planRun(options, seed, 0);
@@ -80,7 +80,7 @@ async function batchOf(options: TestOptions, flags: Flags, context: CliContext):
   const items = itemsOf({ name: plan.suite, options, seeds: [seed], expected: 'valid', host });
   for (const item of items.slice(0, 64)) item.planned(0);
   const note = leftOutNote(options, host);
-  if (note !== undefined) context.err(note);
+  if (note !== undefined) notice(context, note);
   return { ...common, name: plan.suite, isSuite: false, items: shardOf(items, options.shard) };
 }
 
@@ -122,7 +122,7 @@ function examiner(context: CliContext): (options: TestOptions) => Promise<HostRe
       packages,
       ...defined({ access: accessOf(options) }),
     };
-    const prepare = options.dryRun === true ? undefined : (line: string) => context.err(`${line}\n`);
+    const prepare = options.dryRun === true ? undefined : (line: string) => notice(context, `${line}\n`);
     const key = JSON.stringify([provider.name, nodes]);
     const report = known.get(key) ?? provider.examine({ ...nodes, ...defined({ prepare }), signal: context.signal });
     known.set(key, report);
@@ -134,7 +134,7 @@ function examiner(context: CliContext): (options: TestOptions) => Promise<HostRe
 function leftOutNote(options: TestOptions, host: HostReport): string | undefined {
   if (options.dryRun === true || !meansAll(options.nemesis)) return undefined;
   const { system, provider } = targetOf(options);
-  return leftOutText(system, settledNodes(options, provider, system), host);
+  return leftOutText(system, settledNodes(options, provider, system), host, options.verbose);
 }
 
 async function showBatch(
@@ -147,7 +147,7 @@ async function showBatch(
       : [item.planned(0)],
   );
   if (options.json === true) {
-    for (const line of replacedParts()) context.err(`${line}\n`);
+    for (const line of replacedParts()) notice(context, `${line}\n`);
     for (const plan of plans) context.out(`${JSON.stringify(plan)}\n`);
   } else if (!isSuite) {
     const host = await examiner(context)({ ...options, dryRun: true });

@@ -17,6 +17,9 @@ export interface ReportedRun {
   readonly outcome: 'passed' | 'failed' | 'unknown' | 'crashed' | 'interrupted';
   /** One sentence on what was found. */
   readonly headline: string;
+  /** For a stuck or unknown run: the likely cause, and what to do about it. */
+  readonly cause?: string;
+  readonly advice?: string;
   readonly seed: number;
   readonly durationMs: number;
   /** The folder of the run; of a search that of its first find. Absent: nothing is stored. */
@@ -69,13 +72,10 @@ export function verdictOf({
   return interrupted ? 'interrupted' : verdict;
 }
 
-/** What is wrong with a run, in a sentence; also that a bug was not found that had to be. */
-export function complaint({
-  verdict,
-  expected,
-  headline,
-}: Pick<ReportedRun, 'verdict' | 'expected' | 'headline'>): string {
+/** What is wrong with a run, which may be that it missed an expected bug. */
+export function complaint({ verdict, expected, headline, cause, advice }: ReportedRun): string {
+  const text = [headline, cause ?? [], advice ?? []].flat().join(' ');
   return expected === 'valid' || verdict === expected || verdict === 'crashed'
-    ? headline
-    : `This run has to be ${expected}, and was ${verdict}: ${headline}`;
+    ? text
+    : `This run has to be ${expected}, and was ${verdict}: ${text}`;
 }

@@ -1,37 +1,62 @@
+import { relative } from 'node:path';
 import { messageOf } from '../../src/errors.js';
 import { formatDuration } from '../../src/options/option-spec.js';
 import { leastLoadMs, LONGEST_FAULT } from '../../src/plugin/limits.js';
 import { replacedParts } from '../registry/registered.js';
-import { verdictOf, type RunVerdict } from '../report/batch.js';
 import { Progress } from '../report/console/progress.js';
 import { isLive, wantsColor } from '../shared/style.js';
 import { summaryText } from '../report/console/summary.js';
-import type { CliContext } from '../shared/context.js';
-import { plural } from '../shared/text.js';
+import type { NextStep } from '../shared/answer.js';
+import { messageWidth, notice, type CliContext } from '../shared/context.js';
+import { plural, shellWord } from '../shared/text.js';
 import { faultNames } from '../store/fault-names.js';
 import { FILES, type RunFolder } from '../store/run-folder.js';
-import type { StoredPlan } from '../store/schema.js';
+import type { StoredPlan, StoredResults } from '../store/schema.js';
 import type { JudgedRun } from './report-pages.js';
 
-/** Writes the pages of a run and prints its summary, unless the verdict is `quietIf`. */
-export async function reportRun(
-  folder: RunFolder,
-  judged: JudgedRun,
-  context: CliContext,
-  quietIf?: RunVerdict,
-): Promise<void> {
-  let reportPath = folder.path(FILES.report);
+/** A run that has been judged and stored. */
+export interface FinishedRun {
+  readonly folder: RunFolder;
+  readonly plan: StoredPlan;
+  readonly results: StoredResults;
+}
+
+/** Writes the pages of a run. A failure is reported and does not change the verdict. */
+export async function reportRun(folder: RunFolder, judged: JudgedRun, context: CliContext): Promise<void> {
   try {
     // Loaded here: the drawing library takes longer to load than most commands take to run.
     const { writePages } = await import('./report-pages.js');
     await writePages(folder, judged);
   } catch (error) {
-    // The verdict stands without its pages.
-    context.err(`faultline: the report could not be made: ${messageOf(error)}\n`);
-    reportPath = 'none: see above';
+    notice(context, `faultline: the report could not be made: ${messageOf(error)}`);
   }
-  const options = { columns: context.columns, color: hasColor(context), reportPath, runDir: folder.dir };
-  if (verdictOf(judged.results) !== quietIf) context.err(summaryText(judged.results, judged.plan, options));
+}
+
+/** The answer of a stored run for the console, with its pages and the command that repeats it. */
+export function runSummary(
+  { folder, plan, results }: FinishedRun,
+  verbose: boolean | undefined,
+  context: CliContext,
+): string {
+  const page = (label: string, ...files: string[]): readonly NextStep[] =>
+    files
+      .filter((file) => folder.has(file))
+      .slice(0, 1)
+      .map((file) => [label, shortPath(folder.path(file))]);
+  // On real nodes, `replay` repeats the recorded faults, so it needs some.
+  const replays = results.verdict === 'invalid' && (plan.world !== undefined || results.faults.length > 0);
+  const steps: readonly NextStep[] = [
+    ...page('report', FILES.report),
+    ...page('why', 'explain.html', 'messages.html'),
+    ['repeat', replays ? `faultline replay ${shellWord(shortPath(folder.dir))}` : plan.command],
+  ];
+  return summaryText(results, steps, { columns: context.columns, color: hasColor(context), verbose });
+}
+
+/** A path relative to the working directory if it lies below it. */
+export function shortPath(path: string): string {
+  const short = relative('.', path);
+  return short.startsWith('..') ? path : short || '.';
 }
 
 /** The lines that are printed before a run starts. */
@@ -43,7 +68,7 @@ export function headerText(plan: StoredPlan, folder: RunFolder): string {
     `seed ${plan.seed}: ${plan.workload} on ${where}, faults: ${faults}${bugsText(plan)}`,
     ...replacedParts(),
     ...(short === undefined ? [] : [`faultline: ${short}`]),
-    `stored in ${folder.dir}\n`,
+    `stored in ${shortPath(folder.dir)}\n`,
   ].join('\n');
 }
 
@@ -77,6 +102,7 @@ export function progressOf(plan: StoredPlan, context: CliContext): Progress {
     terminal: isLive(context.environment, context.terminal),
     columns: () => context.columns,
     color: hasColor(context),
+    logWidth: messageWidth(context),
     totalMs: plan.timeMs,
   });
 }

@@ -8,11 +8,12 @@ import type { TraceEvent } from '../../src/history/trace.js';
 import { NS_PER_MS, realClock, wallClock } from '../../src/time/clock.js';
 import { JournalWriter } from '../formats/journal.js';
 import { readHistory } from '../formats/read-history.js';
-import type { RunVerdict } from '../report/batch.js';
+import { verdictOf, type RunVerdict } from '../report/batch.js';
 import type { Progress } from '../report/console/progress.js';
-import type { CliContext } from '../shared/context.js';
+import { notice, type CliContext } from '../shared/context.js';
 import { shellWord } from '../shared/text.js';
 import { version } from '../shared/version.js';
+import { readLogs } from '../store/node-logs.js';
 import { FILES, RunFolder } from '../store/run-folder.js';
 import { addToIndex } from '../store/run-index.js';
 import { runRow } from '../store/run-row.js';
@@ -22,7 +23,7 @@ import { partsOf } from './plan/plan.js';
 import { promisedCheckers } from './plan/promised.js';
 import type { RunParts, RunSinks } from './record/provision.js';
 import { recordRun, type RunOutcome } from './record/record.js';
-import { headerText, progressOf, reportRun } from './report.js';
+import { headerText, progressOf, reportRun, runSummary, type FinishedRun } from './report.js';
 
 /*
  * A run is planned (`planRun`), recorded (`recordRun`), judged (`judgeRun`) and reported (`reportRun`). The functions
@@ -36,13 +37,9 @@ export interface StoreOptions extends Pick<StoredRun, 'revision' | 'batch' | 'en
   readonly argv: readonly string[];
   /** No summary is printed for this verdict: a batch prints one line instead. */
   readonly quietIf?: RunVerdict;
-}
-
-/** A run that has been judged and stored. */
-export interface FinishedRun {
-  readonly folder: RunFolder;
-  readonly plan: StoredPlan;
-  readonly results: StoredResults;
+  /** Print neither header nor summary. */
+  readonly silent?: boolean;
+  readonly verbose?: boolean | undefined;
 }
 
 /** A run that left nothing on the disk. */
@@ -57,7 +54,7 @@ export interface MemoryRun {
 
 /** Records, judges and reports a run in a new folder. Throws what made it impossible; the folder keeps what exists. */
 export async function runAndStore(draft: StoredPlan, options: StoreOptions, context: CliContext): Promise<FinishedRun> {
-  const { root = 'results', argv, quietIf, ...labels } = options;
+  const { root = 'results', argv, quietIf, silent = false, verbose, ...labels } = options;
   const parts = partsOf(draft);
   const [clock, started] = [realClock(), wallClock()];
   const folder = RunFolder.create({ root, suite: draft.suite, seed: draft.seed, started });
@@ -68,7 +65,7 @@ export async function runAndStore(draft: StoredPlan, options: StoreOptions, cont
   const run: StoredRun = { format: 1, id: runId, ...controller, argv: [...argv], ...labels };
   folder.writeJson(FILES.run, run);
   folder.writeJson(FILES.plan, plan);
-  context.err(headerText(plan, folder));
+  if (!silent) notice(context, headerText(plan, folder));
 
   const trace: TraceEvent[] = [];
   const checkers = plan.failFast === true ? promisedCheckers(parts.workload, plan.promise) : [];
@@ -78,11 +75,17 @@ export async function runAndStore(draft: StoredPlan, options: StoreOptions, cont
   );
 
   const { ops } = await readHistory(folder.path(FILES.history));
-  const results = await judgeRun(plan, ops, { ...outcome, runId, durationMs: clock.now() / NS_PER_MS });
+  const results = await judgeRun(plan, ops, {
+    ...outcome,
+    runId,
+    durationMs: clock.now() / NS_PER_MS,
+    readLogs: () => readLogs(folder),
+  });
   folder.writeJson(FILES.results, results);
   addToIndex(root, runRow(relative(resolve(root), folder.dir), plan, run, results));
 
-  await reportRun(folder, { plan, run, results, ops, trace }, context, quietIf);
+  await reportRun(folder, { plan, run, results, ops, trace }, context);
+  if (!silent && verdictOf(results) !== quietIf) context.err(runSummary({ folder, plan, results }, verbose, context));
   if (results.verdict === 'valid' && !plan.keepData) folder.dropData();
   return { folder, plan, results };
 }
@@ -138,9 +141,9 @@ async function withFolderSinks(
         journal.append(op);
         progress.event(op);
       },
-      phase: (phase) => {
+      phase: (phase, limitMs) => {
         log(`phase ${phase}`);
-        progress.phase(phase);
+        progress.phase(phase, limitMs);
       },
       log,
       nodeLog: (node, text) => folder.appendNodeLog(node, text),

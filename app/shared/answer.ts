@@ -1,5 +1,5 @@
 import { painter, type Style } from './style.js';
-import { printable, wrap } from './text.js';
+import { hangCommand, printable, wrap } from './text.js';
 
 /** What a reader needs to know first. */
 export interface Answer {
@@ -22,7 +22,7 @@ export const VERDICT_LOOKS: Readonly<Record<Answer['verdict'], { mark: string; w
   unknown: { mark: '?', word: 'UNKNOWN', style: 'yellow' },
 };
 
-/** A label of at most 8 characters, and a path or command. It is never wrapped, so that it can be copied. */
+/** A label of at most 8 characters, and a path or command. Either can be copied as it is printed. */
 export type NextStep = readonly [label: string, target: string];
 
 /** How text is laid out on the console. */
@@ -48,13 +48,15 @@ export function answerText(answer: Answer, steps: readonly NextStep[], { columns
   const blank = ' '.repeat(INDENT);
   const paragraph = (head: string, text = ''): readonly string[] =>
     wrap(printable(text), textWidth(columns) - INDENT).map((line, i) => (i === 0 ? head : blank) + line);
+  const copyable = (target: string): string =>
+    /(^|[ /])faultline /.test(target) ? hangCommand(blank, target, columns).join('\n') : blank + target;
   const lines = [
     ...paragraph(paint('bold', paint(style, `${mark} ${word}`.padEnd(INDENT))), answer.sentence),
     ...paragraph(blank, answer.extent.join(' · ')),
     '',
     ...paragraph(label('cause'), answer.cause),
     ...paragraph(label('next'), answer.advice),
-    ...steps.map(([name, target]) => label(name) + printable(target)),
+    ...steps.map(([name, target]) => label(name) + copyable(printable(target)).slice(INDENT)),
   ];
   return `${lines.join('\n').trimEnd()}\n`;
 }

@@ -239,6 +239,12 @@ export const TEST_OPTIONS = {
     suiteHelp: 'ends a run at the first violation that is proven while it goes on',
     plan: planField('failFast', z.boolean().exactOptional(), false),
   },
+  verbose: {
+    flag: '--verbose',
+    help: "also print each checker's result and the tables of operations and faults",
+    ...SWITCH,
+    repeatIn: 'batch',
+  },
   dryRun: { flag: '--dry-run', help: 'print what the seed would do, and do nothing', parse: flag, repeatIn: 'none' },
   junit: {
     flag: '--junit <file>',

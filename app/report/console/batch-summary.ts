@@ -1,6 +1,6 @@
 import { flakyWords } from '../../store/flaky.js';
 import { complaint, flakinessOf, type ReportedBatch, type ReportedRun } from '../batch.js';
-import { clip, plural, printable, showMs, wrap } from '../../shared/text.js';
+import { clip, hangCommand, plural, printable, showMs, wrap } from '../../shared/text.js';
 import { painter, type Paint, type Style } from '../../shared/style.js';
 import { table } from './table.js';
 
@@ -11,6 +11,7 @@ const STYLES: Readonly<Record<ReportedRun['outcome'], Style>> = {
   crashed: 'red',
   interrupted: 'yellow',
 };
+const WORST_FIRST = ['failed', 'crashed', 'unknown', 'interrupted', 'passed'] as const;
 const MARKS: Readonly<Record<ReportedRun['outcome'], string>> = {
   passed: '✓',
   failed: '✗',
@@ -40,7 +41,7 @@ export function batchSummaryText(
     wrongs(batch, width, paint),
     flaky(batch, width, paint),
     leftOut(batch, width),
-    closing(batch, paint),
+    closing(batch, width, paint),
   ];
   return `\n${sections
     .filter((lines) => lines.length > 0)
@@ -82,7 +83,7 @@ function wrongs({ runs }: ReportedBatch, width: number, paint: Paint): readonly 
     .flatMap((run) => [
       `${paint('bold', printable(run.name))}`,
       ...wrap(printable(clip(complaint(run), 600)), width - 2).map((line) => `  ${line}`),
-      `  ${printable(run.command)}`,
+      ...hangCommand('  ', printable(run.command), width),
     ]);
 }
 
@@ -100,21 +101,21 @@ function leftOut({ leftOut: names, leftOutWhy }: ReportedBatch, width: number): 
   return names.length === 0 ? [] : wrap(printable(`Left out, as ${leftOutWhy}: ${names.join(', ')}`), width);
 }
 
-function closing(batch: ReportedBatch, paint: Paint): readonly string[] {
+function closing(batch: ReportedBatch, width: number, paint: Paint): readonly string[] {
+  const worst = WORST_FIRST.find((outcome) => batch.runs.some((run) => run.outcome === outcome)) ?? 'unknown';
   const row = (label: string, text: string): string => `${paint('dim', label.padEnd(12))}${printable(text)}`;
   return [
-    row('verdict', countsOf(batch)),
+    row('verdict', '') + paint('bold', paint(STYLES[worst], countsOf(batch))),
     row('took', showMs(batch.durationMs)),
     row('folder', batch.dir),
     row('seed', String(batch.seed)),
-    row('run again', batch.command),
+    row('run again', '') + hangCommand(' '.repeat(12), printable(batch.command), width).join('\n').trimStart(),
   ];
 }
 
 /** `12 runs: 10 passed, 1 failed, 1 unknown` */
 export function countsOf({ runs, leftOut: names }: Pick<ReportedBatch, 'runs' | 'leftOut'>): string {
-  const order = ['failed', 'crashed', 'unknown', 'interrupted', 'passed'] as const;
-  const counts = order.flatMap((outcome) => {
+  const counts = WORST_FIRST.flatMap((outcome) => {
     const count = runs.filter((run) => run.outcome === outcome).length;
     return count === 0 ? [] : [`${count} ${outcome}`];
   });

@@ -5,53 +5,49 @@ import { isLive, wantsColor } from '../../shared/style.js';
 import { Progress } from './progress.js';
 import { summaryText } from './summary.js';
 
-const OPTIONS = { columns: 80, color: false, reportPath: 'results/latest/report.html', runDir: 'results/my run' };
+const OPTIONS = { columns: 80, color: false, verbose: true };
+const STEPS = [
+  ['report', 'run/report.html'],
+  ['repeat', 'faultline replay run'],
+] as const;
 const ESCAPE = '\u001b';
 
 describe('summaryText', () => {
-  const { results, plan } = syntheticRun({ seed: 1, operations: 200, verdict: 'invalid' });
+  const { results } = syntheticRun({ seed: 1, operations: 200, verdict: 'invalid' });
 
-  it('says first what the verdict is, and last how to go on', () => {
-    const lines = summaryText(results, plan, OPTIONS).trim().split('\n');
-    expect(lines[0]).toBe('✗ INVALID: a promise was broken');
-    expect(lines.slice(-4)).toEqual([
-      'verdict     invalid',
-      'folder      results/my run',
-      `seed        ${plan.seed}`,
-      `run again   ${plan.command}`,
+  it.each([false, true])('ends with the answer (verbose: %s)', (verbose) => {
+    const text = summaryText({ ...results, headline: 'n4 lost k1.' }, STEPS, { ...OPTIONS, verbose });
+    expect(text.trim().split('\n').slice(-5)).toEqual([
+      '✗ INVALID  n4 lost k1.',
+      expect.stringMatching(/affected · \d+ operations · \d faults? took effect$/),
+      '',
+      '  report   run/report.html',
+      '  repeat   faultline replay run',
     ]);
-    expect(lines).toContain("check again faultline check 'results/my run'");
-    expect(lines).toContain('report      results/latest/report.html');
-    expect(lines.join(' ')).toContain(results.checkers[0]?.anomalies[1]?.kind);
+    expect(text.includes('p99')).toBe(verbose);
   });
 
-  it.each([
-    [{ verdict: 'valid' as const }, '✓ VALID'],
-    [{ verdict: 'invalid' as const, kind: 'liveness' as const }, '✗ INVALID: safe but stuck'],
-    [{ verdict: 'unknown' as const, kind: 'coverage' as const }, '? UNKNOWN'],
-  ])('words %j', (verdict, words) => {
-    const { kind: _kind, ...rest } = results;
-    expect(summaryText({ ...rest, ...verdict }, plan, OPTIONS).trim()).toMatch(
-      new RegExp(`^\\${words[0] ?? ''}${words.slice(1)}`),
-    );
+  it('stays short however much went wrong, and says that there is more', () => {
+    const troubles = Array.from({ length: 50 }, () => 'a long story '.repeat(100));
+    const text = summaryText({ ...results, troubles }, STEPS, { ...OPTIONS, verbose: false });
+    expect(text.split('\n').length).toBeLessThanOrEqual(20);
+    expect(text).toMatch(/warning {2}4\d more: see the report/);
   });
 
-  it('keeps to the width, but for what is there to be copied', () => {
-    for (const columns of [40, 60, 80]) {
-      const lines = summaryText(results, plan, { ...OPTIONS, columns }).split('\n');
-      for (const line of lines.filter((text) => !/^(report|folder|run again|check again) /.test(text)))
-        expect(line.length).toBeLessThan(columns);
-    }
+  it.each([false, true])('keeps to the width (verbose: %s)', (verbose) => {
+    for (const columns of [40, 60, 80])
+      for (const line of summaryText(results, STEPS, { ...OPTIONS, columns, verbose }).split('\n'))
+        expect(line.length, line).toBeLessThan(columns);
   });
 
   it('drops no figure on a narrow terminal', () => {
-    const lines = summaryText(results, plan, { ...OPTIONS, columns: 50 }).split('\n');
+    const lines = summaryText(results, STEPS, { ...OPTIONS, columns: 50 }).split('\n');
     expect(lines.find((line) => line.startsWith('read '))).toMatch(/100 .* 3 .* 4 .*3\.21 ms .*45\.6 ms 1\.23 s$/);
   });
 
   it('says the same with color and without', () => {
-    const plain = summaryText(results, plan, OPTIONS);
-    const colored = summaryText(results, plan, { ...OPTIONS, color: true });
+    const plain = summaryText(results, STEPS, OPTIONS);
+    const colored = summaryText(results, STEPS, { ...OPTIONS, color: true });
     expect(plain).not.toContain(ESCAPE);
     expect(colored).toContain(ESCAPE);
     expect(colored.replaceAll(new RegExp(`${ESCAPE}\\[\\d+m`, 'g'), '')).toBe(plain);
@@ -59,7 +55,7 @@ describe('summaryText', () => {
 
   it('obeys no control character from outside', () => {
     const hostile = syntheticRun({ seed: 1, operations: 50, verdict: 'invalid', hostile: `${ESCAPE}[2J\u202e` });
-    const text = summaryText(hostile.results, hostile.plan, OPTIONS);
+    const text = summaryText(hostile.results, STEPS, OPTIONS);
     expect(text).not.toContain(ESCAPE);
     expect(text).not.toContain('\u202e');
     expect(text).toContain('\\u001b[2J');
@@ -95,7 +91,7 @@ describe('Progress', () => {
     return { made, written, pass };
   }
 
-  it('off a terminal writes a plain line every 10 s', () => {
+  it('off a terminal writes a plain line after 10 s', () => {
     const { made, written, pass } = progress(false);
     made.phase('provision');
     made.phase('load');
@@ -123,7 +119,7 @@ describe('Progress', () => {
     const [first, fifth, hour] = [linesIn(1), linesIn(4) / 4, linesIn(55) / 55];
     expect(first).toBeGreaterThan(fifth);
     expect(fifth).toBeGreaterThan(hour);
-    expect(hour).toBeLessThanOrEqual(1.1);
+    expect(written.length).toBeLessThanOrEqual(10);
     made.end();
   });
 
@@ -147,6 +143,14 @@ describe('Progress', () => {
     expect(written).toHaveLength(3);
   });
 
+  it('shows how long healing may take', () => {
+    const { made, written, pass } = progress(true);
+    made.phase('heal', 70_000);
+    pass(31_000);
+    expect(written.at(-1)).toContain('healing all faults  31 s of at most 70 s');
+    made.end();
+  });
+
   it('counts what is open', () => {
     const { made, written, pass } = progress(false);
     made.event({ index: 0, time: 1, process: 0, type: 'invoke', f: 'read', value: null });
@@ -154,7 +158,7 @@ describe('Progress', () => {
     made.event({ index: 2, time: 3, process: 1, type: 'info', f: 'read', value: null });
     made.phase('load');
     pass(10_000);
-    expect(written[0]).toContain('0 ok, 0 fail, 1 unknown, 1 open');
+    expect(written[0]).toContain('0 ok, 0 failed, 1 unknown, 1 open');
     made.end();
   });
 });

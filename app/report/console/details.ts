@@ -1,92 +1,52 @@
-import type { StoredAnomaly, StoredChecker, StoredPlan, StoredResults } from '../../store/schema.js';
-import { verdictOf } from '../batch.js';
-import { troublesOf, verdictWords } from '../verdict.js';
-import { clip, plural, printable, shellWord, showCount, showMs, wrap } from '../../shared/text.js';
+import { textWidth, type Layout } from '../../shared/answer.js';
+import { simplestFirst } from '../../shared/findings.js';
+import type { StoredAnomaly, StoredChecker, StoredResults } from '../../store/schema.js';
+import { troublesOf } from '../verdict.js';
+import { plural, printable, showCount, showMs, wrap } from '../../shared/text.js';
 import { painter, type Paint, type Style } from '../../shared/style.js';
 import { table } from './table.js';
 import { groupBy } from '../group-by.js';
 
-/** How the summary is laid out, and where the run lies. */
-export interface SummaryOptions {
-  /** Width of the terminal in characters. */
-  readonly columns: number;
-  readonly color: boolean;
-  readonly reportPath: string;
-  readonly runDir: string;
-}
-
-/** So wide at most, for reading; so narrow at least, for tables. */
-const WIDEST = 110;
-const NARROWEST = 40;
-/** So many anomalies are told; the report has them all. */
+/** Findings listed for each checker; the report has them all. */
 const MOST_LISTED = 3;
-const STYLES: Readonly<Record<StoredResults['verdict'], Style>> = { valid: 'green', invalid: 'red', unknown: 'yellow' };
-const MARKS: Readonly<Record<StoredResults['verdict'], string>> = { valid: '✓', invalid: '✗', unknown: '?' };
 
 interface Page {
   readonly width: number;
   readonly paint: Paint;
 }
 
-/**
- * The summary of a judged run for people: the verdict first, then what is wrong, what was done, and what to do next.
- * Ends in a newline.
- */
-export function summaryText(results: StoredResults, plan: StoredPlan, options: SummaryOptions): string {
-  const page: Page = {
-    width: Math.max(NARROWEST, Math.min(WIDEST, options.columns)) - 1,
-    paint: painter(options.color),
-  };
+/** What --verbose adds to the summary of a run: each checker's result, the tables and all warnings. */
+export function detailsText(results: StoredResults, { columns, color }: Layout): string {
+  const page: Page = { width: textWidth(columns), paint: painter(color) };
   const exits = results.nodes.flatMap(({ name, unexpectedExits }) => unexpectedExits.map((exit) => `${name}: ${exit}`));
   const sections = [
-    verdict(results, page),
     findings(results, page),
     operations(results, page),
     faults(results, page),
     warnings('Programs that ended by themselves', exits, page),
     exercised(results, page),
     warnings('Trouble around the run', troublesOf(results), page),
-    whatNext(results, plan, options, page),
+    results.endedEarly === undefined ? [] : [`Ended early by --fail-fast, at event #${results.endedEarly.event}.`],
+    [`Took ${showMs(results.durationMs)}, and ${showMs(results.checkMs)} to check.`],
   ];
-  return `\n${sections
+  return sections
     .filter((lines) => lines.length > 0)
     .map((lines) => lines.join('\n'))
-    .join('\n\n')}\n`;
+    .join('\n\n');
 }
 
-/** What the nodes count and never did: what this run says nothing of. */
+/** What never happened in the nodes, and so was not tested. */
 function exercised({ exercised: counts = {} }: StoredResults, { width, paint }: Page): readonly string[] {
   const never = Object.entries(counts).flatMap(([name, count]) => (count === 0 ? [name] : []));
   if (never.length === 0) return [];
-  return wrap(
-    printable(
-      `${Object.keys(counts).length - never.length} of the ${Object.keys(counts).length} things that the nodes ` +
-        `count happened; never: ${never.join(', ')}`,
-    ),
-    width,
-  ).map((line) => paint('dim', line));
+  return wrap(printable(`Node counters that stayed at 0: ${never.join(', ')}`), width).map((line) =>
+    paint('dim', line),
+  );
 }
 
-function verdict(results: StoredResults, { width, paint }: Page): readonly string[] {
-  const words = `${MARKS[results.verdict]} ${verdictWords(results)}`;
-  const { endedEarly } = results;
-  const early =
-    endedEarly === undefined
-      ? []
-      : indent(printable(`Ended early by --fail-fast, at event #${endedEarly.event}.`), width);
-  return [
-    paint('bold', paint(STYLES[results.verdict], words)),
-    ...indent(printable(results.headline), width),
-    ...early,
-  ];
-}
-
-/** Each checker's line; below those that object, their anomalies (but for the one that the headline already tells). */
+/** Each checker's line, followed by its simplest findings. */
 function findings(results: StoredResults, page: Page): readonly string[] {
-  return results.checkers.flatMap((checker) => [
-    ...checkerLine(checker, page),
-    ...anomaliesOf(checker, results.headline, page),
-  ]);
+  return results.checkers.flatMap((checker) => [...checkerLine(checker, page), ...anomaliesOf(checker, page)]);
 }
 
 function checkerLine({ name, valid, summary }: StoredChecker, { width, paint }: Page): readonly string[] {
@@ -99,17 +59,18 @@ function checkerLine({ name, valid, summary }: StoredChecker, { width, paint }: 
   ];
 }
 
-function anomaliesOf({ valid, anomalies }: StoredChecker, headline: string, { width, paint }: Page): readonly string[] {
+function anomaliesOf({ valid, anomalies }: StoredChecker, { width, paint }: Page): readonly string[] {
   if (valid !== false) return [];
-  const listed = anomalies.slice(0, MOST_LISTED).flatMap((anomaly) => {
-    const body = anomaly.message === headline ? 'as told above' : anomaly.message;
-    return [
-      ...wrap(printable(`${anomalyName(anomaly)}: ${body}`), width - 10),
-      ...wrap(eventsOf(anomaly), width - 10),
-    ].map((line) => `${' '.repeat(10)}${line}`);
-  });
+  const listed = simplestFirst(anomalies)
+    .slice(0, MOST_LISTED)
+    .flatMap((anomaly) => {
+      return [
+        ...wrap(printable(`${anomalyName(anomaly)}: ${anomaly.message}`), width - 10),
+        ...wrap(eventsOf(anomaly), width - 10),
+      ].map((line) => `${' '.repeat(10)}${line}`);
+    });
   const more = anomalies.length - MOST_LISTED;
-  const rest = `and ${showCount(more)} more ${more === 1 ? 'anomaly' : 'anomalies'}: see the report`;
+  const rest = `and ${plural(more, 'more finding')}: see the report`;
   return more > 0 ? [...listed, paint('dim', ' '.repeat(10) + rest)] : listed;
 }
 
@@ -125,7 +86,7 @@ function eventsOf({ ops }: StoredAnomaly): string {
 
 function operations({ operations, events, leaderChanges }: StoredResults, { width, paint }: Page): readonly string[] {
   if (operations.length === 0) return ['No client operation was recorded.'];
-  const head = ['operation', 'ok', 'fail', 'unknown', 'p50', 'p99', 'max'];
+  const head = ['operation', 'ok', 'failed', 'unknown', 'p50', 'p99', 'max'];
   const rows = operations.map(({ f, ok, fail, info, p50Ms, p99Ms, maxMs }) => [
     printable(f),
     showCount(ok),
@@ -148,7 +109,7 @@ function faults({ faults }: StoredResults, { width, paint }: Page): readonly str
     showCount(ofKind.filter(({ effect }) => effect?.observed === true).length),
     showCount(ofKind.filter(({ healed }) => healed?.observed === true).length),
   ]);
-  const [title = '', ...lines] = table([['fault', 'count', 'with effect', 'healed'], ...rows], {
+  const [title = '', ...lines] = table([['fault', 'count', 'took effect', 'healed'], ...rows], {
     right: [1, 2, 3],
     width,
   });
@@ -156,32 +117,12 @@ function faults({ faults }: StoredResults, { width, paint }: Page): readonly str
 }
 
 function warnings(title: string, items: readonly string[], { width, paint }: Page): readonly string[] {
-  return items.length === 0 ? [] : [paint('yellow', title), ...items.flatMap((item) => indent(printable(item), width))];
-}
-
-/**
- * Paths and commands stay on one line, however long: they are there to be copied. The last lines are what somebody
- * looks for who comes back to a terminal, or to the end of a log.
- */
-function whatNext(
-  results: StoredResults,
-  plan: StoredPlan,
-  { reportPath, runDir }: SummaryOptions,
-  { paint, width }: Page,
-): readonly string[] {
-  const row = (label: string, text: string): string => `${paint('dim', label.padEnd(12))}${printable(text)}`;
-  return [
-    clip(
-      row('took', `${showMs(results.durationMs)}, ${showMs(results.checkMs)} to judge`),
-      width + (paint('dim', ' ').length - 1),
-    ),
-    row('report', reportPath),
-    row('check again', `faultline check ${shellWord(runDir)}`),
-    row('verdict', verdictOf(results)),
-    row('folder', runDir),
-    row('seed', String(plan.seed)),
-    row('run again', plan.command),
-  ];
+  return items.length === 0
+    ? []
+    : [
+        paint('yellow', title),
+        ...items.flatMap((item) => item.split('\n').flatMap((line) => indent(printable(line), width))),
+      ];
 }
 
 function indent(text: string, width: number): readonly string[] {

@@ -1,6 +1,6 @@
 import type { Op } from '../../../src/history/op.js';
 import { NS_PER_MS, NS_PER_S, realClock, type Clock } from '../../../src/time/clock.js';
-import { clip, printable, showCount } from '../../shared/text.js';
+import { clip, printable, showCount, wrapMessage } from '../../shared/text.js';
 import { painter, type Paint } from '../../shared/style.js';
 import { Tally } from './tally.js';
 
@@ -15,6 +15,8 @@ export interface ProgressOptions {
   readonly terminal: boolean;
   /** Its width in characters, which may change. */
   readonly columns: () => number;
+  /** The width to which lines in a log are wrapped. Default: none. */
+  readonly logWidth?: number;
   readonly color: boolean;
   /** Length of the load phase, milliseconds. */
   readonly totalMs: number;
@@ -23,11 +25,9 @@ export interface ProgressOptions {
 }
 
 const REDRAW_MS = 200;
-/** Elsewhere the first line comes after so long; then ever fewer, for a log that somebody reads afterwards. */
-const PLAIN_LEAST_NS = 10 * NS_PER_S;
-const PLAIN_MOST_NS = 60 * NS_PER_S;
-/** A line at most for such a part of the time that has passed. */
-const PLAIN_SHARE = 1 / 5;
+/** The pause between lines in a log. Some CI services end a job that is silent for ten minutes. */
+const MIN_PAUSE_NS = 10 * NS_PER_S;
+const MAX_PAUSE_NS = 540 * NS_PER_S;
 /** The rate shown is that of about the last second. */
 const RATE_NS = NS_PER_S;
 const LABELS: Readonly<Record<ProgressPhase, string>> = {
@@ -39,10 +39,12 @@ const LABELS: Readonly<Record<ProgressPhase, string>> = {
   done: 'done',
 };
 
-/**
- * Live progress of a run: on a terminal one block that is redrawn, elsewhere a line every 10 s, in long runs every
- * minute. A run that is over before that leaves no line.
- */
+/** Whether a log gets another line of progress. The pauses grow, so that even an hour adds only ten lines. */
+export function isLineDue(started: number, lastPrinted: number, now: number): boolean {
+  return now - lastPrinted >= Math.min(MAX_PAUSE_NS, Math.max(MIN_PAUSE_NS, 2 * (lastPrinted - started)));
+}
+
+/** Live progress of a run: on a terminal one block that is redrawn, elsewhere a line now and then. */
 export class Progress {
   readonly #options: ProgressOptions;
   readonly #clock: Clock;
@@ -51,6 +53,7 @@ export class Progress {
   readonly #timer: NodeJS.Timeout;
   #phase: ProgressPhase | undefined;
   #phaseStarted = 0;
+  #limitMs = 0;
   readonly #started: number;
   #lastPrinted: number;
   #drawn = 0;
@@ -67,7 +70,8 @@ export class Progress {
     this.#timer.unref();
   }
 
-  phase(name: ProgressPhase): void {
+  phase(name: ProgressPhase, limitMs = 0): void {
+    this.#limitMs = limitMs;
     this.#phase = name;
     this.#phaseStarted = this.#clock.now();
     this.#tick();
@@ -90,21 +94,14 @@ export class Progress {
     if (this.#phase === undefined || this.#ended) return;
     this.#measure();
     if (!this.#options.terminal) {
-      if (!this.#isDue()) return;
+      if (!isLineDue(this.#started, this.#lastPrinted, this.#clock.now())) return;
       this.#lastPrinted = this.#clock.now();
-      this.#options.write(`${this.#line(this.#phase)}\n`);
+      this.#options.write(`${wrapMessage(this.#line(this.#phase), this.#options.logWidth ?? Infinity)}\n`);
       return;
     }
     const lines = this.#block(this.#phase);
     this.#options.write(`${this.#erase()}${lines.join('\n')}\n`);
     this.#drawn = lines.length;
-  }
-
-  #isDue(): boolean {
-    const now = this.#clock.now();
-    return (
-      now - this.#lastPrinted >= Math.min(PLAIN_MOST_NS, Math.max(PLAIN_LEAST_NS, (now - this.#started) * PLAIN_SHARE))
-    );
   }
 
   #measure(): void {
@@ -127,13 +124,18 @@ export class Progress {
     return (this.#clock.now() - this.#phaseStarted) / NS_PER_MS;
   }
 
+  #timeInPhase(): string {
+    const elapsed = this.#elapsedMs();
+    return seconds(elapsed) + (elapsed < this.#limitMs ? ` of at most ${seconds(this.#limitMs)}` : '');
+  }
+
   /** For logs: everything on one line, however long. */
   #line(phase: ProgressPhase): string {
     const { leader, faults } = this.#tally;
     const time =
       phase === 'load'
         ? ` ${seconds(Math.min(this.#elapsedMs(), this.#options.totalMs))} of ${seconds(this.#options.totalMs)}`
-        : '';
+        : ` ${this.#timeInPhase()}`;
     const leads = leader === undefined ? '' : `  leader ${leader.node}`;
     const inForce = [...faults.values()].map(({ words }) => words).join('; ') || 'none';
     const counts = phase === 'provision' ? '' : `  ${this.#counts().join(', ')}${leads}  faults: ${inForce}`;
@@ -148,7 +150,7 @@ export class Progress {
     );
     const leader =
       tally.leader === undefined
-        ? 'none seen'
+        ? 'none known'
         : `${tally.leader.node} (term ${tally.leader.term})${tally.leaders > 1 ? `, change ${tally.leaders - 1}` : ''}`;
     return [
       ...this.#rows('phase', [this.#bar(phase)]),
@@ -169,7 +171,7 @@ export class Progress {
 
   #bar(phase: ProgressPhase): string {
     const elapsed = this.#elapsedMs();
-    if (phase !== 'load') return `${LABELS[phase]}  ${seconds(elapsed)}`;
+    if (phase !== 'load') return `${LABELS[phase]}  ${this.#timeInPhase()}`;
     const share = Math.min(1, this.#options.totalMs <= 0 ? 1 : elapsed / this.#options.totalMs);
     const width = Math.max(0, Math.min(30, this.#options.columns() - 42));
     const filled = Math.round(share * width);
@@ -183,7 +185,7 @@ export class Progress {
     const { ok, fail, info, open } = this.#tally;
     return [
       `${showCount(ok)} ok`,
-      `${showCount(fail)} fail`,
+      `${showCount(fail)} failed`,
       `${showCount(info)} unknown`,
       `${showCount(open)} open`,
       `${showCount(this.#rate)}/s`,

@@ -1,11 +1,11 @@
 import { NS_PER_S, realClock, type Clock } from '../../../src/time/clock.js';
-import { clip, showCount } from '../../shared/text.js';
+import { clip, plural, showCount } from '../../shared/text.js';
+import { isLineDue } from './progress.js';
 
 /** How far a search in virtual time is. */
 export interface SearchState {
   readonly runs: number;
   readonly failures: number;
-  readonly states: number;
   readonly virtualMs: number;
   readonly operations: number;
 }
@@ -21,9 +21,8 @@ export interface SearchProgressOptions {
 }
 
 const TERMINAL_NS = 0.2 * NS_PER_S;
-const PLAIN_NS = 10 * NS_PER_S;
 
-/** One line on how far a search is: redrawn on a terminal, a new one every ten seconds elsewhere. */
+/** One line on how far a search is: redrawn on a terminal, a new one now and then elsewhere. */
 export class SearchProgressLine {
   readonly #options: SearchProgressOptions;
   readonly #clock: Clock;
@@ -39,9 +38,9 @@ export class SearchProgressLine {
   update(state: SearchState): void {
     const now = this.#clock.now();
     const { terminal, columns } = this.#options;
-    if (now - this.#lastPrinted < (terminal ? TERMINAL_NS : PLAIN_NS)) return;
+    if (terminal ? now - this.#lastPrinted < TERMINAL_NS : !isLineDue(this.#started, this.#lastPrinted, now)) return;
     this.#lastPrinted = now;
-    const text = this.#text(state, (now - this.#started) / NS_PER_S);
+    const text = this.#text(state);
     this.#options.write(terminal ? `\r\u001b[2K${clip(text, columns - 1)}` : `${text}\n`);
   }
 
@@ -50,13 +49,12 @@ export class SearchProgressLine {
     if (this.#options.terminal) this.#options.write('\r\u001b[2K');
   }
 
-  #text({ runs, failures, states, virtualMs, operations }: SearchState, seconds: number): string {
-    const speed = virtualMs / 1000 / Math.max(seconds, 1e-3);
-    return (
-      `${showCount(runs)} of ${showCount(this.#options.runs)} runs, ` +
-      `${(runs / Math.max(seconds, 1e-3)).toFixed(1)}/s; ${showCount(Math.round(virtualMs / 60_000))} simulated ` +
-      `minutes, ${Math.round(speed)} times real time; ${showCount(operations)} operations; ` +
-      `${showCount(states)} abstract states; ${failures === 0 ? 'no failure' : `${failures} failed`}`
-    );
+  #text({ runs, failures, virtualMs, operations }: SearchState): string {
+    return [
+      `${showCount(runs)} of ${showCount(this.#options.runs)} runs`,
+      failures === 0 ? 'no failure' : `${failures} failed`,
+      `${showCount(operations)} operations`,
+      plural(Math.round(virtualMs / 60_000), 'simulated minute'),
+    ].join(' · ');
   }
 }

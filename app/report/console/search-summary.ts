@@ -1,9 +1,15 @@
-import { showCount, wrap } from '../../shared/text.js';
+import { answerText, textWidth, type Answer, type NextStep } from '../../shared/answer.js';
+import { hang, plural, printable, showCount, wrap } from '../../shared/text.js';
+import type { SummaryOptions } from './summary.js';
 
-/** What a search in virtual time came to. */
+interface SearchedRun {
+  readonly plan: { readonly seed: number; readonly command: string };
+  readonly headline: string;
+}
+
+/** The result of a search in virtual time. */
 export interface SearchOutcome {
   readonly runs: number;
-  readonly failures: number;
   readonly states: number;
   readonly operations: number;
   readonly faults: number;
@@ -11,28 +17,62 @@ export interface SearchOutcome {
   readonly seconds: number;
   readonly verdicts: Readonly<Record<string, number>>;
   readonly exercised: Readonly<Record<string, { readonly runs: number; readonly sum: number }>>;
-  readonly found: readonly { readonly plan: { readonly seed: number }; readonly headline: string }[];
+  readonly found: readonly SearchedRun[];
+  /** The first few runs that tested too little and that a command can repeat. */
+  readonly inconclusive: readonly SearchedRun[];
 }
 
-/** A few paragraphs for people. */
-export function searchSummaryText(outcome: SearchOutcome, columns: number): string {
-  const { runs, virtualMs, seconds, operations, faults, states, verdicts, exercised, found } = outcome;
-  const width = Math.min(columns, 110);
-  const never = Object.entries(exercised).flatMap(([name, { sum }]) => (sum === 0 ? [name] : []));
-  const often = Object.entries(exercised).filter(([, { sum }]) => sum > 0);
-  const rare = often.filter(([, count]) => count.runs < runs / 100).map(([name, count]) => `${name} ${count.runs}`);
-  const counts = Object.entries(verdicts).map(
-    ([verdict, count]) => `${showCount(count)} ${verdict === 'unknown' ? 'showed too little (unknown)' : verdict}`,
-  );
+/** The maximum number of runs that are named by their seed. */
+export const MAX_NAMED = 3;
+
+/** The figures of a search. If it found nothing they end with the answer; otherwise the first failing run gives it. */
+export function searchSummaryText(outcome: SearchOutcome, options: SummaryOptions): string {
+  const { runs, seconds, verdicts, found, inconclusive } = outcome;
+  const width = textWidth(options.columns);
+  const counts = Object.entries(verdicts).map(([verdict, count]) => `${showCount(count)} ${verdict}`);
   const paragraphs = [
-    `${showCount(runs)} runs in ${seconds.toFixed(1)} s: ${counts.join(', ')}.`,
-    `${(virtualMs / 60_000).toFixed(1)} simulated minutes ` +
-      `(${Math.round(virtualMs / 1000 / Math.max(seconds, 1e-3))} times real time), ${showCount(operations)} ` +
-      `operations under ${showCount(faults)} faults, ${showCount(states)} abstract states of the cluster.`,
-    `${often.length} of the ${Object.keys(exercised).length} things that the nodes count happened` +
-      `${never.length === 0 ? '' : `; never: ${never.join(', ')}`}` +
-      `${rare.length === 0 ? '' : `; in less than a hundredth of the runs: ${rare.join(', ')}`}.`,
-    ...found.slice(0, 5).map(({ plan, headline }) => `seed ${plan.seed}: ${headline}`),
+    ...(options.verbose === true ? coverageOf(outcome) : []),
+    `${plural(runs, 'run')} in ${seconds.toFixed(1)} s${runs === 0 ? '' : `: ${counts.join(', ')}`}.`,
   ];
-  return `\n${paragraphs.flatMap((text) => wrap(text, width)).join('\n')}\n\n`;
+  const named = found.length === 0 ? inconclusive : found.length > 1 ? found : [];
+  const lines = [
+    ...paragraphs.flatMap((text) => wrap(printable(text), width)),
+    ...named
+      .slice(0, options.verbose === true ? undefined : MAX_NAMED)
+      .flatMap(({ plan, headline }) => hang(`  seed ${plan.seed}: `, printable(headline), width)),
+  ];
+  const steps = inconclusive.slice(0, 1).map(({ plan }): NextStep => ['inspect', plan.command]);
+  return `\n${lines.join('\n')}\n${found.length > 0 ? '' : `\n${answerText(answerOf(outcome), steps, options)}`}`;
+}
+
+function answerOf({
+  runs,
+  verdicts: { valid = 0, unknown = 0 },
+  operations,
+  faults,
+  virtualMs,
+}: SearchOutcome): Answer {
+  const minutes = `${(virtualMs / 60_000).toFixed(1)} simulated minutes`;
+  const extent = [plural(operations, 'operation'), plural(faults, 'fault'), minutes];
+  if (valid === 0) {
+    const advice = 'Run longer (--time), or with fewer kinds of fault at once (--nemesis).';
+    return { verdict: 'unknown', sentence: 'No run tested enough to count as a pass.', extent, advice };
+  }
+  const rest = unknown === 0 ? '' : `; ${showCount(unknown)} of them tested too little to count`;
+  const sentence = `No violation in ${plural(runs, 'simulated run')}${rest}.`;
+  return { verdict: 'valid', sentence, extent, advice: 'To search deeper, raise --runs.' };
+}
+
+function coverageOf({ runs, virtualMs, seconds, states, exercised }: SearchOutcome): readonly string[] {
+  const counters = Object.entries(exercised);
+  const never = counters.flatMap(([name, { sum }]) => (sum === 0 ? [name] : []));
+  const rare = counters.flatMap(([name, count]) =>
+    count.sum > 0 && count.runs < runs / 100 ? [`${name} ${count.runs}`] : [],
+  );
+  const speed = Math.round(virtualMs / 1000 / Math.max(seconds, 1e-3));
+  return [
+    `Ran at ${speed} times real time and saw ${plural(states, 'combination')} of the nodes' roles and progress.`,
+    ...(never.length === 0 ? [] : [`Node counters that stayed at 0: ${never.join(', ')}.`]),
+    ...(rare.length === 0 ? [] : [`Counters that rose in less than 1 % of the runs: ${rare.join(', ')}.`]),
+  ];
 }

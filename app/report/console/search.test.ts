@@ -18,9 +18,10 @@ const OUTCOME = {
     snapshotsInstalled: { runs: 4, sum: 7 },
     leaseRefused: { runs: 0, sum: 0 },
   },
+  inconclusive: [{ plan: { seed: 9, command: 'faultline test --seed 9' }, headline: 'No cas.' }],
   found: [
-    { plan: { seed: 17 }, headline: 'A promise was broken.' },
-    { plan: { seed: 18 }, headline: 'Safe but stuck.' },
+    { plan: { seed: 17, command: '' }, headline: 'A promise was broken.' },
+    { plan: { seed: 18, command: '' }, headline: 'Safe but stuck.' },
   ],
 };
 
@@ -42,18 +43,15 @@ describe('the line on how far a search is', () => {
     return { made, written, pass: (seconds) => void (now += seconds * 1e9) };
   }
 
-  it('off a terminal is written every ten seconds, whatever happens meanwhile, and nothing at the end', () => {
+  it('off a terminal is written after 10 and 30 seconds, and nothing at the end', () => {
     const { made, written, pass } = line(false);
-    for (let i = 0; i < 24; i++) {
+    for (let i = 0; i < 34; i++) {
       pass(1);
       made.update(STATE);
     }
     made.end();
     expect(written.length).toBe(2);
-    expect(written[0]).toBe(
-      '1,234 of 20,000 runs, 123.4/s; 60 simulated minutes, 360 times real time; 98,765 operations; ' +
-        '5,678 abstract states; no failure\n',
-    );
+    expect(written[0]).toBe('1,234 of 20,000 runs · no failure · 98,765 operations · 60 simulated minutes\n');
   });
 
   it('on a terminal is drawn five times a second, over the last, within its width, and wiped at the end', () => {
@@ -76,41 +74,44 @@ describe('the line on how far a search is', () => {
     const { made, written, pass } = line(false);
     pass(10);
     made.update({ ...STATE, failures: 3 });
-    expect(written[0]).toMatch(/; 3 failed\n$/);
+    expect(written[0]).toMatch(/ 3 failed /);
   });
 });
 
 describe('the summary of a search', () => {
-  it('says what was run, what happened, what did not, and what was found', () => {
-    const words = searchSummaryText(OUTCOME, 110).replaceAll('\n', ' ');
-    expect(words).toContain(
-      '1,000 runs in 60.0 s: 1 invalid, 1 safe but stuck, 3 showed too little (unknown), 995 valid.',
-    );
-    expect(words).toContain(
-      '100.0 simulated minutes (100 times real time), 50,000 operations under 4,000 faults, ' +
-        '321 abstract states of the cluster.',
-    );
-    expect(words).toContain(
-      '2 of the 3 things that the nodes count happened; never: leaseRefused; in less than a hundredth of the runs: ' +
-        'snapshotsInstalled 4.',
-    );
-    expect(words).toContain('seed 17: A promise was broken. seed 18: Safe but stuck.');
+  const summary = (changes: object, verbose = false, columns = 110): string =>
+    searchSummaryText({ ...OUTCOME, ...changes }, { columns, color: false, verbose });
+
+  it('counts the verdicts and names what was found', () => {
+    expect(summary({}).trim().split('\n')).toEqual([
+      '1,000 runs in 60.0 s: 1 invalid, 1 safe but stuck, 3 unknown, 995 valid.',
+      '  seed 17: A promise was broken.',
+      '  seed 18: Safe but stuck.',
+    ]);
   });
 
-  it('names five failures at most', () => {
+  it('says with --verbose what never or rarely happened', () => {
+    expect(summary({}, true)).toMatch(/100 times real time.*321.*\n.*at 0: leaseRefused.\n.*: snapshotsInstalled 4/);
+  });
+
+  it('ends with the answer and a run to inspect if nothing was found', () => {
+    const text = summary({ found: [], verdicts: { unknown: 3, valid: 997 } });
+    expect(text).toContain('✓ VALID    No violation in 1,000 simulated runs; 3 of them tested too little to count.');
+    expect(text).toMatch(/seed 9: No cas.*inspect {2}faultline test --seed 9\n$/s);
+  });
+
+  it('names at most three failures', () => {
     const found = Array.from({ length: 9 }, (_, seed) => ({ plan: { seed }, headline: 'broken' }));
-    expect(searchSummaryText({ ...OUTCOME, found }, 80).match(/^seed \d: broken$/gm)?.length).toBe(5);
+    expect(summary({ found }).match(/seed \d: broken$/gm)).toHaveLength(3);
   });
 
   it('keeps to the width', () => {
     for (const columns of [40, 60, 200])
-      for (const text of searchSummaryText(OUTCOME, columns).split('\n'))
+      for (const text of summary({ found: [] }, true, columns).split('\n'))
         expect(text.length).toBeLessThanOrEqual(Math.min(columns, 110));
   });
 
-  it('has words for a search in which nothing happened', () => {
-    expect(
-      searchSummaryText({ ...OUTCOME, runs: 0, virtualMs: 0, seconds: 0, verdicts: {}, exercised: {}, found: [] }, 110),
-    ).toContain('0 runs in 0.0 s');
+  it.each([{}, { unknown: 5 }])('is no pass without a valid run: %j', (verdicts) => {
+    expect(summary({ verdicts, found: [] })).toContain('? UNKNOWN');
   });
 });

@@ -1,7 +1,7 @@
 import { clip } from '../../shared/text.js';
 
 /** The first column is clipped to no less than this, characters. */
-const FIRST_LEAST = 8;
+const FIRST_LEAST = 6;
 
 /**
  * Aligned rows of plain text. The first row is the head; columns named in `right` (by index) are right-aligned. What is

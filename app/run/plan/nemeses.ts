@@ -194,8 +194,16 @@ export function askedKinds({ paces = {}, world }: StoredPlan): AskedKinds {
   return Object.fromEntries(entries.flatMap(([name, { kinds }]) => (kinds === undefined ? [] : [[name, kinds]])));
 }
 
-/** A line that says which faults `--nemesis all` leaves out, and why; undefined if there are none. */
-export function leftOutText(system: System, nodes: number | undefined, host: HostReport): string | undefined {
+/**
+ * Says how many kinds of fault `--nemesis all` has here, with `verbose` also which are missing and why. Undefined if
+ * none is missing.
+ */
+export function leftOutText(
+  system: System,
+  nodes: number | undefined,
+  host: HostReport,
+  verbose = false,
+): string | undefined {
   const leftOut = Object.values(nemeses).flatMap((nemesis) => {
     const { name, kindNeeds = {} } = nemesis;
     const whole = obstacles(nemesis, host, system)[0]?.why ?? tooFew(nemesis, nodes);
@@ -215,6 +223,13 @@ export function leftOutText(system: System, nodes: number | undefined, host: Hos
   const reasons = [...new Set(leftOut.map(({ why }) => why))].map(
     (reason) => `${leftOut.flatMap(({ what, why }) => (why === reason ? [what] : [])).join(', ')} (${reason})`,
   );
-  const text = `without ${reasons.join(', ')}: faultline doctor --cluster ${host.provider} tells more\n`;
-  return leftOut.length === 0 ? undefined : text;
+  if (leftOut.length === 0) return undefined;
+  const all = Object.keys(nemeses);
+  const available = all.filter((name) => !leftOut.some(({ what }) => what === name)).length;
+  const count = `${available} of ${all.length} kinds of fault available${available === all.length ? ', some in part' : ''}`;
+  const doctor = `faultline doctor${host.provider === 'local' ? '' : ` --cluster ${host.provider}`}`;
+  if (verbose) return `${count}, without ${reasons.join(', ')}: ${doctor} tells more\n`;
+  // `doctor` examines the host, so it cannot explain what the system or the number of nodes rules out.
+  const isHost = [...host.capabilities.values()].some((support) => !support.ok);
+  return `${count}; ${isHost ? `${doctor} shows how to get more` : '--verbose shows what is left out'}\n`;
 }

@@ -44,7 +44,7 @@ export async function corePhase(recording: Recording, monitor: Monitor): Promise
       : { core: scripted.core, ailments: scripted.ailments as CorePlan['ailments'] };
   if (plan === undefined || !(await membersSettled(recording))) return;
   const ailments = new Ailments(run, plan);
-  recording.begin('core');
+  recording.begin('core', recording.recoveryMs);
   recording.recorder.note('runner', 'core', plan);
   try {
     await ailments.begin();

@@ -1,5 +1,6 @@
 import { messageOf } from '../../../src/errors.js';
 import type { Op } from '../../../src/history/op.js';
+import { startLimitMs } from '../../../src/plugin/limits.js';
 import type { RunningNemesis } from '../../../src/plugin/nemesis.js';
 import { unhealthyLinks } from './links.js';
 import type { Recording } from './recording.js';
@@ -11,7 +12,8 @@ const HEAL_MS = 20_000;
 /** Ends every fault: each nemesis undoes its own, then the links are healed and stopped nodes are started. */
 export async function healPhase(recording: Recording): Promise<void> {
   const { run, signal, nemeses } = recording;
-  recording.begin('heal');
+  // There are at most two rounds of healing and starting nodes.
+  recording.begin('heal', 2 * (HEAL_MS + recording.slowStartsMs + startLimitMs(run.system)));
   await Promise.all([...nemeses].map(([name, nemesis]) => heal(recording, name, nemesis)));
   run.cluster.lost?.throwIfAborted();
   await run.cluster.net.heal();

@@ -31,7 +31,8 @@ export interface RunSinks {
   readonly runDir: string;
   /** Takes every event, at once, in order. What it throws ends the run. */
   readonly event?: (op: Op) => void;
-  readonly phase?: (phase: Phase) => void;
+  /** `limitMs`: how long the phase may take, if that is known. */
+  readonly phase?: (phase: Phase, limitMs?: number) => void;
   readonly log?: (message: string) => void;
   /** Takes what happens inside a simulation; left out: it is not wanted. */
   readonly trace?: (event: TraceEvent) => void;

@@ -78,7 +78,7 @@ function startMonitor({ run, parts, sinks, recorder }: Recording): Monitor {
 /** The workload's last operations, which show what has survived and whether every client is served again. */
 function finalPhase(recording: Recording): Promise<void> {
   const { plan, parts, run, keys } = recording;
-  recording.begin('final');
+  recording.begin('final', recording.recoveryMs);
   const scripted = plan.script?.final;
   const work = scripted === undefined ? parts.workload.final(run, [...keys]) : timedOps(scripted, run.clock.now());
   return recording.interpret(clients(timeLimit(recording.recoveryMs, work)));

@@ -64,8 +64,8 @@ export class Recording {
     return this.#inForce.has(`nemesis/${nemesis}`);
   }
 
-  begin(phase: Phase): void {
-    this.sinks.phase?.(phase);
+  begin(phase: Phase, limitMs?: number): void {
+    this.sinks.phase?.(phase, limitMs);
     this.recorder.note('runner', 'phase', phase);
   }
 

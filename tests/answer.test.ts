@@ -1,0 +1,40 @@
+import { existsSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { execa } from 'execa';
+import { describe, expect, it } from 'vitest';
+import { scratchFolder } from './command.js';
+
+const { folder } = scratchFolder();
+
+/** Runs a command line in a shell, as if it were pasted into a terminal of 80 columns. */
+function typed(command: string) {
+  const env = { COLUMNS: '80', NO_COLOR: '1', NODE: process.execPath, BIN: resolve('bin/faultline.js') };
+  const script = `faultline() { "$NODE" "$BIN" "$@"; }\n${command}`;
+  return execa('/bin/sh', ['-c', script], { cwd: folder, env, extendEnv: false, reject: false, all: true });
+}
+
+describe('the console output of a run', { timeout: 120_000 }, () => {
+  it.each([
+    ['--seed 7 --time 3s', 0, /✓ VALID No stale or lost data in \d+ operations under \d+ faults/],
+    [
+      '--seed 5 --time 8s --bug local-read',
+      1,
+      /✗ INVALID n\d returned \S+ for k\d+, although .* keys affected .* why /,
+    ],
+    ['--seed 15 --bug never-steps-down', 1, /✗ INVALID Stuck: .* cause n\d stayed leader although .* next Check/],
+    ['--seed 1 --time 2s --nodes 2 --nemesis kill', 2, /\? UNKNOWN cas never succeeded .* cause .* next Run longer/],
+    ['--seed 1 --runs 20 --jobs 1 --bug faux-leader', 1, /1 safe but stuck.* ✗ INVALID Stuck: .* its disk hung/],
+  ])('of %s ends with the answer and with steps that work', async (options, exitCode, answer) => {
+    const run = await typed(`faultline test --cluster sim ${options}`);
+    const lines = run.all.split('\n');
+    expect(run.exitCode, run.all).toBe(exitCode);
+    expect(lines.length).toBeLessThanOrEqual(30);
+    expect(lines.filter((line) => line.length > 80)).toEqual([]);
+    expect(lines.slice(-14).join(' ').replace(/ +/g, ' ')).toMatch(answer);
+    const pages = run.all.match(/\S+\.html/g) ?? [];
+    expect(pages.map((page) => existsSync(join(folder, page)))).toEqual(exitCode === 1 ? [true, true] : [true]);
+    const again = await typed(`${run.all.split('  repeat ')[1] ?? ''} --verbose`);
+    expect(again.exitCode, again.all).toBe(exitCode);
+    expect(again.all).toMatch(/^operation +ok +failed/m);
+  });
+});
