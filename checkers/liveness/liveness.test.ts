@@ -67,7 +67,7 @@ describe('liveness of a quorum that was left alone', () => {
         kind: 'stuck',
         message:
           'client 1 at n2, in a quorum that was left alone: no success for 1.08 s after n1, ' +
-          'n2 were left alone (n3 cut) (#3), in 2 attempts (1 failed, 1 ended in doubt, 0 never completed).',
+          'n2 were left alone (n3 cut) (#3), in 2 attempts (1 failed, 1 unknown, 0 never completed).',
       },
     ]);
     expect(result.anomalies[0]?.ops).toContain(3);
