@@ -44,7 +44,7 @@ function controls(data: RunData): Markup {
       .flatMap((id) => data.strings[id] ?? [])
       .sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
   const options = (values: readonly string[], labels = values): Markup =>
-    html`<option value="">all</option>${values.map((value, n) => html`<option value="${value}">${labels[n]}</option>`)}`;
+    html`<option value="">all</option>${values.map((name, n) => html`<option value="${name}">${labels[n]}</option>`)}`;
   const keys = names(data.key).slice(0, KEYS_OFFERED);
   return html`<div class="controls">
     <label>search<input id="filter-words" type="search" autocomplete="off" placeholder="value, error, log, #event">
