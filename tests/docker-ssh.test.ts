@@ -140,10 +140,12 @@ describe.skipIf(obstacle !== undefined)(
     });
 
     it('is examined by doctor, and a host key that nobody knows is an error', async () => {
-      expect((await faultline('doctor', '--cluster', 'docker')).stdout).toContain('ssh://root@engine-of-tests');
+      expect((await faultline('doctor', '--cluster', 'docker', '--verbose')).stdout).toContain(
+        'ssh://root@engine-of-tests',
+      );
       writeFileSync(join(folder, 'known'), '');
       const { exitCode, stdout } = await faultline('doctor', '--cluster', 'docker');
-      expect([exitCode, stdout]).toEqual([255, expect.stringMatching(/Host key verification failed/)]);
+      expect([exitCode, stdout]).toEqual([255, expect.stringMatching(/Host\s+key\s+verification\s+failed/)]);
     });
   },
 );

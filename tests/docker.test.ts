@@ -271,6 +271,6 @@ describe('an engine that is not there', () => {
     const { exitCode, stdout } = await faultline(['doctor', '--cluster', 'docker'], {
       DOCKER_HOST: 'unix:///nowhere/docker.sock',
     });
-    expect([exitCode, stdout]).toEqual([255, expect.stringMatching(/no +engine/)]);
+    expect([exitCode, stdout]).toEqual([255, expect.stringMatching(/^Not ready[^]*- engine: /)]);
   });
 });

@@ -135,6 +135,7 @@ describe('a system that needs long', () => {
   it('to start again is not said to lose its data', async () => {
     const { exitCode, text } = await faultline('doctor', 'hasty', 'later=4000');
     expect(exitCode).toBe(1);
+    expect(text).toMatch(/^Not ready: hasty/);
     expect(text).toMatch(/FAILED restart .*the limit is 1\.5 s; startMs in the system hasty sets/);
     expect(text).not.toMatch(/los[te]\w* (its )?data/);
   }, 90_000);
@@ -150,7 +151,7 @@ describe('a system that needs long', () => {
   it('to say who leads is told so by the doctor, before a fault at the leader finds none', async () => {
     const { text } = await faultline('doctor', 'unaware', 'status=700');
     expect(text).toContain('FAILED leader unaware did not say within 500 ms who leads (statusMs in the system allows');
-    expect((await faultline('doctor', 'unaware', 'status=0')).text).toMatch(/ok leader n[12] leads/);
+    expect((await faultline('doctor', 'unaware', 'status=0', '--verbose')).text).toMatch(/ok leader n[12] leads/);
   }, 90_000);
 
   it('for its status is told so, once', async () => {

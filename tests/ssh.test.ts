@@ -199,8 +199,8 @@ describe.skipIf(obstacle !== undefined)(
       ]);
       expect([exitCode, stderr]).toEqual([0, expect.stringContaining('VALID')]);
       expect(await hosts.leftovers(await idOf('plain'))).toEqual([]);
-      expect((await faultline(hosts, ['doctor', ...access])).stdout).toMatch(
-        /no +cut directed links .*not root, and sudo does not serve/,
+      expect(String((await faultline(hosts, ['doctor', ...access])).stdout).replace(/\s+/g, ' ')).toMatch(
+        /cannot cut directed links .*not root, and sudo does not serve/,
       );
     });
 
@@ -242,7 +242,7 @@ describe.skipIf(obstacle !== undefined)(
         writeFileSync(known, lines.map((line) => `${line}\n`).join(''));
         return String(
           (await faultline(hosts, ['doctor', '--cluster', 'ssh', ...hosts.options().slice(0, -1), known])).stdout,
-        );
+        ).replace(/\s+/g, ' ');
       };
       const [unknown, changed, withdrawn] = await Promise.all([
         ask('unknown', []),
