@@ -212,6 +212,15 @@ describe('clients that have names', () => {
     ).toMatchObject({ code: 0, err: expect.stringContaining('2 events of chaos') as string });
   });
 
+  it('are left out with a warning if their name starts with nemesis', async () => {
+    const read = ['invoke', 'ok'].map((type) => JSON.stringify({ process: 'nemesis-2', type, f: 'read', value: 9 }));
+    const history = named('alice', 'bob', 2).ndjson + lines(...read);
+    for (const source of ['-', file('nemesis.ndjson', history)]) {
+      const { code, err } = await run(['check', source, '--model', 'register'], history);
+      expect([code, err]).toEqual([0, expect.stringMatching(/2 events of nemesis-2 are not judged: .*rename it/)]);
+    }
+  });
+
   it('are judged in a log that writes their names without a colon', async () => {
     for (const [value, code] of [
       [1, 1],

@@ -3,7 +3,7 @@ import type { Op, OpType } from '../op.js';
 /** Whether clients do something of that name. A nemesis does other things. */
 export type IsOperation = (f: string) => boolean;
 
-/** Events of a process that was taken for no client, as it began with something that clients do not do. */
+/** Events that are not judged: their process began with an unknown operation, or is a nemesis that acts as a client. */
 export interface PassedOver {
   readonly process: string;
   readonly f: string;
@@ -45,7 +45,7 @@ export class NamedClients {
     if (isNamedClient(process, event, false, this.#isOperation)) return this.numberFor(process);
     const passed = this.#passedOver.get(process);
     if (passed !== undefined) passed.events++;
-    else if (event.type === 'invoke' && !process.startsWith('nemesis'))
+    else if (event.type === 'invoke' && (!process.startsWith('nemesis') || this.#isOperation(event.f)))
       this.#passedOver.set(process, { f: event.f, events: 1 });
     return undefined;
   }
@@ -66,7 +66,8 @@ export class NamedClients {
     return [...this.#passedOver].map(([process, passed]) => ({
       process,
       ...passed,
-      isClient: this.#numbers.has(process) || this.#isOperation(passed.f.toLowerCase()),
+      isClient:
+        !process.startsWith('nemesis') && (this.#numbers.has(process) || this.#isOperation(passed.f.toLowerCase())),
     }));
   }
 
