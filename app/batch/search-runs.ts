@@ -7,7 +7,7 @@ import { SearchProgressLine } from '../report/console/search-progress.js';
 import { MAX_NAMED, searchSummaryText } from '../report/console/search-summary.js';
 import { isLive } from '../shared/style.js';
 import { exitCodeOf, worstExitCode } from '../run/judge/judge.js';
-import { bugsText, hasColor, runSummary, type FinishedRun } from '../run/report.js';
+import { bugsText, runSummary, summaryOptions, type FinishedRun } from '../run/report.js';
 import { runAndStore, type StoreOptions } from '../run/run.js';
 import { Pool } from '../search/pool.js';
 import { mutate, search, type SearchResult } from '../search/search.js';
@@ -41,7 +41,7 @@ export async function searchAndStore(
     finds.find((run) => item.expected !== 'valid' && resultOf(run).verdict === item.expected) ?? finds[0];
   if (decisive !== undefined) {
     const result = resultOf(decisive);
-    if (result.verdict !== store.quietIf) context.err(runSummary(decisive, store.verbose, context));
+    if (result.verdict !== store.quietIf) context.err(runSummary(decisive, summaryOptions(context, store.verbose)));
     return { ...result, code, headline: `Found by a search of ${plural(runs, 'run')}: ${result.headline}` };
   }
   const verdict =
@@ -92,7 +92,7 @@ async function searchWithProgress(item: BatchItem, isSpent: () => boolean, conte
   line.end();
   const seconds = clock.now() / 1e9;
   const figures = totals.figures();
-  const layout = { columns: context.columns, color: hasColor(context), verbose: options.verbose };
+  const layout = summaryOptions(context, options.verbose);
   context.err(searchSummaryText({ ...result, ...figures, seconds, inconclusive }, layout));
   const counts = { runs: result.runs, failures: result.found.map(briefly), states: result.states };
   printJson(item, { seed: first.seed, ...counts, ...figures, seconds }, context);

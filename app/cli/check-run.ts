@@ -7,7 +7,7 @@ import { workloads } from '../registry/built-ins.js';
 import type { Workload } from '../../src/plugin/workload.js';
 import { FILES, RunFolder } from '../store/run-folder.js';
 import { usePlugins } from '../registry/registered.js';
-import type { CliContext } from '../shared/context.js';
+import { outLayout, type CliContext } from '../shared/context.js';
 import { canPromiseLess } from '../run/plan/promised.js';
 import { exitCodeOf, judgeRun } from '../run/judge/judge.js';
 import { explainOptionsOf, writeExplanation } from '../run/explain-file.js';
@@ -22,7 +22,7 @@ import type { CheckOptions } from './check.js';
  */
 export async function checkRun(
   path: string,
-  options: CheckOptions & { readonly verbose?: boolean | undefined },
+  options: CheckOptions,
   limits: JudgeLimits,
   context: CliContext,
 ): Promise<number> {
@@ -42,7 +42,7 @@ export async function checkRun(
   context.out(
     options.json === true
       ? `${JSON.stringify(results, null, 2)}\n`
-      : runSummary({ folder, plan, results }, options.verbose, context),
+      : runSummary({ folder, plan, results }, { ...outLayout(context), verbose: options.verbose }),
   );
   return exitCodeOf(results);
 }

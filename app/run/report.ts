@@ -5,7 +5,7 @@ import { leastLoadMs, LONGEST_FAULT } from '../../src/plugin/limits.js';
 import { replacedParts } from '../registry/registered.js';
 import { Progress } from '../report/console/progress.js';
 import { isLive, wantsColor } from '../shared/style.js';
-import { summaryText } from '../report/console/summary.js';
+import { summaryText, type SummaryOptions } from '../report/console/summary.js';
 import type { NextStep } from '../shared/answer.js';
 import { messageWidth, notice, type CliContext } from '../shared/context.js';
 import { plural, shellWord } from '../shared/text.js';
@@ -33,11 +33,7 @@ export async function reportRun(folder: RunFolder, judged: JudgedRun, context: C
 }
 
 /** The answer of a stored run for the console, with its pages and the command that repeats it. */
-export function runSummary(
-  { folder, plan, results }: FinishedRun,
-  verbose: boolean | undefined,
-  context: CliContext,
-): string {
+export function runSummary({ folder, plan, results }: FinishedRun, options: SummaryOptions): string {
   const page = (label: string, ...files: string[]): readonly NextStep[] =>
     files
       .filter((file) => folder.has(file))
@@ -50,7 +46,7 @@ export function runSummary(
     ...page('why', 'explain.html', 'messages.html'),
     ['repeat', replays ? `faultline replay ${shellWord(shortPath(folder.dir))}` : plan.command],
   ];
-  return summaryText(results, steps, { columns: context.columns, color: hasColor(context), verbose });
+  return summaryText(results, steps, options);
 }
 
 /** A path relative to the working directory if it lies below it. */
@@ -105,6 +101,11 @@ export function progressOf(plan: StoredPlan, context: CliContext): Progress {
     logWidth: messageWidth(context),
     totalMs: plan.timeMs,
   });
+}
+
+/** The layout of a summary on standard error. */
+export function summaryOptions(context: CliContext, verbose?: boolean): SummaryOptions {
+  return { columns: context.columns, color: hasColor(context), verbose };
 }
 
 /** Whether messages are in color. */

@@ -23,7 +23,7 @@ import { partsOf } from './plan/plan.js';
 import { promisedCheckers } from './plan/promised.js';
 import type { RunParts, RunSinks } from './record/provision.js';
 import { recordRun, type RunOutcome } from './record/record.js';
-import { headerText, progressOf, reportRun, runSummary, type FinishedRun } from './report.js';
+import { headerText, progressOf, reportRun, runSummary, summaryOptions, type FinishedRun } from './report.js';
 
 /*
  * A run is planned (`planRun`), recorded (`recordRun`), judged (`judgeRun`) and reported (`reportRun`). The functions
@@ -85,7 +85,8 @@ export async function runAndStore(draft: StoredPlan, options: StoreOptions, cont
   addToIndex(root, runRow(relative(resolve(root), folder.dir), plan, run, results));
 
   await reportRun(folder, { plan, run, results, ops, trace }, context);
-  if (!silent && verdictOf(results) !== quietIf) context.err(runSummary({ folder, plan, results }, verbose, context));
+  if (!silent && verdictOf(results) !== quietIf)
+    context.err(runSummary({ folder, plan, results }, summaryOptions(context, verbose)));
   if (results.verdict === 'valid' && !plan.keepData) folder.dropData();
   return { folder, plan, results };
 }
