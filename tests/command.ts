@@ -15,7 +15,7 @@ export async function run(argv: readonly string[], stdin = '', environment: Reco
     environment,
     signal: new AbortController().signal,
     terminal: false,
-    columns: 100,
+    columns: Number(environment['COLUMNS'] ?? 100),
     stdin: Readable.from([Buffer.from(stdin)]),
   });
   return { code, out, err };

@@ -13,7 +13,7 @@ import { batchCommand } from '../run/plan/from-options.js';
 import { leftOutText, meansAll, settledNodes } from '../run/plan/nemeses.js';
 import { planRun, targetOf } from '../run/plan/plan.js';
 import { columns } from '../shared/columns.js';
-import { notice, type CliContext } from '../shared/context.js';
+import { messageWidth, notice, type CliContext } from '../shared/context.js';
 import { defined } from '../shared/defined.js';
 import { freshSeed } from '../shared/entropy.js';
 import { loadOptions, type OptionSources } from '../shared/load-options.js';
@@ -151,7 +151,7 @@ async function showBatch(
     for (const plan of plans) context.out(`${JSON.stringify(plan)}\n`);
   } else if (!isSuite) {
     const host = await examiner(context)({ ...options, dryRun: true });
-    for (const plan of plans) context.out(`${planText(plan, host)}\n`);
+    for (const plan of plans) context.out(`${planText(plan, host, messageWidth(context))}\n`);
   } else {
     const rows = items.map((item) => [item.name, item.expected, itemCommand(item)]);
     const mind = items.flatMap((item) => {

@@ -8,6 +8,7 @@ import {
   type OptionTable,
   type OptionValues,
 } from '../../src/options/option-spec.js';
+import { unknownName } from './suggest.js';
 
 /** The file that is read from the working directory if there is one and --config names none. */
 export const DEFAULT_CONFIG_FILE = 'faultline.json';
@@ -67,8 +68,9 @@ export function fileLayer(table: OptionTable, path: string | undefined): OptionL
   const file = readConfigFile(path);
   const known = Object.values(table).map(optionKey);
   for (const key of Object.keys(file.values)) {
-    if (!known.includes(key))
-      throw usageError(`${file.path}: unknown option "${key}"`, `Known are: ${known.join(', ')}.`);
+    if (known.includes(key)) continue;
+    const { message, hint } = unknownName('option', key, known);
+    throw usageError(`${file.path}: ${message}`, hint);
   }
   return (spec) => layered(file.values[optionKey(spec)], `${file.path}: ${optionKey(spec)}`);
 }

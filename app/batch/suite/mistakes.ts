@@ -40,7 +40,7 @@ export function mistaken(file: string, mistakes: readonly Mistake[]): FaultlineE
   // Who is told which name was meant needs no list of all the others.
   const lines = distinct.flatMap(({ message, hint }) => [
     `  ${message}`,
-    ...(hint === undefined || message.includes('Did you mean') ? [] : [`    ${hint}`]),
+    ...(hint === undefined || message.includes('Did you mean') ? [] : [`   ${hint}`]),
   ]);
   return new FaultlineError(
     'bad-suite',
@@ -87,7 +87,9 @@ function unknownKey(source: SuiteSource, around: readonly PropertyKey[], key: st
       hint: `Give it to faultline test: ${ofCommand.flag}`,
     };
   const known = knownAt(around);
-  return { message: `${at}: there is no such key.${guess(key, known)}`, hint: `Known are: ${known.join(', ')}.` };
+  const suggestion = guess(key, known);
+  const message = `${at}: there is no such key.${suggestion}`;
+  return suggestion === '' ? { message, hint: `Known are: ${known.join(', ')}.` } : { message };
 }
 
 /** The keys that may stand in the object at a path. */
