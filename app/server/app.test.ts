@@ -1,6 +1,7 @@
-import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { escapeHtml } from '../report/html/escape.js';
 import { syntheticRun } from '../report/testing/synthetic-run.js';
 import { runUrl } from './urls.js';
 import { TestResults } from './testing/results-folder.js';
@@ -20,7 +21,10 @@ beforeEach(() => {
     ['results.json', results],
   ] as const)
     folder.write(`${RUN}/${name}`, value);
-  folder.write(`${RUN}/report.html`, '<!doctype html><title>Report</title>');
+  folder.write(
+    `${RUN}/report.html`,
+    `<head><title>Report</title></head><body><a href="explain.html#k1">why</a><a href="#plan">plan</a></body>`,
+  );
   folder.write(`${RUN}/throughput.svg`, '<svg xmlns="http://www.w3.org/2000/svg"/>');
   folder.write(`${RUN}/nodes/n1/log/program.log`, '<script>alert(1)</script>\n');
   folder.write(`${RUN}/nodes/n1/data/wal`, new Uint8Array([1, 0, 2]));
@@ -32,10 +36,11 @@ afterEach(() => folder[Symbol.dispose]());
 
 describe('pages', () => {
   it.each([
-    ['/', 'Runs'],
-    [`/runs/${RUN}`, 'INVALID: a promise was broken'],
+    ['/', '1 of 1 run failed'],
+    ['/?q=nowhere', 'No run matches'],
+    [`/runs/${RUN}/files`, `/zip/${RUN}.zip`],
     ['/trends', 'Trends of register'],
-    [`/compare?run=${RUN}&run=${RUN}`, 'Two runs'],
+    [`/compare?run=${RUN}&run=${RUN}`, 'Both runs are invalid'],
     ['/compare?run=x', 'tick two'],
     [`/files/${RUN}/nodes/`, 'n1/'],
   ])('%s', async (url, text) => {
@@ -58,10 +63,34 @@ describe('pages', () => {
     expect((await folder.app().request(url)).status).toBe(404);
   });
 
-  it('lead from latest to the run itself', async () => {
-    const response = await folder.app().request('/runs/latest');
-    expect([response.status, response.headers.get('location')]).toEqual([302, runUrl(RUN)]);
+  it.each([
+    ['/runs/latest', runUrl(RUN)],
+    ['/runs/latest/files', `/runs/${RUN}/files`],
+    [`/runs/${RUN}/report.html`, runUrl(RUN)],
+    [`/runs/${RUN}/nodes/n1/log/program.log`, `/files/${RUN}/nodes/n1/log/program.log`],
+  ])('redirect %s to %s', async (url, target) => {
+    const response = await folder.app().request(url);
+    expect([response.status, response.headers.get('location')]).toEqual([302, target]);
   });
+
+  it('show the report below the navigation, with the same protections as the stored file', async () => {
+    const page = await folder.app().request(runUrl(RUN));
+    const file = await folder.app().request(`/files/${RUN}/report.html`, { method: 'HEAD' });
+    expect([...page.headers]).toEqual([...file.headers].filter(([name]) => name !== 'content-length'));
+    expect(await page.text()).toContain(`</nav><a href="/runs/${RUN}/explain.html#k1">why</a><a href="#plan">`);
+  });
+
+  it.each(['missing', '../../../outside.html', 'nodes/n1/report.html'])(
+    'show the verdict instead of a report that is a link to %s',
+    async (target) => {
+      for (const path of ['../outside.html', `${RUN}/nodes/n1/report.html`]) folder.write(path, '<head><body>a secret');
+      rmSync(join(folder.root, RUN, 'report.html'));
+      symlinkSync(target, join(folder.root, RUN, 'report.html'));
+      const text = await (await folder.app().request(runUrl(RUN))).text();
+      expect(text).toContain(escapeHtml(results.headline));
+      expect(text).not.toContain('a secret');
+    },
+  );
 
   it('name damaged runs, and show the others', async () => {
     folder.write('nightly/damaged/plan.json', 'no JSON');
@@ -93,6 +122,8 @@ describe('pages', () => {
       '/',
       `/?q=${encodeURIComponent(hostile)}&suite=${encodeURIComponent(hostile)}`,
       ...dirs.map(runUrl),
+      `${runUrl(dir)}/files`,
+      `/compare?run=${RUN}`,
       `/trends?suite=${encodeURIComponent(hostile)}`,
       `/compare?${dirs.map((name) => `run=${encodeURIComponent(name)}`).join('&')}`,
       `/files/${encodeURI(dir)}`,

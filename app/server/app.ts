@@ -5,6 +5,7 @@ import { guard } from './guard.js';
 import { LiveRuns } from './live/live-run.js';
 import { assetUrl, messagePage } from './pages/layout.js';
 import { addPages } from './routes/pages.js';
+import { addRunPages } from './routes/run.js';
 import { addStored } from './routes/stored.js';
 import { asset, type Asset } from '../report/html/page.js';
 
@@ -25,11 +26,13 @@ export function browserApp({ root, local, clock, signal }: BrowserOptions): Hono
   // The long way, where there is no index, is gone before anybody waits for a page.
   catalog.list();
   app.use('*', guard(local));
-  addPages(app, { root, catalog, live: new LiveRuns(), clock, signal });
+  const sources = { root, catalog, live: new LiveRuns(), clock, signal };
+  addPages(app, sources);
+  addRunPages(app, sources);
   addStored(app, { root, signal });
   addAsset(app, 'results.css', 'text/css');
   addAsset(app, 'results.js', 'text/javascript');
-  app.notFound((c) => c.html(messagePage('Not found', 'There is nothing here, or it is there no more.'), 404));
+  app.notFound((c) => c.html(messagePage('Not found', 'This page does not exist, or its run was deleted.'), 404));
   app.onError((error, c) => c.html(messagePage('That did not work', error.message), 500));
   return app;
 }

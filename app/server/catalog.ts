@@ -4,6 +4,7 @@ import { FILES } from '../store/run-folder.js';
 import { INDEX_FILE, parseRows, storedRuns, type DamagedRun } from '../store/run-index.js';
 import type { RunRow } from '../store/run-row.js';
 import { controllerOf, goesOn, type Controller } from './controller.js';
+import { readRunFiles } from './run-files.js';
 import { stateOf, type ListedRun } from './state.js';
 
 export interface Listing {
@@ -20,6 +21,7 @@ export class RunCatalog {
   readonly root: string;
   readonly #rows = new Map<string, RunRow>();
   readonly #controllers = new Map<string, Controller | undefined>();
+  readonly #lengths = new WeakMap<RunRow, number | undefined>();
   #indexed = 0;
 
   constructor(root: string) {
@@ -37,6 +39,17 @@ export class RunCatalog {
       runs: rows.map((row) => ({ ...row, state: stateOf(row, row.verdict === 'unfinished' && this.#goesOn(row.dir)) })),
       damaged,
     };
+  }
+
+  /** The length of a run's load phase in milliseconds; undefined if it did not run for its planned time. */
+  lengthOf({ dir }: Pick<RunRow, 'dir'>): number | undefined {
+    const row = this.#rows.get(dir);
+    if (row === undefined || row.verdict === 'unfinished' || row.interrupted === true) return undefined;
+    if (!this.#lengths.has(row)) {
+      const { plan, results } = readRunFiles(join(this.root, dir));
+      this.#lengths.set(row, results?.endedEarly === undefined ? plan?.timeMs : undefined);
+    }
+    return this.#lengths.get(row);
   }
 
   #goesOn(dir: string): boolean {

@@ -8,12 +8,14 @@ import {
   compareOperations,
   comparePlans,
 } from './comparison.js';
+import { outcomeDifference, settingsDifference } from './difference.js';
 
-const { plan, results } = syntheticRun({ seed: 1, operations: 100 });
+const { plan, run, results } = syntheticRun({ seed: 1, operations: 100 });
+const files = { plan, run, results, troubles: [] };
 
 it('marks nothing between a run and itself', () => {
   const rows = [
-    ...comparePlans(plan, plan),
+    ...comparePlans(files, files),
     ...compareFigures(results, results),
     ...compareOperations(results, results),
     ...compareFaults(results, results),
@@ -26,7 +28,7 @@ it('marks nothing between a run and itself', () => {
 
 it('names what was planned otherwise, however deep it lies', () => {
   const other = { ...plan, seed: 2, systemOptions: { leases: { ms: 5 } }, command: 'another', keys: 3 };
-  expect(comparePlans(plan, other).filter(({ differs }) => differs)).toEqual([
+  expect(comparePlans(files, { ...files, plan: other }).filter(({ differs }) => differs)).toEqual([
     { name: 'seed', values: ['1', '2'], differs: true },
     { name: 'systemOptions.leases.ms', values: ['–', '5'], differs: true },
     { name: 'keys', values: ['–', '3'], differs: true },
@@ -46,7 +48,34 @@ it('tells by how much a figure changed', () => {
 it('compares a run without results', () => {
   expect(compareFigures(undefined, results).every(({ values }) => values[0] === '–')).toBe(true);
   expect(compareFaults(results, undefined).map(({ values }) => values)).toEqual([
-    ['1, 0 with effect', '–'],
-    ['1, 1 with effect', '–'],
+    ['0 of 1 took effect', '–'],
+    ['1 of 1 took effect', '–'],
+  ]);
+});
+
+it.each([
+  [{}, 'Both runs are valid, with similar throughput and latency'],
+  [{ okPerSecond: 60, p99Ms: 150 }, 'Both runs are valid; B has 40% lower throughput and 3 times the p99 latency'],
+  [{ okPerSecond: 105, p50Ms: 6 }, 'Both runs are valid; B has 20% higher median latency'],
+  [{ okPerSecond: null }, 'Both runs are valid'],
+])('sums up a change of figures to %j', (changed, sentence) => {
+  const figures = { okPerSecond: 100, p50Ms: 5, p99Ms: 50, okDuringFaults: 1, okOtherwise: 1, recoveryMs: 1 };
+  const a = { ...files, results: { ...results, figures } };
+  const b = { ...files, results: { ...results, figures: { ...figures, ...changed } } };
+  expect(outcomeDifference(a, b)).toBe(sentence);
+});
+
+it('says first that the verdicts differ', () => {
+  const stuck = { ...results, verdict: 'invalid', kind: 'liveness' } as const;
+  expect(outcomeDifference(files, { ...files, results: stuck })).toBe('B is stuck, while A is valid');
+  expect(outcomeDifference({ troubles: [] }, files)).toBe('B is valid, while A has no verdict');
+});
+
+it('names the settings that most likely explain a difference', () => {
+  const changed = { plan: { ...plan, seed: 2, bugs: ['local-read'] }, run: { ...run, revision: 'abc' }, troubles: [] };
+  expect([files, { ...files, plan: { ...plan, seed: 2 } }, changed].map((b) => settingsDifference(files, b))).toEqual([
+    'Their settings and seeds are the same.',
+    'Their settings differ only in seed (1 → 2).',
+    'They differ in bugs (none → local-read), revision (– → abc) and 1 other setting.',
   ]);
 });

@@ -1,5 +1,7 @@
+import { defined } from '../shared/defined.js';
 import { showCount, showMs, showValue } from '../shared/text.js';
-import type { StoredPlan, StoredResults } from '../store/schema.js';
+import type { StoredResults } from '../store/schema.js';
+import { showLength } from './axis.js';
 import { showRate } from './run-columns.js';
 import type { RunFiles } from './run-files.js';
 
@@ -21,13 +23,13 @@ const NONE = '–';
 /** From here on a percentage says less than a factor. */
 const MANY_TIMES = 5;
 /** They differ in every pair of runs, or say the same as others. */
-const NOT_COMPARED = ['format', 'command', 'origin', 'script', 'nemesisTraits'];
+const NOT_COMPARED = ['format', 'command', 'origin', 'nemesisTraits', 'systemOptions.bugs'];
 /** The fields that say what was tested come first, whatever their order in the plan. */
-const LEADING_FIELDS = ['seed', 'suite', 'system', 'systemOptions', 'bugs', 'cluster', 'nodes', 'workload', 'nemeses'];
+const LEADING_FIELDS = ['seed', 'suite', 'system', 'systemOptions', 'bugs', 'cluster', 'nodes', 'workload', 'faults'];
 
-/** What was planned. */
-export function comparePlans(first: StoredPlan | undefined, second: StoredPlan | undefined): readonly ComparedRow[] {
-  const [one, other] = [plannedOf(first ?? {}), plannedOf(second ?? {})];
+/** The settings of the runs. */
+export function comparePlans(first: RunFiles, second: RunFiles): readonly ComparedRow[] {
+  const [one, other] = [settingsOf(first), settingsOf(second)];
   const names = [...one.keys(), ...other.keys()];
   const leading = LEADING_FIELDS.flatMap((field) => names.filter((name) => name.split('.')[0] === field));
   return [...new Set([...leading, ...names])].map((name) => row(name, one.get(name) ?? NONE, other.get(name) ?? NONE));
@@ -39,12 +41,12 @@ export function compareFigures(first: Results, second: Results): readonly Compar
     measured(name, show, first && of(first), second && of(second));
   const share = (value: number): string => `${(value * 100).toFixed(0)}%`;
   return [
-    figure('ok a second', showRate, ({ figures }) => figures?.okPerSecond),
-    figure('p50', showMs, ({ figures }) => figures?.p50Ms),
-    figure('p99', showMs, ({ figures }) => figures?.p99Ms),
+    figure('ok per second', showRate, ({ figures }) => figures?.okPerSecond),
+    figure('median latency', showMs, ({ figures }) => figures?.p50Ms),
+    figure('p99 latency', showMs, ({ figures }) => figures?.p99Ms),
     figure('ok while faults were in force', share, ({ figures }) => figures?.okDuringFaults),
     figure('ok otherwise', share, ({ figures }) => figures?.okOtherwise),
-    figure('recovery after healing', showMs, ({ figures }) => figures?.recoveryMs),
+    figure('recovery time', showMs, ({ figures }) => figures?.recoveryMs),
     figure('changes of leader', showCount, ({ leaderChanges }) => leaderChanges),
     figure('events', showCount, ({ events }) => events),
     figure('duration', showMs, ({ durationMs }) => durationMs),
@@ -58,7 +60,7 @@ export function compareOperations(first: Results, second: Results): readonly Com
     new Map(
       results?.operations.flatMap(({ f, ok, fail, info }) => [
         [`${f} ok`, ok],
-        [`${f} fail`, fail],
+        [`${f} failed`, fail],
         [`${f} unknown`, info],
       ]),
     );
@@ -103,13 +105,13 @@ function compareCounts(
 }
 
 function faultsOf(results: Results): ReadonlyMap<string, string> {
-  const counts = new Map<string, { all: number; bit: number }>();
+  const counts = new Map<string, { all: number; effective: number }>();
   for (const { nemesis, kind, effect } of results?.faults ?? []) {
     const name = `${nemesis} ${kind}`;
-    const { all, bit } = counts.get(name) ?? { all: 0, bit: 0 };
-    counts.set(name, { all: all + 1, bit: bit + (effect?.observed === true ? 1 : 0) });
+    const { all, effective } = counts.get(name) ?? { all: 0, effective: 0 };
+    counts.set(name, { all: all + 1, effective: effective + (effect?.observed === true ? 1 : 0) });
   }
-  return new Map([...counts].map(([name, { all, bit }]) => [name, `${all}, ${bit} with effect`]));
+  return new Map([...counts].map(([name, { all, effective }]) => [name, `${effective} of ${all} took effect`]));
 }
 
 function measured(name: string, show: (value: number) => string, first: Figure, second: Figure): ComparedRow {
@@ -127,9 +129,21 @@ function row(name: string, first: string, second: string): ComparedRow {
   return { name, values: [first, second], differs: first !== second };
 }
 
+function settingsOf({ plan, run }: RunFiles): ReadonlyMap<string, string> {
+  if (plan === undefined) return new Map();
+  const { nemeses, timeMs, script, ...rest } = plan;
+  const scripted = script && { operations: script.load?.length, faults: script.faults?.length };
+  return plannedOf({
+    ...defined({ revision: run?.revision, script: scripted && defined(scripted) }),
+    faults: nemeses,
+    time: showLength(timeMs),
+    ...rest,
+  });
+}
+
 /** Everything that a plan says, also what lies deeper in it: `systemOptions.reads`. */
 function plannedOf(plan: object, above = ''): ReadonlyMap<string, string> {
-  const entries = Object.entries(plan).filter(([name]) => above !== '' || !NOT_COMPARED.includes(name));
+  const entries = Object.entries(plan).filter(([name]) => !NOT_COMPARED.includes(above + name));
   return new Map(
     entries.flatMap(([name, value]: [string, unknown]) =>
       typeof value === 'object' && value !== null && !Array.isArray(value)

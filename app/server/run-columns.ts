@@ -1,5 +1,5 @@
 import { html, type Markup } from '../report/html/escape.js';
-import { showCount, showMs } from '../shared/text.js';
+import { plural, showCount, showMs } from '../shared/text.js';
 import { RUN_STATES, stateMark, type ListedRun } from './state.js';
 import { runUrl } from './urls.js';
 
@@ -19,6 +19,9 @@ export interface RunColumn {
   readonly wraps?: boolean;
 }
 
+/** A longer list of faults is folded, to keep a run on one line. */
+const MAX_NAMED_FAULTS = 3;
+
 /** The table of runs. To add a column, add a row here: its heading, cells, sorting and URL follow from it. */
 export const RUN_COLUMNS: readonly RunColumn[] = [
   { id: 'verdict', title: 'Verdict', value: (run) => RUN_STATES.indexOf(run.state), cell: verdictCell },
@@ -27,8 +30,8 @@ export const RUN_COLUMNS: readonly RunColumn[] = [
   text('system', 'System', ({ system }) => system),
   text('workload', 'Workload', ({ workload }) => workload),
   text('cluster', 'Cluster', ({ cluster, nodes }) => `${cluster}, ${nodes}`),
-  text('nemeses', 'Faults', ({ nemeses }) => nemeses.join(', '), true),
-  text('bugs', 'Bugs', ({ bugs }) => bugs.join(', ')),
+  { ...text('nemeses', 'Faults', ({ nemeses }) => nemeses.join(', ')), cell: faultsCell },
+  text('bugs', 'Bugs', ({ bugs }) => bugs.join(', '), true),
   figure('seed', 'Seed', ({ seed }) => seed, String),
   figure('duration', 'Duration', ({ verdict, durationMs }) => (verdict === 'unfinished' ? null : durationMs), showMs),
   figure('operations', 'Operations', (run) => (run.verdict === 'unfinished' ? null : run.operations), showCount),
@@ -48,6 +51,12 @@ function figure(id: string, title: string, value: Field<number | null>, show: (f
 
 function verdictCell({ state }: ListedRun): Markup {
   return stateMark(state);
+}
+
+function faultsCell({ nemeses }: ListedRun): Markup | string {
+  const names = nemeses.join(', ') || '–';
+  if (nemeses.length <= MAX_NAMED_FAULTS) return names;
+  return html`<details><summary title="${names}">${plural(nemeses.length, 'kind')}</summary>${names}</details>`;
 }
 
 function startLink({ dir, started }: ListedRun): Markup {

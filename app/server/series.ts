@@ -1,4 +1,5 @@
 import type { ListedRun, RunState } from './state.js';
+import { showCount } from '../shared/text.js';
 import { groupBy } from '../report/group-by.js';
 
 /**
@@ -73,7 +74,7 @@ export function countStates(runs: readonly ListedRun[]): string {
   for (const { state } of runs) counts.set(state, (counts.get(state) ?? 0) + 1);
   return [...counts]
     .sort(([, a], [, b]) => b - a)
-    .map(([state, count]) => `${count} ${state}`)
+    .map(([state, count]) => `${showCount(count)} ${state}`)
     .join(', ');
 }
 

@@ -2,7 +2,7 @@ import { constants, createReadStream } from 'node:fs';
 import { open, type FileHandle, readdir } from 'node:fs/promises';
 import yazl from 'yazl';
 import { within } from '../../src/time/within.js';
-import type { Inside } from './inside.js';
+import { findInside, type Inside } from './inside.js';
 import { addAbortSignal, type Readable } from 'node:stream';
 import { join } from 'node:path';
 
@@ -14,6 +14,8 @@ const ARCHIVE_DEADLINE_MS = 60 * 60_000;
 const MOST_FILES = 100_000;
 /** So much of a file tells whether it is text. */
 const LOOK_BYTES = 4096;
+/** Neither follows a link that has replaced the file, nor waits for a pipe. */
+const READ_FLAGS = constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK;
 
 /**
  * Pages that faultline stores with a run. They bring their own policy, by hashes; this one puts them into an origin of
@@ -23,6 +25,8 @@ const PAGES = ['report.html', 'explain.html', 'messages.html'];
 const PAGE_POLICY =
   "sandbox allow-scripts; default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'; " +
   "base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+/** The headers of every response that contains a stored page. */
+export const PAGE_HEADERS = { 'Content-Type': 'text/html; charset=utf-8', 'Content-Security-Policy': PAGE_POLICY };
 /** Everything else runs no script, whatever it holds. */
 const STILL_POLICY = "sandbox; default-src 'none'; style-src 'unsafe-inline'; frame-ancestors 'none'";
 
@@ -31,8 +35,7 @@ const STILL_POLICY = "sandbox; default-src 'none'; style-src 'unsafe-inline'; fr
  * pictures; all else is plain text, or a download if it is none.
  */
 export async function fileResponse({ path, names }: Inside, request: Request, signal: AbortSignal): Promise<Response> {
-  // Neither a link that was put there since, nor a pipe that nobody writes to.
-  const file = await open(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
+  const file = await open(path, READ_FLAGS);
   try {
     const stats = await file.stat();
     if (!stats.isFile()) return await closed(file, new Response('Not a file.\n', { status: 404 }));
@@ -49,6 +52,18 @@ export async function fileResponse({ path, names }: Inside, request: Request, si
   }
 }
 
+/** The text of a page in a run's folder. Undefined for anything that `fileResponse` would not serve as a page. */
+export async function readStoredPage(root: string, dir: string, name: string): Promise<string | undefined> {
+  const found = findInside(root, [...dir.split('/'), name]);
+  if (found === undefined || !found.stats.isFile() || !isPage(found.names)) return undefined;
+  await using file = await open(found.path, READ_FLAGS);
+  return await file.readFile('utf8');
+}
+
+function isPage(names: readonly string[]): boolean {
+  return names.length === 3 && PAGES.includes(names.at(-1) ?? '');
+}
+
 async function closed(file: FileHandle, response: Response): Promise<Response> {
   await file.close();
   return response;
@@ -57,8 +72,7 @@ async function closed(file: FileHandle, response: Response): Promise<Response> {
 async function typeOf(names: readonly string[], file: FileHandle): Promise<Readonly<Record<string, string>>> {
   const name = names.at(-1) ?? '';
   const ofRun = names.length === 3;
-  if (ofRun && PAGES.includes(name))
-    return { 'Content-Type': 'text/html; charset=utf-8', 'Content-Security-Policy': PAGE_POLICY };
+  if (isPage(names)) return PAGE_HEADERS;
   if (ofRun && name.endsWith('.svg'))
     return { 'Content-Type': 'image/svg+xml', 'Content-Security-Policy': STILL_POLICY };
   const { buffer, bytesRead } = await file.read(Buffer.alloc(LOOK_BYTES), 0, LOOK_BYTES, 0);
@@ -100,7 +114,7 @@ export async function archiveOf(dir: string, name: string, signal: AbortSignal):
   zip.on('error', (error: Error) => output.destroy(error));
   for (const file of files) {
     zip.addReadStreamLazy(`${name}/${file}`, (give) => {
-      open(join(dir, file), constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK).then(
+      open(join(dir, file), READ_FLAGS).then(
         (handle) => {
           current = createReadStream('', { fd: handle }).once('error', (error) => output.destroy(error));
           give(undefined, current);

@@ -18,12 +18,14 @@ export function eventsUrl(dir: string): string {
   return `/events/${pathOf(dir)}`;
 }
 
-/** Two runs side by side. */
-export function compareUrl(first: string, second: string): string {
-  return `/compare?${new URLSearchParams([
-    ['run', first],
-    ['run', second],
-  ]).toString()}`;
+/** The list of a run's files. */
+export function runFilesUrl(dir: string): string {
+  return `${runUrl(dir)}/files`;
+}
+
+/** The comparison of two runs; for one run, the choice of the other. */
+export function compareUrl(...dirs: readonly string[]): string {
+  return `/compare?${new URLSearchParams(dirs.map((dir): [string, string] => ['run', dir])).toString()}`;
 }
 
 /** The trends of a suite, or of one series of its runs. */

@@ -1,14 +1,15 @@
-import { appendFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
-import type { Browser, Page } from 'playwright-core';
+import type { Browser, Page, ViewportSize } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { main } from '../../app/cli/main.js';
 import { listen } from '../../app/server/listen.js';
 import { storeRuns } from '../../app/server/testing/stored-runs.js';
 import { RunFolder } from '../../app/store/run-folder.js';
 import { axeSerious, chromiumPath, launch, screenshot, skipReason, watchErrors } from './browser.js';
+import { DESKTOP, layoutProblems, outsideFirstView, PHONE, unreachableByTab } from './layout.js';
 
 describe.skipIf(chromiumPath === undefined)(`the results browser${skipReason}`, { timeout: 120_000 }, () => {
   const root = mkdtempSync(join(tmpdir(), 'faultline-browser-'));
@@ -17,17 +18,21 @@ describe.skipIf(chromiumPath === undefined)(`the results browser${skipReason}`, 
   let url = '';
 
   beforeAll(async () => {
-    storeRuns(root, { count: 240 });
+    // A run without a report, which has both a previous and a next run.
+    symlinkSync(storeRuns(root, { count: 240 })[100] ?? '', join(root, 'middle'));
     for (const bug of [[], ['--bug', 'local-read']])
-      await main(['test', '--cluster', 'sim', '--seed', '5', '--results', root, ...bug], {
-        out: () => undefined,
-        err: () => undefined,
-        environment: {},
-        signal: end.signal,
-        terminal: false,
-        columns: 100,
-        stdin: Readable.from([]),
-      });
+      await main(
+        ['test', '--cluster', 'sim', '--seed', '5', '--results', root, '--name', bug[1] ?? 'correct', ...bug],
+        {
+          out: () => undefined,
+          err: () => undefined,
+          environment: {},
+          signal: end.signal,
+          terminal: false,
+          columns: 100,
+          stdin: Readable.from([]),
+        },
+      );
     ({ url } = await listen({ root, host: '127.0.0.1', port: 0, signal: end.signal }));
     browser = await launch();
   }, 120_000);
@@ -39,11 +44,11 @@ describe.skipIf(chromiumPath === undefined)(`the results browser${skipReason}`, 
 
   async function withPage(
     look: (page: Page) => Promise<void>,
-    options: { readonly width?: number; readonly colorScheme?: 'light' | 'dark' } = {},
+    options: { readonly viewport?: ViewportSize; readonly colorScheme?: 'light' | 'dark' } = {},
   ): Promise<void> {
     const context = await browser.newContext({
       baseURL: url,
-      viewport: { width: options.width ?? 1400, height: 900 },
+      viewport: options.viewport ?? DESKTOP,
       colorScheme: options.colorScheme ?? 'light',
     });
     try {
@@ -63,11 +68,12 @@ describe.skipIf(chromiumPath === undefined)(`the results browser${skipReason}`, 
       await expect.poll(() => rows.count()).toBe(50);
       await page.keyboard.press('/');
       await page.keyboard.type('nightly replaced');
-      await page.getByLabel('Verdict').selectOption('invalid');
+      await page.getByLabel(/^Verdict/).selectOption('invalid');
       await expect.poll(() => page.url()).toContain('q=nightly+replaced&verdict=invalid');
       await expect
         .poll(async () => new Set(await page.locator('.runs .state').allInnerTexts()))
         .toEqual(new Set(['invalid']));
+      expect(await page.locator('h1').innerText()).toMatch(/^(\d+) of \1 matching runs failed$/);
       await rows.first().getByRole('checkbox').check();
 
       await page.goto('/?page=2');
@@ -75,9 +81,9 @@ describe.skipIf(chromiumPath === undefined)(`the results browser${skipReason}`, 
       await expect.poll(() => page.locator('th[aria-sort=descending]').innerText()).toContain('p99');
       await rows.nth(2).getByRole('checkbox').check();
       await page.getByRole('button', { name: 'Compare' }).click();
-      await page.getByRole('heading', { name: 'Two runs' }).waitFor();
-      expect(await page.locator('.verdict').count()).toBe(2);
-      expect(await page.locator('.differs').count()).toBeGreaterThan(3);
+      await page.getByRole('heading', { name: 'B is invalid, while A is valid' }).waitFor();
+      expect(await page.locator('.card').count()).toBe(2);
+      expect(await page.locator('.compared tbody tr:visible').count()).toBeGreaterThan(3);
     });
   });
 
@@ -118,55 +124,98 @@ describe.skipIf(chromiumPath === undefined)(`the results browser${skipReason}`, 
       await live.getByText('not begun').waitFor();
       event({ process: 'runner', type: 'info', f: 'phase', value: 'load' });
       event({ process: 'nemesis/kill', type: 'info', f: 'start', value: { kind: 'leader', targets: ['n3'] } });
-      await live.getByText('kill leader: n3', { exact: true }).waitFor();
+      event({ process: 0, type: 'ok', f: 'read', value: 1, time: 5e9 });
+      await live.getByRole('heading', { name: /2 s of \d+ s/ }).waitFor();
+      await live.getByRole('list').getByText('kill leader: n3', { exact: true }).waitFor();
+      for (const viewport of [PHONE, DESKTOP]) {
+        await page.setViewportSize(viewport);
+        expect(await outsideFirstView(page, '.in-force rect')).toEqual([]);
+        expect(await layoutProblems(page)).toEqual([]);
+      }
       expect(await axeSerious(page)).toEqual([]);
       await screenshot(page, 'serve-live');
       writeFileSync(join(dir, 'results.json'), JSON.stringify(stored.results()));
       writeFileSync(join(dir, 'report.html'), '<!doctype html><title>Report</title>');
-      await live.getByRole('link', { name: 'Report' }).waitFor();
+      await live.getByRole('link', { name: 'Open the report' }).waitFor();
     });
     rmSync(dir, { recursive: true });
   });
 
-  it('shows the stored report, which may run its own script and reach nothing else', async () => {
+  it('shows the report in a sandbox, where its address, copy button and links work', async () => {
     await withPage(async (page) => {
-      await page.goto('/runs/latest');
-      await page.getByRole('link', { name: 'Report', exact: true }).click();
-      await page.locator('#timeline-canvas').waitFor();
+      await page.goto('/runs/latest#by=node');
+      await page.locator('html[data-ready]').waitFor();
       expect(await page.evaluate('origin')).toBe('null');
-      await page.getByRole('link', { name: 'explain.html' }).click();
-      await page.waitForURL('**/explain.html');
+      expect(await page.locator('#group-by').inputValue()).toBe('node');
+      await page.locator('#timeline-canvas').press('+');
+      await expect.poll(() => page.evaluate('location.hash'), { timeout: 30_000 }).toContain('at=');
+      await page.locator('button.copy').first().click();
+      await page.getByRole('button', { name: 'Copied' }).waitFor();
+
+      await page.locator('a[href*="explain.html"]').first().click();
+      await page.waitForURL(/explain\.html/);
+      await page.locator('#site').getByRole('link', { name: 'Files' }).click();
+      await Promise.all([page.waitForEvent('download'), page.getByRole('link', { name: 'zip' }).click()]);
+      await page.getByRole('link', { name: 'Compare' }).click();
+      await page.getByRole('link', { name: 'correct:' }).click();
+      await page.getByText('bugs (none → local-read)').waitFor();
     });
   });
 
-  it.each([
-    ['light', 1400],
-    ['dark', 420],
-  ] as const)('has no serious fault of accessibility, %s and %i wide', async (colorScheme, width) => {
+  it('filters and sorts the cards on a phone', async () => {
     await withPage(
       async (page) => {
-        await page.goto('/runs/latest');
-        const invalid = new URL(page.url()).pathname.slice('/runs/'.length);
-        await page.goto('/?suite=nightly');
-        const other = await page.locator('.runs input').first().getAttribute('value');
-        const pages = {
-          runs: '/',
-          run: `/runs/${invalid}`,
-          trends: '/trends?suite=nightly',
-          compare: `/compare?run=${invalid}&run=${other ?? ''}`,
-          files: `/files/${invalid}`,
-        };
-        for (const [name, path] of Object.entries(pages)) {
-          await page.goto(path);
-          expect([name, await axeSerious(page)]).toEqual([name, []]);
-          expect([name, await page.evaluate('document.documentElement.scrollWidth <= innerWidth')]).toEqual([
-            name,
-            true,
-          ]);
-          await screenshot(page, `serve-${name}-${colorScheme}-${width}`);
-        }
+        await page.goto('/');
+        await page.getByText('Filter and sort').press('Enter');
+        await page.getByLabel(/^Verdict/).selectOption('stuck');
+        await page.getByLabel('Sort by').selectOption('seed');
+        await page.waitForURL('/?verdict=stuck&sort=seed');
+        const seeds = (await page.locator('[data-column=seed]').allInnerTexts()).map(Number);
+        expect(seeds.length).toBeGreaterThan(2);
+        expect(seeds).toEqual(seeds.toSorted((a, b) => a - b));
       },
-      { colorScheme, width },
+      { viewport: PHONE },
     );
+  });
+
+  describe.each([
+    ['light', DESKTOP],
+    ['dark', PHONE],
+  ] as const)('%s, at %j', (colorScheme, viewport) => {
+    // `keys`: what Tab must reach, where a page has too many similar controls to try them all.
+    it.each([
+      { name: 'runs', path: '/?q=invalid', first: ['.action', 'tbody:first-of-type td'] },
+      {
+        name: 'run',
+        path: '/runs/latest',
+        first: ['header .operation', 'header .steps > *'],
+        keys: '#site a, header a',
+      },
+      {
+        name: 'trends',
+        path: '/trends?suite=nightly',
+        first: ['.action', '.series:first-of-type .strip'],
+        keys: '.series:first-of-type a',
+      },
+      { name: 'compare', path: '/compare?run=correct/latest&run=latest', first: ['.card', '.plot:first-child'] },
+      { name: 'summary', path: '/runs/middle', first: ['.card', '.command'] },
+      { name: 'folder', path: '/files/latest', first: [] },
+    ])('the $name page starts with the answer, and is legible and accessible', async ({ name, path, first, keys }) => {
+      await withPage(
+        async (page) => {
+          await page.goto(path);
+          await screenshot(page, `serve-${name}-${colorScheme}-${viewport.width}`);
+          for (const selector of ['#site a', 'h1', ...first])
+            expect(await outsideFirstView(page, selector)).toEqual([]);
+          expect((await page.locator('#site').boundingBox())?.height).toBeLessThan(40);
+          expect(await axeSerious(page)).toEqual([]);
+          // At the end of the list, the bar for comparing no longer floats above the runs.
+          if (name === 'runs') await page.evaluate('scrollTo(0, document.body.scrollHeight)');
+          expect(await layoutProblems(page)).toEqual([]);
+          expect(await unreachableByTab(page, keys)).toEqual([]);
+        },
+        { colorScheme, viewport },
+      );
+    });
   });
 });

@@ -9,6 +9,7 @@ const live = document.getElementById('live');
 connectCopyButtons(document);
 if (document.getElementById('compare') !== null) rememberChosenRuns();
 if (filters !== null) filterWhileTyping(filters);
+if (filters !== null) foldFiltersOnNarrowScreens(required(filters.querySelector('details'), 'filters'));
 if (live !== null) followRun(live);
 
 /** Remembers the runs ticked for comparison across the pages of the list. */
@@ -43,10 +44,18 @@ function showChosen(runs: readonly string[]): void {
   for (const input of form.querySelectorAll('input')) input.remove();
   const onOtherPages = runs.filter((run) => !boxes.some((box) => box.value === run));
   form.append(...onOtherPages.map((value) => element('input', { type: 'hidden', name: 'run', value })));
-  const prompts = ['Tick two runs to see them side by side.', `1 run chosen: ${runs[0]}. Tick another.`];
-  const prompt = prompts[runs.length] ?? `2 runs chosen: ${runs.join(' and ')}.`;
+  const prompt = ['Tick two runs to compare them.', '1 run chosen. Tick another.'][runs.length] ?? '2 runs chosen.';
   required(form.querySelector('span'), 'prompt').textContent = prompt;
   required(form.querySelector('button'), 'compare button').disabled = runs.length !== 2;
+}
+
+function foldFiltersOnNarrowScreens(choices: HTMLDetailsElement): void {
+  const narrow = matchMedia('(max-width: 900px)');
+  const update = (): void => {
+    choices.open = !narrow.matches || [...choices.querySelectorAll('select')].some(({ value }) => value !== '');
+  };
+  narrow.addEventListener('change', update);
+  update();
 }
 
 function filterWhileTyping(form: HTMLFormElement): void {
@@ -63,7 +72,7 @@ function filterWhileTyping(form: HTMLFormElement): void {
     if (response?.ok !== true) return form.submit();
     const page = new DOMParser().parseFromString(await response.text(), 'text/html');
     if (request !== latestRequest) return;
-    byId('list').replaceWith(required(page.getElementById('list'), '#list'));
+    for (const id of ['summary', 'list']) byId(id).replaceChildren(...required(page.getElementById(id), id).childNodes);
     history.replaceState(null, '', url);
     showChosen(storedChoice());
   };

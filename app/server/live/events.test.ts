@@ -36,7 +36,7 @@ async function until(
 }
 
 function store(folder: TestResults, controllerPid: number): (...ops: readonly Partial<Op>[]) => void {
-  folder.write(`${RUN}/plan.json`, plan);
+  folder.write(`${RUN}/plan.json`, { ...plan, timeMs: 30_000 });
   folder.write(`${RUN}/run.json`, { ...run, controllerPid, started: new Date().toISOString() });
   return (...ops) =>
     appendFileSync(
@@ -53,7 +53,7 @@ it('follows a run from its first event to its report', async () => {
   const events = eventsOf(await folder.app().request(`/events/${RUN}`));
   await until(events, 'not begun');
   append({ process: 'runner', type: 'info', f: 'phase', value: 'load' }, {}, {});
-  expect(await until(events, '<b>load</b>')).toContain('<b>2</b><span>ok</span>');
+  expect(await until(events, '0 s of 30 s')).toContain('<b>2</b><span>ok</span>');
   append({
     process: 'nemesis/kill',
     type: 'info',
@@ -61,15 +61,25 @@ it('follows a run from its first event to its report', async () => {
     value: { kind: 'leader', targets: ['n3'] },
     time: 7 * NS_PER_S,
   });
-  expect(await until(events, 'kill leader: n3')).toContain('7.0 s: begins');
+  expect(await until(events, 'kill leader: n3')).toMatch(/6 s of 30 s.*6\.0 s: begins/);
   append({ type: 'info', error: { code: 'timeout' }, time: 8 * NS_PER_S });
   await until(events, '<b>1</b><span>unknown</span>');
   folder.write(`${RUN}/results.json`, results);
   await until(events, 'The report is being drawn');
   folder.write(`${RUN}/report.html`, '');
-  expect(await until(events, 'The run has ended')).toContain(`/files/${RUN}/report.html`);
+  expect(await until(events, 'Open the report')).toContain(`/runs/${RUN}`);
   await until(events, 'end');
   expect((await events.next()).done).toBe(true);
+});
+
+it('names a leader only while it leads', async () => {
+  using folder = new TestResults();
+  const append = store(folder, process.pid);
+  const events = eventsOf(await folder.app().request(`/events/${RUN}`));
+  append({ process: 'monitor', type: 'info', f: 'leader', value: { node: 'n2', term: '1' } });
+  await until(events, '<b>n2</b>');
+  append({ process: 'monitor', type: 'info', f: 'leading', value: { node: 'n2', term: '1', leads: false } }, {});
+  expect(await until(events, '<b>1</b><span>ok')).toContain('<b>none known</b>');
 });
 
 it('says of a run whose controller is gone how to judge it', async () => {

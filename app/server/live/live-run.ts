@@ -1,31 +1,30 @@
 import { join } from 'node:path';
-import type { Op } from '../../../src/history/op.js';
-import { parseOpLine } from '../../formats/parse-op.js';
-import { Tally } from '../../report/console/tally.js';
 import { FILES } from '../../store/run-folder.js';
-import { NS_PER_S } from '../../../src/time/clock.js';
+import { readRunFiles } from '../run-files.js';
+import { RunTracker, parseEvent } from './run-tracker.js';
 import { Tail } from './tail.js';
 
 /** The rate shown is that of so many seconds. */
 const RECENT_SECONDS = 5;
 /** So many seconds are drawn. */
-const DRAWN_SECONDS = 120;
+export const DRAWN_SECONDS = 120;
 
 /** What a run in progress has done so far, from its history. */
 export class LiveRun {
-  readonly tally = new Tally();
-  /** The phase that it is in; undefined: the history has not begun. */
-  phase: string | undefined;
+  readonly tracker = new RunTracker();
+  /** The planned length of the load phase; undefined if the plan cannot be read. */
+  readonly plannedMs: number | undefined;
   /** Whether the history holds more than was read so far. */
   behind = true;
   readonly #tail: Tail;
-  /** Successful operations by second of the run. */
+  /** Successful operations by second since the load began. */
   readonly #ok = new Map<number, number>();
   #reading: Promise<void> | undefined;
 
   /** Takes the run's folder. */
   constructor(dir: string) {
     this.#tail = new Tail(join(dir, FILES.history));
+    this.plannedMs = readRunFiles(dir).plan?.timeMs;
   }
 
   /** Reads on. Whoever asks meanwhile waits for the same. */
@@ -36,7 +35,7 @@ export class LiveRun {
 
   /** Successful operations in each of the last seconds that are over, oldest first. */
   rates(): readonly number[] {
-    const now = Math.floor(this.tally.time / NS_PER_S);
+    const now = Math.floor(this.tracker.seconds);
     const count = Math.min(now, DRAWN_SECONDS);
     return Array.from({ length: count }, (_, i) => this.#ok.get(now - count + i) ?? 0);
   }
@@ -54,32 +53,14 @@ export class LiveRun {
   }
 
   #take(line: string): void {
-    const op = parse(line);
+    const op = parseEvent(line);
     if (op === undefined) return;
-    this.tally.add(op);
-    if (op.process === 'runner' && op.f === 'phase' && typeof op.value === 'string') this.phase = op.value;
+    this.tracker.add(op);
     if (op.type !== 'ok' || typeof op.process !== 'number') return;
-    const second = Math.floor(op.time / NS_PER_S);
+    const second = Math.floor(this.tracker.seconds);
     this.#ok.set(second, (this.#ok.get(second) ?? 0) + 1);
     if (this.#ok.size > 2 * DRAWN_SECONDS)
       for (const old of this.#ok.keys()) if (old < second - DRAWN_SECONDS) this.#ok.delete(old);
-  }
-}
-
-/** A line that is no event is passed over: this shows, and judges nothing. */
-function parse(line: string): Op | undefined {
-  try {
-    const { index = 0, time = 0, key, node, error, ...event } = parseOpLine(line, { file: FILES.history, line: 0 });
-    return {
-      ...event,
-      index,
-      time,
-      ...(key === undefined ? {} : { key }),
-      ...(node === undefined ? {} : { node }),
-      ...(error === undefined ? {} : { error }),
-    };
-  } catch {
-    return undefined;
   }
 }
 

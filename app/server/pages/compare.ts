@@ -1,6 +1,6 @@
 import { html, type Markup } from '../../report/html/escape.js';
-import { plural } from '../../shared/text.js';
-import { verdictWords } from '../../report/verdict.js';
+import { MAX_SENTENCE } from '../../shared/findings.js';
+import { clip, plural } from '../../shared/text.js';
 import {
   compareCheckers,
   compareExercised,
@@ -13,66 +13,95 @@ import {
 import type { RunFiles } from '../run-files.js';
 import type { RunPlace } from '../inside.js';
 import { showStarted } from '../run-columns.js';
-import { compareUrl, fileUrl, runUrl } from '../urls.js';
-import { pageHtml } from './layout.js';
-import { chartsOf } from './run.js';
-import { link, scrolling } from '../../report/html/parts.js';
+import { compareUrl, runUrl } from '../urls.js';
+import { outcomeDifference, settingsDifference } from '../difference.js';
+import type { LoadProfile } from '../load-profile.js';
+import { stateMark, stateOf, type ListedRun } from '../state.js';
+import { comparedCharts } from './compare-charts.js';
+import { action, pageHtml } from './layout.js';
+import { runName } from './run.js';
+import { link, listItems } from '../../report/html/parts.js';
 
 /** One side of a comparison. */
 export interface ComparedRun {
+  readonly side: 'A' | 'B';
   readonly place: RunPlace;
   readonly files: RunFiles;
-  /** Names of the files in its folder. */
-  readonly entries: readonly { readonly name: string }[];
+  /** Undefined if it has no history. */
+  readonly profile: LoadProfile | undefined;
 }
 
-/** Two runs side by side, with what differs marked; what is alike is folded away. */
+/** Runs that are offered for comparison with a chosen one. */
+const MAX_OFFERED = 20;
+
+/** How run B differs from run A: in a sentence, in charts, then in tables whose equal rows are folded away. */
 export function comparePage(first: ComparedRun, second: ComparedRun): string {
-  const [one, other] = [first.files, second.files];
-  const charts = ({ place, entries }: ComparedRun): Markup =>
-    html`<div>${chartsOf(place.dir, entries) ?? html`<p class="meta">None.</p>`}</div>`;
-  const body = html`<h1>Two runs</h1>
-    <p class="meta">What differs is marked ≠. ${link(compareUrl(second.place.dir, first.place.dir), 'Swap them')}</p>
-    <div class="pair">${headOf('A', first)}${headOf('B', second)}</div>
-    ${section('Plan', comparePlans(one.plan, other.plan))}
-    ${section('Findings', compareCheckers(one, other))}
-    ${section('Figures', compareFigures(one.results, other.results))}
-    <section><h2>Charts</h2><div class="pair">${charts(first)}${charts(second)}</div></section>
-    ${section('Operations', compareOperations(one.results, other.results))}
-    ${section('Faults', compareFaults(one.results, other.results))}
-    ${section('What was exercised', compareExercised(one.results, other.results))}`;
-  return pageHtml({ title: 'Two runs', part: 'runs', body });
+  const [a, b] = [first.files, second.files];
+  const title = outcomeDifference(a, b);
+  const settings = comparePlans(a, b);
+  // A simulation draws these from its seed; in other runs, the user chooses the paces.
+  const isSimulated = ({ name }: ComparedRow): boolean =>
+    name.startsWith('world.') || (name.startsWith('paces.') && [a, b].every(({ plan }) => plan?.world !== undefined));
+  const simulated = settings.filter(isSimulated);
+  const chosen = settings.filter((row) => !isSimulated(row));
+  const body = html`<h1>${title}</h1>
+    <p>${settingsDifference(a, b)} ${link(compareUrl(second.place.dir, first.place.dir), 'Swap A and B')}</p>
+    <div class="pair">${cardOf(first)}${cardOf(second)}</div>
+    ${comparedCharts([first, second])}
+    ${section('Figures', compareFigures(a.results, b.results))}
+    ${section('Settings', chosen, folded('simulation setting', simulated))}
+    ${section('Checkers', compareCheckers(a, b))}
+    ${section('Operations', compareOperations(a.results, b.results))}
+    ${section('Faults', compareFaults(a.results, b.results))}
+    ${folded('internal counter', compareExercised(a.results, b.results))}`;
+  return pageHtml({ title, body });
 }
 
-/** What to do when not two runs were chosen. */
-export function chooseTwoPage(chosen: number): string {
-  const body = html`<h1>Two runs</h1><p>${chosen === 0 ? 'None' : chosen} ${chosen > 1 ? 'were' : 'was'} chosen:
-    tick two in the <a href="/">list of runs</a>, then compare.</p>`;
-  return pageHtml({ title: 'Two runs', part: 'runs', body });
+/** Shown unless exactly two runs were chosen. For a single run, it offers the latest others. */
+export function chooseTwoPage(chosen: readonly string[], runs: readonly ListedRun[]): string {
+  const run = chosen.length === 1 ? runs.find(({ dir }) => dir === chosen[0]) : undefined;
+  const latest = runs.filter((other) => other !== run).slice(-MAX_OFFERED);
+  const name = ({ suite, workload, system, seed, started }: ListedRun): string =>
+    `${suite}: ${workload} on ${system}, seed ${seed}, ${showStarted(started)}`;
+  const offers = run
+    ? latest.map((other) => html`${stateMark(other.state)} ${link(compareUrl(other.dir, run.dir), name(other))}`)
+    : [];
+  const title = offers.length > 0 ? 'Choose a run to compare with' : 'A comparison needs two runs';
+  const body = html`<h1>${title}</h1><ul class="plain">${listItems(offers.toReversed())}</ul>
+    <p>To compare any runs, tick two in the <a href="/">list of runs</a>.</p>`;
+  return pageHtml({ title, body });
 }
 
-function headOf(side: string, { place: { dir }, files: { results, run, plan } }: ComparedRun): Markup {
-  return html`<div class="verdict ${results?.verdict}">
-    <h2>${side}: ${results ? verdictWords(results) : 'no verdict'}</h2>${results && html`<p>${results.headline}</p>`}
-    <p class="meta">${run && `${showStarted(run.started)} UTC, `}${plan && `seed ${plan.seed}, `}
-      ${link(runUrl(dir), dir)}${results && html`, ${link(fileUrl(`${dir}/report.html`), 'report')}`}</p></div>`;
+function cardOf(compared: ComparedRun): Markup {
+  const { side, place, files } = compared;
+  const { results, run } = files;
+  const state = results && stateOf(results);
+  const open = state === 'valid' ? link : action;
+  return html`<div class="card ${state}"><div class="actions">
+      <h2>${side}: ${state ? stateMark(state) : 'no verdict'}</h2>${open(runUrl(place.dir), `Open run ${side}`)}</div>
+    ${results && html`<p>${clip(results.headline, MAX_SENTENCE)}</p>`}
+    <p class="meta">${runName(compared)}${run && `, ${showStarted(run.started)} UTC`}</p></div>`;
 }
 
-function section(title: string, rows: readonly ComparedRow[]): Markup | undefined {
+function section(title: string, rows: readonly ComparedRow[], more?: Markup): Markup | undefined {
   if (rows.length === 0) return undefined;
-  const [different, alike] = [rows.filter(({ differs }) => differs), rows.filter(({ differs }) => !differs)];
+  const [different, equal] = [rows.filter(({ differs }) => differs), rows.filter(({ differs }) => !differs)];
   const differences = different.length === 0 ? html`<p class="meta">No difference.</p>` : table(title, different);
-  const folded = html`<details><summary>${plural(alike.length, 'line')} alike</summary>
-    ${table(`${title}, alike`, alike)}</details>`;
-  return html`<section><h2>${title}</h2>${differences}${alike.length > 0 && folded}</section>`;
+  return html`<section><h2>${title}</h2>${differences}${folded('equal row', equal)}${more}</section>`;
+}
+
+function folded(noun: string, rows: readonly ComparedRow[]): Markup | undefined {
+  const label = plural(rows.length, noun);
+  return rows.length === 0 ? undefined : html`<details><summary>${label}</summary>${table(label, rows)}</details>`;
 }
 
 function table(label: string, rows: readonly ComparedRow[]): Markup {
   const changes = rows.some(({ change }) => change !== undefined);
   const head = html`<tr><th scope="col"><span class="unseen">What</span></th>
     <th scope="col">A</th><th scope="col">B</th>${changes && html`<th scope="col">change</th>`}</tr>`;
-  const row = ({ name, values, differs, change }: ComparedRow): Markup => html`<tr class="${differs && 'differs'}">
-    <th scope="row">${differs && html`<span aria-hidden="true">≠&nbsp;</span>`}${name}</th>
+  const row = ({ name, values, change }: ComparedRow): Markup => html`<tr>
+    <th scope="row">${name.split(/(?<=\.)|(?=[A-Z])/).map((part) => html`${part}<wbr>`)}</th>
     ${values.map((value) => html`<td>${value}</td>`)}${changes && html`<td>${change}</td>`}</tr>`;
-  return scrolling(label, html`<table class="compared"><thead>${head}</thead><tbody>${rows.map(row)}</tbody></table>`);
+  return html`<table class="compared" aria-label="${label}">
+    <thead>${head}</thead><tbody>${rows.map(row)}</tbody></table>`;
 }

@@ -13,7 +13,7 @@ export function filesSection(dir: string, entries: readonly FileEntry[]): Markup
   const logs = entries.filter(({ name }) => /^nodes\/[^/]+\/log\//.test(name));
   const topLevel = entries.filter(({ name }) => !name.includes('/'));
   const others = entries.length - logs.length - topLevel.length;
-  const more = link(`${fileUrl(`${dir}/nodes`)}/`, `${plural(others, 'file')} more`);
+  const more = link(`${fileUrl(`${dir}/nodes`)}/`, plural(others, 'more file'));
   return html`<section class="pair">
     <div><h2>Files</h2>${table(dir, topLevel)}${others > 0 && html`<p class="meta">${more} below nodes/.</p>`}</div>
     <div><h2>Logs of the nodes</h2>${logs.length === 0 ? html`<p class="meta">None.</p>` : table(dir, logs)}</div>
@@ -28,16 +28,17 @@ export function folderPage(names: readonly string[], folders: readonly string[],
   const body = html`<h1>${title}</h1><ul class="plain">
     ${names.length > 0 && item(names.slice(0, -1), 'Up')}${folders.map((name) => item([...names, name], `${name}/`))}
     </ul>${files.length > 0 && table(path, files)}`;
-  return pageHtml({ title, part: 'runs', body });
+  return pageHtml({ title, tab: 'Runs', body });
 }
 
 function table(dir: string, entries: readonly FileEntry[]): Markup {
   const unlisted = entries.length - MOST_LISTED;
   const row = ({ name, bytes }: FileEntry): Markup => html`<tr>
     <td>${link(fileUrl(dir === '' ? name : `${dir}/${name}`), name)}</td><td class="n">${showBytes(bytes)}</td></tr>`;
-  return html`<table><thead><tr><th scope="col">File</th><th scope="col" class="n">Size</th></tr></thead>
+  return html`<table class="file-list">
+    <thead><tr><th scope="col">File</th><th scope="col" class="n">Size</th></tr></thead>
     <tbody>${entries.slice(0, MOST_LISTED).map(row)}</tbody></table>
-    ${unlisted > 0 && html`<p class="meta">${plural(unlisted, 'file')} more in the zip.</p>`}`;
+    ${unlisted > 0 && html`<p class="meta">${plural(unlisted, 'more file')} in the zip.</p>`}`;
 }
 
 function showBytes(bytes: number): string {

@@ -2,25 +2,23 @@ import { createHash } from 'node:crypto';
 import { html, type Markup } from '../../report/html/escape.js';
 import { asset, htmlDocument, type Asset } from '../../report/html/page.js';
 import { COPY_BUTTON } from '../../report/html/parts.js';
+import { navigation, type RunContext, type Tab } from './navigation.js';
 
 export interface Page {
   readonly title: string;
-  /** Which entry of the navigation the page belongs to. */
-  readonly part?: 'runs' | 'trends';
+  readonly tab?: Tab;
+  /** The run that the page is about. */
+  readonly run?: RunContext;
   readonly body: Markup;
   /** For the page's head: only for what a script would do otherwise. */
   readonly head?: Markup | undefined;
 }
 
 /** A whole page with its navigation. */
-export function pageHtml({ title, part, body, head }: Page): string {
-  const entry = (name: typeof part, url: string, words: string): Markup =>
-    html`<a href="${url}"${name === part ? html` aria-current="page"` : undefined}>${words}</a>`;
+export function pageHtml({ title, tab, run, body, head }: Page): string {
   const links = html`<link rel="icon" href="data:,"><link rel="stylesheet" href="${assetUrl('results.css')}">
     <script src="${assetUrl('results.js')}" defer></script>${head}`;
-  const content = html`<a class="skip" href="#content">To the content</a>
-    <header class="bar"><a class="name" href="/">faultline</a>
-      <nav aria-label="Main">${entry('runs', '/', 'Runs')}${entry('trends', '/trends', 'Trends')}</nav></header>
+  const content = html`<a class="skip" href="#content">Skip to the content</a>${navigation(tab, run)}
     <main id="content">${body}</main>`;
   return htmlDocument(`${title} – faultline`, links, content);
 }
@@ -28,6 +26,11 @@ export function pageHtml({ title, part, body, head }: Page): string {
 /** Where an asset is served. The URL changes with the content, so browsers can cache it forever. */
 export function assetUrl(name: Asset): string {
   return `/assets/${createHash('sha256').update(asset(name).text).digest('hex').slice(0, 12)}/${name}`;
+}
+
+/** The link to the obvious next step, which looks like a button. */
+export function action(url: string, words: string): Markup {
+  return html`<a class="action" href="${url}">${words}</a>`;
 }
 
 /** A command to copy. */

@@ -1,25 +1,24 @@
 import { html, type Markup } from '../../report/html/escape.js';
 import { shellWord, showCount } from '../../shared/text.js';
-import { verdictWords } from '../../report/verdict.js';
-import { NS_PER_S } from '../../../src/time/clock.js';
+import { linearAxis, rateLabel, showLength, timeAxis } from '../axis.js';
 import { lineChart } from '../line-chart.js';
-import type { LiveRun } from '../live/live-run.js';
+import { DRAWN_SECONDS, type LiveRun } from '../live/live-run.js';
 import type { Progress } from '../live/progress.js';
 import { showRate } from '../run-columns.js';
-import { stateMark } from '../state.js';
-import { fileUrl, runUrl } from '../urls.js';
+import { stateMark, stateOf } from '../state.js';
+import { runUrl } from '../urls.js';
 import type { RunPlace } from '../inside.js';
-import { command } from './layout.js';
-import { factTiles, link, listItems } from '../../report/html/parts.js';
+import { action, command } from './layout.js';
+import { factTiles, listItems } from '../../report/html/parts.js';
 
 /** So many of the last happenings are shown. */
 const HAPPENINGS = 8;
 /** The phases of a run in words. */
 const PHASE_WORDS: Readonly<Record<string, string>> = {
   provision: 'starting the cluster',
-  load: 'load',
+  load: 'under load',
   heal: 'healing all faults',
-  core: 'a quorum alone',
+  core: 'testing whether a quorum alone makes progress',
   final: 'final operations',
   done: 'judging the history',
 };
@@ -28,36 +27,59 @@ const PHASE_WORDS: Readonly<Record<string, string>> = {
  * What goes on in a run without results, or how it ended: the part of its page that is sent again whenever it changes.
  */
 export function liveView(place: RunPlace, live: LiveRun, progress: Progress): Markup {
-  const { tally } = live;
+  const { tracker } = live;
+  const { tally } = tracker;
+  const running = progress.kind === 'running';
   const facts = factTiles([
-    [live.phase === undefined ? 'not begun' : (PHASE_WORDS[live.phase] ?? live.phase), 'phase'],
-    [`${Math.floor(progress.kind === 'running' ? progress.elapsedMs / 1000 : tally.time / NS_PER_S)} s`, 'elapsed'],
-    [showRate(live.okPerSecond()), 'ok a second, last 5 s'],
     [showCount(tally.ok), 'ok'],
-    [showCount(tally.fail), 'fail (no effect)'],
+    [showCount(tally.fail), 'failed'],
     [showCount(tally.info), 'unknown'],
-    [tally.leader?.node ?? 'none seen', 'leader'],
+    ...(running ? [[tally.leader?.node ?? 'none known', 'leader'] as const] : []),
   ]);
   const faults = [...tally.faults.values()].map(({ words }) => words);
-  const events = tally.recent(HAPPENINGS).map(({ time, words }) => `${(time / NS_PER_S).toFixed(1)} s: ${words}`);
-  const title = 'Operations ok a second, in the last two minutes';
-  return html`${headOf(place, progress)}${facts}<div class="pair">
-    <section><h2>Faults in force</h2>${listOf(faults, 'None.')}
-      <h2>Last events</h2>${listOf(events, 'None yet.')}</section>
-    <section><h2>Ok a second</h2>${lineChart({ title, show: showRate, values: live.rates() })}</section></div>`;
+  const when = (seconds: number): string => (seconds > 0 ? `${seconds.toFixed(1)} s` : 'at the start');
+  const events = tally.recent(HAPPENINGS).map(({ time, words }) => `${when(tracker.secondsAt(time))}: ${words}`);
+  return html`${headOf(place, live, progress)}${facts}${chartOf(live)}<div class="pair">
+    <section><h2>Faults in force${!running && ' at the end'}</h2>${listOf(faults, 'None.')}</section>
+    <section><h2>Latest events</h2>${listOf(events, 'None yet.')}</section></div>`;
 }
 
-function headOf({ dir, path }: RunPlace, progress: Progress): Markup {
-  if (progress.kind === 'running') return html`<p>${stateMark('running')} This page follows the run.</p>`;
+function headOf({ dir, path }: RunPlace, live: LiveRun, progress: Progress): Markup {
+  if (progress.kind === 'running') return runningCard(live, progress.elapsedMs);
   if (progress.kind === 'cut-short') {
-    return html`<div class="verdict"><h2>Cut short</h2>
-      <p>The process that carried it out is gone, and there is no verdict. What is recorded can still be judged:</p>
+    return html`<div class="card"><h2>Cut short</h2>
+      <p>The run's process ended before it reached a verdict. To judge what it recorded, run:</p>
       ${command(`faultline check ${shellWord(path)}`)}</div>`;
   }
   const { results, report } = progress;
-  const toReport = report ? link(fileUrl(`${dir}/report.html`), 'Report') : 'The report is being drawn.';
-  return html`<div class="verdict ${results.verdict}"><h2>The run has ended. ${verdictWords(results)}</h2>
-    <p>${results.headline}</p><p>${toReport} · ${link(runUrl(dir), 'All about this run')}</p></div>`;
+  const state = stateOf(results);
+  return html`<div class="card ${state}"><h2>The run has ended: ${stateMark(state)}</h2><p>${results.headline}</p>
+    <p class="actions">${action(runUrl(dir), report ? 'Open the report' : 'Open the results')}
+      ${!report && 'The report is being drawn.'}</p></div>`;
+}
+
+function runningCard({ tracker: { phase, seconds, loadEnded }, plannedMs }: LiveRun, elapsedMs: number): Markup {
+  const doneMs = Math.min(Math.floor(seconds) * 1000, plannedMs ?? 0);
+  const activity = phase === undefined ? 'not begun' : (PHASE_WORDS[phase] ?? phase);
+  const time = phase === 'load' && plannedMs !== undefined && `${doneMs / 1000} s of ${showLength(plannedMs)}`;
+  return html`<div class="card running"><h2>${stateMark('running')} · ${time || activity}</h2>
+    <progress aria-label="Load phase" max="${plannedMs}" value="${loadEnded ? plannedMs : doneMs}"></progress>
+    <p class="meta">Started ${Math.floor(elapsedMs / 1000)} s ago. The verdict will appear here.</p></div>`;
+}
+
+function chartOf(live: LiveRun): Markup {
+  const { tracker, plannedMs = 0 } = live;
+  const rates = live.rates();
+  const from = Math.floor(tracker.seconds) - rates.length;
+  const points = rates.map((y, i) => ({ x: from + i + 0.5, y }));
+  return lineChart({
+    title: 'Ok per second',
+    hint: 'shaded: a fault in force',
+    summary: rates.length > 0 && `last 5 s: ${showRate(live.okPerSecond())}`,
+    x: timeAxis(from, Math.max(1, tracker.seconds, Math.min(plannedMs / 1000, DRAWN_SECONDS))),
+    y: linearAxis(rates, rateLabel),
+    lines: [{ points, look: 'succeeded', faults: tracker.faults().filter(({ to }) => to > from) }],
+  });
 }
 
 function listOf(lines: readonly string[], none: string): Markup {

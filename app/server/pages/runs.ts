@@ -5,20 +5,20 @@ import { RUN_COLUMNS, showStarted, type RunColumn } from '../run-columns.js';
 import { CHOICE_NAMES, CHOICES, queryUrl, select, type Choice, type RunQuery } from '../run-query.js';
 import { countStates } from '../series.js';
 import type { ListedRun } from '../state.js';
-import { fileUrl } from '../urls.js';
-import { pageHtml } from './layout.js';
+import { fileUrl, runUrl } from '../urls.js';
+import { action, pageHtml } from './layout.js';
 import { link, scrolling } from '../../report/html/parts.js';
 
 /** Runs on a page. */
 const PAGE_ROWS = 50;
 /** So many characters of a headline. */
-const MOST_WHY = 240;
+const MOST_WHY = 180;
 /** So many values of one kind can be chosen from: the last ones, where there are more. */
 const MOST_CHOICES = 500;
 
-const NO_RUNS = html`<p>No run is stored here yet. <code>faultline test</code> makes one;
-  it shows here as soon as it has begun.</p>`;
-const NO_MATCH = html`<p>No run is like that. <a href="/">Show all</a></p>`;
+const NO_RUNS = html`<h1>No runs yet</h1>
+  <p>Start one with <code>faultline test</code>. It is listed here as soon as it begins.</p>`;
+const NO_MATCH = html`<h1>No run matches these filters</h1><p class="actions">${action('/', 'Show all runs')}</p>`;
 
 /** The table of runs, as the query wants it. */
 export function runsPage({ runs, damaged }: Listing, query: RunQuery): string {
@@ -26,31 +26,62 @@ export function runsPage({ runs, damaged }: Listing, query: RunQuery): string {
   const pages = Math.max(1, Math.ceil(found.length / PAGE_ROWS));
   const page = Math.min(query.page, pages);
   const rows = found.slice((page - 1) * PAGE_ROWS, page * PAGE_ROWS);
-  const body = html`<h1>Runs</h1>${filters(runs, query)}
-    <div id="list"><p class="meta" role="status">${found.length < runs.length && `${showCount(found.length)} of `}
-        ${plural(runs.length, 'run')}${found.length > 0 && `: ${countStates(found)}`}</p>
-      ${runs.length === 0 ? NO_RUNS : found.length === 0 ? NO_MATCH : table(rows, query)}
-      ${paging({ ...query, page }, pages)}</div>
+  const list = html`${filters(runs, query)}
+    <div id="list">${found.length > 0 && table(rows, query)}${paging({ ...query, page }, pages)}</div>
     <form id="compare" action="/compare" method="get" class="choice">
-      <span class="meta">Tick two runs to see them side by side.</span> <button>Compare</button></form>
+      <span class="meta" role="status">Tick two runs to compare them.</span> <button>Compare</button></form>`;
+  const body = html`<div id="summary" role="status">${summary(found, runs.length)}</div>${runs.length > 0 && list}
     ${damagedRuns(damaged)}`;
-  return pageHtml({ title: 'Runs', part: 'runs', body });
+  return pageHtml({ title: 'Runs', tab: 'Runs', body });
+}
+
+/** How the listed runs ended, and a link to the one that most needs attention. */
+function summary(found: readonly ListedRun[], total: number): Markup {
+  if (found.length === 0) return total === 0 ? NO_RUNS : NO_MATCH;
+  const failed = found.filter(({ verdict }) => verdict === 'invalid');
+  const running = found.filter(({ state }) => state === 'running');
+  const valid = found.filter(({ state }) => state === 'valid').length;
+  const runs = plural(found.length, found.length < total ? 'matching run' : 'run');
+  const sentence =
+    failed.length > 0
+      ? `${showCount(failed.length)} of ${runs} failed`
+      : running.length === found.length
+        ? `${runs} in progress`
+        : `${showCount(valid)} of ${runs} passed${valid < found.length ? ', and none failed' : ''}`;
+  const latest = (among: readonly ListedRun[]): string =>
+    runUrl(among.reduce((a, b) => (b.started > a.started ? b : a)).dir);
+  return html`<h1>${sentence}</h1><p class="actions">
+    ${failed.length > 0 && action(latest(failed), 'Open the latest failure')}
+    ${running.length > 0 && action(latest(running), 'Follow the run in progress')}
+    ${failed.length + running.length === 0 && action(latest(found), 'Open the latest run')}
+    <span>${countStates(found)}${found.length < total && ` (${plural(total, 'run')} in all)`}</span></p>`;
 }
 
 function filters(runs: readonly ListedRun[], query: RunQuery): Markup {
   const choices = CHOICE_NAMES.map((name) => choice(name, valuesOf(name, runs), query.chosen[name]));
-  const sort = `${query.descending ? '-' : ''}${query.sort}`;
   return html`<form id="filters" class="controls" action="/" method="get" role="search">
-    <label>Words <input type="search" name="q" value="${query.text}" placeholder="headline, seed, bug …"></label>
-    ${choices}${sort !== '-started' && html`<input type="hidden" name="sort" value="${sort}">`}
-    <button>Filter</button><a href="/">Show all</a></form>`;
+    <label>Search <input type="search" name="q" value="${query.text}" placeholder="reason, seed, bug …"></label>
+    <details open><summary>Filter and sort</summary><div class="controls">
+      ${choices}${sortChoice(query)}<button>Filter</button><a href="/">Show all</a></div></details></form>`;
+}
+
+/** Shown on narrow screens, where runs are cards and there are no column headings to click. */
+function sortChoice({ sort, descending }: RunQuery): Markup {
+  const option = ({ id, title }: RunColumn, down: boolean): Markup => {
+    const value = id === 'started' && down ? '' : `${down ? '-' : ''}${id}`;
+    const selected = id === sort && down === descending;
+    return html`<option value="${value}"${selected && ' selected'}>${title} ${down ? '↓' : '↑'}</option>`;
+  };
+  return html`<label class="sort">Sort by <select name="sort">
+    ${RUN_COLUMNS.map((column) => [option(column, true), option(column, false)])}</select></label>`;
 }
 
 /** Nothing to choose from: no choice. */
 function choice(name: Choice, values: readonly string[], chosen: string | undefined): Markup | undefined {
   if (values.length === 0 && chosen === undefined) return undefined;
   const all = chosen === undefined || values.includes(chosen) ? values : [chosen, ...values];
-  return html`<label>${name.charAt(0).toUpperCase() + name.slice(1)} <select name="${name}">
+  const label = name === 'nemesis' ? 'Fault' : name.charAt(0).toUpperCase() + name.slice(1);
+  return html`<label>${label} <select name="${name}">
     <option value="">any</option>
     ${all.map((value) => html`<option${value === chosen && ' selected'}>${value}</option>`)}</select></label>`;
 }
@@ -65,7 +96,7 @@ function valuesOf(name: Choice, runs: readonly ListedRun[]): readonly string[] {
 function table(rows: readonly ListedRun[], query: RunQuery): Markup {
   const head = html`<tr><th scope="col"><span class="unseen">Compare</span></th>
     ${RUN_COLUMNS.map((column) => heading(column, query))}</tr>`;
-  return scrolling('Runs', html`<table class="runs"><thead>${head}</thead><tbody>${rows.map(row)}</tbody></table>`);
+  return scrolling('Runs', html`<table class="runs"><thead>${head}</thead>${rows.map(row)}</table>`);
 }
 
 function heading({ id, title, numeric }: RunColumn, query: RunQuery): Markup {
@@ -82,11 +113,12 @@ function heading({ id, title, numeric }: RunColumn, query: RunQuery): Markup {
 function row(run: ListedRun): Markup {
   const why = html`<tr class="why"><td></td>
     <td colspan="${RUN_COLUMNS.length}" title="${run.headline}">${clip(run.headline, MOST_WHY)}</td></tr>`;
-  const cellOf = ({ cell, numeric, wraps }: RunColumn): Markup =>
-    html`<td class="${numeric ? 'n' : wraps && 'wraps'}">${cell(run)}</td>`;
-  return html`<tr><td><input type="checkbox" name="run" value="${run.dir}" form="compare"
+  const cellOf = ({ id, title, value, cell, numeric, wraps }: RunColumn): Markup =>
+    html`<td class="${numeric ? 'n' : wraps && 'wraps'}${value(run) === null && ' blank'}" data-column="${id}"
+      data-title="${title}">${cell(run)}</td>`;
+  return html`<tbody><tr><td><input type="checkbox" name="run" value="${run.dir}" form="compare"
     aria-label="Compare the run of ${showStarted(run.started)}, seed ${run.seed}"></td>${RUN_COLUMNS.map(cellOf)}</tr>
-    ${run.headline !== '' && run.state !== 'valid' && why}`;
+    ${run.headline !== '' && run.state !== 'valid' && why}</tbody>`;
 }
 
 function paging(query: RunQuery, pages: number): Markup | undefined {
@@ -94,7 +126,7 @@ function paging(query: RunQuery, pages: number): Markup | undefined {
   const to = (page: number, words: string): Markup =>
     page < 1 || page > pages ? html`<span class="meta">${words}</span>` : link(queryUrl({ ...query, page }), words);
   return html`<nav class="pages" aria-label="Pages">
-    ${to(query.page - 1, 'Back')} <span>Page ${query.page} of ${pages}</span> ${to(query.page + 1, 'On')}</nav>`;
+    ${to(query.page - 1, 'Previous')} <span>Page ${query.page} of ${pages}</span> ${to(query.page + 1, 'Next')}</nav>`;
 }
 
 function damagedRuns(damaged: Listing['damaged']): Markup | undefined {

@@ -1,11 +1,13 @@
 import { html, type Markup } from '../../report/html/escape.js';
-import { plural, showMs } from '../../shared/text.js';
-import { lineChart } from '../line-chart.js';
-import { showRate, showStarted } from '../run-columns.js';
+import { MAX_SENTENCE } from '../../shared/findings.js';
+import { clip, plural } from '../../shared/text.js';
+import { showStarted } from '../run-columns.js';
 import { countStates, flakyOf, turnOf, type Flaky, type Series } from '../series.js';
 import { stateShape, type ListedRun } from '../state.js';
 import { compareUrl, runUrl, trendsUrl } from '../urls.js';
-import { pageHtml } from './layout.js';
+import { trendGroups, type LengthOf, type TrendGroup } from '../trend.js';
+import { trendCharts } from './trend-charts.js';
+import { action, pageHtml } from './layout.js';
 import { link } from '../../report/html/parts.js';
 import { groupBy } from '../../report/group-by.js';
 
@@ -22,49 +24,90 @@ export interface TrendsQuery {
   readonly series?: string | undefined;
 }
 
-/**
- * How the runs of each series went, night after night. Of several suites the one with the latest run is shown, if none
- * is asked for.
- */
-export function trendsPage(all: readonly Series[], query: TrendsQuery): string {
+/** What can be wrong with a series, the most urgent first. Each completes "2 of 5 tests ...". */
+const CONCERNS = {
+  failed: 'failed in the latest run',
+  unknown: 'ended as unknown in the latest run',
+  slow: 'performed worse than usual in the latest run',
+  flaky: 'gave different verdicts for the latest revision',
+} as const;
+
+/** A series as the page shows it. */
+interface ShownSeries extends Series {
+  readonly drawn: readonly ListedRun[];
+  readonly groups: readonly TrendGroup[];
+  /** The latest run with a verdict. */
+  readonly latest: ListedRun | undefined;
+  readonly concern: string | undefined;
+}
+
+/** How each series of a suite went over time. The default suite is the one with the latest run. */
+export function trendsPage(all: readonly Series[], query: TrendsQuery, lengthOf: LengthOf): string {
   const latestFirst = [...all].sort((a, b) => (lastStart(a) > lastStart(b) ? -1 : 1));
   const suite = query.suite ?? latestFirst[0]?.suite;
-  const ofSuite = latestFirst.filter((series) => series.suite === suite);
-  const shown = ofSuite.filter(({ name }) => query.series === undefined || name === query.series).slice(0, MOST_SERIES);
+  const alone = query.series !== undefined;
+  const matching = latestFirst.filter((series) => series.suite === suite && (!alone || series.name === query.series));
+  const urgency = [...Object.values<string>(CONCERNS), undefined];
+  const shown = matching
+    .slice(0, MOST_SERIES)
+    .map((series) => assess(series, alone ? MOST_ALONE : MOST_RUNS, lengthOf))
+    .sort((a, b) => urgency.indexOf(a.concern) - urgency.indexOf(b.concern));
   const suites = [...new Set(all.map((series) => series.suite))];
   const title = suite === undefined ? 'Trends' : `Trends of ${suite}`;
-  const alone = query.series !== undefined;
   const suiteLink = (name: string): Markup =>
-    html`<a href="${trendsUrl(name)}"${name === suite && html` aria-current="true"`}>${name}</a>`;
-  const unlisted = alone ? 0 : ofSuite.length - shown.length;
-  const body = html`<h1>${title}</h1>
-    ${suites.length > 1 && html`<nav class="links" aria-label="Suites">${suites.map(suiteLink)}</nav>`}
-    ${alone && suite !== undefined && html`<p>${link(trendsUrl(suite), `All of ${suite}`)}</p>`}
-    ${shown.length === 0 && html`<p>No runs yet.</p>`}
-    ${shown.map((series) => seriesSection(series, alone ? MOST_ALONE : MOST_RUNS))}
-    ${unlisted > 0 && html`<p class="meta">${plural(unlisted, 'series')} more without a run as late as these.</p>`}`;
-  return pageHtml({ title, part: 'trends', body });
+    html`<a href="${trendsUrl(name)}"${name === suite && !alone && html` aria-current="true"`}>${name}</a>`;
+  const unlisted = matching.length - shown.length;
+  const body = html`${summary(shown)}
+    ${unlisted > 0 && html`<p class="meta">Not counted or shown: ${plural(unlisted, 'older test')}.</p>`}
+    ${suites.length > 0 && html`<nav class="actions" aria-label="Suites">Suite: ${suites.map(suiteLink)}</nav>`}
+    ${shown.map(seriesSection)}`;
+  return pageHtml({ title, tab: 'Trends', body });
 }
 
 function lastStart({ runs }: Series): string {
   return runs.at(-1)?.started ?? '';
 }
 
-function seriesSection(series: Series, most: number): Markup {
-  const runs = series.runs.slice(-most);
-  const positions = runs.map((run) => `${showStarted(run.started)}, seed ${run.seed}`);
-  const chart = (words: string, show: (value: number) => string, value: (run: ListedRun) => number | null): Markup =>
-    html`<div><h3>${words}</h3>
-      ${lineChart({ title: `${words}, ${series.name}`, show, positions, values: runs.map(value) })}</div>`;
-  return html`<section class="series"><h2><a href="${trendsUrl(series.suite, series.name)}">${series.name}</a></h2>
-    <p class="meta">${plural(series.runs.length, 'run')}: ${countStates(series.runs)}
-      ${series.runs.length > runs.length ? `. Drawn: the last ${runs.length}` : ''}.</p>
-    ${brokenNote(series)}${flakyNote(flakyOf(series).toReversed())}${strip(runs)}
-    <div class="figures">
-      ${chart('Ok a second', showRate, ({ okPerSecond }) => okPerSecond)}
-      ${chart('Latency, p50', showMs, ({ p50Ms }) => p50Ms)}
-      ${chart('Latency, p99', showMs, ({ p99Ms }) => p99Ms)}
-      ${chart('Recovery after healing', showMs, ({ recoveryMs }) => recoveryMs)}</div></section>`;
+function assess(series: Series, most: number, lengthOf: LengthOf): ShownSeries {
+  const drawn = series.runs.slice(-most);
+  const groups = trendGroups(drawn, lengthOf);
+  const latest = series.runs.findLast(({ verdict }) => verdict !== 'unfinished');
+  return { ...series, drawn, groups, latest, concern: latest && concernOf(series, latest, groups) };
+}
+
+function concernOf(series: Series, latest: ListedRun, groups: readonly TrendGroup[]): string | undefined {
+  if (latest.verdict !== 'valid') return latest.verdict === 'invalid' ? CONCERNS.failed : CONCERNS.unknown;
+  const trends = groups.find(({ runs }) => runs.includes(latest))?.trends ?? [];
+  if (trends.some(({ outliers }) => outliers.at(-1) === 'worse')) return CONCERNS.slow;
+  return flakyOf(series).some(({ revision }) => revision === latest.revision) ? CONCERNS.flaky : undefined;
+}
+
+/** The most urgent concern in a sentence, and a link to the run that shows it. */
+function summary(shown: readonly ShownSeries[]): Markup {
+  const judged = shown.filter(({ latest }) => latest !== undefined);
+  const [first] = judged;
+  if (first?.latest === undefined)
+    return html`<h1>No finished runs yet</h1><p>Trends appear once <code>faultline test</code> has stored runs.</p>`;
+  const count = judged.filter(({ concern }) => concern === first.concern).length;
+  const subject = shown.length === 1 ? 'This test' : `${count} of ${plural(shown.length, 'test')}`;
+  return html`<h1>${subject} ${first.concern ?? 'passed in the latest run'}</h1>
+    <p class="actions">${action(runUrl(first.latest.dir), count === 1 ? 'Open that run' : 'Open the most recent one')}
+      ${first.latest.verdict !== 'valid' && html`<span>${clip(first.latest.headline, MAX_SENTENCE)}</span>`}</p>`;
+}
+
+function seriesSection(series: ShownSeries): Markup {
+  const { suite, name, runs, drawn, groups } = series;
+  const uncharted = drawn.length - groups.reduce((sum, group) => sum + group.runs.length, 0);
+  const notes = [
+    runs.length > drawn.length && ` The last ${drawn.length} are shown.`,
+    uncharted > 0 && ` The charts leave out ${plural(uncharted, 'incomplete run')}.`,
+  ];
+  const legend = html`<p class="meta">Shaded: the usual range. Outside
+    it: <span class="worse">●&nbsp;worse</span>, <span class="better">○&nbsp;better</span>.</p>`;
+  return html`<section class="series"><h2>${link(trendsUrl(suite, name), name)}</h2>
+    <p class="meta">${plural(runs.length, 'run')}: ${countStates(runs)}.${notes}</p>
+    ${brokenNote(series)}${flakyNote(flakyOf(series).toReversed())}${strip(drawn)}${groups.map(trendCharts)}
+    ${groups.some(({ trends }) => trends.some(({ usual }) => usual !== undefined)) && legend}</section>`;
 }
 
 /** Since when it fails, and what to compare. */
@@ -86,7 +129,7 @@ function flakyNote(flaky: readonly Flaky[]): Markup | undefined {
   const more = flaky.length > MOST_FLAKY ? html` and ${flaky.length - MOST_FLAKY} more` : undefined;
   const verdicts = ({ revision, runs }: Flaky): Markup =>
     html`<span class="revision"><code>${revision}</code> ${runs.slice(-MOST_RUNS).map(mark)}</span> `;
-  return html`<p class="flaky"><b>Flaky</b> Different verdicts of the same revision:
+  return html`<p class="flaky"><b>Flaky</b> Different verdicts for the same revision:
     ${flaky.slice(0, MOST_FLAKY).map(verdicts)}${more}</p>`;
 }
 

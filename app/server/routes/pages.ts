@@ -4,17 +4,15 @@ import { within } from '../../../src/time/within.js';
 import type { RunCatalog } from '../catalog.js';
 import { liveEvents } from '../live/events.js';
 import type { LiveRuns } from '../live/live-run.js';
-import { progressOf } from '../live/progress.js';
-import { chooseTwoPage, comparePage, type ComparedRun } from '../pages/compare.js';
-import { liveView } from '../pages/live.js';
-import { runPage } from '../pages/run.js';
+import { chooseTwoPage, comparePage } from '../pages/compare.js';
 import { runsPage } from '../pages/runs.js';
 import { trendsPage } from '../pages/trends.js';
-import { fileEntries, topLevelFiles, readRunFiles } from '../run-files.js';
-import { findRun, runAt, type RunPlace } from '../inside.js';
+import { readRunFiles } from '../run-files.js';
+import { FILES } from '../../store/run-folder.js';
+import { readLoadProfile, type LoadProfile } from '../load-profile.js';
+import { findInside, findRun, runAt, type RunPlace } from '../inside.js';
 import { parseQuery } from '../run-query.js';
-import { neighbours, seriesOf } from '../series.js';
-import { runUrl } from '../urls.js';
+import { seriesOf } from '../series.js';
 
 /** Nobody follows a run for longer without asking again, milliseconds. */
 const FOLLOW_MS = 60 * 60_000;
@@ -27,24 +25,19 @@ export interface PageSources {
   readonly signal: AbortSignal;
 }
 
-/** The pages that are made from stored runs, and the events of a run in progress. */
+/** The pages about several runs, and the events of a run in progress. */
 export function addPages(app: Hono, sources: PageSources): void {
   const { root, catalog, live, clock, signal } = sources;
   app.get('/', (c) => c.html(runsPage(catalog.list(), parseQuery(new URL(c.req.url).searchParams))));
-  app.get('/trends', (c) => c.html(trendsPage(seriesOf(catalog.list().runs), c.req.query())));
-  app.get('/compare', (c) => {
+  app.get('/trends', (c) =>
+    c.html(trendsPage(seriesOf(catalog.list().runs), c.req.query(), (run) => catalog.lengthOf(run))),
+  );
+  app.get('/compare', async (c) => {
     const chosen = c.req.queries('run') ?? [];
-    if (chosen.length !== 2) return c.html(chooseTwoPage(chosen.length));
-    const [first, second] = chosen.map((dir) => comparedRun(root, dir));
-    return first === undefined || second === undefined ? c.notFound() : c.html(comparePage(first, second));
-  });
-  app.get('/runs/*', async (c) => {
-    const place = runAt(root, c.req.url, '/runs/');
-    if (place === undefined) return c.notFound();
-    // By way of `latest`: the page of the run itself can be shared.
-    return new URL(c.req.url).pathname === runUrl(place.dir)
-      ? c.html(await runPageOf(place, sources))
-      : c.redirect(runUrl(place.dir));
+    if (chosen.length !== 2) return c.html(chooseTwoPage(chosen, catalog.list().runs));
+    const [a, b] = chosen.map((dir) => findRun(root, dir.split('/')));
+    if (a === undefined || b === undefined) return c.notFound();
+    return c.html(await comparisonOf(root, a, b, AbortSignal.any([signal, c.req.raw.signal])));
   });
   app.get('/events/*', (c) => {
     const place = runAt(root, c.req.url, '/events/');
@@ -57,26 +50,13 @@ export function addPages(app: Hono, sources: PageSources): void {
   });
 }
 
-async function runPageOf(place: RunPlace, { catalog, live }: PageSources): Promise<string> {
-  const { runs } = catalog.list();
-  const listed = runs.find(({ dir }) => dir === place.dir);
-  const files = readRunFiles(place.path);
-  const page = {
-    place,
-    files,
-    entries: await fileEntries(place.path),
-    listed,
-    ...(listed === undefined ? {} : neighbours(runs, listed)),
+async function comparisonOf(root: string, a: RunPlace, b: RunPlace, signal: AbortSignal): Promise<string> {
+  const first = { side: 'A', place: a, files: readRunFiles(a.path) } as const;
+  const second = { side: 'B', place: b, files: readRunFiles(b.path) } as const;
+  const lengthMs = Math.max(...[first, second].map(({ files }) => files.plan?.timeMs ?? 0));
+  const profileOf = async ({ dir }: RunPlace): Promise<LoadProfile | undefined> => {
+    const history = findInside(root, [...dir.split('/'), FILES.history]);
+    return history?.stats.isFile() === true ? await readLoadProfile(history.path, lengthMs, signal) : undefined;
   };
-  if (files.results !== undefined || files.plan === undefined) return runPage(page);
-  const run = live.of(place.path);
-  await run.update();
-  return runPage({ ...page, live: liveView(place, run, progressOf(place.path)) });
-}
-
-function comparedRun(root: string, dir: string): ComparedRun | undefined {
-  const place = findRun(root, dir.split('/'));
-  return place === undefined
-    ? undefined
-    : { place, files: readRunFiles(place.path), entries: topLevelFiles(place.path) };
+  return comparePage({ ...first, profile: await profileOf(a) }, { ...second, profile: await profileOf(b) });
 }

@@ -1,0 +1,65 @@
+import type { Op } from '../../../src/history/op.js';
+import { NS_PER_S } from '../../../src/time/clock.js';
+import { parseOpLine } from '../../formats/parse-op.js';
+import { Tally, type Happening } from '../../report/console/tally.js';
+import { nemesisOf } from '../../report/notes.js';
+import { FILES } from '../../store/run-folder.js';
+import type { Range } from '../line-chart.js';
+
+/** Follows the phases and faults of a run event by event. Times are seconds since the load began. */
+export class RunTracker {
+  readonly tally = new Tally();
+  /** Undefined before the first phase. */
+  phase: string | undefined;
+  #loadStart: number | undefined;
+  readonly #endedFaults: Range[] = [];
+
+  /** The time of the latest event. */
+  get seconds(): number {
+    return this.secondsAt(this.tally.time);
+  }
+
+  get loadEnded(): boolean {
+    return this.#loadStart !== undefined && this.phase !== 'load';
+  }
+
+  /** Converts a time of the history. Everything before the load is at zero. */
+  secondsAt(time: number): number {
+    return Math.max(0, time - (this.#loadStart ?? time)) / NS_PER_S;
+  }
+
+  /** All faults so far. Those still in force reach up to the latest event. */
+  faults(): readonly Range[] {
+    return [...this.#endedFaults, ...[...this.tally.faults.values()].map((fault) => this.#untilNow(fault))];
+  }
+
+  add(op: Op): void {
+    const nemesis = nemesisOf(op) ?? '';
+    const fault = this.tally.faults.get(nemesis);
+    this.tally.add(op);
+    if (fault !== undefined && fault !== this.tally.faults.get(nemesis)) this.#endedFaults.push(this.#untilNow(fault));
+    if (op.process === 'runner' && op.f === 'phase' && typeof op.value === 'string') this.phase = op.value;
+    if (this.phase === 'load') this.#loadStart ??= op.time;
+  }
+
+  #untilNow({ time, words }: Happening): Range {
+    return { from: this.secondsAt(time), to: this.seconds, label: words };
+  }
+}
+
+/** A line of a history. Malformed lines are skipped, since the events are only displayed, never judged. */
+export function parseEvent(line: string): Op | undefined {
+  try {
+    const { index = 0, time = 0, key, node, error, ...event } = parseOpLine(line, { file: FILES.history, line: 0 });
+    return {
+      ...event,
+      index,
+      time,
+      ...(key === undefined ? {} : { key }),
+      ...(node === undefined ? {} : { node }),
+      ...(error === undefined ? {} : { error }),
+    };
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,50 @@
+import type { Hono } from 'hono';
+import { FILES } from '../../store/run-folder.js';
+import { findRun, namesOf, type RunPlace } from '../inside.js';
+import { progressOf } from '../live/progress.js';
+import { liveView } from '../pages/live.js';
+import { navigation, withNavigation, type RunContext } from '../pages/navigation.js';
+import { runFilesPage, runPage } from '../pages/run.js';
+import { fileEntries, readRunFiles } from '../run-files.js';
+import { neighbours } from '../series.js';
+import { PAGE_HEADERS, readStoredPage } from '../stored-file.js';
+import { fileUrl, runFilesUrl, runUrl } from '../urls.js';
+import type { PageSources } from './pages.js';
+
+/** The pages of one run: its report, the pages that the report links to, and the list of its files. */
+export function addRunPages(app: Hono, sources: PageSources): void {
+  const { root, catalog } = sources;
+  app.get('/runs/*', async (c) => {
+    const { pathname } = new URL(c.req.url);
+    const names = namesOf(pathname, '/runs/') ?? [];
+    // `latest` stands for both the suite and the run.
+    const depth = findRun(root, names.slice(0, 1)) === undefined ? 2 : 1;
+    const place = findRun(root, names.slice(0, depth));
+    if (place === undefined) return c.notFound();
+    const { dir, path } = place;
+    const name = names.slice(depth).join('/');
+    const isReport = name === '' || name === FILES.report;
+    // Every page has one address, which stays valid when `latest` moves on.
+    const address = runUrl(isReport ? dir : `${dir}/${name}`);
+    if (pathname !== address) return c.redirect(address);
+
+    const { runs } = catalog.list();
+    const listed = runs.find((run) => run.dir === dir);
+    const context = { dir, listed, ...(listed && neighbours(runs, listed)) };
+    if (address === runFilesUrl(dir))
+      return c.html(runFilesPage({ place, context, files: readRunFiles(path), entries: await fileEntries(path) }));
+    const stored = await readStoredPage(root, dir, isReport ? FILES.report : name);
+    const page = withNavigation(stored ?? '', dir, navigation(isReport ? 'Report' : undefined, context));
+    if (page !== undefined) return new Response(page, { headers: PAGE_HEADERS });
+    return isReport ? c.html(await pageWithoutReport(place, context, sources)) : c.redirect(fileUrl(`${dir}/${name}`));
+  });
+}
+
+async function pageWithoutReport(place: RunPlace, context: RunContext, { live }: PageSources): Promise<string> {
+  const files = readRunFiles(place.path);
+  const page = { place, context, files, entries: await fileEntries(place.path) };
+  if (files.results !== undefined || files.plan === undefined) return runPage(page);
+  const run = live.of(place.path);
+  await run.update();
+  return runPage(page, liveView(place, run, progressOf(place.path)));
+}
