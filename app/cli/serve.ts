@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 import { parseFlags } from '../shared/load-options.js';
 import { integer, text, type OptionSpec } from '../../src/options/option-spec.js';
 import { EXIT, FaultlineError } from '../../src/errors.js';
-import type { CliContext } from '../shared/context.js';
+import { notice, type CliContext } from '../shared/context.js';
 import { commandWith } from './options.js';
 
 const OPTIONS = {
@@ -40,7 +40,7 @@ export function serveCommand(context: CliContext, done: (code: number) => void):
     const { listen } = await import('../server/listen.js');
     const { url, local, ended } = await listen({ root, host, port, signal: context.signal });
     if (!local)
-      context.err(`faultline: whoever reaches ${host} can read all results in ${root}; there is no password\n`);
+      notice(context, `faultline: whoever reaches ${host} can read all results in ${root}; there is no password`);
     context.out(`${url}\n`);
     context.err('Ctrl-C ends it.\n');
     await ended;
