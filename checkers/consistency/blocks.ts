@@ -1,4 +1,4 @@
-import type { Anomaly } from '../../src/index.js';
+import { brief, type Brief, type Finding } from '../shared/brief.js';
 import { eventsOf, listOf, showOperation, showRefusal, showValue } from '../shared/words.js';
 import { seenFromNowhere, type Register, type Step, type Steps, type Version } from './steps.js';
 
@@ -27,7 +27,7 @@ export interface Blocks {
 }
 
 /** What no order whatever can explain: values from nowhere, a value consumed twice, cas that need each other. */
-export function valueFaults(history: Steps, register: Register): readonly Anomaly[] {
+export function valueFaults(history: Steps, register: Register): readonly Finding[] {
   const { steps, versions } = history;
   const ofRegister = register.versions.map((id) => versions[id] as Version);
   const found = ofRegister.flatMap((version) => nowhereFault(version, steps, register) ?? []);
@@ -40,7 +40,7 @@ export function valueFaults(history: Steps, register: Register): readonly Anomal
 }
 
 /** A value that was seen and cannot have been written: no promise allows that, whether values repeat or not. */
-export function fromNowhere({ steps, versions }: Steps, register: Register): Anomaly | undefined {
+export function fromNowhere({ steps, versions }: Steps, register: Register): Finding | undefined {
   for (const id of register.versions) {
     const fault = nowhereFault(versions[id] as Version, steps, register);
     if (fault !== undefined) return fault;
@@ -48,7 +48,7 @@ export function fromNowhere({ steps, versions }: Steps, register: Register): Ano
   return undefined;
 }
 
-function nowhereFault(version: Version, steps: readonly Step[], register: Register): Anomaly | undefined {
+function nowhereFault(version: Version, steps: readonly Step[], register: Register): Finding | undefined {
   const seen = seenFromNowhere(version, steps);
   if (seen === undefined) return undefined;
   const { operation } = steps[seen] as Step;
@@ -57,8 +57,10 @@ function nowhereFault(version: Version, steps: readonly Step[], register: Regist
     failed === undefined
       ? ', which was never written'
       : `, but its only writer, ${showOperation(failed)}, ${showRefusal(failed)}`;
+  const clause = failed === undefined ? '{0} was never written' : 'the write of {0} was reported as failed';
   return anomalyOf(
     'value-from-nowhere',
+    brief(operation, `{node} {did}, although ${clause}.`, version.value),
     `${showOperation(operation)} saw ${showValue(version.value)}${why}.`,
     [operation, ...version.failed.slice(0, 1)],
     register,
@@ -100,19 +102,21 @@ export function blocksOf({ steps, versions, registers }: Steps): Blocks {
 /** An anomaly about operations of one key. */
 export function anomalyOf(
   kind: string,
+  brief: Brief,
   message: string,
   operations: Iterable<Step['operation']>,
   register?: Register,
-): Anomaly {
+): Finding {
   const ops = eventsOf(operations);
-  return register?.key === undefined ? { kind, message, ops } : { kind, message, ops, key: register.key };
+  return register?.key === undefined ? { kind, message, brief, ops } : { kind, message, brief, ops, key: register.key };
 }
 
-function consumedTwice({ consumers, value }: Version, steps: readonly Step[], register: Register): Anomaly | undefined {
+function consumedTwice({ consumers, value }: Version, steps: readonly Step[], register: Register): Finding | undefined {
   const [a, b] = consumers.map((id) => (steps[id] as Step).operation);
   if (a === undefined || b === undefined) return undefined;
   return anomalyOf(
     'consumed-twice',
+    brief(b, '{node} {did}, although another cas replaced the same {0}.', value),
     `${showOperation(a)} and ${showOperation(b)} both replaced ${showValue(value)}, which was there once only.`,
     [a, b],
     register,
@@ -120,7 +124,7 @@ function consumedTwice({ consumers, value }: Version, steps: readonly Step[], re
 }
 
 /** Steps that no write leads to hang on a cycle of cas: goes back from one of them until it repeats. */
-function casCycle({ steps, versions }: Steps, register: Register): readonly Anomaly[] {
+function casCycle({ steps, versions }: Steps, register: Register): readonly Finding[] {
   const state = new Map<number, 'open' | 'done'>();
   for (const start of register.steps) {
     const path: number[] = [];
@@ -138,6 +142,7 @@ function casCycle({ steps, versions }: Steps, register: Register): readonly Anom
       return [
         anomalyOf(
           'cas-cycle',
+          brief(cycle[0] as Step['operation'], '{node} {did}, although only that cas could have led to {from}.'),
           `${listOf(cycle.map(showOperation))} each need the value of another one of them.`,
           cycle,
           register,

@@ -1,4 +1,4 @@
-import type { Anomaly } from '../../src/index.js';
+import { brief, type Brief, type Finding } from '../shared/brief.js';
 import { showOperation, showSpan, showValue } from '../shared/words.js';
 import { anomalyOf, type Block, type Blocks } from './blocks.js';
 import { Digraph } from '../shared/digraph.js';
@@ -14,7 +14,7 @@ import { predecessors, type Register, type Step, type Steps } from './steps.js';
  * it, each laid out by layers and inside a layer by session, is legal and keeps the sessions. It is enough to look at
  * neighbours in a session: demands between others follow. One pass, in time linear in the number of steps.
  */
-export function cacheFault(history: Steps, register: Register, { blocks, of, layer }: Blocks): Anomaly | undefined {
+export function cacheFault(history: Steps, register: Register, { blocks, of, layer }: Blocks): Finding | undefined {
   const { steps } = history;
   const before = predecessors(steps, register.steps);
   const numbers = new Map<number, number>();
@@ -60,7 +60,7 @@ interface Pair {
   readonly to: Block;
 }
 
-function backwards({ steps, versions }: Steps, register: Register, earlier: number, later: number): Anomaly {
+function backwards({ steps, versions }: Steps, register: Register, earlier: number, later: number): Finding {
   const [a, b] = [steps[earlier] as Step, steps[later] as Step];
   const seen = showValue(versions[b.needs]?.value);
   const older =
@@ -69,13 +69,14 @@ function backwards({ steps, versions }: Steps, register: Register, earlier: numb
       : 'that can only have come before it';
   return anomalyOf(
     'backwards-in-session',
+    afterInSession(versions, a, b, b.role === 'read' ? 'the newer value {0}' : '{0}, which depends on it'),
     `After ${showOperation(a.operation)} the same session did ${showOperation(b.operation)}, but ${older}.`,
     [a.operation, b.operation],
     register,
   );
 }
 
-function crossed({ steps, versions }: Steps, register: Register, pairs: readonly Pair[]): Anomaly {
+function crossed({ steps, versions }: Steps, register: Register, pairs: readonly Pair[]): Finding {
   const name = ({ head }: Block): string => {
     const value =
       head < 0 ? versions[register.versions[0] as number]?.value : versions[(steps[head] as Step).makes]?.value;
@@ -92,6 +93,7 @@ function crossed({ steps, versions }: Steps, register: Register, pairs: readonly
       `so the time of ${name(from)} was before that of ${name(to)}`
     );
   });
+  const last = pairs.find(({ to }) => to.head < 0) ?? pairs.reduce((a, b) => (b.later > a.later ? b : a));
   const heads = pairs.flatMap(({ from, to }) => [from.head, to.head]).filter((head) => head >= 0);
   const start = pairs.some(({ to }) => to.head === -1) ? ['the initial value comes first'] : [];
   const writes = [...new Set(heads)]
@@ -101,10 +103,22 @@ function crossed({ steps, versions }: Steps, register: Register, pairs: readonly
     writes.length === 0 ? '' : ` (Written by: ${writes.map((operation) => showSpan(operation)).join('; ')}.)`;
   return anomalyOf(
     'no-order-of-writes',
+    afterInSession(
+      versions,
+      steps[last.earlier] as Step,
+      steps[last.later] as Step,
+      last.to.head < 0 ? '{0}' : '{0}; no order of writes fits',
+    ),
     `${capital([...reasons, ...start].join('; and '))}: that cannot all be.${sources}`,
     [...operations, ...writes],
     register,
   );
+}
+
+/** The brief of two steps of one session. In `what`, `{0}` is the value that the earlier one read or wrote. */
+function afterInSession(versions: Steps['versions'], earlier: Step, later: Step, what: string): Brief {
+  const [verb, version] = earlier.role === 'read' ? ['read', earlier.needs] : ['wrote', earlier.makes];
+  return brief(later.operation, `{node} {did} after the same client ${verb} ${what}.`, versions[version]?.value);
 }
 
 function capital(text: string): string {

@@ -1,4 +1,5 @@
-import type { Anomaly, Operation } from '../../src/index.js';
+import type { Operation } from '../../src/index.js';
+import { brief, noOrder, type Finding } from '../shared/brief.js';
 import { listOf, showCall, showOperation, showValue } from '../shared/words.js';
 import { anomalyOf, type Block, type Blocks } from './blocks.js';
 import { EDGE } from './demands.js';
@@ -12,7 +13,7 @@ const PROVED = 6;
  * A cycle of demands on the order of all operations, in words, with the proofs of the demands that followed from
  * others.
  */
-export function explainCycle(cycle: readonly number[], graph: Digraph, history: Steps, blocks: Blocks): Anomaly {
+export function explainCycle(cycle: readonly number[], graph: Digraph, history: Steps, blocks: Blocks): Finding {
   const teller = new Teller(graph, history, blocks);
   const open = cycle.filter((edge) => graph.label(edge) === EDGE.apart);
   const story = teller.tell(cycle);
@@ -35,13 +36,14 @@ export function explainCycle(cycle: readonly number[], graph: Digraph, history: 
   const because = proofs.length === 0 ? '' : ` Why one value was over before another came: ${proofs.join('; ')}.`;
   return anomalyOf(
     'no-order-of-operations',
+    noOrder([...teller.mentioned]),
     `Each of these comes before the next, and the last before the first: ${story}.${because}`,
     teller.mentioned,
   );
 }
 
 /** How far an exhaustive search came, if that is all there is to say. */
-export function explainExhausted({ steps }: Steps, placed: number, of: number, stuck: readonly number[]): Anomaly {
+export function explainExhausted({ steps }: Steps, placed: number, of: number, stuck: readonly number[]): Finding {
   const operations = stuck.map((id) => (steps[id] as Step).operation);
   const next =
     operations.length === 0
@@ -49,6 +51,10 @@ export function explainExhausted({ steps }: Steps, placed: number, of: number, s
       : `the sessions would go on with ${listOf(operations.map(showOperation))}, and no choice among them leads on`;
   return anomalyOf(
     'no-order-of-operations',
+    brief(
+      operations[0] ?? (steps.at(-1) as Step).operation,
+      'No order fits all operations; the longest ends before {node} {did}.',
+    ),
     `Every order was tried. At best ${placed} of ${of} operations could be put in order; then ${next}.`,
     operations,
   );

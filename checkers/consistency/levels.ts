@@ -1,4 +1,5 @@
-import type { Anomaly, Verdict } from '../../src/index.js';
+import type { Verdict } from '../../src/index.js';
+import type { Finding } from '../shared/brief.js';
 
 /** The session guarantees (Terry et al., "Session Guarantees for Weakly Consistent Replicated Data", PDIS 1994). */
 export const GUARANTEES = ['read-your-writes', 'monotonic-reads', 'monotonic-writes', 'writes-follow-reads'] as const;
@@ -24,7 +25,7 @@ export interface LevelResult {
   readonly valid: Verdict;
   /** One line. */
   readonly summary: string;
-  readonly anomalies: readonly Anomaly[];
+  readonly anomalies: readonly Finding[];
   /** Figures, for results.json. */
   readonly detail?: Readonly<Record<string, unknown>>;
 }

@@ -1,4 +1,5 @@
-import { mergeVerdicts, type Anomaly, type Verdict } from '../../src/index.js';
+import { mergeVerdicts, type Verdict } from '../../src/index.js';
+import type { Finding } from '../shared/brief.js';
 import { atMost, remainingMs, type Budget } from '../shared/budget.js';
 import { count, listOf } from '../shared/words.js';
 import { blocksOf, fromNowhere, valueFaults } from './blocks.js';
@@ -12,7 +13,7 @@ import { stepsOf, type Register, type Steps } from './steps.js';
 export interface KeyResult {
   readonly register: Register;
   readonly valid: Verdict;
-  readonly anomalies: readonly Anomaly[];
+  readonly anomalies: readonly Finding[];
   /** Why it is unknown. */
   readonly why?: string;
 }

@@ -1,4 +1,4 @@
-import type { Anomaly } from '../../src/index.js';
+import { brief, noOrder, type Brief, type Finding } from '../shared/brief.js';
 import { showOperation, showSpan, showValue } from '../shared/words.js';
 import { anomalyOf, fromNowhere } from './blocks.js';
 import type { Guarantee } from './levels.js';
@@ -10,7 +10,7 @@ import type { Register, Step, Steps, Version } from './steps.js';
  * versions is not observed, so that the guarantee is taken to hold if there is any order with which it does; a
  * violation is a cycle of demands on it.
  */
-export function guaranteeFault(guarantee: Guarantee, history: Steps, register: Register): Anomaly | undefined {
+export function guaranteeFault(guarantee: Guarantee, history: Steps, register: Register): Finding | undefined {
   const nowhere = fromNowhere(history, register);
   if (nowhere !== undefined) return nowhere;
   const { graph, reasonOf } = demandsOf(guarantee, history, register);
@@ -39,7 +39,7 @@ interface Demanded extends Reason {
   readonly younger: Version;
 }
 
-function inWords(guarantee: Guarantee, { steps }: Steps, register: Register, demands: readonly Demanded[]): Anomaly {
+function inWords(guarantee: Guarantee, { steps }: Steps, register: Register, demands: readonly Demanded[]): Finding {
   // The demand that the reader should see broken comes first: one of a session, with the later read if there is one.
   const main = Math.max(
     0,
@@ -70,7 +70,21 @@ function inWords(guarantee: Guarantee, { steps }: Steps, register: Register, dem
   const operations = demands.flatMap(({ earlier, later }) =>
     earlier < 0 ? [] : [step(earlier).operation, step(later).operation],
   );
-  return anomalyOf(`not-${guarantee}`, message, operations, register);
+  return anomalyOf(`not-${guarantee}`, briefOf(guarantee, steps, ordered), message, operations, register);
+}
+
+/** Describes the latest demand of a session as the broken one: by the other demands, its older value is the newer. */
+function briefOf(guarantee: Guarantee, steps: readonly Step[], demands: readonly Demanded[]): Brief {
+  const operationOf = ({ later }: Demanded): Step['operation'] => (steps[later] as Step).operation;
+  const observed = demands.filter(({ earlier }) => earlier >= 0);
+  const last = observed
+    .filter(({ earlier, later }) => earlier !== later)
+    .sort((a, b) => a.later - b.later)
+    .at(-1);
+  if (last === undefined) return noOrder(observed.map(operationOf));
+  const verb = guarantee === 'read-your-writes' || guarantee === 'monotonic-writes' ? 'wrote' : 'saw';
+  const what = demands.length === 1 ? 'that very value' : 'the newer value {0}';
+  return brief(operationOf(last), `{node} {did} after the same client ${verb} ${what}.`, last.older.value);
 }
 
 /** What a step did with a version: `read 7 (#10–#11)`; a cas both read and wrote. */

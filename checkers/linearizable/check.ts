@@ -98,7 +98,7 @@ function withSlips(judged: Judged, slips: ReturnType<typeof typeSlips>): Judged 
   if (finding.explained === undefined) return { finding, anomalies };
   const { message, brief } = anomalies[0];
   return {
-    finding: { ...finding, explained: { ...finding.explained, message, ...(brief === undefined ? {} : { brief }) } },
+    finding: { ...finding, explained: { ...finding.explained, message, brief } },
     anomalies,
   };
 }

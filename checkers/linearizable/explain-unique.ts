@@ -192,7 +192,7 @@ function consumedTwice({
 function casCycle({ cas }: Extract<UniqueFault, { kind: 'cas-cycle' }>): Explanation {
   return explanation(
     'cyclic-cas',
-    although(cas[0] as Entry, '{from} could only have been written as a result of that cas'),
+    although(cas[0] as Entry, 'only that cas could have led to {from}'),
     `${listOf(cas.map(name))} need each other's values in a circle: none of them can have been the first.`,
     cas.map((entry) => entry.operation),
   );

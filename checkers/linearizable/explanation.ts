@@ -1,5 +1,5 @@
 import { tableOf, type Key, type Operation } from '../../src/index.js';
-import { brief } from '../shared/brief.js';
+import { noOrder } from '../shared/brief.js';
 import type { Budget } from '../shared/budget.js';
 import { showCall, count, eventsOf, listOf, showOperation } from '../shared/words.js';
 import { orderOfSome, type Core } from './core.js';
@@ -327,15 +327,8 @@ export function explainCore(history: ObjectHistory, core: Core | undefined, endi
   const where =
     end === undefined ? '' : ` ${before} before #${end} can be put in order, but not with the one at #${end}.`;
   const ops = core === undefined && end !== undefined ? [end] : eventsOf(operations);
-  const subject = lastAnswer(operations) ?? operationOf(history, ending?.stuck.op ?? 0);
-  const sentence = brief(subject, 'No order of the operations explains why {node} {did}.');
-  return { anomaly: { kind: TOGETHER, message: what + where, brief: sentence, ops }, operations };
-}
-
-/** The operation whose success completes a contradiction. */
-function lastAnswer(operations: readonly Operation[]): Operation | undefined {
-  const end = ({ completion }: Operation): number => (completion?.type === 'ok' ? completion.index : -1);
-  return operations.toSorted((a, b) => end(a) - end(b)).at(-1);
+  const brief = noOrder(operations.length > 0 ? operations : [operationOf(history, ending?.stuck.op ?? 0)]);
+  return { anomaly: { kind: TOGETHER, message: what + where, brief, ops }, operations };
 }
 
 function inWords(operations: readonly Operation[], { minimal, onTimeSince }: Core): string {

@@ -1,4 +1,5 @@
 import type { Anomaly, Key, Operation, OpTable, Verdict } from '../../src/index.js';
+import type { Finding } from '../shared/brief.js';
 import { atMost, expired, remainingMs, type Budget, type Limit } from '../shared/budget.js';
 import { count, eventsOf, grouped } from '../shared/words.js';
 import { coreAmong, coreBefore, type Core } from './core.js';
@@ -9,14 +10,7 @@ import { firstInvalidPrefix, prefixOf, withoutUnseen } from './part.js';
 import { staleReads, staleWords } from './stale-reads.js';
 import { Kinds } from './kinds.js';
 import type { AnyModel } from './models/index.js';
-import {
-  operationOf,
-  TOGETHER,
-  type ObjectHistory,
-  type Quick,
-  type Results,
-  type Violation,
-} from './object-history.js';
+import { operationOf, type ObjectHistory, type Quick, type Results, type Violation } from './object-history.js';
 import { States } from './states.js';
 import type { UniqueFault } from './unique-blocks.js';
 import { UniqueChecker } from './unique.js';
@@ -76,7 +70,7 @@ const MOST_FOR_ENDING = 50_000;
 export interface Judged {
   readonly finding: KeyFinding;
   /** Earliest first. The finding explains the first one. */
-  readonly anomalies?: readonly Anomaly[];
+  readonly anomalies?: readonly Finding[];
   /** Why it is unknown. */
   readonly limit?: string;
 }
@@ -131,10 +125,10 @@ export class Judge {
     const operations = object.size;
     const base = { ...keyed(object.key), algorithm: 'quick' as const, operations };
     if (result.kind === 'valid' || !this.#explains) return { finding: { ...base, valid: result.kind === 'valid' } };
-    const { kind, operations: suspects } = result.violation;
-    return kind === TOGETHER
-      ? this.#impossibleTogether(object, base, suspects)
-      : this.#violatedBy(object, base, [result.violation, ...(result.others ?? [])]);
+    const { violation, others = [] } = result;
+    return 'message' in violation
+      ? this.#violatedBy(object, base, [violation, ...others])
+      : this.#impossibleTogether(object, base, violation.operations);
   }
 
   #impossibleTogether(object: ObjectHistory, base: BaseFinding, suspects: readonly number[]): Judged {
@@ -152,7 +146,13 @@ export class Judge {
   #violatedBy(object: ObjectHistory, base: BaseFinding, violations: readonly Violation[]): Judged {
     const sorted = inOrder(violations.map((found) => ({ ...found, ops: eventsOf(operationsOf(object, found)) })));
     const reported = this.#draws ? sorted.slice(0, 1) : sorted;
-    const anomalies = reported.map(({ kind, message, ops }) => ({ kind, message, ops, ...keyed(object.key) }));
+    const anomalies = reported.map(({ kind, message, brief, ops }) => ({
+      kind,
+      message,
+      brief,
+      ops,
+      ...keyed(object.key),
+    }));
     const first = sorted[0] as Violation;
     const core = this.#coreOf(object, first);
     // The operations that the message names are no counterexample without their premises.

@@ -13,6 +13,7 @@ import {
   type HistoryMonitor,
   type Key,
   type Op,
+  type OpTable,
   type ProcessId,
 } from '../../src/index.js';
 import { CHECK_EVERY } from '../shared/budget.js';
@@ -176,7 +177,8 @@ export class LinearizabilityMonitor implements HistoryMonitor {
     const results = end >= this.#firstResult ? 'judge' : 'ignore';
     try {
       const options = { ...limits, initial, results, explain, draw: false } as const;
-      const result = checkTable(builder.build(), this.#model, options, workClock());
+      const table = builder.build();
+      const result = checkTable(explain ? withEvents(table, events) : table, this.#model, options, workClock());
       return result.valid === 'unknown' ? { ...result, summary: 'too many configurations' } : result;
     } catch (error) {
       if (!(error instanceof FaultlineError) || error.code !== 'model-operation') throw error;
@@ -190,6 +192,19 @@ export class LinearizabilityMonitor implements HistoryMonitor {
     this.#keptEvents -= events.length;
     this.#givenUp.set(key, reason);
   }
+}
+
+/** Lets a finding name nodes, which columns do not hold. */
+function withEvents(table: OpTable, events: readonly Op[]): OpTable {
+  const byIndex = new Map(events.map((event) => [event.index, event]));
+  return {
+    ...table,
+    operation: (row) => {
+      const invoke = byIndex.get(table.invoked[row] as number) as Op;
+      const completion = byIndex.get(table.completed[row] as number);
+      return completion === undefined ? { invoke } : { invoke, completion };
+    },
+  };
 }
 
 /** The event as it is now: a client may go on changing a list or object that it has returned. */

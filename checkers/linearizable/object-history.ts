@@ -1,4 +1,5 @@
 import { OUTCOME, valueOf, type Key, type Operation, type OpTable, type ValueTable } from '../../src/index.js';
+import type { Brief } from '../shared/brief.js';
 import type { ModelOp } from './model.js';
 import type { AnyModel } from './models/index.js';
 
@@ -46,6 +47,7 @@ export interface Violation {
   readonly kind: string;
   /** Plain words; operations as showOperation gives them. */
   readonly message: string;
+  readonly brief: Brief;
   /** Operations that are impossible together, as numbers. */
   readonly operations: readonly number[];
   /**
@@ -57,17 +59,20 @@ export interface Violation {
   readonly failed?: Operation;
 }
 
-/**
- * Kind of a violation of which it is only known that its operations cannot all be right. Whoever tells it makes them
- * few and finds the words.
- */
+/** Kind of a violation of which it is only known that its operations cannot all be right. */
 export const TOGETHER = 'not-linearizable';
+
+/** Operations that cannot all be right. The judge reduces them to a few and describes those. */
+export interface Suspects {
+  readonly kind: typeof TOGETHER;
+  readonly operations: readonly number[];
+}
 
 /** What a quick algorithm says: it may not apply, for example as a value was written twice. */
 export type Quick =
   | { readonly kind: 'not-applicable'; readonly reason: string }
   | { readonly kind: 'valid' }
-  | { readonly kind: 'invalid'; readonly violation: Violation; readonly others?: readonly Violation[] };
+  | { readonly kind: 'invalid'; readonly violation: Violation | Suspects; readonly others?: readonly Violation[] };
 
 /** An operation for a model. */
 export function modelOp(history: ObjectHistory, op: number): ModelOp {

@@ -12,6 +12,7 @@ import {
   ValueTable,
   type Key,
 } from '../../src/index.js';
+import { nodeOf } from '../shared/words.js';
 import { checkParts } from './check.js';
 import type { CheckOptions, Judged } from './judge.js';
 import { models, type AnyModel } from './models/index.js';
@@ -109,6 +110,8 @@ export interface SharedTable {
   readonly columns: Readonly<Record<Column, SharedArrayBuffer>>;
   readonly names: readonly string[];
   readonly keys: readonly (Key | undefined)[];
+  /** By row: the node that answered. Empty if the history names none. */
+  readonly nodes: readonly (string | undefined)[];
   /**
    * Lists, objects and numbers that no double holds as texts in a list of one: a copy would not know the last for what
    * they are.
@@ -147,11 +150,13 @@ function sharedTable(table: OpTable): SharedTable {
       : (value as string | number | boolean | null);
   });
   const keys = table.keys.map((key) => (typeof key === 'object' ? String(key) : key));
-  return { columns: columns as SharedTable['columns'], names: table.names, keys, values };
+  const hasNodes = [0, table.size - 1].some((row) => nodeOf(table.operation(row)) !== undefined);
+  const nodes = Array.from({ length: hasNodes ? table.size : 0 }, (_, row) => nodeOf(table.operation(row)));
+  return { columns: columns as SharedTable['columns'], names: table.names, keys, nodes, values };
 }
 
 /** The table again, in another thread. */
-export function tableOfShared({ columns, names, keys, values }: SharedTable): OpTable {
+export function tableOfShared({ columns, names, keys, nodes, values }: SharedTable): OpTable {
   const table = new ValueTable();
   for (const value of values) table.id(Array.isArray(value) ? parseJson(value[0] as string) : value);
   const bytes = Object.fromEntries(BYTES.map((name) => [name, new Uint8Array(columns[name])])) as Record<
@@ -162,5 +167,12 @@ export function tableOfShared({ columns, names, keys, values }: SharedTable): Op
     (typeof WORDS)[number],
     Int32Array
   >;
-  return tableFrom({ size: bytes.f.length, names, keys, values: table, ...bytes, ...words });
+  const rows = tableFrom({ size: bytes.f.length, names, keys, values: table, ...bytes, ...words });
+  return {
+    ...rows,
+    operation: (row) => {
+      const [operation, node] = [rows.operation(row), nodes[row]];
+      return node === undefined ? operation : { ...operation, invoke: { ...operation.invoke, node } };
+    },
+  };
 }

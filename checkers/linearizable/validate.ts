@@ -1,4 +1,5 @@
 import { FaultlineError, isNumber, type CheckResult } from '../../src/index.js';
+import { brief, type Finding } from '../shared/brief.js';
 import { eventsOf, showOperation } from '../shared/words.js';
 import type { ModelOp } from './model.js';
 import { whoKnows, type AnyModel } from './models/index.js';
@@ -34,10 +35,12 @@ function assertFits(history: ObjectHistory, op: number, asked: ModelOp, model: A
       ? undefined
       : typeSlipOf(asked.result, (result) => model.complaint?.({ ...asked, result }) === undefined);
   if (question !== undefined)
-    throw new MistypedAnswer(
-      `${showOperation(operation)}: ${question} By the model ${model.name} ${complaint}`,
-      eventsOf([operation]),
-    );
+    throw new MistypedAnswer({
+      kind: 'mistyped-answer',
+      message: `${showOperation(operation)}: ${question} By the model ${model.name} ${complaint}`,
+      brief: brief(operation, `{node} {did}: ${question}`),
+      ops: eventsOf([operation]),
+    });
   const { invoke, completion } = operation;
   const events = completion === undefined ? `event ${invoke.index}` : `events ${invoke.index} and ${completion.index}`;
   const known = Object.entries(model.operations)
@@ -52,15 +55,14 @@ function assertFits(history: ObjectHistory, op: number, asked: ModelOp, model: A
 
 /** An answer of a type that the model does not know, though it would with another: the client may have changed it. */
 class MistypedAnswer extends FaultlineError {
-  /** Indices of the events of the operation. */
-  readonly ops: readonly number[];
+  readonly finding: Finding;
 
-  constructor(message: string, ops: readonly number[]) {
-    super('model-operation', message, {
+  constructor(finding: Finding) {
+    super('model-operation', finding.message, {
       kind: 'usage',
       hint: 'Let the client return values of the type that they were given with.',
     });
-    this.ops = ops;
+    this.finding = finding;
   }
 }
 
@@ -73,7 +75,7 @@ export async function unlessMistyped(check: () => CheckResult | Promise<CheckRes
     return {
       valid: 'unknown',
       summary: error.message,
-      anomalies: [{ kind: 'mistyped-answer', message: error.message, ops: error.ops }],
+      anomalies: [error.finding],
     };
   }
 }

@@ -1,7 +1,6 @@
 import {
   canonical,
   tableOf,
-  type Anomaly,
   type CheckContext,
   type Checker,
   type CheckResult,
@@ -12,7 +11,7 @@ import {
 } from '../../src/index.js';
 import { typeSlips } from '../shared/type-slips.js';
 import { count } from '../shared/words.js';
-import { lossesOf, tellLoss } from './losses.js';
+import { lossBrief, lossesOf, tellLoss } from './losses.js';
 
 /** An acknowledged addition whose element is gone: none of the last reads has it. */
 export interface LostElement {
@@ -46,8 +45,8 @@ function check(history: History, { nemesisTraits }: CheckContext): CheckResult {
   const elements = lostElements(history);
   const losses = lossesOf(elements, faultsOf(history, nemesisTraits).faults, history);
   const slips = typeSlips(tableOf(history.clientOperations()), undefined);
-  const anomalies = losses.map((loss): Anomaly =>
-    slips({ kind: 'lost-acknowledged', message: tellLoss(loss), ops: loss.ops }),
+  const anomalies = losses.map((loss) =>
+    slips({ kind: 'lost-acknowledged', message: tellLoss(loss), brief: lossBrief(loss), ops: loss.ops }),
   );
   return {
     valid: elements.length === 0,

@@ -1,4 +1,5 @@
 import { NS_PER_S, type History, isRecord, type RecordedFault } from '../../src/index.js';
+import { brief, type Brief } from '../shared/brief.js';
 import { count, eventsOf, listOf, showValue } from '../shared/words.js';
 import type { LostElement } from './index.js';
 
@@ -55,6 +56,14 @@ export function lossesOf(
         ops: eventsOf([...group.elements.slice(0, SHOWN).map(({ add }) => add), (group.elements.at(-1) ?? first).read]),
       };
     });
+}
+
+export function lossBrief({ elements }: Loss): Brief {
+  const what =
+    elements.length === 1
+      ? '{argument} {for key}, but it is'
+      : `${count(elements.length, 'element')}, starting with {argument} {for key}, that are`;
+  return brief(elements[0].add, `{node} acknowledged ${what} missing from the final reads.`);
 }
 
 /**

@@ -1,5 +1,6 @@
 /** Builds the one-sentence form of a finding. */
 import { canonical, type Anomaly, type Key, type Operation } from '../../src/index.js';
+import { nodeOf } from './words.js';
 
 const MAX_LENGTH = 120;
 /** Characters of one name or value, even if the sentence has room for more. */
@@ -27,7 +28,7 @@ export interface Finding extends Anomaly {
  */
 export function brief(operation: Operation, template: string, ...values: readonly unknown[]): Brief {
   const { invoke, completion } = operation;
-  const node = completion?.node ?? invoke.node;
+  const node = nodeOf(operation);
   const [from, to] = casOf(operation) ?? [];
   const names: Readonly<Record<string, string>> = {
     node: showName(node ?? '', 'node '),
@@ -46,6 +47,13 @@ export function brief(operation: Operation, template: string, ...values: readonl
   return fit(parts).replace(/^(the|node) /, (word) => word.charAt(0).toUpperCase() + word.slice(1)) as Brief;
 }
 
+/** The brief of operations (at least one) that cannot all be right. It names the last of them to succeed. */
+export function noOrder(operations: readonly Operation[]): Brief {
+  const end = ({ completion }: Operation): number => (completion?.type === 'ok' ? completion.index : -1);
+  const last = operations.reduce((a, b) => (end(b) > end(a) ? b : a));
+  return brief(last, 'No order of the operations explains why {node} {did}.');
+}
+
 function actionOf(operation: Operation): string {
   const { invoke, completion } = operation;
   // A proof names an operation of unknown outcome only if its effect was seen.
@@ -53,8 +61,10 @@ function actionOf(operation: Operation): string {
   if (casOf(operation) !== undefined) return `${verb} cas {from} → {to} {on key}`;
   const call = (invoke.value ?? null) === null ? '{f}' : '{f} {argument}';
   if (completion?.type !== 'ok') return `${verb} ${call} {on key}`;
-  if (/^(read|get|dequeue|pop|poll|peek)$/.test(invoke.f) && (call === '{f}' || invoke.f === 'read'))
-    return 'returned {result} {for key}';
+  if (invoke.f === 'read' || (invoke.f === 'get' && call === '{f}')) return 'returned {result} {for key}';
+  if (/^(dequeue|pop|extract-min)$/.test(invoke.f))
+    return completion.value === null ? 'found nothing {in key}' : 'returned {result} {from key}';
+  if (invoke.f === 'txn') return 'committed {result} {on key}';
   const isEcho = (completion.value ?? null) === null || canonical(completion.value) === canonical(invoke.value);
   return isEcho ? `${verb} ${call} {on key}` : `answered ${call} {on key} with {result}`;
 }
@@ -65,7 +75,7 @@ function casOf({ invoke: { f, value } }: Operation): readonly unknown[] | undefi
 
 /** A name that could be mistaken for a value or for part of the sentence gets a label: `key 3`, `key "a b"`. */
 function showName(name: Key, label: string): string {
-  return /^(?!-?\d+$)[\p{L}\p{N}_.:/@-]+$/u.test(String(name)) ? String(name) : label + JSON.stringify(name);
+  return /^(?!-?\d+$)[\p{L}\p{N}_.:/@-]+$/u.test(String(name)) ? String(name) : label + canonical(name);
 }
 
 /** Joins fixed words (at even positions) and texts that may be shortened (at odd ones). */

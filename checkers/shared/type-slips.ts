@@ -1,4 +1,5 @@
-import { canonical, isNumber, OUTCOME, parseJson, valueOf, type Anomaly, type OpTable } from '../../src/index.js';
+import { canonical, isNumber, OUTCOME, parseJson, valueOf, type OpTable } from '../../src/index.js';
+import { brief, type Finding } from './brief.js';
 import { showValue } from './words.js';
 
 /** What was done with a value that an operation took, by its name. What it answered only confirms that. */
@@ -20,10 +21,7 @@ type Origins = (value: unknown) => string | undefined;
  * Adds the likely cause to an anomaly of a history, if there is one besides the system: a client that returns numbers
  * as text makes a right answer look like a value from nowhere. `initial`: the state of a key that was never written.
  */
-export function typeSlips(
-  table: OpTable,
-  initial: unknown,
-): <A extends Pick<Anomaly, 'message' | 'ops'>>(anomaly: A) => A {
+export function typeSlips(table: OpTable, initial: unknown): (anomaly: Finding) => Finding {
   let originOf: Origins | undefined;
   return (anomaly) => {
     originOf ??= originsIn(table, initial);
@@ -32,7 +30,12 @@ export function typeSlips(
         if (seen !== null && originOf(seen) !== undefined) continue;
         for (const meant of otherTypesOf(seen)) {
           const how = originOf(meant);
-          if (how !== undefined) return { ...anomaly, message: withCause(anomaly.message, seen, meant, how) };
+          if (how === undefined) continue;
+          const message = withCause(anomaly.message, seen, meant, how);
+          // Null and booleans are normal answers, so the finding itself remains the better headline.
+          if (seen === null || typeof seen === 'boolean') return { ...anomaly, message };
+          const template = `{node} returned {0} {for key}, not {1}: ${typeQuestion(seen, meant)}`;
+          return { ...anomaly, message, brief: brief(table.operation(row), template, seen, meant) };
         }
       }
     }

@@ -22,6 +22,11 @@ export function showCall({ invoke, completion }: Operation): string {
   return `${invoke.f} ${showValue(argument)}${echo ? '' : ` → ${showValue(completion.value)}`}`;
 }
 
+/** The node that answered, or else the one that was asked. */
+export function nodeOf({ invoke, completion }: Operation): string | undefined {
+  return completion?.node ?? invoke.node;
+}
+
 /** Which events and whose: `#80–#95, process 1`; an indeterminate operation has no end. */
 export function showSpan({ invoke, completion }: Operation): string {
   const node = completion?.node ?? invoke.node;

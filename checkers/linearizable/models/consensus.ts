@@ -2,7 +2,7 @@ import { canonical } from '../../../src/index.js';
 import type { Model } from '../model.js';
 import { showValue } from '../../shared/words.js';
 import { PENDING, type ObjectHistory, type Quick } from '../object-history.js';
-import { argumentId, invalid, NONE, notApplicable, resultId, showOp } from '../quick/shared.js';
+import { about, argumentId, invalid, NONE, notApplicable, resultId, showOp } from '../quick/shared.js';
 
 /**
  * A consensus object (Herlihy 1991): the first proposal decides it, and every proposal is told what it is. The state is
@@ -40,14 +40,21 @@ function consensusQuick(history: ObjectHistory, initial: unknown): Quick {
   let ended = NONE;
   for (let op = 0; op < size; op++) {
     if (ret[op] !== PENDING && (ended === NONE || (ret[op] as number) < (ret[ended] as number))) ended = op;
-    const told1 = resultId(history, op);
-    if (told1 === NONE) continue;
+    const answer = resultId(history, op);
+    if (answer === NONE) continue;
     if (first === NONE) first = op;
-    else if (resultId(history, first) !== told1)
-      return invalid('two-decisions', `Two decisions: ${showOp(history, first)}, and ${showOp(history, op)}.`, [
-        first,
-        op,
-      ]);
+    else if (resultId(history, first) !== answer)
+      return invalid(
+        'two-decisions',
+        about(
+          history,
+          op,
+          '{node} said that {result} was decided {for key}, but another answer said {0}.',
+          values.value(resultId(history, first)),
+        ),
+        `Two decisions: ${showOp(history, first)}, and ${showOp(history, op)}.`,
+        [first, op],
+      );
   }
   if (first === NONE) return { kind: 'valid' };
   const decision = resultId(history, first);
@@ -55,11 +62,26 @@ function consensusQuick(history: ObjectHistory, initial: unknown): Quick {
   for (let op = 0; op < size && proposer === NONE; op++) if (argumentId(history, op) === decision) proposer = op;
   const words = showValue(values.value(decision));
   if (proposer === NONE)
-    return invalid('never-proposed', `${showOp(history, first)} gives ${words}, which was never proposed.`, [first]);
+    return invalid(
+      'never-proposed',
+      about(
+        history,
+        first,
+        '{node} said that {result} was decided {for key}, although it was never successfully proposed.',
+      ),
+      `${showOp(history, first)} gives ${words}, which was never proposed.`,
+      [first],
+    );
   // The earliest proposal of it comes first, as operations are numbered in the order of invocation.
   if ((inv[proposer] as number) > (ret[ended] as number))
     return invalid(
       'decided-before',
+      about(
+        history,
+        ended,
+        '{node} answered a proposal {for key} before the decided value {0} had been proposed.',
+        values.value(decision),
+      ),
       `${words} was decided, and not proposed before another proposal had ended: ${showOp(history, ended)}; ` +
         `first proposed by ${showOp(history, proposer)}.`,
       [ended, proposer, first],

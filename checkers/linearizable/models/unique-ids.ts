@@ -2,7 +2,7 @@ import { canonical } from '../../../src/index.js';
 import type { Model } from '../model.js';
 import { showValue } from '../../shared/words.js';
 import type { ObjectHistory, Quick } from '../object-history.js';
-import { invalid, LocalIds, NONE, notApplicable, resultId, startsFilled, showOp } from '../quick/shared.js';
+import { about, invalid, LocalIds, NONE, notApplicable, resultId, showOp, startsFilled } from '../quick/shared.js';
 
 /**
  * A generator of identifiers, no two alike; the state is those it gave. Initial state: a list of identifiers already
@@ -39,6 +39,7 @@ function uniqueIdsQuick(history: ObjectHistory, initial: unknown): Quick {
     if (first !== undefined) {
       return invalid(
         'duplicate-id',
+        about(history, op, '{node} issued the identifier {result} {for key}, which another request also got.'),
         `${showValue(history.values.value(id))} was given twice: ${showOp(history, first)} and ${showOp(history, op)}.`,
         [first, op],
       );

@@ -1,16 +1,16 @@
+import type { Brief } from '../../shared/brief.js';
 import { showOperation, showRefusal, showSpan, showValue } from '../../shared/words.js';
 import {
   failedOperations,
   modelOp,
   operationOf,
   PENDING,
-  TOGETHER,
   type ObjectHistory,
   type Quick,
   type Violation,
 } from '../object-history.js';
 import { fillSlots } from './counter-slots.js';
-import { argumentId, invalid, invalidIfAny, notApplicable, showOp } from './shared.js';
+import { about, argumentId, argumentOf, invalidIfAny, notApplicable, showOp, together } from './shared.js';
 
 /** Limits on the violations reported for one list: those of timing or of length, and forks. */
 const MAX_REPORTED = 20;
@@ -61,7 +61,7 @@ export function appendListQuick(history: ObjectHistory, initial: unknown): Quick
   const loose = unread.filter(({ length }) => length === undefined);
   const hasGaps = placed.some(({ length }, i) => length !== list.longest.length + 1 + i);
   const structural = [...duplicates(list), ...phantoms(list), ...forks(list)];
-  const timing = timingViolations(history, layersOf(list, placed, loose), hasGaps);
+  const timing = timingViolations(list, layersOf(list, placed, loose), hasGaps);
   // A malformed list has no order of layers, but its lost elements are still lost.
   const violations =
     structural.length > 0
@@ -117,7 +117,18 @@ function duplicates({ history, reads, appends }: List): Iterable<Violation> {
         const message =
           `${showElement(history, element)} stands at positions ${before + 1} and ${at + 1} of ` +
           `${showOp(history, op)}${once}. The append was executed twice.`;
-        found.set(element, { kind: 'duplicate', message, operations: append === undefined ? [op] : [append.op, op] });
+        const brief = about(
+          history,
+          op,
+          '{node} returned a list {for key} that contains {0} twice.',
+          history.values.value(element),
+        );
+        found.set(element, {
+          kind: 'duplicate',
+          brief,
+          message,
+          operations: append === undefined ? [op] : [append.op, op],
+        });
       }
     });
   }
@@ -136,10 +147,17 @@ function phantoms({ history, reads, appends, initial }: List): readonly Violatio
   return [...readers].map(([element, op]) => {
     const seen = `${showOp(history, op)} has ${showElement(history, element)}`;
     const failed = byElement.get(element);
+    const why = failed === undefined ? 'which was never appended' : 'although its append was reported as failed';
+    const brief = about(
+      history,
+      op,
+      `{node} returned a list {for key} with {0}, ${why}.`,
+      history.values.value(element),
+    );
     if (failed === undefined)
-      return { kind: 'phantom', message: `${seen}, which was never appended.`, operations: [op] };
+      return { kind: 'phantom', brief, message: `${seen}, which was never appended.`, operations: [op] };
     const message = `${seen}, whose only append, ${showOperation(failed)}, ${showRefusal(failed)}.`;
-    return { kind: 'aborted-append-seen', message, operations: [op], failed };
+    return { kind: 'aborted-append-seen', brief, message, operations: [op], failed };
   });
 }
 
@@ -148,7 +166,12 @@ function* forks({ history, reads, initial, longest }: List): Iterable<Violation>
   const wrongStart = reads.find(({ elements }) => firstDifference(initial, elements) >= 0);
   if (wrongStart !== undefined) {
     const message = `${showOp(history, wrongStart.op)} does not begin with what the list held at first.`;
-    yield { kind: 'fork', message, operations: [wrongStart.op] };
+    const brief = about(
+      history,
+      wrongStart.op,
+      '{node} returned a list {for key} that does not start with its initial elements.',
+    );
+    yield { kind: 'fork', brief, message, operations: [wrongStart.op] };
   }
   for (const read of reads.filter(({ elements }) => firstDifference(elements, longest) >= 0).slice(0, MAX_FORKS)) {
     const at = firstDifference(read.elements, longest);
@@ -160,7 +183,16 @@ function* forks({ history, reads, initial, longest }: List): Iterable<Violation>
     const message =
       `The list forked: at position ${at + 1} ${show(read)}, but ${show(rival)}. ` +
       'One append was written over the other, or two copies went apart.';
-    yield { kind: 'fork', message, operations: [read.op, rival.op] };
+    const [first, last] = read.op < rival.op ? [read, rival] : [rival, read];
+    const brief = about(
+      history,
+      last.op,
+      '{node} returned {0} as element {2} {of key}, but another read found {1} there.',
+      history.values.value(last.elements[at] as number),
+      history.values.value(first.elements[at] as number),
+      at + 1,
+    );
+    yield { kind: 'fork', brief, message, operations: [read.op, rival.op] };
   }
 }
 
@@ -182,7 +214,8 @@ function layersOf({ reads, appends, longest }: List, placed: readonly Append[], 
 }
 
 /** One pass over the layers with the latest invocation so far. A stale read is reported once, however much it lacks. */
-function timingViolations(history: ObjectHistory, layers: readonly Layered[][], hasGaps: boolean): Violation[] {
+function timingViolations(list: List, layers: readonly Layered[][], hasGaps: boolean): Violation[] {
+  const { history } = list;
   const began = (entry: Layered | undefined): number => (entry === undefined ? -1 : (history.inv[entry.op] as number));
   const staleReads = new Set<number>();
   const violations: Violation[] = [];
@@ -198,7 +231,7 @@ function timingViolations(history: ObjectHistory, layers: readonly Layered[][], 
         if (staleReads.has(earlier.op)) continue;
         staleReads.add(earlier.op);
       }
-      if (violations.push(outOfOrder(history, earlier, later)) === MAX_REPORTED) return violations;
+      if (violations.push(outOfOrder(list, earlier, later)) === MAX_REPORTED) return violations;
     }
     for (const entry of layer) {
       if (began(entry) > began(latest)) latest = entry;
@@ -209,11 +242,16 @@ function timingViolations(history: ObjectHistory, layers: readonly Layered[][], 
 }
 
 /** `later` follows `earlier` in the list's order, but had ended before `earlier` began. */
-function outOfOrder(history: ObjectHistory, earlier: Layered, later: Layered): Violation {
+function outOfOrder(list: List, earlier: Layered, later: Layered): Violation {
+  const { history, longest } = list;
+  // Only a read, or the lengths that they returned, show the order of two appends.
+  const witness =
+    earlier.kind === 'append' && later.kind !== 'read' ? firstRead(list, longest.indexOf(earlier.element) + 1) : [];
   const violation = (kind: string, message: string): Violation => ({
     kind,
+    brief: outOfOrderBrief(history, earlier, later),
     message,
-    operations: [earlier.op, later.op],
+    operations: [earlier.op, later.op, ...witness],
   });
   const [first, second] = [showOp(history, earlier.op), showOp(history, later.op)];
   if (later.kind === 'read') {
@@ -235,9 +273,36 @@ function outOfOrder(history: ObjectHistory, earlier: Layered, later: Layered): V
   );
 }
 
+function outOfOrderBrief(history: ObjectHistory, earlier: Layered, later: Layered): Brief {
+  if (earlier.kind === 'read') {
+    const [missing, why] =
+      later.kind === 'read'
+        ? [later.elements[earlier.elements.length] as number, 'an earlier read had seen it']
+        : [later.element, 'its append had been acknowledged'];
+    return about(
+      history,
+      earlier.op,
+      `{node} returned a list {for key} without {0}, although ${why}.`,
+      history.values.value(missing),
+    );
+  }
+  const template =
+    later.kind === 'read'
+      ? '{node} returned a list {for key} with {0} before the append of {0} began.'
+      : '{node} acknowledged {argument} {for key} before the append of {0} began, yet {0} comes first in the list.';
+  return about(history, later.op, template, history.values.value(earlier.element));
+}
+
+/** The first read of at least `length` elements, if there is one. */
+function firstRead({ reads }: List, length: number): readonly number[] {
+  const read = reads.find(({ elements }) => elements.length >= length);
+  return read === undefined ? [] : [read.op];
+}
+
 /** Returned lengths that contradict the reads, or each other. */
-function wrongLengths({ history, appends, longest }: List, placed: readonly AppendWithLength[]): readonly Violation[] {
-  const wrong: [Append, reason: string][] = [];
+function wrongLengths(list: List, placed: readonly AppendWithLength[]): readonly Violation[] {
+  const { history, appends, longest } = list;
+  const wrong: [Append, reason: string, rival?: Append][] = [];
   for (const [at, element] of longest.entries()) {
     const append = appends.get(element);
     if (append?.length !== undefined && append.length !== at + 1)
@@ -247,15 +312,27 @@ function wrongLengths({ history, appends, longest }: List, placed: readonly Appe
   for (const append of placed) {
     const { length } = append;
     if (length <= longest.length || !Number.isInteger(length)) wrong.push([append, 'reads have another one there']);
-    else if (previous?.length === length) wrong.push([append, `${showOp(history, previous.op)} answered the same`]);
+    else if (previous?.length === length)
+      wrong.push([append, `${showOp(history, previous.op)} answered the same`, previous]);
     else previous = append;
   }
-  return wrong.slice(0, MAX_REPORTED).map(([{ op, element, length }, reason]) => {
+  return wrong.slice(0, MAX_REPORTED).map(([{ op, element, length = 0 }, reason, rival]) => {
+    const position = longest.indexOf(element) + 1;
+    const occupant = longest[length - 1];
+    const [clause, value, witness]: [string, unknown, readonly number[]] =
+      rival !== undefined
+        ? ['{0} got the same position', argumentOf(history, rival.op), [rival.op]]
+        : position > 0
+          ? ['a read found it as element {0}', position, firstRead(list, position)]
+          : occupant === undefined
+            ? ['no list has such a position', null, []]
+            : ['that element is {0}', history.values.value(occupant), firstRead(list, length)];
     const answer = `${showElement(history, element)} became element ${length}`;
     return {
       kind: 'wrong-length',
+      brief: about(history, op, `{node} said that {argument} became element {result} {of key}, but ${clause}.`, value),
       message: `${showOp(history, op)} answered that ${answer}, but ${reason}.`,
-      operations: [op],
+      operations: [op, ...witness],
     };
   });
 }
@@ -276,7 +353,7 @@ function fillGaps({ history, initial, reads, appends, longest }: List): Quick {
   const tooLong = seen.some((length) => length > initial.length + appends.size);
   return !tooLong && fillSlots(history, { initial: initial.length, amounts, seen }, 1).kind === 'valid'
     ? { kind: 'valid' }
-    : invalid(TOGETHER, 'No order of the appends gives the lengths that they returned.', [...amounts.keys()]);
+    : together([...amounts.keys()]);
 }
 
 function showElement({ values }: ObjectHistory, element: number): string {

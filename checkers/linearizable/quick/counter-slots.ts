@@ -1,6 +1,6 @@
 import { showValue } from '../../shared/words.js';
-import { PENDING, type ObjectHistory, type Quick, type Violation } from '../object-history.js';
-import { againstTime, invalid, NONE, OpHeap, showOp } from './shared.js';
+import { operationOf, PENDING, type ObjectHistory, type Quick, type Violation } from '../object-history.js';
+import { about, againstTime, invalid, NONE, OpHeap, showOp } from './shared.js';
 
 /** A counter's operations as numbers. */
 export interface CounterEvents {
@@ -82,6 +82,14 @@ function layOut(history: ObjectHistory, events: CounterEvents, amount: number): 
     if (!Number.isInteger(k) || k < 0)
       return invalid(
         'wrong-total',
+        about(
+          history,
+          op,
+          '{node} returned a total of {0} {for key}, which steps of {1} from {2} cannot reach.',
+          total,
+          amount,
+          initial,
+        ),
         `${showOp(history, op)}: no number of additions of ${amount} to ${initial} makes that total.`,
         [op],
       );
@@ -97,6 +105,11 @@ function layOut(history: ObjectHistory, events: CounterEvents, amount: number): 
     if (other !== NONE)
       return invalid(
         'repeated-total',
+        about(
+          history,
+          op,
+          '{node} answered an addition {to key} with the total {result}, which another addition also got.',
+        ),
         `Two additions answered the same total: ${showOp(history, other)} and ${showOp(history, op)}.`,
         [other, op],
       );
@@ -116,7 +129,10 @@ export function goesBack(history: ObjectHistory, ended: number, begun: number): 
   const message =
     `${showOp(history, begun)} goes back: ${showOp(history, ended)} had ended before it began, ` +
     'and nothing is ever subtracted.';
-  return { kind: 'stale-read', message, operations: [ended, begun] };
+  const after = operationOf(history, begun).invoke.f === 'add' ? ' after adding {argument}' : '';
+  const template = `{node} returned a total of {result} {for key}${after}, although it had already reached {0}.`;
+  const brief = about(history, begun, template, operationOf(history, ended).completion?.value);
+  return { kind: 'stale-read', brief, message, operations: [ended, begun] };
 }
 
 /**
@@ -149,6 +165,11 @@ function possible(history: ObjectHistory, layer: Int32Array, count: number): Pic
 function noPlace(history: ObjectHistory, op: number): Quick {
   return invalid(
     'lost-add',
+    about(
+      history,
+      op,
+      '{node} acknowledged adding {argument} {to key}, but the totals leave no room for that addition.',
+    ),
     `${showOp(history, op)} is lost: the totals seen before it began and after it ended leave no place for it among ` +
       'the other additions.',
     [op],
@@ -165,6 +186,11 @@ function nothingFor(history: ObjectHistory, { seen }: CounterEvents, total: numb
       witness = op;
   return invalid(
     'over-count',
+    about(
+      history,
+      witness,
+      '{node} returned a total of {result} {for key}, which is more than the additions can explain.',
+    ),
     `${showOp(history, witness)}: too much. No addition can have made the total ${showValue(total)}: ` +
       'those that began in time are needed for others, or for later totals.',
     [witness],

@@ -2,7 +2,7 @@ import { isNumber } from '../../../src/index.js';
 import { count } from '../../shared/words.js';
 import { PENDING, type ObjectHistory, type Quick, type Violation } from '../object-history.js';
 import { fillSlots, goesBack, type CounterEvents } from './counter-slots.js';
-import { argumentId, invalidIfAny, nameOf, NONE, notApplicable, resultId, showOp } from './shared.js';
+import { about, argumentId, invalidIfAny, nameOf, NONE, notApplicable, resultId, showOp } from './shared.js';
 
 /** Of the 17 digits that tell doubles apart, those that survive some sums. */
 export const DIGITS = 15;
@@ -114,11 +114,30 @@ function boundViolation(
   if (total < low) {
     const open = low === certain ? '' : `, or ${low} with every subtraction that may have happened`;
     const message = `${showOp(history, op)}: too little. ${sum}${open}: ${low - total} is lost.`;
-    return { kind: 'lost-add', message, operations };
+    const brief = about(
+      history,
+      op,
+      '{node} returned a total of {0} {for key}, although it had to be at least {1}.',
+      total,
+      low,
+    );
+    return { kind: 'lost-add', brief, message, operations };
   }
   const open = high === certain ? ' and no other was open' : `, or ${high} with every addition that may have happened`;
   const excess = `${total - high} was never added, or was added twice`;
-  return { kind: 'over-count', message: `${showOp(history, op)}: too much. ${sum}${open}: ${excess}.`, operations };
+  const brief = about(
+    history,
+    op,
+    '{node} returned a total of {0} {for key}, although it could be at most {1}.',
+    total,
+    high,
+  );
+  return {
+    kind: 'over-count',
+    brief,
+    message: `${showOp(history, op)}: too much. ${sum}${open}: ${excess}.`,
+    operations,
+  };
 }
 
 /**

@@ -3,10 +3,10 @@ import type { Budget } from '../../shared/budget.js';
 import { decide } from '../decide.js';
 import { Kinds } from '../kinds.js';
 import type { Model } from '../model.js';
-import { TOGETHER, type ObjectHistory, type Quick } from '../object-history.js';
+import { type ObjectHistory, type Quick } from '../object-history.js';
 import { partOf } from '../part.js';
 import { States } from '../states.js';
-import { argumentId, invalid, nameOf, notApplicable, showOp } from './shared.js';
+import { argumentId, nameOf, notApplicable, together } from './shared.js';
 
 /** Reads of the whole, times elements: more are not looked at one by one. */
 const MOST_VIEWS = 100_000;
@@ -39,10 +39,7 @@ export function eachElement(history: ObjectHistory, initial: unknown, set: Model
     const context = { model, initial: initialIds.has(id) ? [element] : [], kinds, states: new States(model, kinds) };
     const decision = decide(part, context, budget, false);
     if (decision.valid === 'unknown') return notApplicable('a limit was hit');
-    const first = ofElement[0] as number;
-    if (!decision.valid) {
-      return invalid(TOGETHER, `${showOp(history, first)} and the others on this element have no order.`, operations);
-    }
+    if (!decision.valid) return together(operations);
   }
   return reads.length === 0 ? { kind: 'valid' } : notApplicable('the set is read as a whole');
 }

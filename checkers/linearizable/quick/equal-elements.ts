@@ -1,5 +1,5 @@
 import { atMost, type Budget } from '../../shared/budget.js';
-import { PENDING, TOGETHER, type ObjectHistory, type Quick } from '../object-history.js';
+import { PENDING, type ObjectHistory, type Quick } from '../object-history.js';
 import { decide } from '../decide.js';
 import { Kinds } from '../kinds.js';
 import type { Model } from '../model.js';
@@ -7,7 +7,7 @@ import { partOf } from '../part.js';
 import { States } from '../states.js';
 import { leastFirst } from './disciplines.js';
 import { ANYTHING, NOTHING, Replay, type Contents, type Discipline } from './replay.js';
-import { argumentId, invalid, LocalIds, NONE, notApplicable, resultId, showOp } from './shared.js';
+import { argumentId, LocalIds, NONE, notApplicable, resultId, together } from './shared.js';
 
 /** A container whose elements may be equal. */
 export interface Container {
@@ -83,10 +83,8 @@ function fewestValues(
 
 /** Names the removal that nothing can serve, and the earlier operations on the values that make it impossible. */
 function violationAt(history: ObjectHistory, contents: Contents, at: number, values: ReadonlySet<number>): Quick {
-  const last = (history.events[at] as number) >> 1;
   const operations = operationsOn(contents, values).filter((op) => (history.inv[op] as number) < at);
-  const message = `${showOp(history, last)} cannot take effect: no order of what it follows allows it.`;
-  return invalid(TOGETHER, message, operations);
+  return together(operations);
 }
 
 /** The operations on some values, and the removals that found nothing or are in doubt. */

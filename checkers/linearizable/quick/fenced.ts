@@ -1,6 +1,7 @@
 import { isNumber, wholeNumber } from '../../../src/index.js';
+import type { Brief } from '../../shared/brief.js';
 import { PENDING, type ObjectHistory, type Quick } from '../object-history.js';
-import { againstTime, argumentId, invalid, nameOf, NONE, notApplicable, resultId, showOp } from './shared.js';
+import { about, againstTime, argumentId, invalid, nameOf, NONE, notApplicable, resultId, showOp } from './shared.js';
 
 /** A grant whose token is known, and what releases it: operations, NONE if there is none. */
 interface Grant {
@@ -25,11 +26,17 @@ export function fencedQuick(history: ObjectHistory, initial: unknown): Quick {
   const wrong = addReleases(history, grants);
   if (wrong !== undefined) return wrong;
   const layer = new Int32Array(history.size).fill(NONE);
-  for (const [i, { acquire, release }] of grants.entries()) {
+  for (const [i, { acquire, release, token }] of grants.entries()) {
     const next = grants[i + 1];
     if (release === NONE && next !== undefined) {
       return invalid(
         'double-grant',
+        about(
+          history,
+          next.acquire,
+          '{node} granted token {result} {for key}, although token {0} was never released.',
+          token,
+        ),
         `${showOp(history, acquire)} was never released, but ${showOp(history, next.acquire)} was granted after it.`,
         [acquire, next.acquire],
       );
@@ -42,10 +49,23 @@ export function fencedQuick(history: ObjectHistory, initial: unknown): Quick {
   const [ended, begun] = pair;
   return invalid(
     'tokens-against-time',
+    againstTimeBrief(history, grants, layer, pair),
     `By their tokens ${showOp(history, begun)} comes before ${showOp(history, ended)}, ` +
       `but that had ended before it began.`,
     involved(grants, pair),
   );
+}
+
+function againstTimeBrief(
+  history: ObjectHistory,
+  grants: readonly Grant[],
+  layer: Int32Array,
+  pair: readonly [ended: number, begun: number],
+): Brief {
+  const [isGrant, beforeGrant] = pair.map((op) => (layer[op] as number) % 2 === 0);
+  const tokens = pair.map((op) => grants[(layer[op] as number) >> 1]?.token);
+  const [did, due] = [isGrant ? 'granted' : 'accepted the release of', beforeGrant ? 'requested' : 'released'];
+  return about(history, pair[0], `{node} ${did} token {0} {for key} before token {1} was ${due}.`, ...tokens);
 }
 
 /** Grants in the order of their tokens. */
@@ -58,7 +78,12 @@ function grantsOf(history: ObjectHistory, last: number | bigint): Grant[] | Quic
     const token = isNumber(result) ? wholeNumber(result) : undefined;
     if (token === undefined) return notApplicable('a grant without a token');
     if (token <= last)
-      return invalid('stale-token', `${showOp(history, op)}: the token ${last} had been granted before all.`, [op]);
+      return invalid(
+        'stale-token',
+        about(history, op, '{node} granted token {result} {for key}, although tokens had already reached {0}.', last),
+        `${showOp(history, op)}: the token ${last} had been granted before all.`,
+        [op],
+      );
     grants.push({ acquire: op, token, release: NONE, released: false });
   }
   grants.sort((a, b) => Number(a.token > b.token) - Number(a.token < b.token));
@@ -67,6 +92,7 @@ function grantsOf(history: ObjectHistory, last: number | bigint): Grant[] | Quic
   if (twice < 0 || first === undefined || second === undefined) return grants;
   return invalid(
     'duplicate-token',
+    about(history, second.acquire, '{node} granted token {result} {for key}, which another grant also got.'),
     `Two grants have one token: ${showOp(history, first.acquire)} and ${showOp(history, second.acquire)}.`,
     [first.acquire, second.acquire],
   );
@@ -86,13 +112,20 @@ function addReleases(history: ObjectHistory, grants: readonly Grant[]): Quick | 
     if ((value ?? null) === null || (grant === undefined && unknown))
       return notApplicable('a release of a token that is not known');
     if (grant === undefined) {
-      if (certain) return invalid('never-granted', `${showOp(history, op)}: that token was never granted.`, [op]);
+      if (certain)
+        return invalid(
+          'never-granted',
+          about(history, op, '{node} accepted the release of token {0} {for key}, which was never granted.', value),
+          `${showOp(history, op)}: that token was never granted.`,
+          [op],
+        );
     } else if (certain && grant.released) {
-      return invalid('double-release', `${showOp(history, grant.release)} and ${showOp(history, op)} both succeeded.`, [
-        grant.acquire,
-        grant.release,
-        op,
-      ]);
+      return invalid(
+        'double-release',
+        about(history, op, '{node} accepted a second release of token {0} {for key}.', value),
+        `${showOp(history, grant.release)} and ${showOp(history, op)} both succeeded.`,
+        [grant.acquire, grant.release, op],
+      );
     } else if (certain || grant.release === NONE) {
       grant.release = op;
       grant.released = certain;

@@ -1,6 +1,8 @@
 import { showOperation } from '../../shared/words.js';
 import { operationOf, PENDING, type ObjectHistory, type Quick } from '../object-history.js';
+import { about, argumentOf, foundNothing } from './shared.js';
 import type { ValueTable } from '../../../src/index.js';
+import type { Brief } from '../../shared/brief.js';
 
 /**
  * What a history of a container of unique elements says of each: bounds of the instants at which it came and went.
@@ -68,12 +70,34 @@ export function lifetimesOf(history: ObjectHistory, initial: unknown, words: Wor
 export function violation(
   history: ObjectHistory,
   kind: string,
+  brief: Brief,
   operations: readonly number[],
   say: (texts: readonly string[]) => string,
 ): Refusal {
   const known = [...new Set(operations)].filter((op) => op >= 0).sort((a, b) => a - b);
   const texts = operations.map((op) => (op < 0 ? '' : showOperation(operationOf(history, op))));
-  return { kind: 'invalid', violation: { kind, message: say(texts), operations: known } };
+  return { kind: 'invalid', violation: { kind, brief, message: say(texts), operations: known } };
+}
+
+/** Names an element in a brief: `{0}` and its value, unless it was there from the beginning. */
+export function nameElement(
+  history: ObjectHistory,
+  { insert }: Lifetimes,
+  element: number,
+): readonly [string, unknown] {
+  const op = insert[element] as number;
+  return op < 0 ? ['an initial element', null] : ['{0}', argumentOf(history, op)];
+}
+
+/** The brief of a removal that found nothing while the elements `there` were in the container, one after another. */
+export function notEmptyBrief(
+  history: ObjectHistory,
+  lifetimes: Lifetimes,
+  removal: number,
+  there: readonly number[],
+): Brief {
+  const [name, value] = nameElement(history, lifetimes, there[0] as number);
+  return foundNothing(history, removal, there.length, value, name);
 }
 
 export function notApplicable(reason: string): Refusal {
@@ -135,6 +159,7 @@ function readRemovals(
       return violation(
         history,
         `never-${words.inserted}`,
+        about(history, op, `{node} {did}, although it was never successfully ${words.inserted}.`),
         [op],
         ([text]) => `${text} answered an element that was never ${words.inserted}.`,
       );
@@ -144,6 +169,11 @@ function readRemovals(
       return violation(
         history,
         `${words.removed}-twice`,
+        about(
+          history,
+          op,
+          `{node} returned {result} {from key} a second time, although it was ${words.inserted} only once.`,
+        ),
         [before, op, by],
         ([one, two, come]) =>
           `${one} and ${two} both answered an element that was ${words.inserted} ` +
@@ -192,6 +222,7 @@ function boundsOf(
       return violation(
         history,
         `${words.removed}-too-early`,
+        about(history, remove, `{node} {did} before it was ${words.inserted}.`),
         [remove, insert],
         ([went, came]) => `${went} answered an element before ${came} began.`,
       );

@@ -1,9 +1,10 @@
 import { ValueTable } from '../../../src/index.js';
+import type { Brief } from '../../shared/brief.js';
 import type { Digraph } from '../../shared/digraph.js';
 import { showValue } from '../../shared/words.js';
 import { isRead, type MicroOp } from '../models/micro-ops.js';
-import { modelOp, PENDING, TOGETHER, type ObjectHistory, type Quick } from '../object-history.js';
-import { invalid, NONE, notApplicable, showOp } from './shared.js';
+import { modelOp, PENDING, type ObjectHistory, type Quick } from '../object-history.js';
+import { about, invalid, NONE, notApplicable, showOp, together } from './shared.js';
 import { timeGraph } from './transactions.js';
 
 /** An element that a transaction appends. */
@@ -82,11 +83,7 @@ class Lists {
     const cycle = graph.cycle();
     if (cycle === undefined) return { kind: 'valid' };
     const involved = cycle.flatMap((edge) => [graph.from(edge), this.#lists[graph.label(edge) - 1]?.reader ?? NONE]);
-    return invalid(
-      TOGETHER,
-      'No order of these transactions explains what they read.',
-      involved.filter((op) => op < size),
-    );
+    return together(involved.filter((op) => op < size));
   }
 
   /** Notes what a transaction appends and reads. */
@@ -138,15 +135,33 @@ class Lists {
       if (append === undefined)
         return invalid(
           'never-written',
+          about(
+            this.#history,
+            reader,
+            '{node} returned list {0} {of key} with {1}, which was never successfully appended to it.',
+            name,
+            element,
+          ),
           `${reads()} in ${showValue(name)} ${showValue(element)}, which was never appended there.`,
           [reader],
         );
       order.push(append);
     }
-    if (new Set(order).size < order.length)
-      return invalid('duplicate', `${reads()} an element of ${showValue(name)} twice that was appended once.`, [
-        reader,
-      ]);
+    const distinct = new Set<Append>();
+    const repeated = order.findIndex((append, i) => distinct.add(append).size === i);
+    if (repeated >= 0)
+      return invalid(
+        'duplicate',
+        about(
+          this.#history,
+          reader,
+          '{node} returned list {0} {of key} with {1} twice, although it was appended once.',
+          name,
+          longest[repeated],
+        ),
+        `${reads()} an element of ${showValue(name)} twice that was appended once.`,
+        [reader],
+      );
     for (const [i, { op, previous, next }] of order.entries()) {
       if (
         (previous === undefined || order[i - 1] === previous) &&
@@ -154,7 +169,18 @@ class Lists {
       )
         continue;
       const what = `what ${showOp(this.#history, op)} appended to ${showValue(name)} at once`;
-      return invalid('torn-transaction', `${reads()} ${what} in another order, or not in one piece.`, [op, reader]);
+      return invalid(
+        'torn-transaction',
+        about(
+          this.#history,
+          reader,
+          '{node} returned list {0} {of key} with {1} out of place among the appends of its transaction.',
+          name,
+          longest[i],
+        ),
+        `${reads()} ${what} in another order, or not in one piece.`,
+        [op, reader],
+      );
     }
     list.order = order;
     return undefined;
@@ -197,25 +223,45 @@ class Lists {
     const { appended, found } = dealing;
     const who = showOp(this.#history, op);
     const list = showValue(name);
+    const say = (how: string, ...values: readonly unknown[]): Brief =>
+      about(this.#history, op, `{node} returned list {0} {of key} ${how}.`, name, ...values);
     const differs = read.findIndex(
       (element, i) => element !== longest[i] && this.#elements.find(element) !== this.#elements.find(longest[i]),
     );
     if (differs >= 0)
       return invalid(
         'incompatible-order',
+        say('with {1} where another read found {2}', read[differs], longest[differs]),
         `${who} and ${showOp(this.#history, reader)} read lists in ${list} of which neither begins with the other.`,
         [op, reader],
       );
     const there = read.length - appended.length;
     if (appended.some((append, i) => append === undefined || order[there + i] !== append))
-      return invalid('internal', `${who} does not read at the end of ${list} what it has just appended.`, [op]);
+      return invalid(
+        'internal',
+        say("without the transaction's own appends at its end"),
+        `${who} does not read at the end of ${list} what it has just appended.`,
+        [op],
+      );
     if (found !== NONE && found !== there)
-      return invalid('internal', `${who} reads ${list} twice and finds different elements of others.`, [op]);
+      return invalid(
+        'internal',
+        say('twice in one transaction, and it had changed in between'),
+        `${who} reads ${list} twice and finds different elements of others.`,
+        [op],
+      );
     const last = order[there - 1];
-    if (last?.op === op) return invalid('internal', `${who} reads in ${list} what it appends only afterwards.`, [op]);
+    if (last?.op === op)
+      return invalid(
+        'internal',
+        say('with {1} before the same transaction appended it', read[there - 1]),
+        `${who} reads in ${list} what it appends only afterwards.`,
+        [op],
+      );
     if (last?.next !== undefined)
       return invalid(
         'torn-transaction',
+        say('with {1} but without the next append of that transaction', read[there - 1]),
         `${who} reads only a part of what ${showOp(this.#history, last.op)} appended to ${list} at once.`,
         [last.op, op],
       );

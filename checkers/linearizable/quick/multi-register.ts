@@ -1,11 +1,12 @@
 import { ValueTable } from '../../../src/index.js';
+import type { Brief } from '../../shared/brief.js';
 import type { Digraph } from '../../shared/digraph.js';
 import { showValue } from '../../shared/words.js';
 import { isRead, type MicroOp } from '../models/micro-ops.js';
-import { modelOp, PENDING, TOGETHER, type ObjectHistory, type Quick } from '../object-history.js';
+import { modelOp, PENDING, type ObjectHistory, type Quick } from '../object-history.js';
 import { hasOrder } from './placing.js';
 import { addBlock, orderBlocks, type Block, type Version } from './register-blocks.js';
-import { invalid, NONE, notApplicable, showOp } from './shared.js';
+import { about, invalid, NONE, notApplicable, showOp, together } from './shared.js';
 import { TIME, timeGraph } from './transactions.js';
 
 interface Register {
@@ -91,9 +92,7 @@ class Registers {
     const bounds = orderBlocks(this.#history, graph, blocks);
     const ordered = bounds !== undefined && hasOrder(graph, blocks, bounds);
     if (ordered === undefined) return notApplicable('too many orders are possible');
-    return ordered
-      ? { kind: 'valid' }
-      : invalid(TOGETHER, 'No order of these transactions explains what they read.', [...transactions.keys()]);
+    return ordered ? { kind: 'valid' } : together([...transactions.keys()]);
   }
 
   #registerOf(name: unknown): Register {
@@ -160,17 +159,39 @@ class Registers {
     if (left !== NONE)
       return left === value
         ? undefined
-        : invalid('internal', `${reads()}, but had just written ${showValue(this.#values.value(left))}.`, [op]);
+        : invalid(
+            'internal',
+            this.#brief(op, name, ', although the same transaction had just written {2}', value, left),
+            `${reads()}, but had just written ${showValue(this.#values.value(left))}.`,
+            [op],
+          );
     if (found !== NONE && found !== value)
-      return invalid('internal', `${reads()}, but had just read ${showValue(this.#values.value(found))}.`, [op]);
+      return invalid(
+        'internal',
+        this.#brief(op, name, ', although the same transaction had just read {2}', value, found),
+        `${reads()}, but had just read ${showValue(this.#values.value(found))}.`,
+        [op],
+      );
     if (value === this.#first(name)) return undefined;
     const writer = writers.get(value)?.find((other) => other !== op);
     if (writer === undefined && writers.has(value))
-      return invalid('internal', `${reads()}, which it writes only afterwards.`, [op]);
-    if (writer === undefined) return invalid('never-written', `${reads()}, which was never written there.`, [op]);
+      return invalid(
+        'internal',
+        this.#brief(op, name, ' before the same transaction wrote it', value),
+        `${reads()}, which it writes only afterwards.`,
+        [op],
+      );
+    if (writer === undefined)
+      return invalid(
+        'never-written',
+        this.#brief(op, name, ', although it was never successfully written there', value),
+        `${reads()}, which was never written there.`,
+        [op],
+      );
     if ((this.#history.inv[writer] as number) < (this.#history.ret[op] as number)) return undefined;
     return invalid(
       'future-read',
+      this.#brief(op, name, ' before the transaction that wrote it began', value),
       `${reads()}, but had ended before ${showOp(this.#history, writer)} began, the first that writes it.`,
       [writer, op],
     );
@@ -189,11 +210,22 @@ class Registers {
     return true;
   }
 
+  /** The brief of a wrong read of a register. `ids`: the value that was read, then any other that `why` names. */
+  #brief(op: number, name: unknown, why: string, ...ids: readonly number[]): Brief {
+    const values = ids.map((id) => this.#values.value(id));
+    return about(this.#history, op, `{node} returned {1} for register {0} {of key}${why}.`, name, ...values);
+  }
+
   #torn(op: number, { name, writers }: Register, found: number): Quick {
     const writer = writers.get(found)?.[0] ?? NONE;
     const reads = `${showOp(this.#history, op)} reads ${showValue(this.#values.value(found))} from ${showValue(name)}`;
     const message = `${reads}, which ${showOp(this.#history, writer)} overwrote at once.`;
-    return invalid('torn-transaction', message, [writer, op]);
+    return invalid(
+      'torn-transaction',
+      this.#brief(op, name, ', a value that its writer overwrote in the same transaction', found),
+      message,
+      [writer, op],
+    );
   }
 }
 

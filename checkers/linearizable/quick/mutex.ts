@@ -1,5 +1,5 @@
 import { PENDING, type ObjectHistory, type Quick } from '../object-history.js';
-import { invalid, nameOf, NONE, OpHeap, showOp } from './shared.js';
+import { about, invalid, nameOf, NONE, OpHeap, showOp } from './shared.js';
 
 /**
  * A lock without owners, exactly, for any history, in O(n log n). Nothing takes effect before a completion forces it.
@@ -63,12 +63,14 @@ function refused(history: ObjectHistory, op: number, acquires: boolean, last: nu
   return acquires
     ? invalid(
         'double-grant',
+        about(history, op, '{node} granted the lock {on key} while it was already held.'),
         `The lock was granted while it was held: ${showOp(history, op)}; ` +
           `${before}, and all releases that began by then${sometimes} are needed by earlier grants.`,
         [last, op],
       )
     : invalid(
         'release-of-free',
+        about(history, op, '{node} accepted a release of the lock {on key} while nobody held it.'),
         `The lock was released while it was free: ${showOp(history, op)}; ` +
           `${before}, and all grants that began by then${sometimes} are followed by other releases.`,
         [last, op],

@@ -1,6 +1,15 @@
 import { count, listOf } from '../../shared/words.js';
 import type { ObjectHistory, Quick } from '../object-history.js';
-import { operationsOf, notApplicable, violation, type Lifetimes, type Refusal, type Words } from './lifetimes.js';
+import {
+  nameElement,
+  operationsOf,
+  notApplicable,
+  violation,
+  type Lifetimes,
+  type Refusal,
+  type Words,
+} from './lifetimes.js';
+import { about } from './shared.js';
 
 /** What a container says of the elements that nothing answered. */
 export interface Container {
@@ -123,7 +132,18 @@ function tooMany(
   const lost = operationsOf(without, elements);
   const seen = [...new Set(before)].flatMap((by) => (by >= 0 ? operationsOf(without, [by]) : [-2 - by]));
   const operations = [...lost, ...seen, ...removals];
-  return violation(history, 'lost-element', operations, (texts) => {
+  const [name, value] = nameElement(history, lifetimes, elements.at(-1) as number);
+  const gone = elements.length === 1 ? `${name} was gone` : `{1} elements, including ${name}, were gone`;
+  const takers = removals.length === 0 ? 'it had not been' : 'at most {2} were';
+  const brief = about(
+    history,
+    seen.at(-1) as number,
+    `{node} answered as if ${gone} {from key}, but ${takers} ${removed}.`,
+    value,
+    elements.length,
+    removals.length,
+  );
+  return violation(history, 'lost-element', brief, operations, (texts) => {
     const parts = [
       texts.slice(0, lost.length),
       texts.slice(lost.length, lost.length + seen.length),

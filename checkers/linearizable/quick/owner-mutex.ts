@@ -1,7 +1,7 @@
 import { NS_PER_S, OUTCOME, type Op, type Operation } from '../../../src/index.js';
 import { showValue } from '../../shared/words.js';
 import { operationOf, PENDING, type ObjectHistory, type Quick } from '../object-history.js';
-import { argumentId, invalid, nameOf, NONE, notApplicable } from './shared.js';
+import { about, argumentId, invalid, nameOf, NONE, notApplicable } from './shared.js';
 
 /**
  * Finds the first time that a lock with owners was held twice at once, in O(n), and says so in the words of locks.
@@ -71,11 +71,18 @@ function heldTwice(history: ObjectHistory, holder: number, other: number, end: n
     released === undefined
       ? `never released it${refusal(history, holder)}`
       : `did not begin to release it before ${at(released.invoke)}`;
+  const did =
+    second.invoke.f === 'acquire' ? 'granted the lock {on key} to' : 'accepted a release of the lock {on key} by';
   const head =
     first.invoke.process === second.invoke.process
       ? `${history.key ?? 'The lock'} was granted twice with no release between`
       : `Two clients held ${history.key ?? 'the lock'} at once`;
-  return invalid('double-grant', `${head}: ${gotIt(first)} and ${until}; ${gotIt(second)}.`, [holder, other]);
+  return invalid(
+    'double-grant',
+    about(history, other, `{node} ${did} {argument} while {0} held it.`, first.invoke.value),
+    `${head}: ${gotIt(first)} and ${until}; ${gotIt(second)}.`,
+    [holder, other],
+  );
 }
 
 /**

@@ -5,6 +5,8 @@ import { Covering, coverOf } from './covering.js';
 import {
   lifetimesOf,
   notApplicable,
+  nameElement,
+  notEmptyBrief,
   operationsOf,
   violation,
   type Lifetimes,
@@ -12,6 +14,7 @@ import {
   type Words,
 } from './lifetimes.js';
 import { deadlines, decide, NOTHING } from './open-removals.js';
+import { about } from './shared.js';
 
 const WORDS: Words = { insert: 'insert', inserted: 'inserted', remove: 'extract-min', removed: 'extracted' };
 
@@ -164,10 +167,16 @@ function smaller(
 function notLeast(history: ObjectHistory, lifetimes: Lifetimes, element: number, there: readonly number[]): Refusal {
   const [insert, remove] = [lifetimes.insert[element] as number, lifetimes.remove[element] as number];
   const lost = there.some((other) => (lifetimes.remove[other] as number) < 0);
+  const [name, value] = nameElement(history, lifetimes, there[0] as number);
+  const smaller =
+    there.length === 1
+      ? `${name} was smaller and still there`
+      : `${name} or another smaller element was there all along`;
   const operations = [remove, ...operationsOf(lifetimes, there), insert];
   return violation(
     history,
     lost ? 'lost-element' : 'not-least',
+    about(history, remove, `{node} {did}, although ${smaller}.`, value),
     operations,
     ([text, ...texts]) =>
       `${text} did not give the least element, at any time of it: ${listOf(texts.filter((other) => other !== ''))}.`,
@@ -178,6 +187,7 @@ function notEmpty(history: ObjectHistory, lifetimes: Lifetimes, extraction: numb
   return violation(
     history,
     'not-empty',
+    notEmptyBrief(history, lifetimes, extraction, there),
     [extraction, ...operationsOf(lifetimes, there)],
     ([text, ...texts]) => `${text} found nothing, but at no time of it was nothing there: ${listOf(texts)}.`,
   );

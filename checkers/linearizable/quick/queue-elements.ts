@@ -1,6 +1,6 @@
 import { showValue } from '../../shared/words.js';
 import { PENDING, type ObjectHistory, type Quick } from '../object-history.js';
-import { argumentId, invalid, LocalIds, nameOf, NONE, notApplicable, resultId, showOp } from './shared.js';
+import { about, argumentId, invalid, LocalIds, nameOf, NONE, notApplicable, resultId, showOp } from './shared.js';
 
 /**
  * The elements of a queue or bag that matter, each enqueued once, with the times between which each went in and came
@@ -56,20 +56,28 @@ export function elementsOf(history: ObjectHistory): Elements | Quick {
     const id = ids.find(value);
     const name = showValue(values.value(value));
     if (id === NONE)
-      return invalid('never-added', `${showOp(history, op)} gives ${name}, which was never enqueued.`, [op]);
+      return invalid(
+        'never-added',
+        about(history, op, '{node} {did}, although it was never successfully enqueued.'),
+        `${showOp(history, op)} gives ${name}, which was never enqueued.`,
+        [op],
+      );
     const [enqueue, other] = [put[id] as number, taken[id] as number];
     if (other !== NONE)
       return invalid(
         'duplicate-delivery',
+        about(history, op, '{node} returned {result} {from key} a second time, although it was enqueued only once.'),
         `${name} was enqueued once (${showOp(history, enqueue)}) and came out twice: ` +
           `${showOp(history, other)} and ${showOp(history, op)}.`,
         [enqueue, other, op],
       );
     if ((ret[op] as number) < (inv[enqueue] as number))
-      return invalid('too-early', `${showOp(history, op)} had ended before ${showOp(history, enqueue)} began.`, [
-        enqueue,
-        op,
-      ]);
+      return invalid(
+        'too-early',
+        about(history, op, '{node} {did} before it was enqueued.'),
+        `${showOp(history, op)} had ended before ${showOp(history, enqueue)} began.`,
+        [enqueue, op],
+      );
     taken[id] = op;
   }
   return { ...bounds(history, put, taken), empties, unknown };

@@ -1,7 +1,7 @@
 import { showValue } from '../../shared/words.js';
 import { PENDING, type ObjectHistory, type Quick } from '../object-history.js';
 import type { Elements } from './queue-elements.js';
-import { argumentId, invalid, NONE, showOp } from './shared.js';
+import { about, argumentId, argumentOf, invalid, NONE, showOp } from './shared.js';
 
 const BEGINS = 0;
 const ENDS = 1;
@@ -39,6 +39,12 @@ export function outOfOrder(history: ObjectHistory, elements: Elements): Quick | 
     const proof = inTo[a] === history.ret[putA] ? 'ended' : 'must have taken effect';
     return invalid(
       'out-of-order',
+      about(
+        history,
+        takenB,
+        '{node} {did}, although {0} was enqueued first and was still waiting.',
+        argumentOf(history, putA),
+      ),
       `${nameOf(history, putA)} went in before ${nameOf(history, putB)} (${showOp(history, putA)} ${proof} before ` +
         `${showOp(history, putB)} began), but came out after it: ` +
         `${showOp(history, takenB)} had ended before ${showOp(history, takenA)} began.`,
@@ -80,12 +86,19 @@ export function tooManyGone(history: ObjectHistory, elements: Elements): Quick |
   const { element, by } = lost;
   const [put, later, taken] = [enqueue[element], enqueue[by], dequeue[by]] as [number, number, number];
   const others = sorted.slice(0, missing);
+  const skipped = missing === 0 ? '{0}' : '{0} or another element';
   const spare =
     missing === 0
       ? 'no dequeue can have taken it'
       : 'the dequeues of unknown result that can have taken it are needed for others';
   return invalid(
     'lost-element',
+    about(
+      history,
+      taken,
+      `{node} {did} and skipped ${skipped}, which was enqueued first and is lost.`,
+      argumentOf(history, put),
+    ),
     `${nameOf(history, put)} is lost: ${showOp(history, put)} had ended before ${showOp(history, later)} began, ` +
       `which came out by ${showOp(history, taken)}; ${spare}.`,
     [

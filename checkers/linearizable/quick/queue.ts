@@ -1,7 +1,7 @@
 import { type ObjectHistory, type Quick, PENDING } from '../object-history.js';
 import { elementsOf, type Elements } from './queue-elements.js';
 import { outOfOrder, tooManyGone } from './queue-order.js';
-import { notApplicable, startsFilled, argumentId, invalid, NONE, showOp } from './shared.js';
+import { argumentId, argumentOf, foundNothing, invalid, NONE, notApplicable, showOp, startsFilled } from './shared.js';
 import { listOf, showValue } from '../../shared/words.js';
 
 /**
@@ -133,6 +133,7 @@ function explain(history: ObjectHistory, elements: Elements, empty: number): Qui
   const operations = named.flatMap((element) => [enqueue[element] as number, dequeue[element] as number]);
   return invalid(
     'false-empty',
+    foundNothing(history, empty, named.length, argumentOf(history, operations[0] as number)),
     `${showOp(history, empty)} found nothing, but at every moment of it something was in: ${names}${takers}.`,
     [...operations, ...unknown.slice(0, Math.max(0, stays - 1)), empty],
   );

@@ -1,6 +1,7 @@
+import { noOrder, type Brief } from '../../shared/brief.js';
 import { showValue } from '../../shared/words.js';
-import { PENDING, type ObjectHistory, type Quick } from '../object-history.js';
-import { argumentId, invalid, LocalIds, nameOf, NONE, notApplicable, resultId, showOp } from './shared.js';
+import { operationOf, PENDING, type ObjectHistory, type Quick } from '../object-history.js';
+import { about, argumentId, invalid, LocalIds, nameOf, NONE, notApplicable, resultId, showOp } from './shared.js';
 
 /** What is known of one element; operations or NONE. */
 interface Member {
@@ -145,7 +146,27 @@ function explain(history: ObjectHistory, member: Member): Quick {
     kind === 'never-added'
       ? 'it was never added'
       : 'there is no order of its addition, its removal and the questions for it that real time allows';
-  return invalid(kind, `Element ${name}: ${why}: ${words}.`, operations);
+  return invalid(kind, briefOf(history, member, operations), `Element ${name}: ${why}: ${words}.`, operations);
+}
+
+function briefOf(history: ObjectHistory, member: Member, operations: readonly number[]): Brief {
+  const { add, remove, firstFound, lastFound } = member;
+  const precedes = (a: number, b: number): boolean => (history.ret[a] ?? PENDING) < (history.inv[b] ?? -1);
+  const found = (op: number, why: string): Brief => about(history, op, `{node} found {argument} {in key}${why}.`);
+  if (add === NONE)
+    return found(firstFound === NONE ? remove : firstFound, ', although it was never successfully added');
+  if (answer(history, add) === false) return found(add, ' already present, although nothing else had added it');
+  if (precedes(firstFound, add)) return found(firstFound, ' before it was added');
+  if (precedes(add, remove) && precedes(remove, lastFound)) return found(lastFound, ', although it had been removed');
+  const missed = operations.find(
+    (op) =>
+      answer(history, op) === false &&
+      (precedes(add, op) || precedes(firstFound, op)) &&
+      (remove === NONE || remove === op || precedes(op, remove)),
+  );
+  return missed === undefined
+    ? noOrder(operations.map((op) => operationOf(history, op)))
+    : about(history, missed, '{node} did not find {argument} {in key}, although it had been added and not removed.');
 }
 
 /**

@@ -1,6 +1,18 @@
+import type { Brief } from '../../shared/brief.js';
 import { showValue } from '../../shared/words.js';
 import { PENDING, type ObjectHistory, type Quick } from '../object-history.js';
-import { againstTime, argumentId, invalid, LocalIds, nameOf, NONE, resultId, showOp } from './shared.js';
+import {
+  about,
+  againstTime,
+  argumentId,
+  argumentOf,
+  invalid,
+  LocalIds,
+  nameOf,
+  NONE,
+  resultId,
+  showOp,
+} from './shared.js';
 
 /** A read of the whole set; elements as local numbers. */
 interface WholeRead {
@@ -63,6 +75,11 @@ function additionsOf(history: ObjectHistory): Additions | Quick {
     } else if (news.has(id)) {
       return invalid(
         'wrong-answer',
+        about(
+          history,
+          op,
+          '{node} said that {argument} was new {in key}, but another addition of it got the same answer.',
+        ),
         `${showOp(history, first)} and ${showOp(history, op)} both found that the element was new, ` +
           'and nothing is ever removed.',
         [first, op],
@@ -78,14 +95,24 @@ function additionsOf(history: ObjectHistory): Additions | Quick {
     if (first === op) continue;
     again[op] = 1;
     const refused = `${showOp(history, op)}: the element was there already, it says,`;
-    if (first === NONE) return invalid('wrong-answer', `${refused} but no other operation added it.`, [op]);
+    if (first === NONE)
+      return invalid(
+        'wrong-answer',
+        about(history, op, '{node} found {argument} {in key} already present, although nothing else had added it.'),
+        `${refused} but no other operation added it.`,
+        [op],
+      );
     if ((history.ret[op] as number) > (history.inv[first] as number)) continue;
     const why =
       resultId(history, op) === no
         ? `${refused} but had ended before the first that can have added it began: ${showOp(history, first)}.`
         : `${showOp(history, first)} found that the element was new, ` +
           `but ${showOp(history, op)} had ended before it began.`;
-    return invalid('wrong-answer', why, [op, first]);
+    const brief =
+      resultId(history, op) === no
+        ? about(history, op, '{node} found {argument} {in key} already present before it was added.')
+        : about(history, first, '{node} said that {argument} was new {in key}, although it had already been added.');
+    return invalid('wrong-answer', brief, why, [op, first]);
   }
   return { ids, ops, again };
 }
@@ -99,8 +126,13 @@ function readOf(history: ObjectHistory, op: number, ids: LocalIds): WholeRead | 
     elements[i] = ids.find(whole === undefined ? (i === 0 ? first : second) : values.find(whole[i]));
   const stranger = elements.indexOf(NONE);
   if (stranger < 0) return { op, elements };
-  const name = showValue(whole === undefined ? values.value(stranger === 0 ? first : second) : whole[stranger]);
-  return invalid('never-added', `${showOp(history, op)} has ${name}, which was never added.`, [op]);
+  const value = whole === undefined ? values.value(stranger === 0 ? first : second) : whole[stranger];
+  return invalid(
+    'never-added',
+    about(history, op, '{node} returned a set {for key} with {0}, which was never successfully added.', value),
+    `${showOp(history, op)} has ${showValue(value)}, which was never added.`,
+    [op],
+  );
 }
 
 /** Gives every operation its layer, and sees to it that reads are a chain of sets. */
@@ -116,7 +148,17 @@ function inLayers(history: ObjectHistory, additions: Additions, reads: readonly 
     if (elements.length > (smaller?.elements.length ?? 0)) top += 2;
     for (const element of elements) {
       if (lastIn[element] === at)
-        return invalid('duplicate-element', `${showOp(history, op)} has an element twice.`, [op]);
+        return invalid(
+          'duplicate-element',
+          about(
+            history,
+            op,
+            '{node} returned a set {for key} that contains {0} twice.',
+            argumentOf(history, ops[element] as number),
+          ),
+          `${showOp(history, op)} has an element twice.`,
+          [op],
+        );
       if (lastIn[element] !== NONE) common++;
       else layer[ops[element] as number] = top;
       lastIn[element] = at;
@@ -141,6 +183,13 @@ function noChain(history: ObjectHistory, ops: readonly number[], a: WholeRead, b
   const [addA, addB] = [ops[onlyA] ?? NONE, ops[onlyB] ?? NONE];
   return invalid(
     'incomparable-reads',
+    about(
+      history,
+      b.op,
+      '{node} returned a set {for key} with {0} but not {1}, and another read found the opposite.',
+      argumentOf(history, addB),
+      argumentOf(history, addA),
+    ),
     `${showOp(history, a.op)} has ${element(history, addA)} and not ${element(history, addB)}; ` +
       `${showOp(history, b.op)} has ${element(history, addB)} and not ${element(history, addA)}. ` +
       'One of them was added first.',
@@ -160,10 +209,17 @@ function explain(
   const [x, y] = [showOp(history, ended), showOp(history, begun)];
   if (history.f[begun] === add) {
     if (history.f[ended] !== add)
-      return invalid('future-read', `${x} has ${element(history, begun)}, but had ended before ${y} began.`, [
-        begun,
-        ended,
-      ]);
+      return invalid(
+        'future-read',
+        about(
+          history,
+          ended,
+          '{node} returned a set {for key} with {0} before {0} was added.',
+          argumentOf(history, begun),
+        ),
+        `${x} has ${element(history, begun)}, but had ended before ${y} began.`,
+        [begun, ended],
+      );
     const witness = history.f.findIndex(
       (f, op) =>
         f !== add &&
@@ -172,6 +228,13 @@ function explain(
     );
     return invalid(
       'reordered',
+      about(
+        history,
+        witness,
+        '{node} returned a set {for key} with {0} but not {1}, although {1} was added first.',
+        argumentOf(history, begun),
+        argumentOf(history, ended),
+      ),
       `${x} had ended before ${y} began, but ${showOp(history, witness)} has ${element(history, begun)} and not ` +
         `${element(history, ended)}.`,
       [ended, begun, witness],
@@ -182,14 +245,26 @@ function explain(
     const nor = lost ? '; nor does any other' : '';
     return invalid(
       lost ? 'lost-element' : 'stale-read',
+      lacks(history, begun, ended, 'its addition had been acknowledged'),
       `${y} lacks ${element(history, ended)}, though ${x} had ended before it began${nor}.`,
       [ended, begun],
     );
   }
+  const missing = layer.indexOf((layer[ended] as number) - 1);
   return invalid(
     'stale-read',
+    lacks(history, begun, missing, 'an earlier read had seen it'),
     `${y} shows less than ${x}, which had ended before it began, and nothing is ever removed.`,
     [ended, begun],
+  );
+}
+
+function lacks(history: ObjectHistory, read: number, add: number, why: string): Brief {
+  return about(
+    history,
+    read,
+    `{node} returned a set {for key} without {0}, although ${why}.`,
+    argumentOf(history, add),
   );
 }
 

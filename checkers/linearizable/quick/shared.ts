@@ -1,5 +1,6 @@
+import { brief, type Brief } from '../../shared/brief.js';
 import { showOperation } from '../../shared/words.js';
-import { operationOf, type ObjectHistory, type Quick, type Violation } from '../object-history.js';
+import { operationOf, TOGETHER, type ObjectHistory, type Quick, type Violation } from '../object-history.js';
 
 /** No operation, or no value. */
 export const NONE = -1;
@@ -28,11 +29,37 @@ export function showOp(history: ObjectHistory, op: number): string {
   return showOperation(operationOf(history, op));
 }
 
+/** The `brief` of a finding about an operation. */
+export function about(history: ObjectHistory, op: number, template: string, ...values: readonly unknown[]): Brief {
+  return brief(operationOf(history, op), template, ...values);
+}
+
+/** The brief of a removal that found nothing, although one of `count` elements was there at every moment of it. */
+export function foundNothing(
+  history: ObjectHistory,
+  removal: number,
+  count: number,
+  first: unknown,
+  name = '{0}',
+): Brief {
+  const there = count === 1 ? 'was still there' : 'or another element was there all along';
+  return about(history, removal, `{node} found nothing {in key}, although ${name} ${there}.`, first);
+}
+
+export function argumentOf(history: ObjectHistory, op: number): unknown {
+  return operationOf(history, op).invoke.value;
+}
+
+/** A verdict of invalid with no more to say than that these operations cannot all be right. */
+export function together(operations: readonly number[]): Quick {
+  return { kind: 'invalid', violation: { kind: TOGETHER, operations: operations.filter((op) => op >= 0) } };
+}
+
 /** A verdict of invalid. Operations that are NONE are left out. */
-export function invalid(kind: string, message: string, operations: readonly number[]): Quick {
+export function invalid(kind: string, brief: Brief, message: string, operations: readonly number[]): Quick {
   return {
     kind: 'invalid',
-    violation: { kind, message, operations: [...new Set(operations)].filter((op) => op >= 0) },
+    violation: { kind, brief, message, operations: [...new Set(operations)].filter((op) => op >= 0) },
   };
 }
 

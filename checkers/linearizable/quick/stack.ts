@@ -1,9 +1,19 @@
+import { noOrder } from '../../shared/brief.js';
 import { listOf } from '../../shared/words.js';
-import type { ObjectHistory, Quick } from '../object-history.js';
+import { operationOf, type ObjectHistory, type Quick } from '../object-history.js';
 import { Covering, coverOf } from './covering.js';
-import { lifetimesOf, operationsOf, violation, type Lifetimes, type Refusal, type Words } from './lifetimes.js';
+import {
+  lifetimesOf,
+  notEmptyBrief,
+  operationsOf,
+  violation,
+  type Lifetimes,
+  type Refusal,
+  type Words,
+} from './lifetimes.js';
 import { impossibleNesting, type Bounds } from './nesting.js';
 import { deadlines, decide, NOTHING } from './open-removals.js';
+import { about, argumentOf } from './shared.js';
 
 const WORDS: Words = { insert: 'push', inserted: 'pushed', remove: 'pop', removed: 'popped' };
 
@@ -71,6 +81,7 @@ function notEmpty(history: ObjectHistory, lifetimes: Lifetimes, pop: number, the
   return violation(
     history,
     'not-empty',
+    notEmptyBrief(history, lifetimes, pop, there),
     [pop, ...others],
     ([text, ...texts]) => `${text} found the stack empty, but at no time of it can it have been: ${listOf(texts)}.`,
   );
@@ -80,10 +91,12 @@ function outOfOrder(history: ObjectHistory, lifetimes: Lifetimes, elements: read
   const lost = elements.some((element) => (lifetimes.remove[element] as number) < 0);
   const pair = fromBelow(lifetimes, elements);
   if (pair !== undefined) {
+    const over = argumentOf(history, pair[2] as number);
     const after = lost ? 'nothing ever popped it' : 'it was popped only later';
     return violation(
       history,
       lost ? 'lost-element' : 'out-of-order',
+      about(history, pair[1] as number, '{node} {did}, although {0} was still on top of it.', over),
       pair,
       ([pushUnder = '', popUnder = '', pushOver = '', popOver = '']) =>
         `${popUnder} took an element from below another: ${pushOver} came after ${pushUnder} and had ended before ` +
@@ -94,11 +107,13 @@ function outOfOrder(history: ObjectHistory, lifetimes: Lifetimes, elements: read
     elements.length === 2
       ? 'were in the stack at the same time, and neither can have been below the other'
       : 'were in the stack without a moment at which it was empty, and none can have been at its bottom all the time';
+  const operations = operationsOf(lifetimes, elements);
   const kind = lost ? 'lost-element' : 'out-of-order';
   return violation(
     history,
     kind,
-    operationsOf(lifetimes, elements),
+    noOrder(operations.map((op) => operationOf(history, op))),
+    operations,
     (texts) => `${elements.length} elements ${why}${lost ? '; one of them was never popped' : ''}: ${listOf(texts)}.`,
   );
 }
