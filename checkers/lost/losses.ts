@@ -3,9 +3,6 @@ import { brief, type Brief } from '../shared/brief.js';
 import { count, eventsOf, listOf, showValue } from '../shared/words.js';
 import type { LostElement } from './index.js';
 
-/** So many lost additions are pointed at. */
-const SHOWN = 6;
-
 /** Acknowledged elements that were lost in one go: by one node, under the same fault. */
 export interface Loss {
   readonly elements: readonly [LostElement, ...LostElement[]];
@@ -15,7 +12,7 @@ export interface Loss {
   readonly fault: RecordedFault | undefined;
   /** Who led next, as far as the monitor saw, and since when (nanoseconds). */
   readonly successor: { readonly node: string; readonly time: number } | undefined;
-  /** Indices of the events to look at. */
+  /** The events of the first lost addition and of a final read that lacks it. */
   readonly ops: readonly number[];
 }
 
@@ -53,7 +50,7 @@ export function lossesOf(
       return {
         ...group,
         successor,
-        ops: eventsOf([...group.elements.slice(0, SHOWN).map(({ add }) => add), (group.elements.at(-1) ?? first).read]),
+        ops: eventsOf([first.add, first.read]),
       };
     });
 }
