@@ -156,7 +156,7 @@ describe('minimal', () => {
 });
 
 describe('what is told of a register', () => {
-  it('is the first violation: it names the event by which it could be known', () => {
+  it('is the first violation, unless a later one has a shorter proof', () => {
     let invalid = 0;
     fc.assert(
       fc.property(historyOf(registerMachine('unique'), { maxOps: 12, processes: 3, edited: true }), (ops) => {
@@ -164,8 +164,15 @@ describe('what is told of a register', () => {
         const first = firstInvalid(ops, 'cas-register');
         if (anomaly === undefined) expect(first).toBe(-1);
         // A value that is read before anybody writes it is told with its writer, who comes later, even if he fails.
-        else if (!['future-read', 'aborted-write-seen', 'phantom-value'].includes(anomaly.kind))
-          expect(anomaly.ops).toContain(first);
+        else if (
+          !['future-read', 'aborted-write-seen', 'phantom-value'].includes(anomaly.kind) &&
+          !anomaly.ops.includes(first)
+        ) {
+          const [earliest] = checkOperations(operationsOf(ops.slice(0, first + 1)), 'cas-register', LIMITS).anomalies;
+          const size = (events: readonly number[] = []): number =>
+            events.filter((at) => ops[at]?.type === 'invoke').length;
+          expect(size(anomaly.ops)).toBeLessThan(size(earliest?.ops));
+        }
         invalid += anomaly === undefined ? 0 : 1;
       }),
       { numRuns: 300 },
@@ -189,7 +196,7 @@ describe('what is told of a register', () => {
       '3 ok null',
     ).map((op) => ({ ...op, node: `n${op.process}` }));
     const { anomalies } = checkOperations(operationsOf(ops), 'register', LIMITS);
-    expect(anomalies[0]?.ops.at(-1)).toBe(5);
+    expect(anomalies[0]?.ops).toEqual([0, 1, 10, 11]);
     expect(anomalies[0]?.message).toContain(' 3 reads were stale: 2 at n3, 1 at n5.');
   });
 });

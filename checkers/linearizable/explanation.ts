@@ -1,5 +1,5 @@
 import { tableOf, type Key, type Operation } from '../../src/index.js';
-import { noOrder } from '../shared/brief.js';
+import { lastToSucceed, noOrder } from '../shared/brief.js';
 import type { Budget } from '../shared/budget.js';
 import { showCall, count, eventsOf, listOf, showOperation } from '../shared/words.js';
 import { orderOfSome, type Core } from './core.js';
@@ -112,8 +112,13 @@ export function explainedByOperations(
   ending?: Ending,
 ): Explained {
   const shown = new Shown(object, core);
+  const isRegister = context.model.register !== undefined;
   const before =
-    ending === undefined ? {} : endOf(ending, shown, context.model.register !== undefined || core.length === 1);
+    ending !== undefined
+      ? endOf(ending, shown, isRegister || core.length === 1)
+      : isRegister
+        ? blockedIn(object, core, shown)
+        : {};
   const operations = shown.list;
   const without =
     core.length > MOST_WITHOUT
@@ -148,6 +153,14 @@ export function explainedByOperations(
     ...before,
     without,
   };
+}
+
+/** Where a register's proof ends, if the order of the whole key ends elsewhere or was not searched. */
+function blockedIn(object: ObjectHistory, core: readonly Operation[], shown: Shown): Pick<Explained, 'blocked'> {
+  const blocked = lastToSucceed(core).invoke.index;
+  const end = object.ret.find((_, op) => shown.id(op) === blocked) ?? 0;
+  shown.around(Math.min(end + 1, object.positions));
+  return { blocked };
 }
 
 /**

@@ -5,8 +5,9 @@ import { count, eventsOf, grouped } from '../shared/words.js';
 import { coreAmong, coreBefore, type Core } from './core.js';
 import { decide, type Context, type Decision } from './decide.js';
 import { explainCore, explainedByCore, explainedByOperations, type Ending, type Explained } from './explanation.js';
-import { explainUnique } from './explain-unique.js';
+import { explainUnique, type Explanation } from './explain-unique.js';
 import { firstInvalidPrefix, prefixOf, withoutUnseen } from './part.js';
+import { shortProof } from './short-proof.js';
 import { staleReads, staleWords } from './stale-reads.js';
 import { Kinds } from './kinds.js';
 import type { AnyModel } from './models/index.js';
@@ -29,8 +30,8 @@ export interface CheckOptions {
    */
   readonly explain?: boolean;
   /**
-   * By default a key has one anomaly, its earliest, with `explained` to draw it, which takes further searches. False:
-   * every anomaly found is listed, and none is drawn.
+   * By default a key has one anomaly, the one with the fewest operations, with `explained` to draw it, which takes
+   * further searches. False: every anomaly found is listed, and none is drawn.
    */
   readonly draw?: boolean;
   /** How the `ok` values of additions and appends are taken; default: found out from the operations. */
@@ -85,6 +86,8 @@ export class Judge {
   readonly #draws: boolean;
   readonly #searchesOnly: boolean;
   #shrunk = 0;
+  /** The simplest proof so far, and how many proofs have been the simplest. */
+  #simplest = { size: Infinity, last: Infinity, count: 0 };
 
   constructor(table: OpTable, model: AnyModel, options: CheckOptions, budget: Budget) {
     const { initial, algorithm, explain = true, draw = true } = options;
@@ -106,8 +109,7 @@ export class Judge {
       const base = { ...keyed(object.key), algorithm: 'unique' as const, operations };
       if (result.kind === 'valid' || !this.#explains) return { finding: { ...base, valid: result.kind === 'valid' } };
       const roles = this.#model.register ?? {};
-      const { fault, history } = firstFault(object, result.fault, this.#unique);
-      const explanation = explainUnique(fault, this.#unique, history, roles);
+      const explanation = simplestFinding(object, this.#unique, roles);
       const all = staleWords(staleReads(object, roles, this.#model.init(this.#context.initial)), object.key);
       const anomaly =
         all === undefined
@@ -145,7 +147,7 @@ export class Judge {
 
   #violatedBy(object: ObjectHistory, base: BaseFinding, violations: readonly Violation[]): Judged {
     const sorted = inOrder(violations.map((found) => ({ ...found, ops: eventsOf(operationsOf(object, found)) })));
-    const reported = this.#draws ? sorted.slice(0, 1) : sorted;
+    const reported = this.#draws ? [sorted.reduce((a, b) => (b.ops.length < a.ops.length ? b : a))] : sorted;
     const anomalies = reported.map(({ kind, message, brief, ops }) => ({
       kind,
       message,
@@ -153,7 +155,7 @@ export class Judge {
       ops,
       ...keyed(object.key),
     }));
-    const first = sorted[0] as Violation;
+    const first = reported[0] as Violation;
     const core = this.#coreOf(object, first);
     // The operations that the message names are no counterexample without their premises.
     if (core === undefined && first.premises !== undefined)
@@ -200,17 +202,26 @@ export class Judge {
    * take long, or is elsewhere: there may be several violations.
    */
   #ending(object: ObjectHistory, counterexample: readonly Operation[]): Ending | undefined {
-    if (this.#shrunk++ >= SHRUNK_KEYS || object.size > MOST_FOR_ENDING) return undefined;
+    const last = Math.max(
+      ...counterexample.map(({ completion }) => (completion?.type === 'ok' ? completion.index : -1)),
+    );
+    const mayLead = this.#mayLead(counterexample.length, last);
+    if ((this.#shrunk++ >= SHRUNK_KEYS && !mayLead) || object.size > MOST_FOR_ENDING) return undefined;
     const decision = decide(object, this.#context, atMost(this.#budget, ENDING_MS));
     if (decision.valid !== false) return undefined;
     const { stuck } = decision;
     if (stuck === undefined) return undefined;
-    const last = Math.max(
-      ...counterexample.map(({ completion }) => (completion?.type === 'ok' ? completion.index : -1)),
-    );
     return operationOf(object, stuck.op).completion?.index === last
       ? { stuck, completions: decision.completions }
       : undefined;
+  }
+
+  /** Whether a proof may become the headline, which deserves a full explanation on whichever key it is. */
+  #mayLead(size: number, last: number): boolean {
+    const best = this.#simplest;
+    if ((size - best.size || last - best.last) >= 0 || best.count === 2 * SHRUNK_KEYS) return false;
+    this.#simplest = { size, last, count: best.count + 1 };
+    return true;
   }
 
   bySearch(object: ObjectHistory): Judged {
@@ -265,7 +276,7 @@ export class Judge {
   }
 }
 
-/** Anomalies by their last event: the one that could be known first becomes the headline. */
+/** Anomalies by their last event, so in the order in which they could be known. */
 export function inOrder<A extends Pick<Anomaly, 'ops'>>(anomalies: readonly A[]): readonly A[] {
   return anomalies.toSorted((a, b) => (a.ops.at(-1) ?? 0) - (b.ops.at(-1) ?? 0));
 }
@@ -279,21 +290,30 @@ function operationsOf(
   return recorded.concat(failed ?? []).sort((a, b) => a.invoke.index - b.invoke.index);
 }
 
-/** What is wrong with a register first, of all that may be: leaves the checker as that was found. */
-function firstFault(
+/** The earliest finding of an invalid register, unless a later one needs fewer operations. */
+function simplestFinding(
   object: ObjectHistory,
-  fault: UniqueFault,
   unique: UniqueChecker,
-): { readonly fault: UniqueFault; readonly history: ObjectHistory } {
-  const first = firstInvalidPrefix(object, (prefix) => unique.check(prefix).kind === 'invalid');
-  const found = unique.check(first);
-  if (found.kind !== 'invalid') return { fault, history: object };
-  if (found.fault.kind !== 'never-written') return { fault: found.fault, history: first };
-  // Who writes the value has begun only later, perhaps: then that is what is wrong.
-  const writer = unique.writerOf(object, found.fault.value);
-  const longer = writer === undefined ? first : prefixOf(object, (object.inv[writer] as number) + 1);
-  const again = unique.check(longer);
-  return again.kind === 'invalid' ? { fault: again.fault, history: longer } : { fault, history: object };
+  roles: NonNullable<AnyModel['register']>,
+): Explanation {
+  const faultOf = (history: ObjectHistory): UniqueFault | undefined => {
+    const result = unique.check(history);
+    return result.kind === 'invalid' ? result.fault : undefined;
+  };
+  /** A value that a prefix never writes may be written after it. */
+  const lateWriter = (history: ObjectHistory): number => {
+    const fault = faultOf(history);
+    return fault?.kind === 'never-written' ? unique.accesses(object).makes.indexOf(fault.value) : -1;
+  };
+  let history = firstInvalidPrefix(object, (prefix) => faultOf(prefix) !== undefined);
+  const writer = lateWriter(history);
+  if (writer >= 0) {
+    history = prefixOf(object, (object.inv[writer] as number) + 1);
+    if (lateWriter(history) >= 0) history = object;
+  }
+  const earliest = explainUnique(faultOf(history) as UniqueFault, unique, history, roles);
+  const shorter = shortProof(object, unique.accesses(object), earliest.operations.length);
+  return shorter === undefined ? earliest : explainUnique(shorter, unique, object, roles);
 }
 
 function limitInWords(key: Key | undefined, decision: Extract<Decision, { valid: 'unknown' }>, budget: Budget): string {

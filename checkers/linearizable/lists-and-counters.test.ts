@@ -87,6 +87,7 @@ describe('append', () => {
     expect(result.anomalies).toEqual([
       {
         kind: 'lost-append',
+        brief: 'The system returned a list without 6, although its append had been acknowledged.',
         message:
           '6 is lost: append 6 → 2 (#2–#3, process 0) had been acknowledged before the read (#4–#5, ' +
           'process 1) began, which does not have it; nor does any read.',

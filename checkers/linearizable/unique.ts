@@ -1,6 +1,7 @@
 import type { ValueTable } from '../../src/index.js';
 import type { Model } from './model.js';
 import { PENDING, type ObjectHistory } from './object-history.js';
+import type { Accesses } from './short-proof.js';
 import { Blocks, type BlockEnds, type UniqueFault } from './unique-blocks.js';
 
 /**
@@ -81,14 +82,10 @@ export class UniqueChecker {
     return this.#proof.get(op);
   }
 
-  /**
-   * The operation of a history that writes the value of an id; undefined: none does. What the last check has left is
-   * gone then.
-   */
-  writerOf(history: ObjectHistory, value: number): number | undefined {
+  /** What each operation of a history needs and writes. Discards the last check, and holds until the next. */
+  accesses(history: ObjectHistory): Accesses {
     this.#begin(history);
-    const writer = this.#makes.subarray(0, history.size).indexOf(value);
-    return writer < 0 ? undefined : writer;
+    return { initial: this.#root, needs: this.#needs, makes: this.#makes.subarray(0, history.size) };
   }
 
   /** Not applicable if a value is written twice or is the initial one. */

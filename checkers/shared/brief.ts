@@ -31,15 +31,15 @@ export function brief(operation: Operation, template: string, ...values: readonl
   const node = nodeOf(operation);
   const [from, to] = casOf(operation) ?? [];
   const names: Readonly<Record<string, string>> = {
-    node: showName(node ?? '', 'node '),
-    key: showName(invoke.key ?? '', 'key '),
-    f: showName(invoke.f, ''),
+    node: showName(node ?? ''),
+    key: showName(invoke.key ?? ''),
+    f: showName(invoke.f),
   };
   const named: Readonly<Record<string, unknown>> = { argument: invoke.value, result: completion?.value, from, to };
   const parts = template
     .replace('{did}', () => actionOf(operation))
-    .replace(/ \{(\w+) key\}/g, invoke.key === undefined ? '' : ' $1 {key}')
-    .replace('{node}', node === undefined ? 'the system' : '{node}')
+    .replace(/ \{(\w+) key\}/g, invoke.key === undefined ? '' : ` $1 ${isPlain(invoke.key) ? '' : 'key '}{key}`)
+    .replace('{node}', node === undefined ? 'the system' : `${isPlain(node) ? '' : 'node '}{node}`)
     .split(/\{(\w+)\}/)
     .map((part, i) =>
       i % 2 === 0 ? part : (names[part] ?? canonical(part in named ? named[part] : values[Number(part)])),
@@ -49,9 +49,12 @@ export function brief(operation: Operation, template: string, ...values: readonl
 
 /** The brief of operations (at least one) that cannot all be right. It names the last of them to succeed. */
 export function noOrder(operations: readonly Operation[]): Brief {
+  return brief(lastToSucceed(operations), 'No order of the operations explains why {node} {did}.');
+}
+
+export function lastToSucceed(operations: readonly Operation[]): Operation {
   const end = ({ completion }: Operation): number => (completion?.type === 'ok' ? completion.index : -1);
-  const last = operations.reduce((a, b) => (end(b) > end(a) ? b : a));
-  return brief(last, 'No order of the operations explains why {node} {did}.');
+  return operations.reduce((a, b) => (end(b) > end(a) ? b : a));
 }
 
 function actionOf(operation: Operation): string {
@@ -74,8 +77,12 @@ function casOf({ invoke: { f, value } }: Operation): readonly unknown[] | undefi
 }
 
 /** A name that could be mistaken for a value or for part of the sentence gets a label: `key 3`, `key "a b"`. */
-function showName(name: Key, label: string): string {
-  return /^(?!-?\d+$)[\p{L}\p{N}_.:/@-]+$/u.test(String(name)) ? String(name) : label + canonical(name);
+function isPlain(name: Key): boolean {
+  return /^(?!-?\d+$)[\p{L}\p{N}_.:/@-]+$/u.test(String(name));
+}
+
+function showName(name: Key): string {
+  return isPlain(name) ? String(name) : canonical(name);
 }
 
 /** Joins fixed words (at even positions) and texts that may be shortened (at odd ones). */

@@ -100,7 +100,7 @@ describe('violations', () => {
       'incomparable-reads',
       ['0 add 1', '1 add 2', '2 read null', '3 read null', '2 ok [1]', '3 ok [2]', '0 ok 1', '1 ok 2'],
     ],
-    ['set', 'reordered', ['0 add 1', '0 ok 1', '1 add 2', '1 ok 2', '2 read null', '2 ok [2]']],
+    ['set', 'reordered', ['2 read null', '0 add 1', '0 ok 1', '1 add 2', '1 ok 2', '2 ok [2]']],
     ['set', 'duplicate-element', ['0 add 1', '1 read null', '1 ok [1,1]']],
     ['set', 'never-added', ['1 contains 1', '1 ok true']],
     ['set', 'wrong-answer', ['0 add 1', '0 ok false', '1 read null', '1 ok [1]']],

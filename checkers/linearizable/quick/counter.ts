@@ -29,11 +29,13 @@ export function counterQuick(history: ObjectHistory, initial: unknown): Quick {
   const events = counterEvents(history, isNumber(initial) ? Number(initial) : 0);
   if (events === undefined) return notApplicable('totals that are not exact');
   const { amounts } = events;
-  const outside = invalidIfAny(outOfBounds(history, events));
-  if (outside !== undefined) return outside;
-  if (amounts.some((amount) => amount < 0)) return notApplicable('something is subtracted');
-  const stale = invalidIfAny(goingDown(history, events));
-  if (stale !== undefined) return stale;
+  const subtracts = amounts.some((amount) => amount < 0);
+  const outside = outOfBounds(history, events);
+  // A total that goes down takes only two operations to show.
+  const stale = subtracts || outside.some(({ operations }) => operations.length <= 2) ? [] : goingDown(history, events);
+  const found = invalidIfAny(outside.length === 0 ? stale : [...outside, ...stale.slice(0, 1)]);
+  if (found !== undefined) return found;
+  if (subtracts) return notApplicable('something is subtracted');
   const step = amounts.find((amount) => amount > 0) ?? 1;
   return amounts.every((amount) => amount === 0 || amount === step)
     ? fillSlots(history, events, step)

@@ -134,7 +134,7 @@ function tooMany(
   const operations = [...lost, ...seen, ...removals];
   const [name, value] = nameElement(history, lifetimes, elements.at(-1) as number);
   const gone = elements.length === 1 ? `${name} was gone` : `{1} elements, including ${name}, were gone`;
-  const takers = removals.length === 0 ? 'it had not been' : 'at most {2} were';
+  const takers = removals.length === 0 ? 'it had not been' : 'at most {2} had been';
   const brief = about(
     history,
     seen.at(-1) as number,

@@ -53,8 +53,32 @@ export function readsQuick(history: ObjectHistory): Quick {
     if ('kind' in read) return read;
     reads.push(read);
   }
-  reads.sort((a, b) => a.elements.length - b.elements.length);
-  return inLayers(history, additions, reads);
+  const bySize = reads.toSorted((a, b) => a.elements.length - b.elements.length);
+  const found = inLayers(history, additions, bySize);
+  const isLong = found.kind === 'invalid' && found.violation.operations.length > 2;
+  return (isLong ? firstMiss(history, additions, reads) : undefined) ?? found;
+}
+
+/**
+ * The first read that lacks an acknowledged element: a proof of two operations. Linear, since every read before it is
+ * at least as long as the list of additions that it is compared with.
+ */
+function firstMiss(history: ObjectHistory, { ids, ops }: Additions, reads: readonly WholeRead[]): Quick | undefined {
+  const elementOf = (op: number): number => ids.find(argumentId(history, op));
+  const acknowledged = history.events
+    .filter((event) => (event & 1) === 1 && ops[elementOf(event >> 1)] === event >> 1)
+    .map((event) => event >> 1);
+  for (const read of reads) {
+    const present = new Set(read.elements);
+    for (const add of acknowledged) {
+      if ((history.ret[add] as number) > (history.inv[read.op] as number)) break;
+      const id = elementOf(add);
+      if (present.has(id)) continue;
+      const lost = !reads.some(({ elements }) => elements.includes(id));
+      return missedAddition(history, add, read.op, lost);
+    }
+  }
+  return undefined;
 }
 
 function additionsOf(history: ObjectHistory): Additions | Quick {
@@ -240,21 +264,24 @@ function explain(
       [ended, begun, witness],
     );
   }
-  if (history.f[ended] === add) {
-    const lost = lastIn[ids.find(argumentId(history, ended))] === NONE;
-    const nor = lost ? '; nor does any other' : '';
-    return invalid(
-      lost ? 'lost-element' : 'stale-read',
-      lacks(history, begun, ended, 'its addition had been acknowledged'),
-      `${y} lacks ${element(history, ended)}, though ${x} had ended before it began${nor}.`,
-      [ended, begun],
-    );
-  }
+  if (history.f[ended] === add)
+    return missedAddition(history, ended, begun, lastIn[ids.find(argumentId(history, ended))] === NONE);
   const missing = layer.indexOf((layer[ended] as number) - 1);
   return invalid(
     'stale-read',
     lacks(history, begun, missing, 'an earlier read had seen it'),
     `${y} shows less than ${x}, which had ended before it began, and nothing is ever removed.`,
+    [ended, begun],
+  );
+}
+
+function missedAddition(history: ObjectHistory, ended: number, begun: number, lost: boolean): Quick {
+  const [x, y] = [showOp(history, ended), showOp(history, begun)];
+  const nor = lost ? '; nor does any other' : '';
+  return invalid(
+    lost ? 'lost-element' : 'stale-read',
+    lacks(history, begun, ended, 'its addition had been acknowledged'),
+    `${y} lacks ${element(history, ended)}, though ${x} had ended before it began${nor}.`,
     [ended, begun],
   );
 }

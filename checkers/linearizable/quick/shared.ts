@@ -42,7 +42,7 @@ export function foundNothing(
   first: unknown,
   name = '{0}',
 ): Brief {
-  const there = count === 1 ? 'was still there' : 'or another element was there all along';
+  const there = count === 1 ? 'had not been removed' : 'or another element was there all along';
   return about(history, removal, `{node} found nothing {in key}, although ${name} ${there}.`, first);
 }
 
