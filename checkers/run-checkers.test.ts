@@ -47,7 +47,7 @@ describe('liveness', () => {
     expect(result.summary).toBe('stuck: within 1 s after healing no success of write at n2');
     expect(result.anomalies[0]?.message).toBe(
       'write at n2: no success for 2.78 s after healing was done (#8), in 2 attempts (0 failed, ' +
-        '1 ended in doubt, 1 never completed).',
+        '1 unknown, 1 never completed).',
     );
   });
 
@@ -58,7 +58,7 @@ describe('liveness', () => {
       context,
     );
     expect(anomalies[0]?.message).toMatch(
-      /\(0 failed, 2 ended in doubt, 0 never completed; "invalid input syntax for type integer"\)\.$/,
+      /\(0 failed, 2 unknown, 0 never completed; "invalid input syntax for type integer"\)\.$/,
     );
   });
 
@@ -348,7 +348,7 @@ describe('stats', () => {
     );
     expect(result).toMatchObject({
       valid: true,
-      summary: '4 operations: 2 ok, 0 failed, 2 indeterminate, though there was no fault',
+      summary: '4 operations: 2 ok, 0 failed, 2 unknown, though there was no fault',
       details: {
         byFunction: { write: { total: 2, ok: 1, info: 1, latencyMs: { p50: 1, max: 1 } }, read: { ok: 1, open: 1 } },
         byNode: { n1: { total: 2 } },
@@ -365,7 +365,7 @@ describe('stats', () => {
     expect(noted).toMatchObject({
       valid: true,
       summary:
-        '2 operations: 1 ok, 0 failed, 1 indeterminate, though there was no fault: ' +
+        '2 operations: 1 ok, 0 failed, 1 unknown, though there was no fault: ' +
         '"canceling statement due to lock timeout"',
       anomalies: [{ kind: 'doubt-without-fault', ops: [2] }],
     });
