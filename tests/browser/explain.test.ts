@@ -64,7 +64,7 @@ describe.skipIf(chromiumPath === undefined)(`the explanation in a browser${skipR
   describe.each([DESKTOP, PHONE])('$width pixels wide', (size) => {
     it.each([
       ['a stale read', [stale]],
-      ['20 operations', [big]],
+      ['20 operations below a long headline', [{ ...big, brief: 'a long sentence '.repeat(7) }]],
       ['long values and 60 long keys', Array.from({ length: 60 }, (_, i) => ({ ...long, key: `${LONG}${i}` }))],
     ])('shows the whole proof and the next step in the first view: %s', async (_, keys) => {
       await open(keys, '', size);
@@ -138,6 +138,13 @@ describe.skipIf(chromiumPath === undefined)(`the explanation in a browser${skipR
     await page.keyboard.press('Escape');
     expect(await address()).toBe('#all=1');
     expect(await page.textContent('#steps')).toContain('No order');
+  });
+
+  it('closes the facts about an operation without a keyboard', async () => {
+    await open([stale], '', PHONE);
+    await page.click('.op.blocked');
+    await page.getByRole('button', { name: 'Close' }).click();
+    expect(await ids('.op.chosen')).toEqual([]);
   });
 
   it.each(['#key=99', '#op=12345&step=7777', '#step=-1', '#key=x&op=%00', '#time=1'])('opens at %s', async (hash) => {

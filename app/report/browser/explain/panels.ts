@@ -10,7 +10,9 @@ export function writeSummary(view: View): void {
   const { headline, claim, message, all } = finding;
   byId('view').classList.toggle('all', showsAll);
   byId('heading').textContent = headline;
-  byId('claim').textContent = claim === headline ? `Proof: ${plural(finding.core.length, 'operation')}` : claim;
+  byId('claim').textContent = headline.startsWith('No order')
+    ? `Proof: ${plural(finding.core.length, 'operation')}`
+    : claim;
   byId('others').textContent = `${showsAll ? 'Hide' : 'Show'} ${plural(otherCount, 'other operation')}`;
   byId('others').hidden = otherCount === 0;
   byId('by-time').setAttribute('aria-pressed', String(realTime));
@@ -188,7 +190,9 @@ export function writeFacts(view: View): void {
     '▸ after it': someCalls(others.filter((other) => precedes(op, other))),
     concurrent: someCalls(others.filter((other) => !precedes(other, op) && !precedes(op, other))),
   });
+  const close = element('button', { type: 'button', hidden: view.hovered !== undefined }, 'Close');
   panel.replaceChildren(
+    listen(close, { click: () => view.actions.select(-1) }),
     element('h2', {}, code(op.call, 200)),
     element('div', { class: 'columns' }, facts, relations),
     op === view.blocked ? element('p', { class: 'excluded' }, 'No order explains its result.') : '',
