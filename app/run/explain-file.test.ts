@@ -38,6 +38,7 @@ async function write(
   let said = '';
   const path = join(FOLDER, name);
   const context = {
+    environment: {},
     err: (text: string) => {
       said += text;
     },

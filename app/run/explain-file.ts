@@ -8,7 +8,7 @@ import type { Explained } from '../report/explain/explained.js';
 import type { ExplainOptions } from '../report/explain/render.js';
 import { plural } from '../shared/text.js';
 import type { StoredPlan } from '../store/schema.js';
-import type { CliContext } from '../shared/context.js';
+import { notice, type CliContext } from '../shared/context.js';
 
 /** What the page says about a run. */
 export function explainOptionsOf({ workload, seed, system, nodes, bugs }: StoredPlan): ExplainOptions {
@@ -54,7 +54,7 @@ export async function writeExplanation(
     const why = isValid(results)
       ? 'the history is valid, so there is nothing to explain'
       : '--explain draws proofs that a history is not linearizable, and none was found';
-    context.err(`faultline: ${why}; ${path} was not written\n`);
+    notice(context, `faultline: ${why}; ${path} was not written`);
     return;
   }
   try {
