@@ -11,6 +11,8 @@ import { axeSerious, chromiumPath, launch, skipReason } from './browser.js';
 import { DESKTOP, layoutProblems, outsideFirstView, PHONE, unreachableByTab } from './layout.js';
 
 const TIMEOUT_MS = 60_000;
+/** The results browser puts a bar of this height above the report. */
+const NAVIGATION = 40;
 const NUMBERS = Array.from({ length: 500 }, (_, i) => 1000 + i);
 const TRANSACTION = NUMBERS.map((n) => ['append', 'x', n]);
 
@@ -49,7 +51,7 @@ describe.skipIf(chromiumPath === undefined)(`the first view of a report${skipRea
 
   async function expectInFirstView(...selectors: readonly string[]): Promise<void> {
     for (const size of [DESKTOP, PHONE]) {
-      await page.setViewportSize(size);
+      await page.setViewportSize({ ...size, height: size.height - NAVIGATION });
       for (const selector of ['h1', '.steps > *', ...selectors])
         expect(await outsideFirstView(page, selector)).toEqual([]);
       expect(await layoutProblems(page, 'header')).toEqual([]);

@@ -51,8 +51,9 @@ export function checkersSection({ checkers, headline }: StoredResults, findings:
     .toSorted((a, b) => rank(a) - rank(b))
     .map(({ name, judges, valid, summary, anomalies }) => {
       const remarks = valid === false ? [] : anomalies.map(remark);
+      const list = remarks.length > 0 && folded(plural(remarks.length, 'remark'), html`<ul>${remarks}</ul>`);
       return html`<dt>${checkerMark(valid)} <b>${name}</b> ${judges !== name && html`<small>${judges}</small>`}</dt>
-        <dd>${summary}${remarks.length > 0 && folded(plural(remarks.length, 'remark'), html`<ul>${remarks}</ul>`)}</dd>`;
+        <dd>${summary}${list}</dd>`;
     });
   const fullHeadline = headline.length > MAX_SENTENCE && html`<p>${headline}</p>`;
   return section('checkers', 'Checkers', fullHeadline, html`<dl>${rows}</dl>`);
@@ -76,7 +77,7 @@ function evidence(finding: Finding, circumstances: Circumstances): Part {
   if (last === undefined) return undefined;
   const rows = abridged(finding, MAX_TABLE_ROWS).map((operation) => row(operation, operation === culprit));
   const head = ['operation', 'key', 'result', 'node', 'outcome', 'began', 'ended', 'process', 'events'];
-  const count = `${rows.length < operations.length ? `${rows.length} of ` : ''}${plural(operations.length, 'operation')}`;
+  const count = (rows.length < operations.length ? `${rows.length} of ` : '') + plural(operations.length, 'operation');
   return [
     meanwhileWords(meanwhile(last, circumstances)),
     folded(`Values and times of ${count}`, tableOf('Operations of the finding', head, rows, 5)),

@@ -12,6 +12,10 @@ export function callText({ invoke, completion }: Operation, room: number, senten
   const hasResult = result !== undefined && !(hasArgument && jsonOf(result) === jsonOf(invoke.value));
   const name = clip(invoke.f, Math.ceil(room / 2));
   const argumentRoom = Math.floor((room - name.length - 1) / (hasResult ? 2 : 1));
+  if (name === 'cas' && !hasResult && Array.isArray(invoke.value) && invoke.value.length === 2) {
+    const each = Math.max(3, Math.floor((argumentRoom - 3) / 2));
+    return `cas ${invoke.value.map((value) => shorten(value, each, sentence)).join(' → ')}`;
+  }
   const call = hasArgument ? `${name} ${shorten(invoke.value, argumentRoom, sentence)}` : name;
   return hasResult ? `${call} → ${shorten(result, Math.max(4, room - call.length - 3), sentence)}` : call;
 }

@@ -9,12 +9,13 @@ export function faultsSection({ faults }: StoredResults): Markup {
   if (faults.length === 0) return section('faults', 'Faults', html`<p>No fault was injected.</p>`);
   const kinds = [...groupBy(faults, ({ nemesis, kind }) => `${nemesis} ${kind}`).values()];
   const totals = [...kinds.map((group) => [nameOf(group[0]), ...counts(group)]), ['all faults', ...counts(faults)]];
+  const rows = faults.toSorted((a, b) => a.fromMs - b.fromMs).map(row);
   const head = ['fault', 'nodes', 'in force', 'took effect', 'healed', 'evidence'];
   return section(
     'faults',
     'Faults',
     tableOf('Faults by kind', ['fault', 'injected', 'took effect', 'healed'], totals, 1),
-    folded('Each fault, with its time and evidence', tableOf('Faults', head, faults.map(row))),
+    folded('Each fault, with its time and evidence', tableOf('Faults', head, rows)),
   );
 }
 

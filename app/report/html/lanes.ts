@@ -14,7 +14,7 @@ export function lane(kind: string, label: Part, ...shapes: readonly Part[]): Mar
   return html`<li class="lane ${kind}"><div class="label">${label}</div>${track(shapes)}</li>`;
 }
 
-/** A row of captions above or below the tracks. */
+/** A row of captions below the tracks. */
 export function axis(...captions: readonly Part[]): Markup {
   return html`<div class="lane axis">${track(captions)}</div>`;
 }

@@ -63,7 +63,7 @@ export function faultsDuring(
   return spans.faults
     .map((fault) => (fault.harm.state === 'killed' ? { ...fault, to: Math.min(fault.to, fault.ending) } : fault))
     .filter((fault) => fault.from <= to && fault.to >= from)
-    .sort((a, b) => severityOf(a, node, nodes) - severityOf(b, node, nodes))
+    .sort((a, b) => severityOf(a, node, nodes) - severityOf(b, node, nodes) || b.to - a.to)
     .map((fault) => ({ ...fault, words: sufferedWords(fault, nodes) }));
 }
 
@@ -132,7 +132,7 @@ export function meanwhileWords({ operation, node, faults, lately, leader, isLed,
   const when = completion?.type === 'ok' ? `${began} – ${seconds(completion.time)}` : `from ${began}`;
   const led = leader && ` ${leader.label} had been the leader since ${seconds(leader.from)}.`;
   const back =
-    lately && html` ${showLength(invoke.time - lately.to)} earlier, ${node} had recovered from <b>${lately.words}</b>.`;
+    lately && html` ${node} had recovered ${showLength(invoke.time - lately.to)} earlier from <b>${lately.words}</b>.`;
   const lines = lastWords.map(({ time, text }) => html`<li><code>${seconds(time)}  ${text}</code></li>`);
   const log = folded(`What ${node ?? 'the node'} had logged last`, html`<ul>${lines}</ul>`);
   return html`<p class="meanwhile"><b>Meanwhile</b> (${when}): ${faultsWords(faults)}.${back}

@@ -13,7 +13,7 @@ function textOf(run: ReportInput, id?: string): string {
 
 describe('the picture of a proof', () => {
   it('marks the wrong answer and says how much time is folded', () => {
-    expect(textOf(staleRead())).toMatch(/\+995 ms n1 write 22 , .* n2 read → null ✗ wrong answer/);
+    expect(textOf(staleRead())).toMatch(/n1 write 22 , .* n2 read → null ✗ wrong answer.* \+995 ms/);
   });
 
   it('blames a read from the future, not the later write', () => {
@@ -39,6 +39,11 @@ describe('the picture of a proof', () => {
   it('keeps the element of a long list that the finding is about', () => {
     const run = runWithProof([{ f: 'read', result: [...Array(900).keys()] }], { brief: 'Nobody added 450.' });
     expect(textOf(run)).toMatch(/read → \[0,…,450,…,[\d,]*899\]/);
+  });
+
+  it('names the element that a list lacks', () => {
+    const adds = [1, 2].map((value) => ({ f: 'add', value }));
+    expect(textOf(runWithProof([...adds, { f: 'read', result: [1] }]))).toContain('read → [1] ✗ wrong answer: no 2');
   });
 
   it('says how much of a huge proof it leaves out', () => {

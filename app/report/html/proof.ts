@@ -1,20 +1,21 @@
 import type { Operation } from '../../../src/history/op.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { briefOf } from '../../shared/findings.js';
-import { clip, plural, showMs } from '../../shared/text.js';
+import { clip, plural, showMs, showValue } from '../../shared/text.js';
+import { groupBy } from '../group-by.js';
 import { callText } from './call-text.js';
 import { html, type Markup, type Part } from './escape.js';
 import type { Finding } from './finding.js';
 import { foldTime, type Fold, type FoldedTime } from './folded-time.js';
 import { axis, band, bar, caption, lane, type Stretch } from './lanes.js';
-import { faultsDuring, type Circumstances } from './meanwhile.js';
+import { faultsDuring, type Circumstances, type FaultThen } from './meanwhile.js';
 import { nodeOf, outcomeOf } from './operations.js';
 import { outcomeMark, seconds } from './parts.js';
 
 /** The more operations, the lower their rows and the shorter their labels: each layout fits a phone's first screen. */
 const DENSE = { name: 'dense', operations: 22, characters: 22, faults: 1 };
 const LAYOUTS = [
-  { name: 'roomy', operations: 4, characters: 56, faults: 2 },
+  { name: 'roomy', operations: 4, characters: 36, faults: 2 },
   { name: 'compact', operations: 9, characters: 34, faults: 2 },
 ];
 /** The part of a track that a caption needs on a wide screen, and the smallest bar that can be seen. */
@@ -41,26 +42,30 @@ export function proofFigure(finding: Finding, circumstances: Circumstances): Mar
     const node = clip(nodeOf(operation) ?? `p${process}`, layout === DENSE ? 8 : 16);
     const taken = prefix.length + node.length + (outcome === 'ok' ? 0 : 6);
     const room = isWrong ? Math.max(34, layout.characters) : Math.max(8, layout.characters + 2 - taken);
-    const verdict = isWrong ? html`<b class="wrong-mark">✗ wrong answer</b>` : outcome !== 'ok' && outcomeMark(outcome);
+    const verdict = isWrong ? wrongMark(operation, shown) : outcome !== 'ok' && outcomeMark(outcome);
     const call = html`<code>${prefix}${callText(operation, room, briefOf(anomaly))}</code>`;
     const label = html`<span class="node">${node}</span> ${call} ${verdict}
-      <span class="spoken">${spokenTimes(operation)}</span>`;
+      <span class="spoken">${spokenTimes(operation)}, </span><span class="process">process ${process}</span>`;
     return lane(`operation ${isWrong ? 'wrong' : outcome}`, label, folds, operationBar(operation, time));
   });
-  const faults = faultsDuring(operations, culprit, circumstances);
-  const faultRows = faults.slice(0, layout.faults).map(({ from, to, words }) => {
-    const left = Math.min(1 - MIN_WIDTH, time.placeOf(from));
-    const stretch = { from: left, to: Math.max(left + MIN_WIDTH, time.placeOf(to)) };
-    const label = html`fault: ${clip(words, 56)}<span class="spoken">, from ${seconds(from)} to ${seconds(to)}</span>`;
-    return lane('cause', label, folds, bar('fault', stretch));
-  });
+  const faults = [...groupBy(faultsDuring(operations, culprit, circumstances), ({ words }) => words)];
+  const faultRows = faults.slice(0, layout.faults).map(([words, repeats]) =>
+    lane(
+      'cause',
+      `fault: ${clip(words, 56)}`,
+      folds,
+      repeats.map((fault) => faultBar(fault, time)),
+    ),
+  );
+  const moreFaults = faults.slice(layout.faults).flatMap(([, repeats]) => repeats).length;
   const omitted = [
     ...(operations.length > shown.length ? [plural(operations.length - shown.length, 'more operation')] : []),
-    ...(faults.length > faultRows.length ? [plural(faults.length - faultRows.length, 'more fault')] : []),
+    ...(moreFaults > 0 ? [plural(moreFaults, 'more fault')] : []),
   ];
   const hasUnknown = shown.some((operation) => outcomeOf(operation) === 'unknown');
-  return html`<figure class="lanes proof ${layout.name}">${folds.length > 0 && axis(foldCaptions(time.folds))}
+  return html`<figure class="lanes proof ${layout.name}">
     <ol aria-label="Operations in the order in which they began, then faults">${rows}${faultRows}</ol>
+    ${folds.length > 0 && axis(foldCaptions(time.folds))}
     <figcaption>Time runs to the right, not to scale${folds.length > 0 && '; shaded gaps are folded'}.
       ${hasUnknown && 'An operation with an unknown outcome may take effect later. '}
       ${omitted.length > 0 && `The timeline has ${omitted.join(' and ')}.`}</figcaption></figure>`;
@@ -71,6 +76,24 @@ export function abridged({ operations, culprit }: Finding, limit: number): reado
   if (operations.length <= limit) return operations;
   const half = Math.floor((limit - 1) / 2);
   return operations.filter((operation, i) => i < half || i >= operations.length - half || operation === culprit);
+}
+
+/** A shortened list cannot show what it lacks, so the mark names an element that was added before it was read. */
+function wrongMark(wrong: Operation, operations: readonly Operation[]): Markup {
+  const list = wrong.completion?.value;
+  const missing = operations
+    .filter(({ invoke }) => invoke.key === wrong.invoke.key && ['add', 'append'].includes(invoke.f))
+    .filter(({ completion }) => completion?.type === 'ok' && completion.index < wrong.invoke.index)
+    .map(({ invoke }) => invoke.value)
+    .filter((value) => typeof value !== 'object' && Array.isArray(list) && !list.includes(value))
+    .map((value) => showValue(value, 12));
+  const lacks = missing[0] !== undefined && `: no ${missing[0]}`;
+  return html`<b class="wrong-mark">✗ wrong answer${lacks}</b>`;
+}
+
+function faultBar({ from, to }: FaultThen, time: FoldedTime): Markup {
+  const left = Math.min(1 - MIN_WIDTH, time.placeOf(from));
+  return bar('fault', { from: left, to: Math.max(left + MIN_WIDTH, time.placeOf(to)) });
 }
 
 function operationBar(operation: Operation, time: FoldedTime): Part {
@@ -95,7 +118,7 @@ function foldCaptions(folds: readonly Fold[]): readonly Markup[] {
       const at = middle(fold);
       if (places.some((place) => Math.abs(place - at) < CAPTION_WIDTH)) return [];
       places.push(at);
-      const anchor = at < 0.06 ? 0 : at > 0.94 ? 1 : at;
+      const anchor = at < 0.1 ? 0 : at > 0.9 ? 1 : at;
       return caption(rank === 0 ? '' : 'minor', anchor, `+${showMs(fold.ns / NS_PER_MS)}`);
     });
 }

@@ -75,8 +75,8 @@ export function renderHtml(input: ReportInput): string {
   return standalonePage({ title, body, script: 'report.js', styles: ['report.css'] });
 }
 
-function aboutRun({ results, plan, run, bugs = [] }: ReportInput): Markup {
-  return html`<p class="meta">${planSentence(plan, bugs.length > 0 ? [] : plan.bugs)} Started ${run.started}.</p>
+function aboutRun({ results, plan, bugs = [] }: ReportInput): Markup {
+  return html`<p class="meta">${planSentence(plan, bugs.length > 0 ? [] : plan.bugs)}</p>
     ${bugs.map(({ name, meaning }) => html`<p class="meta">The bug <b>${name}</b> is switched on: ${meaning}</p>`)}
     ${results.endedEarly && endedEarly(results.endedEarly.event)}`;
 }

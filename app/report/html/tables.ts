@@ -83,7 +83,7 @@ export function latenciesSection({ list }: Operations, { figures }: StoredResult
 
 function serviceWords(figures: StoredResults['figures']): Markup | undefined {
   if (figures === undefined) return undefined;
-  const percent = (share: number): string => `${(share * 100).toFixed(share > 0.99 && share < 1 ? 2 : 1)} %`;
+  const percent = (share: number): string => `${(share * 100).toFixed(share > 0.99 && share < 1 ? 2 : 1)}%`;
   const { okPerSecond, okDuringFaults, okOtherwise, recoveryMs } = figures;
   const words: string[] = [];
   if (okPerSecond !== null) words.push(`${showCount(okPerSecond)} operations per second succeeded under load.`);

@@ -10,9 +10,9 @@ export interface Call extends Partial<Pick<Op, 'key' | 'value' | 'type'>> {
   readonly ms?: number;
 }
 
-/** As long as a headline can be. */
+/** About as long as a headline can be. */
 const SENTENCE =
-  'n2 returned a list without 1250 for accounts/europe, although another node had acknowledged that element much earlier.';
+  'n2 returned a list without 1250 of accounts/europe, although another node had acknowledged the element far earlier.';
 
 /** An invalid run whose only finding consists of these calls, which begin a second apart during a fault. */
 export function runWithProof(calls: readonly Call[], overrides: Partial<StoredAnomaly> = {}): StoredParts {
