@@ -14,8 +14,6 @@ interface StandalonePage {
   readonly body: Markup;
   readonly script: Script;
   readonly styles: readonly StyleSheet[];
-  /** Style sheets that the body already contains, and that the policy must allow. */
-  readonly bodyStyles?: readonly StyleSheet[];
 }
 
 /** The folder of the assets, relative to this module when it is bundled, compiled or run from source. */
@@ -23,10 +21,10 @@ const ASSET_FOLDERS = ['./browser/', '../../../bundle/browser/', '../../../dist/
 const assets = new Map<Asset, Markup>();
 
 /** An HTML file that needs no network. Its content security policy allows only the named assets, by their hashes. */
-export function standalonePage({ title, body, script, styles, bodyStyles = [] }: StandalonePage): string {
+export function standalonePage({ title, body, script, styles }: StandalonePage): string {
   const hash = (name: Asset): string => `'sha256-${createHash('sha256').update(asset(name).text).digest('base64')}'`;
   const policy =
-    `default-src 'none'; style-src ${[...styles, ...bodyStyles].map(hash).join(' ')}; script-src ${hash(script)}; ` +
+    `default-src 'none'; style-src ${styles.map(hash).join(' ')}; script-src ${hash(script)}; ` +
     `base-uri 'none'; form-action 'none'`;
   const head = html`<meta http-equiv="Content-Security-Policy" content="${new Markup(policy)}">
     <meta name="referrer" content="no-referrer">${styles.map((name) => html`<style>${asset(name)}</style>`)}`;
