@@ -141,9 +141,10 @@ describe.skipIf(chromiumPath === undefined)(`the report in a browser${skipReason
       const matched = page.locator('#matched');
 
       // What was wrong, and what went on meanwhile, can be read without any script or click.
-      expect(await page.locator('#findings p').first().textContent()).toMatch(
-        /(read|cas) \d+ .* (had replaced|had overwritten)/,
-      );
+      const headline = await page.locator('h1').innerText();
+      const [, node = '?', value = '?'] = /(n\d) returned (\S+) for k\d+, although/.exec(headline) ?? [];
+      expect(await page.locator('header .wrong').textContent()).toContain(`${node} read → ${value} ✗`);
+      expect(await page.locator('.steps a').first().getAttribute('href')).toBe('explain.html#key=0');
       expect(await page.locator('.meanwhile').first().textContent()).toMatch(
         /Meanwhile \([\d.]+ s – [\d.]+ s\): .+ lead/,
       );

@@ -102,7 +102,7 @@ describe('renderHtml', () => {
     const logs = [{ source: 'n1', node: 'n1', lines: ['serving <here>', 'serving <here>'], omitted: 0 }];
     const undated = renderHtml({ ...parts, logs });
     expect(undated).toContain(
-      '<summary>The log of n1 tells no times: 2 lines, in the order of the file</summary>' +
+      '<summary>The log of n1 has no timestamps: 2 lines, in the order of the file</summary>' +
         '<pre>serving &#60;here&#62;\nserving &#60;here&#62;</pre>',
     );
     expect(undated).not.toContain('had logged last');
