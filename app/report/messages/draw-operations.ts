@@ -26,9 +26,10 @@ function drawBox(box: OperationBox, { boxWidth, story }: Scene, prefix: string):
       (line, i) => html`<text class="${kind}" x="${left + 5}" y="${round(y + (i + 1) * BOX_LINE)}">${line}</text>`,
     );
   const resultY = bottom - 6 - text.result.length * BOX_LINE;
+  const node = completion?.node ?? invoke.node;
   const full =
     `${callText(operation)}: ${endText(operation)}, ` +
-    `client ${invoke.process}${invoke.node === undefined ? '' : ` at ${invoke.node}`}, ` +
+    `client ${invoke.process}${node === undefined ? '' : ` at ${node}`}, ` +
     `#${invoke.index}${completion === undefined ? '' : ` to #${completion.index}`}`;
   return html`<g class="operation ${outcome}${atFault && ' at-fault'}${operation === story.culprit && ' culprit'}"
     id="${prefix}${id}" data-y="${round(y1)}" role="img" tabindex="-1"><title>${printable(full)}</title>

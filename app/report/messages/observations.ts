@@ -138,7 +138,7 @@ function upheavals({ operation }: Route, story: Story): readonly Observation[] {
     return `${ns <= (latest.completion?.time ?? Infinity) ? 'during' : 'after'} ${nameOf(latest, story)}`;
   };
   const stopped = story.nodes.filter((name) =>
-    since.some(({ node, process }) => node === name && process === 'stopped'),
+    since.some(({ node, news }) => node === name && news.includes('stopped')),
   );
   const elected = since.findLast(({ news }) => news.split(', ').includes('leader'));
   return [
