@@ -5,6 +5,7 @@ import type { StoredResults } from '../../store/schema.js';
 import { briefOf, simplestFirst } from '../../shared/findings.js';
 import { decisiveFindings } from '../answer.js';
 import type { LogLine } from '../log-lines.js';
+import { culpritOf } from '../messages/cast.js';
 import { clocksNote } from '../notes.js';
 import { NODE_STATES, stateUnder, type Spans } from '../spans.js';
 import { showValue } from '../../shared/text.js';
@@ -81,9 +82,12 @@ function findingsOf(results: StoredResults, operations: Operations): Pick<RunDat
   const all = results.checkers.flatMap(({ anomalies }) => anomalies);
   const numbers = new Map(all.map((anomaly, n) => [anomaly, n]));
   const anomalies = all.map((anomaly) => operationsAt(operations, anomaly));
-  const findings = [...new Set([...decisiveFindings(results), ...simplestFirst(all)])]
-    .map((anomaly) => ({ anomaly: numbers.get(anomaly) ?? 0, brief: briefOf(anomaly) }))
-    .filter(({ anomaly }) => anomalies[anomaly]?.length !== 0);
+  const findings = [...new Set([...decisiveFindings(results), ...simplestFirst(all)])].flatMap((finding) => {
+    const anomaly = numbers.get(finding) ?? 0;
+    const proof = (anomalies[anomaly] ?? []).flatMap((position) => operations.list[position] ?? []);
+    const culprit = operations.positions.get(culpritOf(proof)?.invoke.index ?? -1);
+    return culprit === undefined ? [] : [{ anomaly, brief: briefOf(finding), culprit }];
+  });
   return { anomalies, findings };
 }
 

@@ -28,8 +28,8 @@ export interface RunData {
   readonly tracks: readonly Track[];
   /** Operations of each finding, by position, in the order of the checkers' results. */
   readonly anomalies: readonly (readonly number[])[];
-  /** The findings that name operations, the simplest first. `anomaly` is a position in `anomalies`. */
-  readonly findings: readonly { readonly anomaly: number; readonly brief: string }[];
+  /** The findings that name operations, the simplest first. */
+  readonly findings: readonly FindingData[];
   /**
    * By node: how far its wall clock was ahead of the controller's, milliseconds; null: it gave no answer. Empty if
    * nobody watched.
@@ -37,6 +37,14 @@ export interface RunData {
   readonly clocks: readonly ClockLine[];
   /** What nodes and the runner logged, in order of time. */
   readonly log: LogColumns;
+}
+
+export interface FindingData {
+  /** Its position in `anomalies`, which is also the `data-anomaly` of its button. */
+  readonly anomaly: number;
+  readonly brief: string;
+  /** The operation that reveals it. */
+  readonly culprit: number;
 }
 
 /** How an operation ended; `open`: it never did. */

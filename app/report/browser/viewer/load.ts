@@ -1,16 +1,11 @@
-import { OUTCOME_LABELS, type RunData } from './format.js';
+import { OUTCOME_LABELS, type FindingData, type RunData } from './format.js';
 
 /** A finding that can be shown in the timeline. */
-export interface Finding {
+export interface Finding extends FindingData {
   /** Its place among the findings, from 1. */
   readonly number: number;
-  /** What the `data-anomaly` attribute of its button says. */
-  readonly anomaly: number;
-  readonly brief: string;
   /** Its proof, in order of invocation. */
   readonly operations: readonly number[];
-  /** The operation that reveals it: the last to end as ok, or else the last to begin. */
-  readonly culprit: number;
 }
 
 /** The run in the browser: columns as typed arrays, differences summed up. */
@@ -58,18 +53,17 @@ export function runOf(data: RunData): Run {
   const start = summed(data.start);
   const atFault = new Uint8Array(total);
   for (const anomaly of data.anomalies) for (const i of anomaly) atFault[i] = 1;
-  const okAt = (i: number): number => (data.outcome[i] === 0 ? (invoke[i] ?? 0) + (data.span[i] ?? 0) : -1);
   return {
     end: Math.max(1, data.end),
     strings: data.strings,
     nodes: data.nodes,
     tracks: data.tracks,
     anomalies: data.anomalies,
-    findings: data.findings.map((finding, n) => {
-      const operations = data.anomalies[finding.anomaly] ?? [];
-      const culprit = operations.reduce((last, i) => (okAt(i) >= okAt(last) ? i : last));
-      return { ...finding, number: n + 1, operations, culprit };
-    }),
+    findings: data.findings.map((finding, n) => ({
+      ...finding,
+      number: n + 1,
+      operations: data.anomalies[finding.anomaly] ?? [],
+    })),
     clocks: data.clocks,
     total,
     invoke,

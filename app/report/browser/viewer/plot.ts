@@ -101,7 +101,11 @@ export function timeScale({ from, to, axis }: Viewport, width: number): TimeScal
   return {
     left,
     right,
-    x: (time) => left + (axis.position(time) - origin) * pixels,
+    // Called for every operation in every frame, so a linear axis skips the search for folds.
+    x:
+      axis.folds.length === 0
+        ? (time) => left + (time - from) * pixels
+        : (time) => left + (axis.position(time) - origin) * pixels,
     time: (x) => axis.time(origin + (x - left) / pixels),
   };
 }

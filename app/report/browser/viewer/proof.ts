@@ -1,3 +1,4 @@
+import { clip } from '../../../shared/text.js';
 import { outline, paint, type Hatch } from './bars.js';
 import { shortened, writeOnPaper } from './labels.js';
 import { callText, textOf, type Run } from './load.js';
@@ -10,6 +11,8 @@ const BAR = 10;
 const NARROWEST = 4;
 /** The operations of a larger proof share rows, so that all fit on the screen of a phone. */
 const MOST_ROWS = 10;
+/** Longer names of keys and nodes would push the call out of its label. */
+const NAME_CHARS = 12;
 
 /** The height in pixels of the rows that show the proof of the selected finding. */
 export function proofHeight({ finding }: Seen): number {
@@ -70,6 +73,7 @@ function layOut(plot: Plot): readonly Placed[] {
 
 /** For example "k1 at n4: read → null". */
 function labelOf(run: Run, i: number): string {
-  const place = [textOf(run, run.key[i]), textOf(run, run.node[i])].filter((text) => text !== '').join(' at ');
+  const key = clip(textOf(run, run.key[i]), NAME_CHARS).replace(/^\d+$/, 'key $&');
+  const place = [key, clip(textOf(run, run.node[i]), NAME_CHARS)].filter((text) => text !== '').join(' at ');
   return `${place && `${place}: `}${callText(run, i)}`;
 }
