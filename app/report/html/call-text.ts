@@ -2,6 +2,9 @@ import { jsonOf } from '../../../src/history/json.js';
 import type { Operation } from '../../../src/history/op.js';
 import { clip, showValue } from '../../shared/text.js';
 
+/** Unlike a read's, their result null is no answer. */
+const LOCK_CALLS = ['acquire', 'release'];
+
 /**
  * An operation in about `room` characters: `write 3`, `read → [1,…,34,…,90]`. A long list keeps the elements that
  * `sentence` mentions.
@@ -9,7 +12,8 @@ import { clip, showValue } from '../../shared/text.js';
 export function callText({ invoke, completion }: Operation, room: number, sentence: string): string {
   const hasArgument = invoke.value !== null && invoke.value !== undefined;
   const result = completion?.type === 'ok' ? completion.value : undefined;
-  const hasResult = result !== undefined && !(hasArgument && jsonOf(result) === jsonOf(invoke.value));
+  const mayEcho = hasArgument || LOCK_CALLS.includes(invoke.f);
+  const hasResult = result !== undefined && !(mayEcho && jsonOf(result) === jsonOf(invoke.value ?? null));
   const name = clip(invoke.f, Math.ceil(room / 2));
   const argumentRoom = Math.floor((room - name.length - 1) / (hasResult ? 2 : 1));
   if (name === 'cas' && !hasResult && Array.isArray(invoke.value) && invoke.value.length === 2) {

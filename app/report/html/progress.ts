@@ -44,10 +44,9 @@ export function progressFigure(
       const shapes = ['fail', 'unknown', 'ok'].flatMap((outcome) => bars(outcome, completions(group, outcome)));
       return row(name, stuck ? lastOk : `${showCount(ok.length)} of ${showCount(group.length)} ok`, shapes);
     });
-  const aboutFaults = stuck ? until(faults) : `${showCount(faults.length)} injected`;
   const ticks = [0, 0.25, 0.5, 0.75, 1].map((at) => caption(at % 1 === 0 ? '' : 'minor', at, seconds(at * end, 1)));
   return html`<figure class="lanes progress"><ul aria-label="Progress of the run">
-      ${faults.length > 0 && row('faults', aboutFaults, bars('fault', faults))}
+      ${faults.length > 0 && row('faults', stuck ? until(faults) : '', bars('fault', faults))}
       ${leaders.length > 0 && row('leader', stuck ? until(leaders) : '', bars('leader', leaders))}${rows}</ul>
     ${axis(ticks)}<figcaption>Green: some operations were ok. Grey: all failed. Amber: unknown.
       ${final && `Shaded: after healing, from ${seconds(final.from, 1)}. `}

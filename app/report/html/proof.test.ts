@@ -27,6 +27,10 @@ describe('the picture of a proof', () => {
     ).toContain('read → 7 ✗');
   });
 
+  it('blames the second holder of a lock', () => {
+    expect(textOf(runWithProof([{ f: 'acquire' }, { f: 'acquire' }]))).toMatch(/n1 acquire , .* n2 acquire ✗/);
+  });
+
   it('keeps the order of events, and folds only idle time', () => {
     const { list } = operationsOf(runWithProof([{ f: 'a', ms: 1500 }, { f: 'b' }, { f: 'c' }]).ops);
     const time = foldTime(list);
