@@ -103,13 +103,14 @@ function orderMenu(view: View): HTMLElement {
 }
 
 function coreList(view: View): readonly Content[] {
-  const { core } = view.finding;
+  const { core, minimal } = view.finding;
   const items = core.map((id) => {
     const op = view.operations.get(id);
     const where = op ? element('span', { class: 'note' }, ` ${view.interval(op)}, process ${op.process}`) : '';
     return element('li', {}, Object.assign(operationLink(view, id), { id: `proof-${id}` }), where);
   });
-  const together = `These ${core.length} operations are impossible together:`;
+  // A finding about a counter lists only some of many additions.
+  const together = `These ${core.length} operations are ${minimal ? 'impossible together' : 'involved'}:`;
   return [
     element('p', {}, core.length === 1 ? 'This operation is impossible by itself:' : together),
     element('ul', { class: 'culprits' }, ...items),
