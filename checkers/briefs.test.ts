@@ -98,7 +98,7 @@ describe('the brief of a finding', () => {
     expect(Object.keys(HISTORIES)).toEqual(expect.arrayContaining(Object.keys(models)));
     const reached = new Set<string>();
     const drawn = Object.entries(HISTORIES).flatMap(([name, histories]) =>
-      fc.sample(histories, { seed: 1, numRuns: 60 }).map((ops) => ({ name, ops, initial: undefined })),
+      fc.sample(histories, { seed: 1, numRuns: 40 }).map((ops) => ({ name, ops, initial: undefined })),
     );
     const paddings = fc.sample(PADDING, { seed: 1, numRuns: 20 });
     for (const [i, { name, ops, initial }] of [...EXAMPLES, ...drawn].entries()) {

@@ -22,7 +22,7 @@ export interface Finding extends Anomaly {
  *
  * - `{node}`: the node that answered, or "the system".
  * - `{for key}`, with any preposition: "for k1", or nothing if there is no key.
- * - `{f}`, `{argument}`, `{result}`: those of the operation.
+ * - `{f}`, `{argument}`, `{result}`: those of the operation; `{from}` and `{to}` of a cas.
  * - `{did}`: what the node did, with the key: "returned 7 for k1", "accepted cas 7 → 9 on k1".
  * - `{0}`, `{1}` ...: `values`, as JSON.
  */
@@ -35,7 +35,13 @@ export function brief(operation: Operation, template: string, ...values: readonl
     key: showName(invoke.key ?? ''),
     f: showName(invoke.f),
   };
-  const named: Readonly<Record<string, unknown>> = { argument: invoke.value, result: completion?.value, from, to };
+  const named: Readonly<Record<string, unknown>> = {
+    argument: invoke.value,
+    result: completion?.value,
+    from,
+    to,
+    reads: readsOf(operation),
+  };
   const parts = template
     .replace('{did}', () => actionOf(operation))
     .replace(/ \{(\w+) key\}/g, invoke.key === undefined ? '' : ` $1 ${isPlain(invoke.key) ? '' : 'key '}{key}`)
@@ -67,9 +73,18 @@ function actionOf(operation: Operation): string {
   if (invoke.f === 'read' || (invoke.f === 'get' && call === '{f}')) return 'returned {result} {for key}';
   if (/^(dequeue|pop|extract-min)$/.test(invoke.f))
     return completion.value === null ? 'found nothing {in key}' : 'returned {result} {from key}';
-  if (invoke.f === 'txn') return 'committed {result} {on key}';
+  if (invoke.f === 'txn')
+    return readsOf(operation).length > 0
+      ? 'answered a transaction {on key} with {reads}'
+      : 'committed {result} {on key}';
   const isEcho = (completion.value ?? null) === null || canonical(completion.value) === canonical(invoke.value);
   return isEcho ? `${verb} ${call} {on key}` : `answered ${call} {on key} with {result}`;
+}
+
+/** The reads of a transaction: only they can be wrong. */
+function readsOf({ completion }: Operation): readonly unknown[] {
+  const steps: readonly unknown[] = completion?.f === 'txn' && Array.isArray(completion.value) ? completion.value : [];
+  return steps.filter((step) => Array.isArray(step) && (step[0] === 'r' || step[0] === 'read'));
 }
 
 function casOf({ invoke: { f, value } }: Operation): readonly unknown[] | undefined {
