@@ -1,4 +1,4 @@
-import { tableOf, type Key, type Operation } from '../../src/index.js';
+import { canonical, tableOf, type Key, type Operation } from '../../src/index.js';
 import { lastToSucceed, noOrder } from '../shared/brief.js';
 import type { Budget } from '../shared/budget.js';
 import { showCall, count, eventsOf, listOf, showOperation } from '../shared/words.js';
@@ -213,7 +213,8 @@ function ordersAlone(
   const [alone] = objectsOf(table, object.results, ignoredResults(model, object.results));
   if (alone === undefined) return [];
   const kinds = new Kinds(model, table.values);
-  const context = { model, initial, kinds, states: new States(model, kinds) };
+  const [start = initial] = model.register === undefined ? [] : writtenElsewhere(rest, left);
+  const context = { model, initial: start, kinds, states: new States(model, kinds) };
   const classified = classify(alone, kinds);
   const made = searchOf(classified, context, { begin: 0, end: alone.positions });
   if (made === undefined || made.search.run(budget, PATIENCE) !== 'valid') return [];
@@ -227,6 +228,19 @@ function ordersAlone(
       })),
     },
   ];
+}
+
+/** Values that `rest` finds in a register and the proof does not write: a short proof leaves out their origin. */
+function writtenElsewhere(rest: readonly Operation[], left: Operation): readonly unknown[] {
+  const written = [...rest, left].flatMap(({ invoke: { f, value } }) =>
+    f === 'read' ? [] : canonical(f === 'cas' && Array.isArray(value) ? value[1] : value),
+  );
+  return rest
+    .filter(({ invoke, completion }) => invoke.f !== 'write' && completion?.type === 'ok')
+    .map(({ invoke: { f, value }, completion }): unknown =>
+      f === 'cas' && Array.isArray(value) ? value[0] : completion?.value,
+    )
+    .filter((value) => !written.includes(canonical(value)));
 }
 
 /** Data of a violation of which it is known only that some operations cannot all be right. */

@@ -35,6 +35,14 @@ describe('the proof for a register', () => {
     expect(explained).toMatchObject([{ core, blocked: core.at(-1), brief: anomalies[0]?.brief }]);
   });
 
+  it('shows the states without the write that a cas builds on', () => {
+    const { explained } = checkLinearizable(parseCalls('write 1; cas [1,2]; read = 1').ops, 'cas-register');
+    expect(explained[0]?.without).toEqual([
+      { operation: 2, order: [{ operation: 4, state: '1' }] },
+      { operation: 4, order: [{ operation: 2, state: '2' }] },
+    ]);
+  });
+
   it('does not call a value unwritten that is written after the violation', () => {
     const { anomalies } = checkLinearizable(parseCalls('read = 6; cas [5,6]; write 5').ops, 'cas-register');
     expect(anomalies[0]?.kind).toBe('future-read');
