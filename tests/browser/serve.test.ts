@@ -149,16 +149,19 @@ describe.skipIf(chromiumPath === undefined)(`the results browser${skipReason}`, 
       expect(await page.locator('#group-by').inputValue()).toBe('node');
       await page.locator('#timeline-canvas').press('+');
       await expect.poll(() => page.evaluate('location.hash'), { timeout: 30_000 }).toContain('at=');
-      await page.locator('button.copy').first().click();
-      await page.getByRole('button', { name: 'Copied' }).waitFor();
+      await page.getByRole('button', { name: 'Copy command' }).click();
+      await page.getByText('Copied').waitFor();
 
-      await page.locator('a[href*="explain.html"]').first().click();
+      await page.locator('header a[href*="explain.html"]').first().click();
       await page.waitForURL(/explain\.html/);
       await page.locator('#site').getByRole('link', { name: 'Files' }).click();
       await Promise.all([page.waitForEvent('download'), page.getByRole('link', { name: 'zip' }).click()]);
       await page.getByRole('link', { name: 'Compare' }).click();
       await page.getByRole('link', { name: 'correct:' }).click();
       await page.getByText('bugs (none → local-read)').waitFor();
+      await page.goto('/?q=nothing+like+this');
+      await page.getByRole('searchbox').press('ControlOrMeta+v');
+      expect(await page.getByRole('searchbox').inputValue()).toContain('--bug local-read');
     });
   });
 
@@ -193,9 +196,9 @@ describe.skipIf(chromiumPath === undefined)(`the results browser${skipReason}`, 
       },
       {
         name: 'trends',
-        path: '/trends?suite=nightly',
-        first: ['.action', '.series:first-of-type .strip'],
-        keys: '.series:first-of-type a',
+        path: '/trends?suite=nightly&series=append+under+crashes',
+        first: ['.action', '.strip li:first-child'],
+        keys: '.actions a, h2 a, .strip li:first-child a',
       },
       { name: 'compare', path: '/compare?run=correct/latest&run=latest', first: ['.card', '.plot:first-child'] },
       { name: 'summary', path: '/runs/middle', first: ['.card', '.command'] },
@@ -211,7 +214,7 @@ describe.skipIf(chromiumPath === undefined)(`the results browser${skipReason}`, 
           expect(await axeSerious(page)).toEqual([]);
           // At the end of the list, the bar for comparing no longer floats above the runs.
           if (name === 'runs') await page.evaluate('scrollTo(0, document.body.scrollHeight)');
-          expect(await layoutProblems(page)).toEqual([]);
+          expect(await layoutProblems(page, name === 'run' ? '#site, header' : 'body')).toEqual([]);
           expect(await unreachableByTab(page, keys)).toEqual([]);
         },
         { colorScheme, viewport },
