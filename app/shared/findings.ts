@@ -20,7 +20,9 @@ export function briefOf({ brief, message }: Pick<Anomaly, 'brief' | 'message'>):
 
 /** Sorts findings by the size of their proof; ties keep their order, and findings without a proof come last. */
 export function simplestFirst<A extends Anomaly>(anomalies: readonly A[]): readonly A[] {
-  const size = ({ ops }: A): number => ops.length || Number.MAX_SAFE_INTEGER;
+  // A search that had no time to find a proof names only the event at which it failed.
+  const hasProof = ({ kind, ops }: A): boolean => ops.length > (kind === 'not-linearizable' ? 1 : 0);
+  const size = (anomaly: A): number => (hasProof(anomaly) ? anomaly.ops.length : Number.MAX_SAFE_INTEGER);
   return anomalies.toSorted((a, b) => size(a) - size(b));
 }
 
