@@ -78,7 +78,7 @@ describe("an adapter of one's own", () => {
       '--seed',
       '1',
     ];
-    const [honest, greedy] = [await faultline(...argv), await faultline(...argv, '-o', 'greedy=true')];
+    const [honest, greedy] = [await faultline(...argv), await faultline(...argv, '-o', 'greedy=true', '--verbose')];
     expect(honest.exitCode, honest.stderr).toBe(0);
     expect(greedy.exitCode, greedy.stderr).toBe(1);
     expect(greedy.stderr).toContain('not linearizable as theatre');

@@ -119,7 +119,7 @@ describe('faultline test on real processes', () => {
     );
     expect(exitCode, stderr).toBe(1);
     expect(stderr).toMatch(/INVALID/);
-    expect(stderr).toMatch(/#\d+/);
+    expect(stderr).toMatch(/ keys? affected .* why +\S+explain\.html/s);
     expect(readResults('bug').kind).toBe('safety');
   });
 

@@ -226,7 +226,7 @@ function briefOf({ need, phases }: Finding, tried: readonly Operation[], { liven
   const within = `within ${livenessBoundMs / 1000} s`;
   const node = need.operations[0]?.invoke.node ?? '';
   if (phases.isQuorum === true)
-    return `Stuck: a client of ${shorten(node, 28)} was not served ${within}, although a quorum of the nodes was healthy.`;
+    return `Stuck: a client of ${shorten(node, 28)} was not served ${within}, although a quorum was healthy.`;
   const isTotal = !tried.some(({ completion }) => completion?.type === 'ok');
   const what = isTotal ? 'no operation succeeded' : `${shorten(need.name, 28)} had no success`;
   return `Stuck: ${what} ${within} after all faults had ended.`;

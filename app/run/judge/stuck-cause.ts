@@ -162,7 +162,7 @@ function idleLeader(standstill: Standstill): Diagnosis | undefined {
   if (node === undefined) return undefined;
   return {
     cause: `${node} was leader, so the requests stall after the election.`,
-    advice: `Read the log of ${node} and compare the nodes' figures in the report. If the system is only slow, raise --liveness-bound.`,
+    advice: `Read the log of ${node} in the report. If the system is only slow, raise --liveness-bound.`,
   };
 }
 
