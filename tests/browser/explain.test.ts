@@ -174,7 +174,8 @@ describe.skipIf(chromiumPath === undefined)(`the explanation in a browser${skipR
     await page.locator('#sentence .op-link').first().click();
     expect(await ids('.op.chosen')).toHaveLength(1);
     await page.getByRole('button', { name: 'Step through an order' }).click();
-    await page.keyboard.press('t');
+    expect(await page.getAttribute('#go-next:focus', 'aria-disabled')).toBe('false');
+    for (const key of ['Home', 'ArrowRight', 't']) await page.keyboard.press(key);
     await page.waitForURL(/step=1&time=1/);
     await page.reload();
     expect((await points()).filter((point) => point !== '×')).toEqual(['1']);

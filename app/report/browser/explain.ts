@@ -103,11 +103,11 @@ function toggleOthers(): void {
   if (view.otherCount > 0) switchTo({ all: Number(!view.showsAll) });
 }
 
-/** Goes to the first step of the order shown, or else of one that involves other operations. */
+/** Goes to the start of the order shown, or else of one that involves other operations. */
 function startStepping(): void {
   const order = view.finding.all.orders.find(({ steps }) => steps.length > 0);
   if (view.order?.steps[0] === undefined) switchTo({ all: Number(view.otherCount > 0), op: order?.without });
-  goToStep(1);
+  goToStep(view.order?.steps.length === 1 ? 0 : 1);
   byId('go-next').focus();
 }
 
