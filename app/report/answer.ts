@@ -62,7 +62,6 @@ function damageOf(results: StoredResults): readonly string[] {
   const findings = decisiveFindings(results);
   const affected = new Set(findings.flatMap(({ key }) => key ?? [])).size;
   if (affected === 0) return findings.length === 0 ? [] : [plural(findings.length, 'finding')];
-  return [
-    `${typeof keys === 'number' ? `${showCount(affected)} of ${plural(keys, 'key')}` : plural(affected, 'key')} affected`,
-  ];
+  if (typeof keys !== 'number') return [`${plural(affected, 'key')} affected`];
+  return [`${showCount(affected)} of ${plural(keys, 'key')} affected`];
 }

@@ -40,7 +40,7 @@ function unknownHeadline(plan: StoredPlan, evidence: Evidence, checker: StoredCh
       }),
       advice: 'Fix the checker, or report the crash if it is built in. results.json has the stack trace.',
     };
-  const cause = `${checker.summary.replace(/^(the|no|none|nothing) /, capitalized)}${/[.?]$/.test(checker.summary) ? '' : '.'}`;
+  const cause = checker.summary.replace(/^(no|none|nothing) /, capitalized).replace(/[^.?]$/, '$&.');
   if (checker.judges === 'safety')
     return /\blimit\b|not begun within/.test(cause)
       ? {

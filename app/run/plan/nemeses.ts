@@ -226,7 +226,8 @@ export function leftOutText(
   if (leftOut.length === 0) return undefined;
   const all = Object.keys(nemeses);
   const available = all.filter((name) => !leftOut.some(({ what }) => what === name)).length;
-  const count = `${available} of ${all.length} kinds of fault available${available === all.length ? ', some in part' : ''}`;
+  const partly = available === all.length ? ', some in part' : '';
+  const count = `${available} of ${all.length} kinds of fault available${partly}`;
   const doctor = `faultline doctor${host.provider === 'local' ? '' : ` --cluster ${host.provider}`}`;
   if (verbose) return `${count}, without ${reasons.join(', ')}: ${doctor} tells more\n`;
   // `doctor` examines the host, so it cannot explain what the system or the number of nodes rules out.
