@@ -42,7 +42,7 @@ export async function checkRun(
   context.out(
     options.json === true
       ? `${JSON.stringify(results, null, 2)}\n`
-      : runSummary({ folder, plan, results }, { ...outLayout(context), verbose: options.verbose }),
+      : runSummary({ folder, plan, results }, { ...outLayout(context), verbose: options.verbose }, options.explain),
   );
   return exitCodeOf(results);
 }

@@ -62,7 +62,6 @@ export async function writeExplanation(
   } catch (error) {
     throw usageError(`--explain: cannot write ${path}: ${messageOf(error)}`);
   }
-  context.err(`explained in ${path}\n`);
 }
 
 /** The same with the times and nodes that the file has for their events. */

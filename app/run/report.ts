@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { relative } from 'node:path';
 import { messageOf } from '../../src/errors.js';
 import { formatDuration } from '../../src/options/option-spec.js';
@@ -33,7 +34,11 @@ export async function reportRun(folder: RunFolder, judged: JudgedRun, context: C
 }
 
 /** The answer of a stored run for the console, with its pages and the command that repeats it. */
-export function runSummary({ folder, plan, results }: FinishedRun, options: SummaryOptions): string {
+export function runSummary(
+  { folder, plan, results }: FinishedRun,
+  options: SummaryOptions,
+  explanation?: string,
+): string {
   const page = (label: string, ...files: string[]): readonly NextStep[] =>
     files
       .filter((file) => folder.has(file))
@@ -43,7 +48,9 @@ export function runSummary({ folder, plan, results }: FinishedRun, options: Summ
   const replays = results.verdict === 'invalid' && (plan.world !== undefined || results.faults.length > 0);
   const steps: readonly NextStep[] = [
     ...page('report', FILES.report),
-    ...page('why', 'explain.html', 'messages.html'),
+    ...(explanation !== undefined && existsSync(explanation)
+      ? [['why', explanation] as const]
+      : page('why', 'explain.html', 'messages.html')),
     ['repeat', replays ? `faultline replay ${shellWord(shortPath(folder.dir))}` : plan.command],
   ];
   return summaryText(results, steps, options);

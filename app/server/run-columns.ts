@@ -33,7 +33,7 @@ export const RUN_COLUMNS: readonly RunColumn[] = [
   { ...text('nemeses', 'Faults', ({ nemeses }) => nemeses.join(', ')), cell: faultsCell },
   text('bugs', 'Bugs', ({ bugs }) => bugs.join(', '), true),
   figure('seed', 'Seed', ({ seed }) => seed, String),
-  figure('duration', 'Duration', ({ verdict, durationMs }) => (verdict === 'unfinished' ? null : durationMs), showMs),
+  figure('duration', 'Wall time', ({ verdict, durationMs }) => (verdict === 'unfinished' ? null : durationMs), showMs),
   figure('operations', 'Operations', (run) => (run.verdict === 'unfinished' ? null : run.operations), showCount),
   figure('ok', 'Ok/s', ({ okPerSecond }) => okPerSecond, showRate),
   figure('p99', 'p99', ({ p99Ms }) => p99Ms, showMs),

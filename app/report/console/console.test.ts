@@ -100,7 +100,7 @@ describe('Progress', () => {
     expect(written).toEqual([]);
     pass(200);
     expect(written[0]).toMatch(
-      /^load 10 s of 30 s {2}\d+ ok, .*leader n3 {2}faults: partition majority-minority: n1, n2 \(stall\)\n$/,
+      /^load 10 s of 30 s · \d+ ok, .*leader n3 · faults: partition majority-minority: n1, n2 \(stall\)\n$/,
     );
     made.end();
     pass(20_000);

@@ -136,9 +136,9 @@ export class Progress {
       phase === 'load'
         ? ` ${seconds(Math.min(this.#elapsedMs(), this.#options.totalMs))} of ${seconds(this.#options.totalMs)}`
         : ` ${this.#timeInPhase()}`;
-    const leads = leader === undefined ? '' : `  leader ${leader.node}`;
+    const leads = leader === undefined ? '' : ` · leader ${leader.node}`;
     const inForce = [...faults.values()].map(({ words }) => words).join('; ') || 'none';
-    const counts = phase === 'provision' ? '' : `  ${this.#counts().join(', ')}${leads}  faults: ${inForce}`;
+    const counts = phase === 'provision' ? '' : ` · ${this.#counts().join(', ')}${leads} · faults: ${inForce}`;
     return printable(`${LABELS[phase]}${time}${counts}`);
   }
 

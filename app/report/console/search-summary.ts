@@ -1,5 +1,5 @@
-import { answerText, textWidth, type Answer, type NextStep } from '../../shared/answer.js';
-import { hang, plural, printable, showCount, wrap } from '../../shared/text.js';
+import { answerText, textWidth, type Answer } from '../../shared/answer.js';
+import { hang, hangCommand, plural, printable, showCount, wrap } from '../../shared/text.js';
 import type { SummaryOptions } from './summary.js';
 
 interface SearchedRun {
@@ -40,9 +40,11 @@ export function searchSummaryText(outcome: SearchOutcome, options: SummaryOption
     ...named
       .slice(0, options.verbose === true ? undefined : MAX_NAMED)
       .flatMap(({ plan, headline }) => hang(`  seed ${plan.seed}: `, printable(headline), width)),
+    ...(found.length > 0 ? [] : inconclusive.slice(0, 1)).flatMap(({ plan }) =>
+      hangCommand('  to see one: ', printable(plan.command), width),
+    ),
   ];
-  const steps = inconclusive.slice(0, 1).map(({ plan }): NextStep => ['inspect', plan.command]);
-  return `\n${lines.join('\n')}\n${found.length > 0 ? '' : `\n${answerText(answerOf(outcome), steps, options)}`}`;
+  return `\n${lines.join('\n')}\n${found.length > 0 ? '' : `\n${answerText(answerOf(outcome), [], options)}`}`;
 }
 
 function answerOf({
@@ -58,9 +60,15 @@ function answerOf({
     const advice = 'Run longer (--time), or with fewer kinds of fault at once (--nemesis).';
     return { verdict: 'unknown', sentence: 'No run tested enough to count as a pass.', extent, advice };
   }
-  const rest = unknown === 0 ? '' : `; ${showCount(unknown)} of them tested too little to count`;
-  const sentence = `No violation in ${plural(runs, 'simulated run')}${rest}.`;
-  return { verdict: 'valid', sentence, extent, advice: 'To search deeper, raise --runs.' };
+  const sentence = `No violation in ${plural(valid, 'simulated run')}.`;
+  const rest =
+    unknown === 0 ? '' : ` ${plural(unknown, 'more run')} tested too little to count, as is usual in a search.`;
+  return {
+    verdict: 'valid',
+    sentence: sentence + rest,
+    extent,
+    advice: `To search deeper, use --runs ${Math.min(100_000, 10 * runs)}.`,
+  };
 }
 
 function coverageOf({ runs, virtualMs, seconds, states, exercised }: SearchOutcome): readonly string[] {

@@ -96,8 +96,8 @@ describe('the summary of a search', () => {
 
   it('ends with the answer and a run to inspect if nothing was found', () => {
     const text = summary({ found: [], verdicts: { unknown: 3, valid: 997 } });
-    expect(text).toContain('✓ VALID    No violation in 1,000 simulated runs; 3 of them tested too little to count.');
-    expect(text).toMatch(/seed 9: No cas.*inspect {2}faultline test --seed 9\n$/s);
+    expect(text).toContain('✓ VALID    No violation in 997 simulated runs. 3 more runs tested too little');
+    expect(text).toMatch(/seed 9: No cas.*faultline test --seed 9\n.*--runs 10000.\n$/s);
   });
 
   it('names at most three failures', () => {

@@ -41,7 +41,7 @@ function nextSteps(verdict: Answer['verdict'], lead: Finding | undefined, { mess
   const toMessages = messages !== undefined && link(messages, 'Messages');
   const toTimeline = link('#timeline', 'Timeline and logs');
   if (verdict === 'valid') return toTimeline;
-  if (verdict === 'unknown') return html`${link('#checkers', 'What is missing')}${toTimeline}`;
+  if (verdict === 'unknown') return html`${toTimeline}${link('#checkers', 'What was checked')}`;
   if (verdict === 'stuck') return html`${toTimeline}${link('#nodes', 'State of the nodes')}${toMessages}`;
   return html`${lead?.explanation !== undefined && link(lead.explanation, 'Why this is wrong')}
     ${(lead && jumpButton(lead)) ?? link('#findings', 'Read the finding')}${toMessages}`;

@@ -130,7 +130,7 @@ export function meanwhileWords({ operation, node, faults, lately, leader, isLed,
   const { invoke, completion } = operation;
   const began = seconds(invoke.time);
   const when = completion?.type === 'ok' ? `${began} – ${seconds(completion.time)}` : `from ${began}`;
-  const led = leader && ` ${leader.label} had been the leader since ${seconds(leader.from)}.`;
+  const led = leader && ` ${leader.label} had been seen as leader since ${seconds(leader.from)}.`;
   const back =
     lately && html` ${node} had recovered ${showLength(invoke.time - lately.to)} earlier from <b>${lately.words}</b>.`;
   const lines = lastWords.map(({ time, text }) => html`<li><code>${seconds(time)}  ${text}</code></li>`);

@@ -6,8 +6,6 @@ import { crashCause, stuckCause, type Evidence } from './stuck-cause.js';
 
 type Headline = Pick<StoredResults, 'headline' | 'cause' | 'advice'>;
 
-const RUN_LONGER = 'Run longer (--time), or with fewer kinds of fault at once (--nemesis).';
-
 /** Findings of the coverage checker that point to the adapter: a longer run does not help. */
 const ADAPTER_FINDINGS: readonly string[] = ['past-links', 'leader-not-found'];
 
@@ -68,11 +66,19 @@ function unknownHeadline(plan: StoredPlan, evidence: Evidence, checker: StoredCh
   const [gap] = checker.name === 'stats' && !checker.summary.includes(' never succeeded') ? [] : checker.anomalies;
   const isAdapter = faults.length + plan.nemeses.length === 0 || ADAPTER_FINDINGS.includes(gap?.kind ?? '');
   const crash = crashCause(evidence);
+  // The headline has said which operation never succeeded; only the error is new.
+  const reason = cause.replace(/^[^()]+ \(\d+ attempts\) never succeeded: (mostly )?/, 'Its attempts $1ended with ');
   return {
     headline: briefOf({ message: gap?.brief ?? `Too little was tested: ${checker.summary.replace(/[:;] .*/s, '')}.` }),
-    cause: crash === undefined ? cause : `${cause} ${crash.cause}`,
-    advice: crash?.advice ?? (isAdapter ? `Check the adapter: faultline doctor --system ${plan.system}` : RUN_LONGER),
+    cause: crash === undefined ? reason : `${reason} ${crash.cause}`,
+    advice:
+      crash?.advice ?? (isAdapter ? `Check the adapter: faultline doctor --system ${plan.system}` : runLonger(plan)),
   };
+}
+
+function runLonger({ timeMs, nemeses }: StoredPlan): string {
+  const longer = `Run longer: repeat it with --time ${Math.max(30, Math.ceil((3 * timeMs) / 1000))}s.`;
+  return nemeses.length > 1 ? `${longer} Fewer kinds of fault at once (--nemesis) also help.` : longer;
 }
 
 function capitalized(text: string): string {

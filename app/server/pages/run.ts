@@ -83,5 +83,5 @@ function detailsOf(results: StoredResults): Markup {
   );
   return html`${findings.length > 0 && html`<section><h2>Findings</h2>${findings}</section>`}
     <section><h2>Checkers</h2><ul class="plain">${listItems(checks)}</ul></section>
-    ${factTiles([...figures, [showMs(results.durationMs), 'Duration']])}`;
+    ${factTiles([...figures, [showMs(results.durationMs), 'Wall time']])}`;
 }

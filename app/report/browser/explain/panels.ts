@@ -27,7 +27,8 @@ function lookUpAdvice(view: View): string {
   const { blocked } = view;
   if (blocked === undefined) return 'Look up these events in the history.';
   if (blocked.node === '' || !view.data.timed) return `Look up event ${view.eventName(blocked.begin)} in the history.`;
-  return `Check what ${shorten(blocked.node, 24)} did at ${seconds(view.timeNs(blocked.begin))}.`;
+  const time = seconds(view.timeNs(blocked.begin));
+  return `Read the log of ${shorten(blocked.node, 24)} at ${time} to find out why it gave this answer.`;
 }
 
 function scopeOf(view: View): string {
