@@ -54,10 +54,10 @@ async function write(
 }
 
 describe('writeExplanation', () => {
-  it('writes a page for an invalid history, and says where', async () => {
+  it('writes a page for an invalid history', async () => {
     const { path, said } = await write('why.html', INVALID);
     expect(readFileSync(path, 'utf8')).toContain('read 2 is impossible');
-    expect(said).toContain(path);
+    expect(said).toBe('');
   });
 
   it('takes times and nodes from the file that was judged', async () => {
