@@ -1,0 +1,36 @@
+import { expect, it } from 'vitest';
+import type { RunRow } from './run-row.js';
+import { revisionOf, sinceText } from './since.js';
+
+const VERDICTS: Record<string, Partial<RunRow>> = {
+  '+': { verdict: 'valid' },
+  '-': { verdict: 'invalid' },
+  '=': { verdict: 'invalid', kind: 'liveness' },
+  '?': { verdict: 'unknown' },
+  '!': { verdict: 'valid', interrupted: true },
+};
+
+it.each([
+  ['a+ b+ c- d-', 'valid until b, invalid since c'],
+  ['a+ b- b+', 'valid until a, invalid since b'],
+  ['a+ b? c= d!', 'valid until a, stuck since c'],
+  ['a- b+', 'invalid until a, valid since b'],
+  ['a+ b- a+', 'invalid until b, valid since a'],
+  ['a- b+ c+', undefined],
+  ['a+ a-', undefined],
+  ['a- b-', undefined],
+])('of the revisions and verdicts %s says: %s', (runs, text) => {
+  const rows = runs
+    .split(' ')
+    .map(
+      (run, i) => ({ suite: 's', entry: 'e', started: `${i}`, revision: run[0], ...VERDICTS[run.slice(1)] }) as RunRow,
+    );
+  expect(sinceText(rows.toReversed(), 's', 'e')).toBe(text);
+  expect(sinceText(rows, 's', 'another')).toBeUndefined();
+});
+
+it('shortens a commit hash, and uses the time if there is no revision', () => {
+  const started = '2026-01-02T03:04:05.000Z';
+  expect(revisionOf({ started, revision: 'ab'.repeat(20) })).toBe('ababababab');
+  expect(revisionOf({ started })).toBe('2026-01-02 03:04 UTC');
+});

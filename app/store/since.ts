@@ -1,0 +1,47 @@
+import { verdictWord, type RunRow } from './run-row.js';
+
+/** Where the verdict of a test last changed. */
+export interface Turn<Row extends RunRow> {
+  /** The last run with the old verdict, and the first with the new one. */
+  readonly before: Row;
+  readonly after: Row;
+  /** Whether the change came with the latest revision. */
+  readonly isNew: boolean;
+}
+
+/**
+ * The last change between valid and invalid in the runs of one test, oldest first. A revision is invalid if any of its
+ * runs is: a later valid run does not undo a proof. Without revisions, the runs of one command count together.
+ */
+export function lastTurn<Row extends RunRow>(runs: readonly Row[]): Turn<Row> | undefined {
+  const byRevision = new Map<string, Row>();
+  for (const run of runs) {
+    if (run.verdict !== 'invalid' && (run.verdict !== 'valid' || run.interrupted === true)) continue;
+    const key = run.revision ?? run.batch ?? run.dir;
+    const known = byRevision.get(key);
+    // A revision that is tested again, as after a rollback, becomes the latest.
+    byRevision.delete(key);
+    byRevision.set(key, known?.verdict === 'invalid' ? known : run);
+  }
+  const revisions = [...byRevision.values()];
+  const at = revisions.findLastIndex(({ verdict }) => verdict !== revisions.at(-1)?.verdict);
+  const [before, after] = [revisions[at], revisions[at + 1]];
+  return before && after && { before, after, isNew: at + 2 === revisions.length };
+}
+
+/**
+ * "valid until 1a2b3c4, invalid since 5d6e7f8" for an entry of a suite. A fix is mentioned only at the revision that
+ * brought it. Undefined if the verdict never changed.
+ */
+export function sinceText(rows: Iterable<RunRow>, suite: string, entry: string | undefined): string | undefined {
+  const runs = [...rows].filter((row) => entry !== undefined && row.suite === suite && row.entry === entry);
+  const turn = lastTurn(runs.sort((a, b) => a.started.localeCompare(b.started)));
+  if (turn === undefined || (turn.after.verdict === 'valid' && !turn.isNew)) return undefined;
+  const { before, after } = turn;
+  return `${verdictWord(before)} until ${revisionOf(before)}, ${verdictWord(after)} since ${revisionOf(after)}`;
+}
+
+/** The revision, with a commit hash shortened; without one, the time of the run. */
+export function revisionOf({ revision, started }: Pick<RunRow, 'revision' | 'started'>): string {
+  return revision?.replace(/^([\da-f]{10})[\da-f]{30,}$/, '$1') ?? `${started.slice(0, 16).replace('T', ' ')} UTC`;
+}
