@@ -2,8 +2,8 @@ import type Docker from 'dockerode';
 import { FaultlineError, messageOf, waitUntil, type Clock, type Disk, type DiskFault } from '../../src/index.js';
 import { remoteFiles } from '../shared/disks/remote-files.js';
 import type { AgentClient } from '../shared/helpers/agent-requests.js';
-import { ignoringGone, reasonOf, withDeadline } from './deadline.js';
-import { labelsOf } from './labels.js';
+import { reasonOf, removeContainer, withDeadline } from './deadline.js';
+import { helperIdentity } from './labels.js';
 import { demultiplexed } from './program/container.js';
 
 const ATTACH_MS = 5000;
@@ -81,7 +81,7 @@ async function trace(spec: AgentDiskSpec, injection: string, mark: string, effec
       Image: image,
       Entrypoint: [],
       Cmd: ['sh', '-c', TRACE_ALL, 'sh', '-f', '-e', `trace=${SYNCS}`, '-e', `inject=${SYNCS}:${injection}`],
-      Labels: labelsOf(runId, 'exec', node),
+      ...helperIdentity(runId, 'disk', node),
       HostConfig: {
         PidMode: `container:${program}`,
         NetworkMode: 'none',
@@ -91,8 +91,7 @@ async function trace(spec: AgentDiskSpec, injection: string, mark: string, effec
       },
     }),
   );
-  const remove = async (): Promise<void> =>
-    ignoringGone(withDeadline(`${node}: removing the tracer`, container.remove({ force: true })));
+  const remove = async (): Promise<void> => removeContainer(container, `the tracer of ${node}`);
   const logs = async (): Promise<string> =>
     demultiplexed(await withDeadline('reading the tracer', container.logs({ stdout: true, stderr: true }))).toString(
       'utf8',

@@ -1,6 +1,6 @@
 import type Docker from 'dockerode';
 import { FaultlineError, messageOf, type CleanOptions } from '../../src/index.js';
-import { ignoringGone, reasonOf, withDeadline } from './deadline.js';
+import { ignoringGone, reasonOf, removeContainer, withDeadline } from './deadline.js';
 import { controllerLives, LABEL } from './labels.js';
 
 /** Something on the engine that carries a run's labels. */
@@ -77,7 +77,7 @@ export async function everythingLabelled(docker: Docker): Promise<readonly Left[
       what: `container ${(info.Names[0] ?? info.Id).replace(/^\//, '')} (${info.State})`,
       labels: info.Labels,
       rank: info.Labels[LABEL.role] === 'holder' ? 1 : 0,
-      remove: () => docker.getContainer(info.Id).remove({ force: true }),
+      remove: () => removeContainer(docker.getContainer(info.Id)),
     })),
     ...volumes.Volumes.map((info): Left => ({
       what: `volume ${info.Name}`,

@@ -1,3 +1,4 @@
+import type Docker from 'dockerode';
 import { FaultlineError } from '../../src/index.js';
 import { orTimeout } from '../shared/async.js';
 
@@ -38,4 +39,12 @@ export async function ignoringGone(work: Promise<unknown>): Promise<void> {
     const status = statusOf(error);
     if (status !== 404 && !(status === 409 && /in progress/.test(reasonOf(error))) && status !== 304) throw error;
   }
+}
+
+/**
+ * Kills and removes a container, with the anonymous volumes that the engine made for its image's VOLUME lines. The
+ * engine never removes a named volume this way.
+ */
+export async function removeContainer(container: Docker.Container, what = 'the container'): Promise<void> {
+  await ignoringGone(withDeadline(`removing ${what}`, container.remove({ force: true, v: true })));
 }

@@ -2,7 +2,7 @@ import type Docker from 'dockerode';
 import { FaultlineError, messageOf } from '../../src/index.js';
 import { AGENT_REQUESTS, type AgentClient } from '../shared/helpers/agent-requests.js';
 import { connectHelper } from '../shared/helpers/helper-client.js';
-import { ignoringGone, reasonOf, statusOf, withDeadline } from './deadline.js';
+import { ignoringGone, reasonOf, removeContainer, statusOf, withDeadline } from './deadline.js';
 import { labelsOf } from './labels.js';
 import type { RunNetwork } from './network/network.js';
 import type { PublishedPorts } from './network/ports.js';
@@ -81,10 +81,7 @@ export class Holder implements AsyncDisposable {
       return new Holder(container, volume, agent);
     } catch (cause) {
       // What cannot be removed now is swept at the end.
-      if (container !== undefined)
-        await ignoringGone(withDeadline('removing the holder', container.remove({ force: true }))).catch(
-          () => undefined,
-        );
+      if (container !== undefined) await removeContainer(container).catch(() => undefined);
       await ignoringGone(withDeadline('removing the volume', volume.remove({ force: true }))).catch(() => undefined);
       throw startFailure(runId, name, cause);
     }
@@ -102,7 +99,7 @@ export class Holder implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.agent[Symbol.asyncDispose]();
-    await ignoringGone(withDeadline('removing the holder', this.#container.remove({ force: true, v: true })));
+    await removeContainer(this.#container, 'the holder');
     await ignoringGone(withDeadline('removing the volume', this.#volume.remove({ force: true })));
   }
 }

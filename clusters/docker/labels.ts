@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import { readFileSync, readlinkSync } from 'node:fs';
 import { hostname } from 'node:os';
 
@@ -23,6 +24,16 @@ export function labelsOf(runId: string, role: Role, node?: string): Record<strin
     [LABEL.controller]: controllerName(),
     ...(node === undefined ? {} : { [LABEL.node]: node }),
   };
+}
+
+/** The name and labels of a short-lived container. The random suffix lets several of a kind exist at once. */
+export function helperIdentity(
+  runId: string,
+  purpose: string,
+  node?: string,
+): { name: string; Labels: Record<string, string> } {
+  const parts = ['faultline', runId, node ?? [], purpose, randomBytes(3).toString('hex')];
+  return { name: parts.flat().join('-'), Labels: labelsOf(runId, 'exec', node) };
 }
 
 /**

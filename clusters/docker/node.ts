@@ -25,7 +25,7 @@ import { noPort, onNode } from '../shared/programs/node-errors.js';
 import { agentDisk } from './agent-disk.js';
 import { DATA_DIR, type Holder } from './holder.js';
 import { ProgramClocks } from './clocks/program-clocks.js';
-import { labelsOf } from './labels.js';
+import { helperIdentity, labelsOf } from './labels.js';
 import { withDeadline } from './deadline.js';
 import { systemProgramAt } from '../shared/programs/bundle-files.js';
 import { noProgram, type ImageFacts } from './image/foreign.js';
@@ -152,7 +152,7 @@ export class DockerNode implements Node, AsyncDisposable {
       if (this.#program?.alive === true) return await execIn(this.#spec.docker.getContainer(this.#program.id), request);
       return await runOnce(
         this.#spec.docker,
-        { ...this.#containerOptions({ argv, logFile: '' }), Labels: labelsOf(this.#spec.runId, 'exec', this.name) },
+        { ...this.#containerOptions({ argv, logFile: '' }), ...helperIdentity(this.#spec.runId, 'exec', this.name) },
         request,
       );
     } catch (error) {

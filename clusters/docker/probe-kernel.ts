@@ -1,6 +1,6 @@
 import type Docker from 'dockerode';
 import { FaultlineError, type Support } from '../../src/index.js';
-import { labelsOf } from './labels.js';
+import { helperIdentity } from './labels.js';
 import { packetSupport, remedyOf, type LinkMeans } from '../shared/links/means.js';
 import { runOnce } from './program/exec.js';
 
@@ -50,7 +50,7 @@ export async function probeKernel(docker: Docker, image: string, signal: AbortSi
   signal.throwIfAborted();
   const options = {
     Image: image,
-    Labels: labelsOf(`probe-${process.pid}`, 'exec'),
+    ...helperIdentity(`probe-${process.pid}`, 'kernel'),
     HostConfig: {
       NetworkMode: 'none',
       CapDrop: ['ALL'],

@@ -60,11 +60,11 @@ export async function provisionDocker(request: ProvisionRequest, context: Cluste
   const engine = await connectEngine(process.env);
   const { docker } = engine;
   requireMemory(engine, nodeCount);
+  context.defer('remove', () => sweepRun(docker, runId));
   const images = await prepareImages(engine, request);
   signal.throwIfAborted();
   const report = await reportOf(engine, images.helperImage, signal);
   const ports = new Map(request.ports.map((port, i) => [port, FIRST_PORT + i]));
-  context.defer('remove', () => sweepRun(docker, runId));
   const random = request.random.fork(`network of ${runId}`);
   const network = await createNetwork(docker, { runId, random, local: engine.host === undefined });
   signal.throwIfAborted();

@@ -1,7 +1,7 @@
 import type Docker from 'dockerode';
 import { FaultlineError } from '../../../src/index.js';
-import { ignoringGone, reasonOf, statusOf, withDeadline } from '../deadline.js';
-import { labelsOf } from '../labels.js';
+import { reasonOf, removeContainer, statusOf, withDeadline } from '../deadline.js';
+import { helperIdentity } from '../labels.js';
 
 /** Loaders of musl, by architecture; and the library that a glibc system has, wherever it keeps it. */
 const MUSL = ['/lib/ld-musl-x86_64.so.1', '/lib/ld-musl-aarch64.so.1'];
@@ -30,7 +30,7 @@ export async function lookInto(
 ): Promise<ImageFacts> {
   const container = await withDeadline(
     'looking into the image',
-    docker.createContainer({ Image: image, Entrypoint: [], Cmd: ['true'], Labels: labelsOf(runId, 'exec') }),
+    docker.createContainer({ Image: image, Entrypoint: [], Cmd: ['true'], ...helperIdentity(runId, 'inspect') }),
   );
   try {
     return {
@@ -38,7 +38,7 @@ export async function lookInto(
       programs: await hasAny(container, [program]),
     };
   } finally {
-    await ignoringGone(withDeadline('removing a container', container.remove({ force: true })));
+    await removeContainer(container);
   }
 }
 

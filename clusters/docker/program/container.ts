@@ -12,7 +12,7 @@ import {
   type StopSignal,
 } from '../../../src/index.js';
 import { endsWithin } from '../../shared/async.js';
-import { ignoringGone, reasonOf, statusOf, withDeadline } from '../deadline.js';
+import { reasonOf, removeContainer, statusOf, withDeadline } from '../deadline.js';
 
 const SIGNAL_MS = 10_000;
 /** How long a program may take to heed its stop signal. */
@@ -257,7 +257,7 @@ export class ProgramContainer {
   /** Kills and removes it. Idempotent. */
   async remove(): Promise<void> {
     if (this.#life !== undefined) this.#life.asked = true;
-    await ignoringGone(withDeadline('removing the container', this.#container.remove({ force: true, v: false })));
+    await removeContainer(this.#container);
     await this.#life?.over.catch(() => undefined);
   }
 

@@ -2,7 +2,7 @@ import { PassThrough, type Readable } from 'node:stream';
 import type Docker from 'dockerode';
 import { FaultlineError, type ExecResult } from '../../../src/index.js';
 import { orTimeout } from '../../shared/async.js';
-import { ignoringGone, reasonOf, withDeadline } from '../deadline.js';
+import { reasonOf, removeContainer, withDeadline } from '../deadline.js';
 
 export interface ExecRequest {
   readonly argv: readonly [string, ...string[]];
@@ -72,8 +72,7 @@ export async function runOnce(
     if (cause instanceof FaultlineError) throw cause;
     throw execFailure(argv[0], cause);
   } finally {
-    if (container !== undefined)
-      await ignoringGone(withDeadline('removing the container', container.remove({ force: true })));
+    if (container !== undefined) await removeContainer(container);
   }
 }
 
