@@ -5,10 +5,17 @@ import { createServer } from 'node:http';
 const values = new Map();
 const [port, host] = process.argv.slice(2);
 
+// The first process of a container ignores SIGTERM unless it has a handler.
+process.on('SIGTERM', () => process.exit(0));
+
 createServer(async (request, response) => {
   const key = request.url ?? '/';
   let body = '';
-  for await (const chunk of request) body += chunk;
+  try {
+    for await (const chunk of request) body += chunk;
+  } catch {
+    return response.destroy(); // The client has given up.
+  }
   const answer = (status, value) => response.writeHead(status).end(JSON.stringify(value));
   if (request.method === 'GET') return answer(200, values.get(key) ?? null);
   const { value, from } = JSON.parse(body);

@@ -4,6 +4,8 @@ import { fileURLToPath } from 'node:url';
 import { defineSystem, failed, neverConnected } from 'faultline';
 
 const SERVER = fileURLToPath(new URL('kv-server.mjs', import.meta.url));
+// The node's copy of it. Disk faults spare names that start with a dot.
+const program = (node) => `${node.dataDir}/.server.mjs`;
 
 async function ask({ host, port }, method, key, body, signal) {
   const response = await fetch(`http://${host}:${port}/${key}`, {
@@ -22,7 +24,9 @@ export default defineSystem({
   // One node, which keeps everything in memory.
   nodes: 1,
   durable: false,
-  start: (node) => [process.execPath, SERVER, String(node.listen('client').port), node.listen('client').host],
+  // A container cannot see this machine's files, so each node gets a copy.
+  install: (node) => node.upload(SERVER, program(node)),
+  start: (node) => ['node', program(node), String(node.listen('client').port), node.listen('client').host],
   ready: (node, run, signal) => ask(node.endpoint('client'), 'GET', 'ready', undefined, signal),
   client: {
     connect: ({ node }) => node.endpoint('client'),

@@ -4,17 +4,14 @@ import { fileURLToPath } from 'node:url';
 import { defineCommandClient, defineSystem } from 'faultline';
 
 const file = (path) => fileURLToPath(new URL(path, import.meta.url));
+const program = (node) => `${node.dataDir}/.server.mjs`;
 
 export default defineSystem({
   name: 'kv-python',
   workloads: ['register'],
   nodes: 1,
   durable: false,
-  start: (node) => [
-    process.execPath,
-    file('../kv-server.mjs'),
-    String(node.listen('client').port),
-    node.listen('client').host,
-  ],
+  install: (node) => node.upload(file('../kv-server.mjs'), program(node)),
+  start: (node) => ['node', program(node), String(node.listen('client').port), node.listen('client').host],
   client: defineCommandClient({ command: ['python3', file('client.py')], operations: ['read', 'write', 'cas'] }),
 });
