@@ -57,7 +57,8 @@ export async function runBatch(batch: Batch, context: CliContext): Promise<numbe
     if (stopped !== undefined) break;
     if (brief) context.err(log.begin(`run ${number + 1} of ${items.length}: ${item.name}`, number));
     const quietIf = brief && item.options.verbose !== true ? item.expected : undefined;
-    const labels = defined({ batch: id, revision, entry: item.entry, quietIf });
+    const expected = item.expected === 'valid' ? undefined : item.expected;
+    const labels = defined({ batch: id, revision, entry: item.entry, expected, quietIf });
     const { code, ...run } = await attempt(
       item,
       { root, argv, verbose: item.options.verbose, ...labels },

@@ -145,9 +145,9 @@ async function storeFailures(found: readonly RunSummary[], store: StoreOptions, 
 
 /** A search that finds nothing stores no run, but the index needs its verdict for the history of a suite's entry. */
 function addSearchToIndex(plan: StoredPlan, store: StoreOptions, totals: Partial<RunRow>): void {
-  const { root = 'results', revision, entry, batch } = store;
+  const { root = 'results', revision, entry, batch, expected } = store;
   if (entry === undefined) return;
   const started = wallClock().toISOString();
   const row = runRow(`${plan.suite}/${started.replace(/[-:]/g, '')}-${plan.seed}-search`, plan, undefined, undefined);
-  addToIndex(root, { ...row, started, ...totals, ...defined({ revision, entry, batch }) });
+  addToIndex(root, { ...row, started, ...totals, ...defined({ revision, entry, batch, expected }) });
 }

@@ -64,6 +64,7 @@ const SAMPLES: Record<keyof TestOptions, readonly [value: unknown, beside?: obje
   verbose: [true],
   dryRun: [true],
   junit: ['junit.xml'],
+  artifact: ['faultline-1'],
   json: [true],
 };
 

@@ -24,8 +24,20 @@ export interface ReportedRun {
   readonly durationMs: number;
   /** The folder of the run; of a search that of its first find. Absent: nothing is stored. */
   readonly dir?: string;
+  /** The folder has logs but no report.html, as when a node did not start. */
+  readonly logsOnly?: boolean;
+  /** When the verdict of its entry last changed: "valid until REVISION, invalid since REVISION". */
+  readonly since?: string;
   /** The command that repeats it. */
   readonly command: string;
+}
+
+/** Why the results of a batch are incomplete: it did not finish, or one of its parts is missing or does not fit. */
+export interface BatchProblem {
+  /** What it concerns: the suite, "shard 2/3" or the path of a part. */
+  readonly name: string;
+  /** Whole sentences. */
+  readonly message: string;
 }
 
 /** What one command has carried out. */
@@ -34,6 +46,15 @@ export interface ReportedBatch {
   readonly name: string;
   /** Where its runs are stored. */
   readonly dir: string;
+  /** The results folder, written like the folders of the runs, and the CI artifact that holds it. */
+  readonly root?: string;
+  readonly artifact?: string;
+  /** "2/3" if this is one shard. */
+  readonly shard?: string;
+  /** Only for collected results. Each shard has its seed and command, which are shown instead of the batch's. */
+  readonly shards?: readonly { readonly name: string; readonly seed: number; readonly command: string }[];
+  /** A batch with a problem has not passed, whatever its runs say. */
+  readonly problems?: readonly BatchProblem[];
   readonly revision?: string;
   readonly started: Date;
   readonly durationMs: number;

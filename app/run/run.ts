@@ -31,7 +31,7 @@ import { headerText, progressOf, reportRun, runSummary, summaryOptions, type Fin
  */
 
 /** Where a run is stored, and what run.json says about its origin. */
-export interface StoreOptions extends Pick<StoredRun, 'revision' | 'batch' | 'entry'> {
+export interface StoreOptions extends Pick<StoredRun, 'revision' | 'batch' | 'entry' | 'expected'> {
   /** The results folder; undefined: `results`. */
   readonly root: string | undefined;
   readonly argv: readonly string[];

@@ -29,6 +29,8 @@ export const runRowSchema = z.object({
   faults: z.number(),
   bit: z.number(),
   durationMs: z.number(),
+  /** The length of the load phase, if the run went on for its planned time. */
+  loadMs: z.number().exactOptional(),
   okPerSecond: z.number().nullable(),
   p50Ms: z.number().nullable(),
   p99Ms: z.number().nullable(),
@@ -36,6 +38,7 @@ export const runRowSchema = z.object({
   revision: z.string().exactOptional(),
   entry: z.string().exactOptional(),
   batch: z.string().exactOptional(),
+  expected: z.enum(['invalid', 'stuck']).exactOptional(),
 });
 export type RunRow = z.infer<typeof runRowSchema>;
 
@@ -82,6 +85,7 @@ export function runRow(
     faults: results?.faults.length ?? 0,
     bit: results?.faults.filter(({ effect }) => effect?.observed === true).length ?? 0,
     durationMs: results?.durationMs ?? 0,
+    ...(results?.interrupted === false && results.endedEarly === undefined ? { loadMs: plan.timeMs } : {}),
     okPerSecond: results?.figures?.okPerSecond ?? null,
     p50Ms: results?.figures?.p50Ms ?? null,
     p99Ms: results?.figures?.p99Ms ?? null,
@@ -89,6 +93,7 @@ export function runRow(
     ...(run?.revision === undefined ? {} : { revision: run.revision }),
     ...(run?.entry === undefined ? {} : { entry: run.entry }),
     ...(run?.batch === undefined ? {} : { batch: run.batch }),
+    ...(run?.expected === undefined ? {} : { expected: run.expected }),
   };
 }
 

@@ -111,6 +111,8 @@ export const runSchema = z.object({
   batch: z.string().exactOptional(),
   /** The entry of the suite file that the run belongs to. */
   entry: z.string().exactOptional(),
+  /** The verdict that the entry expects, if it tests a known bug. */
+  expected: z.enum(['invalid', 'stuck']).exactOptional(),
 });
 
 const anomalySchema = z.object({

@@ -252,6 +252,12 @@ export const TEST_OPTIONS = {
     parse: text,
     repeatIn: 'none',
   },
+  artifact: {
+    flag: '--artifact <name>',
+    help: 'the CI artifact that will hold the results folder, so that summaries can say where a report is',
+    parse: text,
+    repeatIn: 'none',
+  },
   json: {
     flag: '--json',
     help: 'one JSON document a run on standard output, and a last one for a suite; messages on standard error',
