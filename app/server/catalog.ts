@@ -10,19 +10,24 @@ import { stateOf, type ListedRun } from './state.js';
 export interface Listing {
   /** Oldest first. */
   readonly runs: readonly ListedRun[];
+  /** The same, together with the runs of suites that only the index remembers. */
+  readonly history: readonly ListedRun[];
   readonly damaged: readonly DamagedRun[];
 }
 
 /**
  * The runs of a results folder, kept in memory. Asked again, it reads what the index has gained, and the files of those
- * runs only that are new or had no results; folders that were removed are forgotten. A finished run never changes.
+ * runs only that are new or had no results. A finished run never changes.
  */
 export class RunCatalog {
   readonly root: string;
   readonly #rows = new Map<string, RunRow>();
   readonly #controllers = new Map<string, Controller | undefined>();
   readonly #lengths = new WeakMap<RunRow, number | undefined>();
+  /** The index's rows of suite entries. They outlive their folders. */
+  readonly #remembered = new Map<string, RunRow>();
   #indexed = 0;
+  #indexInode = 0;
 
   constructor(root: string) {
     this.root = root;
@@ -35,14 +40,21 @@ export class RunCatalog {
     const { rows, damaged } = storedRuns(this.root, this.#rows);
     this.#rows.clear();
     for (const row of rows) this.#rows.set(row.dir, row);
-    return {
-      runs: rows.map((row) => ({ ...row, state: stateOf(row, row.verdict === 'unfinished' && this.#goesOn(row.dir)) })),
-      damaged,
-    };
+    const runs = rows.map((row) => ({
+      ...row,
+      state: stateOf(row, row.verdict === 'unfinished' && this.#goesOn(row.dir)),
+    }));
+    const earlier = [...this.#remembered.values()]
+      .filter(({ dir }) => !this.#rows.has(dir))
+      .map((row) => ({ ...row, state: stateOf(row), isGone: true }));
+    const history = [...earlier, ...runs].sort((a, b) => Number(a.started > b.started) - Number(a.started < b.started));
+    return { runs, history, damaged };
   }
 
   /** The length of a run's load phase in milliseconds; undefined if it did not run for its planned time. */
-  lengthOf({ dir }: Pick<RunRow, 'dir'>): number | undefined {
+  lengthOf({ dir, loadMs }: RunRow): number | undefined {
+    if (loadMs !== undefined) return loadMs;
+    // Older versions did not put the length into the index.
     const row = this.#rows.get(dir);
     if (row === undefined || row.verdict === 'unfinished' || row.interrupted === true) return undefined;
     if (!this.#lengths.has(row)) {
@@ -57,17 +69,23 @@ export class RunCatalog {
     return goesOn(this.#controllers.get(dir), join(this.root, dir, FILES.history));
   }
 
-  /** Takes in what was appended since. An index that is shorter than before is another one. */
+  /** Takes in what was appended since. An index that was replaced is read from its start. */
   #readIndex(): void {
     const path = join(this.root, INDEX_FILE);
-    const size = statSync(path, { throwIfNoEntry: false })?.size ?? 0;
-    if (size < this.#indexed) this.#indexed = 0;
+    const { size = 0, ino = 0 } = statSync(path, { throwIfNoEntry: false }) ?? {};
+    if (size < this.#indexed || ino !== this.#indexInode) {
+      [this.#indexed, this.#indexInode] = [0, ino];
+      this.#remembered.clear();
+    }
     if (size === this.#indexed) return;
     try {
       const text = readFrom(path, this.#indexed, size);
       // What follows the last newline is not whole yet.
       const end = text.lastIndexOf(0x0a) + 1;
-      for (const row of parseRows(text.toString('utf8', 0, end))) this.#rows.set(row.dir, row);
+      for (const row of parseRows(text.toString('utf8', 0, end))) {
+        this.#rows.set(row.dir, row);
+        if (row.entry !== undefined) this.#remembered.set(row.dir, row);
+      }
       this.#indexed += end;
     } catch {
       // It only saves time: the runs' own files tell the same.

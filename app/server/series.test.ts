@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { flakyOf, neighbours, seriesOf, turnOf } from './series.js';
+import { flakyOf, neighbours, seriesOf } from './series.js';
 import { stateOf, type ListedRun } from './state.js';
 
 function run(number: number, overrides: Partial<ListedRun> = {}): ListedRun {
@@ -50,15 +50,6 @@ it('finds the runs before and after in the same series', () => {
   const runs = [run(1, { entry: 'a' }), run(2), run(3, { entry: 'a' }), run(4, { entry: 'a' })];
   expect(neighbours(runs, run(3, { entry: 'a' }))).toEqual({ previous: runs[0], next: runs[3] });
   expect(neighbours(runs, run(2))).toEqual({});
-});
-
-it('finds where a series broke that is still broken', () => {
-  const [valid, unknown, invalid] = [run(1), run(2, { verdict: 'unknown' }), run(3, { verdict: 'invalid' })];
-  expect(turnOf({ runs: [run(4), invalid, valid, unknown, invalid, run(5, { verdict: 'invalid' })] })).toEqual({
-    valid,
-    broken: invalid,
-  });
-  for (const runs of [[], [invalid], [invalid, valid], [valid, unknown]]) expect(turnOf({ runs })).toBeUndefined();
 });
 
 it('calls a revision flaky whose finished runs ended differently, safe but stuck included', () => {

@@ -50,22 +50,13 @@ export function neighbours(
 
 /** Revisions whose finished runs have different verdicts, the latest last. */
 export function flakyOf({ runs }: Pick<Series, 'runs'>): readonly Flaky[] {
-  return [...groupBy(runs, ({ verdict, revision }) => (verdict === 'unfinished' ? undefined : revision))]
+  return [
+    ...groupBy(runs, ({ verdict, revision, interrupted }) =>
+      verdict === 'unfinished' || interrupted === true ? undefined : revision,
+    ),
+  ]
     .flatMap(([revision, group]) => (revision === undefined ? [] : { revision, runs: group }))
     .filter((group) => new Set(group.runs.map(({ state }) => state)).size > 1);
-}
-
-/**
- * The last valid run and the one after it, if none was valid since: where to look for what broke it. Runs without a
- * verdict say nothing.
- */
-export function turnOf({
-  runs,
-}: Pick<Series, 'runs'>): { readonly valid: ListedRun; readonly broken: ListedRun } | undefined {
-  const judged = runs.filter(({ verdict }) => verdict === 'valid' || verdict === 'invalid');
-  const at = judged.findLastIndex(({ verdict }) => verdict === 'valid');
-  const [valid, broken] = [judged[at], judged[at + 1]];
-  return valid === undefined || broken === undefined ? undefined : { valid, broken };
 }
 
 /** How many runs ended how: `38 valid, 1 stuck`. */

@@ -11,6 +11,14 @@ export type RunState = (typeof RUN_STATES)[number];
 /** A stored run as the pages list it. */
 export interface ListedRun extends RunRow {
   readonly state: RunState;
+  /** Its folder is not here; the run is known from the index. */
+  readonly isGone?: boolean;
+}
+
+/** Whether a run found a violation that was not expected, or missed one that was. */
+export function hasFailed({ state, verdict, expected, interrupted }: ListedRun): boolean {
+  if (expected === undefined) return verdict === 'invalid';
+  return state !== expected && verdict !== 'unfinished' && interrupted !== true;
 }
 
 /** Each state has a shape of its own, so that color is never needed: a path in a box of 12 by 12. */

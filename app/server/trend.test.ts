@@ -45,6 +45,6 @@ it('never puts runs of different length on one line', async () => {
     [30_000, 9, { verdict: 'invalid', endedEarly }],
   );
   expect(page.match(/(?<=<h3>)[^<]+/g)).toEqual(['2 runs of 5 s', '5 runs of 30 s']);
-  expect(page).toContain('leave out 2 incomplete runs');
+  expect(page).toContain('leave out 2 runs');
   expect(page).toContain('<h1>This test failed');
 });

@@ -7,9 +7,9 @@ import type { StoredResults } from '../../store/schema.js';
 import type { RunPlace } from '../inside.js';
 import { showStarted } from '../run-columns.js';
 import type { FileEntry, RunFiles } from '../run-files.js';
-import { stateMark } from '../state.js';
+import { stateMark, type ListedRun } from '../state.js';
 import { FIGURES } from '../trend.js';
-import { archiveUrl, eventsUrl, fileUrl } from '../urls.js';
+import { archiveUrl, eventsUrl, fileUrl, trendsUrl } from '../urls.js';
 import { filesSection } from './files.js';
 import { command, pageHtml } from './layout.js';
 import type { RunContext } from './navigation.js';
@@ -36,6 +36,17 @@ export function runPage(page: RunPage, live?: Markup): string {
   const head = live && html`<noscript><meta http-equiv="refresh" content="3"></noscript>`;
   const title = `${results ? `${answerOf(results).verdict.toUpperCase()}: ` : ''}${runName(page)}`;
   return pageHtml({ title, tab: 'Report', run: context, body, head });
+}
+
+/** The page of a run that only the index remembers. */
+export function rememberedRunPage({ suite, entry, seed, started, revision, state, headline }: ListedRun): string {
+  const title = `${entry ?? suite}, seed ${seed}`;
+  const body = html`<h1>${title}</h1>
+    <p class="meta">Started ${showStarted(started)} UTC.${revision !== undefined && ` Revision ${revision}.`}</p>
+    <div class="card ${state}"><h2>${stateMark(state)}</h2><p>${headline}</p></div>
+    <p>Only the index remembers this run. If it has a report, that is in the artifact of its night.</p>
+    <p>${link(trendsUrl(suite, entry), 'Back to the trend')}</p>`;
+  return pageHtml({ title, tab: 'Trends', body });
 }
 
 /** The files and logs of a run. */

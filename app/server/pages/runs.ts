@@ -4,7 +4,8 @@ import type { Listing } from '../catalog.js';
 import { RUN_COLUMNS, showStarted, type RunColumn } from '../run-columns.js';
 import { CHOICE_NAMES, CHOICES, queryUrl, select, type Choice, type RunQuery } from '../run-query.js';
 import { countStates } from '../series.js';
-import type { ListedRun } from '../state.js';
+import { sinceText } from '../../store/since.js';
+import { hasFailed, type ListedRun } from '../state.js';
 import { fileUrl, runUrl } from '../urls.js';
 import { action, pageHtml } from './layout.js';
 import { link, scrolling } from '../../report/html/parts.js';
@@ -21,16 +22,18 @@ const NO_RUNS = html`<h1>No runs yet</h1>
 const NO_MATCH = html`<h1>No run matches these filters</h1><p class="actions">${action('/', 'Show all runs')}</p>`;
 
 /** The table of runs, as the query wants it. */
-export function runsPage({ runs, damaged }: Listing, query: RunQuery): string {
+export function runsPage({ runs, history, damaged }: Listing, query: RunQuery): string {
   const found = select(runs, query);
   const pages = Math.max(1, Math.ceil(found.length / PAGE_ROWS));
   const page = Math.min(query.page, pages);
   const rows = found.slice((page - 1) * PAGE_ROWS, page * PAGE_ROWS);
   const list = html`${filters(runs, query)}
-    <div id="list">${found.length > 0 && table(rows, query)}${paging({ ...query, page }, pages)}</div>
+    <div id="list">${found.length > 0 && table(rows, query, history)}${paging({ ...query, page }, pages)}</div>
     <form id="compare" action="/compare" method="get" class="choice">
       <span class="meta" role="status">Tick two runs to compare them.</span> <button>Compare</button></form>`;
+  const gone = history.length - runs.length;
   const body = html`<div id="summary" role="status">${summary(found, runs.length)}</div>${runs.length > 0 && list}
+    ${gone > 0 && html`<p>The index remembers ${plural(gone, 'more run')}: see ${link('/trends', 'the trends')}.</p>`}
     ${damagedRuns(damaged)}`;
   return pageHtml({ title: 'Runs', tab: 'Runs', body });
 }
@@ -38,9 +41,9 @@ export function runsPage({ runs, damaged }: Listing, query: RunQuery): string {
 /** How the listed runs ended, and a link to the one that most needs attention. */
 function summary(found: readonly ListedRun[], total: number): Markup {
   if (found.length === 0) return total === 0 ? NO_RUNS : NO_MATCH;
-  const failed = found.filter(({ verdict }) => verdict === 'invalid');
+  const failed = found.filter(hasFailed);
   const running = found.filter(({ state }) => state === 'running');
-  const valid = found.filter(({ state }) => state === 'valid').length;
+  const valid = found.filter(({ state, expected = 'valid' }) => state === expected).length;
   const runs = plural(found.length, found.length < total ? 'matching run' : 'run');
   const sentence =
     failed.length > 0
@@ -93,10 +96,11 @@ function valuesOf(name: Choice, runs: readonly ListedRun[]): readonly string[] {
   return (name === 'revision' ? [...values].reverse() : [...values].sort()).slice(0, MOST_CHOICES);
 }
 
-function table(rows: readonly ListedRun[], query: RunQuery): Markup {
+function table(rows: readonly ListedRun[], query: RunQuery, history: readonly ListedRun[]): Markup {
+  const body = rows.map((run) => row(run, history));
   const head = html`<tr><th scope="col"><span class="unseen">Compare</span></th>
     ${RUN_COLUMNS.map((column) => heading(column, query))}</tr>`;
-  return scrolling('Runs', html`<table class="runs"><thead>${head}</thead>${rows.map(row)}</table>`);
+  return scrolling('Runs', html`<table class="runs"><thead>${head}</thead>${body}</table>`);
 }
 
 function heading({ id, title, numeric }: RunColumn, query: RunQuery): Markup {
@@ -110,15 +114,18 @@ function heading({ id, title, numeric }: RunColumn, query: RunQuery): Markup {
 }
 
 /** A run in a line, and under what is not valid the reason. */
-function row(run: ListedRun): Markup {
+function row(run: ListedRun, history: readonly ListedRun[]): Markup {
+  const untilThen = hasFailed(run) ? history.filter(({ started }) => started <= run.started) : [];
+  const note = run.expected === undefined ? sinceText(untilThen, run.suite, run.entry) : `expected: ${run.expected}`;
   const why = html`<tr class="why"><td></td>
-    <td colspan="${RUN_COLUMNS.length}" title="${run.headline}">${clip(run.headline, MOST_WHY)}</td></tr>`;
+    <td colspan="${RUN_COLUMNS.length}" title="${run.headline}">${clip(run.headline, MOST_WHY)}
+      ${note !== undefined && `(${note})`}</td></tr>`;
   const cellOf = ({ id, title, value, cell, numeric, wraps }: RunColumn): Markup =>
     html`<td class="${numeric ? 'n' : wraps && 'wraps'}${value(run) === null && ' blank'}" data-column="${id}"
       data-title="${title}">${cell(run)}</td>`;
   return html`<tbody><tr><td><input type="checkbox" name="run" value="${run.dir}" form="compare"
     aria-label="Compare the run of ${showStarted(run.started)}, seed ${run.seed}"></td>${RUN_COLUMNS.map(cellOf)}</tr>
-    ${run.headline !== '' && run.state !== 'valid' && why}</tbody>`;
+    ${run.headline !== '' && (run.state !== 'valid' || hasFailed(run)) && why}</tbody>`;
 }
 
 function paging(query: RunQuery, pages: number): Markup | undefined {

@@ -1,9 +1,10 @@
 import { html, type Markup } from '../../report/html/escape.js';
 import { MAX_SENTENCE } from '../../shared/findings.js';
 import { clip, plural } from '../../shared/text.js';
+import { lastTurn, revisionOf } from '../../store/since.js';
 import { showStarted } from '../run-columns.js';
-import { countStates, flakyOf, turnOf, type Flaky, type Series } from '../series.js';
-import { stateShape, type ListedRun } from '../state.js';
+import { countStates, flakyOf, type Flaky, type Series } from '../series.js';
+import { hasFailed, stateShape, type ListedRun } from '../state.js';
 import { compareUrl, runUrl, trendsUrl } from '../urls.js';
 import { trendGroups, type LengthOf, type TrendGroup } from '../trend.js';
 import { trendCharts } from './trend-charts.js';
@@ -76,7 +77,8 @@ function assess(series: Series, most: number, lengthOf: LengthOf): ShownSeries {
 }
 
 function concernOf(series: Series, latest: ListedRun, groups: readonly TrendGroup[]): string | undefined {
-  if (latest.verdict !== 'valid') return latest.verdict === 'invalid' ? CONCERNS.failed : CONCERNS.unknown;
+  if (hasFailed(latest)) return CONCERNS.failed;
+  if (latest.verdict === 'unknown') return CONCERNS.unknown;
   const trends = groups.find(({ runs }) => runs.includes(latest))?.trends ?? [];
   if (trends.some(({ outliers }) => outliers.at(-1) === 'worse')) return CONCERNS.slow;
   return flakyOf(series).some(({ revision }) => revision === latest.revision) ? CONCERNS.flaky : undefined;
@@ -100,27 +102,25 @@ function seriesSection(series: ShownSeries): Markup {
   const uncharted = drawn.length - groups.reduce((sum, group) => sum + group.runs.length, 0);
   const notes = [
     runs.length > drawn.length && ` The last ${drawn.length} are shown.`,
-    uncharted > 0 && ` The charts leave out ${plural(uncharted, 'incomplete run')}.`,
+    uncharted > 0 && ` The charts leave out ${plural(uncharted, 'run')} without comparable figures.`,
   ];
   const legend = html`<p class="meta">Shaded: the usual range. Outside
     it: <span class="worse">●&nbsp;worse</span>, <span class="better">○&nbsp;better</span>.</p>`;
   return html`<section class="series"><h2>${link(trendsUrl(suite, name), name)}</h2>
     <p class="meta">${plural(runs.length, 'run')}: ${countStates(runs)}.${notes}</p>
-    ${brokenNote(series)}${flakyNote(flakyOf(series).toReversed())}${strip(drawn)}${groups.map(trendCharts)}
+    ${turnNote(series)}${flakyNote(flakyOf(series).toReversed())}${strip(drawn)}${groups.map(trendCharts)}
     ${groups.some(({ trends }) => trends.some(({ usual }) => usual !== undefined)) && legend}</section>`;
 }
 
-/** Since when it fails, and what to compare. */
-function brokenNote(series: Series): Markup | undefined {
-  const turn = turnOf(series);
-  // Within one revision it is flaky, and that is said already.
-  if (turn === undefined || (turn.valid.revision !== undefined && turn.valid.revision === turn.broken.revision))
-    return undefined;
-  const { valid, broken } = turn;
-  const when = ({ dir, started, revision }: ListedRun): Markup => html`
-    ${link(runUrl(dir), showStarted(started))}${revision !== undefined && html`, revision <code>${revision}</code>`}`;
-  return html`<p class="broken"><b>Broken</b> since ${when(broken)}. Last valid: ${when(valid)}.
-    ${link(compareUrl(valid.dir, broken.dir), 'Compare the two')}</p>`;
+/** The revisions between which the verdict changed, and a link that compares the two runs. */
+function turnNote({ runs }: Series): Markup | undefined {
+  const turn = lastTurn(runs);
+  if (turn === undefined || !(hasFailed(turn.after) || turn.isNew)) return undefined;
+  const { before, after } = turn;
+  const at = (run: ListedRun): Markup => link(runUrl(run.dir), revisionOf(run));
+  const compare = !before.isGone && !after.isGone && link(compareUrl(before.dir, after.dir), 'Compare the two');
+  const change = html`${before.state} until ${at(before)}, ${after.state} since ${at(after)}. ${compare}`;
+  return hasFailed(after) ? html`<p class="broken"><b>Broken</b> ${change}</p>` : html`<p><b>Fixed:</b> ${change}</p>`;
 }
 
 /** The same revision, different verdicts: with links to the runs. */

@@ -30,7 +30,7 @@ export function addPages(app: Hono, sources: PageSources): void {
   const { root, catalog, live, clock, signal } = sources;
   app.get('/', (c) => c.html(runsPage(catalog.list(), parseQuery(new URL(c.req.url).searchParams))));
   app.get('/trends', (c) =>
-    c.html(trendsPage(seriesOf(catalog.list().runs), c.req.query(), (run) => catalog.lengthOf(run))),
+    c.html(trendsPage(seriesOf(catalog.list().history), c.req.query(), (run) => catalog.lengthOf(run))),
   );
   app.get('/compare', async (c) => {
     const chosen = c.req.queries('run') ?? [];

@@ -4,7 +4,7 @@ import { findRun, namesOf, type RunPlace } from '../inside.js';
 import { progressOf } from '../live/progress.js';
 import { liveView } from '../pages/live.js';
 import { navigation, withNavigation, type RunContext } from '../pages/navigation.js';
-import { runFilesPage, runPage } from '../pages/run.js';
+import { rememberedRunPage, runFilesPage, runPage } from '../pages/run.js';
 import { fileEntries, readRunFiles } from '../run-files.js';
 import { neighbours } from '../series.js';
 import { PAGE_HEADERS, readStoredPage } from '../stored-file.js';
@@ -20,7 +20,10 @@ export function addRunPages(app: Hono, sources: PageSources): void {
     // `latest` stands for both the suite and the run.
     const depth = findRun(root, names.slice(0, 1)) === undefined ? 2 : 1;
     const place = findRun(root, names.slice(0, depth));
-    if (place === undefined) return c.notFound();
+    if (place === undefined) {
+      const remembered = catalog.list().history.find(({ dir, isGone }) => isGone === true && dir === names.join('/'));
+      return remembered === undefined ? c.notFound() : c.html(rememberedRunPage(remembered));
+    }
     const { dir, path } = place;
     const name = names.slice(depth).join('/');
     const isReport = name === '' || name === FILES.report;
