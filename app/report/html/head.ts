@@ -1,7 +1,7 @@
 import { VERDICT_LOOKS, type Answer } from '../../shared/answer.js';
 import { MAX_SENTENCE } from '../../shared/findings.js';
 import { clip, plural } from '../../shared/text.js';
-import type { StoredResults } from '../../store/schema.js';
+import type { StoredPlan, StoredResults, StoredRun } from '../../store/schema.js';
 import { answerOf } from '../answer.js';
 import { troublesOf } from '../verdict.js';
 import { html, type Markup } from './escape.js';
@@ -34,6 +34,15 @@ export function answerBlock(
     <div class="steps" role="group" aria-label="Next steps">${nextSteps(verdict, lead, pages)}
       <button type="button" id="copy-command" title="${command}" hidden>Copy command to repeat</button></div>
     <p id="copied" role="status"></p><pre id="command" hidden>${command}</pre></div>`;
+}
+
+/** What was tested, so that a report attached to a ticket can be matched to a commit. */
+export function originLine({ suite }: StoredPlan, { revision, entry, started }: StoredRun): Markup | undefined {
+  if (revision === undefined && entry === undefined) return undefined;
+  const fact = (name: string, text?: string): Markup | false =>
+    text !== undefined && html`${name} <b>${clip(text, 80)}</b> · `;
+  return html`<p class="meta" id="origin">${fact('Suite', suite)}${fact('entry', entry)}${fact('revision', revision)}
+    ${started.slice(0, 16).replace('T', ' ')} UTC</p>`;
 }
 
 /** The most useful step comes first. */

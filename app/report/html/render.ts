@@ -8,7 +8,7 @@ import { decisiveFindings } from '../answer.js';
 import { checkersSection, findingsSection } from './anomalies.js';
 import { faultsSection } from './faults.js';
 import { findingsOf } from './finding.js';
-import { answerBlock } from './head.js';
+import { answerBlock, originLine } from './head.js';
 import { exercisedSection, nodesSection } from './nodes.js';
 import { progressFigure } from './progress.js';
 import { proofFigure } from './proof.js';
@@ -56,6 +56,7 @@ export function renderHtml(input: ReportInput): string {
   const lead = simplest && findings.get(simplest);
   const proof = results.kind === 'safety' && lead !== undefined ? proofFigure(lead, circumstances) : undefined;
   const body = html`<header><a class="skip" href="#timeline">Skip to the timeline</a>
+    ${originLine(plan, run)}
     ${answerBlock(results, plan.command, lead, { explanation, messages })}
     ${proof ?? progressFigure(operations.list, spans, results.kind === 'liveness' ? simplest : undefined)}
     ${aboutRun(input)}${contents(lead !== undefined)}</header><main>
@@ -71,7 +72,7 @@ export function renderHtml(input: ReportInput): string {
     ${filesSection({ explanation, messages }, data.clocks.length > 0)}
     </main><footer>faultline ${run.version}. This page holds the whole history and needs no network.</footer>
     <script type="text/plain" id="data">${new Markup(packed(data))}</script>`;
-  const title = `${verdictWords(results)} – ${plan.workload}, seed ${plan.seed}`;
+  const title = `${verdictWords(results)} – ${run.entry ?? plan.workload}, seed ${plan.seed}`;
   return standalonePage({ title, body, script: 'report.js', styles: ['report.css'] });
 }
 
