@@ -1,5 +1,5 @@
 import { execa } from 'execa';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, readdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { browserApp } from '../app/server/app.js';
@@ -109,5 +109,24 @@ describe('format numbers', () => {
     writeFileSync(index, readFileSync(index, 'utf8').replace('"format":1', '"format":2'));
     expect(readIndex(root).size).toBe(0);
     expect(storedRuns(root).rows).toHaveLength(1);
+  });
+});
+
+describe('a run that was killed', () => {
+  const root = scratchFolder().folder;
+
+  it('gets its report from check, with the revision at the top, and keeps its history', async () => {
+    await faultline('test', '--cluster', 'sim', '--seed', '1', '--time', '2s', '--revision', '<v1>', '--results', root);
+    const file = (name: string): string => join(root, 'latest', name);
+    for (const name of readdirSync(file('.'))) if (/html|svg|results/.test(name)) rmSync(file(name));
+    rmSync(join(root, 'index.ndjson'));
+    const history = readFileSync(file('history.ndjson'), 'utf8').slice(0, 5000);
+    writeFileSync(file('history.ndjson'), history);
+    utimesSync(file('history.ndjson'), 0, 0);
+    expect((await faultline('list', '--results', root)).stderr).toContain('faultline check');
+    const { exitCode, stdout } = await faultline('check', file('.'));
+    expect([exitCode, stdout]).toEqual([2, expect.stringMatching(/UNKNOWN +The run was interrupted.*report\.html/s)]);
+    expect(readFileSync(file('report.html'), 'utf8')).toMatch(/<b>paxos-register<.*revision <b>&lt;v1&gt;.*<h1>/s);
+    expect(readFileSync(file('history.ndjson'), 'utf8')).toBe(history);
   });
 });

@@ -1,13 +1,14 @@
 import { usageError } from '../../src/options/option-spec.js';
 import { readHistory } from '../formats/journal.js';
-import { runSummary } from '../run/report.js';
+import { reportRun, runSummary } from '../run/report.js';
+import { controllerOf, goesOn } from '../server/controller.js';
 import { readLogs } from '../store/node-logs.js';
 import { type JudgeLimits, type Level } from '../registry/models.js';
 import { workloads } from '../registry/built-ins.js';
 import type { Workload } from '../../src/plugin/workload.js';
 import { FILES, RunFolder } from '../store/run-folder.js';
 import { usePlugins } from '../registry/registered.js';
-import { outLayout, type CliContext } from '../shared/context.js';
+import { notice, outLayout, type CliContext } from '../shared/context.js';
 import { canPromiseLess } from '../run/plan/promised.js';
 import { exitCodeOf, judgeRun } from '../run/judge/judge.js';
 import { explainOptionsOf, writeExplanation } from '../run/explain-file.js';
@@ -17,8 +18,8 @@ import { lookUp } from '../shared/suggest.js';
 import type { CheckOptions } from './check.js';
 
 /**
- * A stored run gets the verdict that it got when it was performed: the same checkers see the same history. Nothing in
- * it is changed.
+ * A stored run gets the verdict that it got when it was performed: the same checkers see the same history. No file in
+ * it is changed; a run that was killed gets the report that it lacks.
  */
 export async function checkRun(
   path: string,
@@ -36,8 +37,21 @@ export async function checkRun(
   warnOfTornLine(torn, context);
   const before = folder.has(FILES.results) ? folder.results() : undefined;
   const nodes = before?.nodes.map(({ name, unexpectedExits }) => ({ name, unexpectedExits })) ?? [];
-  const facts = { interrupted: false, durationMs: 0, ...before, runId: folder.run().id, nodes, troubles: [] };
+  const isComplete = ops.some(({ process, value }) => process === 'runner' && value === 'done');
+  const facts = {
+    interrupted: before === undefined && !isComplete,
+    durationMs: 0,
+    ...before,
+    runId: folder.run().id,
+    nodes,
+    troubles: [],
+  };
   const results = await judgeRun(plan, ops, { ...facts, readLogs: () => readLogs(folder) }, limits);
+  if (before === undefined && options.level === undefined && !folder.has(FILES.report)) {
+    if (goesOn(controllerOf(folder.dir), folder.path(FILES.history)))
+      notice(context, 'This run may still be going on. Check it again ten seconds after its end to get a report.');
+    else await reportRun(folder, { plan, run: folder.run(), results, ops, trace: [] }, context);
+  }
   if (options.explain !== undefined) await writeExplanation(options.explain, results, explainOptionsOf(plan), context);
   context.out(
     options.json === true

@@ -33,6 +33,8 @@ export function listCommand(context: CliContext, done: (code: number) => void): 
       for (const row of rows) context.out(`${JSON.stringify({ ...row, verdict: verdictWord(row), dir: path(row) })}\n`);
     else if (rows.length === 0) context.out('No stored runs.\n');
     else context.out(`${tableOf(rows, root, options.verbose === true ? undefined : context.columns).join('\n')}\n`);
+    if (options.json !== true && rows.some(({ verdict }) => verdict === 'unfinished'))
+      notice(context, 'faultline check FOLDER judges an unfinished run and writes its report.');
     done(EXIT.valid);
   });
 }
