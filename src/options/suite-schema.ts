@@ -16,6 +16,13 @@ const OPTIONS = Object.fromEntries(
 export const SUITE_OPTION_KEYS = Object.keys(OPTIONS) as readonly SuiteKey[];
 
 const options = z.strictObject(OPTIONS, { error: 'a list of options' }).partial();
+/** Plug-ins are loaded once for the whole suite, so a matrix cannot vary them. */
+const optionsWithPlugin = options.extend({
+  plugin: z
+    .union([z.string(), z.array(z.string())], { error: 'a path, a package, or a list of them' })
+    .optional()
+    .describe('adapters and other plug-ins to load: paths relative to this file, or installed packages'),
+});
 const axes = Object.fromEntries(
   Object.entries(OPTIONS).map(([key, schema]) => [
     key,
@@ -27,7 +34,7 @@ const axes = Object.fromEntries(
 const EXPECTATIONS = ['valid', 'invalid', 'stuck'] as const;
 export type Expectation = (typeof EXPECTATIONS)[number];
 
-const entrySchema = options.extend({
+const entrySchema = optionsWithPlugin.extend({
   name: z
     .string({ error: 'a text' })
     .min(1, 'a text')
@@ -65,7 +72,7 @@ export const suiteSchema = z.strictObject(
       .string({ error: 'a text' })
       .regex(/^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/, 'a name of letters, digits, dots, dashes and underscores')
       .describe('names the suite in reports, and its folder below results/'),
-    defaults: options.optional().describe('options of every entry that does not say otherwise'),
+    defaults: optionsWithPlugin.optional().describe('options of every entry that does not say otherwise'),
     entries: z
       .array(entrySchema, { error: 'a list of entries' })
       .min(1, 'a list of at least one entry')

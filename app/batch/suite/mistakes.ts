@@ -80,6 +80,8 @@ function mistakesOf(issue: z.core.$ZodIssue, source: SuiteSource): readonly Mist
 
 function unknownKey(source: SuiteSource, around: readonly PropertyKey[], key: string): Mistake {
   const at = place(source, [...around, key]);
+  if (key === 'plugin' || (around.length === 0 && SUITE_OPTION_KEYS.some((name) => name === key)))
+    return { message: `${at}: this option belongs under defaults, or directly in an entry` };
   const ofCommand = TEST_OPTION_ROWS.find(([name]) => name === key)?.[1];
   if (ofCommand !== undefined && ofCommand.suiteType === undefined)
     return {
@@ -95,6 +97,7 @@ function unknownKey(source: SuiteSource, around: readonly PropertyKey[], key: st
 /** The keys that may stand in the object at a path. */
 function knownAt(path: readonly PropertyKey[]): readonly string[] {
   if (path.length === 0) return Object.keys(suiteSchema.shape).filter((key) => key !== '$schema');
+  if (path[0] === 'defaults') return ['plugin', ...SUITE_OPTION_KEYS];
   return path[0] === 'entries' && path.length === 2
     ? Object.keys(suiteSchema.shape.entries.element.shape).sort(optionsLast)
     : SUITE_OPTION_KEYS;
@@ -102,7 +105,7 @@ function knownAt(path: readonly PropertyKey[]): readonly string[] {
 
 /** What only an entry has comes before the options. */
 function optionsLast(a: string, b: string): number {
-  const isOption = (key: string): number => (SUITE_OPTION_KEYS.some((name) => name === key) ? 1 : 0);
+  const isOption = (key: string): number => (['plugin', ...SUITE_OPTION_KEYS].includes(key) ? 1 : 0);
   return isOption(a) - isOption(b);
 }
 

@@ -2,6 +2,7 @@ import type { TestOptions } from '../../../src/options/test-options.js';
 import type { HostReport } from '../../../src/control/host-report.js';
 import { EXIT, FaultlineError, messageOf } from '../../../src/errors.js';
 import { mistaken, parseSuite, type Mistake } from './mistakes.js';
+import { useSuitePlugins } from './plugins.js';
 import { readSuiteFile } from './read-file.js';
 import { itemsOf, type BatchItem, isSearch } from '../batch-item.js';
 import { planRun } from '../../run/plan/plan.js';
@@ -25,11 +26,13 @@ export async function planSuite(
 ): Promise<PlannedSuite> {
   const source = await readSuiteFile(file);
   const suite = parseSuite(source);
+  const adapters = await useSuitePlugins(source, suite);
   const read = suite.entries.map((entry) => draftsOf(source, suite, entry, sources));
   const drafts = read.flatMap((entry) => entry.drafts);
   refuse(file, [
     ...read.flatMap(({ mistakes }) => mistakes),
     ...twins(drafts),
+    ...drafts.flatMap((draft) => missingSystem(draft, adapters)),
     ...drafts.flatMap((draft) => [...planMistakes(draft), ...senseless(draft)]),
   ]);
   const hosted = [];
@@ -87,6 +90,17 @@ function optionNamed(message: string): string | undefined {
       ? 'option'
       : noun
     : flag.replace(/-([a-z])/g, (_, letter: string) => letter.toUpperCase());
+}
+
+/** In a suite that loads an adapter, an entry must not fall back to the bundled service unnoticed. */
+function missingSystem({ options, at }: Draft, adapters: readonly string[]): readonly Mistake[] {
+  if (options.system !== undefined || adapters.length === 0 || adapters.includes('paxos')) return [];
+  return [
+    {
+      message: `${at('system')} is missing, so the entry would test the bundled Paxos service`,
+      hint: `Add ${adapters.map((name) => `"system: ${name}"`).join(' or ')} to the defaults or the entry.`,
+    },
+  ];
 }
 
 /** Reports, and the history of verdicts, tell entries by their names. */

@@ -105,7 +105,18 @@ describe('a suite file', () => {
   });
 
   it('may set every option that says what a run is', () => {
-    const ofTheCommand = ['plugin', 'results', 'name', 'suite', 'shard', 'revision', 'dryRun', 'junit', 'json'];
+    const ofTheCommand = [
+      'plugin',
+      'results',
+      'name',
+      'suite',
+      'shard',
+      'revision',
+      'dryRun',
+      'junit',
+      'artifact',
+      'json',
+    ];
     expect([...SUITE_OPTION_KEYS, ...ofTheCommand].sort()).toEqual(Object.values(TEST_OPTIONS).map(optionKey).sort());
   });
 
