@@ -8,23 +8,24 @@ import { messageWidth, notice, type CliContext } from '../shared/context.js';
 import { commandWith } from './options.js';
 import { adapterProject } from './init-adapter.js';
 import { packageFolder } from '../shared/package-folder.js';
+import { ignoreResults, projectWarnings } from './init-project.js';
+import { INIT_OPTIONS, starterSuite } from './init-suite.js';
 
-/** What is written, from which example, and what comes next. */
+/** Where each file is written, and what to do next. */
 const FILES = {
   suite: {
-    from: 'faultline.suite.yaml',
     to: 'faultline.suite.yaml',
     next:
-      'See what it does (without --dry-run, it runs):\n    faultline test --suite faultline.suite.yaml --dry-run\n' +
+      'List its runs (leave out --dry-run to run them):\n    faultline test --suite faultline.suite.yaml --dry-run\n' +
       'Make it a nightly job on github or gitlab:\n    faultline init github',
   },
   github: {
-    from: 'github-nightly.yml',
     to: '.github/workflows/faultline.yml',
-    next: 'Commit it with faultline.suite.yaml; it runs every night, and on demand under Actions.',
+    next:
+      'Commit it to the default branch with faultline.suite.yaml. It runs every night, and on demand under Actions. ' +
+      'In a public repository, GitHub disables the schedule after 60 days without activity.',
   },
   gitlab: {
-    from: 'gitlab-nightly.yml',
     to: '.gitlab/faultline.yml',
     next:
       "Add `include: '.gitlab/faultline.yml'` to .gitlab-ci.yml, commit both with faultline.suite.yaml, " +
@@ -32,25 +33,36 @@ const FILES = {
   },
 } as const;
 
-/** `faultline init`: writes a suite file, or the job that carries it out every night. Never replaces a file. */
+/** `faultline init`: writes an adapter, a suite, or the job that runs it every night. Never replaces a file. */
 export function initCommand(context: CliContext, done: (code: number) => void): Command {
-  return commandWith('init', {})
+  return commandWith('init', INIT_OPTIONS)
     .argument('[what]', `${Object.keys(FILES).join(', ')}, adapter`, 'suite')
     .argument('[name]', 'with adapter: the name of your database')
-    .action((what: string, name: string | undefined) => {
+    .action(async (what: string, name: string | undefined, flags: Readonly<Record<string, unknown>>) => {
+      if (what !== 'suite' && Object.keys(flags).length > 0)
+        throw usageError(`init ${what} takes no options`, 'They describe the suite: pass them to faultline init.');
       if (what === 'adapter') {
         const { files, next } = adapterProject(name, messageWidth(context));
         for (const [path, text] of Object.entries(files)) writeNew(path, text);
-        notice(context, `${Object.keys(files).join(', ')} are written.\n${next}`);
+        notice(context, [`Wrote ${Object.keys(files).join(', ')}.`, ...ignoreResults(), next].join('\n'));
         return done(EXIT.valid);
       }
-      const { from, to, next } = lookUp<(typeof FILES)[keyof typeof FILES]>('file to write', what, FILES);
-      writeNew(to, readFileSync(join(packageFolder(), 'examples/ci', from), 'utf8'));
-      notice(context, `${to} is written.\n${next}`);
-      if (what !== 'suite' && !existsSync(FILES.suite.to))
-        notice(context, `There is no ${FILES.suite.to} yet: faultline init writes one.`);
+      const { to, next } = lookUp<(typeof FILES)[keyof typeof FILES]>('file to write', what, FILES);
+      if (name !== undefined)
+        throw usageError(`init ${what} takes no name`, 'To choose the system, run: faultline init --system NAME');
+      const { text, about } = what === 'suite' ? await starterSuite(flags, context) : nightlyJob(what);
+      writeNew(to, text);
+      notice(context, [`Wrote ${to}. ${about}`, ...ignoreResults(), next, ...projectWarnings()].join('\n'));
       done(EXIT.valid);
     });
+}
+
+function nightlyJob(service: string) {
+  const suite = FILES.suite.to;
+  return {
+    text: readFileSync(join(packageFolder(), `examples/ci/${service}-nightly.yml`), 'utf8'),
+    about: existsSync(suite) ? `It runs ${suite}.` : `There is no ${suite} yet: faultline init writes one.`,
+  };
 }
 
 function writeNew(path: string, text: string): void {

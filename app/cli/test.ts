@@ -111,7 +111,7 @@ function refuseSearchOptions(options: TestOptions): void {
 }
 
 /** What the host of the nodes can do; asked once for each cluster, number of nodes and what these need installed. */
-function examiner(context: CliContext): (options: TestOptions) => Promise<HostReport> {
+export function examiner(context: CliContext): (options: TestOptions) => Promise<HostReport> {
   const known = new Map<string, Promise<HostReport>>();
   return (options) => {
     const { system, provider } = targetOf(options);

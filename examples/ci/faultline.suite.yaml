@@ -1,11 +1,13 @@
 # yaml-language-server: $schema=./node_modules/faultline/docs/schema/suite.schema.json
 #
-# What `faultline test --suite faultline.suite.yaml` does, night after night.
-# With the line above, an editor that knows YAML completes and explains every key.
+# This suite tests the Paxos service that comes with faultline, not your system.
+# For yours, delete this file and run `faultline init adapter NAME`, then `faultline init`.
+#
+# Run it with: faultline test --suite faultline.suite.yaml
 
 name: nightly # the runs are stored below results/nightly/
 
-defaults: # options of `faultline test`; an entry may say otherwise
+defaults: # options of `faultline test`; an entry can override them
   time: 60s
 
 entries:
@@ -27,7 +29,7 @@ entries:
     runs: 1000
     budget: 5m
 
-  # A bug that is known and has to be found: it says that the night was able to find something.
+  # A known bug that must be found. It shows that the test can fail.
   - name: finds a stale read
     cluster: sim
     time: 10s

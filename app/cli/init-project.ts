@@ -1,0 +1,58 @@
+import { appendFileSync, existsSync, readFileSync } from 'node:fs';
+import { dirname, isAbsolute, join, normalize } from 'node:path';
+import { messageOf } from '../../src/errors.js';
+
+/** Adds results/ to .gitignore unless it has a rule for that folder. Returns messages for the user. */
+export function ignoreResults(): readonly string[] {
+  try {
+    const text = existsSync('.gitignore') ? readFileSync('.gitignore', 'utf8') : '';
+    if (/^\uFEFF?!?(\/|\*\*\/)?results(\/\*{0,2})? *$/m.test(text)) return [];
+    const newline = text.includes('\r\n') ? '\r\n' : '\n';
+    appendFileSync('.gitignore', `${text === '' || text.endsWith('\n') ? '' : newline}results/${newline}`);
+    return ['Added results/ to .gitignore.'];
+  } catch (error) {
+    return [`warning: could not add results/ to .gitignore: ${messageOf(error)}`];
+  }
+}
+
+/** Why a CI job would not work in a fresh clone of the project in the working directory. */
+export function projectWarnings(): readonly string[] {
+  const warnings: string[] = [];
+  const problem = dependencyProblem();
+  if (problem !== undefined)
+    warnings.push(
+      `${problem}. Install it from a git URL, or from a packed file that you commit:\n` +
+        '    npm pack PATH_OF_FAULTLINE\n    npm install --save-dev ./faultline-*.tgz',
+    );
+  else if (!existsSync('package-lock.json') && !existsSync('npm-shrinkwrap.json'))
+    warnings.push('the CI jobs run npm ci, which needs package-lock.json. Run npm install and commit that file.');
+  const root = repositoryRoot(process.cwd());
+  if (root !== undefined && root !== process.cwd())
+    warnings.push(`the CI jobs expect their files at the top of the repository. Run faultline init in ${root}.`);
+  return warnings.map((text) => `warning: ${text}`);
+}
+
+function dependencyProblem(): string | undefined {
+  let source: unknown;
+  try {
+    const text = existsSync('package.json') ? readFileSync('package.json', 'utf8').trim() : '{}';
+    const manifest = JSON.parse(text) as Partial<Record<string, { readonly faultline?: unknown }>>;
+    source = manifest['devDependencies']?.faultline ?? manifest['dependencies']?.faultline;
+  } catch (error) {
+    return `package.json cannot be read (${messageOf(error)}), so a CI job cannot install faultline`;
+  }
+  if (typeof source !== 'string') return 'faultline is not in package.json, so a CI job will not have it';
+  if (!/^(file:|link:|\.|~?\/)/.test(source))
+    return /[:/]|\.tgz$/.test(source)
+      ? undefined
+      : `package.json takes faultline ${source} from a registry, but it is not published on the public one`;
+  const path = normalize(source.replace(/^(file|link):/, ''));
+  if (!/\.(tgz|tar|tar\.gz)$/.test(path)) return `faultline is a link to the checkout ${path}, which CI will not have`;
+  const isOutside = isAbsolute(path) || /^(\.\.|~)[/\\]/.test(path);
+  return isOutside ? `faultline comes from ${path}, a path that a fresh clone will not have` : undefined;
+}
+
+function repositoryRoot(folder: string): string | undefined {
+  if (existsSync(join(folder, '.git'))) return folder;
+  return dirname(folder) === folder ? undefined : repositoryRoot(dirname(folder));
+}

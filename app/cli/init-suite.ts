@@ -1,0 +1,144 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { isAbsolute, join, relative } from 'node:path';
+import { stringify } from 'yaml';
+import type { HostReport } from '../../src/control/host-report.js';
+import { FaultlineError } from '../../src/errors.js';
+import { HOST_OPTIONS } from '../../src/options/host-options.js';
+import { usageError } from '../../src/options/option-spec.js';
+import { TEST_OPTIONS, type TestOptions } from '../../src/options/test-options.js';
+import { systemsIn } from '../batch/suite/plugins.js';
+import { usePlugins } from '../registry/registered.js';
+import { planRun, targetOf } from '../run/plan/plan.js';
+import type { CliContext } from '../shared/context.js';
+import { loadOptions } from '../shared/load-options.js';
+import { packageFolder } from '../shared/package-folder.js';
+import { shellWord } from '../shared/text.js';
+import { examiner } from './test.js';
+
+/** The options of `faultline init`. They become the defaults of the suite. */
+export const INIT_OPTIONS = {
+  plugin: { ...TEST_OPTIONS.plugin, defaultText: 'adapter.mjs in this folder or directly below it' },
+  system: { ...TEST_OPTIONS.system, defaultText: "the adapter's system, or else paxos" },
+  cluster: TEST_OPTIONS.cluster,
+  ...HOST_OPTIONS,
+};
+
+/** Faults that need no special promise. A correct system may well rely on its clocks or its disks. */
+const BASIC_FAULTS = ['partition', 'kill', 'pause'];
+
+/** The engine is not asked: it may exist only in CI, and until the image is built it reports no partitions. */
+const DOCKER_HOST: HostReport = {
+  provider: 'docker',
+  facts: [],
+  capabilities: new Map((['links', 'kill', 'pause'] as const).map((name) => [name, { ok: true, by: 'Docker' }])),
+};
+
+const BUNDLED =
+  'No adapter was found, so the suite tests the bundled Paxos service, not your system. To test yours, delete the ' +
+  'suite and run:\n    faultline init adapter NAME\n    faultline init\nIf you have an adapter already:\n' +
+  '    faultline init --plugin PATH';
+
+/** A suite for the system in the working directory, and a message that says what it tests. */
+export async function starterSuite(flags: Readonly<Record<string, unknown>>, context: CliContext) {
+  const configured = loadOptions(TEST_OPTIONS, { flags, environment: context.environment });
+  const options = { ...configured, ...(await chooseAdapter(configured)) };
+  await usePlugins(options.plugin ?? []);
+  const { system, provider } = targetOf(options);
+  const from = options.plugin === undefined ? '' : ` (${options.plugin.join(', ')})`;
+  const about =
+    options.system === undefined ? BUNDLED : `It tests ${system.name}${from} on the ${provider.name} cluster.`;
+  if (system.name === 'paxos' && options.plugin === undefined && provider.name === 'local')
+    return { about, text: readFileSync(join(packageFolder(), 'examples/ci/faultline.suite.yaml'), 'utf8') };
+  return { about, text: await suiteText({ ...options, system: system.name, cluster: provider.name }, context) };
+}
+
+/** Prefers the configured plug-ins to adapters found nearby. Throws FaultlineError (usage) if several fit. */
+async function chooseAdapter({ plugin = [], system }: TestOptions): Promise<Pick<TestOptions, 'plugin' | 'system'>> {
+  const candidatesIn = async (paths: readonly string[]) =>
+    (await Promise.all(paths.map(async (path) => (await systemsIn(path)).map((name) => ({ path, name })))))
+      .flat()
+      .filter(({ name }) => system === undefined || name === system);
+  const configured = await candidatesIn(plugin);
+  const candidates = configured.length > 0 ? configured : await candidatesIn(nearbyAdapters());
+  if (candidates.length > 1) {
+    const commands = candidates.map(({ path, name }) => `faultline init --plugin ${shellWord(path)} --system ${name}`);
+    throw usageError(['init: there are several systems here. Choose one:', ...commands].join('\n    '));
+  }
+  const paths = [...new Set([...plugin, ...candidates.map(({ path }) => path)])];
+  const portable = paths.map((path) => (isAbsolute(path) ? `./${relative('.', path)}` : path));
+  return { plugin: paths.length === 0 ? undefined : portable, system: system ?? candidates[0]?.name };
+}
+
+/** Reads each file first, because importing an unrelated adapter.js would run it. */
+function nearbyAdapters(): readonly string[] {
+  return ['.', ...readdirSync('.').filter((name) => !name.startsWith('.'))]
+    .flatMap((folder) => ['mjs', 'js', 'mts', 'ts'].map((extension) => join(folder, `adapter.${extension}`)))
+    .filter((path) => {
+      try {
+        return /['"]faultline['"]/.test(readFileSync(path, 'utf8'));
+      } catch {
+        return false;
+      }
+    });
+}
+
+async function suiteText(options: TestOptions, context: CliContext): Promise<string> {
+  const open = { ...options, time: undefined, nemesis: undefined };
+  const workloads = runnableWorkloads(open);
+  const host = options.cluster === 'docker' ? DOCKER_HOST : await examiner(context)({ ...options, dryRun: true });
+  const { timeMs } = planRun({ ...open, workload: workloads }, 0, 0, host);
+  const isPossible = (name: string): boolean =>
+    refusal(() => planRun({ ...open, workload: workloads, nemesis: [name] }, 0, 0, host)) === undefined;
+  const faults = BASIC_FAULTS.filter(isPossible);
+  const defaults = (Object.keys(INIT_OPTIONS) as (keyof typeof INIT_OPTIONS)[]).flatMap((key) => {
+    const values = [options[key] ?? []].flat();
+    return values.length === 0 ? [] : `  ${key}: ${inline(values.length === 1 ? values[0] : values)}`;
+  });
+  const matrix = `    matrix:\n      workload: ${inline(workloads)}`;
+  const sections = [
+    `# yaml-language-server: $schema=./node_modules/faultline/docs/schema/suite.schema.json
+#
+# Run it with: faultline test --suite faultline.suite.yaml
+
+name: nightly # the runs are stored in results/nightly/
+
+defaults: # options of \`faultline test\`; an entry can override them
+${defaults.join('\n')}
+  time: ${Math.max(60, Math.ceil((2 * timeMs) / 1000))}s
+
+entries:
+  - name: no faults
+    nemesis: none
+${matrix}`,
+  ];
+  if (faults.length > 0)
+    sections.push(`  - name: one fault
+    seeds: 2 # two runs of each combination, with new seeds every night
+${matrix}
+      nemesis: ${inline(faults)}`);
+  if (faults.length > 1) sections.push(`  - name: faults together\n    nemesis: ${inline(faults)}\n${matrix}`);
+  sections.push('  # Add the other faults that the system promises to tolerate. `faultline reference` lists them.');
+  return `${sections.join('\n\n')}\n`;
+}
+
+/** The workloads that the client supports. If there are none, throws the reason. */
+function runnableWorkloads(options: TestOptions): readonly string[] {
+  const { workloads } = targetOf(options).system;
+  const refusals = workloads.map((name) => refusal(() => planRun({ ...options, workload: [name] }, 0, 0)));
+  if (refusals[0] !== undefined && !refusals.includes(undefined)) throw refusals[0];
+  return workloads.filter((_, index) => refusals[index] === undefined);
+}
+
+function refusal(plan: () => unknown): FaultlineError | undefined {
+  try {
+    plan();
+    return undefined;
+  } catch (error) {
+    if (error instanceof FaultlineError) return error;
+    throw error;
+  }
+}
+
+function inline(value: unknown): string {
+  return stringify(value, { collectionStyle: 'flow', flowCollectionPadding: false, lineWidth: 0 }).trimEnd();
+}
