@@ -17,12 +17,12 @@ const SHORT = { FAULTLINE_CLUSTER: 'sim', FAULTLINE_TIME: '10s', FAULTLINE_SEED:
  * environment that makes them quick.
  */
 const PAGES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
-  // Of each suite every third run, and no search.
-  'docs/ci.md': { ...SHORT, FAULTLINE_RUNS: '1', FAULTLINE_SHARD: '1/3' },
+  'docs/ci.md': { FAULTLINE_TIME: '1s', FAULTLINE_SHARD: '1/3' },
   'docs/getting-started.md': SHORT,
   'docs/reading-a-report.md': SHORT,
   'docs/your-own-system.md': {},
   'docs/your-own-nemesis.md': {},
+  // Every third run of each suite, and no search.
   'docs/suites.md': { ...SHORT, FAULTLINE_RUNS: '1', FAULTLINE_SHARD: '1/3' },
 };
 
@@ -40,7 +40,7 @@ function programs(): string {
   };
   program('faultline', `exec "${process.execPath}" "${join(ROOT, 'bin/faultline.js')}" "$@"`);
   program('npx', 'exec "$@"');
-  program('npm', 'case "$1" in ci|install) exit 0;; *) echo "npm $1 is not known here" >&2; exit 1;; esac');
+  program('npm', 'case "$1" in ci|install|pack) exit 0;; *) echo "npm $1 is not known here" >&2; exit 1;; esac');
   return bin;
 }
 

@@ -1,8 +1,9 @@
-# .github/workflows/faultline.yml: tests consistency every night, and on demand.
-# `npm ci` installs faultline from the lock file of your project (npm install --save-dev faultline).
+# .github/workflows/faultline.yml: runs faultline.suite.yaml every night, and on demand.
+# See node_modules/faultline/docs/ci.md.
 name: faultline
 
 on:
+  # Only on the default branch. In a public repository, GitHub disables it after 60 days without activity.
   schedule:
     - cron: '23 2 * * *'
   workflow_dispatch:
@@ -10,46 +11,102 @@ on:
 permissions:
   contents: read
 
+# One at a time, because each night adds to the index of the one before.
+concurrency: faultline-${{ github.ref }}
+
 jobs:
   nightly:
-    runs-on: ubuntu-latest
-    timeout-minutes: 60
+    runs-on: ubuntu-latest # has a Docker engine, for a suite with `cluster: docker`
+    timeout-minutes: 70
     strategy:
       fail-fast: false
       matrix:
-        shard: [1, 2, 3] # so many machines share the runs of the suite
+        shard: [1, 2, 3] # one machine for each; [1] works too
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 22
           cache: npm
       - run: npm ci
+      # Build or install your system here, or pull its image.
 
-      # The index of earlier nights, a line a run: without it nobody could tell what is flaky.
-      - uses: actions/cache/restore@v4
+      - name: Restore the index of earlier nights
+        uses: actions/cache/restore@v6
         with:
           path: results/index.ndjson
-          key: faultline-${{ matrix.shard }}-${{ github.run_id }}-${{ github.run_attempt }}
-          restore-keys: faultline-${{ matrix.shard }}-
+          key: faultline-index-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: faultline-index-
 
-      # Begins no run after 45 minutes, and says what was left out.
-      - run: npx faultline test --suite faultline.suite.yaml --shard ${{ matrix.shard }}/${{ strategy.job-total }}
-          --budget 45m --junit results/junit.xml
+      # Starts no run after 45 minutes. Keep `exec`: GitHub sends its stop signal only to the step's shell.
+      - name: Test
+        timeout-minutes: 55
+        env:
+          FAULTLINE_ARTIFACT: faultline-shard-${{ matrix.shard }}
+        run: >-
+          exec node_modules/.bin/faultline test --suite faultline.suite.yaml
+          --shard ${{ matrix.shard }}/${{ strategy.job-total }} --budget 45m
+          --results results --junit results/junit.xml
 
-      - uses: actions/cache/save@v4
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
-          path: results/index.ndjson
-          key: faultline-${{ matrix.shard }}-${{ github.run_id }}-${{ github.run_attempt }}
-
-      # Reports, histories and logs of all runs. `latest` are links to them.
-      - uses: actions/upload-artifact@v4
-        if: always()
-        with:
-          name: faultline-${{ matrix.shard }}
+          name: faultline-shard-${{ matrix.shard }}
           path: |
             results
             !results/**/latest
             !results/**/latest/**
+          overwrite: true
+          retention-days: 14
+
+  # Merges the shards into one summary, artifact and index, even if they failed or were cancelled.
+  collect:
+    needs: nightly
+    if: always()
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 22
+          cache: npm
+      - run: npm ci
+      - uses: actions/download-artifact@v8
+        with:
+          pattern: faultline-shard-*
+          path: faultline-parts
+
+      - name: Restore the index of earlier nights
+        uses: actions/cache/restore@v6
+        with:
+          path: results/index.ndjson
+          key: faultline-index-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: faultline-index-
+
+      - name: Collect
+        env:
+          FAULTLINE_ARTIFACT: faultline
+        run: |
+          parts=(faultline-parts/faultline-shard-*)
+          # A single artifact is unpacked without a subfolder.
+          [ -d "${parts[0]}" ] || parts=(faultline-parts)
+          exec node_modules/.bin/faultline collect "${parts[@]}" --results results --junit results/junit.xml
+
+      - name: Save the index for the next night
+        uses: actions/cache/save@v6
+        if: always()
+        with:
+          path: results/index.ndjson
+          key: faultline-index-${{ github.run_id }}-${{ github.run_attempt }}
+
+      - uses: actions/upload-artifact@v7
+        if: always()
+        with:
+          name: faultline
+          path: |
+            results
+            !results/**/latest
+            !results/**/latest/**
+          overwrite: true
           retention-days: 14

@@ -1,28 +1,56 @@
-# Put this into .gitlab-ci.yml, or include it there; then add a schedule under Build > Pipeline schedules.
-# `npm ci` installs faultline from the lock file of your project (npm install --save-dev faultline).
+# Include this in .gitlab-ci.yml, then add a schedule under Build > Pipeline schedules.
+# A suite with `cluster: docker` also needs a Docker engine: see node_modules/faultline/docs/ci.md.
 faultline:
   image: node:22
   rules:
-    - if: $CI_PIPELINE_SOURCE == "schedule"
-    - if: $CI_PIPELINE_SOURCE == "web"
+    - if: $CI_PIPELINE_SOURCE == "schedule" || $CI_PIPELINE_SOURCE == "web"
+  parallel: 3 # the number of shards; 1 works too
   timeout: 1 hour
-  parallel: 3 # so many jobs share the runs of the suite
+  variables:
+    RUNNER_SCRIPT_TIMEOUT: 55m # a job that reaches its timeout uploads nothing, so stop the script earlier
   script:
     - npm ci
-    # Begins no run after 45 minutes, and says what was left out.
-    - npx faultline test --suite faultline.suite.yaml --shard $CI_NODE_INDEX/$CI_NODE_TOTAL --budget 45m
-      --junit junit.xml
+    # Build or install your system here.
+    # Each shard needs a separate folder, because GitLab unpacks all artifacts in one place.
+    - part="faultline-parts/${CI_NODE_INDEX:-1}"
+    - mkdir -p "$part"
+    - if [ -f results/index.ndjson ]; then cp results/index.ndjson "$part"; fi
+    # Starts no run after 45 minutes. `exec` lets stop signals reach faultline; no line after it would run.
+    - exec node_modules/.bin/faultline test --suite faultline.suite.yaml
+      --shard "${CI_NODE_INDEX:-1}/$CI_NODE_TOTAL" --budget 45m --results "$part" --junit "$part/junit.xml"
   cache:
-    # The index of earlier nights, a line a run: without it nobody could tell what is flaky.
-    key: faultline-$CI_NODE_INDEX
+    # The index of earlier nights.
+    key: faultline-index-$CI_COMMIT_REF_SLUG
+    paths:
+      - results/index.ndjson
+    policy: pull
+  artifacts:
+    when: always
+    expire_in: 2 weeks
+    paths:
+      - faultline-parts/
+    reports:
+      # The shards fill the Tests tab, because cancelling a pipeline also cancels faultline-collect.
+      junit: faultline-parts/*/junit.xml
+
+# Merges the shards into one table, artifact and index, even if they failed.
+faultline-collect:
+  image: node:22
+  needs: [faultline]
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "schedule" || $CI_PIPELINE_SOURCE == "web"
+      when: always
+  timeout: 15 minutes
+  script:
+    - npm ci
+    - exec node_modules/.bin/faultline collect faultline-parts/* --results results --junit results/junit.xml
+  cache:
+    key: faultline-index-$CI_COMMIT_REF_SLUG
     paths:
       - results/index.ndjson
     when: always
   artifacts:
-    # Reports, histories and logs of all runs.
     when: always
     expire_in: 2 weeks
     paths:
       - results/
-    reports:
-      junit: junit.xml
