@@ -1,5 +1,5 @@
 import { painter, type Style } from './style.js';
-import { hangCommand, printable, wrap } from './text.js';
+import { hangCommand, inert, printable, wrapLines } from './text.js';
 
 /** What a reader needs to know first. */
 export interface Answer {
@@ -47,7 +47,7 @@ export function answerText(answer: Answer, steps: readonly NextStep[], { columns
   const label = (name: string): string => paint('dim', `  ${name}`.padEnd(INDENT));
   const blank = ' '.repeat(INDENT);
   const paragraph = (head: string, text = ''): readonly string[] =>
-    wrap(printable(text), textWidth(columns) - INDENT).map((line, i) => (i === 0 ? head : blank) + line);
+    wrapLines(text, textWidth(columns) - INDENT).map((line, i) => (i === 0 ? head : blank) + line);
   const copyable = (target: string): string =>
     /(^|[ /])faultline /.test(target) ? hangCommand(blank, target, columns).join('\n') : blank + target;
   const lines = [
@@ -58,5 +58,5 @@ export function answerText(answer: Answer, steps: readonly NextStep[], { columns
     ...paragraph(label('next'), answer.advice),
     ...steps.map(([name, target]) => label(name) + copyable(printable(target)).slice(INDENT)),
   ];
-  return `${lines.join('\n').trimEnd()}\n`;
+  return `${inert(lines.join('\n')).trimEnd()}\n`;
 }

@@ -1,5 +1,15 @@
 import { EXIT, FaultlineError, messageOf } from '../../src/errors.js';
 import { notice, type CliContext } from './context.js';
+import { printableLines } from './text.js';
+
+/** The message of an error, with its remedy on an indented line below. */
+export function failureText(error: unknown): string {
+  const hint =
+    error instanceof FaultlineError
+      ? error.hint
+      : 'This looks like a defect of faultline. FAULTLINE_DEBUG=1 shows where it happened.';
+  return printableLines(messageOf(error) + (hint === undefined ? '' : `\n  ${hint}`)).join('\n');
+}
 
 /**
  * Shows an error as one message with its remedy and gives the exit code. The stack of a defect of faultline itself is
@@ -10,11 +20,7 @@ export function reportFailure(error: unknown, context: CliContext): number {
     context.err('faultline: interrupted\n');
     return EXIT.interrupted;
   }
-  const hint =
-    error instanceof FaultlineError
-      ? error.hint
-      : 'This looks like a defect of faultline. FAULTLINE_DEBUG=1 shows where it happened.';
-  notice(context, `faultline: ${messageOf(error)}\n${hint === undefined ? '' : `  ${hint}\n`}`);
+  notice(context, `faultline: ${failureText(error)}`);
   if (context.environment['FAULTLINE_DEBUG'] === '1' && error instanceof Error)
     context.err(`${error.stack ?? ''}\n${error.cause instanceof Error ? `caused by ${error.cause.stack}\n` : ''}`);
   return error instanceof FaultlineError ? error.exitCode : EXIT.crash;

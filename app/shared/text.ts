@@ -1,4 +1,5 @@
 import { jsonOf } from '../../src/history/json.js';
+import { runnable, runnableCommand } from './invocation.js';
 
 /**
  * Control, format and line-separating characters: what could move a terminal's cursor, hide text, or turn its
@@ -12,6 +13,22 @@ const UNPRINTABLE = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
  */
 export function printable(text: string): string {
   return text.replace(UNPRINTABLE, (char) => `\\u${(char.codePointAt(0) ?? 0).toString(16).padStart(4, '0')}`);
+}
+
+/** Like `printable` for text that may quote a log: it keeps its lines and their indentation, and loses its colors. */
+export function printableLines(text: string): readonly string[] {
+  return text
+    .replace(/[^\P{Cc}\s]\[[\d;]*m/gu, '')
+    .split(/\r\n?|\n/)
+    .map((line) => printable(line.replaceAll('\t', '    ')).trimEnd());
+}
+
+/**
+ * Escapes what GitHub Actions would obey in a job's log: `::name::` at the start of a line, however indented, and `##[`
+ * anywhere. It must come after wrapping, which decides where lines start.
+ */
+export function inert(text: string): string {
+  return text.replace(/^([^\S\r\n]*)::(?=[a-z].*::)/gim, '$1:\\u003a').replaceAll('##[', '#\\u0023[');
 }
 
 /** Cuts to `width` characters, with an ellipsis if something is cut. */
@@ -31,9 +48,14 @@ export function clipWords(text: string, width: number): string {
  * by itself so that it can be copied. A short command in backticks stays on one line. No line is empty.
  */
 export function wrap(text: string, width: number): readonly string[] {
-  const parts = text.match(/`[^`\n]{1,60}`\S*|\S+/g) ?? [];
+  const parts = runnable(text).match(/`[^`\n]{1,60}`\S*|\S+/g) ?? [];
   const words = parts.flatMap((part) => (part.length > width ? part.split(/\s+/) : part));
   return fill(words, width);
+}
+
+/** Wraps each line of a text from outside. Lines indented by four or more spaces quote a log, and stay whole. */
+export function wrapLines(text: string, width: number): readonly string[] {
+  return printableLines(text).flatMap((line) => (line.startsWith('    ') ? line : wrap(line, width)));
 }
 
 function fill(words: readonly string[], width: number): readonly string[] {
@@ -54,7 +76,8 @@ export function hang(head: string, text: string, width: number): readonly string
 }
 
 /** Like `hang` for a shell command: lines end in a backslash, and a flag stays with its value. */
-export function hangCommand(head: string, command: string, width: number): readonly string[] {
+export function hangCommand(head: string, text: string, width: number): readonly string[] {
+  const command = runnableCommand(text);
   if (head.length + command.length <= width) return [head + command];
   const words = command.match(/(?:--[\w-]+ (?!-))?(?:\\.|'[^']*'|"(?:\\.|[^"\\])*"|\S)+/g) ?? [];
   const indent = ' '.repeat(head.length + 2);
@@ -63,14 +86,17 @@ export function hangCommand(head: string, command: string, width: number): reado
 
 /**
  * Wraps the long lines of a message with a hanging indent. As in Markdown, a line indented by four or more spaces is
- * code (a command, a quoted log) and stays as it is.
+ * code (a command, a quoted log) and is not wrapped.
  */
 export function wrapMessage(text: string, width: number): string {
-  return text.replace(/^( {0,3})\S.*/gm, (line, indent: string) => {
+  const wrapped = text.replace(/^( *)(\S.*)/gm, (_, indent: string, words: string) => {
+    if (indent.length >= 4) return indent + (words.startsWith('faultline ') ? runnable(words) : words);
+    const line = indent + runnable(words);
     if (line.length <= width) return line;
     const hanging = indent.padEnd(2);
-    return indent + wrap(line, width - hanging.length).join(`\n${hanging}`);
+    return indent + wrap(words, width - hanging.length).join(`\n${hanging}`);
   });
+  return inert(wrapped);
 }
 
 /** A value as people read it in a history: JSON, at most `limit` characters. */

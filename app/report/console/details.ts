@@ -2,7 +2,7 @@ import { textWidth, type Layout } from '../../shared/answer.js';
 import { simplestFirst } from '../../shared/findings.js';
 import type { StoredAnomaly, StoredChecker, StoredResults } from '../../store/schema.js';
 import { troublesOf } from '../verdict.js';
-import { plural, printable, showCount, showMs, wrap } from '../../shared/text.js';
+import { plural, printable, showCount, showMs, wrap, wrapLines } from '../../shared/text.js';
 import { painter, type Paint, type Style } from '../../shared/style.js';
 import { table } from './table.js';
 import { groupBy } from '../group-by.js';
@@ -52,7 +52,7 @@ function findings(results: StoredResults, page: Page): readonly string[] {
 function checkerLine({ name, valid, summary }: StoredChecker, { width, paint }: Page): readonly string[] {
   const word = valid === true ? 'ok' : valid === false ? 'FAILED' : valid === 'crash' ? 'CRASHED' : 'unknown';
   const style: Style = valid === true ? 'green' : valid === 'unknown' ? 'yellow' : 'red';
-  const [first = '', ...more] = wrap(printable(summary), width - 24);
+  const [first = '', ...more] = wrapLines(summary, width - 24);
   return [
     `${paint(style, word.padEnd(8))}${name.padEnd(14)}  ${first}`,
     ...more.map((line) => `${' '.repeat(24)}${line}`),
@@ -65,7 +65,7 @@ function anomaliesOf({ valid, anomalies }: StoredChecker, { width, paint }: Page
     .slice(0, MOST_LISTED)
     .flatMap((anomaly) => {
       return [
-        ...wrap(printable(`${anomalyName(anomaly)}: ${anomaly.message}`), width - 10),
+        ...wrapLines(`${anomalyName(anomaly)}: ${anomaly.message}`, width - 10),
         ...wrap(eventsOf(anomaly), width - 10),
       ].map((line) => `${' '.repeat(10)}${line}`);
     });
@@ -119,12 +119,5 @@ function faults({ faults }: StoredResults, { width, paint }: Page): readonly str
 function warnings(title: string, items: readonly string[], { width, paint }: Page): readonly string[] {
   return items.length === 0
     ? []
-    : [
-        paint('yellow', title),
-        ...items.flatMap((item) => item.split('\n').flatMap((line) => indent(printable(line), width))),
-      ];
-}
-
-function indent(text: string, width: number): readonly string[] {
-  return wrap(text, width - 2).map((line) => `  ${line}`);
+    : [paint('yellow', title), ...items.flatMap((item) => wrapLines(item, width - 2)).map((line) => `  ${line}`)];
 }

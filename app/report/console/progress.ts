@@ -1,6 +1,6 @@
 import type { Op } from '../../../src/history/op.js';
 import { NS_PER_MS, NS_PER_S, realClock, type Clock } from '../../../src/time/clock.js';
-import { clip, printable, showCount, wrapMessage } from '../../shared/text.js';
+import { clip, printableLines, showCount, wrapMessage } from '../../shared/text.js';
 import { painter, type Paint } from '../../shared/style.js';
 import { Tally } from './tally.js';
 
@@ -139,7 +139,7 @@ export class Progress {
     const leads = leader === undefined ? '' : ` · leader ${leader.node}`;
     const inForce = [...faults.values()].map(({ words }) => words).join('; ') || 'none';
     const counts = phase === 'provision' ? '' : ` · ${this.#counts().join(', ')}${leads} · faults: ${inForce}`;
-    return printable(`${LABELS[phase]}${time}${counts}`);
+    return printableLines(`${LABELS[phase]}${time}${counts}`).join(' ');
   }
 
   #block(phase: ProgressPhase): readonly string[] {
@@ -165,7 +165,8 @@ export class Progress {
   #rows(label: string, texts: readonly string[]): readonly string[] {
     const room = Math.max(8, this.#options.columns() - 1) - 8;
     return texts.map(
-      (text, i) => `${this.#paint('dim', (i === 0 ? label : '').padEnd(8))}${clip(printable(text), room)}`,
+      (text, i) =>
+        `${this.#paint('dim', (i === 0 ? label : '').padEnd(8))}${clip(printableLines(text).join(' '), room)}`,
     );
   }
 

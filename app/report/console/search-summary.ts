@@ -1,5 +1,5 @@
 import { answerText, textWidth, type Answer } from '../../shared/answer.js';
-import { hang, hangCommand, plural, printable, showCount, wrap } from '../../shared/text.js';
+import { hang, hangCommand, inert, plural, printable, printableLines, showCount, wrap } from '../../shared/text.js';
 import type { SummaryOptions } from './summary.js';
 
 interface SearchedRun {
@@ -39,12 +39,14 @@ export function searchSummaryText(outcome: SearchOutcome, options: SummaryOption
     ...paragraphs.flatMap((text) => wrap(printable(text), width)),
     ...named
       .slice(0, options.verbose === true ? undefined : MAX_NAMED)
-      .flatMap(({ plan, headline }) => hang(`  seed ${plan.seed}: `, printable(headline), width)),
+      .flatMap(({ plan, headline }) =>
+        printableLines(headline).flatMap((line, i) => hang(i === 0 ? `  seed ${plan.seed}: ` : '    ', line, width)),
+      ),
     ...(found.length > 0 ? [] : inconclusive.slice(0, 1)).flatMap(({ plan }) =>
       hangCommand('  to see one: ', printable(plan.command), width),
     ),
   ];
-  return `\n${lines.join('\n')}\n${found.length > 0 ? '' : `\n${answerText(answerOf(outcome), [], options)}`}`;
+  return `\n${inert(lines.join('\n'))}\n${found.length > 0 ? '' : `\n${answerText(answerOf(outcome), [], options)}`}`;
 }
 
 function answerOf({

@@ -1,7 +1,7 @@
 import { answerText, textWidth, type Layout, type NextStep } from '../../shared/answer.js';
 import { groupFindings } from '../../shared/findings.js';
 import { painter } from '../../shared/style.js';
-import { hang, printable } from '../../shared/text.js';
+import { hang, inert, printableLines } from '../../shared/text.js';
 import type { StoredResults } from '../../store/schema.js';
 import { answerOf, decisiveFindings } from '../answer.js';
 import { troublesOf } from '../verdict.js';
@@ -20,13 +20,15 @@ const MAX_LINES_EACH = 3;
 /** The end of a run's console output: warnings, then the answer. Ends in a newline. */
 export function summaryText(results: StoredResults, steps: readonly NextStep[], options: SummaryOptions): string {
   const before = options.verbose === true ? detailsText(results, options) : notesText(results, options);
-  return `\n${before}${before === '' ? '' : '\n\n'}${answerText(answerOf(results), steps, options)}`;
+  return `\n${inert(before)}${before === '' ? '' : '\n\n'}${answerText(answerOf(results), steps, options)}`;
 }
 
 function notesText(results: StoredResults, { columns, color }: Layout): string {
   const paint = painter(color);
   const row = (label: string, text: string): string => {
-    const lines = hang(`  ${label}`.padEnd(11), printable(text.replace(/\s+/g, ' ')), textWidth(columns) - 2);
+    const lines = printableLines(text.trim()).flatMap((line, i) =>
+      hang((i === 0 ? `  ${label}` : '').padEnd(11), line, textWidth(columns) - 2),
+    );
     const shown = lines.slice(0, MAX_LINES_EACH).join('\n') + (lines.length > MAX_LINES_EACH ? ' …' : '');
     return shown.replace(label, paint(label === 'warning' ? 'yellow' : 'dim', label));
   };

@@ -3,12 +3,16 @@ import { longFlag } from '../../../src/options/option-spec.js';
 import type { TestOptionRow } from '../../../src/options/test-option-row.js';
 import { TEST_OPTION_ROWS, type PLAN_FIELDS, type TestOptions } from '../../../src/options/test-options.js';
 import { commandLineLayers, optionText, type OptionSources } from '../../shared/load-options.js';
+import { portablePath } from '../../shared/paths.js';
 import { shellWord } from '../../shared/text.js';
 
 type PlanFields = z.infer<z.ZodObject<typeof PLAN_FIELDS>>;
 
 /** A command lists its options in the order of the table, except that these come first or last. */
 const RANKS: Partial<Record<keyof TestOptions, number>> = { plugin: -2, seed: -1, option: 1, bug: 2 };
+
+/** Options that name files of the project. */
+const PATHS: readonly string[] = ['--plugin', '--suite', '--results'];
 
 /** Applies the table's defaults: fills them in for required fields of the plan, and drops them from optional ones. */
 export function withDefaults(options: Partial<TestOptions>): Partial<TestOptions> {
@@ -40,7 +44,13 @@ function wordsOf(row: TestOptionRow, value: unknown): readonly string[] {
   if (value === undefined || value === false) return [];
   if (value === true) return [flag];
   const texts = [row.format?.(value) ?? value].flat().map(String);
-  return (row.repeatable === true ? texts : [texts.join(',')]).map((text) => `${flag} ${shellWord(text)}`);
+  return (row.repeatable === true ? texts : [texts.join(',')]).map((text) => `${flag} ${valueWord(row, text)}`);
+}
+
+function valueWord(row: TestOptionRow, text: string): string {
+  if (!PATHS.includes(longFlag(row))) return shellWord(text);
+  const paths = row.repeatable === true ? text.split(',') : [text];
+  return shellWord(paths.map((path) => portablePath(path)).join(','));
 }
 
 /** The command that repeats a whole batch: its flags and variables as the user wrote them, and the seed. */
@@ -50,9 +60,9 @@ export function batchCommand(sources: OptionSources, seed: number): string {
     const [setting] = layers.flatMap((layer) => layer(row) ?? []);
     if (setting === undefined || key === 'seed' || row.repeatIn === 'none') return [];
     const text = optionText(setting.value);
-    if (row.flag.includes('<')) return `${longFlag(row)} ${shellWord(text)}`;
+    if (row.flag.includes('<')) return `${longFlag(row)} ${valueWord(row, text)}`;
     return wordsOf(row, row.parse(text, setting.source));
   });
-  const config = sources.configFile === undefined ? [] : [`--config ${shellWord(sources.configFile)}`];
+  const config = sources.configFile === undefined ? [] : [`--config ${shellWord(portablePath(sources.configFile))}`];
   return ['faultline test', ...config, ...words, `--seed ${seed}`].join(' ');
 }

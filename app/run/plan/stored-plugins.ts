@@ -1,0 +1,39 @@
+import { existsSync } from 'node:fs';
+import { isAbsolute, join, sep } from 'node:path';
+import { usageError } from '../../../src/options/option-spec.js';
+import { pluginsInUse, usePlugins } from '../../registry/registered.js';
+import { notice, type CliContext } from '../../shared/context.js';
+import { foldersUp, portablePath } from '../../shared/paths.js';
+import { printable } from '../../shared/text.js';
+import type { StoredPlan } from '../../store/schema.js';
+
+/**
+ * Loads the plug-ins of a stored run, which may come from another machine. A file that is not where it was is looked
+ * for in this checkout; plug-ins that the user named stand in for one that is not found. Throws FaultlineError (usage).
+ */
+export async function useStoredPlugins({ plugins = [] }: StoredPlan, context: CliContext): Promise<void> {
+  const hasReplacement = pluginsInUse().length > 0;
+  for (const name of plugins) {
+    const isMissing = /\.[mc]?[jt]s$/.test(name) && !existsSync(name) && !isInPackage(name);
+    const path = isMissing ? placesOf(name).find((place) => existsSync(place)) : name;
+    if (path === undefined && hasReplacement) continue;
+    if (path === undefined)
+      throw usageError(
+        `this run needs the plug-in ${name}, which is not here`,
+        'Run the command in a checkout of the tested project, or name the file with --plugin.',
+      );
+    if (isMissing) notice(context, printable(`Using ${portablePath(path)} for the run's plug-in ${name}.`));
+    await usePlugins([path]);
+  }
+}
+
+function isInPackage(name: string): boolean {
+  const [first = ''] = name.split('/');
+  return /^[@\w]/.test(first) && foldersUp(process.cwd()).some((up) => existsSync(join(up, 'node_modules', first)));
+}
+
+/** An absolute path may have started in another checkout, and a relative one in a folder above this one. */
+function placesOf(path: string): readonly string[] {
+  if (!isAbsolute(path)) return foldersUp(process.cwd()).map((folder) => join(folder, path));
+  return path.split(sep).map((_, start, parts) => join(...parts.slice(start)));
+}

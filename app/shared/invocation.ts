@@ -1,0 +1,26 @@
+/** The word `faultline` where it starts a command, and is not yet the end of a path or of `npx faultline`. */
+const COMMAND = new RegExp(
+  String.raw`faultline(?<![\w/.-]faultline|npx\s+faultline)(?= (test|plan|check|collect|replay|shrink|mutants|` +
+    String.raw`explore|convert|bugs|list|serve|doctor|image (build|list|remove)|clean|init|schema|reference)(?![\w/]))`,
+  'g',
+);
+
+let invocation = 'faultline';
+
+/** Sets what the user types to start this program, such as `npx faultline`. */
+export function setInvocation(words: string): void {
+  invocation = words;
+}
+
+/**
+ * Makes the commands that a text mentions work when they are copied. Code, stored runs and JSON always say `faultline`;
+ * the functions that lay out console text call this.
+ */
+export function runnable(text: string): string {
+  return text.replace(COMMAND, () => invocation);
+}
+
+/** Like `runnable` for one command, whose arguments stay as they are. */
+export function runnableCommand(command: string): string {
+  return command.replace(/^faultline(?= )/, () => invocation);
+}

@@ -1,0 +1,46 @@
+import { existsSync, realpathSync, statSync } from 'node:fs';
+import { basename, delimiter, dirname, extname, isAbsolute, join, relative, sep } from 'node:path';
+import { shellWord } from './text.js';
+
+/** An absolute folder and all folders above it, the nearest first. */
+export function foldersUp(folder: string): readonly string[] {
+  return folder === dirname(folder) ? [folder] : [folder, ...foldersUp(dirname(folder))];
+}
+
+/** Whether a path is this folder or lies below it. */
+export function isInside(folder: string, path: string): boolean {
+  return relative(folder, path).split(sep)[0] !== '..';
+}
+
+/** Makes a path in the working directory or its Git checkout relative, so that it also works in another checkout. */
+export function portablePath(path: string, cwd = process.cwd()): string {
+  if (!isAbsolute(path)) return path;
+  const checkout = foldersUp(cwd).find((folder) => existsSync(join(folder, '.git'))) ?? cwd;
+  if (!isInside(checkout, path)) return path;
+  const short = relative(cwd, path);
+  // A bare name would be taken for a package, or for a program on the PATH.
+  return extname(short) === '' && isInside(cwd, path) ? `./${short}` : short;
+}
+
+/** What a user in `cwd` types to start `script`, the main module of this process, again. */
+export function invocationOf(
+  script: string,
+  environment: Readonly<Record<string, string | undefined>>,
+  cwd = process.cwd(),
+): string {
+  // Otherwise faultline runs inside another program.
+  if (!existsSync(script) || basename(realpathSync(script)) !== 'faultline.js') return 'faultline';
+  const link = join('node_modules', '.bin', 'faultline');
+  const project = foldersUp(cwd).find((folder) => existsSync(join(folder, link)));
+  // Anywhere else npx would ask the registry for a package of this name.
+  if (project !== undefined && isInside(join(project, 'node_modules'), script)) return 'npx faultline';
+  if (environment['npm_command'] === 'exec' && script.endsWith(link)) return 'npx faultline';
+  const onPath = (environment['PATH'] ?? '')
+    .split(delimiter)
+    .map((folder) => join(folder, 'faultline'))
+    .find((path) => existsSync(path));
+  if (onPath !== undefined && realpathSync(onPath) === realpathSync(script)) return 'faultline';
+  const path = portablePath(script, cwd);
+  const isExecutable = (statSync(script).mode & 0o111) !== 0;
+  return `${isExecutable ? '' : 'node '}${shellWord(path.includes(sep) ? path : `./${path}`)}`;
+}
