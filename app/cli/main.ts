@@ -6,11 +6,15 @@ import { reportFailure } from '../shared/failure.js';
 import { version } from '../shared/version.js';
 import { existsSync } from 'node:fs';
 import { DEFAULT_CONFIG_FILE, readConfigFile } from '../shared/load-options.js';
-import { list } from '../../src/options/option-spec.js';
+import { list, usageError } from '../../src/options/option-spec.js';
 import { configureHelp } from './help.js';
+import { setInvocation } from '../shared/invocation.js';
+import { invocationOf } from '../shared/paths.js';
+import { wallClock } from '../../src/time/clock.js';
 
 /** Runs one command line (without the leading `node` and script) and gives its exit code. Prints every error itself. */
 export async function main(argv: readonly string[], context: CliContext): Promise<number> {
+  const started = wallClock();
   let exitCode: number = EXIT.valid;
   const program = new Command('faultline')
     .description(
@@ -23,6 +27,8 @@ export async function main(argv: readonly string[], context: CliContext): Promis
   const [first, second] = argv.filter((word) => !word.startsWith('-'));
   const called = COMMANDS.find(({ name }) => name === (first === 'help' ? second : first));
   try {
+    // The reference is a document, which reads the same everywhere.
+    if (called?.name !== 'reference') setInvocation(invocationOf(process.argv[1] ?? '', context.environment));
     for (const row of COMMANDS) {
       const command = row === called ? (await row.load())(context, done) : new Command(row.name);
       program.addCommand(command.description(row.summary));
@@ -37,8 +43,34 @@ export async function main(argv: readonly string[], context: CliContext): Promis
     await program.parseAsync([...argv], { from: 'user' });
     return exitCode;
   } catch (error) {
-    if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.valid : EXIT.usage;
-    return reportFailure(error, context);
+    const isParsing = error instanceof CommanderError;
+    if (isParsing && error.exitCode === 0) return EXIT.valid;
+    const code = isParsing ? EXIT.usage : reportFailure(error, context);
+    if (first === 'test' || first === 'collect') {
+      const { reportFailureToCi } = await import('../report/ci/failure.js');
+      const cause = isParsing ? usageError(error.message, `faultline ${first} --help lists the options.`) : error;
+      reportFailureToCi({ name: first, error: cause, started, junit: junitNamed(argv, context) }, context);
+    }
+    return code;
+  }
+}
+
+/** The values of a flag, read without the parser. */
+function valuesOf(argv: readonly string[], flag: string): readonly string[] {
+  return argv.flatMap((word, i) =>
+    word === flag ? (argv[i + 1] ?? []) : word.startsWith(`${flag}=`) ? word.slice(flag.length + 1) : [],
+  );
+}
+
+/** The JUnit file that a command line asks for, even if its other options are wrong. */
+function junitNamed(argv: readonly string[], { environment }: CliContext): string | undefined {
+  if (argv.includes('--dry-run')) return undefined;
+  const named = valuesOf(argv, '--junit').at(-1) ?? environment['FAULTLINE_JUNIT'];
+  try {
+    return named ?? readConfigFile(valuesOf(argv, '--config')[0]).values['junit']?.toString();
+  } catch {
+    // The configuration file may be the very mistake that is being reported.
+    return undefined;
   }
 }
 
@@ -48,15 +80,15 @@ export async function main(argv: readonly string[], context: CliContext): Promis
  * FaultlineError (usage) for a file that is not understood.
  */
 function pluginsNamed(argv: readonly string[], { environment }: Pick<CliContext, 'environment'>): readonly string[] {
-  const after = (flag: string): readonly string[] =>
-    argv.flatMap((word, i) =>
-      word === flag ? (argv[i + 1] ?? []) : word.startsWith(`${flag}=`) ? word.slice(flag.length + 1) : [],
-    );
-  const file = after('--config')[0] ?? DEFAULT_CONFIG_FILE;
+  const file = valuesOf(argv, '--config')[0] ?? DEFAULT_CONFIG_FILE;
   const inFile = existsSync(file) ? readConfigFile(file).values['plugin'] : undefined;
   return [
     ...new Set(
-      [...after('--plugin'), environment['FAULTLINE_PLUGIN'] ?? '', ...[inFile ?? []].flat().map(String)].flatMap(list),
+      [
+        ...valuesOf(argv, '--plugin'),
+        environment['FAULTLINE_PLUGIN'] ?? '',
+        ...[inFile ?? []].flat().map(String),
+      ].flatMap(list),
     ),
   ];
 }

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { ReportedBatch, ReportedRun } from '../batch.js';
 import { batchSummaryText } from '../console/batch-summary.js';
-import { githubAnnotation, githubLog, gitlabLog } from './log.js';
+import { githubAnnotator, githubLog, gitlabLog } from './log.js';
 import { junitXml } from './junit.js';
 import { stepSummary } from './step-summary.js';
 
@@ -47,11 +47,13 @@ const BATCH: ReportedBatch = {
   flaky: [{ entry: 'registers', revision: 'abc', verdicts: ['valid', 'invalid', 'valid'] }],
 };
 
-/** What a real XML parser makes of documents: of each its message of `failure`, or the parser's complaint. */
+const githubAnnotation = (run: ReportedRun): string => githubAnnotator().run(run, {});
+
+/** What a real XML parser makes of documents: the name of the first test case, or the parser's complaint. */
 function parsed(documents: readonly string[]): readonly string[] {
   const script =
     'import json,sys\nimport xml.etree.ElementTree as t\ndef f(d):\n' +
-    '  try: return t.fromstring(d.encode("utf-8")).find(".//failure").get("message")\n  except Exception as e: ' +
+    '  try: return t.fromstring(d.encode("utf-8")).find(".//testcase").get("name")\n  except Exception as e: ' +
     'return "NOT XML: "+str(e)\nprint(json.dumps([f(d) for d in json.load(sys.stdin)]))';
   const { stdout, stderr } = spawnSync('python3', ['-c', script], {
     input: JSON.stringify(documents),
@@ -77,9 +79,9 @@ describe('JUnit XML', () => {
     ] as const)
       expect(xml.match(new RegExp(`<${element}[ >]`, 'g')), element).toHaveLength(count);
     expect(xml).toContain(
-      'seed 7\nrun again: faultline test --seed 7\nreport: results/nightly/x/report.html</failure>',
+      'A stale read.\nreport: results/nightly/x/report.html\nrepeat: faultline test --seed 7</failure>',
     );
-    expect(xml).toContain('This run has to be invalid, and was valid');
+    expect(xml).toContain('Expected invalid, but was valid');
     expect(xml).toContain('<property name="flaky" value="2 valid, 1 invalid of 3 runs; the last: valid"/>');
   });
 
@@ -127,7 +129,8 @@ describe('GitHub', () => {
   it('is told of what did not pass, in one line whatever it says', () => {
     expect(githubAnnotation(RUN)).toBe('');
     expect(githubAnnotation({ ...STALE, name: 'a: b, 100%' })).toBe(
-      '::error title=a%3A b%2C 100%25%3A invalid::A stale read.%0Aseed 7%0Afaultline test --seed 7\n',
+      '::error title=a%3A b%2C 100%25%3A invalid::A stale read.%0Areport: results/nightly/x/report.html' +
+        '%0Arepeat: faultline test --seed 7\n',
     );
     fc.assert(
       fc.property(fc.string({ unit: 'binary' }), (text) => {
@@ -147,9 +150,78 @@ describe('GitHub', () => {
     const text = stepSummary({ ...BATCH, runs: [RUN, { ...STALE, name: 'a | <b>', headline: 'x `y` [z](q)' }] });
     expect(text).toContain('## nightly: 2 runs: 1 failed, 1 passed; 1 left out');
     expect(text).toContain('| ❌ | a \\| \\<b\\> | invalid | 7 | 1.50 s |');
-    expect(text).toContain('**a \\| \\<b\\>**: x \\`y\\` \\[z\\](q)\n\n```sh\nfaultline test --seed 7\n```');
+    expect(text).toContain('### ❌ a \\| \\<b\\>\n\n**invalid**: x \\`y\\` \\[z\\](q)\n');
+    expect(text).toContain('```sh\nfaultline test --seed 7\n```');
+    expect(text.indexOf('### ❌')).toBeLessThan(text.indexOf('| entry |'));
     expect(text).toContain('- **registers**: 2 valid, 1 invalid of 3 runs; the last: valid');
     expect(text).toContain('Left out, as the budget was used up: late.');
+  });
+});
+
+describe('a red night', () => {
+  const crash = (log: string): ReportedBatch => ({
+    ...BATCH,
+    root: 'results',
+    artifact: 'night-1',
+    runs: [
+      {
+        ...STALE,
+        verdict: 'crashed',
+        outcome: 'crashed',
+        headline: `n1 ended:\n${log}`,
+        advice: 'Its log is in /runner/results/nightly/x/nodes/n1/log.',
+        since: 'valid until a, invalid since b',
+        logsOnly: true,
+      },
+    ],
+  });
+  const annotations = (batch: ReportedBatch): string => {
+    const annotate = githubAnnotator();
+    return batch.runs.map((run) => annotate.run(run, batch)).join('') + annotate.end(batch);
+  };
+  const closing = (batch: ReportedBatch): string => batchSummaryText(batch, { columns: 80, color: false });
+  const annotated = (batch: ReportedBatch): string => decodeURIComponent(annotations(batch));
+
+  describe.each(Object.entries({ stepSummary, junitXml, annotated, closing }))('in %s', (_, render) => {
+    it('quotes both ends of a long log in lines, and says where all of it is', () => {
+      const text = render(crash(`    \u001b[31mfirst\r\n${'    middle\n'.repeat(5000)}    last`));
+      expect(text).toMatch(/\n *first\n *middle\n.*middle\n *last\n/s);
+      expect(text).toMatch(/Its log is in (results\/)?nightly\/x\/nodes\/n1\/log/);
+      expect(text).toMatch(/valid until a, invalid since b.*night-1.*faultline test/s);
+      expect(text).not.toMatch(/\\u00|report\.html/);
+    });
+
+    it('does not look green if it is incomplete', () => {
+      const text = render({ ...BATCH, runs: [RUN], problems: [{ name: 'shard 2/2', message: 'It was killed.' }] });
+      expect(text).toMatch(/incomplete|errors="1"/);
+      expect(text).toMatch(/shard 2\/2.*It was killed/);
+    });
+  });
+
+  it('keeps a quoted log from becoming commands or markup', () => {
+    const batch = crash('    ::error::no\n    a ##[error]no\n    ```\n    ::1 refused');
+    expect(closing(batch)).not.toMatch(/^\s*::error|##\[/m);
+    expect(closing(batch)).toContain('::1 refused');
+    expect(stepSummary(batch)).toContain('````text\n::error::no\na ##[error]no\n```\n::1 refused\n````');
+    expect(annotated(batch)).toContain('logs: nightly/x in the artifact night-1');
+  });
+
+  it.each([
+    [10, 'stale%3A invalid'],
+    [11, '2 more errors'],
+  ])('fits %i errors and warnings into ten of each, and still names what was left out', (length, last) => {
+    const runs = Array.from({ length }, () => [STALE, { ...STALE, outcome: 'unknown' as const }]).flat();
+    const text = annotations({ ...BATCH, runs });
+    expect(text.match(/(?<=^::error title=)[^:]*/gm)?.slice(9)).toEqual([last]);
+    expect(text.match(/^::warning/gm)).toHaveLength(10);
+    expect(text).toContain('::warning title=1 run left out::Left out, as the budget was used up: late.\n');
+  });
+
+  it('keeps the summary below 1 MiB', () => {
+    const run = { ...STALE, name: '語'.repeat(200), headline: '語'.repeat(600) };
+    const text = stepSummary({ ...BATCH, runs: Array.from({ length: 2000 }, () => run) });
+    expect(Buffer.byteLength(text)).toBeLessThan(2 ** 20);
+    expect(text).toMatch(/And [\d,]+ more: see/);
   });
 });
 
@@ -175,10 +247,11 @@ describe('the end of a batch on the console', () => {
   });
 
   it('tells what is wrong with the command that repeats it, and last how to do everything again', () => {
-    expect(lines.slice(lines.indexOf('stale'), lines.indexOf('stale') + 3)).toEqual([
+    expect(lines.slice(lines.indexOf('stale'), lines.indexOf('stale') + 4)).toEqual([
       'stale',
       '  A stale read.',
-      '  faultline test --seed 7',
+      '  report   results/nightly/x/report.html',
+      '  repeat   faultline test --seed 7',
     ]);
     expect(lines.slice(-5)).toEqual([
       'verdict     5 runs: 2 failed, 1 crashed, 1 unknown, 1 passed; 1 left out',

@@ -1,82 +1,70 @@
+import { defined } from '../../shared/defined.js';
 import { flakyWords } from '../../store/flaky.js';
-import { complaint, flakinessOf, type ReportedBatch, type ReportedRun } from '../batch.js';
+import { flakinessOf, type BatchProblem, type ReportedBatch, type ReportedRun } from '../batch.js';
+import { commandText, findingOf, findingText } from './finding.js';
 
 /**
  * The verdicts as JUnit XML: a test suite for the batch, a test case for each run. Invalid is a failure, a crash an
- * error. Unknown is skipped: such a run accuses nobody and clears nobody; the exit code still says that the night is
- * not a good one. So are the runs that were left out.
+ * error, and so is an incomplete batch. Unknown runs and those that were left out are skipped. GitLab shows neither
+ * properties nor the `message` attribute, so the text of an element says everything.
  */
 export function junitXml(batch: ReportedBatch): string {
-  const { name, runs, leftOut, leftOutWhy, started, durationMs, revision } = batch;
+  const { name, runs, leftOut, leftOutWhy, started, durationMs, revision, problems = [] } = batch;
   const count = (...outcomes: readonly ReportedRun['outcome'][]): number =>
     runs.filter(({ outcome }) => outcomes.includes(outcome)).length;
   const totals = {
-    tests: runs.length + leftOut.length,
+    tests: runs.length + leftOut.length + problems.length,
     failures: count('failed'),
-    errors: count('crashed'),
+    errors: count('crashed') + problems.length,
     skipped: count('unknown', 'interrupted') + leftOut.length,
     time: seconds(durationMs),
   };
+  const repeat = batch.shards === undefined ? { seed: batch.seed, command: commandText(batch) } : {};
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<testsuites${attributes({ name: 'faultline', ...totals })}>`,
     `  <testsuite${attributes({ name, ...totals, timestamp: started.toISOString().slice(0, 19) })}>`,
-    ...properties(
-      { seed: batch.seed, command: batch.command, ...(revision === undefined ? {} : { revision }) },
-      '    ',
-    ),
+    ...properties({ ...repeat, ...defined({ revision }) }, '    '),
+    ...problems.map((problem) => caseWithoutRun(name, 'error', problem)),
     ...runs.flatMap((run) => testCase(run, batch)),
-    ...leftOut.map(
-      (left) =>
-        `    <testcase${attributes({ classname: name, name: left, time: 0 })}><skipped` +
-        `${attributes({ message: `left out, as ${leftOutWhy}` })}/></testcase>`,
-    ),
+    ...leftOut.map((left) => caseWithoutRun(name, 'skipped', { name: left, message: `left out, as ${leftOutWhy}` })),
     '  </testsuite>',
     '</testsuites>',
     '',
   ].join('\n');
 }
 
+/** The JUnit XML of a command that failed before its first run. */
+export function failureXml(problem: BatchProblem, started: Date): string {
+  const nothing = { runs: [], leftOut: [], leftOutWhy: '', flaky: [], shards: [], dir: '', seed: 0, command: '' };
+  return junitXml({ ...nothing, name: 'faultline', started, durationMs: 0, problems: [problem] });
+}
+
+function caseWithoutRun(classname: string, element: string, { name, message }: BatchProblem): string {
+  const result = `<${element}${attributes({ message: message.replace(/\n.*/s, '') })}>${xmlText(message)}</${element}>`;
+  return `    <testcase${attributes({ classname, name, time: 0 })}>${result}</testcase>`;
+}
+
+const ELEMENTS = { passed: undefined, failed: 'failure', crashed: 'error', unknown: 'skipped', interrupted: 'skipped' };
+
 function testCase(run: ReportedRun, batch: ReportedBatch): readonly string[] {
+  const { name, verdict, seed, since, dir } = run;
+  const finding = findingOf(run, batch);
   const history = flakinessOf(run, batch);
-  const report = run.dir === undefined ? {} : { report: `${run.dir}/report.html` };
+  const report = dir === undefined || run.logsOnly === true ? undefined : `${dir}/report.html`;
+  const optional = defined({ report, since, flaky: history && flakyWords(history) });
+  const element = ELEMENTS[run.outcome];
+  const cause = attributes({ message: finding.sentence, ...(element === 'skipped' ? {} : { type: verdict }) });
   return [
-    `    <testcase${attributes({ classname: batch.name, name: run.name, time: seconds(run.durationMs) })}>`,
-    ...properties(
-      {
-        verdict: run.verdict,
-        seed: run.seed,
-        command: run.command,
-        ...report,
-        ...(history === undefined ? {} : { flaky: flakyWords(history) }),
-      },
-      '      ',
-    ),
-    ...complaintOf(run, report),
+    `    <testcase${attributes({ classname: batch.name, name, time: seconds(run.durationMs) })}>`,
+    ...properties({ verdict, seed, command: finding.command, ...optional }, '      '),
+    ...(element === undefined ? [] : [`      <${element}${cause}>${xmlText(findingText(finding))}</${element}>`]),
     '    </testcase>',
   ];
 }
 
-function complaintOf(run: ReportedRun, { report }: { readonly report?: string }): readonly string[] {
-  const element = {
-    passed: undefined,
-    failed: 'failure',
-    crashed: 'error',
-    unknown: 'skipped',
-    interrupted: 'skipped',
-  }[run.outcome];
-  if (element === undefined) return [];
-  const text = [
-    complaint(run),
-    `seed ${run.seed}`,
-    `run again: ${run.command}`,
-    ...(report === undefined ? [] : [`report: ${report}`]),
-  ].join('\n');
-  const cause = attributes({ message: complaint(run), ...(element === 'skipped' ? {} : { type: run.verdict }) });
-  return [`      <${element}${cause}>${xmlText(text)}</${element}>`];
-}
-
 function properties(values: Readonly<Record<string, string | number>>, indent: string): readonly string[] {
+  if (Object.keys(values).length === 0) return [];
   return [
     `${indent}<properties>`,
     ...Object.entries(values).map(([name, value]) => `${indent}  <property${attributes({ name, value })}/>`),

@@ -1,5 +1,6 @@
-import { complaint, type ReportedRun } from '../batch.js';
-import { printable } from '../../shared/text.js';
+import type { ReportedBatch, ReportedRun } from '../batch.js';
+import { clip, plural, printable, printableLines } from '../../shared/text.js';
+import { findingOf, findingText, leftOutText, nameList, verdictText, type Surroundings } from './finding.js';
 
 /** How a CI service folds the output of one run in its log. Both give whole lines. */
 export interface CiLog {
@@ -10,7 +11,7 @@ export interface CiLog {
 
 /** No CI service: a line on top of each run. */
 export const plainLog: CiLog = {
-  begin: (title) => `\n${title}\n`,
+  begin: (title) => `\n${printable(title)}\n`,
   end: () => '',
 };
 
@@ -39,15 +40,67 @@ export function githubLog(token: string): CiLog {
   };
 }
 
-/** An annotation of the workflow run for a run that did not pass: an error, or a warning for one that shows nothing. */
+/** GitHub's runner keeps ten annotations of each level from a step, and 4,096 characters of each. */
+const MAX_ANNOTATIONS = 10;
+const MAX_MESSAGE = 4096;
+
+/** The last two places of a level wait for the end: for what concerns the whole batch, and to say there is more. */
+const ANNOTATED_AT_ONCE = MAX_ANNOTATIONS - 2;
+
+type Level = 'error' | 'warning';
+
+/** A message on the page of a workflow run, and beside a line of a file if it names one. */
+export interface Annotation {
+  readonly file?: string;
+  readonly line?: string;
+  readonly title: string;
+  readonly message: string;
+}
+
+/** At most `room` annotations. If there are more, the last one names the rest. */
+export function annotationLines(level: Level, all: readonly Annotation[], room = MAX_ANNOTATIONS): string {
+  const rest = all.slice(room - 1).map(({ title }) => title);
+  const more = { title: plural(rest.length, `more ${level}`), message: `See the job's summary for ${nameList(rest)}.` };
+  return (all.length <= room ? all : [...all.slice(0, room - 1), more])
+    .map(({ message, title, ...place }) =>
+      command(level, { ...place, title: printable(title) }, clip(printableLines(message).join('\n'), MAX_MESSAGE)),
+    )
+    .join('');
+}
+
+/** The annotations of one step. Both functions return whole lines, or nothing. */
+export interface Annotator {
+  /** For a run that has just ended, so that its annotation survives a killed job. */
+  run(run: ReportedRun, batch: Surroundings): string;
+  /** What is incomplete, what was left out, and the runs that had to wait. */
+  end(batch: ReportedBatch): string;
+}
+
+/** A failed or crashed run is an error, and one without a verdict a warning. */
+export function githubAnnotator(): Annotator {
+  const seen: Record<Level, Annotation[]> = { error: [], warning: [] };
+  const finish = (level: Level, first: readonly Annotation[]): string => {
+    const shown = Math.min(seen[level].length, ANNOTATED_AT_ONCE);
+    return annotationLines(level, [...first, ...seen[level].slice(shown)], MAX_ANNOTATIONS - shown);
+  };
+  return {
+    run(run, batch) {
+      if (run.outcome === 'passed') return '';
+      const level = run.outcome === 'failed' || run.outcome === 'crashed' ? 'error' : 'warning';
+      const message = findingText(findingOf(run, batch), MAX_MESSAGE - 20);
+      const annotation = { title: `${run.name}: ${verdictText(run)}`, message };
+      return seen[level].push(annotation) > ANNOTATED_AT_ONCE ? '' : annotationLines(level, [annotation]);
+    },
+    end(batch) {
+      const problems = (batch.problems ?? []).map(({ name, message }) => ({ title: `${name}: incomplete`, message }));
+      const [title, message] = [`${plural(batch.leftOut.length, 'run')} left out`, leftOutText(batch)];
+      return finish('error', problems) + finish('warning', message === undefined ? [] : [{ title, message }]);
+    },
+  };
+}
+
 export function githubAnnotation(run: ReportedRun): string {
-  if (run.outcome === 'passed') return '';
-  const text = [complaint(run), `seed ${run.seed}`, run.command].map(printable).join('\n');
-  return command(
-    run.outcome === 'failed' || run.outcome === 'crashed' ? 'error' : 'warning',
-    { title: printable(`${run.name}: ${run.verdict}`) },
-    text,
-  );
+  return githubAnnotator().run(run, {});
 }
 
 const CLEAR = '\u001b[0K';

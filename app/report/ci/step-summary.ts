@@ -1,7 +1,8 @@
 import { flakyWords } from '../../store/flaky.js';
-import { complaint, flakinessOf, type ReportedBatch, type ReportedRun } from '../batch.js';
-import { countsOf } from '../console/batch-summary.js';
-import { printable, showMs } from '../../shared/text.js';
+import { flakinessOf, type ReportedBatch, type ReportedRun } from '../batch.js';
+import { countsOf, historyLines, notPassed } from '../console/batch-summary.js';
+import { clip, printable, printableLines, showCount, showMs } from '../../shared/text.js';
+import { commandText, findingOf, fitting, leftOutText, verdictText } from './finding.js';
 
 const MARKS: Readonly<Record<ReportedRun['outcome'], string>> = {
   passed: '✅',
@@ -12,57 +13,83 @@ const MARKS: Readonly<Record<ReportedRun['outcome'], string>> = {
 };
 
 /**
- * What GitHub shows on the page of a workflow run (GITHUB_STEP_SUMMARY), as Markdown: the verdicts, what was found and
- * how to repeat it, what is flaky.
+ * Characters for the findings, the table and each of the shorter lists. GitHub drops a summary of more than 1 MiB;
+ * these stay below that even at three bytes a character.
  */
+const ROOM = { findings: 170_000, table: 80_000, list: 15_000 };
+
+/** The Markdown for the page of a workflow run (GITHUB_STEP_SUMMARY): what is wrong first, then all runs. */
 export function stepSummary(batch: ReportedBatch): string {
-  const { name, runs, flaky, leftOut, leftOutWhy, revision } = batch;
-  const wrong = runs.filter(({ outcome }) => outcome !== 'passed');
+  const { name, shard, runs, revision, artifact, problems = [] } = batch;
+  const leftOut = leftOutText(batch);
+  const incomplete = problems.map((problem) => `❌ **${inline(problem.name)}**: ${prose(problem.message)}\n`);
+  const findings = notPassed(runs).map((run) => finding(run, batch));
+  const history = historyLines(batch).map((line) => `- ✅ ${inline(line)}`);
+  const flaky = batch.flaky.map((entry) => `- **${inline(entry.entry)}**: ${inline(flakyWords(entry))}`);
+  const rows = runs.map((run) => row(run, batch));
+  const commands = (batch.shards ?? [batch]).map((part) => fenced(commandText(part), 'sh'));
+  const facts = [
+    ...(revision === undefined ? [] : [`Revision ${code(revision)}.`]),
+    `Took ${showMs(batch.durationMs)}.`,
+    ...(artifact === undefined ? [] : [`Reports and logs are in the artifact ${code(artifact)}.`]),
+  ];
   return [
-    `## ${inline(name)}: ${countsOf(batch)}`,
-    '',
-    `${revision === undefined ? '' : `Revision ${code(revision)}, `}seed ${batch.seed}, ` +
-      `${showMs(batch.durationMs)}. Everything again: ${code(batch.command)}`,
-    '',
-    ...(runs.length === 0
-      ? []
-      : ['| | entry | verdict | seed | took |', '|---|---|---|---:|---:|', ...runs.map((run) => row(run, batch)), '']),
-    ...(wrong.length === 0 ? [] : ['### Findings', '', ...wrong.flatMap(finding)]),
-    ...(flaky.length === 0
-      ? []
-      : [
-          '### Flaky',
-          '',
-          'Other verdicts at the same revision, over all nights:',
-          '',
-          ...flaky.map((entry) => `- **${inline(entry.entry)}**: ${inline(flakyWords(entry))}`),
-          '',
-        ]),
-    ...(leftOut.length === 0 ? [] : [`Left out, as ${leftOutWhy}: ${leftOut.map(inline).join(', ')}.`, '']),
+    `## ${inline(name)}${shard === undefined ? '' : `, shard ${shard}`}: ${countsOf(batch)}\n`,
+    ...section([], incomplete),
+    ...(leftOut === undefined ? [] : [`⚠️ ${clip(inline(leftOut), ROOM.list)}\n`]),
+    ...section([], findings, ROOM.findings),
+    ...section(['### History\n'], history),
+    ...section(['### Flaky\n', 'Different verdicts at the same revision:\n'], flaky),
+    ...section(['### All runs\n', '| | entry | verdict | seed | took |', '|---|---|---|---:|---:|'], rows, ROOM.table),
+    `${facts.join(' ')}\n`,
+    ...section(['To repeat all runs:\n'], commands),
     '',
   ].join('\n');
 }
 
-function row(run: ReportedRun, batch: ReportedBatch): string {
-  const { outcome, name, verdict, expected, seed, durationMs } = run;
-  const details =
-    `${expected === 'valid' ? verdict : `${verdict} (expected: ${expected})`}` +
-    `${flakinessOf(run, batch) === undefined ? '' : ', flaky'}`;
-  return `| ${MARKS[outcome]} | ${inline(name)} | ${details} | ${seed} | ${showMs(durationMs)} |`;
+/** The summary of a command that failed before its first run. */
+export function failureSummary(title: string, message: string): string {
+  return `## ❌ ${inline(title)}\n\n${fenced(clip(message, ROOM.list))}\n`;
 }
 
-function finding(run: ReportedRun): readonly string[] {
+/** As many items as fit below their head; nothing if there are none. */
+function section(head: readonly string[], items: readonly string[], room = ROOM.list): readonly string[] {
+  if (items.length === 0) return [];
+  const shown = fitting(items, room);
+  const more = items.length - shown.length;
+  return [...head, ...shown, more === 0 ? '' : `\nAnd ${showCount(more)} more: see the end of the job's log.\n`];
+}
+
+function row(run: ReportedRun, batch: ReportedBatch): string {
+  const { outcome, name, seed, durationMs } = run;
+  const verdict = verdictText(run) + (flakinessOf(run, batch) === undefined ? '' : ', flaky');
+  return `| ${MARKS[outcome]} | ${inline(name)} | ${verdict} | ${seed} | ${showMs(durationMs)} |`;
+}
+
+function finding(run: ReportedRun, batch: ReportedBatch): string {
+  const { sentence, quote, notes, place, command } = findingOf(run, batch);
+  const within = place?.artifact === undefined ? '' : ` in the artifact ${code(place.artifact)}`;
   return [
-    `**${inline(run.name)}**: ${inline(complaint(run))}`,
+    `### ${MARKS[run.outcome]} ${inline(run.name)}\n`,
+    `**${verdictText(run)}**: ${prose([sentence, ...quote].join('\n'))}\n`,
+    ...notes.map(([label, text]) => `- **${label}**: ${prose(text).replaceAll('\n', '\n  ')}`),
+    ...(place === undefined ? [] : [`- **${place.label}**: ${code(place.path)}${within}`]),
     '',
-    ...fenced(printable(run.command)),
-    ...(run.dir === undefined ? [] : [`Its report is ${code(`${run.dir}/report.html`)} among the kept files.`, '']),
-  ];
+    fenced(command, 'sh'),
+  ].join('\n');
+}
+
+/** The first line as text, and any others as a code block. */
+function prose(text: string): string {
+  const [first = '', ...quote] = printableLines(text);
+  const isIndented = quote.every((line) => line === '' || line.startsWith('    '));
+  const block = fenced(quote.map((line) => line.slice(isIndented ? 4 : 0)).join('\n'));
+  return inline(first) + (quote.length === 0 ? '' : `\n\n${block.trimEnd()}`);
 }
 
 /** Text from outside, in a line of Markdown or a cell of a table: nothing in it is markup. */
 function inline(text: string): string {
-  return printable(text).replace(/[\\`*_[\]<>|~&#]/g, (char) => `\\${char}`);
+  return printable(text).replace(/[\\`*_[\]<>|~&#$]/g, (char) => `\\${char}`);
 }
 
 /** A code span, which ends at no backtick within. */
@@ -71,9 +98,9 @@ function code(text: string): string {
   return `${fence}${fence.length > 1 ? ' ' : ''}${printable(text)}${fence.length > 1 ? ' ' : ''}${fence}`;
 }
 
-function fenced(text: string): readonly string[] {
+function fenced(text: string, language = 'text'): string {
   const fence = '`'.repeat(Math.max(3, longestTicks(text) + 1));
-  return [`${fence}sh`, text, fence, ''];
+  return `${fence}${language}\n${text}\n${fence}\n`;
 }
 
 function longestTicks(text: string): number {

@@ -1,7 +1,8 @@
 import { flakyWords } from '../../store/flaky.js';
-import { complaint, flakinessOf, type ReportedBatch, type ReportedRun } from '../batch.js';
-import { clip, hangCommand, plural, printable, showMs, wrap } from '../../shared/text.js';
+import { flakinessOf, type ReportedBatch, type ReportedRun } from '../batch.js';
+import { hangCommand, inert, plural, printable, showMs, wrap, wrapLines } from '../../shared/text.js';
 import { painter, type Paint, type Style } from '../../shared/style.js';
+import { findingOf, leftOutText, verdictText } from '../ci/finding.js';
 import { table } from './table.js';
 
 const STYLES: Readonly<Record<ReportedRun['outcome'], Style>> = {
@@ -23,7 +24,7 @@ const MARKS: Readonly<Record<ReportedRun['outcome'], string>> = {
 /** One line on a run of a batch when it is over. Ends in a newline. */
 export function runLine({ outcome, name, verdict, expected, seed, durationMs }: ReportedRun, color: boolean): string {
   const mark = painter(color)(STYLES[outcome], `${MARKS[outcome]} ${verdictText({ verdict, expected })}`);
-  return `${mark}  ${printable(name)}, seed ${seed}, ${showMs(durationMs)}\n`;
+  return `${mark}  ${inert(printable(name))}, seed ${seed}, ${showMs(durationMs)}\n`;
 }
 
 /**
@@ -38,14 +39,16 @@ export function batchSummaryText(
   const width = Math.max(40, columns) - 1;
   const sections = [
     runTable(batch, paint),
-    wrongs(batch, width, paint),
+    ...notPassed(batch.runs).map((run) => findingLines(run, width, paint)),
+    historyLines(batch).flatMap((line) => wrap(printable(line), width)),
     flaky(batch, width, paint),
-    leftOut(batch, width),
+    wrap(leftOutText(batch) ?? '', width),
+    (batch.problems ?? []).flatMap(({ name, message }) => wrapLines(`${name}: ${message}`, width)),
     closing(batch, width, paint),
   ];
   return `\n${sections
     .filter((lines) => lines.length > 0)
-    .map((lines) => lines.join('\n'))
+    .map((lines) => inert(lines.join('\n')))
     .join('\n\n')}\n`;
 }
 
@@ -58,7 +61,7 @@ function runTable(batch: ReportedBatch, paint: Paint): readonly string[] {
     `${MARKS[run.outcome]} ${verdictText(run)}${flakinessOf(run, batch) === undefined ? '' : ', flaky'}`,
     String(run.seed),
     showMs(run.durationMs),
-    run.dir ?? '-',
+    printable(run.dir ?? '-'),
   ]);
   const [head = '', ...lines] = table([['entry', 'verdict', 'seed', 'took', 'folder'], ...rows], {
     right: [2, 3],
@@ -72,54 +75,65 @@ function runTable(batch: ReportedBatch, paint: Paint): readonly string[] {
   ];
 }
 
-function verdictText({ verdict, expected }: Pick<ReportedRun, 'verdict' | 'expected'>): string {
-  if (expected === 'valid') return verdict;
-  return verdict === expected ? `${verdict}, as expected` : `${verdict}, not ${expected}`;
+/** The runs that did not pass, the worst first. */
+export function notPassed(runs: readonly ReportedRun[]): readonly ReportedRun[] {
+  return WORST_FIRST.slice(0, -1).flatMap((outcome) => runs.filter((run) => run.outcome === outcome));
 }
 
-function wrongs({ runs }: ReportedBatch, width: number, paint: Paint): readonly string[] {
-  return runs
-    .filter(({ outcome }) => outcome !== 'passed')
-    .flatMap((run) => [
-      `${paint('bold', printable(run.name))}`,
-      ...wrap(printable(clip(complaint(run), 600)), width - 2).map((line) => `  ${line}`),
-      ...hangCommand('  ', printable(run.command), width),
-    ]);
+/** "registers: invalid until A, valid since B", once for each entry whose history no finding shows. */
+export function historyLines({ name, runs }: ReportedBatch): readonly string[] {
+  const failed = new Set(notPassed(runs).map(({ entry }) => entry));
+  const passed = runs.filter(({ entry }) => !failed.has(entry));
+  return [...new Set(passed.flatMap(({ entry = name, since }) => (since === undefined ? [] : `${entry}: ${since}`)))];
+}
+
+function findingLines(run: ReportedRun, width: number, paint: Paint): readonly string[] {
+  const { sentence, quote, notes, place, command } = findingOf(run, {});
+  const head = (label: string): string => `  ${label}`.padEnd(11);
+  return [
+    paint('bold', printable(run.name)),
+    ...wrapLines([sentence, ...quote].join('\n'), width - 2).map((line) => `  ${line}`),
+    ...notes.flatMap(([label, text]) => wrapLines(text, width - 11).map((line, i) => head(i > 0 ? '' : label) + line)),
+    ...(place === undefined ? [] : [head(place.label) + place.path]),
+    ...hangCommand(head('repeat'), command, width),
+  ];
 }
 
 function flaky({ flaky: entries }: ReportedBatch, width: number, paint: Paint): readonly string[] {
   if (entries.length === 0) return [];
   return [
-    paint('yellow', 'Flaky: other verdicts at the same revision'),
+    paint('yellow', 'Flaky: different verdicts at the same revision'),
     ...entries.flatMap((entry) =>
       wrap(printable(`${entry.entry}: ${flakyWords(entry)}`), width - 2).map((line) => `  ${line}`),
     ),
   ];
 }
 
-function leftOut({ leftOut: names, leftOutWhy }: ReportedBatch, width: number): readonly string[] {
-  return names.length === 0 ? [] : wrap(printable(`Left out, as ${leftOutWhy}: ${names.join(', ')}`), width);
-}
-
 function closing(batch: ReportedBatch, width: number, paint: Paint): readonly string[] {
+  const { problems = [], artifact, root = batch.dir } = batch;
   const worst = WORST_FIRST.find((outcome) => batch.runs.some((run) => run.outcome === outcome)) ?? 'unknown';
   const row = (label: string, text: string): string => `${paint('dim', label.padEnd(12))}${printable(text)}`;
   return [
-    row('verdict', '') + paint('bold', paint(STYLES[worst], countsOf(batch))),
+    row('verdict', '') + paint('bold', paint(problems.length > 0 ? 'red' : STYLES[worst], countsOf(batch))),
     row('took', showMs(batch.durationMs)),
     row('folder', batch.dir),
-    row('seed', String(batch.seed)),
-    row('run again', '') + hangCommand(' '.repeat(12), printable(batch.command), width).join('\n').trimStart(),
+    ...(artifact === undefined ? [] : [row('artifact', `${artifact} (the contents of ${root})`)]),
+    ...(batch.shards === undefined ? [row('seed', String(batch.seed))] : []),
+    ...(batch.shards ?? [batch]).map(
+      ({ command }) =>
+        row('run again', '') + hangCommand(' '.repeat(12), printable(command), width).join('\n').trimStart(),
+    ),
   ];
 }
 
 /** `12 runs: 10 passed, 1 failed, 1 unknown` */
-export function countsOf({ runs, leftOut: names }: Pick<ReportedBatch, 'runs' | 'leftOut'>): string {
+export function countsOf({ runs, leftOut: names, problems = [] }: ReportedBatch): string {
   const counts = WORST_FIRST.flatMap((outcome) => {
     const count = runs.filter((run) => run.outcome === outcome).length;
     return count === 0 ? [] : [`${count} ${outcome}`];
   });
   return (
+    (problems.length === 0 ? '' : 'incomplete; ') +
     `${plural(runs.length, 'run')}${counts.length === 0 ? '' : `: ${counts.join(', ')}`}` +
     `${names.length === 0 ? '' : `; ${names.length} left out`}`
   );

@@ -1,0 +1,110 @@
+import { basename, relative, resolve } from 'node:path';
+import { runnable, runnableCommand } from '../../shared/invocation.js';
+import { isInside } from '../../shared/paths.js';
+import { clip, plural, printable, printableLines } from '../../shared/text.js';
+import { flakyWords } from '../../store/flaky.js';
+import { flakinessOf, type ReportedBatch, type ReportedRun } from '../batch.js';
+
+/** What the console and every CI service say about a run. All of it is printable. */
+export interface Finding {
+  readonly sentence: string;
+  /** The lines after the sentence, usually the end of a node's log. */
+  readonly quote: readonly string[];
+  readonly notes: readonly (readonly [label: string, text: string])[];
+  /** The report, or else the folder with the logs. If there is an artifact, the path is the one inside it. */
+  readonly place: { readonly label: string; readonly path: string; readonly artifact?: string } | undefined;
+  readonly command: string;
+}
+
+/** What a finding needs to know about its batch. */
+export type Surroundings = Partial<Pick<ReportedBatch, 'root' | 'artifact' | 'flaky'>>;
+
+/** Characters of a sentence or a quoted line, and of a whole quote. */
+const MAX_LINE = 600;
+const MAX_QUOTE = 3000;
+const MAX_NAMES = 50;
+
+export function findingOf(run: ReportedRun, { root = '.', artifact, flaky = [] }: Surroundings): Finding {
+  const { dir, verdict, expected, outcome } = run;
+  const isPacked = dir !== undefined && artifact !== undefined && isInside(root, dir);
+  const folder = isPacked ? relative(root, dir) : (dir ?? '');
+  const linesOf = (text: string) => printableLines(dir === undefined ? text : relocate(text, dir, folder));
+  const [first = '', ...quote] = linesOf(run.headline.trim());
+  const missed = expected !== 'valid' && outcome === 'failed' ? `Expected ${expected}, but was ${verdict}: ` : '';
+  const history = flakinessOf(run, { flaky });
+  const needsFolder = isPacked && run.command.startsWith('faultline replay ');
+  const notes = Object.entries({
+    cause: run.cause,
+    next: run.advice && runnable(run.advice),
+    history: run.since,
+    flaky: history && flakyWords(history),
+    note: needsFolder ? `To repeat it, first unpack the artifact into ${root}.` : undefined,
+  });
+  const place = {
+    label: run.logsOnly === true ? 'logs' : 'report',
+    path: printable(run.logsOnly === true ? folder : `${folder}/report.html`),
+    ...(isPacked ? { artifact: printable(artifact) } : {}),
+  };
+  return {
+    sentence: missed + clip(first, MAX_LINE),
+    quote: shortQuote(quote, MAX_QUOTE),
+    notes: notes.flatMap(([label, text]) => (text ? [[label, clip(linesOf(text).join('\n'), MAX_LINE)] as const] : [])),
+    place: dir === undefined ? undefined : place,
+    command: commandText(run),
+  };
+}
+
+/** Replaces the runner's path of a run with one that the reader has. `collect` may have moved the run since. */
+function relocate(text: string, dir: string, folder: string): string {
+  const name = `/${basename(dir)}/`;
+  return text.replaceAll(`${resolve(dir)}/`, name).replace(/(?<![^\s'"(])\/\S+/g, (path) => {
+    const at = path.indexOf(name);
+    return at < 0 ? path : `${folder}/${path.slice(at + name.length)}`;
+  });
+}
+
+/** Drops lines from the middle until about `room` characters are left: an error may stand at either end. */
+function shortQuote(quote: readonly string[], room: number): readonly string[] {
+  const lines = quote.map((line) => clip(line, MAX_LINE));
+  if (lines.join('\n').length <= room) return lines;
+  return [...fitting(lines, room / 2), '    …', ...fitting(lines.toReversed(), room / 2).toReversed()];
+}
+
+/** The first texts that fit into `room` characters, with a line break after each. */
+export function fitting(texts: readonly string[], room: number): readonly string[] {
+  let used = 0;
+  return texts.filter((text) => (used += text.length + 1) <= room);
+}
+
+/** A finding as plain text. Only the quote is shortened to fit `room`, so the place and the command always remain. */
+export function findingText({ sentence, quote, notes, place, command }: Finding, room = Infinity): string {
+  const within = place?.artifact === undefined ? '' : ` in the artifact ${place.artifact}`;
+  const rest = [
+    ...notes.map(([label, text]) => `${label}: ${text}`),
+    ...(place === undefined ? [] : [`${place.label}: ${place.path}${within}`]),
+    `repeat: ${command}`,
+  ].join('\n');
+  return [sentence, ...shortQuote(quote, Math.max(0, room - sentence.length - rest.length)), rest].join('\n');
+}
+
+/** The verdict, and how it compares with the expected one if that is not `valid`. */
+export function verdictText({ verdict, expected }: Pick<ReportedRun, 'verdict' | 'expected'>): string {
+  if (expected === 'valid') return verdict;
+  return verdict === expected ? `${verdict}, as expected` : `${verdict}, not ${expected}`;
+}
+
+/** The command of a run or a batch, ready to be copied. */
+export function commandText({ command }: { readonly command: string }): string {
+  return printable(runnableCommand(command));
+}
+
+/** Names the runs that were not started; undefined if there are none. */
+export function leftOutText({ leftOut, leftOutWhy }: ReportedBatch): string | undefined {
+  return leftOut.length === 0 ? undefined : printable(`Left out, as ${leftOutWhy}: ${nameList(leftOut)}.`);
+}
+
+/** Names separated by commas; a long list ends with the number of the others. */
+export function nameList(names: readonly string[]): string {
+  const more = names.length > MAX_NAMES ? ` and ${plural(names.length - MAX_NAMES, 'other')}` : '';
+  return names.slice(0, MAX_NAMES).join(', ') + more;
+}
