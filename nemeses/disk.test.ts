@@ -260,6 +260,7 @@ describe.skipIf(!tracerSupport().ok)('a disk that is slow or fails', () => {
     expect(await node.state()).toBe('running');
     expect(await kill.start({ kind: 'one', order: ORDER })).toMatchObject({ killed: ['n2'] });
     await kill.stop();
+    expect(await disk.stop()).toMatchObject({ effect: { observed: false } });
   });
 
   it('failing is not laid upon a node in other hands', async () => {

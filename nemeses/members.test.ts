@@ -57,6 +57,12 @@ const filesOf = (node: Node): Promise<readonly string[]> => readdir(node.dataDir
 const allRun = ['running', 'running', 'running', 'running', 'running'];
 
 describe('members', () => {
+  it('has no effect if the node stays a member', async () => {
+    Object.assign(test.run.system, { members: { ...book(), remove: async () => undefined } });
+    await members.start({ kind: 'remove-one', order: ORDER });
+    expect((await members.stop()).effect).toEqual({ observed: false, evidence: 'n2: a member all the same' });
+  });
+
   it.each([
     ['remove-one', ['n2']],
     ['remove-minority', ['n2', 'n3']],

@@ -70,6 +70,25 @@ describe('transfer', () => {
     expect(await transfer.start({ kind: 'any', order: ORDER })).toMatchObject({ targets: ['n3'], leader: 'n3' });
   });
 
+  it('has no effect if it was refused, whoever leads afterwards', async () => {
+    Object.assign(test.run.system, { transfer: () => Promise.reject(new Error('not now')) });
+    await transfer.start({ kind: 'any', order: ORDER });
+    leader = 'n3';
+    expect((await transfer.stop()).effect).toEqual({
+      observed: false,
+      evidence: 'not now; n3 leads, and n2 led before',
+    });
+  });
+
+  it.each([
+    ['n3', true],
+    ['n1', false],
+  ])('to n3, after which %s leads, has an effect: %s', async (successor, observed) => {
+    await transfer.start({ kind: 'to-one', order: ORDER });
+    leader = successor;
+    expect(await transfer.stop()).toMatchObject({ effect: { observed } });
+  });
+
   it('has no effect where the same node leads afterwards, or nobody led', async () => {
     Object.assign(test.run.system, { transfer: () => Promise.reject(new Error('not now')) });
     expect(await transfer.start({ kind: 'any', order: ORDER })).toMatchObject({ answer: 'not now' });

@@ -92,7 +92,8 @@ export class StrainFault extends NodeFault<StrainAim, DiskFault> {
   async #startIfEnded(node: Node, signal: AbortSignal): Promise<void> {
     const comeback = await comebackOf(this.run, node, signal);
     if (comeback.kind === 'ended') {
-      this.observed = true;
+      // If the fault could not be applied, nothing shows that it caused the end.
+      this.observed ||= this.held.has(node);
       this.findings.set(node.name, `${this.findings.get(node.name) ?? ''}; ended (${endWords(comeback.end)})`);
       await node.restart();
     }

@@ -129,8 +129,10 @@ class MembersFault extends NodeFault<FaultStart, Stage> {
     if (going.length === 0) return;
     await membersOf(this.run).remove(going, this.run, signal);
     for (const node of going) this.held.set(node, 'out');
+    // The system has confirmed the removal. That counts unless its list of members contradicts it.
     this.observed = true;
     const members = await membersOf(this.run).list(this.run, signal);
+    this.observed = going.some(({ name }) => !members.includes(name));
     for (const { name } of going)
       this.findings.set(
         name,

@@ -39,6 +39,9 @@ class Transfer implements Fault {
   #value: FaultValue;
   #before: string | null = null;
   #words = 'nobody was asked';
+  #accepted = false;
+  /** The node that was to take over, if one was named. */
+  #to: string | undefined;
   inForce = false;
 
   constructor(run: Run, aim: FaultStart) {
@@ -59,8 +62,14 @@ class Transfer implements Fault {
       return this.#value;
     }
     const node = this.#run.cluster.nodes.find(({ name }) => name === to);
-    this.#words =
-      (await this.#run.system.transfer?.(leader, node, this.#run, signal).catch(messageOf)) ?? 'the system cannot';
+    this.#to = to;
+    try {
+      const answer = await this.#run.system.transfer?.(leader, node, this.#run, signal);
+      this.#accepted = this.#run.system.transfer !== undefined;
+      this.#words = answer ?? (this.#accepted ? `${leader} accepted` : 'the system cannot');
+    } catch (error) {
+      this.#words = messageOf(error);
+    }
     return { ...this.#value, answer: this.#words };
   }
 
@@ -70,7 +79,8 @@ class Transfer implements Fault {
     return {
       ...this.#value,
       effect: {
-        observed: this.#before !== null && leads !== null && leads !== this.#before,
+        // Other faults change the leader too.
+        observed: this.#accepted && leads !== null && leads !== this.#before && leads === (this.#to ?? leads),
         evidence: `${this.#words}; ${now}, and ${this.#before ?? 'nobody'} led before`,
       },
       healed: { observed: true, evidence: 'nothing was left to heal' },

@@ -74,7 +74,7 @@ export type SystemDraft<Options = unknown, C = unknown, F extends string = strin
   status?(node: Node, run: Run<NoInfer<Options>>, signal: AbortSignal): Maybe<RawStatus> | Promise<Maybe<RawStatus>>;
   /** Nodes that lead now, newest first. Default: those that lead by what `status` says. */
   primaries?(run: Run<NoInfer<Options>>, signal: AbortSignal): readonly string[] | Promise<readonly string[]>;
-  /** Has the leader hand over, and says in words what it answered. */
+  /** Has the leader hand over, and says in words what it answered. Throws if the leader refuses. */
   transfer?(leader: string, to: Maybe<Node>, run: Run<NoInfer<Options>>, signal: AbortSignal): Promise<string> | string;
   /** Takes back what was not durable, and says in words what that was. */
   powerLoss?(node: Node, run: Run<NoInfer<Options>>): string | Promise<string>;

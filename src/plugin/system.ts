@@ -155,7 +155,7 @@ export interface System<Options = unknown> {
   readonly members?: Members;
   /**
    * Asks the node that leads to hand over to another one, or to whom it likes. Says in words what it answered; rejects
-   * if it did not. Whether anybody else leads afterwards is for others to see. Goes with the capability `transfer`.
+   * if it refused or did not answer: the fault then has no effect. Goes with the capability `transfer`.
    */
   transfer?(leader: string, to: Node | undefined, run: Run<Options>, signal: AbortSignal): Promise<string>;
   /** How it runs in a simulation. Absent: it does not. */

@@ -65,7 +65,7 @@ export const etcdMembers: Members = {
     ),
 };
 
-/** Asks the leader to hand over. Gives what it answered. */
+/** Asks the leader to hand over. Rejects unless the leader confirms it. */
 export async function transferLeadership(
   leader: string,
   to: Node | undefined,
@@ -78,11 +78,14 @@ export async function transferLeadership(
   return withGateway(node, run, async (gateway) => {
     const members = await membersAt(gateway, run, bounded);
     const target = members.find((member) => (to === undefined ? member.node !== leader : member.node === to.name));
-    if (target === undefined) return `${to?.name ?? 'anybody else'} is no member, as far as ${leader} says`;
-    const words = await gateway
+    if (target === undefined) throw new Error(`${leader} knows no member ${to?.name ?? 'but itself'}`);
+    const request = `${leader} was asked to hand over to ${target.node ?? target.id}`;
+    await gateway
       .ask('/v3/maintenance/transfer-leadership', { targetID: target.id }, bounded)
-      .then(() => 'that it did', messageOf);
-    return `${leader} was told to hand over to ${target.node ?? target.id} and answered: ${words}`;
+      .catch((cause: unknown) => {
+        throw new Error(`${request}: ${messageOf(cause)}`, { cause });
+      });
+    return `${request} and did so`;
   });
 }
 

@@ -151,7 +151,7 @@ async function statusesOf(run: Run, signal: AbortSignal): Promise<readonly Paxos
   ).filter((status) => status !== undefined);
 }
 
-/** Asks the leader by POST /transfer. It says so when somebody else leads, or why nobody does. */
+/** Asks the leader by POST /transfer. Rejects unless the leader confirms that it has handed over. */
 export async function transferLeadership(
   leader: string,
   to: Node | undefined,
@@ -162,7 +162,7 @@ export async function transferLeadership(
   if (node === undefined) throw new FaultlineError('no-such-node', `there is no node "${leader}"`);
   using http = exchangerFor(run.cluster);
   const id = to === undefined ? undefined : await idOf(to, node, run, signal);
-  if (to !== undefined && id === undefined) return `${to.name} is no member, as far as ${leader} says`;
+  if (to !== undefined && id === undefined) throw new Error(`${to.name} is no member, as far as ${leader} says`);
   const exchange = await http.exchange(
     'POST',
     node.endpoint('client'),
@@ -170,8 +170,10 @@ export async function transferLeadership(
     id === undefined ? {} : { to: id },
     { timeoutMs: ANSWER_MS, signal },
   );
-  if (exchange.kind !== 'answer') return `${leader} did not answer: ${exchange.message}`;
-  return `${leader} answered ${JSON.stringify(exchange.body)}`;
+  if (exchange.kind !== 'answer') throw new Error(`${leader} did not answer: ${exchange.message}`);
+  const answer = `${leader} answered ${JSON.stringify(exchange.body)}`;
+  if (exchange.status !== 200) throw new Error(answer);
+  return answer;
 }
 
 /** The number under which a node is a member, as another one knows it. */
