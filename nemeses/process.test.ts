@@ -156,6 +156,19 @@ describe('pause', () => {
     expect(await test.states()).toEqual(['running', 'running', 'running']);
   });
 
+  it('names only the node that it hit if nobody leads and its next choice is down', async () => {
+    test.primaries = async () => [];
+    await test.node('n2').signal('SIGKILL');
+    expect(await pause.start({ kind: 'leader', order: ORDER })).toEqual({
+      kind: 'leader',
+      targets: ['n3'],
+      paused: ['n3'],
+      leader: null,
+      note: 'no node leads now',
+    });
+    await pause.stop();
+  });
+
   it('of nodes that are all down has no effect', async () => {
     await kill.start({ kind: 'all', order: ORDER });
     await pause.start({ kind: 'one', order: ORDER });
