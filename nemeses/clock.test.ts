@@ -129,6 +129,10 @@ describe.skipIf(!support.ok)(`the clock nemesis${support.ok ? '' : ` (skipped: $
     node.setClock = async () => undefined;
     await clock.start({ kind: 'bump', order: ORDER, offsetsMs: [5000] });
     const still = await clock.stop();
+    expect(still).toMatchObject({
+      healed: { observed: false },
+      obstacle: 'n2: its clock was set, but the program kept the true time',
+    });
     expect(still.effect).toMatchObject({
       observed: false,
       evidence: expect.stringMatching(/^n2: shows -?\d+ ms \(give or take \d+\), not 5000$/) as unknown,
@@ -157,8 +161,18 @@ describe.skipIf(!support.ok)(`the clock nemesis${support.ok ? '' : ` (skipped: $
     });
     expect(await clock.stop()).toMatchObject({
       effect: { observed: false, evidence: 'n2: nothing reaches its program' },
-      healed: { observed: true },
+      healed: { observed: false },
+      obstacle: 'n2: its clock cannot be moved: nothing reaches its program',
     });
+  });
+
+  it('counts an unreadable clock as neither moved nor healed, and says why', async () => {
+    Object.assign(test.run.system, { status: undefined });
+    test.node('n2').exec = async () => ({ exitCode: 0, stdout: '1798172590\n', stderr: '' });
+    await clock.start({ kind: 'bump', order: ORDER, offsetsMs: [5000] });
+    const evidence = 'n2: its clock cannot be read: the node has no date command that prints milliseconds';
+    const unseen = { observed: false, evidence };
+    expect(await clock.stop()).toMatchObject({ effect: unseen, healed: unseen, obstacle: evidence });
   });
 
   it('draws offsets that can be told from none, and rates that can be told from the true one', () => {

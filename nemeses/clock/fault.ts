@@ -11,7 +11,7 @@ import {
   type Run,
 } from '../../src/index.js';
 import { evidenceOf } from '../shared/node-fault.js';
-import { baselineOf, DriftWatch, OffsetWatch, readClock, type Baseline, type Watch } from './observe.js';
+import { baselineOf, DriftWatch, hasMoved, OffsetWatch, readClock, type Baseline, type Watch } from './observe.js';
 
 /**
  * A fault is watched from its start, and at its end for so much longer if it was not seen yet; so is its healing,
@@ -22,6 +22,7 @@ const LONGER_MS = 1500;
 const LONGEST_MS = 120_000;
 /** Pauses between readings: uneven, so that they do not keep step with a strobe. Milliseconds. */
 const PAUSES_MS = [7, 23, 13, 31, 19, 11];
+const UNREADABLE = 'its clock cannot be read';
 
 /** What the start of a clock fault carries. */
 export interface ClockAim extends FaultStart {
@@ -39,6 +40,8 @@ interface Target {
   readonly offsetMs: number;
   readonly baseline: Baseline;
   readonly watch: Watch;
+  /** Whether any reading differed from the baseline. */
+  moved: boolean;
 }
 
 /** Clocks set wrong, until the end sets right those that it set. */
@@ -50,6 +53,10 @@ export class ClockFault implements Fault {
   readonly #wrong = new Set<Target>();
   /** Why the clock of a node could not be set. */
   readonly #refusals = new Map<Node, string>();
+  /** Why a clock could not be moved or read at all: repeating the fault will not help. */
+  readonly #obstacles = new Map<string, string>();
+  /** Why the latest failed reading of a watch failed. */
+  readonly #failures = new Map<Watch, string>();
   readonly #watching = new AbortController();
   #watches: Promise<unknown> = Promise.resolve();
   #untilNs = 0;
@@ -75,13 +82,15 @@ export class ClockFault implements Fault {
     this.#sinceNs = this.#run.clock.now();
     for (const [i, node] of nodes.entries()) {
       const [offsetMs, baseline] = [this.#offsetOf(i), baselines[i] ?? { offsetMs: 0, errorMs: 0 }];
-      const target = { node, offsetMs, baseline, watch: this.#watchFor(offsetMs, baseline) };
+      const target = { node, offsetMs, baseline, watch: this.#watchFor(offsetMs, baseline), moved: false };
       this.#targets.push(target);
       this.#wrong.add(target);
       await node
         .setClock(this.#aim.rate === undefined ? { offsetMs } : { rate: this.#aim.rate })
         .catch((error: unknown) => {
-          this.#refusals.set(node, messageOf(error).replace(`${node.name}: `, ''));
+          const why = messageOf(error).replace(`${node.name}: `, '');
+          this.#refusals.set(node, why);
+          this.#obstacles.set(node.name, `its clock cannot be moved: ${why}`);
           throw error;
         });
     }
@@ -89,7 +98,7 @@ export class ClockFault implements Fault {
     if (betweenMs !== undefined && periodMs !== undefined) this.#strobing = this.#strobe(nodes, betweenMs, periodMs);
     this.#untilNs = this.#run.clock.now() + LONGEST_MS * NS_PER_MS;
     this.#watches = Promise.all(
-      this.#targets.map(({ node, watch }) => this.#follow(node, watch, () => this.#untilNs, this.#watching.signal)),
+      this.#targets.map((target) => this.#follow(target, target.watch, () => this.#untilNs, this.#watching.signal)),
     );
     return this.#value;
   }
@@ -106,7 +115,8 @@ export class ClockFault implements Fault {
     const bitten = new Map(
       await Promise.all(
         this.#targets.map(
-          async ({ node, watch }) => [node.name, this.#refusals.get(node) ?? (await wordsOf(node, watch))] as const,
+          async ({ node, watch }) =>
+            [node.name, this.#refusals.get(node) ?? (await this.#wordsOf(node, watch))] as const,
         ),
       ),
     );
@@ -117,6 +127,7 @@ export class ClockFault implements Fault {
       ...this.#value,
       effect: { observed: verdicts.includes(true) && !verdicts.includes(false), evidence: evidenceOf(bitten) },
       healed: { observed: !healed.includes(false), evidence: evidenceOf(after) },
+      ...(this.#obstacles.size === 0 ? {} : { obstacle: evidenceOf(this.#obstacles) }),
     };
   }
 
@@ -185,15 +196,24 @@ export class ClockFault implements Fault {
     this.#wrong.delete(target);
     const watch = new OffsetWatch('right again', baseline, [0], left);
     const untilNs = this.#run.clock.now() + LONGER_MS * NS_PER_MS;
-    await this.#follow(node, watch, () => untilNs, signal);
-    after.set(node.name, await wordsOf(node, watch));
-    return watch.verdict ?? true;
+    await this.#follow(target, watch, () => untilNs, signal);
+    const words = await this.#wordsOf(node, watch);
+    const isUnreadable = words.startsWith(UNREADABLE);
+    if (isUnreadable && target.watch.evidence === undefined) this.#obstacles.set(node.name, words);
+    if (target.watch.verdict === false && !target.moved)
+      this.#obstacles.set(node.name, 'its clock was set, but the program kept the true time');
+    const obstacle = this.#obstacles.get(node.name);
+    after.set(node.name, obstacle ?? words);
+    // A node that is down or paused finds the right time when it continues.
+    return obstacle === undefined && (watch.verdict ?? !isUnreadable);
   }
 
   /** Reads the clock of a node until it shows what is watched for, or the time is up. */
-  async #follow(node: Node, watch: Watch, untilNs: () => number, signal: AbortSignal): Promise<void> {
+  async #follow(target: Target, watch: Watch, untilNs: () => number, signal: AbortSignal): Promise<void> {
+    const { node, baseline } = target;
     for (let i = 0; !watch.shown && !signal.aborted && this.#run.clock.now() < untilNs(); i++) {
-      const reading = await readClock(this.#run, node, signal);
+      const reading = await readClock(this.#run, node, signal, (why) => this.#failures.set(watch, why));
+      target.moved ||= reading !== undefined && hasMoved(reading, baseline);
       if (reading !== undefined) watch.take(reading);
       // Until its end a fault may still meet a node that comes back; then nobody waits for one that is down, but for
       // one that is paused: it goes on soon, and with the wrong time.
@@ -202,10 +222,12 @@ export class ClockFault implements Fault {
         await this.#run.clock.sleep(PAUSES_MS[i % PAUSES_MS.length] ?? 10, signal).catch(() => undefined);
     }
   }
-}
 
-async function wordsOf(node: Node, watch: Watch): Promise<string> {
-  if (watch.evidence !== undefined) return watch.evidence;
-  const state = await node.state();
-  return state === 'running' ? 'did not say what its clock shows' : `is ${state}, shows no clock`;
+  async #wordsOf(node: Node, watch: Watch): Promise<string> {
+    if (watch.evidence !== undefined) return watch.evidence;
+    const state = await node.state();
+    if (state !== 'running') return `is ${state}, shows no clock`;
+    const failure = this.#failures.get(watch);
+    return failure === undefined ? 'did not say what its clock shows' : `${UNREADABLE}: ${failure}`;
+  }
 }

@@ -1,4 +1,4 @@
-import { NS_PER_MS, type Node, type NodeStatus, type Run } from '../../src/index.js';
+import { messageOf, NS_PER_MS, type Node, type NodeStatus, type Run } from '../../src/index.js';
 
 const ANSWER_MS = 400;
 /** A baseline is the best of so many readings, if they come within so many milliseconds. */
@@ -24,21 +24,33 @@ export type Baseline = Omit<Reading, 'atNs'>;
 /**
  * Asks a node for its clock: by its status; of a system whose status has none, as the node reads it from the program;
  * or else by a command on the node, which is told what the program is told. Undefined if it is down or paused, or does
- * not answer in time.
+ * not answer in time. `onFailure` gets the reason if a running node gives no reading.
  */
-export async function readClock(run: Run, node: Node, signal: AbortSignal): Promise<Reading | undefined> {
+export async function readClock(
+  run: Run,
+  node: Node,
+  signal: AbortSignal,
+  onFailure?: (why: string) => void,
+): Promise<Reading | undefined> {
   if ((await node.state()) !== 'running') return undefined;
   const inTime = run.clock.within(ANSWER_MS, signal);
   let status: NodeStatus | undefined;
-  const reading = await timed(run, async () => (status = await run.system.status?.(node, run, inTime))?.wallMs);
-  if (reading !== undefined || (status === undefined && run.system.status !== undefined)) return reading;
-  return (await timed(run, async () => node.programWallMs?.())) ?? timed(run, () => dateOn(node));
+  try {
+    const reading = await timed(run, async () => (status = await run.system.status?.(node, run, inTime))?.wallMs);
+    if (reading !== undefined) return reading;
+    if (status !== undefined || run.system.status === undefined)
+      return (await timed(run, async () => node.programWallMs?.())) ?? (await timed(run, () => dateOn(node)));
+    onFailure?.(`it gave no status within ${ANSWER_MS} ms`);
+  } catch (error) {
+    onFailure?.(messageOf(error).replace(`${node.name}: `, ''));
+  }
+  return undefined;
 }
 
 /** What a question for the time gave, with how long it took. */
 async function timed(run: Run, ask: () => Promise<number | undefined>): Promise<Reading | undefined> {
   const [askedMs, askedNs] = [run.clock.wallMs(), run.clock.now()];
-  const wallMs = await ask().catch(() => undefined);
+  const wallMs = await ask();
   const takenNs = run.clock.now() - askedNs;
   if (wallMs === undefined || !Number.isFinite(wallMs)) return undefined;
   return {
@@ -63,9 +75,11 @@ export async function baselineOf(run: Run, node: Node, signal: AbortSignal): Pro
   return best.errorMs === Infinity ? { offsetMs: 0, errorMs: ROUNDING_MS } : best;
 }
 
-async function dateOn(node: Node): Promise<number | undefined> {
+async function dateOn(node: Node): Promise<number> {
   const { exitCode, stdout } = await node.exec(['date', '+%s%3N'], { timeoutMs: ANSWER_MS });
-  return exitCode === 0 ? Number(stdout) : undefined;
+  // BusyBox and BSD do not know %N, and print seconds.
+  if (exitCode === 0 && /^\d{13}$/.test(stdout.trim())) return Number(stdout);
+  throw new Error('the node has no date command that prints milliseconds');
 }
 
 /** Beyond what the round trip explains, milliseconds. */
@@ -75,6 +89,11 @@ const ENOUGH = 10;
 /** Two readings of a drifting clock are this far apart at least. */
 const APART_MS = 250;
 const MOST_READINGS = 120;
+
+/** Whether a reading differs from the baseline by more than their round trips explain. */
+export function hasMoved(reading: Reading, baseline: Baseline): boolean {
+  return Math.abs(reading.offsetMs - baseline.offsetMs) > reading.errorMs + baseline.errorMs + SLACK_MS;
+}
 
 /** Gathers readings of one clock until they show what it is to show. */
 export interface Watch {

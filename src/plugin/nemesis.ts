@@ -21,6 +21,8 @@ export interface FaultEnd extends FaultValue {
   readonly effect: { readonly observed: boolean; readonly evidence: string };
   /** Whether its end was seen to have an effect. */
   readonly healed: { readonly observed: boolean; readonly evidence: string };
+  /** Why such a fault cannot be made or verified here, however long the run. An unknown verdict quotes it. */
+  readonly obstacle?: string;
 }
 
 export interface NemesisCall {

@@ -36,8 +36,10 @@ function describeFailure(error: unknown): Failure {
 function look(clocks: ProcessClocks): ClocksState {
   // The engine's own process, which has not become the program yet.
   if (read('/proc/1/comm').startsWith('runc')) return 'starting';
-  clocks.look(programs());
-  return clocks.offsetMs() === undefined ? 'reached' : clocks.isComplete ? 'set' : 'missing';
+  const pids = programs();
+  clocks.look(pids);
+  if (clocks.offsetMs() !== undefined) return clocks.isComplete ? 'set' : 'missing';
+  return pids.some((pid) => read(`/proc/${pid}/maps`).includes('libfaketime')) ? 'reached' : 'starting';
 }
 
 /** The processes of the first one's container: others have joined it, like this one. */

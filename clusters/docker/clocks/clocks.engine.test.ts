@@ -88,7 +88,7 @@ describe.skipIf(obstacle !== undefined)(
       await node.signal('SIGKILL');
       await node.start({ argv: ['sleep', '600'], logFile: 'sleep.log' });
       await node.setClock({ offsetMs: 3_600_000 });
-      expect(await node.programWallMs?.()).toBe(undefined);
+      expect(await node.programWallMs?.()).toBeCloseTo(wallClock().getTime() + 3_600_000, -5);
       await expect.poll(helpers).toBe(0);
       expect(
         Math.abs(Number((await node.exec(['date', '+%s'])).stdout) - wallClock().getTime() / 1000 - 3600),

@@ -1,8 +1,9 @@
 import type Docker from 'dockerode';
 import { FaultlineError, type Clock } from '../../../src/index.js';
 import { connectHelper, type HelperClient } from '../../shared/helpers/helper-client.js';
-import { ignoringGone, withDeadline } from '../deadline.js';
-import { labelsOf } from '../labels.js';
+import { removeContainer, withDeadline } from '../deadline.js';
+import type { Holder } from '../holder.js';
+import { helperIdentity } from '../labels.js';
 import { ATTACHED, startAttached } from '../program/exec.js';
 import type { ProgramContainer } from '../program/container.js';
 import { CLOCK_REQUESTS, type ClocksState } from './clock-requests.js';
@@ -10,6 +11,8 @@ import { CLOCK_REQUESTS, type ClocksState } from './clock-requests.js';
 /** So often a program is frozen to have its clocks replaced, with pauses that let it go on, milliseconds. */
 const TRIES = 20;
 const PAUSE_MS = 20;
+const NOT_LOADED = 'its program has not loaded libfaketime';
+const NOT_FROZEN = 'its program could not be frozen to replace its clock';
 
 export interface ProgramClocksSpec {
   readonly docker: Docker;
@@ -17,6 +20,7 @@ export interface ProgramClocksSpec {
   readonly node: string;
   /** faultline's own node image. */
   readonly image: string;
+  readonly holder: Holder;
   readonly clock: Clock;
   readonly log: (message: string) => void;
 }
@@ -31,6 +35,8 @@ export class ProgramClocks {
   #helper: { readonly container: Docker.Container; readonly agent: HelperClient<typeof CLOCK_REQUESTS> } | undefined;
   #state: ClocksState = 'starting';
   #isHolding = false;
+  /** Whether the helper's last look found that libfaketime reaches the program. */
+  #isReached = false;
 
   constructor(spec: ProgramClocksSpec) {
     this.#spec = spec;
@@ -52,14 +58,16 @@ export class ProgramClocks {
   }
 
   /**
-   * What the program is told that the time is, milliseconds since 1970; undefined if libfaketime tells it, or nobody
-   * has looked yet.
+   * The time that the program sees, in milliseconds since 1970, read without any program of its image. Throws
+   * FaultlineError `no-clock` while it is unknown whether an offset reaches the program.
    */
-  async wallMs(): Promise<number | undefined> {
-    if (this.#state === 'reached' || this.#state === 'starting') return undefined;
-    // Without a helper nobody has touched the clock of this life.
-    if (this.#helper === undefined) return this.#spec.clock.wallMs();
-    return this.#helper.agent.read();
+  async wallMs(): Promise<number> {
+    const direct = ['set', 'missing'].includes(this.#state) ? await this.#helper?.agent.read() : undefined;
+    if (direct !== undefined) return direct;
+    const { wallMs, offsetMs } = await this.#spec.holder.agent.readClock();
+    if (this.#isReached) return wallMs + offsetMs;
+    if (this.#state === 'starting' && offsetMs !== 0) throw new FaultlineError('no-clock', NOT_LOADED);
+    return wallMs;
   }
 
   /**
@@ -91,8 +99,7 @@ export class ProgramClocks {
           if (hasJustBegun) this.#state = 'starting';
           return;
         }
-        if (tries === TRIES)
-          throw new FaultlineError('no-clock', 'its program does not stand still: its clock cannot be replaced');
+        if (tries === TRIES) throw new FaultlineError('no-clock', this.#state === 'starting' ? NOT_LOADED : NOT_FROZEN);
         await freeze(false);
         await this.#spec.clock.sleep(PAUSE_MS);
       }
@@ -107,7 +114,7 @@ export class ProgramClocks {
     this.#forget();
     if (helper === undefined) return;
     await helper.agent[Symbol.asyncDispose]();
-    await ignoringGone(withDeadline('removing a helper', helper.container.remove({ force: true })));
+    await removeContainer(helper.container);
   }
 
   async #start(program: string): Promise<void> {
@@ -120,7 +127,7 @@ export class ProgramClocks {
         Image: image,
         Entrypoint: [],
         Cmd: ['node', '/opt/faultline/docker-clocks.js'],
-        Labels: labelsOf(runId, 'exec', node),
+        ...helperIdentity(runId, 'clock', node),
         HostConfig: {
           PidMode: `container:${program}`,
           NetworkMode: 'none',
@@ -159,7 +166,10 @@ export class ProgramClocks {
   /** Takes the state from an answer. A helper that has ended with its program gives none. */
   async #noteState(answer: Promise<ClocksState> | undefined): Promise<void> {
     try {
-      this.#state = (await answer) ?? this.#state;
+      const state = await answer;
+      if (state === undefined) return;
+      this.#state = state;
+      this.#isReached = state === 'reached';
     } catch (error) {
       if (!(error instanceof FaultlineError && error.code === 'agent-gone')) throw error;
     }

@@ -1,4 +1,4 @@
-import { closeSync, openSync, writeSync } from 'node:fs';
+import { closeSync, openSync, readFileSync, writeSync } from 'node:fs';
 import { chmod, link, mkdir, open, readdir, realpath, rename, rm, truncate, unlink, writeFile } from 'node:fs/promises';
 import { dirname, join, resolve, sep } from 'node:path';
 import type { DiskFile } from '../../../src/index.js';
@@ -115,6 +115,11 @@ export class Volume {
     await link(rc, was);
     await rename(spare, rc);
     await rename(was, spare);
+  }
+
+  /** The offset that libfaketime reads now. */
+  clockOffsetMs(): number {
+    return Number(readFileSync(this.#clock('rc'), 'utf8')) * 1000;
   }
 
   #clock(name = ''): string {

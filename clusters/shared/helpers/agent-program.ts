@@ -1,4 +1,4 @@
-import { messageOf } from '../../../src/index.js';
+import { messageOf, realClock } from '../../../src/index.js';
 import { fileHandlers } from '../disks/remote-files.js';
 import { Volume } from '../disks/volume.js';
 import { KernelLinks, tryPackets } from '../links/kernel-links.js';
@@ -50,6 +50,7 @@ function dispatcherOf(links: KernelLinks, volume: Volume): Dispatcher {
     ...fileHandlers(volume),
     prepare: () => volume.prepare(),
     setClock: ({ text }) => volume.setClock(text),
+    readClock: () => ({ offsetMs: volume.clockOffsetMs(), wallMs: realClock().wallMs() }),
     wipe: () => volume.wipe(),
     fill: async () => ({ ballastBytes: await volume.fill() }),
     free: async () => ({ wasFull: await volume.free() }),

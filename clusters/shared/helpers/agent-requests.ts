@@ -112,6 +112,8 @@ export const AGENT_REQUESTS = {
   prepare: request({}, DONE),
   /** Replaces the file that libfaketime reads. */
   setClock: request({ text: z.string() }, DONE),
+  /** The true time on the agent's machine, and the offset in that file. */
+  readClock: request({}, z.object({ wallMs: z.number(), offsetMs: z.number() })),
   wipe: request({}, DONE),
   fill: request({}, z.object({ ballastBytes: z.number() })),
   free: request({}, z.object({ wasFull: z.boolean() })),
