@@ -2,7 +2,6 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join, relative, resolve, sep } from 'node:path';
 import { usageError } from '../../src/options/option-spec.js';
 import { packageFolder } from '../shared/package-folder.js';
-import { version } from '../shared/version.js';
 import { hangCommand } from '../shared/text.js';
 
 /**
@@ -26,8 +25,7 @@ export function adapterProject(
   if (existsSync(name))
     throw usageError(`${name} is there already, and is left as it is`, 'Take another name, or move it away.');
   const example = (path: string): string => readFileSync(join(packageFolder(), 'examples/adapter', path), 'utf8');
-  const template = (path: string): string =>
-    example(`project/${path}`).replaceAll('NAME', name).replaceAll('VERSION', dependencyFrom(name));
+  const template = (path: string): string => example(`project/${path}`).replaceAll('NAME', name);
   const adapter = example('kv.mjs')
     .replace('--plugin examples/adapter/kv.mjs --system kv', `--plugin ./adapter.mjs --system ${name}`)
     .replace('kv-server.mjs', 'server.mjs')
@@ -36,7 +34,7 @@ export function adapterProject(
     'adapter.mjs': adapter,
     'server.mjs': example('kv-server.mjs'),
     'adapter.test.mjs': template('adapter.test.mjs'),
-    'package.json': template('package.json'),
+    'package.json': `${JSON.stringify({ ...(JSON.parse(template('package.json')) as object), ...dependencies(name) }, null, 2)}\n`,
     'README.md': template('README.md'),
   };
   return {
@@ -48,10 +46,10 @@ export function adapterProject(
   };
 }
 
-/** What npm is to install: this version, or the folder where this is a clone. */
-function dependencyFrom(folder: string): string {
+/** Links to a clone; an installed copy is found anyway. A version number would fetch a stranger's package. */
+function dependencies(folder: string): object {
   const installed = packageFolder();
   return installed.includes(`${sep}node_modules${sep}`)
-    ? `^${version()}`
-    : `file:${relative(resolve(folder), installed)}`;
+    ? {}
+    : { devDependencies: { faultline: `file:${relative(resolve(folder), installed)}` } };
 }

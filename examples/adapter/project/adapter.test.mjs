@@ -1,4 +1,5 @@
 // The adapter tells the truth, and a short run without faults is valid.
+// Run it with npm test, which puts faultline on the PATH.
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
@@ -7,10 +8,11 @@ import { fileURLToPath } from 'node:url';
 const ADAPTER = ['--plugin', './adapter.mjs', '--system', 'NAME'];
 
 function faultline(...args) {
-  const { status, stdout, stderr } = spawnSync('npx', ['faultline', ...args], {
+  const { status, stdout, stderr, error } = spawnSync('faultline', args, {
     cwd: fileURLToPath(new URL('.', import.meta.url)),
     encoding: 'utf8',
   });
+  assert.ifError(error);
   assert.equal(status, 0, `${stdout}${stderr}`);
 }
 
