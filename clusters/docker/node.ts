@@ -1,6 +1,5 @@
 import { mkdirSync } from 'node:fs';
-import { mkdir, readFile } from 'node:fs/promises';
-import { basename, dirname, join, posix } from 'node:path';
+import { join, posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type Docker from 'dockerode';
 import {
@@ -23,13 +22,13 @@ import { faketimeText } from '../shared/clocks/faketime.js';
 import { SteppedClock } from '../shared/clocks/stepped-clock.js';
 import { noPort, onNode } from '../shared/programs/node-errors.js';
 import { agentDisk } from './agent-disk.js';
-import { DATA_DIR, type Holder } from './holder.js';
+import { DATA_DIR, VOLUME_DIR, type Holder } from './holder.js';
 import { ProgramClocks } from './clocks/program-clocks.js';
 import { helperIdentity, labelsOf } from './labels.js';
 import { withDeadline } from './deadline.js';
 import { systemProgramAt } from '../shared/programs/bundle-files.js';
 import { noProgram, type ImageFacts } from './image/foreign.js';
-import { unpack, packFile } from '../shared/disks/archive.js';
+import { controllerPaths, download, upload, withPathHint } from './program/files.js';
 import { ProgramContainer } from './program/container.js';
 import { execIn, runOnce } from './program/exec.js';
 import { exhaustMemory } from './program/memory.js';
@@ -161,28 +160,19 @@ export class DockerNode implements Node, AsyncDisposable {
   }
 
   async upload(localPath: string, remotePath: string): Promise<void> {
-    const container = await this.#anyContainer();
-    const archive = await packFile(basename(remotePath), await readFile(localPath));
-    await withDeadline(
-      `${this.name}: uploading ${localPath}`,
-      container.putArchive(archive, { path: posix.dirname(remotePath) }),
-      120_000,
-    );
+    const target = posix.resolve(DATA_DIR, remotePath);
+    // Until the program's container exists, the volume is the only place that it will see.
+    if (this.#program === undefined && !target.startsWith(`${VOLUME_DIR}/`))
+      throw new FaultlineError('copy-failed', `${this.name}: cannot upload to ${target} before its program starts`, {
+        hint: 'Upload into node.dataDir, or put the file into the image.',
+      });
+    await upload(this.#anyContainer(), localPath, target).catch((error: unknown) => Promise.reject(this.#named(error)));
   }
 
   async download(remotePath: string, localPath: string): Promise<void> {
-    const container = await this.#anyContainer();
-    await mkdir(dirname(localPath), { recursive: true });
-    try {
-      await unpack(
-        await withDeadline(`${this.name}: downloading ${remotePath}`, container.getArchive({ path: remotePath })),
-        localPath,
-      );
-    } catch (cause) {
-      throw new FaultlineError('copy-failed', `${this.name}: cannot download ${remotePath}: ${messageOf(cause)}`, {
-        cause,
-      });
-    }
+    await download(this.#anyContainer(), remotePath, localPath).catch((error: unknown) => {
+      throw this.#named(error);
+    });
   }
 
   async start(spec: ProgramSpec): Promise<void> {
@@ -292,6 +282,7 @@ export class DockerNode implements Node, AsyncDisposable {
         throw this.#named(error);
       },
     );
+    const missing = await controllerPaths(container, spec.argv);
     mkdirSync(this.logDir, { recursive: true });
     return new ProgramContainer(
       container,
@@ -303,7 +294,7 @@ export class DockerNode implements Node, AsyncDisposable {
             node: this.name,
             code,
             signal,
-            tail: outOfMemory ? `${tail}\n(killed by the kernel: out of memory)` : tail,
+            tail: outOfMemory ? `${tail}\n(killed by the kernel: out of memory)` : withPathHint(tail, missing),
           }),
         onLost: (why) => this.#spec.log(`${this.name}: whether its program runs is not known any more: ${why}`),
       },
@@ -366,7 +357,7 @@ export class DockerNode implements Node, AsyncDisposable {
     this.#starved = false;
   }
 
-  async #anyContainer(): Promise<Docker.Container> {
+  #anyContainer(): Docker.Container {
     const id = this.#program?.id ?? this.#spec.holder.id;
     return this.#spec.docker.getContainer(id);
   }

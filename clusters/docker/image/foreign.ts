@@ -74,7 +74,7 @@ export function noProgram(image: string, path: string): FaultlineError {
 }
 
 /** Whether a container, running or not, has any of these files. Throws FaultlineError `image-look`. */
-async function hasAny(container: Docker.Container, paths: readonly string[]): Promise<boolean> {
+export async function hasAny(container: Docker.Container, paths: readonly string[]): Promise<boolean> {
   for (const path of paths) {
     try {
       const answer = (await withDeadline(

@@ -13,6 +13,7 @@ import {
 } from '../../../src/index.js';
 import { endsWithin } from '../../shared/async.js';
 import { reasonOf, removeContainer, statusOf, withDeadline } from '../deadline.js';
+import { MISSING_FILE_HINT } from './files.js';
 
 const SIGNAL_MS = 10_000;
 /** How long a program may take to heed its stop signal. */
@@ -112,7 +113,7 @@ export class ProgramContainer {
       if (!(await this.#hasStarted(before, cause)))
         throw new FaultlineError('program-start', `cannot be started: ${reasonOf(cause)}`, {
           cause,
-          hint: 'Is the program in the image, and executable?',
+          hint: `Is the program in the image, and executable? ${MISSING_FILE_HINT}`,
         });
     }
     const life: Life = { asked: mayEnd, starved: 'never', end: undefined, over: Promise.resolve() };

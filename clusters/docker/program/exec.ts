@@ -3,6 +3,7 @@ import type Docker from 'dockerode';
 import { FaultlineError, type ExecResult } from '../../../src/index.js';
 import { orTimeout } from '../../shared/async.js';
 import { reasonOf, removeContainer, withDeadline } from '../deadline.js';
+import { MISSING_FILE_HINT } from './files.js';
 
 export interface ExecRequest {
   readonly argv: readonly [string, ...string[]];
@@ -84,7 +85,7 @@ function execFailure(program: string, cause: unknown): FaultlineError {
     missing ? `there is no program ${program} in the image: ${reason}` : `cannot run ${program}: ${reason}`,
     {
       cause,
-      ...(missing ? { hint: "Take an image that has what the system runs (--image, or the system's own)." } : {}),
+      ...(missing ? { hint: `Use an image that has it (--image, or image in the system). ${MISSING_FILE_HINT}` } : {}),
     },
   );
 }
