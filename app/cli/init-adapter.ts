@@ -30,11 +30,12 @@ export function adapterProject(
     .replace('--plugin examples/adapter/kv.mjs --system kv', `--plugin ./adapter.mjs --system ${name}`)
     .replace('kv-server.mjs', 'server.mjs')
     .replace("name: 'kv'", `name: '${name}'`);
+  const manifest = { ...(JSON.parse(template('package.json')) as object), ...dependencies(name) };
   const files = {
     'adapter.mjs': adapter,
     'server.mjs': example('kv-server.mjs'),
     'adapter.test.mjs': template('adapter.test.mjs'),
-    'package.json': `${JSON.stringify({ ...(JSON.parse(template('package.json')) as object), ...dependencies(name) }, null, 2)}\n`,
+    'package.json': `${JSON.stringify(manifest, null, 2)}\n`,
     'README.md': template('README.md'),
   };
   return {
