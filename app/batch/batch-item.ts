@@ -27,7 +27,7 @@ export interface BatchItem {
 /** What came of an item, with the exit code that it would give on its own. */
 export interface ItemResult extends Pick<
   ReportedRun,
-  'verdict' | 'headline' | 'cause' | 'advice' | 'seed' | 'dir' | 'command'
+  'verdict' | 'headline' | 'cause' | 'advice' | 'seed' | 'dir' | 'logsOnly' | 'command'
 > {
   readonly code: number;
 }

@@ -7,8 +7,8 @@ import { SearchProgressLine } from '../report/console/search-progress.js';
 import { MAX_NAMED, searchSummaryText } from '../report/console/search-summary.js';
 import { isLive } from '../shared/style.js';
 import { exitCodeOf, worstExitCode } from '../run/judge/judge.js';
-import { bugsText, runSummary, summaryOptions, type FinishedRun } from '../run/report.js';
-import { runAndStore, type StoreOptions } from '../run/run.js';
+import { bugsText, runSummary, shortPath, summaryOptions, type FinishedRun } from '../run/report.js';
+import { runAndStore, storeCrash, type StoreOptions } from '../run/run.js';
 import { Pool } from '../search/pool.js';
 import { mutate, search, type SearchResult } from '../search/search.js';
 import { isFailure, Totals, type RunSummary } from '../search/summary.js';
@@ -34,7 +34,7 @@ export async function searchAndStore(
   context: CliContext,
 ): Promise<ItemResult> {
   const { found, runs, figures } = await searchWithProgress(item, isSpent, context);
-  const { codes, finds } = await storeFailures(found, store, context);
+  const { codes, finds, crash } = await storeFailures(found, store, context);
   const showsNothing = found.length === 0 && runs > 0 && (figures.verdicts['valid'] ?? 0) === 0;
   const code = showsNothing ? EXIT.unknown : worstExitCode(codes);
   const decisive =
@@ -44,6 +44,7 @@ export async function searchAndStore(
     if (result.verdict !== store.quietIf) context.err(runSummary(decisive, summaryOptions(context, store.verbose)));
     return { ...result, code, headline: `Found by a search of ${plural(runs, 'run')}: ${result.headline}` };
   }
+  if (crash !== undefined) return crash;
   const verdict =
     found.length > 0 ? 'crashed' : context.signal.aborted ? 'interrupted' : showsNothing ? 'unknown' : 'valid';
   if (verdict === 'valid' || verdict === 'unknown')
@@ -119,11 +120,15 @@ async function storeFailures(found: readonly RunSummary[], store: StoreOptions, 
   const storing = interrupted ? { ...context, signal: new AbortController().signal } : context;
   const codes: number[] = [];
   const finds: FinishedRun[] = [];
+  let crash: ItemResult | undefined;
   for (const { plan, verdict, headline } of found.slice(0, STORED)) {
     if (context.signal.aborted && !interrupted) break;
     if (verdict === 'failed') {
       notice(context, `faultline: seed ${plan.seed} could not be carried out: ${headline}\n`);
       codes.push(EXIT.crash);
+      const stored = storeCrash(plan, headline, store);
+      const place = { dir: shortPath(stored.folder.dir), logsOnly: true, command: stored.plan.command };
+      crash ??= { verdict: 'crashed', headline, seed: plan.seed, ...place, code: EXIT.crash };
       continue;
     }
     const run = await runAndStore(plan, { ...store, silent: true }, storing);
@@ -140,7 +145,7 @@ async function storeFailures(found: readonly RunSummary[], store: StoreOptions, 
   const seeds = found.slice(STORED).map(({ plan }) => plan.seed);
   const listed = `${seeds.slice(0, 20).join(', ')}${seeds.length > 20 ? ' ...' : ''}`;
   if (seeds.length > 0) notice(context, `${seeds.length} more runs failed, and are not stored: ${listed}\n`);
-  return { codes, finds };
+  return { codes, finds, crash };
 }
 
 /** A search that finds nothing stores no run, but the index needs its verdict for the history of a suite's entry. */
@@ -148,6 +153,8 @@ function addSearchToIndex(plan: StoredPlan, store: StoreOptions, totals: Partial
   const { root = 'results', revision, entry, batch, expected } = store;
   if (entry === undefined) return;
   const started = wallClock().toISOString();
-  const row = runRow(`${plan.suite}/${started.replace(/[-:]/g, '')}-${plan.seed}-search`, plan, undefined, undefined);
-  addToIndex(root, { ...row, started, ...totals, ...defined({ revision, entry, batch, expected }) });
+  const blank = runRow(`${plan.suite}/${started.replace(/[-:]/g, '')}-${plan.seed}-search`, plan, undefined, undefined);
+  const row = { ...blank, started, ...totals, ...defined({ revision, entry, batch, expected }) };
+  addToIndex(root, row);
+  store.onRow?.(row);
 }

@@ -77,6 +77,13 @@ export const COMMANDS: readonly CommandRow[] = [
     load: async () => (await import('./list.js')).listCommand,
   },
   {
+    name: 'collect',
+    usage: '[options] <part...>',
+    summary: 'merges the results of shards: one folder, table, exit code, JUnit file and index',
+    withoutPlugins: true,
+    load: async () => (await import('./collect.js')).collectCommand,
+  },
+  {
     name: 'serve',
     usage: '[options]',
     summary: 'shows the stored runs in a browser: lists, trends, comparisons, runs in progress',

@@ -11,19 +11,28 @@ import { readHistory } from '../formats/read-history.js';
 import { verdictOf, type RunVerdict } from '../report/batch.js';
 import type { Progress } from '../report/console/progress.js';
 import { notice, type CliContext } from '../shared/context.js';
+import { defined } from '../shared/defined.js';
 import { shellWord } from '../shared/text.js';
 import { version } from '../shared/version.js';
 import { readLogs } from '../store/node-logs.js';
 import { FILES, RunFolder } from '../store/run-folder.js';
 import { addToIndex } from '../store/run-index.js';
-import { runRow } from '../store/run-row.js';
+import { runRow, type RunRow } from '../store/run-row.js';
 import type { StoredPlan, StoredResults, StoredRun } from '../store/schema.js';
 import { judgeRun } from './judge/judge.js';
 import { partsOf } from './plan/plan.js';
 import { promisedCheckers } from './plan/promised.js';
 import type { RunParts, RunSinks } from './record/provision.js';
 import { recordRun, type RunOutcome } from './record/record.js';
-import { headerText, progressOf, reportRun, runSummary, summaryOptions, type FinishedRun } from './report.js';
+import {
+  headerText,
+  progressOf,
+  reportRun,
+  runSummary,
+  shortPath,
+  summaryOptions,
+  type FinishedRun,
+} from './report.js';
 
 /*
  * A run is planned (`planRun`), recorded (`recordRun`), judged (`judgeRun`) and reported (`reportRun`). The functions
@@ -40,6 +49,10 @@ export interface StoreOptions extends Pick<StoredRun, 'revision' | 'batch' | 'en
   /** Print neither header nor summary. */
   readonly silent?: boolean;
   readonly verbose?: boolean | undefined;
+  /** Called as soon as the run has a folder, which stays even if the run throws. */
+  readonly onFolder?: (dir: string) => void;
+  /** Called with each row that is added to the index. */
+  readonly onRow?: (row: RunRow) => void;
 }
 
 /** A run that left nothing on the disk. */
@@ -54,17 +67,11 @@ export interface MemoryRun {
 
 /** Records, judges and reports a run in a new folder. Throws what made it impossible; the folder keeps what exists. */
 export async function runAndStore(draft: StoredPlan, options: StoreOptions, context: CliContext): Promise<FinishedRun> {
-  const { root = 'results', argv, quietIf, silent = false, verbose, ...labels } = options;
+  const { root = 'results', quietIf, silent = false, verbose } = options;
   const parts = partsOf(draft);
-  const [clock, started] = [realClock(), wallClock()];
-  const folder = RunFolder.create({ root, suite: draft.suite, seed: draft.seed, started });
-  // No options of `test` yield a mutated or scripted plan: it is repeated from its folder.
-  const plan = { ...draft, command: draft.command || `faultline replay ${shellWord(folder.dir)}` };
-  const runId = runIdOf(plan, parts);
-  const controller = { version: version(), started: started.toISOString(), controllerPid: process.pid };
-  const run: StoredRun = { format: 1, id: runId, ...controller, argv: [...argv], ...labels };
-  folder.writeJson(FILES.run, run);
-  folder.writeJson(FILES.plan, plan);
+  const clock = realClock();
+  const { folder, plan, run } = createRun(draft, parts, options);
+  const runId = run.id;
   if (!silent) notice(context, headerText(plan, folder));
 
   const trace: TraceEvent[] = [];
@@ -82,13 +89,42 @@ export async function runAndStore(draft: StoredPlan, options: StoreOptions, cont
     readLogs: () => readLogs(folder),
   });
   folder.writeJson(FILES.results, results);
-  addToIndex(root, runRow(relative(resolve(root), folder.dir), plan, run, results));
+  const row = runRow(relative(resolve(root), folder.dir), plan, run, results);
+  addToIndex(root, row);
+  options.onRow?.(row);
 
   await reportRun(folder, { plan, run, results, ops, trace }, context);
   if (!silent && verdictOf(results) !== quietIf)
     context.err(runSummary({ folder, plan, results }, summaryOptions(context, verbose)));
   if (results.verdict === 'valid' && !plan.keepData) folder.dropData();
   return { folder, plan, results };
+}
+
+/** Stores the plan and the error of a run that crashed in a search. Repeating it here could crash the command. */
+export function storeCrash(draft: StoredPlan, message: string, options: StoreOptions): Omit<FinishedRun, 'results'> {
+  const { folder, plan } = createRun(draft, partsOf(draft), options);
+  folder.write(FILES.log, `failed: ${message}\n`);
+  return { folder, plan };
+}
+
+export function replayCommand(dir: string): string {
+  return `faultline replay ${shellWord(shortPath(dir))}`;
+}
+
+/** Creates the folder of a run with its run.json and plan.json. */
+function createRun(draft: StoredPlan, parts: RunParts, options: StoreOptions) {
+  const { root = 'results', argv, batch, revision, entry, expected } = options;
+  const started = wallClock();
+  const folder = RunFolder.create({ root, suite: draft.suite, seed: draft.seed, started });
+  options.onFolder?.(folder.dir);
+  // No options of `test` yield a mutated or scripted plan: it is repeated from its folder.
+  const plan = { ...draft, command: draft.command || replayCommand(folder.dir) };
+  const controller = { version: version(), started: started.toISOString(), controllerPid: process.pid };
+  const labels = defined({ batch, revision, entry, expected });
+  const run: StoredRun = { format: 1, id: runIdOf(plan, parts), ...controller, argv: [...argv], ...labels };
+  folder.writeJson(FILES.run, run);
+  folder.writeJson(FILES.plan, plan);
+  return { folder, plan, run };
 }
 
 /** Records and judges a run, for searches and shrinking. Throws what made it impossible. */

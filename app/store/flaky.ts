@@ -20,7 +20,9 @@ export function flakyEntries(rows: Iterable<RunRow>, suite: string, revision: st
       row.interrupted === true
     )
       continue;
-    seen.set(row.entry, [...(seen.get(row.entry) ?? []), row]);
+    const runs = seen.get(row.entry) ?? [];
+    runs.push(row);
+    seen.set(row.entry, runs);
   }
   return [...seen].flatMap(([entry, runs]) => {
     const verdicts = runs.sort((a, b) => (a.started < b.started ? -1 : 1)).map(verdictWord);

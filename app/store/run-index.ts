@@ -1,23 +1,59 @@
-import { appendFileSync, existsSync, readdirSync, readFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  closeSync,
+  existsSync,
+  fstatSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  readSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { FILES, RunFolder } from './run-folder.js';
 import { rowOf, runRowSchema, type RunRow } from './run-row.js';
 
 /**
- * Name of the index in a results folder: a row a line of each run that has come to its end. It only saves time: what is
- * missing in it is read from the run's own files.
+ * The index of a results folder has a row for each finished run, and remembers runs whose folders are gone. A run that
+ * it lacks is read from its files.
  */
 export const INDEX_FILE = 'index.ndjson';
 
 /** The format number in each row. A row without it has format 1. */
 const INDEX_FORMAT = 1;
 
-/** Adds a run that has come to its end. An index that cannot be written is none: the run's folder holds everything. */
+/** A line of any format. Only the row of a run has a `dir`. */
+export interface IndexLine {
+  readonly format?: unknown;
+  readonly dir?: unknown;
+}
+
+/** Adds a finished run. */
 export function addToIndex(root: string, row: RunRow): void {
+  addLine(root, { format: INDEX_FORMAT, ...row });
+}
+
+/** Adds a line if the index can be written. */
+export function addLine(root: string, line: object): void {
   try {
-    appendFileSync(join(root, INDEX_FILE), `${JSON.stringify({ format: INDEX_FORMAT, ...row })}\n`);
+    appendLines(root, [line]);
   } catch {
-    // A full disk or a read-only folder: readers take the long way.
+    // A full disk or a read-only folder: readers fall back on the folders of the runs.
+  }
+}
+
+/** Starts on a new line even if a killed process left half of one. */
+export function appendLines(root: string, lines: readonly object[]): void {
+  if (lines.length === 0) return;
+  mkdirSync(root, { recursive: true });
+  const file = openSync(join(root, INDEX_FILE), 'a+');
+  try {
+    const last = Buffer.from('\n');
+    readSync(file, last, 0, 1, Math.max(0, fstatSync(file).size - 1));
+    const text = lines.map((line) => `${JSON.stringify(line)}\n`).join('');
+    appendFileSync(file, last.toString() === '\n' ? text : `\n${text}`);
+  } finally {
+    closeSync(file);
   }
 }
 
@@ -57,26 +93,42 @@ export function storedRuns(root: string, known: ReadonlyMap<string, RunRow> = re
 
 /** The rows of the index by folder; lines that are torn or of another version are passed over. */
 export function readIndex(root: string): ReadonlyMap<string, RunRow> {
+  return new Map(rowsOf(indexLines(root)).map((row) => [row.dir, row]));
+}
+
+export function indexRows(root: string): readonly RunRow[] {
+  return [...readIndex(root).values()];
+}
+
+/** All whole lines of the index. */
+export function indexLines(root: string): readonly IndexLine[] {
   const path = join(root, INDEX_FILE);
-  return new Map(existsSync(path) ? parseRows(readFileSync(path, 'utf8')).map((row) => [row.dir, row]) : []);
+  return existsSync(path) ? parseLines(readFileSync(path, 'utf8')) : [];
 }
 
 /** The rows of an index's text, or of a part of it that begins with a line. */
 export function parseRows(text: string): readonly RunRow[] {
-  return text.split('\n').flatMap((line) => (line === '' ? undefined : parseRow(line)) ?? []);
+  return rowsOf(parseLines(text));
 }
 
-function parseRow(line: string): RunRow | undefined {
-  try {
-    const row = JSON.parse(line) as { readonly format?: unknown };
-    return (row.format ?? 1) === INDEX_FORMAT ? runRowSchema.safeParse(row).data : undefined;
-  } catch {
-    return undefined;
-  }
+function rowsOf(lines: readonly IndexLine[]): readonly RunRow[] {
+  return lines.flatMap((line) =>
+    (line.format ?? 1) === INDEX_FORMAT ? (runRowSchema.safeParse(line).data ?? []) : [],
+  );
+}
+
+function parseLines(text: string): readonly IndexLine[] {
+  return text.split('\n').flatMap((line) => {
+    try {
+      return line.trimStart().startsWith('{') ? [JSON.parse(line) as IndexLine] : [];
+    } catch {
+      return [];
+    }
+  });
 }
 
 /** `<suite>/<run>` of every folder two levels down; links (`latest`) are passed over. */
-function runFolders(root: string): readonly string[] {
+export function runFolders(root: string): readonly string[] {
   const folders = (path: string): readonly string[] =>
     existsSync(path)
       ? readdirSync(path, { withFileTypes: true })

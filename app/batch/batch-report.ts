@@ -1,0 +1,91 @@
+import { dirname, resolve } from 'node:path';
+import { EXIT } from '../../src/errors.js';
+import type { Shard } from '../../src/options/test-options.js';
+import type { BatchProblem, ReportedBatch, ReportedRun } from '../report/batch.js';
+import { groupBy } from '../report/group-by.js';
+import { shortPath } from '../run/report.js';
+import { defined } from '../shared/defined.js';
+import { plural } from '../shared/text.js';
+import type { BatchRecord } from '../store/batch-record.js';
+import { flakyEntries } from '../store/flaky.js';
+import type { RunRow } from '../store/run-row.js';
+import { sinceText } from '../store/since.js';
+
+/** The results folder that a report refers to, with the rows of its index. */
+export interface ReportSource {
+  readonly root: string;
+  readonly artifact: string | undefined;
+  readonly rows: readonly RunRow[];
+}
+
+/** The report on one command, or on the shards of one night. Runs are listed in the order of the suite. */
+export function reportOf(records: readonly [BatchRecord, ...BatchRecord[]], source: ReportSource): ReportedBatch {
+  const [{ suite, revision, seed }] = records;
+  const root = shortPath(resolve(source.root));
+  const entries = groupBy(source.rows, ({ entry }) => entry);
+  const since = new Map([...entries].map(([entry, rows]) => [entry, sinceText(rows, suite, entry)]));
+  const slots = records.flatMap(slotsOf).sort((a, b) => a.position - b.position);
+  const runs = slots
+    .flatMap(({ run }) => run ?? [])
+    .map((run) => ({
+      ...run,
+      ...defined({ dir: run.dir && shortPath(resolve(root, run.dir)), since: sinceFor(run, since.get(run.entry)) }),
+    }));
+  const leftOut = slots.filter(({ run }) => run === undefined);
+  return {
+    ...{ name: suite, root, runs, seed, ...defined({ revision, artifact: source.artifact }) },
+    dir: folderOf(runs, root),
+    started: new Date(Math.min(...records.map(({ started }) => Date.parse(started)))),
+    durationMs: Math.max(...records.map(({ durationMs }) => durationMs)),
+    command: records.map(({ command }) => command).join('; '),
+    leftOut: leftOut.map(({ name }) => name),
+    leftOutWhy: [...new Set(leftOut.map(({ why }) => why))].join(', or '),
+    flaky: revision === undefined ? [] : flakyEntries(source.rows, suite, revision),
+    problems: records.flatMap(problemsOf),
+  };
+}
+
+export function shardText({ part, of }: Shard): string {
+  return `${part}/${of}`;
+}
+
+/** "shard 2/3", or the name of the suite if it is not divided. */
+export function batchName({ suite, shard }: Pick<BatchRecord, 'suite' | 'shard'>): string {
+  return shard.of === 1 ? suite : `shard ${shardText(shard)}`;
+}
+
+/** Each planned run with its position in the whole suite, and its result or why it has none. */
+function slotsOf({ planned, runs, shard, stopped, exitCode }: BatchRecord) {
+  const byName = new Map(runs.map((run) => [run.name, run]));
+  const why = stopped ?? (exitCode === undefined ? 'the command did not finish' : 'the command was interrupted');
+  return planned.map((name, index) => ({ name, run: byName.get(name), why, position: index * shard.of + shard.part }));
+}
+
+function problemsOf(record: BatchRecord): readonly BatchProblem[] {
+  const { exitCode, runs, planned, current } = record;
+  if (exitCode !== undefined && exitCode !== EXIT.interrupted) return [];
+  const done = runs.filter(({ outcome }) => outcome !== 'interrupted').length;
+  const state = exitCode === undefined ? 'did not finish: it was killed or is still running' : 'was interrupted';
+  const during = current === undefined ? '' : ` and started "${current}"`;
+  const message = `The command ${state}. It had completed ${done} of ${plural(planned.length, 'run')}${during}.`;
+  return [{ name: batchName(record), message }];
+}
+
+/** The last change of an entry's verdict is shown only beside runs that agree with it, and not for a known bug. */
+function sinceFor({ verdict, outcome }: ReportedRun, text: string | undefined): string | undefined {
+  const isFinding = (verdict === 'invalid' || verdict === 'stuck') && outcome === 'failed';
+  return (text?.startsWith('valid ') === true ? isFinding : verdict === 'valid') ? text : undefined;
+}
+
+/** The folder that all runs lie in; runs of several workloads lie in several. */
+function folderOf(runs: readonly ReportedRun[], root: string): string {
+  const folders = new Set(runs.flatMap(({ dir }) => (dir === undefined ? [] : [dirname(dir)])));
+  return folders.size === 1 ? ([...folders][0] ?? root) : root;
+}
+
+/** The last line that `--json` prints for a suite. */
+export function closingJson(report: ReportedBatch, exitCode: number): string {
+  const { name: suite, runs, leftOut, flaky, seed, revision, durationMs, command, shards, problems } = report;
+  const repeat = shards === undefined ? { seed, command } : { shards };
+  return `${JSON.stringify({ suite, exitCode, ...repeat, revision, durationMs, runs, leftOut, flaky, problems })}\n`;
+}

@@ -1,0 +1,63 @@
+import { appendFileSync, existsSync, readFileSync, statSync } from 'node:fs';
+import { messageOf } from '../../src/errors.js';
+import type { ReportedBatch } from '../report/batch.js';
+import { junitXml } from '../report/ci/junit.js';
+import { stepSummary } from '../report/ci/step-summary.js';
+import { notice, type CliContext } from '../shared/context.js';
+import { writeRecord, type BatchRecord } from '../store/batch-record.js';
+import { replaceFile } from '../store/replace-file.js';
+import { isGithub } from './ci-environment.js';
+
+/** Keeps the files about a batch up to date. One that cannot be written gives one warning and changes no verdict. */
+export class ReportFiles {
+  readonly #junit: string | undefined;
+  readonly #context: CliContext;
+  readonly #warned = new Set<string>();
+  /** What this command last wrote into GitHub's summary, which the other commands of the step share. */
+  #section = '';
+
+  constructor(junit: string | undefined, context: CliContext) {
+    this.#junit = junit;
+    this.#context = context;
+  }
+
+  writeRecord(root: string, record: BatchRecord): void {
+    this.#orWarn('the record for faultline collect', () => writeRecord(root, record));
+  }
+
+  /** Writes GitHub's summary and the JUnit file. A pipe or device cannot be rewritten, and gets the final text only. */
+  writeReport(report: ReportedBatch, isFinal: boolean): void {
+    const write = (what: string, path: string, text: string, replace: typeof replaceFile): void =>
+      this.#orWarn(what, () => {
+        if (!isStream(path)) replace(path, text);
+        else if (isFinal) appendFileSync(path, text);
+      });
+    const summary = this.#context.environment['GITHUB_STEP_SUMMARY'] ?? '';
+    if (isGithub(this.#context) && summary !== '')
+      write('the summary of the workflow step', summary, stepSummary(report), this.#replaceSection.bind(this));
+    if (this.#junit !== undefined) write(`--junit ${this.#junit}`, this.#junit, junitXml(report), replaceFile);
+  }
+
+  #replaceSection(path: string, section: string): void {
+    const text = existsSync(path) ? readFileSync(path, 'utf8') : '';
+    const at = text.lastIndexOf(this.#section);
+    const [before, after] = at < 0 ? [text, ''] : [text.slice(0, at), text.slice(at + this.#section.length)];
+    replaceFile(path, `${before}${before === '' || before.endsWith('\n') ? '' : '\n'}${section}${after}`);
+    // As it will be read back: encoding replaces half of a surrogate pair.
+    this.#section = Buffer.from(section).toString();
+  }
+
+  #orWarn(what: string, write: () => void): void {
+    try {
+      write();
+    } catch (error) {
+      if (!this.#warned.has(what)) notice(this.#context, `faultline: ${what} cannot be written: ${messageOf(error)}`);
+      this.#warned.add(what);
+    }
+  }
+}
+
+/** Standard output counts even if it is redirected to a file. */
+function isStream(path: string): boolean {
+  return /^\/dev\/(std|fd\/)/.test(path) || statSync(path, { throwIfNoEntry: false })?.isFile() === false;
+}

@@ -1,0 +1,74 @@
+import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { z } from 'zod';
+import { EXIT } from '../../src/errors.js';
+import { replaceFile } from './replace-file.js';
+
+const FOLDER = 'batches';
+
+const recordedRunSchema = z.object({
+  name: z.string(),
+  entry: z.string().exactOptional(),
+  verdict: z.enum(['valid', 'invalid', 'stuck', 'unknown', 'crashed', 'interrupted']),
+  expected: z.enum(['valid', 'invalid', 'stuck']),
+  outcome: z.enum(['passed', 'failed', 'unknown', 'crashed', 'interrupted']),
+  headline: z.string(),
+  cause: z.string().exactOptional(),
+  advice: z.string().exactOptional(),
+  seed: z.number(),
+  durationMs: z.number(),
+  /** Relative to the results folder. */
+  dir: z.string().exactOptional(),
+  logsOnly: z.boolean().exactOptional(),
+  command: z.string(),
+});
+
+/** `batches/<id>.json`: how far a suite or a shard has come. It is rewritten after each run. */
+export const batchRecordSchema = z.object({
+  format: z.literal(1),
+  /** The `batch` of its runs. */
+  id: z.string().regex(/^[\w-]+$/),
+  suite: z.string(),
+  revision: z.string().exactOptional(),
+  /** The CI service's number for the run of all jobs, and which attempt at it this is. */
+  pipeline: z.string().exactOptional(),
+  attempt: z.number().exactOptional(),
+  shard: z.object({ part: z.int().min(1), of: z.int().min(1) }).refine(({ part, of }) => part <= of),
+  started: z.iso.datetime(),
+  durationMs: z.number(),
+  seed: z.number(),
+  command: z.string(),
+  /** The names of all its runs, in the order of the suite. */
+  planned: z.array(z.string()),
+  runs: z.array(recordedRunSchema),
+  /** The run in progress. */
+  current: z.string().exactOptional(),
+  /** Why it started no further run. */
+  stopped: z.string().exactOptional(),
+  /** Absent until the command ends, and so for ever if it was killed. */
+  exitCode: z.literal<number[]>(Object.values(EXIT)).exactOptional(),
+});
+export type BatchRecord = z.infer<typeof batchRecordSchema>;
+
+export function writeRecord(root: string, record: BatchRecord): void {
+  replaceFile(join(root, FOLDER, `${record.id}.json`), `${JSON.stringify(record, null, 2)}\n`);
+}
+
+export function isFolder(path: string): boolean {
+  return statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
+}
+
+export function recordFiles(root: string): readonly string[] {
+  const folder = join(root, FOLDER);
+  const names = isFolder(folder) ? readdirSync(folder) : [];
+  return names.filter((name) => name.endsWith('.json')).map((name) => join(folder, name));
+}
+
+/** Undefined if the file is damaged or has another format. */
+export function readRecord(path: string): BatchRecord | undefined {
+  try {
+    return batchRecordSchema.safeParse(JSON.parse(readFileSync(path, 'utf8'))).data;
+  } catch {
+    return undefined;
+  }
+}
