@@ -110,9 +110,9 @@ export const COMMANDS: readonly CommandRow[] = [
   },
   {
     name: 'init',
-    usage: '[what] [name]',
+    usage: '[options] [what] [name]',
     summary:
-      'writes a suite file with comments (faultline.suite.yaml), the nightly job for it (init github, init gitlab), ' +
+      'writes a suite for your adapter (faultline.suite.yaml), the nightly job for it (init github, init gitlab), ' +
       'or a project that tests your own database (init adapter NAME)',
     withoutPlugins: true,
     load: async () => (await import('./init.js')).initCommand,
