@@ -81,7 +81,6 @@ export class DockerNode implements Node, AsyncDisposable {
   readonly #clockFace: SteppedClock;
   readonly #programClocks: ProgramClocks;
   #program: ProgramContainer | undefined;
-  #lastStart: ProgramSpec | undefined;
   /** Starts, restarts and signals take turns: none sees another's half-done work. Each is bounded in time. */
   readonly #turns = new Turns();
   #closed = false;
@@ -180,8 +179,7 @@ export class DockerNode implements Node, AsyncDisposable {
       if ((await this.#program?.isOver()) === false)
         throw new FaultlineError('already-running', `${this.name} runs a program already`);
       this.#refuseIfClosed();
-      if (this.#lastStart !== spec) await this.#program?.remove();
-      this.#lastStart = spec;
+      await this.#program?.remove();
       this.#program = await this.#create(spec);
       await this.#launch(false);
     });
