@@ -12,7 +12,9 @@ const ESCAPE = String.fromCharCode(27);
 export interface EngineItem {
   readonly stream?: string;
   readonly status?: string;
+  /** Deprecated since API 1.48 in favor of `errorDetail`. */
   readonly error?: string;
+  readonly errorDetail?: { readonly message?: string };
   readonly aux?: { readonly ID?: string };
 }
 
@@ -89,10 +91,11 @@ export async function followBuild(
   let output = '';
   let id: string | undefined;
   for await (const item of itemsOf(stream)) {
-    if (item.error !== undefined) {
+    const error = errorOf(item);
+    if (error !== undefined) {
       throw new FaultlineError(
         'image-build',
-        `The build of ${what} failed at ${step}: ${item.error.trim()}\n${output.trimEnd()}`.trimEnd(),
+        `The build of ${what} failed at ${step}: ${error}\n${output.trimEnd()}`.trimEnd(),
         { hint: 'Above is all that the failed step said.' },
       );
     }
@@ -120,10 +123,16 @@ export async function followBuild(
 export async function followTransfer(code: string, what: string, stream: AsyncIterable<unknown>): Promise<string> {
   let last = '';
   for await (const item of itemsOf(stream)) {
-    if (item.error !== undefined) throw new FaultlineError(code, `${what}: ${item.error.trim()}`);
+    const error = errorOf(item);
+    if (error !== undefined) throw new FaultlineError(code, `${what}: ${error}`);
     last = item.status?.trim() ?? last;
   }
   return last;
+}
+
+function errorOf({ error = '', errorDetail }: EngineItem): string | undefined {
+  if (error === '' && errorDetail === undefined) return undefined;
+  return (errorDetail?.message ?? '').trim() || error.trim() || 'the engine gave no reason';
 }
 
 /** Without the colours that the engine gives to standard error. */
