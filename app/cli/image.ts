@@ -1,6 +1,7 @@
 import { Command } from 'commander';
 import { parseFlags } from '../shared/load-options.js';
 import { flag, list, usageError, type OptionSpec } from '../../src/options/option-spec.js';
+import { TEST_OPTIONS } from '../../src/options/test-options.js';
 import { EXIT } from '../../src/errors.js';
 import { lookUp } from '../shared/suggest.js';
 import {
@@ -20,7 +21,7 @@ import { textWidth } from '../shared/answer.js';
 const BUILD_OPTIONS = {
   offline: {
     flag: '--offline',
-    help: 'make a Debian on this machine (needs mmdebstrap and root) and ask no registry',
+    help: 'build from Debian packages, without a registry (needs mmdebstrap and root)',
     parse: flag,
   } satisfies OptionSpec<boolean>,
   online: {
@@ -35,7 +36,8 @@ const BUILD_OPTIONS = {
       'an image with more than a run needs serves it too',
     parse: list,
   } satisfies OptionSpec<readonly string[]>,
-  force: { flag: '--force', help: 'build anew even if the image is there', parse: flag } satisfies OptionSpec<boolean>,
+  plugin: TEST_OPTIONS.plugin,
+  force: { flag: '--force', help: 'rebuild even if the image exists', parse: flag } satisfies OptionSpec<boolean>,
 } as const;
 
 type Done = (code: number) => void;

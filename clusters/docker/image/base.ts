@@ -119,7 +119,7 @@ async function makeOnline(request: ImageRequest, base: BaseRecipe): Promise<stri
 async function makeOffline(request: ImageRequest, base: BaseRecipe): Promise<string> {
   const { docker } = request.engine;
   throwIfInterrupted(request.signal);
-  request.log(`building ${base.tag} without a registry: a Debian by mmdebstrap, about half a minute`);
+  request.log(`building ${base.tag} without a registry, from Debian packages; this can take a few minutes`);
   const tempDir = await mkdtemp(join(tmpdir(), 'faultline-image-'));
   try {
     const tar = join(tempDir, 'base.tar');

@@ -14,7 +14,7 @@ const ELF_MACHINES: Readonly<Record<string, number>> = {
   s390x: 22,
   riscv64: 243,
 };
-/** mmdebstrap takes half a minute where the mirror is near. */
+/** mmdebstrap takes a minute or two with a fast mirror. */
 const DEBIAN_MS = 15 * 60_000;
 /** How long mmdebstrap may take to put things in order when it is told to end. */
 const END_MS = 10_000;

@@ -1,6 +1,9 @@
 import type Docker from 'dockerode';
 import { reasonOf, statusOf } from '../deadline.js';
-import { IMAGE_LABEL } from './recipe.js';
+import { BASE_REPOSITORY, IMAGE_LABEL, NODE_REPOSITORY } from './recipe.js';
+import { imageId } from './request.js';
+
+const OUR_TAG = new RegExp(`^(${BASE_REPOSITORY}|${NODE_REPOSITORY}):[0-9a-f]{16}$`);
 
 /** An image that faultline made. */
 export interface OwnImage {
@@ -15,15 +18,17 @@ export interface OwnImage {
   readonly usedBy: readonly string[];
 }
 
-/** The images with faultline's label, node images before their bases, the newest first. */
+/** The images that faultline built, node images before their bases, the newest first. */
 export async function listImages(docker: Docker): Promise<readonly OwnImage[]> {
   const images = await docker.listImages({ filters: { label: [IMAGE_LABEL] } });
   const containers = await docker.listContainers({ all: true });
+  const ours = await Promise.all(images.map((image) => isOurs(docker, image)));
   return images
+    .filter((_, i) => ours[i])
     .map((image) => ({
       id: image.Id,
       kind: image.Labels?.[IMAGE_LABEL] ?? '?',
-      tags: (image.RepoTags ?? []).filter((tag) => tag !== '<none>:<none>'),
+      tags: tagsOf(image),
       bytes: image.Size,
       createdMs: image.Created * 1000,
       usedBy: containers
@@ -33,7 +38,29 @@ export async function listImages(docker: Docker): Promise<readonly OwnImage[]> {
     .sort((a, b) => (a.kind === b.kind ? b.createdMs - a.createdMs : a.kind === 'node' ? -1 : 1));
 }
 
-/** Removes the images with faultline's label that no container uses; gives a line for each, of those that stay too. */
+function tagsOf({ RepoTags }: Docker.ImageInfo): readonly string[] {
+  return (RepoTags ?? []).filter((tag) => tag !== '<none>:<none>');
+}
+
+/**
+ * An image built FROM ours inherits the label, so the tag decides. An image without a tag is ours if nothing was added
+ * after the step that set the label, which is the last step of a base and the last but one of a node image.
+ */
+async function isOurs(docker: Docker, image: Docker.ImageInfo): Promise<boolean> {
+  const tags = tagsOf(image);
+  if (tags.length > 0) return tags.some((tag) => OUR_TAG.test(tag));
+  try {
+    const steps = (await docker.getImage(image.Id).history()) as readonly { readonly CreatedBy: string }[];
+    const isBase = image.Labels[IMAGE_LABEL] === 'base';
+    const isImportedBase = isBase && steps.length === 1;
+    return isImportedBase || steps[isBase ? 0 : 1]?.CreatedBy.includes(`${IMAGE_LABEL}=`) === true;
+  } catch (error) {
+    if (statusOf(error) === 404) return false;
+    throw error;
+  }
+}
+
+/** Removes faultline's images that no container uses; gives a line for each, of those that stay too. */
 export async function removeImages(docker: Docker): Promise<readonly string[]> {
   const lines: string[] = [];
   for (const image of await listImages(docker)) lines.push(await removeImage(docker, image));
@@ -44,11 +71,13 @@ async function removeImage(docker: Docker, image: OwnImage): Promise<string> {
   const what = `${image.tags.join(', ') || image.id.slice(0, 19)} (${image.kind})`;
   if (image.usedBy.length > 0) return `kept ${what}: used by ${image.usedBy.join(', ')}`;
   try {
-    // By its tags, so that an image with tags of other people keeps those: without them the last tag takes the image
-    // with it.
-    for (const name of image.tags.length === 0 ? [image.id] : image.tags.filter((tag) => tag.startsWith('faultline/')))
-      await docker.getImage(name).remove();
-    return `removed ${what}`;
+    // By tag, so that the user's tags stay. The engine deletes an image with its last tag, unless another builds on it.
+    const names = image.tags.length === 0 ? [image.id] : image.tags.filter((tag) => OUR_TAG.test(tag));
+    for (const name of names) await docker.getImage(name).remove();
+    if ((await imageId(docker, image.id)) === undefined) return `removed ${what}`;
+    const otherTags = image.tags.filter((tag) => !OUR_TAG.test(tag)).join(', ');
+    const reason = otherTags === '' ? 'another image is built on it' : `it is also tagged ${otherTags}`;
+    return `untagged ${names.join(', ')} (${image.kind}): the image stays because ${reason}`;
   } catch (error) {
     if (statusOf(error) === 404) return `removed ${what}: it was gone already`;
     if (statusOf(error) === 409) return `kept ${what}: ${reasonOf(error)}`;
