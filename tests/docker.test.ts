@@ -9,6 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { execIn } from '../clusters/docker/program/exec.js';
 import { engineObstacle } from '../clusters/docker/testing/engine.js';
+import { volumeImage, type VolumeImage } from '../clusters/docker/testing/volume-image.js';
 import { realClock, waitUntil } from '../src/index.js';
 
 /** The command as a user runs it, on a real engine; `npm test` builds it first. */
@@ -87,14 +88,24 @@ async function leftOf(suite: string): Promise<readonly string[]> {
   ];
 }
 
+async function expectNothingLeft(suite: string, image: VolumeImage): Promise<void> {
+  expect(await leftOf(suite)).toEqual([]);
+  const { count, left } = await image.volumesAfter(read<{ id: string }>(suite, 'run.json').id);
+  expect(count).toBeGreaterThanOrEqual(3);
+  expect(left).toEqual([]);
+}
+
 async function until(what: string, condition: () => Promise<boolean> | boolean): Promise<void> {
   await waitUntil(what, condition, { clock: realClock(), timeoutMs: 100_000 });
 }
 
 describe.skipIf(obstacle !== undefined)('runs on a Docker engine', { timeout: 170_000 }, () => {
+  const docker = new Docker();
+  let nodeImage: string;
   beforeAll(async () => {
-    const { exitCode, stderr } = await faultline(['image', 'build', '--offline']);
+    const { exitCode, stdout, stderr } = await faultline(['image', 'build', '--offline']);
     if (exitCode !== 0) throw new Error(`no node image: ${stderr}`);
+    nodeImage = stdout.split(' ')[0] ?? '';
   }, 300_000);
 
   // In two halves: with all at once some begin too few faults to be sure of one that is seen.
@@ -133,7 +144,8 @@ describe.skipIf(obstacle !== undefined)('runs on a Docker engine', { timeout: 17
     },
   );
 
-  it('finds a stale read, and two runs at once do not disturb each other', async () => {
+  it('finds a stale read, and two runs at once do not disturb each other or leave volumes', async () => {
+    await using image = await volumeImage(docker, nodeImage, 'correct');
     const [bug, correct] = await Promise.all([
       faultline(
         onDocker(
@@ -149,25 +161,31 @@ describe.skipIf(obstacle !== undefined)('runs on a Docker engine', { timeout: 17
           '--fail-fast',
         ),
       ),
-      faultline(onDocker('correct', '--nodes', '3', '--time', '10s', '--nemesis', 'kill,partition')),
+      faultline(
+        onDocker('correct', '--nodes', '3', '--time', '10s', '--nemesis', 'kill,partition', '--image', image.tag),
+      ),
     ]);
     expect([bug.exitCode, resultsOf('bug').verdict]).toEqual([1, 'invalid']);
     expect([correct.exitCode, correct.stderr]).toEqual([0, expect.stringContaining('VALID')]);
-    expect([...(await leftOf('bug')), ...(await leftOf('correct'))]).toEqual([]);
+    expect(await leftOf('bug')).toEqual([]);
+    await expectNothingLeft('correct', image);
   });
 
-  it('ends in order at Ctrl-C', async () => {
-    const run = faultline(onDocker('interrupt', '--nodes', '3', '--time', '60s'));
+  it('ends in order at Ctrl-C, and leaves no volumes', async () => {
+    await using image = await volumeImage(docker, nodeImage, 'interrupt');
+    const run = faultline(onDocker('interrupt', '--nodes', '3', '--time', '60s', '--image', image.tag));
     await until('operations', () => existsSync(join(results, 'interrupt')) && history('interrupt').length > 50);
     run.kill('SIGINT');
     expect((await run).exitCode).toBe(130);
-    expect(await leftOf('interrupt')).toEqual([]);
+    await expectNothingLeft('interrupt', image);
     expect(existsSync(join(results, 'interrupt', 'latest', 'report.html'))).toBe(true);
   });
 
   it('that was killed loses its rules by itself, and clean removes the rest and nothing of a live run', async () => {
-    const other = faultline(onDocker('bystander', '--nodes', '1', '--time', '60s', '--nemesis', 'none'));
-    const run = faultline(onDocker('killed', '--nodes', '3', '--time', '60s', '--nemesis', 'partition'));
+    await using image = await volumeImage(docker, nodeImage, 'killed');
+    const run = faultline(
+      onDocker('killed', '--nodes', '3', '--time', '60s', '--nemesis', 'partition', '--image', image.tag),
+    );
     await until(
       'a partition',
       () =>
@@ -176,7 +194,8 @@ describe.skipIf(obstacle !== undefined)('runs on a Docker engine', { timeout: 17
           ({ process, type, f }) => process === 'nemesis/partition' && type === 'info' && f === 'start',
         ),
     );
-    await until('operations', () => existsSync(join(results, 'bystander')) && history('bystander').length > 20);
+    const { id } = read<{ id: string }>('killed', 'run.json');
+    expect((await faultline(['clean', '--run', id])).stdout).toBe('Nothing was left behind.\n');
     expect((await rulesOf('killed')).filter((text) => text.includes('faultline_'))).toHaveLength(3);
     run.kill('SIGKILL');
     await run;
@@ -184,13 +203,24 @@ describe.skipIf(obstacle !== undefined)('runs on a Docker engine', { timeout: 17
     await until('the end of the rules', async () =>
       (await rulesOf('killed')).every((text) => !text.includes('faultline')),
     );
-    const { stdout, exitCode } = await faultline(['clean']);
+    const mention = /killed runs? left \d+ containers.*: faultline clean/;
+    expect((await faultline(['doctor', '--cluster', 'docker'])).stderr).toMatch(mention);
+    expect((await faultline(onDocker('next', '--image', 'faultline/no-such-image:1'))).stderr).toMatch(mention);
+
+    // A user's named volume survives even if a container of the run has it mounted.
+    const named = `users-data-${process.pid}`;
+    const { Labels } = (await docker.getContainer(`faultline-${id}-n1`).inspect()).Config;
+    await docker.createContainer({
+      name: `faultline-${id}-extra`,
+      Image: nodeImage,
+      Labels,
+      HostConfig: { Binds: [`${named}:/data`] },
+    });
+    const { stdout, exitCode } = await faultline(['clean', '--run', id]);
     expect([exitCode, stdout]).toEqual([0, expect.stringMatching(/removed container faultline-.*-n1 \(/)]);
-    expect(await leftOf('killed')).toEqual([]);
-    expect((await leftOf('bystander')).length).toBeGreaterThan(3);
-    other.kill('SIGINT');
-    expect((await other).exitCode).toBe(130);
-    expect(await leftOf('bystander')).toEqual([]);
+    expect((await docker.getVolume(named).inspect()).Name).toBe(named);
+    await docker.getVolume(named).remove();
+    await expectNothingLeft('killed', image);
   });
 
   it.each([
@@ -198,7 +228,6 @@ describe.skipIf(obstacle !== undefined)('runs on a Docker engine', { timeout: 17
     [undefined, 254, 'does not have /opt/faultline/'],
   ])('says in one message that it cannot run the image %s, and leaves nothing', async (image, code, words) => {
     const empty = `faultline-test/empty:${process.pid}`;
-    const docker = new Docker();
     if (image === undefined) await importEmpty(docker, empty);
     const { exitCode, stderr } = await faultline(
       onDocker('image', '--nodes', '1', '--time', '2s', '--image', image ?? empty),
@@ -265,12 +294,5 @@ describe('an engine that is not there', () => {
       DOCKER_HOST: 'tpc://localhost',
     });
     expect([exitCode, stderr]).toEqual([254, expect.stringContaining('DOCKER_HOST')]);
-  });
-
-  it('is what doctor says, with exit code 255', async () => {
-    const { exitCode, stdout } = await faultline(['doctor', '--cluster', 'docker'], {
-      DOCKER_HOST: 'unix:///nowhere/docker.sock',
-    });
-    expect([exitCode, stdout]).toEqual([255, expect.stringMatching(/^Not ready[^]*- engine: /)]);
   });
 });

@@ -1,11 +1,15 @@
 import type { Command } from 'commander';
+import type { CleanOptions, ClusterProvider } from '../../src/control/cluster.js';
 import { accessOf, HOST_OPTIONS } from '../../src/options/host-options.js';
 import { parseFlags } from '../shared/load-options.js';
 import { flag, list, text, usageError, type OptionSpec } from '../../src/options/option-spec.js';
 import { EXIT, FaultlineError } from '../../src/errors.js';
 import { lookUp } from '../shared/suggest.js';
 import { clusters } from '../registry/built-ins.js';
-import { printLine, type CliContext } from '../shared/context.js';
+import { defined } from '../shared/defined.js';
+import { reportFailure } from '../shared/failure.js';
+import { askConsent, canAsk } from './clean-question.js';
+import { notice, printLine, type CliContext } from '../shared/context.js';
 import { commandWith } from './options.js';
 
 const OPTIONS = {
@@ -21,6 +25,7 @@ const OPTIONS = {
     parse: flag,
   } satisfies OptionSpec<boolean>,
   run: { flag: '--run <id>', help: 'only what this run left', parse: text } satisfies OptionSpec<string>,
+  yes: { flag: '--yes', help: 'do not ask before removing what runs from other folders left', parse: flag },
   ...HOST_OPTIONS,
 } as const;
 
@@ -28,41 +33,70 @@ const OPTIONS = {
 export function cleanCommand(context: CliContext, done: (code: number) => void): Command {
   return commandWith('clean', OPTIONS).action(async (flags: Record<string, unknown>) => {
     const options = parseFlags(OPTIONS, flags);
-    let count = 0;
-    const failures: unknown[] = [];
-    const left: string[] = [];
     const access = accessOf(options);
-    const names =
-      options.cluster === undefined || options.cluster.join() === 'all' ? Object.keys(clusters) : options.cluster;
-    const providers = names.map((name) => lookUp('cluster', name, clusters));
-    if (options.cluster !== undefined && access === undefined)
-      for (const { name, hosts } of providers)
-        if (hosts === true)
-          throw usageError(`--cluster ${name}: it has no hosts to look at`, 'Name them: --hosts user@h1,user@h2.');
-    for (const provider of providers) {
-      try {
-        const removed = await provider.clean({
-          dryRun: options.dryRun === true,
-          onFailure: (line) => left.push(line),
-          ...(options.run === undefined ? {} : { runId: options.run }),
-          ...(access === undefined ? {} : { access }),
-        });
-        for (const line of removed) printLine(context, line);
-        count += removed.length;
-      } catch (error) {
-        failures.push(error);
-      }
-    }
-    if (left.length > 0)
-      failures.unshift(
-        new FaultlineError(
-          'left-behind',
-          `not everything could be removed:\n${left.map((line) => `  ${line}`).join('\n')}`,
-          { hint: 'faultline clean may be run again.' },
-        ),
+    const names = options.cluster?.join() === 'all' ? undefined : options.cluster;
+    const providers = (names ?? Object.keys(clusters)).map((name) => lookUp('cluster', name, clusters));
+    const withoutHosts = providers.filter(({ hosts }) => hosts === true && access === undefined);
+    if (names !== undefined && withoutHosts[0] !== undefined)
+      throw usageError(
+        `--cluster ${withoutHosts[0].name}: it has no hosts to look at`,
+        'Name them: --hosts user@h1,user@h2.',
       );
-    if (count === 0 && failures.length === 0) printLine(context, 'Nothing was left behind.');
-    if (failures.length > 0) throw failures[0];
-    done(EXIT.valid);
+    const request = { dryRun: options.dryRun === true, ...defined({ runId: options.run, access }) };
+    const asks = canAsk(context) && !request.dryRun && options.run === undefined && options.yes !== true;
+    const outcomes: Outcome[] = [];
+    const failures: unknown[] = [];
+    for (const provider of providers)
+      await cleanCluster(provider, request, { asks, isNamed: names !== undefined }, context).then(
+        (outcome) => outcomes.push(outcome),
+        (error: unknown) => failures.push(error),
+      );
+    for (const { name } of withoutHosts) notice(context, `Did not check ${name}: name its hosts with --hosts.`);
+    if (failures.length === 0 && !outcomes.includes('found'))
+      printLine(
+        context,
+        outcomes.includes('unchecked') ? 'Found nothing on the other clusters.' : 'Nothing was left behind.',
+      );
+    const codes = failures.map((error) => reportFailure(error, context));
+    done(codes[0] ?? EXIT.valid);
   });
+}
+
+type Outcome = 'empty' | 'found' | 'unchecked';
+
+/** Prints what it removes. Throws if something stays, or if a cluster that the user named cannot be checked. */
+async function cleanCluster(
+  provider: ClusterProvider,
+  selection: CleanOptions,
+  { asks, isNamed }: { readonly asks: boolean; readonly isNamed: boolean },
+  context: CliContext,
+): Promise<Outcome> {
+  // The dry run before a question may report the same problems as the removal.
+  const failures = new Set<string>();
+  const unchecked = new Map<string, string | undefined>();
+  const request: CleanOptions = {
+    ...selection,
+    onFailure: (line) => failures.add(line),
+    onUnchecked: (cause, remedy) => unchecked.set(cause, remedy),
+  };
+  const { requests, declined } = asks
+    ? await askConsent(provider, request, context)
+    : { requests: [request], declined: false };
+  let count = 0;
+  for (const each of requests) {
+    const lines = await provider.clean(each);
+    for (const line of lines) printLine(context, line);
+    count += lines.length;
+  }
+  if (declined) notice(context, 'Kept the listed leftovers. faultline clean --run ID removes those of one run.');
+  for (const [cause, hint] of unchecked) {
+    if (isNamed) throw new FaultlineError('unchecked', cause, defined({ hint }));
+    notice(context, `Could not check ${provider.name}: ${cause}\n${hint === undefined ? '' : `  ${hint}`}`);
+  }
+  if (failures.size > 0)
+    throw new FaultlineError('left-behind', ['not everything could be removed:', ...failures].join('\n  '), {
+      hint: 'Fix the cause and run faultline clean again.',
+    });
+  if (count > 0 || declined) return 'found';
+  return unchecked.size > 0 ? 'unchecked' : 'empty';
 }

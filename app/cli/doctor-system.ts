@@ -12,6 +12,7 @@ import { lookUp } from '../shared/suggest.js';
 import { hang, hangCommand, plural, shellWord, wrap } from '../shared/text.js';
 import { textWidth } from '../shared/answer.js';
 import { TEST_OPTIONS } from '../../src/options/test-options.js';
+import { lookForLeftovers } from './leftovers.js';
 
 /** What `faultline doctor --system` is asked. */
 export interface AdapterOptions {
@@ -46,6 +47,7 @@ export async function examineAdapter(asked: AdapterOptions, context: CliContext)
   const names = new Set(system.workloads.map((_, number) => planRun(options, 1, number).workload));
   const width = textWidth(context.columns);
   const findings: Finding[] = [];
+  const mentionLeftovers = lookForLeftovers(provider, context);
   for (const name of names) {
     const plan = planRun({ ...options, workload: [name] }, 1, 0);
     const dir = mkdtempSync(join(tmpdir(), 'faultline-doctor-'));
@@ -66,6 +68,7 @@ export async function examineAdapter(asked: AdapterOptions, context: CliContext)
     else rmSync(dir, { recursive: true, force: true });
   }
   if (!json) context.out(`${conclusion(findings, asked, width).join('\n')}\n`);
+  await mentionLeftovers();
   return findings.some(isFailure) ? EXIT.invalid : EXIT.valid;
 }
 

@@ -11,6 +11,7 @@ import type { System } from '../../src/plugin/system.js';
 import type { CliContext } from '../shared/context.js';
 import { examineAdapter } from './doctor-system.js';
 import { obstacles } from '../run/plan/nemeses.js';
+import { lookForLeftovers } from './leftovers.js';
 import { commandWith } from './options.js';
 import { lookUp } from '../shared/suggest.js';
 import { doctorText, isReady, neededFromSystem } from './doctor-text.js';
@@ -64,8 +65,10 @@ export function doctorCommand(context: CliContext, done: (code: number) => void)
       .map(({ name }) => name);
     const names = options.cluster === undefined || options.cluster.join() === 'all' ? all : options.cluster;
     const reports: HostReport[] = [];
+    const mentions: (() => Promise<void>)[] = [];
     for (const name of names) {
       const provider = lookUp('cluster', name, clusters);
+      mentions.push(lookForLeftovers(provider, context));
       const report = await provider
         .examine({
           nodeCount: nodeCountOf(options),
@@ -78,6 +81,7 @@ export function doctorCommand(context: CliContext, done: (code: number) => void)
     }
     if (options.json !== true)
       context.out(doctorText(reports, system, textWidth(context.columns), options.verbose === true));
+    await Promise.all(mentions.map((mention) => mention()));
     done(reports.every(isReady) ? EXIT.valid : EXIT.crash);
   });
 }

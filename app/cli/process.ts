@@ -61,6 +61,7 @@ export async function runProcess(): Promise<void> {
     },
     terminal: process.stderr.isTTY === true,
     outTerminal: process.stdout.isTTY,
+    inTerminal: process.stdin.isTTY,
     get columns() {
       const terminal = [process.stderr, process.stdout].find((stream) => stream.isTTY && stream.columns > 0);
       return terminal?.columns ?? requestedColumns(process.env) ?? DEFAULT_COLUMNS;

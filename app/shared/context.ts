@@ -17,6 +17,8 @@ export interface CliContext {
   readonly terminal: boolean;
   /** Whether standard output is a terminal. */
   readonly outTerminal?: boolean;
+  /** Whether standard input is a terminal. */
+  readonly inTerminal?: boolean;
   /** The width of the terminal, or else COLUMNS, or else a default. */
   readonly columns: number;
   readonly stdin: NodeJS.ReadableStream;

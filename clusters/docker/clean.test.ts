@@ -1,13 +1,16 @@
 import type Docker from 'dockerode';
 import { expect, it } from 'vitest';
-import { cleanEngine } from './clean.js';
-import { LABEL } from './labels.js';
+import { cleanEngine, leftoversOn } from './clean.js';
+import { controllerName, LABEL } from './labels.js';
 
 /** An engine that has what a run left whose controller is gone, and does not remove the network. */
-function engine(runId: string): Docker {
-  const labels = { [LABEL.run]: runId, [LABEL.controller]: 'elsewhere 1 1' };
+function engine(runId: string, controller = 'elsewhere 1 1'): Docker {
+  const labels = { [LABEL.run]: runId, [LABEL.controller]: controller, [LABEL.folder]: '/home/ann' };
   return {
-    listContainers: async () => [{ Id: 'c1', Names: ['/faultline-x-n1'], State: 'running', Labels: labels }],
+    listContainers: async () => [
+      { Id: 'c1', Names: ['/faultline-x-n1'], State: 'running', Labels: labels },
+      { Id: 'c2', Names: ['/users-copy-of-n1'], State: 'running', Labels: labels },
+    ],
     listNetworks: async () => [{ Id: 'w1', Name: 'faultline-x', Labels: labels }],
     listVolumes: async () => ({ Volumes: [] }),
     getContainer: () => ({ remove: async () => undefined }),
@@ -22,4 +25,16 @@ it('tells what could not be removed apart from what was', async () => {
   expect(failed).toEqual([expect.stringMatching(/^could not remove network faultline-x of run x: .*active endpoints/)]);
   expect(await cleanEngine(engine('x'), { dryRun: true, runId: 'x' })).toHaveLength(2);
   expect(await cleanEngine(engine('x'), { dryRun: false, runId: 'another' })).toEqual([]);
+});
+
+it('lists and removes a killed run, but not a live one or one of another host', async () => {
+  const killed = engine('x', controllerName().replace(/ \S+/, ' earlier-boot'));
+  const live = engine('x', controllerName());
+  expect(await leftoversOn(killed)).toEqual(
+    ['container', 'network'].map((kind) => ({ kind, runId: 'x', folder: '/home/ann' })),
+  );
+  expect([...(await leftoversOn(live)), ...(await leftoversOn(engine('x')))]).toEqual([]);
+  expect(await cleanEngine(killed, { dryRun: false })).toEqual([expect.stringMatching(/^removed container/)]);
+  expect(await cleanEngine(live, { dryRun: false })).toEqual([]);
+  expect(await cleanEngine(engine('x'), { dryRun: false })).toEqual([expect.stringMatching(/^left alone/)]);
 });

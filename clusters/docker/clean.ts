@@ -1,10 +1,11 @@
 import type Docker from 'dockerode';
-import { FaultlineError, messageOf, type CleanOptions } from '../../src/index.js';
+import { FaultlineError, messageOf, type CleanOptions, type Leftover } from '../../src/index.js';
 import { ignoringGone, reasonOf, removeContainer, withDeadline } from './deadline.js';
 import { controllerLives, LABEL } from './labels.js';
 
 /** Something on the engine that carries a run's labels. */
 export interface Left {
+  readonly kind: 'container' | 'volume' | 'network';
   readonly what: string;
   readonly labels: Readonly<Record<string, string>>;
   /** Things are removed in this order: programs, what they are joined to, volumes, networks. */
@@ -45,6 +46,13 @@ export async function cleanEngine(docker: Docker, options: CleanOptions): Promis
   return lines;
 }
 
+/** What `cleanEngine` removes if no run is named. */
+export async function leftoversOn(docker: Docker): Promise<readonly Leftover[]> {
+  return (await everythingLabelled(docker))
+    .filter(({ labels }) => controllerLives(labels[LABEL.controller] ?? '') === false)
+    .map(({ kind, labels }) => ({ kind, runId: labels[LABEL.run] ?? '', folder: labels[LABEL.folder] }));
+}
+
 /**
  * Removes all that is left of one run, whoever runs it. Throws FaultlineError `left-behind` that names what cannot be
  * removed.
@@ -73,23 +81,35 @@ export async function everythingLabelled(docker: Docker): Promise<readonly Left[
     ]),
   );
   return [
-    ...containers.map((info): Left => ({
+    ...containers.filter(isOurs).map((info): Left => ({
+      kind: 'container',
       what: `container ${(info.Names[0] ?? info.Id).replace(/^\//, '')} (${info.State})`,
       labels: info.Labels,
       rank: info.Labels[LABEL.role] === 'holder' ? 1 : 0,
       remove: () => removeContainer(docker.getContainer(info.Id)),
     })),
     ...volumes.Volumes.map((info): Left => ({
+      kind: 'volume',
       what: `volume ${info.Name}`,
       labels: info.Labels ?? {},
       rank: 2,
       remove: () => docker.getVolume(info.Name).remove({ force: true }),
     })),
     ...networks.map((info): Left => ({
+      kind: 'network',
       what: `network ${info.Name}`,
       labels: info.Labels ?? {},
       rank: 3,
       remove: () => docker.getNetwork(info.Id).remove(),
     })),
   ];
+}
+
+/**
+ * After `docker commit` of a node, the user's containers inherit the run's labels, so the name must match too. Only
+ * helpers are exempt, because older versions did not name them.
+ */
+function isOurs({ Names, Labels }: Docker.ContainerInfo): boolean {
+  const prefix = `/faultline-${Labels[LABEL.run] ?? ''}-`;
+  return Labels[LABEL.role] === 'exec' || Names.some((name) => name.startsWith(prefix));
 }

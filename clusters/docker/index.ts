@@ -1,5 +1,5 @@
 import { connectEngine } from './engine/connect.js';
-import { cleanEngine } from './clean.js';
+import { cleanEngine, leftoversOn } from './clean.js';
 import { examineDocker } from './examine.js';
 import { provisionDocker } from './provision.js';
 import { defineCluster, FaultlineError } from '../../src/index.js';
@@ -14,15 +14,17 @@ export const dockerProvider = defineCluster({
   containers: true,
   examine: examineDocker,
   provision: provisionDocker,
+  leftovers: async () => leftoversOn((await connectEngine(process.env)).docker),
   clean: async (options) => {
     try {
       const { docker } = await connectEngine(process.env);
       return await cleanEngine(docker, options);
     } catch (error) {
-      // Where no engine is, nothing of ours can be.
-      if (error instanceof FaultlineError && error.code === 'engine-down' && (process.env['DOCKER_HOST'] ?? '') === '')
-        return [];
-      throw error;
+      // An engine that DOCKER_HOST names must answer. The default one may not be meant for this user at all.
+      const isDefault = (process.env['DOCKER_HOST'] ?? '') === '';
+      if (!(isDefault && error instanceof FaultlineError && error.code === 'engine-down')) throw error;
+      options.onUnchecked?.(error.message, error.hint);
+      return [];
     }
   },
 });

@@ -28,6 +28,7 @@ describe('the name of a controller', () => {
     expect(labelsOf('r1', 'program', 'n2')).toEqual({
       'faultline.run': 'r1',
       'faultline.role': 'program',
+      'faultline.folder': process.cwd(),
       'faultline.node': 'n2',
       'faultline.controller': controllerName(),
     });

@@ -10,6 +10,8 @@ export const LABEL = {
   role: 'faultline.role',
   /** Whose it is: see `controllerName`. */
   controller: 'faultline.controller',
+  /** The controller's working directory. */
+  folder: 'faultline.folder',
 } as const;
 
 export type Role = 'holder' | 'program' | 'exec' | 'network' | 'volume';
@@ -22,6 +24,7 @@ export function labelsOf(runId: string, role: Role, node?: string): Record<strin
     [LABEL.run]: runId,
     [LABEL.role]: role,
     [LABEL.controller]: controllerName(),
+    [LABEL.folder]: process.cwd(),
     ...(node === undefined ? {} : { [LABEL.node]: node }),
   };
 }

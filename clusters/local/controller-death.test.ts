@@ -123,6 +123,8 @@ describe('clean', () => {
     child.kill('SIGKILL');
     await ended;
     expect(living(groups)).toEqual(groups);
+    if (process.platform === 'linux')
+      expect(await localProvider.leftovers?.()).toContainEqual({ kind: 'process', runId, folder: process.cwd() });
     const plan = await localProvider.clean({ dryRun: true, runId });
     expect(living(groups)).toEqual(groups);
     expect(plan.filter((line) => line.startsWith('would kill process'))).toHaveLength(4);

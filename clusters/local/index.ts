@@ -1,5 +1,5 @@
 import { defineCluster } from '../../src/index.js';
-import { cleanProcesses } from '../shared/programs/clean.js';
+import { cleanProcesses, leftoverProcesses } from '../shared/programs/clean.js';
 import { examineLocal } from './examine.js';
 import { provisionLocal } from './provision.js';
 
@@ -14,4 +14,6 @@ export const localProvider = defineCluster({
   examine: examineLocal,
   provision: provisionLocal,
   clean: cleanProcesses,
+  // Without /proc the search takes seconds.
+  ...(process.platform === 'linux' ? { leftovers: leftoverProcesses } : {}),
 });

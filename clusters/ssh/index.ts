@@ -1,4 +1,4 @@
-import { defineCluster, messageOf, type CleanOptions } from '../../src/index.js';
+import { defineCluster, FaultlineError, messageOf, type CleanOptions } from '../../src/index.js';
 import { examineSsh, namedHosts } from './examine.js';
 import { provisionSsh } from './provision.js';
 import { Host } from './access/host.js';
@@ -31,7 +31,8 @@ async function cleanSsh({ access, dryRun, runId, onFailure }: CleanOptions): Pro
         for (const line of failed) onFailure?.(`${host.name}: ${line}`);
         return removed.map((line) => `${host.name}: ${line}`);
       } catch (error) {
-        onFailure?.(messageOf(error));
+        const remedy = error instanceof FaultlineError && error.hint !== undefined ? ` (${error.hint})` : '';
+        onFailure?.(`could not check ${host.name}: ${messageOf(error)}${remedy}`);
         return [];
       }
     }),

@@ -362,6 +362,17 @@ export interface ClusterProvider {
    * touches a live run.
    */
   clean(options: CleanOptions): Promise<readonly string[]>;
+  /** Lists what `clean` would remove. It must be quick: `test` and `doctor` call it too. */
+  leftovers?(): Promise<readonly Leftover[]>;
+}
+
+/** One thing that a killed run left behind. */
+export interface Leftover {
+  readonly runId: string;
+  /** A singular noun: `container`, `process`. */
+  readonly kind: string;
+  /** The working directory of the command that started the run, if it is known. */
+  readonly folder?: string | undefined;
 }
 
 /** What is to be removed of runs whose controller is gone. */
@@ -376,4 +387,6 @@ export interface CleanOptions {
   readonly resultsDir?: string;
   /** Told, in a line each, what should be gone and could not be removed. */
   readonly onFailure?: (line: string) => void;
+  /** Called with the cause if the provider could not look. That fails `clean` only if `--cluster` names the cluster. */
+  readonly onUnchecked?: (cause: string, remedy?: string) => void;
 }

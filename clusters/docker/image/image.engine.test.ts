@@ -140,9 +140,22 @@ describe.skipIf(obstacle !== undefined)(
           usedBy: [name],
         });
         expect(await removeImages(only)).toEqual([`kept ${tag} (node): used by ${name}`]);
+        for (const options of [{ repo: `faultline-test/derived-${process.pid}` }, {}]) {
+          const { Id } = (await container.commit(options)) as { Id: string };
+          const listed = await listImages(docker);
+          await docker.getImage(Id).remove();
+          expect(listed.map((image) => image.id)).not.toContain(Id);
+        }
       } finally {
         await container.remove();
       }
+      const alias = `faultline-test/alias-${process.pid}:latest`;
+      await docker.getImage(id).tag({ repo: alias });
+      expect(await removeImages(only)).toEqual([
+        `untagged ${tag} (node): the image stays because it is also tagged ${alias}`,
+      ]);
+      await docker.getImage(id).tag({ repo: tag });
+      await docker.getImage(alias).remove();
       expect(await removeImages(only)).toEqual([`removed ${tag} (node)`]);
       expect((await listImages(docker)).filter((image) => image.id === id)).toEqual([]);
     });

@@ -1,9 +1,10 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { realClock, waitUntil, type CleanOptions } from '../../../src/index.js';
+import { realClock, waitUntil, type CleanOptions, type Leftover } from '../../../src/index.js';
 import { faketimeLeftovers, forgetFaketime } from '../clocks/node-clock.js';
 import {
   CONTROLLER_VARIABLE,
+  FOLDER_VARIABLE,
   isAlive,
   LEDGER_FILE,
   NODE_VARIABLE,
@@ -30,6 +31,13 @@ interface Orphan extends ProcessName {
  * shared memory of them, and of those that ended before, is removed too. Returns a line for each process.
  */
 export async function cleanProcesses(options: CleanOptions): Promise<readonly string[]> {
+  if (findProcess(process.pid) === undefined) {
+    options.onUnchecked?.(
+      'the processes of this machine cannot be listed',
+      'That needs /proc on Linux, and ps elsewhere.',
+    );
+    return [];
+  }
   const found = [
     ...orphansByEnvironment(),
     ...(options.resultsDir === undefined ? [] : orphansByLedger(options.resultsDir)),
@@ -49,6 +57,15 @@ export async function cleanProcesses(options: CleanOptions): Promise<readonly st
   }
   if (options.resultsDir !== undefined) lines.push(...forgetEnded(options.resultsDir, options));
   return lines;
+}
+
+/** The processes that `cleanProcesses` would kill. */
+export async function leftoverProcesses(): Promise<readonly Leftover[]> {
+  return orphansByEnvironment().map(({ pid, runId }) => ({
+    kind: 'process',
+    runId,
+    folder: environmentOf(pid, FOLDER_VARIABLE),
+  }));
 }
 
 /**

@@ -13,6 +13,8 @@ export const RUN_VARIABLE = 'FAULTLINE_RUN';
 export const NODE_VARIABLE = 'FAULTLINE_NODE';
 /** `<pid>:<startTicks>` of the controller. */
 export const CONTROLLER_VARIABLE = 'FAULTLINE_CONTROLLER';
+/** The controller's working directory. */
+export const FOLDER_VARIABLE = 'FAULTLINE_STARTED_IN';
 
 const processName = { pid: z.int().positive(), startTicks: z.string() };
 
@@ -44,7 +46,12 @@ export function selfName(): ProcessName {
 
 /** The variables that mark a process as belonging to a node of this controller's run. */
 export function marksOf(runId: string, node: string): Readonly<Record<string, string>> {
-  return { [RUN_VARIABLE]: runId, [NODE_VARIABLE]: node, [CONTROLLER_VARIABLE]: formatName(selfName()) };
+  return {
+    [RUN_VARIABLE]: runId,
+    [NODE_VARIABLE]: node,
+    [CONTROLLER_VARIABLE]: formatName(selfName()),
+    [FOLDER_VARIABLE]: process.cwd(),
+  };
 }
 
 /** Whether that very process lives. */

@@ -18,23 +18,35 @@ export interface LeftRequest {
   readonly runId: string | undefined;
   /** Network devices that may have netem. */
   readonly devices: readonly string[];
+  /** Whether a killed run is known to have used packet rules. Being unable to list them is then an error. */
+  readonly expected?: boolean;
 }
 
 /**
  * Removes what link agents that were killed have left on this host: the tables of their runs and, if none is at work
- * here, the chain of queues and netem, which tell no run. Returns a line for each; none where there is no root, as
- * nothing can have been made then. Throws AgentError.
+ * here, the chain of queues and netem, which tell no run. Returns a line for each. Throws AgentError.
  */
-export async function removeLeft({ dryRun, runId, devices }: LeftRequest): Promise<readonly string[]> {
+export async function removeLeft({
+  dryRun,
+  runId,
+  devices,
+  expected = false,
+}: LeftRequest): Promise<readonly string[]> {
   const root = await findRoot();
-  if ('why' in root) return [];
+  if ('why' in root) {
+    if (expected) throw new Error(`could not check them: ${root.why}`);
+    return [];
+  }
   const asRoot = (...argv: readonly string[]): Promise<string> => run([...root.prefix, ...argv]);
   const lines: string[] = [];
   const found = (what: string): void => void lines.push(`${dryRun ? 'would remove' : 'removed'} ${what}`);
   const living = runsAtWork();
   const kept = new Set(living.flatMap(tablesOf));
   const selected = runId === undefined ? undefined : new Set(tablesOf(runId));
-  const listed = await asRoot('nft', 'list', 'tables').catch(() => '');
+  const listed = await asRoot('nft', 'list', 'tables').catch((error: unknown) => {
+    if (expected) throw error;
+    return '';
+  });
   for (const [, family = '', name = ''] of listed.matchAll(/^table (\S+) (faultline_\S+)$/gm)) {
     if (kept.has(name) || selected?.has(name) === false) continue;
     if (!dryRun) await asRoot('nft', 'delete', 'table', family, name);

@@ -29,7 +29,7 @@ export type SweepReport = z.infer<typeof sweepReportSchema>;
 export async function sweep({ dryRun, runId }: SweepRequest): Promise<SweepReport> {
   const [removed, failed]: [string[], string[]] = [[], []];
   const verb = dryRun ? 'would remove' : 'removed';
-  const folders = PLACES.flatMap(foldersIn).filter(
+  const folders = PLACES.flatMap((place) => foldersIn(place, failed)).filter(
     (folder) => runId === undefined || readConfig(folder)?.runId === runId,
   );
   for (const folder of folders) {
@@ -44,6 +44,7 @@ export async function sweep({ dryRun, runId }: SweepRequest): Promise<SweepRepor
       dryRun,
       ...(runId === undefined ? {} : { runId }),
       onFailure: (line) => failed.push(line),
+      onUnchecked: (cause) => failed.push(cause),
     })),
   );
   // Of programs that were killed with their keeper.
@@ -52,8 +53,9 @@ export async function sweep({ dryRun, runId }: SweepRequest): Promise<SweepRepor
     .flatMap((folder) => readConfig(folder) ?? [])
     .filter(({ links }) => links)
     .map(({ address }) => deviceOf(address));
+  const expected = folders.some((folder) => readConfig(folder)?.links === true && keeperState(folder) === 'ended');
   removed.push(
-    ...(await removeLeft({ dryRun, runId, devices }).catch((error: unknown) => {
+    ...(await removeLeft({ dryRun, runId, devices, expected }).catch((error: unknown) => {
       failed.push(`packet rules: ${messageOf(error)}`);
       return [] as readonly string[];
     })),
@@ -66,13 +68,15 @@ export async function sweep({ dryRun, runId }: SweepRequest): Promise<SweepRepor
   return { removed, failed };
 }
 
-function foldersIn(place: string): readonly string[] {
+function foldersIn(place: string, failed: string[]): readonly string[] {
   try {
     return readdirSync(place)
       .filter((name) => FOLDER_NAME.test(name))
       .map((name) => join(place, name))
       .filter((folder) => existsSync(join(folder, FOLDER.programs)));
-  } catch {
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'ENOENT')
+      failed.push(`could not check ${place}: ${messageOf(error)}`);
     return [];
   }
 }

@@ -1,0 +1,32 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { ClusterProvider, Leftover } from '../../src/control/cluster.js';
+import { notice, type CliContext } from '../shared/context.js';
+import { plural } from '../shared/text.js';
+
+/** How long a command waits for the search once its other work is done. */
+const GRACE_MS = 250;
+
+/** `6 containers, 3 volumes, 1 network`. */
+export function countByKind(leftovers: readonly Leftover[]): string {
+  const counts = new Map<string, number>();
+  for (const { kind } of leftovers) counts.set(kind, (counts.get(kind) ?? 0) + 1);
+  return [...counts]
+    .map(([kind, count]) => (count > 1 && kind.endsWith('s') ? `${count} ${kind}es` : plural(count, kind)))
+    .join(', ');
+}
+
+/**
+ * Starts looking for what killed runs left, and returns a function that mentions it in one line. This is only a hint,
+ * so a search that fails or is slow is ignored.
+ */
+export function lookForLeftovers(provider: ClusterProvider, context: CliContext): () => Promise<void> {
+  const search = (async () => (await provider.leftovers?.()) ?? [])().catch(() => []);
+  return async () => {
+    const timer = new AbortController();
+    const leftovers = await Promise.race([search, sleep(GRACE_MS, [], { signal: timer.signal })]);
+    timer.abort();
+    if (leftovers.length === 0) return;
+    const runs = plural(new Set(leftovers.map(({ runId }) => runId)).size, 'killed run');
+    notice(context, `${runs} left ${countByKind(leftovers)}: faultline clean --cluster ${provider.name}`);
+  };
+}
