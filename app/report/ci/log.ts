@@ -99,10 +99,6 @@ export function githubAnnotator(): Annotator {
   };
 }
 
-export function githubAnnotation(run: ReportedRun): string {
-  return githubAnnotator().run(run, {});
-}
-
 const CLEAR = '\u001b[0K';
 
 /**
