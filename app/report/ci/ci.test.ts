@@ -217,6 +217,11 @@ describe('a red night', () => {
     expect(text).toContain('::warning title=1 run left out::Left out, as the budget was used up: late.\n');
   });
 
+  it('leaves a URL of a file in the run whole', () => {
+    const url = `file://${process.cwd()}/results/nightly/x/server.mjs`;
+    expect(stepSummary(crash(`    at ${url}`))).toContain(url);
+  });
+
   it('keeps the summary below 1 MiB', () => {
     const run = { ...STALE, name: '語'.repeat(200), headline: '語'.repeat(600) };
     const text = stepSummary({ ...BATCH, runs: Array.from({ length: 2000 }, () => run) });

@@ -57,7 +57,7 @@ export function findingOf(run: ReportedRun, { root = '.', artifact, flaky = [] }
 /** Replaces the runner's path of a run with one that the reader has. `collect` may have moved the run since. */
 function relocate(text: string, dir: string, folder: string): string {
   const name = `/${basename(dir)}/`;
-  return text.replaceAll(`${resolve(dir)}/`, name).replace(/(?<![^\s'"(])\/\S+/g, (path) => {
+  return text.replaceAll(` ${resolve(dir)}/`, ` ${name}`).replace(/(?<![^\s'"(])\/\S+/g, (path) => {
     const at = path.indexOf(name);
     return at < 0 ? path : `${folder}/${path.slice(at + name.length)}`;
   });
