@@ -134,7 +134,7 @@ describe('faultline test --suite', () => {
       '--budget',
       '1s',
     ]);
-    expect(stderr).toMatch(/This run has to be invalid, and was valid/);
+    expect(stderr).toMatch(/Expected invalid, but was valid/);
     expect(stderr).toMatch(/Left out, as the budget of 1 s was used up: late/);
     expect(exitCode).toBe(1);
   }, 100_000);
@@ -243,6 +243,19 @@ describe('faultline test --suite', () => {
       'append 5 2000 8',
     ]);
   });
+
+  it('names the folder of a run whose node does not start, and starts with another run next time', async () => {
+    await faultline(['init', 'adapter', 'store']);
+    write('store/server.mjs', 'throw new Error("no start");');
+    write('broken.yaml', 'name: broken\nentries: [{ name: a, system: store, nemesis: none, seeds: 2 }]');
+    const line = 'test --plugin store/adapter.mjs --suite broken.yaml --budget 1h --fail-fast --json';
+    for (const left of ['a #2', 'a #1']) {
+      const { stdout, stderr } = await faultline(line.split(' '), { GITHUB_ACTIONS: 'true', GITHUB_STEP_SUMMARY: '' });
+      const { runs } = JSON.parse(stdout.split('\n').at(-1) ?? '') as Closing;
+      expect(read(`${runs[0]?.dir}/runner.log`)).toContain('no start');
+      expect(stderr).toMatch(new RegExp(`^::warning.*Left out.*${left}`, 'm'));
+    }
+  }, 100_000);
 
   it('may be written in TypeScript', async () => {
     write(

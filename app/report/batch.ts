@@ -92,11 +92,3 @@ export function verdictOf({
   if (verdict === 'invalid') return kind === 'liveness' ? 'stuck' : 'invalid';
   return interrupted ? 'interrupted' : verdict;
 }
-
-/** What is wrong with a run, which may be that it missed an expected bug. */
-export function complaint({ verdict, expected, headline, cause, advice }: ReportedRun): string {
-  const text = [headline, cause ?? [], advice ?? []].flat().join(' ');
-  return expected === 'valid' || verdict === expected || verdict === 'crashed'
-    ? text
-    : `This run has to be ${expected}, and was ${verdict}: ${text}`;
-}

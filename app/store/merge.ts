@@ -46,7 +46,7 @@ export class ResultsMerger {
   #copy(from: string, dir: string, row: IndexLine | undefined): string {
     const place = firstName(dir, (name) => {
       const path = join(this.#root, name);
-      if (existsSync(path)) return fingerprint(path) === fingerprint(from);
+      if (existsSync(path)) return isCopyOf(path, from);
       return row === undefined || [undefined, keyOf(row)].includes(this.#owners.get(name));
     });
     const target = join(this.#root, place);
@@ -72,13 +72,16 @@ function firstName(name: string, fits: (name: string) => boolean): string {
   }
 }
 
-/** Equal for two copies of one run at the same stage. */
+/** Whether `stored` holds all of the run in `source`. It may hold more, since `faultline check` adds results. */
+function isCopyOf(stored: string, source: string): boolean {
+  const isJudged = (dir: string): boolean => existsSync(join(dir, FILES.results));
+  return fingerprint(stored) === fingerprint(source) && (isJudged(stored) || !isJudged(source));
+}
+
 function fingerprint(dir: string): string {
   const run = join(dir, FILES.run);
-  const sizes = [FILES.history, FILES.results].map(
-    (name) => statSync(join(dir, name), { throwIfNoEntry: false })?.size,
-  );
-  return `${sizes.join()} ${existsSync(run) ? readFileSync(run, 'utf8') : ''}`;
+  const size = statSync(join(dir, FILES.history), { throwIfNoEntry: false })?.size ?? 0;
+  return `${size} ${existsSync(run) ? readFileSync(run, 'utf8') : ''}`;
 }
 
 /** A killed node may leave sockets and pipes in its data folder. */

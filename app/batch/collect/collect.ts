@@ -59,7 +59,7 @@ function moved(record: BatchRecord, root: string, places: ReadonlyMap<string, st
   const runs = record.runs.map(({ dir: before, ...run }) => {
     const dir = before === undefined ? undefined : places?.get(before);
     if (dir === undefined) return run;
-    const isReplay = /^(npx )?\S+ replay /.test(run.command);
+    const isReplay = run.command.startsWith('faultline replay ');
     return { ...run, dir, command: isReplay ? replayCommand(resolve(root, dir)) : run.command };
   });
   return { ...record, runs };
