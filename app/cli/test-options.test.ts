@@ -101,6 +101,8 @@ describe.each(TEST_OPTION_ROWS)('the option %s', (key, row) => {
       return draftsOf(source, parseSuite(source), entry, { ...NOTHING, seed: 1 }).drafts[0]?.options[key];
     };
     const setting = { [key]: sample };
+    // Plug-ins are loaded for the whole suite, before its entries are read.
+    if (key === 'plugin') return expect(() => read(setting, {})).not.toThrow();
     if (row.suiteType === undefined) return expect(() => read(setting, {})).toThrow('an option of the command');
     expect(read(setting, {})).toEqual(value);
     expect(read({}, setting)).toEqual(value);

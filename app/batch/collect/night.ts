@@ -94,7 +94,7 @@ function foreign({ part, record }: Found, night: string): BatchProblem {
 /** An earlier attempt of a job that was run again is no duplicate. */
 function duplicate({ part, record }: Found, used: Found | undefined): readonly BatchProblem[] {
   if (used === undefined || (record.attempt ?? 1) < (used.record.attempt ?? 1)) return [];
-  const message = `This part is a duplicate: ${batchName(record)} is also in ${used.part.root}, and is taken from there.`;
+  const message = `This part is a duplicate: ${batchName(record)} is also in ${used.part.root}, which is used.`;
   return [{ name: part.root, message }];
 }
 
