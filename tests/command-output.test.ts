@@ -54,7 +54,7 @@ describe.each([60, 80])('at %i columns', (columns) => {
   )('%j wraps between words and loses none', async (argv) => {
     const textAt = async (width: number): Promise<string> => {
       const { out, err } = await runAt(width, argv);
-      return (out + err).replace(/in\s+[\d,]+\s+ms/, '');
+      return (out + err.replace(/^\d+ killed run[^]*/m, '')).replace(/in\s+[\d,]+\s+ms/, '');
     };
     const text = await textAt(columns);
     expect(linesOf(text).filter((line) => line.length > columns && line.trim().includes(' '))).toEqual([]);

@@ -189,7 +189,7 @@ describe('faultline test on real processes', () => {
     expect(checked.exitCode, checked.stderr).toBe(0);
     const whole = await faultline(['check', latest('killed')]);
     expect(whole.exitCode, 'a run without its final phase proves nothing').toBe(2);
-    const cleaned = await faultline(['clean']);
+    const cleaned = await faultline(['clean', '--cluster', 'local']);
     expect(cleaned.exitCode).toBe(0);
     expect(processesOf('killed')).toEqual([]);
   });

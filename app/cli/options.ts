@@ -35,6 +35,7 @@ export function unknownVariables(table: OptionTable, context: CliContext): reado
     'FAULTLINE_RUN',
     'FAULTLINE_NODE',
     'FAULTLINE_CONTROLLER',
+    'FAULTLINE_STARTED_IN',
   ]);
   return Object.keys(context.environment).filter((name) => name.startsWith('FAULTLINE_') && !known.has(name));
 }
