@@ -163,6 +163,7 @@ describe('coverage', () => {
 
   it.each([
     ['never began a fault', []],
+    ['n1: out of reach', nemesis(30, 'stop', { ...cut, effect: unseen, healed: unseen, obstacle: 'n1: out of reach' })],
     [
       'began 1 fault, none with an effect',
       [...nemesis(10, 'start', cut), ...nemesis(30, 'stop', { ...cut, effect: unseen, healed: seen })],

@@ -54,7 +54,8 @@ export const SYSTEM_FIELDS: Readonly<Record<keyof SystemDraft, string>> = {
   statusMs: 'maximum time for an answer of `status` or `primaries`, milliseconds; default: 500',
   capabilities: 'what it helps nemeses to do: `membership`, `transfer`, `power-loss`',
   members: 'takes nodes out of the cluster, and new ones in: for `--nemesis members`',
-  transfer: '`(leader, to, run, signal)`: hands leadership over: for `--nemesis transfer`',
+  transfer:
+    '`(leader, to, run, signal)`: hands leadership over, and throws if that is refused: for `--nemesis transfer`',
   powerLoss: '`(node, run)`: takes back what was not made durable: for `--nemesis power`',
   appendOnlyFiles: '`(files)`: those that its program only appends to, so that torn writes can be told from damage',
   simulate: 'how it runs in virtual time',

@@ -24,6 +24,7 @@ export interface KindCount {
 }
 
 const leaderNote = z.looseObject({ node: z.string(), term: z.string() });
+const obstacleNote = z.looseObject({ obstacle: z.string() });
 const detourNote = z.looseObject({
   from: z.string(),
   to: z.string(),
@@ -53,7 +54,7 @@ export const coverage: Checker = {
 
 function check(history: History, context: CheckContext): CheckResult {
   const { faults, failed } = faultsOf(history);
-  const without = unproven(faults, context);
+  const without = unproven(faults, history, context);
   const aimless = astray(faults, without);
   const borne = without.length * MANY <= context.nemeses.length;
   const past = pastLinks(history);
@@ -100,7 +101,11 @@ function check(history: History, context: CheckContext): CheckResult {
 const MANY = 5;
 
 /** Nemeses that were asked for and of which no fault was seen to bite. */
-function unproven(faults: readonly RecordedFault[], { nemeses, kinds = {} }: CheckContext): readonly Anomaly[] {
+function unproven(
+  faults: readonly RecordedFault[],
+  history: History,
+  { nemeses, kinds = {} }: CheckContext,
+): readonly Anomaly[] {
   return nemeses.flatMap((nemesis): readonly Anomaly[] => {
     const started = faults.filter((fault) => fault.nemesis === nemesis);
     const effective = started.filter(({ effect }) => effect?.observed === true);
@@ -114,8 +119,17 @@ function unproven(faults: readonly RecordedFault[], { nemeses, kinds = {} }: Che
         ? 'never began a fault'
         : `began ${count(started.length, 'fault')}, none with an effect that was seen`;
     const brief = `No ${shorten(nemesis, 28)} fault took effect, so that kind of fault was not tested.`;
+    const obstacle = obstacleOf(nemesis, history);
+    if (obstacle !== undefined)
+      return [{ kind: 'fault-impossible', message: `nemesis ${nemesis}: ${obstacle}`, brief, ops }];
     return [{ kind: 'no-effect', message: `nemesis ${nemesis} ${why}`, brief, ops }];
   });
+}
+
+/** Why a nemesis cannot work here, if one of its stops says so. That includes the stop after a failed start. */
+function obstacleOf(nemesis: string, history: History): string | undefined {
+  const stops = history.ops.filter(({ process, f }) => f === 'stop' && process === `nemesis/${nemesis}`);
+  return stops.flatMap(({ value }) => obstacleNote.safeParse(value).data?.obstacle ?? []).at(-1);
 }
 
 /**

@@ -65,14 +65,15 @@ function unknownHeadline(plan: StoredPlan, evidence: Evidence, checker: StoredCh
   // If a history proves nothing at all, the findings of `stats` are only details of that.
   const [gap] = checker.name === 'stats' && !checker.summary.includes(' never succeeded') ? [] : checker.anomalies;
   const isAdapter = faults.length + plan.nemeses.length === 0 || ADAPTER_FINDINGS.includes(gap?.kind ?? '');
+  const remedy =
+    gap?.kind === 'fault-impossible' ? 'Remove that cause, or leave this fault out of --nemesis.' : runLonger(plan);
   const crash = crashCause(evidence);
   // The headline has said which operation never succeeded; only the error is new.
   const reason = cause.replace(/^[^()]+ \(\d+ attempts\) never succeeded: (mostly )?/, 'Its attempts $1ended with ');
   return {
     headline: briefOf({ message: gap?.brief ?? `Too little was tested: ${checker.summary.replace(/[:;] .*/s, '')}.` }),
     cause: crash === undefined ? reason : `${reason} ${crash.cause}`,
-    advice:
-      crash?.advice ?? (isAdapter ? `Check the adapter: faultline doctor --system ${plan.system}` : runLonger(plan)),
+    advice: crash?.advice ?? (isAdapter ? `Check the adapter: faultline doctor --system ${plan.system}` : remedy),
   };
 }
 
