@@ -203,7 +203,7 @@ describe.skipIf(obstacle !== undefined)('runs on a Docker engine', { timeout: 17
     await until('the end of the rules', async () =>
       (await rulesOf('killed')).every((text) => !text.includes('faultline')),
     );
-    const mention = /killed runs? left \d+ containers.*: faultline clean/;
+    const mention = /killed runs? left \d+ containers.* clean --cluster docker/;
     expect((await faultline(['doctor', '--cluster', 'docker'])).stderr).toMatch(mention);
     expect((await faultline(onDocker('next', '--image', 'faultline/no-such-image:1'))).stderr).toMatch(mention);
 
