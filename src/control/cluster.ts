@@ -109,6 +109,7 @@ export interface Node {
     argv: readonly [string, ...string[]],
     options?: { readonly timeoutMs?: number; readonly input?: string },
   ): Promise<ExecResult>;
+  /** Copies a file or folder of the controller to `remotePath`, the full path of the copy below `dataDir`. */
   upload(localPath: string, remotePath: string): Promise<void>;
   download(remotePath: string, localPath: string): Promise<void>;
   /**
@@ -147,7 +148,7 @@ export interface Node {
   setClock(setting: ClockSetting): Promise<void>;
   /**
    * What the running program is told that the time is (milliseconds since 1970), read from outside. Undefined, or
-   * absent: a command on the node is told the same (`date`), or nothing runs.
+   * absent: a command on the node is told the same (`date`), or nothing runs. Throws if it cannot be read.
    */
   programWallMs?(): Promise<number | undefined>;
   /**

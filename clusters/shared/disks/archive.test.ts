@@ -4,7 +4,16 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
-import { packFile, unpack } from './archive.js';
+import { unpack } from './archive.js';
+
+/** A tar archive with one file. */
+async function packFile(name: string, bytes: Buffer): Promise<NodeJS.ReadableStream> {
+  const { pack } = await import('tar-stream');
+  const archive = pack();
+  archive.entry({ name, mode: 0o755, mtime: new Date(0) }, bytes);
+  archive.finalize();
+  return archive as unknown as NodeJS.ReadableStream;
+}
 
 const folder = mkdtempSync(join(tmpdir(), 'fl-archive-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

@@ -2,15 +2,6 @@ import { mkdir, open } from 'node:fs/promises';
 import { dirname, join, resolve, sep } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 
-/** A tar archive with one file. */
-export async function packFile(name: string, bytes: Buffer): Promise<NodeJS.ReadableStream> {
-  const { pack } = await import('tar-stream');
-  const archive = pack();
-  archive.entry({ name, mode: 0o755, mtime: new Date(0) }, bytes);
-  archive.finalize();
-  return archive as unknown as NodeJS.ReadableStream;
-}
-
 /**
  * Unpacks the archive of one file or folder that the engine gives: its first path segment becomes `target`. Regular
  * files and folders only; an entry that would leave `target` ends it with an error.

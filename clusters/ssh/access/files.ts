@@ -1,12 +1,11 @@
-import { createReadStream } from 'node:fs';
-import { readdir, stat } from 'node:fs/promises';
-import { join, posix } from 'node:path';
+import { posix } from 'node:path';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip, createGzip } from 'node:zlib';
 import type { Pack } from 'tar-stream';
 import { FaultlineError, messageOf, type ExecResult } from '../../../src/index.js';
 import { unpack } from '../../shared/disks/archive.js';
+import { packPath } from '../../shared/disks/pack-path.js';
 import { inTime } from './connect.js';
 import type { Host } from './host.js';
 
@@ -30,7 +29,7 @@ const SEND = `echo "${MARK}"; exec tar -czf - -C "$1" -- "$2"`;
 export async function upload(host: Host, localPath: string, remotePath: string): Promise<void> {
   const { pack } = await import('tar-stream');
   const archive = pack();
-  void addTo(archive, localPath, posix.basename(remotePath)).then(
+  void packPath(archive, localPath, posix.basename(remotePath)).then(
     () => archive.finalize(),
     (error: Error) => archive.destroy(error),
   );
@@ -65,19 +64,6 @@ export async function download(host: Host, remotePath: string, localPath: string
   } finally {
     channel.destroy();
   }
-}
-
-async function addTo(archive: Pack, path: string, name: string): Promise<void> {
-  const found = await stat(path);
-  const mode = found.mode & 0o777;
-  if (found.isDirectory()) {
-    archive.entry({ name, type: 'directory', mode });
-    for (const child of await readdir(path)) await addTo(archive, join(path, child), `${name}/${child}`);
-  } else if (found.isFile())
-    await pipeline(
-      createReadStream(path),
-      archive.entry({ name, size: found.size, mode }) as unknown as NodeJS.WritableStream,
-    );
 }
 
 function compressed(archive: Pack): Readable {
