@@ -18,6 +18,7 @@ import { defined } from '../shared/defined.js';
 import { freshSeed } from '../shared/entropy.js';
 import { loadOptions, type OptionSources } from '../shared/load-options.js';
 import { plural } from '../shared/text.js';
+import { lookForLeftovers } from './leftovers.js';
 import { commandWith, unknownVariables } from './options.js';
 import { planText } from './show-plan.js';
 
@@ -113,7 +114,8 @@ function refuseSearchOptions(options: TestOptions): void {
 /** What the host of the nodes can do; asked once for each cluster, number of nodes and what these need installed. */
 export function examiner(context: CliContext): (options: TestOptions) => Promise<HostReport> {
   const known = new Map<string, Promise<HostReport>>();
-  return (options) => {
+  const searched = new Set<string>();
+  return async (options) => {
     const { system, provider } = targetOf(options);
     const hasOurImage = provider.containers === true && (options.image ?? system.image) === undefined;
     const packages = hasOurImage ? (system.packages ?? []) : [];
@@ -126,6 +128,11 @@ export function examiner(context: CliContext): (options: TestOptions) => Promise
     const key = JSON.stringify([provider.name, nodes]);
     const report = known.get(key) ?? provider.examine({ ...nodes, ...defined({ prepare }), signal: context.signal });
     known.set(key, report);
+    if (options.dryRun === true || searched.has(provider.name)) return report;
+    searched.add(provider.name);
+    const mentionLeftovers = lookForLeftovers(provider, context);
+    await report;
+    await mentionLeftovers();
     return report;
   };
 }
