@@ -16,6 +16,7 @@ import { columns } from '../shared/columns.js';
 import { messageWidth, notice, type CliContext } from '../shared/context.js';
 import { defined } from '../shared/defined.js';
 import { freshSeed } from '../shared/entropy.js';
+import { runnableCommand } from '../shared/invocation.js';
 import { loadOptions, type OptionSources } from '../shared/load-options.js';
 import { plural } from '../shared/text.js';
 import { lookForLeftovers } from './leftovers.js';
@@ -160,7 +161,7 @@ async function showBatch(
     const host = await examiner(context)({ ...options, dryRun: true });
     for (const plan of plans) context.out(`${planText(plan, host, messageWidth(context))}\n`);
   } else {
-    const rows = items.map((item) => [item.name, item.expected, itemCommand(item)]);
+    const rows = items.map((item) => [item.name, item.expected, runnableCommand(itemCommand(item))]);
     const mind = items.flatMap((item) => {
       const short = shortLoadText(item.planned(0));
       return short === undefined ? [] : [`Mind that in ${item.name} ${short}.`];
@@ -168,7 +169,11 @@ async function showBatch(
     const table = columns([['ENTRY', 'EXPECTED', 'COMMAND'], ...rows]);
     const head = `${name}: ${plural(items.length, 'run')}, with seeds from ${seed}`;
     const notes = mind.length === 0 ? [] : ['', ...mind];
-    context.out([head, ...replacedParts(), '', ...table, ...notes, '', `With these seeds: ${command}`, ''].join('\n'));
+    context.out(
+      [head, ...replacedParts(), '', ...table, ...notes, '', `With these seeds: ${runnableCommand(command)}`, ''].join(
+        '\n',
+      ),
+    );
   }
   return EXIT.valid;
 }
