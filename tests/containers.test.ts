@@ -44,7 +44,7 @@ describe.skipIf(obstacle !== undefined)(
       await faultline('init adapter mydb');
       const { exitCode, all } = await faultline(
         `test --plugin mydb/adapter.mjs --system mydb --cluster docker --image ${IMAGE} ` +
-          '--nemesis clock/bump --time 3s --seed 1',
+          '--nemesis clock/bump-leader --time 3s --seed 1',
       );
       expect(exitCode, all).toBe(0);
       const { faults } = JSON.parse(readFileSync(join(folder, 'results/latest/results.json'), 'utf8')) as StoredResults;

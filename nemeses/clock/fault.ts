@@ -134,7 +134,9 @@ export class ClockFault implements Fault {
   /** The nodes that the aim means now, running ones first; those that are down or paused would not show anything. */
   async #resolve(signal: AbortSignal): Promise<readonly Node[]> {
     const { kind, rate, betweenMs, periodMs } = this.#aim;
-    const rule = { atLeader: kind.endsWith('-leader'), count: (n: number) => this.#count(n) };
+    // A single server without roles has no leader to look for.
+    const isAlone = this.#run.cluster.nodes.length === 1 && this.#run.system.primaries === undefined;
+    const rule = { atLeader: kind.endsWith('-leader') && !isAlone, count: (n: number) => this.#count(n) };
     const { nodes, value } = await chooseTargets(this.#run, this.#aim, rule, signal);
     const { targets = [] } = value;
     const how =
