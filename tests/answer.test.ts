@@ -1,16 +1,16 @@
-import { existsSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { existsSync, symlinkSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
-import { scratchFolder } from './command.js';
+import { BIN, scratchFolder } from './command.js';
 
 const { folder } = scratchFolder();
+symlinkSync(BIN, join(folder, 'faultline'));
 
 /** Runs a command line in a shell, as if it were pasted into a terminal of 80 columns. */
 function typed(command: string) {
-  const env = { COLUMNS: '80', NO_COLOR: '1', NODE: process.execPath, BIN: resolve('bin/faultline.js') };
-  const script = `faultline() { "$NODE" "$BIN" "$@"; }\n${command}`;
-  return execa('/bin/sh', ['-c', script], { cwd: folder, env, extendEnv: false, reject: false, all: true });
+  const env = { COLUMNS: '80', NO_COLOR: '1', PATH: `${folder}:${dirname(process.execPath)}` };
+  return execa('/bin/sh', ['-c', command], { cwd: folder, env, extendEnv: false, reject: false, all: true });
 }
 
 describe('the console output of a run', { timeout: 120_000 }, () => {

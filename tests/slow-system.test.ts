@@ -99,7 +99,7 @@ describe('the length of faults', () => {
   it('is an option before that, on the command line, in the environment, a file and a suite', async () => {
     const withFlag = await plan('--nemesis', 'pause', '--fault-length', '20s');
     expect(withFlag).toMatchObject({ faultLengthMs: 20_000, timeMs: 80_000 });
-    expect(withFlag.command).toContain('--fault-length 20000ms');
+    expect(withFlag.command).toContain('--fault-length 20s');
     writeFileSync(join(folder, 'own.json'), JSON.stringify({ faultLength: '9s' }));
     expect(await plan('--nemesis', 'pause', '--config', 'own.json')).toMatchObject({ faultLengthMs: 9000 });
     const entries = [{ name: 'long', system: 'unaware', nemesis: 'pause', faultLength: '30s' }];

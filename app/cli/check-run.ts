@@ -7,7 +7,7 @@ import { type JudgeLimits, type Level } from '../registry/models.js';
 import { workloads } from '../registry/built-ins.js';
 import type { Workload } from '../../src/plugin/workload.js';
 import { FILES, RunFolder } from '../store/run-folder.js';
-import { usePlugins } from '../registry/registered.js';
+import { useStoredPlugins } from '../run/plan/stored-plugins.js';
 import { notice, outLayout, type CliContext } from '../shared/context.js';
 import { canPromiseLess } from '../run/plan/promised.js';
 import { exitCodeOf, judgeRun } from '../run/judge/judge.js';
@@ -30,7 +30,7 @@ export async function checkRun(
   const folder = RunFolder.open(path);
   assertOfRuns(options, path);
   const stored = folder.plan();
-  await usePlugins(stored.plugins ?? []);
+  await useStoredPlugins(stored, context);
   const workload = lookUp('workload', stored.workload, workloads);
   const plan = options.level === undefined ? stored : { ...stored, promise: promiseOf(options.level, workload) };
   const { ops, torn } = await readHistory(folder.path(FILES.history));

@@ -1,6 +1,7 @@
 import type { Exploration, ExploreProgress, ExploreResult } from '../../src/explore/index.js';
 import { definitions } from '../shared/columns.js';
 import { hang } from '../shared/text.js';
+import { runnable } from '../shared/invocation.js';
 
 /** What was explored. */
 export interface Explored {
@@ -72,7 +73,7 @@ export function explorationsText(models: readonly Exploration[], width: number):
         ...hang('  ', description, width),
         ...definitions(options, width),
         ...hang('  ', `Bugs (--bug): ${bugs.map((bug) => bug.name).join(', ')}.`, width),
-        `  faultline explore ${name}\n`,
+        runnable(`  faultline explore ${name}\n`),
       ].join('\n');
     })
     .join('\n');

@@ -5,7 +5,7 @@ import { flag, integer, option, usageError, type OptionValues } from '../../src/
 import { TEST_OPTIONS } from '../../src/options/test-options.js';
 import { readHistory, withoutFormat } from '../formats/journal.js';
 import { clusters } from '../registry/built-ins.js';
-import { usePlugins } from '../registry/registered.js';
+import { useStoredPlugins } from '../run/plan/stored-plugins.js';
 import { exitCodeOf, worstExitCode } from '../run/judge/judge.js';
 import { faultsOf } from '../run/record/script.js';
 import { runAndStore } from '../run/run.js';
@@ -39,7 +39,7 @@ export function replayCommand(context: CliContext, done: (code: number) => void)
       const options = parseFlags(OPTIONS, flags);
       const folder = RunFolder.open(path);
       const plan = folder.plan();
-      await usePlugins(plan.plugins ?? []);
+      await useStoredPlugins(plan, context);
       const replay = clusters[plan.cluster]?.virtual === undefined ? replayLive : replayVirtual;
       done(await replay(folder, plan, options, context));
     });

@@ -6,7 +6,7 @@ import { TEST_OPTIONS } from '../../src/options/test-options.js';
 import { realClock } from '../../src/time/clock.js';
 import { readHistory } from '../formats/journal.js';
 import { clusters } from '../registry/built-ins.js';
-import { usePlugins } from '../registry/registered.js';
+import { useStoredPlugins } from '../run/plan/stored-plugins.js';
 import { exitCodeOf } from '../run/judge/judge.js';
 import { runAndStore } from '../run/run.js';
 import { Pool } from '../search/pool.js';
@@ -48,7 +48,7 @@ export function shrinkCommand(context: CliContext, done: (code: number) => void)
       const options = parseFlags(OPTIONS, flags);
       const folder = RunFolder.open(path);
       const [plan, results] = [folder.plan(), folder.results()];
-      await usePlugins(plan.plugins ?? []);
+      await useStoredPlugins(plan, context);
       if (results.verdict !== 'invalid')
         throw usageError(
           `${path}: this run is ${results.verdict}, not invalid`,

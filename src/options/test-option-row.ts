@@ -41,7 +41,8 @@ export function count(min: number, max: number) {
 
 /** A duration, parsed to milliseconds. */
 export function timeSpan(minMs: number) {
-  return { parse: duration(minMs), suiteType: DURATION, format: (ms: number) => `${ms}ms` };
+  const format = (ms: number): string => (ms % 1000 === 0 ? `${ms / 1000}s` : `${ms}ms`);
+  return { parse: duration(minMs), suiteType: DURATION, format };
 }
 
 /** One of a few words. */

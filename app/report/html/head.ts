@@ -8,6 +8,7 @@ import { html, type Markup } from './escape.js';
 import type { Finding } from './finding.js';
 import { jumpButton, link } from './parts.js';
 import type { PagesBeside } from './tables.js';
+import { runnable } from '../../shared/invocation.js';
 
 /** For results that have no advice of their own. A violation needs none: its first button is the next step. */
 const ADVICE: Readonly<Partial<Record<Answer['verdict'], string>>> = {
@@ -30,7 +31,7 @@ export function answerBlock(
   return html`<div class="answer ${results.verdict}"><h1>${badge} ${clip(sentence, MAX_SENTENCE)}</h1>
     <p class="extent">${extent.join(' · ')}${troubles > 0 && [' · ', link('#troubles', plural(troubles, 'warning'))]}
     </p>${cause !== undefined && html`<p id="cause"><b>Cause:</b> ${cause}</p>`}
-    ${advice !== undefined && html`<p id="advice"><b>Next:</b> ${advice}</p>`}
+    ${advice !== undefined && html`<p id="advice"><b>Next:</b> ${runnable(advice)}</p>`}
     <div class="steps" role="group" aria-label="Next steps">${nextSteps(verdict, lead, pages)}
       <button type="button" id="copy-command" title="${command}" hidden>Copy command to repeat</button></div>
     <p id="copied" role="status"></p><pre id="command" hidden>${command}</pre></div>`;

@@ -19,6 +19,7 @@ import { packed, pageData } from './page-data.js';
 import { timelineSection } from './timeline.js';
 import { standalonePage } from './page.js';
 import { link, listItems, planSentence, section } from './parts.js';
+import { runnableCommand } from '../../shared/invocation.js';
 
 /** A stored run: all that a report is made of. */
 export interface ReportInput {
@@ -57,7 +58,7 @@ export function renderHtml(input: ReportInput): string {
   const proof = results.kind === 'safety' && lead !== undefined ? proofFigure(lead, circumstances) : undefined;
   const body = html`<header><a class="skip" href="#timeline">Skip to the timeline</a>
     ${originLine(plan, run)}
-    ${answerBlock(results, plan.command, lead, { explanation, messages })}
+    ${answerBlock(results, runnableCommand(plan.command), lead, { explanation, messages })}
     ${proof ?? progressFigure(operations.list, spans, results.kind === 'liveness' ? simplest : undefined)}
     ${aboutRun(input)}${contents(lead !== undefined)}</header><main>
     ${troubles.length > 0 && section('troubles', 'Warnings', html`<ul>${troubles}</ul>`)}

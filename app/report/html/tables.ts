@@ -6,6 +6,7 @@ import { NS_PER_MS } from '../../../src/time/clock.js';
 import { outcomeOf, OUTCOME_NAMES, type Operations } from './operations.js';
 import { link, outcomeMark, section, tableOf } from './parts.js';
 import { groupBy } from '../group-by.js';
+import { runnableCommand } from '../../shared/invocation.js';
 
 /** Names of the pages that lie beside the report; undefined: there is none. */
 export interface PagesBeside {
@@ -31,8 +32,10 @@ export function planSection(plan: StoredPlan, run: StoredRun, results: StoredRes
     ['history', plural(results.events, 'event')],
     ['took', `${showMs(results.durationMs)}, of which ${showMs(results.checkMs)} to judge`],
   ];
-  return html`<section id="plan"><h2>Plan</h2><p>Repeat the run:</p><pre><code>${plan.command}</code></pre>
-    <p>Check the stored history again, from the folder of the run:</p><pre><code>faultline check .</code></pre>
+  return html`<section id="plan"><h2>Plan</h2><p>Repeat the run:</p>
+    <pre><code>${runnableCommand(plan.command)}</code></pre>
+    <p>Check the stored history again, where FOLDER holds this page:</p>
+    <pre><code>${runnableCommand('faultline check FOLDER')}</code></pre>
     <dl>${facts.map(([name, text]) => html`<dt>${name}</dt><dd>${text}</dd>`)}</dl></section>`;
 }
 

@@ -1,6 +1,7 @@
 import { decisiveChecker, decisiveFindings, operationCount } from '../../report/answer.js';
 import { briefOf } from '../../shared/findings.js';
-import { plural } from '../../shared/text.js';
+import { portablePath } from '../../shared/paths.js';
+import { plural, shellWord } from '../../shared/text.js';
 import type { StoredChecker, StoredPlan, StoredResults } from '../../store/schema.js';
 import { crashCause, stuckCause, type Evidence } from './stuck-cause.js';
 
@@ -73,8 +74,13 @@ function unknownHeadline(plan: StoredPlan, evidence: Evidence, checker: StoredCh
   return {
     headline: briefOf({ message: gap?.brief ?? `Too little was tested: ${checker.summary.replace(/[:;] .*/s, '')}.` }),
     cause: crash === undefined ? reason : `${reason} ${crash.cause}`,
-    advice: crash?.advice ?? (isAdapter ? `Check the adapter: faultline doctor --system ${plan.system}` : remedy),
+    advice: crash?.advice ?? (isAdapter ? `Check the adapter: ${doctorCommand(plan)}` : remedy),
   };
+}
+
+function doctorCommand({ plugins = [], system }: StoredPlan): string {
+  const flags = plugins.map((path) => `--plugin ${shellWord(portablePath(path))} `);
+  return `faultline doctor ${flags.join('')}--system ${system}`;
 }
 
 function runLonger({ timeMs, nemeses }: StoredPlan): string {

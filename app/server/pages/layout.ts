@@ -3,6 +3,7 @@ import { html, type Markup } from '../../report/html/escape.js';
 import { asset, htmlDocument, type Asset } from '../../report/html/page.js';
 import { COPY_BUTTON } from '../../report/html/parts.js';
 import { navigation, type RunContext, type Tab } from './navigation.js';
+import { runnableCommand } from '../../shared/invocation.js';
 
 export interface Page {
   readonly title: string;
@@ -35,7 +36,7 @@ export function action(url: string, words: string): Markup {
 
 /** A command to copy. */
 export function command(text: string): Markup {
-  return html`<div class="command"><pre><code>${text}</code></pre>${COPY_BUTTON}</div>`;
+  return html`<div class="command"><pre><code>${runnableCommand(text)}</code></pre>${COPY_BUTTON}</div>`;
 }
 
 /** A page that only says something. */
