@@ -204,8 +204,8 @@ describe.skipIf(obstacle !== undefined)('runs on a Docker engine', { timeout: 17
       (await rulesOf('killed')).every((text) => !text.includes('faultline')),
     );
     const mention = /killed runs? left \d+ containers.* clean --cluster docker/;
-    expect((await faultline(['doctor', '--cluster', 'docker'])).stderr).toMatch(mention);
-    expect((await faultline(onDocker('next', '--image', 'faultline/no-such-image:1'))).stderr).toMatch(mention);
+    expect.soft((await faultline(['doctor', '--cluster', 'docker'])).stderr).toMatch(mention);
+    expect.soft((await faultline(onDocker('next', '--image', 'faultline/no-such-image:1'))).stderr).toMatch(mention);
 
     // A user's named volume survives even if a container of the run has it mounted.
     const named = `users-data-${process.pid}`;
