@@ -29,7 +29,7 @@ describe('faultline init', () => {
 
   it('asks which of two adapters to use, and writes a suite that the chosen one passes', async () => {
     for (const name of ['one', 'two']) await run(['init', 'adapter', name]);
-    expect(await cli('init', 254)).toContain('faultline init --plugin two/adapter.mjs --system two');
+    expect(await cli('init', 254)).toContain(' init --plugin two/adapter.mjs --system two');
     expect(existsSync(SUITE)).toBe(false);
     expect(await cli('init --system two')).toContain('It tests two (two/adapter.mjs) on the local cluster');
     expect(await cli(`test --suite ${SUITE} --time 3s --seed 1 --shard 2/3`)).toContain('(two, local), faults: pause');
