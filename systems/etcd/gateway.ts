@@ -45,13 +45,19 @@ export class Gateway {
    * `connection-lost`, `bad-answer`, `etcd-error`) if nobody knows.
    */
   async ask(path: string, body: unknown, signal: AbortSignal): Promise<Answer> {
+    const answer = await this.post(path, body, signal);
+    return { header: headerOf(answer['header']), body: answer };
+  }
+
+  /** Like `ask`, but needs no header: etcd confirms a transfer of leadership without one. */
+  async post(path: string, body: unknown, signal: AbortSignal): Promise<Answer['body']> {
     const exchange = await this.#http.exchange('POST', this.#endpoint, path, body, { timeoutMs: LONGEST_MS, signal });
     if (exchange.kind === 'not-sent') throw failed('not-connected', exchange.message);
     if (exchange.kind === 'lost') throw new FaultlineError(exchange.code, exchange.message);
     const { status, body: answer } = exchange;
     if (!isRecord(answer)) throw new FaultlineError('bad-answer', `status ${status} with a body that is no object`);
     if (status !== 200) throw refusal(status, answer);
-    return { header: headerOf(answer['header']), body: answer };
+    return answer;
   }
 }
 

@@ -81,7 +81,7 @@ export async function transferLeadership(
     if (target === undefined) throw new Error(`${leader} knows no member ${to?.name ?? 'but itself'}`);
     const request = `${leader} was asked to hand over to ${target.node ?? target.id}`;
     await gateway
-      .ask('/v3/maintenance/transfer-leadership', { targetID: target.id }, bounded)
+      .post('/v3/maintenance/transfer-leadership', { targetID: target.id }, bounded)
       .catch((cause: unknown) => {
         throw new Error(`${request}: ${messageOf(cause)}`, { cause });
       });
