@@ -136,6 +136,7 @@ describe("an adapter of one's own", () => {
       '6s',
       '--seed',
       '1439332794',
+      '--verbose',
     );
     expect(run.exitCode, run.stderr).toBe(0);
     expect(run.stderr).toContain('mydb keeps nothing when its program ends');
