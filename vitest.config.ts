@@ -17,6 +17,7 @@ const LONG = [
   'tests/redis',
   'tests/etcd',
   'tests/suite',
+  'tests/nightly',
   'nemeses/',
 ];
 
