@@ -1,6 +1,6 @@
 /**
  * The checkers as a library: `import { checkLinearizable, registerModel } from 'faultline/checkers'`. It starts no
- * process, reads no file, and loads no npm package. docs/library.md teaches it by examples.
+ * process, reads no file, and loads no npm package. docs/use/library.md teaches it by examples.
  */
 import { assertModel, FaultlineError, tableOf, type Anomaly, type Verdict } from '../src/index.js';
 import { judgeLevel, PROMISES, type Level } from './consistency/index.js';

@@ -322,8 +322,8 @@ describe('faultline', () => {
     );
   });
 
-  it('has a reference page that is not stale (node bin/faultline.js reference > docs/reference.md)', () => {
-    expect(readFileSync(new URL('../docs/reference.md', import.meta.url), 'utf8')).toBe(referenceText());
+  it('has a reference page that is not stale (node bin/faultline.js reference > docs/reference/options.md)', () => {
+    expect(readFileSync(new URL('../docs/reference/options.md', import.meta.url), 'utf8')).toBe(referenceText());
   });
 });
 

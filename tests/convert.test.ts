@@ -10,7 +10,7 @@ import type { Op } from '../src/history/op.js';
 import { lines, run, scratchFolder } from './command.js';
 
 const DATA = fileURLToPath(new URL('../../shared/data/', import.meta.url));
-const DOCUMENT = readFileSync(new URL('../docs/formats.md', import.meta.url), 'utf8');
+const DOCUMENT = readFileSync(new URL('../docs/use/formats.md', import.meta.url), 'utf8');
 const { folder, file } = scratchFolder();
 
 /**
@@ -258,7 +258,7 @@ describe.each(CORPORA)('recorded histories of %s', (prefix, most, model) => {
   );
 });
 
-describe('docs/formats.md', () => {
+describe('docs/use/formats.md', () => {
   it('has a section for every format, with an example that reads as that format', async () => {
     const found = [...DOCUMENT.matchAll(/^## `([a-z-]+)`.*\n\n((?: {4}.*\n)+)/gm)].map(
       ([, format = '', example = '']) => ({ format, text: example.replace(/^ {4}/gm, '') }),

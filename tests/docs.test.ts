@@ -17,13 +17,13 @@ const SHORT = { FAULTLINE_CLUSTER: 'sim', FAULTLINE_TIME: '10s', FAULTLINE_SEED:
  * environment that makes them quick.
  */
 const PAGES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
-  'docs/ci.md': { FAULTLINE_TIME: '1s', FAULTLINE_SHARD: '1/3' },
-  'docs/getting-started.md': SHORT,
-  'docs/reading-a-report.md': SHORT,
-  'docs/your-own-system.md': {},
-  'docs/your-own-nemesis.md': {},
+  'docs/use/ci.md': { FAULTLINE_TIME: '1s', FAULTLINE_SHARD: '1/3' },
+  'docs/start/getting-started.md': SHORT,
+  'docs/start/reading-a-report.md': SHORT,
+  'docs/use/your-own-system.md': {},
+  'docs/use/your-own-nemesis.md': {},
   // Every third run of each suite, and no search.
-  'docs/suites.md': { ...SHORT, FAULTLINE_RUNS: '1', FAULTLINE_SHARD: '1/3' },
+  'docs/use/suites.md': { ...SHORT, FAULTLINE_RUNS: '1', FAULTLINE_SHARD: '1/3' },
 };
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));

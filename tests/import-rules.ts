@@ -1,9 +1,9 @@
 import { posix } from 'node:path';
 
 /**
- * Who may import whom (docs/architecture.md). A row gives a layer by the prefix of its files, and the prefixes that it
- * may import; its own prefix always. The first row that fits a file counts. npm packages and Node's modules are free,
- * except where `pure` says none.
+ * Who may import whom (docs/inside/architecture.md). A row gives a layer by the prefix of its files, and the prefixes
+ * that it may import; its own prefix always. The first row that fits a file counts. npm packages and Node's modules are
+ * free, except where `pure` says none.
  */
 export interface ImportRule {
   readonly from: string;

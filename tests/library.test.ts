@@ -10,7 +10,7 @@ import { models } from '../checkers/library.js';
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 const EXAMPLES = join(ROOT, 'examples/library');
 const examples = readdirSync(EXAMPLES).filter((name) => name.endsWith('.mjs'));
-const document = readFileSync(join(ROOT, 'docs/library.md'), 'utf8');
+const document = readFileSync(join(ROOT, 'docs/use/library.md'), 'utf8');
 const { exports: entries } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as {
   readonly exports: Readonly<Record<string, { readonly types: string; readonly default: string }>>;
 };
@@ -100,7 +100,7 @@ describe('faultline/checkers', () => {
   });
 });
 
-describe('docs/library.md', () => {
+describe('docs/use/library.md', () => {
   it.each(examples)('shows %s as it is', (name) => {
     expect(document).toContain(
       `[examples/library/${name}](../examples/library/${name})\n\n\`\`\`js\n` +

@@ -23,7 +23,7 @@ const SERVICES = [
 ] as const;
 
 beforeAll(async () => {
-  const manual = textOf(join(import.meta.dirname, '../docs/ci.md'));
+  const manual = textOf(join(import.meta.dirname, '../docs/use/ci.md'));
   put(join(template, 'Jenkinsfile'), /```groovy\n(.*?)```/s.exec(manual)?.[1] ?? '');
   for (const words of [['adapter', 'store'], [], ['github'], ['gitlab']])
     await execa(process.execPath, [BIN, 'init', ...words], { cwd: template, extendEnv: false, env: {} });

@@ -38,7 +38,9 @@ describe('the repository', () => {
   });
 
   it('has no file longer than 400 lines, except the generated reference', () => {
-    expect(withoutData.filter((name) => name !== 'docs/reference.md' && linesOf(name).length > 400)).toEqual([]);
+    expect(withoutData.filter((name) => name !== 'docs/reference/options.md' && linesOf(name).length > 400)).toEqual(
+      [],
+    );
   });
 
   it('has every file and folder that the docs name', () => {

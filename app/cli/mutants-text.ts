@@ -87,7 +87,7 @@ function controlText({ system, runs, failures }: Control): string {
   return `The correct ${system}: ${plural(runs, 'run')}, ${outcome}.`;
 }
 
-/** The table of docs/mutants.md. */
+/** The table of docs/inside/mutants.md. */
 export function mutantsMarkdown(rows: readonly MutantScore[], controls: readonly Control[]): string {
   const systems = [...new Set(rows.map(({ system }) => system))];
   return [

@@ -88,7 +88,7 @@ const OPTIONS = {
     defaultText: 'as many as there are processors',
     parse: integer(1, 256),
   }),
-  markdown: option({ flag: '--markdown', help: 'the table of docs/mutants.md on standard output', parse: flag }),
+  markdown: option({ flag: '--markdown', help: 'the table of docs/inside/mutants.md on standard output', parse: flag }),
   json: option({ flag: '--json', help: 'one JSON document on standard output', parse: flag }),
 } as const;
 

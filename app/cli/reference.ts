@@ -21,7 +21,7 @@ import type { CliContext } from '../shared/context.js';
 import { commandWith } from './options.js';
 import { wrap } from '../shared/text.js';
 
-/** `faultline reference`: docs/reference.md, made from the code; a test fails when the stored page is stale. */
+/** `faultline reference`: docs/reference/options.md, made from the code; a test fails when the stored page is stale. */
 export function referenceCommand(context: CliContext, done: (code: number) => void): Command {
   return commandWith('reference', {}).action(() => {
     context.out(referenceText());

@@ -6,7 +6,7 @@ import { defineCluster, FaultlineError } from '../../src/index.js';
 
 /**
  * Nodes as containers on the engine that DOCKER_HOST (or the local socket) names: real packets, real limits, unmodified
- * images. See docs/docker-cluster.md.
+ * images. See docs/nodes/docker-cluster.md.
  */
 export const dockerProvider = defineCluster({
   name: 'docker',

@@ -5,8 +5,8 @@ import { provisionLocal } from './provision.js';
 
 /**
  * Nodes as processes of this machine: no root, no containers. Every directed link between two nodes goes through a
- * relay in the controller, so that it can be cut, slowed and healed at once; see docs/local-cluster.md for what that is
- * and is not.
+ * relay in the controller, so that it can be cut, slowed and healed at once; see docs/nodes/local-cluster.md for what
+ * that is and is not.
  */
 export const localProvider = defineCluster({
   name: 'local',

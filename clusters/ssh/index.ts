@@ -7,7 +7,7 @@ import { visit } from './programs.js';
 
 /**
  * Nodes as processes on hosts that the user names and reaches over ssh: real machines, real networks, real clocks. See
- * docs/ssh-cluster.md for what the hosts need and what is done to them.
+ * docs/nodes/ssh-cluster.md for what the hosts need and what is done to them.
  */
 export const sshProvider = defineCluster({
   name: 'ssh',

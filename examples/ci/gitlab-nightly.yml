@@ -1,5 +1,5 @@
 # Include this in .gitlab-ci.yml, then add a schedule under Build > Pipeline schedules.
-# A suite with `cluster: docker` also needs a Docker engine: see node_modules/faultline/docs/ci.md.
+# A suite with `cluster: docker` also needs a Docker engine: see node_modules/faultline/docs/use/ci.md.
 faultline:
   image: node:22
   rules:

@@ -31,6 +31,6 @@ export function partWords({ f, at, never }: ServedInPart): string {
   return (
     `${f} succeeded at ${at.join(', ')} and never at ${never.join(', ')}, where other operations did. ` +
     'If only a primary takes it, the client has to send it there, whichever node it is given: ' +
-    'docs/your-own-system.md shows how, under "Where only a primary takes writes".'
+    'docs/use/your-own-system.md shows how, under "Where only a primary takes writes".'
   );
 }

@@ -16,7 +16,7 @@ export interface CommandClientParts {
 
 /**
  * A client adapter of a program that reads calls from standard input and writes answers to standard output, a line of
- * JSON each, one at a time. docs/your-own-system.md describes the protocol. A process that dies, or does not answer
+ * JSON each, one at a time. docs/use/your-own-system.md describes the protocol. A process that dies, or does not answer
  * before the deadline, leaves its call in doubt, and a new one takes over. Those of the first clients are started
  * before the load, and have half a minute.
  *

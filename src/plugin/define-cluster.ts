@@ -76,8 +76,8 @@ const UNTOUCHED: Net = {
 };
 
 /**
- * A place where nodes run, for `--cluster`; see docs/your-own-cluster.md. Throws FaultlineError `bad-plugin` (usage) if
- * the draft is incomplete; so does provisioning if the parts are.
+ * A place where nodes run, for `--cluster`; see docs/use/your-own-cluster.md. Throws FaultlineError `bad-plugin`
+ * (usage) if the draft is incomplete; so does provisioning if the parts are.
  */
 export function defineCluster(draft: ClusterDraft): ClusterProvider {
   const provision = (request: ProvisionRequest): Promise<Cluster> => buildCluster(draft, request);
@@ -136,7 +136,7 @@ function checkParts(
 }
 
 function badCluster(provider: string, problem: string): FaultlineError {
-  const hint = 'See docs/your-own-cluster.md.';
+  const hint = 'See docs/use/your-own-cluster.md.';
   return new FaultlineError('bad-plugin', `cluster "${provider}": ${problem}`, { kind: 'usage', hint });
 }
 

@@ -87,7 +87,7 @@ const DRAFT = z.looseObject({
 const START = z.object({ kind: z.string(), order: z.array(z.string()).min(1) });
 
 /**
- * A source of faults, in the short form (docs/your-own-nemesis.md has an example) or with a `create` that does
+ * A source of faults, in the short form (docs/use/your-own-nemesis.md has an example) or with a `create` that does
  * everything itself. Throws FaultlineError `bad-plugin` (usage).
  */
 export function defineNemesis<Kind extends string, Drawn = object>(draft: NemesisDraft<Kind, Drawn>): Nemesis;

@@ -114,7 +114,7 @@ function onlyPrimary({ history, results }: Standstill): Diagnosis | undefined {
   if (part === undefined) return undefined;
   return {
     cause: `In the whole run, ${part.f} succeeded only at ${part.at.join(', ')}.`,
-    advice: 'If only a primary accepts it, the client must send it there: see docs/your-own-system.md.',
+    advice: 'If only a primary accepts it, the client must send it there: see docs/use/your-own-system.md.',
   };
 }
 
