@@ -10,6 +10,7 @@ import { parseFlags } from '../app/shared/load-options.js';
 import { TEST_OPTIONS } from '../src/options/test-options.js';
 import { nemeses, systems } from '../app/registry/built-ins.js';
 import { recordRun } from '../app/run/record/record.js';
+import { courseOf } from '../app/run/course.js';
 import { runInMemory } from '../app/run/run.js';
 import type { StoredPlan } from '../app/store/schema.js';
 
@@ -38,9 +39,9 @@ const PLANS = SEEDS.map((seed, number): StoredPlan =>
  * they should be, then copy the hashes that the failing test shows.
  */
 const GOLDEN: Readonly<Record<number, string>> = {
-  12: 'c0733ac58b2c77b260cbcc7c55ddabdf',
-  20: '54feaec70b79155c569612ea18cf0851',
-  26: 'd23d72d3c8e72dc896c058e419172bbb',
+  12: 'a85aeee119c795cfefd0d69f8ba85a3e',
+  20: 'a6b454b15f88e0ae8c8193ef95978b14',
+  26: '283272131e08b3373403acccb14df07d',
 };
 
 /** For what a plain action of the clock may have overlooked: every nemesis and both systems, some seeds. */
@@ -208,7 +209,10 @@ describe('a seed in virtual time', { timeout: 120_000 }, () => {
 
   it('is the history that it has always been', async () => {
     const histories = await Promise.all(
-      PLANS.slice(0, 3).map(async (plan) => [plan.seed, (await hashesOf(plan)).history] as const),
+      PLANS.slice(0, 3).map(
+        async (plan) =>
+          [plan.seed, hash(courseOf((await runInMemory(plan, never)).ops).map(({ text }) => text))] as const,
+      ),
     );
     expect(Object.fromEntries(histories)).toEqual(GOLDEN);
   });

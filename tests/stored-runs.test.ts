@@ -91,7 +91,7 @@ describe('format numbers', () => {
   it('replay alike without the notes that a leader stopped leading, which older versions did not write', async () => {
     const lines = journal.split('\n').filter((line) => !line.includes('"f":"leading"'));
     writeFileSync(history, lines.map((line, index) => line.replace(/\d+/, `${index}`)).join('\n'));
-    expect((await faultline('replay', run, '--results', elsewhere)).stderr).toContain('the same history, with added');
+    expect((await faultline('replay', run, '--results', elsewhere)).stderr).toContain('the same history, apart from');
   });
 
   it('keep a newer history from being misread', async () => {

@@ -6,6 +6,7 @@ import { TEST_OPTIONS } from '../../src/options/test-options.js';
 import { readHistory, withoutFormat } from '../formats/journal.js';
 import { clusters } from '../registry/built-ins.js';
 import { useStoredPlugins } from '../run/plan/stored-plugins.js';
+import { courseOf } from '../run/course.js';
 import { exitCodeOf, worstExitCode } from '../run/judge/judge.js';
 import { faultsOf } from '../run/record/script.js';
 import { runAndStore } from '../run/run.js';
@@ -56,10 +57,10 @@ async function replayVirtual(
 ): Promise<number> {
   const again = await repeat({ ...plan, origin: plan.origin ?? folder.dir }, folder, options, context);
   const events = (run: RunFolder): string => withoutFormat(readFileSync(run.path(FILES.history), 'utf8'));
-  const [before, after] = [events(folder), events(again.folder)];
-  const difference = firstDifference(before, before.includes(LEADING_NOTE) ? after : withoutLeadingNotes(after));
+  const isIdentical = events(folder) === events(again.folder);
+  const difference = isIdentical ? undefined : await firstDifference(folder, again.folder);
   if (difference === undefined) {
-    const how = before === after ? 'to the byte' : 'with added notes on the leader';
+    const how = isIdentical ? 'to the byte' : 'apart from notes and wording';
     notice(context, `the same history, ${how}: ${again.results.events} events\n`);
     return exitCodeOf(again.results);
   }
@@ -72,19 +73,11 @@ async function replayVirtual(
   return worstExitCode([exitCodeOf(again.results), EXIT.unknown]);
 }
 
-const LEADING_NOTE = '"process":"monitor","type":"info","f":"leading"';
-
-/** A history as versions before 0.4.0 recorded it: they did not note when a leader stopped leading. */
-function withoutLeadingNotes(history: string): string {
-  const lines = history.split('\n').filter((line) => !line.includes(LEADING_NOTE));
-  return lines.map((line, index) => line.replace(/"index":\d+/, `"index":${index}`)).join('\n');
-}
-
-/** Number of the first line that differs; undefined: none does. */
-function firstDifference(before: string, after: string): number | undefined {
-  if (before === after) return undefined;
-  const [a, b] = [before.split('\n'), after.split('\n')];
-  return a.findIndex((line, i) => line !== b[i]) === -1 ? a.length : a.findIndex((line, i) => line !== b[i]);
+/** The index of the first event at which two runs took a different course, if they did. */
+async function firstDifference(first: RunFolder, second: RunFolder): Promise<number | undefined> {
+  const read = async (run: RunFolder) => courseOf((await readHistory(run.path(FILES.history))).ops);
+  const [before, after] = [await read(first), await read(second)];
+  return (before.find(({ text }, i) => text !== after[i]?.text) ?? after[before.length])?.index;
 }
 
 /** The same faults at the same times; clients and the network go their own way. */
