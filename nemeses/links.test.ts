@@ -71,10 +71,10 @@ describe('partition', () => {
 
   const silence = (): Promise<readonly string[]> => new Promise(() => undefined);
   it.each([
-    ['nobody leads', async () => [], 'no node leads now'],
-    ['the question fails', async () => Promise.reject(new Error('no route')), 'asking who leads failed (no route)'],
-    ['nobody answers', silence, 'gossip did not say within 500 ms who leads (statusMs in the system allows more)'],
-    ['a stranger leads', async () => ['10.0.0.7:7001'], '10.0.0.7:7001 leads, which is no node of the run'],
+    ['nobody leads', async () => [], 'there is currently no leader'],
+    ['the question fails', async () => Promise.reject(new Error('no route')), 'the leader lookup failed (no route)'],
+    ['nobody answers', silence, 'gossip did not report its leader within 500 ms (raise statusMs in the adapter)'],
+    ['a stranger leads', async () => ['10.0.0.7:7001'], 'the reported leader 10.0.0.7:7001 is not a node of this run'],
   ])('at the leader falls back to the node of the plan if %s, and says so', async (_when, primaries, note) => {
     test.primaries = primaries;
     expect(await partition.start({ kind: 'leader', order: ORDER, drop: 'stall' })).toMatchObject({

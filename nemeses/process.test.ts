@@ -164,7 +164,7 @@ describe('pause', () => {
       targets: ['n3'],
       paused: ['n3'],
       leader: null,
-      note: 'no node leads now',
+      note: 'there is currently no leader',
     });
     await pause.stop();
   });
@@ -275,9 +275,9 @@ describe('a nemesis with a start function', () => {
   it.each([
     [{ kinds: undefined }, 'kinds is missing'],
     [{ kinds: {} }, 'at least one kind'],
-    [{ kinds: { one: { description: '', count: 1 } } }, 'kinds.one.count is not right'],
-    [{ needs: ['kil'] }, 'needs.0 is not right'],
-    [{ start: 'now' }, 'start is not right'],
+    [{ kinds: { one: { description: '', count: 1 } } }, 'kinds.one.count is invalid'],
+    [{ needs: ['kil'] }, 'needs.0 is invalid'],
+    [{ start: 'now' }, 'start is invalid'],
   ])('is refused with %j', (more, message) => {
     expect(() => atWork(more)).toThrow(message);
   });

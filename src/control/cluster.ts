@@ -20,212 +20,214 @@ export interface ExecResult {
   readonly stderr: string;
 }
 
-/** Signals by which programs are asked to end in order. */
+/** The signals that can be used to stop a program gracefully. */
 export const STOP_SIGNALS = ['SIGTERM', 'SIGINT', 'SIGQUIT', 'SIGHUP'] as const;
 export type StopSignal = (typeof STOP_SIGNALS)[number];
 
 /**
- * A long-running program on a node: what `Node.start` starts. One program a node at a time; it stays in the foreground
- * and is over when its first process ends.
+ * A long-running program for `Node.start`. A node runs one program at a time. The program must stay in the foreground,
+ * and counts as stopped once its first process exits.
  */
 export interface ProgramSpec {
   readonly argv: readonly [string, ...string[]];
   readonly env?: Readonly<Record<string, string>>;
   readonly cwd?: string;
-  /** What asks it to end in order, where that is not SIGTERM. */
+  /** The signal that stops the program gracefully. Defaults to SIGTERM. */
   readonly stopSignal?: StopSignal;
-  /** File below the node's log folder that gets standard output and standard error, appended over restarts. */
+  /** The file in the node's log folder that receives standard output and standard error. Restarts append to it. */
   readonly logFile: string;
 }
 
-/** What the node's program is doing: `stopped` also when it was never started or has died by itself. */
+/** The state of a node's program. `stopped` includes a program that was never started or has crashed. */
 export type ProgramState = 'running' | 'paused' | 'stopped';
 
-/** SIGTERM stands for the program's own `stopSignal`, if it has one. */
+/** A signal for `Node.signal`. SIGTERM is replaced by the program's `stopSignal`, if it has one. */
 export type NodeSignal = 'SIGKILL' | 'SIGTERM' | 'SIGSTOP' | 'SIGCONT';
 
-/** An end of the node's program that no nemesis asked for: a crash of the system under test. */
+/** A crash of the system under test, meaning an exit that no nemesis caused. */
 export interface UnexpectedExit {
   readonly node: string;
-  /** Exit code, or null if a signal ended it. */
+  /** The exit code, or null if a signal killed the program. */
   readonly code: number | null;
   readonly signal: string | null;
-  /** The last lines of its log, for the message. */
+  /** The last lines of the program's log. */
   readonly tail: string;
 }
 
-/** An address of a node that all others can be told, though each has a way of its own to it. */
+/** A single address that a node can advertise to all peers, even though each reaches it over a different link. */
 export interface Alias {
-  /**
-   * An IP address to which this machine has no way but its default route. With it go the ports that the node listens
-   * on.
-   */
+  /** An IP address that only this machine's default route covers. Use it with the ports that the node listens on. */
   readonly host: string;
-  /**
-   * The SOCKS5 proxy by which the node's own program reaches the others under their aliases; link faults act on that
-   * way too.
-   */
+  /** The SOCKS5 proxy through which this node reaches its peers' aliases. Link faults apply to these connections. */
   readonly proxy: Endpoint;
 }
 
 /** One machine, container or process of the system under test. */
 export interface Node {
-  /** `n1`, `n2` ... */
+  /** The node's name: `n1`, `n2` and so on. */
   readonly name: string;
-  /** From 0. */
+  /** The node's position in `cluster.nodes`, starting at 0. */
   readonly index: number;
-  /** Folder for the system's data, as the node sees it. */
+  /** The folder for the system's data, as a path on the node. */
   readonly dataDir: string;
-  /** Folder for logs, as the node sees it. */
+  /** The folder for logs, as a path on the node. */
   readonly logDir: string;
-  /** Where the controller's clients reach the node's named port. */
+  /** Returns the address at which clients reach the named port of this node. */
   endpoint(port: string): Endpoint;
-  /** Where the node's own program must listen for the named port. */
+  /** Returns the address on which the node's program must listen for the named port. */
   listen(port: string): Endpoint;
-  /** Where this node must connect to reach a peer's named port; link faults act on that way. */
+  /** Returns the address at which this node reaches the named port of node `to`. Link faults apply to it. */
   peer(to: string, port: string): Endpoint;
   /**
-   * For programs that know one address of each member, whoever dials it. Absent where `peer` gives all nodes the same
-   * one anyway.
+   * An address and a proxy for programs that keep a single address per member. Absent if `peer` already returns the
+   * same address on every node.
    */
   readonly alias?: Alias;
   /**
-   * Where all nodes, itself included, reach this node's named peer port: for systems that announce one address to
-   * everybody. Link faults act on that way like on `peer`'s. Absent: `peer` gives every node the same address anyway;
-   * see `announcedBy`.
+   * Returns the address at which all nodes, including this one, reach its named peer port. Link faults apply to it.
+   * Absent if `peer` already returns the same address on every node; `announcedBy` handles both cases.
    */
   announced?(port: string): Endpoint;
   /**
-   * The address that the node's program should dial from where it can choose: a local cluster knows by it at once who
-   * dials what is announced. Absent: that does not matter.
+   * The source address that the program should use for outgoing connections, if it can choose. It lets a local cluster
+   * see immediately which node is connecting to an announced address. Absent if any address will do.
    */
   readonly source?: string | undefined;
   /**
-   * The command line, as far as its arguments, that runs one of faultline's own compiled programs on the node. `file`
-   * is its URL on the controller.
+   * Returns the command, without arguments, that runs one of faultline's own compiled programs on the node. `file` is
+   * the program's URL on the controller.
    */
   javascript(file: URL): readonly [string, ...string[]];
+  /**
+   * Runs a command on the node and returns its exit code, standard output and standard error. A nonzero exit code does
+   * not throw. `input` is written to standard input. `timeoutMs` defaults to 30 seconds.
+   */
   exec(
     argv: readonly [string, ...string[]],
     options?: { readonly timeoutMs?: number; readonly input?: string },
   ): Promise<ExecResult>;
-  /** Copies a file or folder of the controller to `remotePath`, the full path of the copy below `dataDir`. */
+  /** Copies a file or folder from the controller to the node. `remotePath` is the copy's full path inside `dataDir`. */
   upload(localPath: string, remotePath: string): Promise<void>;
+  /** Copies `remotePath` on the node to `localPath` on the controller. */
   download(remotePath: string, localPath: string): Promise<void>;
   /**
-   * Starts the program and returns when the process exists (readiness is the system's business). Throws FaultlineError
+   * Starts the program and resolves once its process exists, without waiting for it to be ready. Throws FaultlineError
    * if it cannot be started.
    */
   start(spec: ProgramSpec): Promise<void>;
   /**
-   * Starts the program of the last `start` again. Does nothing if it runs. With `mayEnd` the program may refuse its
-   * data and end by itself: that is no unexpected exit. Throws FaultlineError if it was never started or cannot be.
+   * Starts the most recently started program again, unless it is running. With `mayEnd`, the program may reject its
+   * data and exit without that counting as a crash. Throws FaultlineError if it was never started or fails to start.
    */
   restart(options?: { readonly mayEnd?: boolean }): Promise<void>;
   /**
-   * Signals all of the program's processes, SIGTERM only its process group. SIGKILL and SIGTERM return when all of it
-   * is gone (SIGTERM also wakes a paused program, and turns into SIGKILL after a few seconds); SIGSTOP and SIGCONT when
-   * the state has changed. Does nothing on a stopped program. Throws FaultlineError `signal-failed` if the operating
-   * system does not do it in time.
+   * Sends a signal to all of the program's processes; SIGTERM goes only to its process group. SIGKILL and SIGTERM
+   * resolve once every process has exited, SIGSTOP and SIGCONT once the state has changed. SIGTERM also resumes a
+   * paused program, and is followed by SIGKILL after a few seconds. Does nothing if the program is stopped. Throws
+   * FaultlineError `signal-failed` if the signal does not take effect in time.
    */
   signal(signal: NodeSignal): Promise<void>;
+  /** Returns whether the program is `running`, `paused` or `stopped`. */
   state(): Promise<ProgramState>;
   /**
-   * Whether an end of the running program by itself is nothing unexpected, from now on: a fault is in force that it may
-   * rightly give in to. Its next life is judged anew.
+   * Sets whether the running program may exit without that counting as a crash. Use it during a fault to which exiting
+   * is a valid response. The setting is reset when the program restarts.
    */
   expectEnd(expected: boolean): void;
   /** Empties the data folder. The program must be stopped. */
   wipe(): Promise<void>;
-  /** How the last life of the program ended, or undefined while it runs or before its first start. */
+  /** Returns how the program last exited, or undefined if it is running or was never started. */
   lastEnd(): Promise<ProgramEnd | undefined>;
-  /** The data folder from outside the program. */
+  /** Access to the node's data folder from outside the program. */
   readonly disk: Disk;
   /**
-   * Sets the wall clock that the program sees, at once and without its knowledge; the monotonic clock goes on. Holds
-   * over restarts until it is set again. Needs the capability `clock`. Throws FaultlineError `no-clock` without it.
+   * Immediately sets the program's wall clock, without notifying the program or affecting its monotonic clock. The
+   * setting survives restarts. Requires the `clock` capability, and throws FaultlineError `no-clock` without it.
    */
   setClock(setting: ClockSetting): Promise<void>;
   /**
-   * What the running program is told that the time is (milliseconds since 1970), read from outside. Undefined, or
-   * absent: a command on the node is told the same (`date`), or nothing runs. Throws if it cannot be read.
+   * Reads the running program's wall clock from outside, in milliseconds since 1970. Absent, or returns undefined, if
+   * `date` on the node shows the same time or no program is running. Throws if the clock cannot be read.
    */
   programWallMs?(): Promise<number | undefined>;
   /**
-   * Lets the program run out of memory, and returns when the kernel has killed it; its limit is the old one again then.
-   * Needs the capability `out-of-memory`. Throws FaultlineError `still-alive` if it does not happen before the signal.
+   * Makes the program run out of memory, waits for the kernel to kill it, and restores the memory limit. Requires the
+   * `out-of-memory` capability. Throws FaultlineError `still-alive` if the signal aborts first.
    */
   exhaustMemory(signal: AbortSignal): Promise<void>;
 }
 
 /**
- * The one address at which all nodes reach a node's named peer port, whatever the cluster: what a system announces that
- * tells everybody the same. Throws FaultlineError `no-such-way` where there is none.
+ * Returns the address at which all nodes reach the named peer port of `node`, on any cluster. Use it for systems that
+ * advertise one address to all members. Throws FaultlineError `no-such-way` if there is no such address.
  */
 export function announcedBy(node: Node, port: string, nodes: readonly Node[]): Endpoint {
   return node.announced?.(port) ?? (nodes.find((other) => other !== node) ?? node).peer(node.name, port);
 }
 
-/** How a program ended. */
+/** How a program exited. */
 export interface ProgramEnd {
-  /** Exit code, or null if a signal ended it. */
+  /** The exit code, or null if a signal killed the program. */
   readonly code: number | null;
   readonly signal: string | null;
-  /** The last lines that it logged since its start. */
+  /** The last lines that this incarnation logged. */
   readonly tail: string;
 }
 
 /**
- * What a node's wall clock is set to: true time plus an offset (milliseconds; negative: it is slow), or a rate (seconds
- * that it shows for every true second) at which it goes on from what it shows now, and which a program that starts
- * meanwhile finds.
+ * A setting for a node's wall clock. `offsetMs` is added to the true time, so a negative offset puts the clock behind.
+ * `rate` is how many seconds the clock advances per true second, starting from its current reading; it also applies to
+ * a program that starts later.
  */
 export type ClockSetting = { readonly offsetMs: number } | { readonly rate: number };
 
-/** The provisioned nodes. Disposal removes everything that was made for them, idempotently. */
+/** The nodes of a run. Disposing of the cluster removes everything that was created for them, and is idempotent. */
 export interface Cluster extends AsyncDisposable {
+  /** The name of the provider, as given to `--cluster`. */
   readonly provider: string;
+  /** All nodes, in order, whether or not their programs are running. */
   readonly nodes: readonly Node[];
+  /** Injects, heals and measures faults on the links between the nodes. */
   readonly net: Net;
+  /** Returns whether the cluster has a capability, such as `kill` or `link-loss`. */
   supports(capability: Capability): boolean;
   /**
-   * Aborted, with what happened, when the cluster itself has lost something without which the run proves nothing: the
-   * run ends then. Absent: it does not notice.
+   * Aborts, with the cause, if the cluster itself breaks so that the run can no longer prove anything. This ends the
+   * run. Absent if the cluster cannot detect such failures.
    */
   readonly lost?: AbortSignal;
-  /** Ends of programs that no `signal` of ours caused, in order. */
+  /** Returns the crashes so far, in order. Exits caused by `Node.signal` are not included. */
   unexpectedExits(): readonly UnexpectedExit[];
   /**
-   * Looks for connections that go round the links, and gives all that were ever seen. Absent: there can be none, or
-   * nothing shows them.
+   * Looks for connections that bypass the links, and returns all that were found so far. Absent if such connections are
+   * impossible or cannot be detected.
    */
   detours?(): Promise<readonly Detour[]>;
   /**
-   * Takes the power from a node: its program is killed, and what it had not made durable is gone. Says in words what
-   * that was. Absent: `System.powerLoss` does what it can.
+   * Cuts a node's power, which kills its program and discards unsynced data. Returns a description of the lost data. If
+   * absent, `System.powerLoss` is used instead.
    */
   powerCut?(node: Node): Promise<string>;
   /**
-   * In a simulation: waits for a moment that may matter, when a message of a certain sort is sent or arrives, or a node
-   * does something to its disk; which, and how soon after it, is drawn. Undefined: none came in `patienceMs`, nor
-   * before the signal. Absent: nobody can tell.
+   * Simulation only. Waits until a message is sent or received, or a node changes its disk. The type of event and the
+   * delay after it are random. Returns undefined if none occurs within `patienceMs` or before the signal aborts.
    */
   moment?(request: WantedMoment, signal: AbortSignal): Promise<Moment | undefined>;
-  /** In place of real connections: how clients reach the programs of a simulation. */
+  /** Simulation only. Delivers a client's request to a simulated program, in place of a real connection. */
   exchange?(request: ExchangeRequest): Promise<Exchange>;
 }
 
-/** What moment is waited for, and for how long. */
+/** Which event `Cluster.moment` waits for, and for how long. */
 export interface WantedMoment {
   readonly random: Random;
   readonly patienceMs: number;
-  /** How often it is one on a disk, 0 to 1. */
+  /** The probability of waiting for a disk event, from 0 to 1. */
   readonly onDisk: number;
 }
 
 /**
- * When something was done: this long after a message of this sort, between these nodes; or after a node had begun a
- * write, or had changed a name on its disk (it is both `from` and `to` then).
+ * A point in time, `laterMs` after an event. The event is either a message between two nodes, or the start of a write
+ * or a change of a file name on one node, which is then both `from` and `to`.
  */
 export interface Moment {
   readonly sort: string;
@@ -235,100 +237,96 @@ export interface Moment {
   readonly laterMs: number;
 }
 
-/** A request of a client to a program of a simulation. It never rejects. */
+/** A client's request to a simulated program. The exchange never rejects. */
 export interface ExchangeRequest {
-  /** Who asks, for diagrams. */
+  /** The sender's name, for diagrams. */
   readonly from?: string;
   readonly endpoint: Endpoint;
   readonly method: 'GET' | 'POST';
   readonly path: string;
-  /** JSON. */
+  /** JSON data. */
   readonly body: unknown;
   readonly timeoutMs: number;
   readonly signal?: AbortSignal;
 }
 
-/** Machines that are there already, and how they are reached. */
+/** Existing machines and how to reach them. */
 export interface HostAccess {
-  /** `user@host:port` each, all but the host may be left out; in the order of the nodes. */
+  /** One `user@host:port` per node, in node order. The user and port are optional. */
   readonly hosts: readonly string[];
-  /** Path of a private key. Absent: the keys that ssh would try. */
+  /** The path of a private key. Defaults to the keys that ssh would try. */
   readonly key?: string;
-  /** The host through which the others are reached, written like them. */
+  /** A jump host, in the same format as `hosts`. */
   readonly jump?: string;
-  /** Path of a known_hosts file. Absent: those that ssh reads. */
+  /** The path of a known_hosts file. Defaults to the files that ssh reads. */
   readonly knownHosts?: string;
 }
 
-/** What a provider needs to know to make nodes. */
+/** The information that a provider needs to create nodes. */
 export interface ProvisionRequest {
-  /** The run's id: every process, file and rule made carries it. */
+  /** The run's ID. Every process, file and rule that the provider creates is labeled with it. */
   readonly runId: string;
   readonly nodeCount: number;
-  /**
-   * Names of the ports a node of the system listens on, e.g. `client`, `peer`. `peer`-to-peer ways are made for each.
-   */
+  /** The names of the ports that each node listens on, such as `client` and `peer`. */
   readonly ports: readonly string[];
-  /** Which of these ports nodes use among themselves (their links get faults). */
+  /** The ports that nodes use to talk to each other. Link faults apply to these. */
   readonly peerPorts: readonly string[];
-  /** The run's own folder (in results/); node data and logs lie below `nodes/<name>/`. */
+  /** The run's results folder. Node data and logs go in `nodes/<name>/`. */
   readonly runDir: string;
-  /** Fixed first port, or undefined for free ones. */
+  /** The first port number to use. By default, free ports are chosen. */
   readonly basePort?: number;
   /** The run's clock. */
   readonly clock: Clock;
-  /** A stream of the run's randomness for the cluster's own draws (jitter). */
+  /** A seeded random stream for the cluster's own use, such as jitter. */
   readonly random: Random;
   /** See System.image. */
   readonly image?: string;
-  /** For a provider with `hosts`. */
+  /** The machines to use, if the provider sets `hosts`. */
   readonly access?: HostAccess;
   /** See System.packages. */
   readonly packages?: readonly string[];
-  /** What the plan's nemeses will use: a cluster prepares for these and for no more. */
+  /** The capabilities that the run's nemeses will use. The cluster prepares only these. */
   readonly needs: readonly Capability[];
-  /** A line for the run's own log: an image that is built, a node that died. */
+  /** Writes a line to the run's log, for example when an image is built or a node crashes. */
   readonly log: (message: string) => void;
   readonly signal: AbortSignal;
-  /** For a provider whose time is virtual: the programs, and the world they run in. */
+  /** The programs and their simulated environment, if the provider uses virtual time. */
   readonly simulation?: SimulationRequest;
 }
 
-/** What a simulated cluster is made of. */
+/** The inputs of a simulated cluster. */
 export interface SimulationRequest {
   readonly programs: Simulation;
-  /** By how much the system lets the rates of clocks be wrong. */
+  /** The clock rate error that the system tolerates. */
   readonly clockErrorRate: number;
-  /** What the world is like, as the plan has it. */
+  /** The settings of the simulated world, from the plan. */
   readonly setting: unknown;
-  /** Told what happens inside; left out: that is not wanted, and costs nothing. */
+  /** Receives the simulation's internal events. If omitted, tracing costs nothing. */
   readonly trace?: (event: TraceEvent) => void;
-  /** Gets what the programs log. */
+  /** Receives the programs' log output. */
   readonly log?: (node: string, text: string) => void;
 }
 
-/** Of a provider whose nodes live in virtual time. */
+/** The additional methods of a provider that uses virtual time. */
 export interface VirtualWorld {
-  /** A clock at 0, for one run. */
+  /** Creates the clock for one run, starting at 0. */
   clock(): Clock;
-  /** The shape of what the plan says of the world. */
+  /** The schema of the world's settings in the plan. */
   readonly setting: z.ZodType;
-  /** A world from a seed, as data for the plan; one that shows more of a matter, if the run is about one. */
+  /** Draws random settings for the plan. If the run has a theme (`matter`), they favor it. */
   draw(random: Random, matter?: RunMatter): unknown;
-  /** The same world with other fates of its messages. */
+  /** Returns the same world with a new seed for deciding what happens to each message. */
   reseed(setting: unknown, random: Random): unknown;
-  /**
-   * The links between so many nodes on which messages fare as this world has it; and the same world with trouble on
-   * these, or in this time (milliseconds), alone.
-   */
+  /** Lists the links on which this world disturbs messages, for a cluster of the given size. */
   troubledLinks(setting: unknown, nodes: number): readonly string[];
+  /** Returns the same world with disturbances limited to the given links or time interval. */
   confine(
     setting: unknown,
     to: { readonly links?: readonly string[]; readonly timeMs?: readonly [number, number] },
   ): unknown;
   /**
-   * Worlds with less trouble than this one: those that are quiet altogether, the quietest first; and steps that each
-   * take one trouble away.
+   * Returns calmer variants of a world. `whole` lists worlds that are calm throughout, calmest first. Each function in
+   * `single` removes one kind of disturbance.
    */
   calmer(setting: unknown): {
     readonly whole: readonly unknown[];
@@ -339,16 +337,16 @@ export interface VirtualWorld {
 export interface ClusterProvider {
   readonly name: string;
   readonly description: string;
-  /** Its nodes run images. */
+  /** Set if the nodes run container images. */
   readonly containers?: true;
-  /** Its nodes are hosts that the user names. */
+  /** Set if the nodes are hosts that the user names. */
   readonly hosts?: true;
-  /** Its time is virtual, and a seed decides everything: such a run can be repeated to the byte. */
+  /** Set if time is virtual and the seed decides everything, so that a run can be repeated byte for byte. */
   readonly virtual?: VirtualWorld;
   /**
-   * What could be done here, asked of the machine now: `faultline doctor`'s table, and what refuses a fault before the
-   * run. With `prepare`, what is missing and can be made (an image, with the `packages` of a system) is made, and its
-   * progress told line by line. Throws FaultlineError if there is nothing to ask, or nothing to run on.
+   * Checks what the host supports right now. `faultline doctor` prints the report, and a run uses it to refuse
+   * unsupported faults before it starts. With `prepare`, also builds what is missing (such as an image with the
+   * system's `packages`) and reports progress line by line. Throws FaultlineError if there is no usable host.
    */
   examine(options: {
     readonly nodeCount: number;
@@ -358,10 +356,7 @@ export interface ClusterProvider {
     readonly signal: AbortSignal;
   }): Promise<HostReport>;
   provision(request: ProvisionRequest): Promise<Cluster>;
-  /**
-   * Finds and removes what runs whose controller is gone left behind; returns a line for each thing removed. Never
-   * touches a live run.
-   */
+  /** Removes what killed runs left behind, and returns a line for each item. Never touches a run in progress. */
   clean(options: CleanOptions): Promise<readonly string[]>;
   /** Lists what `clean` would remove. It must be quick: `test` and `doctor` call it too. */
   leftovers?(): Promise<readonly Leftover[]>;
@@ -376,17 +371,17 @@ export interface Leftover {
   readonly folder?: string | undefined;
 }
 
-/** What is to be removed of runs whose controller is gone. */
+/** Options for cleaning up after killed runs. */
 export interface CleanOptions {
-  /** Only says what would be removed. */
+  /** Report what would be removed without removing it. */
   readonly dryRun: boolean;
-  /** Only this run. */
+  /** Clean up only this run. */
   readonly runId?: string;
-  /** Where to look, for a provider with `hosts`: without it there is nothing to be found. */
+  /** The machines to search. A provider that sets `hosts` finds nothing without them. */
   readonly access?: HostAccess;
-  /** Also names the folder whose runs' resource lists are to be read, for what the machine itself does not show. */
+  /** A results folder. The resource lists of its runs reveal leftovers that cannot be found on the machine itself. */
   readonly resultsDir?: string;
-  /** Told, in a line each, what should be gone and could not be removed. */
+  /** Called with a line for each item that could not be removed. */
   readonly onFailure?: (line: string) => void;
   /** Called with the cause if the provider could not look. That fails `clean` only if `--cluster` names the cluster. */
   readonly onUnchecked?: (cause: string, remedy?: string) => void;

@@ -1,47 +1,47 @@
-/** A regular file below a node's data folder. */
+/** A regular file in a node's data folder. */
 export interface DiskFile {
-  /** Relative to the data folder, with slashes. */
+  /** The path relative to the data folder, with forward slashes. */
   readonly path: string;
   readonly bytes: number;
 }
 
 /**
- * A node's data folder seen from outside its program, whether that runs or not. Paths are relative to the data folder;
- * one that leaves it is refused (FaultlineError `bad-path`). What the file system refuses is a FaultlineError `disk`.
+ * Access to a node's data folder, whether or not its program is running. Paths are relative to that folder. Methods
+ * throw FaultlineError `bad-path` for a path outside it, and `disk` for a file system error.
  */
 export interface Disk {
-  /** All regular files, sorted by path. */
+  /** Lists all regular files, sorted by path. */
   list(): Promise<readonly DiskFile[]>;
   /**
-   * What a file holds from `at` on (its beginning), `length` bytes at most. Of a large one that may be far away, ask
-   * for no more than is needed.
+   * Reads at most `length` bytes from offset `at`, which defaults to 0. The file may be large and on a remote host, so
+   * read only what you need.
    */
   read(path: string, at?: number, length?: number): Promise<Buffer>;
-  /** Overwrites bytes in place from `at` on; beyond the end the file grows. The file must exist. */
+  /** Overwrites bytes at offset `at`, extending the file if necessary. The file must exist. */
   patch(path: string, at: number, bytes: Buffer): Promise<void>;
   truncate(path: string, length: number): Promise<void>;
   /** Moves a file or folder. */
   rename(from: string, to: string): Promise<void>;
   /**
-   * Makes `to` (a folder) hold copies of what the folder `from` holds, and nothing else but what `keep` names (entries
-   * of `to`). `.` is the data folder.
+   * Replaces the contents of folder `to` with a copy of the contents of `from`, except for the entries of `to` listed
+   * in `keep`. Use `.` for the data folder.
    */
   replace(from: string, to: string, keep: readonly string[]): Promise<void>;
-  /** Leaves no free space. Needs the capability `full-disk`. */
+  /** Uses up all free space. Requires the `full-disk` capability. */
   fill(): Promise<DiskFault>;
   /**
-   * Makes every fsync and fdatasync of the running program last `delayMs` longer; Infinity, in a simulation only: until
-   * the fault ends. Needs the capability `slow-disk`.
+   * Delays every fsync and fdatasync of the running program by `delayMs`. In a simulation, Infinity blocks them until
+   * the fault ends. Requires the `slow-disk` capability.
    */
   slow(delayMs: number): Promise<DiskFault>;
-  /** Makes every fsync and fdatasync of the running program fail with EIO. Needs the capability `slow-disk`. */
+  /** Makes every fsync and fdatasync of the running program fail with EIO. Requires the `slow-disk` capability. */
   failSync(): Promise<DiskFault>;
 }
 
-/** A fault of a disk that is in force. */
+/** An active disk fault. */
 export interface DiskFault {
-  /** By what means, for the history: `ballast file`, `strace`. */
+  /** The mechanism, such as `ballast file` or `strace`. It is recorded in the history. */
   readonly by: string;
-  /** Ends it, idempotently. Says whether it was seen to bite. */
+  /** Heals the fault and reports whether it took effect. Idempotent. */
   end(): Promise<{ readonly observed: boolean; readonly evidence: string }>;
 }

@@ -1,52 +1,51 @@
 /**
- * The files of a program, as it does its work on them: what a program that can also run in a simulation uses in place
- * of node:fs. Paths are absolute. Failures are thrown (or reject) as Node's are: errors with a `code` such as `ENOENT`,
- * `ENOSPC`, `EIO`.
+ * A replacement for node:fs in programs that also run in a simulation. Paths are absolute. As in Node, errors have a
+ * `code` such as `ENOENT`, `ENOSPC` or `EIO`.
  */
 export interface FileSystem {
   exists(path: string): boolean;
-  /** Names in a folder, sorted. */
+  /** Returns the sorted names in a folder. */
   list(folder: string): readonly string[];
-  /** Bytes in a file. */
+  /** Returns a file's size in bytes. */
   size(path: string): number;
   read(path: string): Buffer;
-  /** Makes a folder, and those above it. Does nothing if it is there. */
+  /** Creates a folder and its parents, unless it exists. */
   makeFolder(path: string): void;
   /**
-   * `a`: for appending, made if it is not there; `ax`: the same, but it must not be there; `r+`: for reading and
-   * writing in place; `w`: emptied or made.
+   * Opens a file. `a` appends, creating the file if necessary; `ax` does the same but fails if the file exists; `r+`
+   * reads and writes in place; `w` truncates or creates.
    */
   open(path: string, mode: 'a' | 'ax' | 'r+' | 'w'): OpenFile;
   rename(from: string, to: string): void;
-  /** The same, without holding up the program. */
+  /** The asynchronous form of `rename`. */
   renameLater(from: string, to: string): Promise<void>;
-  /** Removes a file. Does nothing if there is none. */
+  /** Removes a file if it exists. */
   remove(path: string): void;
   removeLater(path: string): Promise<void>;
-  /** Makes durable what has come to a folder and gone from it. */
+  /** Makes the creation and removal of a folder's entries durable. */
   syncFolder(path: string): void;
   syncFolderLater(path: string): Promise<void>;
 }
 
-/** An open file. Nothing that was written is durable before `sync` or `syncLater` is done. */
+/** An open file. Writes are not durable until `sync` or `syncLater` has completed. */
 export interface OpenFile {
-  /** Writes bytes, all of them: at an offset, or (left out, or opened for appending) at the end. */
+  /** Writes all bytes at offset `at`, or at the end if `at` is omitted or the file was opened for appending. */
   write(bytes: Buffer, at?: number): void;
   /**
-   * Writes the bytes of a buffer from an offset of it on, at the end of the file, without holding up the program.
-   * Resolves to how many were written: on a full disk it may be a part, and whoever waits for space goes on after that;
-   * rejects with `ENOSPC` if it is none. The file was opened with `a`, `ax` or `w`.
+   * Asynchronously appends `bytes`, starting at buffer offset `from`, and resolves to the number written. On a full
+   * disk the write may be partial, and the caller can continue from there later. Rejects with `ENOSPC` if nothing was
+   * written. The file must have been opened with `a`, `ax` or `w`.
    */
   writeLater(bytes: Buffer, from: number): Promise<number>;
   /**
-   * Writes bytes at the end of the file, all of them, and makes its content and its length durable, without holding up
-   * the program. Calls `done` once, later: without an error when all is durable; or with what went wrong, and how many
-   * of the bytes were written before: if that is all of them, it was the sync that failed. Opened as for `writeLater`.
+   * Asynchronously appends all bytes and makes the file's content and length durable, then calls `done` once. On
+   * failure, `done` receives the error and the number of bytes written; if all were written, it was the sync that
+   * failed. The file must have been opened as for `writeLater`.
    */
   appendDurably(bytes: Buffer, done: (error: Error | undefined, written: number) => void): void;
   truncate(length: number): void;
   sync(): void;
-  /** The content and its length (fdatasync). */
+  /** Asynchronously makes the content and length durable (fdatasync). */
   syncLater(): Promise<void>;
   close(): void;
 }

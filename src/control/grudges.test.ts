@@ -37,7 +37,7 @@ function heardSets(grudge: Grudge, nodes: readonly string[]): readonly string[] 
 }
 
 describe('sizes', () => {
-  it('a minority and a majority make the whole', () => {
+  it('a minority and a majority add up to all nodes', () => {
     fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 99 }),
@@ -63,7 +63,7 @@ describe('every shape', () => {
 });
 
 describe('complete grudges', () => {
-  it('let a component hear itself and nobody else', () => {
+  it('let a node hear only its own component', () => {
     fc.assert(
       fc.property(clusters, fc.array(fc.nat(), { minLength: 1, maxLength: 4 }), (nodes, cuts) => {
         const bounds = [...new Set([0, ...cuts.map((cut) => cut % nodes.length), nodes.length])].sort((a, b) => a - b);
@@ -93,7 +93,7 @@ describe('complete grudges', () => {
 });
 
 describe('bridge', () => {
-  it('joins two sides in one node that hears all', () => {
+  it('connects two sides through one node that hears both', () => {
     fc.assert(
       fc.property(clusters, (nodes) => {
         const grudge = bridge(nodes);
@@ -140,7 +140,7 @@ describe('one-way grudges', () => {
 });
 
 describe('majorities-ring', () => {
-  it('lets every node hear a majority, no two the same one, and be heard by whom it hears', () => {
+  it('gives every node a different majority, with symmetric links', () => {
     fc.assert(
       fc.property(clusters, (nodes) => {
         const grudge = majoritiesRing(nodes);
@@ -162,7 +162,7 @@ describe('majorities-ring', () => {
     );
   });
 
-  it('of five nodes: each hears its two neighbours', () => {
+  it('lets each of five nodes hear its two neighbors', () => {
     const nodes = ['a', 'b', 'c', 'd', 'e'];
     expect(grudgeRecord(majoritiesRing(nodes))).toEqual({
       a: ['c', 'd'],
@@ -173,7 +173,7 @@ describe('majorities-ring', () => {
     });
   });
 
-  it.each([1, 2])('of %d nodes cuts nothing', (n) => {
+  it.each([1, 2])('cuts nothing with %d nodes', (n) => {
     expect(grudgeRecord(majoritiesRing(['a', 'b'].slice(0, n)))).toEqual({});
   });
 });

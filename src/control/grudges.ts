@@ -1,9 +1,9 @@
 import type { LinkFault } from './links.js';
 
 /**
- * Shapes of partitions, as pure functions of a list of nodes. The order of the list decides who plays which part, so a
- * caller that wants chance shuffles the list, and one that aims at a node puts it first.
- * The shapes are Jepsen's (jepsen.nemesis: complete-grudge, bridge, majorities-ring), the one-way ones are ours.
+ * Partition shapes, as pure functions of a list of nodes. A node's position decides its role, so shuffle the list for a
+ * random partition, or put a node first to target it. The shapes come from Jepsen (jepsen.nemesis: complete-grudge,
+ * bridge, majorities-ring), except for the one-way shapes.
  */
 
 /** The smallest number of nodes that is more than half of `n`. */
@@ -16,7 +16,7 @@ export function minoritySize(n: number): number {
   return Math.max(0, n - majoritySize(n));
 }
 
-/** Nobody hears anybody of another component. Components are disjoint lists of nodes. */
+/** Cuts all links between different components, which are disjoint lists of nodes. */
 export function completeGrudge(components: readonly (readonly string[])[]): Grudge {
   return new Map(
     components.flatMap((component) =>
@@ -27,55 +27,55 @@ export function completeGrudge(components: readonly (readonly string[])[]): Grud
   );
 }
 
-/** The first node alone against all others. */
+/** Isolates the first node from all others. */
 export function isolateFirst(nodes: readonly string[]): Grudge {
   return completeGrudge([nodes.slice(0, 1), nodes.slice(1)]);
 }
 
-/** The first nodes, as many as a minority can be, against the majority of the others. */
+/** Separates the largest possible minority, taken from the start of the list, from the other nodes. */
 export function splitMinority(nodes: readonly string[]): Grudge {
   const size = minoritySize(nodes.length);
   return completeGrudge([nodes.slice(0, size), nodes.slice(size)]);
 }
 
-/** The first half against the second; of an odd number the second half is the larger. */
+/** Separates the first half from the second. With an odd number of nodes, the second half is larger. */
 export function halves(nodes: readonly string[]): Grudge {
   const middle = Math.floor(nodes.length / 2);
   return completeGrudge([nodes.slice(0, middle), nodes.slice(middle)]);
 }
 
-/** Two halves that only meet in one node: the first hears everybody and is heard by everybody. */
+/** Separates two halves, both of which stay connected to the first node. */
 export function bridge(nodes: readonly string[]): Grudge {
   return new Map([...halves(nodes.slice(1)), ...nodes.slice(0, 1).map((node) => [node, new Set<string>()] as const)]);
 }
 
-/** None of `deaf` hears any of `unheard`, which hear everybody. */
+/** Cuts the links from `unheard` to `deaf`, and leaves the opposite direction intact. */
 export function oneWay(deaf: readonly string[], unheard: readonly string[]): Grudge {
   return new Map(deaf.map((node) => [node, new Set(unheard.filter((other) => other !== node))]));
 }
 
-/** The first node hears nobody, and everybody hears it: it still beats hearts, and gets no answer. */
+/** Cuts all links to the first node. It still sends heartbeats, but receives no replies. */
 export function deafenFirst(nodes: readonly string[]): Grudge {
   return oneWay(nodes.slice(0, 1), nodes.slice(1));
 }
 
-/** Nobody hears the first node, and it hears everybody: it sees itself deposed and cannot object. */
+/** Cuts all links from the first node. It sees itself being deposed, but cannot object. */
 export function muteFirst(nodes: readonly string[]): Grudge {
   return oneWay(nodes.slice(1), nodes.slice(0, 1));
 }
 
 /**
- * Every node hears a majority, itself included, and no two hear the same one; who hears is heard. The nodes stand on a
- * ring and hear their nearest neighbours on both sides; if a majority leaves an odd number of peers, also the node
- * opposite. Everybody hears exactly a majority wherever such a graph exists: for n = 3, 7, 11 ... it does not (an odd
- * number of nodes of odd degree), and one node hears one peer more. Fewer than 3 nodes: nobody is cut off.
+ * Connects every node to a different majority that includes itself. Links are symmetric. The nodes form a ring and hear
+ * their nearest neighbors on both sides, plus the opposite node if they need an odd number of peers. Each node hears
+ * exactly a majority, except for n = 3, 7, 11 and so on: no graph has an odd number of nodes of odd degree, so one node
+ * gets an extra peer. With fewer than 3 nodes, nothing is cut.
  */
 export function majoritiesRing(nodes: readonly string[]): Grudge {
   const heard = ringNeighbours(nodes.length);
   return new Map(nodes.map((node, i) => [node, new Set(nodes.filter((_, j) => j !== i && heard[i]?.has(j) !== true))]));
 }
 
-/** By position on the ring: the positions that it hears, itself not included. */
+/** Returns, for each position on the ring, the other positions that it hears. */
 function ringNeighbours(n: number): readonly Set<number>[] {
   const heard = Array.from({ length: n }, () => new Set<number>());
   const connect = (i: number, j: number): void => {
@@ -100,17 +100,17 @@ export function hears(grudge: Grudge, nodes: readonly string[], node: string): r
   return nodes.filter((other) => other === node || grudge.get(node)?.has(other) !== true);
 }
 
-/** A grudge as plain data, for the history; who hears everybody is left out. */
+/** Converts a grudge to plain data for the history, omitting nodes that hear all others. */
 export function grudgeRecord(grudge: Grudge): Readonly<Record<string, readonly string[]>> {
   return Object.fromEntries(
     [...grudge].flatMap(([node, senders]) => (senders.size === 0 ? [] : [[node, [...senders].sort()]])),
   );
 }
 
-/** Who does not hear whom: receiver -> the senders whose messages it does not get. */
+/** A partition, as a map from each receiver to the senders whose messages it does not get. */
 export type Grudge = ReadonlyMap<string, ReadonlySet<string>>;
 
-/** The link faults that put a grudge into force. */
+/** Returns the link faults that implement a grudge. */
 export function grudgeFaults(grudge: Grudge, drop: 'stall' | 'reset'): readonly LinkFault[] {
   return [...grudge].flatMap(([to, senders]) => [...senders].map((from) => ({ from, to, drop })));
 }

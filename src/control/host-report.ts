@@ -1,23 +1,23 @@
 import type { Capability } from './capability.js';
 
-/** Whether a host can do something: by what means, or why not and what would help. */
+/** Whether a host supports a capability, with either the mechanism, or the reason it does not and a remedy. */
 export type Support =
   | { readonly ok: true; readonly by: string }
   | { readonly ok: false; readonly why: string; readonly remedy?: string };
 
-/** Something that a person wants to know of a host before a run. */
+/** A fact about a host that is worth knowing before a run. */
 export interface HostFact {
-  /** `engine`, `memory`, `node image` ... */
+  /** The subject, such as `engine`, `memory` or `node image`. */
   readonly what: string;
   readonly ok: boolean;
   readonly detail: string;
   readonly remedy?: string;
 }
 
-/** What a host that nodes would run on can do. */
+/** The result of examining the host on which nodes would run. */
 export interface HostReport {
   readonly provider: string;
   readonly facts: readonly HostFact[];
-  /** One entry for every capability that a cluster (not a system) has to give. */
+  /** One entry for each capability that comes from the cluster rather than the system. */
   readonly capabilities: ReadonlyMap<Capability, Support>;
 }

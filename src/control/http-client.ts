@@ -3,15 +3,15 @@ import { within } from '../time/within.js';
 import type { Cluster, Endpoint } from './cluster.js';
 import type { Exchange } from './machine.js';
 
-/** When an exchange is given up. */
+/** When to give up on an exchange. */
 export interface ExchangeLimit {
   readonly timeoutMs: number;
   readonly signal?: AbortSignal;
 }
 
-/** What talks HTTP with JSON bodies to nodes, one request at a time. */
+/** Sends HTTP requests with JSON bodies to nodes, one at a time. */
 export interface Exchanger extends Disposable {
-  /** Never rejects. The exchange ends at its limit. */
+  /** Sends a request and waits for the response until `limit` is reached. Never rejects. */
   exchange(
     method: 'GET' | 'POST',
     endpoint: Endpoint,
@@ -21,7 +21,7 @@ export interface Exchanger extends Disposable {
   ): Promise<Exchange>;
 }
 
-/** Real connections, or the simulation's. `from`: who asks, for diagrams. */
+/** Returns an exchanger for a real or simulated cluster. `from` names the sender in diagrams. */
 export function exchangerFor(cluster: Pick<Cluster, 'exchange'>, from?: string): Exchanger {
   const exchange = cluster.exchange?.bind(cluster);
   if (exchange === undefined) return new HttpClient();
@@ -59,8 +59,7 @@ export class HttpClient implements Exchanger {
         },
       );
       call.on('socket', (socket) => {
-        // A connection that was kept may have been closed by the server meanwhile: what is written to it may have
-        // arrived.
+        // The server may have closed a reused connection, but we must assume that anything written to it arrived.
         connected = !socket.connecting;
         if (socket.connecting)
           socket.once('connect', () => {

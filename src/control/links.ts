@@ -1,110 +1,108 @@
-/** The links between the nodes, as far as the controller can act on them. */
+/** Controls the links between the nodes. */
 export interface Net {
   /**
-   * Replaces all faults that `owner` has in force, on all links as one. Faults of several owners add up: a link is cut
-   * if anyone cuts it, delays are summed. Says by what means; that stands in the history.
+   * Replaces all active faults of `owner`, on all links at once, and returns the mechanism used. Faults of different
+   * owners combine: a link is cut if any owner cuts it, and delays add up.
    */
   apply(owner: string, faults: readonly LinkFault[]): Promise<AppliedFaults>;
   /** Removes all faults of `owner`. */
   clear(owner: string): Promise<void>;
   /** Removes the faults of all owners. Idempotent. */
   heal(): Promise<void>;
-  /** Counters of every directed link since the start; what verifies that a fault bit and that it was healed. */
+  /** Returns the counters of every directed link. They show whether a fault took effect and was healed. */
   stats(): Promise<readonly LinkStats[]>;
   /**
-   * Sends messages of our own along directed links (all if left out) under the faults in force, and says what became of
+   * Sends probe messages over the given links (all by default) under the active faults, and reports what happened to
    * them. Takes less than a second.
    */
   probe(links?: readonly LinkName[]): Promise<readonly LinkProbe[]>;
-  /** Whether any fault is in force on any link. */
+  /** Returns whether any link has an active fault. */
   faulty(): boolean;
 }
 
-/** A directed link by its ends. */
+/** Identifies a directed link. */
 export interface LinkName {
   readonly from: string;
   readonly to: string;
 }
 
-/** A fault on the directed link `from` -> `to`: what happens to bytes that `from` sends to `to`. */
+/** A fault that affects the bytes that `from` sends to `to`. */
 export interface LinkFault {
   readonly from: string;
   readonly to: string;
   /**
-   * `stall`: bytes wait (as with lost packets that TCP sends again); `reset`: connections that `from` dialled break and
-   * new ones are refused, while on those that `to` dialled the bytes of this direction wait: the other direction stays
-   * as whole as TCP allows.
+   * How the link is cut. `stall` holds bytes back, as when TCP retransmits lost packets. `reset` breaks connections
+   * that `from` opened and refuses new ones. On connections that `to` opened it only stalls this direction, so the
+   * other direction stays as intact as TCP allows.
    */
   readonly drop?: 'stall' | 'reset';
-  /** Added to every chunk, milliseconds. */
+  /** The delay added to every chunk, in milliseconds. */
   readonly delayMs?: number;
-  /** Uniform in [0, jitterMs], added to delayMs; order within a connection is kept. */
+  /** An extra delay, uniform in [0, jitterMs]. Order within a connection is preserved. */
   readonly jitterMs?: number;
   readonly bytesPerSecond?: number;
-  /** The part of the packets that is lost, 0 to 1. Faults add up as independent chances. */
+  /** The fraction of packets that are lost, from 0 to 1. Several faults combine as independent probabilities. */
   readonly lossRate?: number;
-  /** The part of the packets that arrives twice, 0 to 1. */
+  /** The fraction of packets that arrive twice, from 0 to 1. */
   readonly duplicateRate?: number;
-  /** The part of the packets that is overtaken by later ones, 0 to 1. */
+  /** The fraction of packets that are overtaken by later ones, from 0 to 1. */
   readonly reorderRate?: number;
 }
 
-/** How faults were put into force. */
+/** How and when link faults were injected. */
 export interface AppliedFaults {
-  /** The means, for the history: `relay`, `nftables`, `nftables + nfqueue`, `netem` ... */
+  /** The mechanism, such as `relay`, `nftables`, `nftables + nfqueue` or `netem`. It is recorded in the history. */
   readonly by: string;
-  /** The links changed within this interval: nanoseconds of the run's clock. */
+  /** The interval in which the links changed, in nanoseconds on the run's clock. */
   readonly interval: readonly [number, number];
 }
 
-/** What became of messages of our own on a directed link. */
+/** The result of probing a directed link. */
 export interface LinkProbe extends LinkName {
   readonly sent: number;
-  /** Different ones that arrived. */
+  /** The number of distinct probes that arrived. */
   readonly received: number;
-  /** Arrived once more. */
+  /** The number of extra copies that arrived. */
   readonly duplicates: number;
-  /** Arrived after one that was sent later. */
+  /** The number of probes that were overtaken by a later one. */
   readonly reordered: number;
-  /** Milliseconds on the way of those that arrived; null if none did. */
+  /** The mean transit time in milliseconds, or null if no probe arrived. */
   readonly meanMs: number | null;
   readonly maxMs: number | null;
 }
 
-/** A connection between the programs of two nodes that goes round the links, where no fault reaches it. */
+/** A connection between two nodes that bypasses the links, so that no fault affects it. */
 export interface Detour extends LinkName {
-  /** Where `from` has dialled: `127.0.0.1:7001`. */
+  /** The address that `from` connected to, such as `127.0.0.1:7001`. */
   readonly address: string;
-  /** What the adapter has to do so that the connection goes over the links, in words. */
+  /** Advice on changing the adapter so that the connection uses the links. */
   readonly remedy: string;
 }
 
-/** A detour in a sentence, without its end. */
+/** Describes a detour in one sentence, without a final period. */
 export function detourWords({ from, to, address }: Pick<Detour, 'from' | 'to' | 'address'>): string {
-  return `${from} is connected to ${to} at ${address}, past the links, where no fault on them reaches`;
+  return `${from} is connected to ${to} at ${address}, which bypasses the links and their faults`;
 }
 
 /**
- * Counters of a directed link since the start of the run. A chunk is what a cluster sees at a time: a packet, or what a
- * socket read gave.
+ * The counters of a directed link since the run began. A chunk is a packet or one socket read, depending on the
+ * cluster.
  */
 export interface LinkStats {
   readonly from: string;
   readonly to: string;
-  /** Whether anyone cuts the link now. */
+  /** Whether the link is currently cut. */
   readonly cut: boolean;
   readonly deliveredBytes: number;
   readonly deliveredChunks: number;
-  /**
-   * Bytes that at this moment wait because of a cut: seen by us and not passed on. 0 where senders keep what is lost.
-   */
+  /** The bytes currently held back by a cut. Always 0 on clusters where the sender buffers lost data. */
   readonly heldBytes: number;
-  /** Chunks that had to wait because of a cut, ever. */
+  /** The number of chunks that a cut held back. */
   readonly stalledChunks: number;
-  /** Connections broken or refused because of a cut, ever. */
+  /** The number of connections that a cut broke or refused. */
   readonly resets: number;
-  /** Chunks delayed by a slow link, ever. */
+  /** The number of chunks that a slow link delayed. */
   readonly delayedChunks: number;
-  /** Chunks lost, duplicated or made late on purpose (loss, duplication, reordering), ever. */
+  /** The number of chunks that were deliberately lost, duplicated or reordered. */
   readonly disturbedChunks: number;
 }

@@ -2,50 +2,50 @@ import type { Random } from '../random/random.js';
 import type { FileSystem } from './file-system.js';
 
 /**
- * What a program has in a simulation in place of an operating system. All that it does it does through this, and so
- * nothing happens to it but what the simulation decides. When its life ends, by itself or by a kill, nothing of it is
- * called any more.
+ * The operating system of a simulated program. The program does everything through this interface, so the simulation
+ * controls all that happens to it. None of its callbacks run after it exits or is killed.
  */
 export interface Machine {
-  /** Name of the node. */
+  /** The node's name. */
   readonly node: string;
   readonly files: FileSystem;
-  /** The node's clocks, milliseconds. The first never goes back, and runs at a rate of its own. */
+  /** The node's monotonic clock, in milliseconds. It never goes back, and runs at its own rate. */
   monotonicMs(): number;
+  /** The node's wall clock, in milliseconds. */
   wallMs(): number;
-  /** Calls back once, after so long by the node's clock. Gives what cancels it. */
+  /** Calls `run` once, after `ms` on the node's clock. Returns a function that cancels the timer. */
   after(ms: number, run: () => void): () => void;
-  /** Calls back again and again. Gives what ends it. */
+  /** Calls `run` repeatedly. Returns a function that cancels the timer. */
   every(ms: number, run: () => void): () => void;
-  /** Calls back when what has arrived by now has been dealt with: the end of a turn of the event loop. */
+  /** Calls `run` at the end of this turn of the event loop, after all input so far has been handled. */
   soon(run: () => void): void;
   /**
-   * Says that promises of the program may go on that nothing outside of it has resolved; those of `files` go on by
-   * themselves. See Simulation.stirs.
+   * Notifies the simulation that the program has resolved some of its own promises. Promises from `files` do not need
+   * this. See Simulation.stirs.
    */
   stir(): void;
-  /** A whole number below `bound`; other ones in every life. */
+  /** Returns a random integer below `bound`. Each incarnation gets a different sequence. */
   random(bound: number): number;
-  /** A line, or several, for the node's log. */
+  /** Writes one or more lines to the node's log. */
   write(text: string): void;
-  /** Tells what part the program plays now: `leader`, `follower` ... For diagrams. */
+  /** Reports the program's current role, such as `leader` or `follower`, for diagrams. */
   role(name: string): void;
   /** Ends the program. */
   exit(code: number): void;
-  /** Calls back when the program is asked to end (SIGTERM); one that does not listen is ended. */
+  /** Sets the SIGTERM handler. Without one, SIGTERM ends the program. */
   onTerminate(run: () => void): void;
   /**
-   * Sends a message to another node's program: it arrives, late, twice or never. It is handed over as it is: nobody may
-   * change it any more.
+   * Sends a message to another node. It may be delayed, duplicated or lost. The message is not copied, so neither side
+   * may modify it afterward.
    */
   send(to: string, message: unknown): void;
-  /** Who gets the messages of others. */
+  /** Sets the handler for messages from other nodes. */
   receive(run: (from: string, message: unknown) => void): void;
-  /** Who gets the requests of clients, each to be answered once. */
+  /** Sets the handler for client requests, which must answer each request once. */
   serve(run: (request: SimulatedRequest, answer: (answer: SimulatedAnswer) => void) => void): void;
 }
 
-/** A request as of HTTP with JSON. */
+/** The simulated form of an HTTP request with a JSON body. */
 export interface SimulatedRequest {
   readonly method: 'GET' | 'POST';
   readonly path: string;
@@ -57,15 +57,15 @@ export interface SimulatedAnswer {
   readonly body: unknown;
 }
 
-/** What came of a request to a node, real or simulated. */
+/** The result of a request to a real or simulated node. */
 export type Exchange =
   | { readonly kind: 'answer'; readonly status: number; readonly body: unknown }
-  /** Nothing reached the server: no connection was made. */
+  /** No connection was made, so nothing reached the server. */
   | { readonly kind: 'not-sent'; readonly message: string }
-  /** The request may have been carried out. */
+  /** The request may have been executed. */
   | { readonly kind: 'lost'; readonly code: 'timeout' | 'connection-lost' | 'bad-answer'; readonly message: string };
 
-/** What a message says, for a diagram: see TracedMessage. */
+/** Describes a message for a diagram. See TracedMessage. */
 export interface MessageWords {
   readonly sort: string;
   readonly detail?: string;
@@ -73,44 +73,42 @@ export interface MessageWords {
 }
 
 /**
- * What a run may be about: leaders that change (whoever leads is to be missed soon, and replaced at once), what is on
- * disks, what goes by clocks (leases), who belongs to the cluster, or proposers that duel: several at a time want the
- * same thing and get in each other's way. Of a run about duels nobody asks that anything goes on.
+ * The themes that a simulated run can focus on:
+ * - `leaders`: leader changes, where a lost leader is detected quickly and replaced at once
+ * - `disks`: stored data
+ * - `time`: logic that depends on clocks, such as leases
+ * - `members`: membership changes
+ * - `duels`: competing proposers that obstruct each other; these runs are not required to make progress
  */
 export const RUN_MATTERS = ['leaders', 'disks', 'time', 'members', 'duels'] as const;
 export type RunMatter = (typeof RUN_MATTERS)[number];
 
-/** How a system runs in a simulation: its programs, written against a Machine. */
+/** Runs a system in a simulation. Its programs must be written against Machine. */
 export interface Simulation {
   /**
-   * Runs the program that a node would run from this compiled file. Gives its exit code if it has come to its end at
-   * once, undefined if it goes on; what it throws is a defect. `file` is the URL that the system gave to
-   * Node.javascript.
+   * Runs the program in `file`, the URL that the system passed to Node.javascript. Returns the exit code if the program
+   * exits immediately, or undefined if it keeps running. An exception counts as a defect.
    */
   run(file: string, argv: readonly string[], machine: Machine): number | undefined;
-  /**
-   * By how much the rate of a node's clock may be wrong with these options (as `System.options` has parsed them): 0.01
-   * is a hundredth.
-   */
+  /** Returns the clock rate error that the system tolerates with these parsed options. 0.01 means 1%. */
   clockErrorRate(options: unknown): number;
   /**
-   * Options of the system to try, from a seed: those that change how it works, within what it stands for; those that
-   * show more of a matter, if the run is about one.
+   * Draws random system options that vary its behavior within the range it supports. If the run has a theme (`matter`),
+   * they favor it.
    */
   draw?(
     random: Random,
     run: { readonly nodes: number; readonly matter?: RunMatter },
   ): Readonly<Record<string, unknown>>;
-  /** What runs of it may be about; anything, if left out. */
+  /** The themes that the system supports. Defaults to all. */
   readonly matters?: readonly RunMatter[];
   /**
-   * Whether the programs call `Machine.stir` whenever promises of theirs may go on, which spares the simulation to
-   * look. Left out: they may whenever anything happens to the program. Where a call is missing they go on a little
-   * late.
+   * Set if the programs call `Machine.stir` whenever they resolve their own promises. Otherwise the simulation has to
+   * check after every event. A missing call only delays the continuation slightly.
    */
   readonly stirs?: boolean;
-  /** What a message between nodes says. */
+  /** Describes a message between nodes. */
   describe(message: unknown): MessageWords;
-  /** The `sort` of it alone. */
+  /** Returns only the `sort` that `describe` would return. */
   sortOf(message: unknown): string;
 }

@@ -3,81 +3,84 @@ import type { TraitsByNemesis } from '../history/harm.js';
 import type { History } from '../history/history.js';
 import type { SequentialModel } from './model.js';
 
-/** Something that should not be, as data: for the console, the report, a ticket. */
+/** A checker's finding, as data for the console, a report or a ticket. */
 export interface Anomaly {
-  /** Kebab-case and stable: `stale-read`, `lost-append`, `duplicate`, `stuck` ... */
+  /** A stable kebab-case identifier, such as `stale-read`, `lost-append`, `duplicate` or `stuck`. */
   readonly kind: string;
-  /** In plain words, operations by index, e.g. "read 7 (#123, process 3) after ...". */
+  /** A plain explanation that refers to operations by index, such as "read 7 (#123, process 3) after ...". */
   readonly message: string;
   /**
    * The finding in one sentence of at most 120 characters, without event and process numbers: "n4 returned null for
    * k1, although 22 had been written." It can become the headline of the verdict. Default: the start of `message`.
    */
   readonly brief?: string;
-  /** Indices of the events to look at (invocations and completions), in order. */
+  /** The indices of the relevant invocations and completions, in order. */
   readonly ops: readonly number[];
   readonly key?: Key;
 }
 
 export interface CheckResult {
   readonly valid: Verdict;
-  /** One line. */
+  /** A one-line summary. */
   readonly summary: string;
   readonly anomalies: readonly Anomaly[];
-  /** Anything more, for results.json. */
+  /** Additional data for results.json. */
   readonly details?: Readonly<Record<string, unknown>>;
 }
 
-/** What a checker may know besides the history: what the plan says, and its limits. */
+/** The facts from the plan and the resource limits that a checker receives along with the history. */
 export interface CheckContext {
-  /** State of a key that was never written. */
+  /** The state of a key that was never written. */
   readonly initial?: unknown;
   readonly timeLimitMs: number;
   readonly memoryLimitBytes: number;
-  /** Names of the nodes; empty for a bare history. */
+  /** The names of the nodes. Empty for a history without a plan. */
   readonly nodes: readonly string[];
-  /** Names of the nemeses that the run asked for; empty for none. */
+  /** The names of the requested nemeses. */
   readonly nemeses: readonly string[];
-  /** What each of them declares about itself, if the plan says so. */
+  /** The traits that each nemesis declares, if the plan records them. */
   readonly nemesisTraits?: TraitsByNemesis | undefined;
-  /** By nemesis: the kinds of fault that it was to keep to, where the run asked for some only. */
+  /** The kinds of fault that each nemesis was restricted to, if any. */
   readonly kinds?: Readonly<Record<string, readonly string[]>>;
   /**
-   * How many clients were at work at a time: process p, and p plus this when it was retired, are one client. Undefined:
-   * not known, as for a bare history.
+   * The number of concurrent clients. When process p is retired, the same client continues as p + concurrency.
+   * Undefined if unknown, as for a history without a plan.
    */
   readonly concurrency?: number;
-  /** Milliseconds within which every client must succeed after healing. */
+  /** The time after healing within which every client must succeed, in milliseconds. */
   readonly livenessBoundMs: number;
-  /** The models by which the history is judged, where the checkers of the workload say so. */
+  /** The models that the workload's checkers use, if they declare any. */
   readonly models?: readonly SequentialModel<unknown>[];
 }
 
-/** Follows a history event by event while it happens. */
+/** Checks a history event by event during the run. */
 export interface HistoryMonitor {
   /**
-   * The next event. An anomaly is a theorem about the history so far, which no later event can mend; a monitor that
-   * cannot tell says nothing.
+   * Processes the next event. Returns an anomaly only if the history so far proves it, whatever happens later. When in
+   * doubt, returns undefined.
    */
   observe(op: Op): Anomaly | undefined;
   /** Index of the event that proved the anomaly, for a monitor that reports late. Default: the event just observed. */
   readonly provenAt?: number | undefined;
-  /** What it could not follow so far, in words; undefined: nothing. */
+  /** Describes anything that the monitor has been unable to check so far. */
   readonly unfollowed?: string | undefined;
 }
 
-/** Judges a stored history offline: no I/O, no clock but for its own limit, the same verdict every time. */
+/** Checks a stored history. A checker must be deterministic, do no I/O, and use the clock only for its time limit. */
 export interface Checker {
   readonly name: string;
   readonly description: string;
-  /** What a `false` means: the system broke a promise, it is safe but stuck, or the test itself showed nothing. */
+  /**
+   * The meaning of `valid: false`: the system broke a guarantee (`safety`), it is stuck (`liveness`), or the test
+   * proved nothing (`coverage`).
+   */
   readonly judges: 'safety' | 'liveness' | 'coverage';
-  /** The model that it goes by, if it has one: it says which answers could have been wrong at all. */
+  /** The checker's model, if it has one. It determines which results could have been wrong at all. */
   readonly model?: SequentialModel<unknown>;
   check(history: History, context: CheckContext): Promise<CheckResult>;
   /**
-   * Makes a monitor that finds violations of the same promise during a run, for --fail-fast: where it gives an anomaly,
-   * `check` of that history gives `false`.
+   * Creates a monitor that checks the same guarantee during a run, for --fail-fast. Whenever the monitor reports an
+   * anomaly, `check` must find that history invalid too.
    */
   monitor?(context: Pick<CheckContext, 'initial'>): HistoryMonitor;
 }

@@ -1,7 +1,7 @@
 import { FaultlineError, messageOf } from '../errors.js';
 import type { OpError } from '../history/op.js';
 
-/** An operation that certainly had no effect. */
+/** The error of an operation that definitely had no effect. */
 export class Failed extends Error {
   readonly error: OpError;
 
@@ -13,17 +13,39 @@ export class Failed extends Error {
 }
 
 /**
- * What an operation throws to say that it certainly had no effect: `throw failed('cas-mismatch')`. The code is short,
- * stable and in kebab-case.
+ * Creates the error that an operation throws when it definitely had no effect: `throw failed('cas-mismatch')`. Use a
+ * short, stable, kebab-case code. Throws FaultlineError `bad-client` (usage) if an argument is not a string.
  */
 export function failed(code: string, message?: string): Error {
-  return new Failed(message === undefined ? { code } : { code, message });
+  if (typeof code !== 'string') throw new BadFailure('first', code);
+  // A message taken from a server's JSON may be null.
+  if (message === undefined || message === null) return new Failed({ code });
+  if (typeof message !== 'string') throw new BadFailure('second', message);
+  return new Failed({ code, message });
+}
+
+/** Thrown when `failed` is called with an argument that is not a string. */
+export class BadFailure extends FaultlineError {
+  declare readonly hint: string;
+
+  constructor(position: 'first' | 'second', value: unknown) {
+    super('bad-client', `the ${position} argument of failed(code, message) must be a string, not ${typeName(value)}`, {
+      kind: 'usage',
+      hint: "Pass a short code and an optional message, as in throw failed('not-leader', error.message).",
+    });
+  }
+}
+
+function typeName(value: unknown): string {
+  if (value === undefined || value === null) return String(value);
+  if (value instanceof Error) return 'an Error';
+  return typeof value === 'object' ? 'an object' : `a ${typeof value}`;
 }
 
 /**
- * Whether an error says that no connection came about, so that nothing can have been sent: an `isDefinite` for clients
- * whose operations send one request each, and do not repeat it. Looks into `cause` and `errors`, where fetch and Node's
- * sockets put it.
+ * Returns whether an error shows that no connection was made, so that nothing can have been sent. Use it as
+ * `isDefinite` if each operation sends one request and never retries. Also inspects `cause` and `errors`, where fetch
+ * and Node's sockets put the underlying error.
  */
 export function neverConnected(error: unknown): boolean {
   if (typeof error !== 'object' || error === null) return false;
@@ -40,8 +62,8 @@ export function neverConnected(error: unknown): boolean {
 }
 
 /**
- * An error as histories have it: `ECONNREFUSED` becomes `econnrefused`. fetch says what happened in the `cause` of its
- * error.
+ * Converts an error to the form used in histories, where `ECONNREFUSED` becomes `econnrefused`. Includes the `cause`,
+ * because that is where fetch puts the details.
  */
 export function opErrorOf(error: unknown): OpError {
   const { cause } = (error ?? {}) as { readonly cause?: unknown };
@@ -57,8 +79,8 @@ function codeOf(error: unknown): string | undefined {
 }
 
 /**
- * The message of an error with the place in somebody's own code that it comes from, where its stack shows it:
- * `db.gett is not a function (kv.mjs:12)`.
+ * Returns an error's message with its location in the user's code, if the stack shows one: `db.gett is not a function
+ * (kv.mjs:12)`.
  */
 export function messageWithPlace(error: unknown): string {
   const lines = error instanceof Error ? (error.stack ?? '').split('\n') : [];
@@ -70,8 +92,8 @@ export function messageWithPlace(error: unknown): string {
 }
 
 /**
- * Whether an error is a slip of the pen: a name that is not there. Data of a server may cause it too, so that it counts
- * only where nothing has worked yet.
+ * Returns whether an error looks like a misspelled name in the code. Unexpected data from a server can cause the same
+ * errors, so rely on this only for code that has never succeeded.
  */
 export function isSlip(error: unknown): boolean {
   return (

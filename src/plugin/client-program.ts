@@ -9,7 +9,7 @@ import type { Call, Client, Outcome } from './client.js';
 import type { Run } from './run-context.js';
 import type { CommandLine } from './define-system.js';
 
-/** An answer as a line of JSON. `error` is a short code in kebab-case. */
+/** A response, sent as one line of JSON. `error` is a short kebab-case code. */
 interface Answer {
   readonly id: number;
   readonly type: 'ok' | 'fail' | 'info';
@@ -18,51 +18,51 @@ interface Answer {
   readonly message?: string;
 }
 
-/** So long a process may take to end when its input has ended, milliseconds. */
+/** How long a process may take to exit after its input is closed. */
 const END_MS = 1000;
-/** Of a line on its standard error, so much goes to the run's log. */
-const LOG_LENGTH = 500;
+/** The maximum number of characters logged per line of standard error. */
+const MAX_LOG_LENGTH = 500;
 
-/** A process of a client program. It begins to start at once, and is a client when `open` has told it its node. */
+/** One process of a client program. It starts immediately, and can be used once `open` has assigned it a node. */
 export class ClientProgram implements Client {
   readonly #process: ChildProcessWithoutNullStreams;
   readonly #run: Run;
-  /** What messages call it. */
+  /** The name used in messages. */
   readonly name: string;
-  /** The last line on its standard error; empty: there was none. */
+  /** The last line on its standard error, if any. */
   lastWords = '';
   #node = 'a node';
   #id = 0;
   #waiting:
     | { readonly id: number; readonly resolve: (answer: Answer) => void; readonly reject: (error: unknown) => void }
     | undefined;
-  /** Why there will be no more answers. */
+  /** The reason why the process can no longer respond. */
   #over: Error | undefined;
 
   constructor([program, ...args]: CommandLine, run: Run) {
     this.#run = run;
     this.name = `the client of ${run.system.name} (${[program, ...args].join(' ')})`;
-    // In a group of its own, so that its children can be ended with it.
+    // Use a separate process group, so that its children can be killed with it.
     this.#process = spawn(program, args, { detached: true });
     this.#process.on('error', (error) =>
-      this.#end(this.#mistake(`cannot be started: ${messageOf(error)}`, 'Is it installed, and on the PATH?')),
+      this.#end(this.#mistake(`cannot be started: ${messageOf(error)}`, 'Check that it is installed and on the PATH.')),
     );
     this.#process.on('exit', (code, signal) =>
       this.#end(new FaultlineError('client-died', `${this.name} ended: ${signal ?? `exit code ${String(code)}`}`)),
     );
     this.#process.stdin.on('error', () => undefined);
     createInterface(this.#process.stdout).on('line', (line) => this.#read(line));
-    createInterface(this.#process.stderr).on('line', (line) => this.#log(line.slice(0, LOG_LENGTH)));
+    createInterface(this.#process.stderr).on('line', (line) => this.#log(line.slice(0, MAX_LOG_LENGTH)));
   }
 
-  /** Whether there will be no more answers. */
+  /** Whether the process can no longer respond. */
   get isOver(): boolean {
     return this.#over !== undefined;
   }
 
   /**
-   * Has it connect to its node. False if it says that it cannot, with the reason in `lastWords`. Throws if it gives no
-   * answer.
+   * Asks the program to connect to its node. Returns false if it cannot, with the reason in `lastWords`. Throws if it
+   * does not respond.
    */
   async open(node: Node, signal: AbortSignal): Promise<boolean> {
     this.#node = node.name;
@@ -76,13 +76,13 @@ export class ClientProgram implements Client {
     const { type, value, error = 'unknown', message } = await this.#ask(call, signal);
     if (type !== 'ok') return { type, error: message === undefined ? { code: error } : { code: error, message } };
     if (value === undefined && call.f === 'read')
-      throw this.#mistake('answered a read without a value', 'Give "value": null if there is nothing.');
+      throw this.#mistake('answered a read without a value', 'Respond with "value": null if the key has no value.');
     return { type, value: value === undefined ? call.value : value };
   }
 
   /**
-   * Sends a line and waits for its answer. After the deadline the process is ended: its answer would be taken for that
-   * of the next call.
+   * Sends a request and waits for the response. Kills the process on timeout, because a late response would be mistaken
+   * for the response to the next call.
    */
   async #ask(call: object, signal: AbortSignal): Promise<Answer> {
     const id = this.#id++;
@@ -121,29 +121,29 @@ export class ClientProgram implements Client {
     if (answer === undefined || answer.id !== this.#waiting?.id)
       return this.#end(
         this.#mistake(
-          `wrote ${JSON.stringify(line.slice(0, 200))}, which is no answer to what it was asked`,
-          'An answer is {"id": <that of the call>, "type": "ok", "value": ' +
-            '...}, or "fail" or "info" with an "error". Everything else belongs on standard error.',
+          `wrote ${JSON.stringify(line.slice(0, 200))}, which does not answer the request`,
+          'Respond with {"id": <ID of the call>, "type": "ok", "value": ' +
+            '...}, or with type "fail" or "info" and an "error". Write all other output to standard error.',
         ),
       );
     this.#waiting.resolve(answer);
   }
 
-  /** Ends the process; whoever waits learns why. */
+  /** Kills the process and rejects the pending request with `why`. */
   #end(why: unknown): void {
     this.#over ??= why instanceof Error ? why : new Error(messageOf(why));
     this.#waiting?.reject(this.#over);
     this.kill();
   }
 
-  /** Ends it at once, with its children. */
+  /** Kills the process and its children. */
   kill(): void {
     const { pid, exitCode, signalCode } = this.#process;
     if (pid === undefined || exitCode !== null || signalCode !== null) return;
     try {
       process.kill(-pid, 'SIGKILL');
     } catch {
-      // It has ended meanwhile.
+      // The process has already exited.
     }
   }
 

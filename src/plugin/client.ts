@@ -2,7 +2,7 @@ import type { Key, OpError } from '../history/op.js';
 import type { Node } from '../control/cluster.js';
 import type { Run } from './run-context.js';
 
-/** An operation as a client gets it. */
+/** An operation, as passed to a client. */
 export interface Call<Value = unknown> {
   readonly f: string;
   readonly key?: Key;
@@ -10,28 +10,29 @@ export interface Call<Value = unknown> {
 }
 
 /**
- * How an operation ended. `fail` only if it certainly did not and will not take effect; everything doubtful is `info`.
+ * The outcome of an operation. Use `fail` only if it definitely did not and never will take effect. When in doubt, use
+ * `info`, which means unknown.
  */
 export type Outcome = (
   | { readonly type: 'ok'; readonly value: unknown }
   | { readonly type: 'fail'; readonly error: OpError }
   | { readonly type: 'info'; readonly error: OpError }
 ) & {
-  /** The node that answered, where it is not the one that the client is pinned to. */
+  /** The node that responded, if it is not the one that the client is pinned to. */
   readonly node?: string;
 };
 
-/** One logical client: does one call at a time, and is closed after its first `info`. */
+/** One logical client. It makes one call at a time, and is closed after its first unknown outcome (`info`). */
 export interface Client extends AsyncDisposable {
   /**
-   * Never retries behind the history's back in a way that could execute a call twice. A throw means `info`; a
-   * FaultlineError of kind `usage`, which is a mistake of whoever wrote the client, ends the run besides. The signal
-   * ends at the call's deadline.
+   * Performs one call. It must not retry in a way that could execute the call twice. An exception is recorded as
+   * `info`. A FaultlineError of kind `usage` indicates a bug in the client, and also ends the run. The signal aborts
+   * when the call times out.
    */
   invoke(call: Call, signal: AbortSignal): Promise<Outcome>;
 }
 
-/** Where a client comes from. */
+/** Identifies the client that is being opened. */
 export interface ClientContext {
   readonly process: number;
   readonly thread: number;
@@ -41,19 +42,17 @@ export interface ClientContext {
 
 export interface ClientAdapter<Options = unknown> {
   open(context: ClientContext, run: Run<Options>, signal: AbortSignal): Promise<Client>;
-  /** Once, before the load: schema, keys ... */
+  /** Runs once before the load, for example to create a schema or keys. */
   setup?(run: Run<Options>, signal: AbortSignal): Promise<void>;
   /**
-   * How much longer than a call it may take to open a client, milliseconds: for what has to start besides the system.
-   * Asked after `setup`. Left out: no longer.
+   * Returns the time allowed for opening a client on top of the call timeout, in milliseconds. Use it if the client
+   * itself is slow to start. Called after `setup`. Defaults to 0.
    */
   startMs?(run: Run<Options>): number;
-  /**
-   * Once, when no client will be opened any more, also after a `setup` that failed: ends what was kept for later ones.
-   */
+  /** Releases anything kept for later clients. Runs once, when no more will be opened, even if `setup` failed. */
   teardown?(run: Run<Options>): Promise<void>;
-  /** The operations it knows; left out: all of its system's workloads. */
+  /** The operations that the client supports. Defaults to all operations of the system's workloads. */
   readonly operations?: readonly string[];
-  /** Those of them that change nothing. Left out: `read`. */
+  /** The operations that change nothing. Defaults to `read`. */
   readonly readOnly?: readonly string[];
 }

@@ -15,7 +15,7 @@ const RUN = {
 const NODE = { name: 'n1', endpoint: () => ({ host: '127.0.0.1', port: 7001 }) } as unknown as Node;
 const never = new AbortController().signal;
 
-/** Answers what the body makes of each call. */
+/** A program that responds to each call with the result of `body`. */
 function program(body: string): readonly [string, ...string[]] {
   return [
     process.execPath,
@@ -32,8 +32,8 @@ async function open(body: string): Promise<Client> {
 
 const OPENS = "if (call.f === 'open') return answer({ type: 'ok' });";
 
-describe('a client that is a program', () => {
-  it('is told its node and the options, and gives outcomes', async () => {
+describe('a client program', () => {
+  it('receives its node and the options, and returns outcomes', async () => {
     await using client = await open(
       `${OPENS} if (call.f === 'read') return answer({ type: 'ok', value: globalThis.opened }); answer(call.f === ` +
         `'write' ? { type: 'ok' } : { type: 'fail', error: 'cas-mismatch', message: 'it holds 3' });`,
@@ -55,7 +55,7 @@ describe('a client that is a program', () => {
     });
   });
 
-  it('is asked with, and answers, numbers that a double cannot hold', async () => {
+  it('receives and returns numbers that a double cannot hold', async () => {
     await using client = await open(`${OPENS} console.log(line.replace('"f"', '"type":"ok","f"'));`);
     const outcome = await client.invoke({ f: 'write', key: 'k', value: [9007199254740993n, 2] }, never);
     expect(outcome).toEqual({ type: 'ok', value: parseJson('[9007199254740993,2]') });
@@ -79,16 +79,16 @@ describe('a client that is a program', () => {
       {
         code: 'bad-client',
         exitCode: 254,
-        message: expect.stringContaining('wrote "hello", which is no answer') as string,
+        message: expect.stringContaining('wrote "hello", which does not answer') as string,
       },
     ],
     ['reads nothing', "answer({ type: 'ok' });", { code: 'bad-client', exitCode: 254 }],
-  ])('that %s throws: its call is in doubt', async (_, body, error) => {
+  ])('that %s throws, so the outcome is unknown', async (_, body, error) => {
     await using client = await open(`${OPENS} ${body}`);
     await expect(client.invoke({ f: 'read', key: 'k', value: null }, never)).rejects.toMatchObject(error);
   });
 
-  it('is ended at the deadline, and does nothing more', async () => {
+  it('is killed on timeout and does nothing more', async () => {
     await using client = await open(OPENS);
     const deadline = new AbortController();
     const call = client.invoke({ f: 'write', key: 'k', value: 1 }, deadline.signal);
@@ -97,7 +97,7 @@ describe('a client that is a program', () => {
     await expect(client.invoke({ f: 'write', key: 'k', value: 2 }, never)).rejects.toThrow('too late');
   });
 
-  it('that is not there is named', async () => {
+  it('that does not exist is named in the error', async () => {
     await expect(
       defineCommandClient({ command: ['no-such-program'] }).open({ node: NODE, process: 0, thread: 0 }, RUN, never),
     ).rejects.toThrow('the client of mydb (no-such-program) cannot be started');
@@ -110,12 +110,10 @@ const NODES = ['n1', 'n2'].map(
 const [N1, N2] = NODES as [Node, Node];
 const ANSWERS_OK = "console.log(JSON.stringify({ id: call.id, type: 'ok' }))";
 
-/** By a clock that stands still every program is quick. */
+/** With a stopped clock, every program counts as fast. */
 const STILL: Partial<Clock> = { now: () => 0 };
 
-/**
- * The programs of a run with three clients; each says its process id first, and does what the body says with each call.
- */
+/** The programs of a run with three clients. Each prints its process ID, then handles calls with `body`. */
 function programsOf(
   body: string,
   clock = STILL,
@@ -138,7 +136,7 @@ function programsOf(
   };
 }
 
-/** Every look at it shows a second more. */
+/** A clock that advances by one second each time it is read. */
 function slowClock(): Partial<Clock> {
   let now = 0;
   return { now: () => (now += 1e9), sleep: () => Promise.resolve() };
@@ -152,7 +150,7 @@ function isAlive(pid: number): boolean {
   }
 }
 
-it('the first clients are opened before the load, each at its node, and ended if nobody wants them', async () => {
+it('the first clients connect before the load, and are closed if never used', async () => {
   const { programs, pids } = programsOf(ANSWERS_OK);
   await programs.begin(never);
   await expect.poll(() => pids().length).toBe(3);
@@ -171,7 +169,7 @@ it('the first clients are opened before the load, each at its node, and ended if
   expect(pids().filter(isAlive)).toEqual([]);
 });
 
-it('of a program that is slow to start others wait in reserve, and its opening has more time', async () => {
+it('a slow program gets spare processes and more time to open', async () => {
   const { programs, pids } = programsOf(ANSWERS_OK, slowClock());
   expect(programs.startMs).toBe(0);
   await programs.begin(never);
@@ -185,13 +183,13 @@ it('of a program that is slow to start others wait in reserve, and its opening h
   await expect.poll(() => pids().filter(isAlive).length).toBe(2);
 });
 
-it('a program that does not start is named, with what it said', async () => {
+it('a program that does not start is reported with its last output', async () => {
   const dies = programsOf("console.error('no such driver'); process.exitCode = 3; process.stdin.destroy()").programs;
   await expect(dies.begin(never)).rejects.toMatchObject({
     code: 'client-start',
     exitCode: 254,
     message: expect.stringMatching(
-      /^the client of mydb \(.*ended: exit code 3\. Its last words: no such driver$/s,
+      /^the client of mydb \(.*ended: exit code 3\. Last output: no such driver$/s,
     ) as string,
   });
   const hangs = programsOf('', { within: () => AbortSignal.abort(new Error('too late')) }).programs;
@@ -201,7 +199,7 @@ it('a program that does not start is named, with what it said', async () => {
   });
 });
 
-it('a program that cannot reach its node is tried again in the load', async () => {
+it('a program that cannot reach its node is retried during the load', async () => {
   const { programs, pids } = programsOf(
     "console.log(JSON.stringify({ id: call.id, type: 'fail', message: 'nobody listens' }))",
   );

@@ -6,19 +6,19 @@ import { EXIT, FaultlineError, messageOf } from '../errors.js';
 import { NS_PER_MS } from '../time/clock.js';
 import { ClientProgram } from './client-program.js';
 
-/** A client that is a program of its own, in whatever language. */
+/** A client that runs as a separate program, written in any language. */
 export interface CommandClientParts {
-  /** One process is started for each client. */
+  /** The command line. One process is started for each client. */
   readonly command: CommandLine;
-  /** The operations it knows. Default: all of its system's workloads. */
+  /** The operations that the program supports. Defaults to all operations of the system's workloads. */
   readonly operations?: readonly string[];
 }
 
 /**
- * A client adapter of a program that reads calls from standard input and writes answers to standard output, a line of
- * JSON each, one at a time. docs/use/your-own-system.md describes the protocol. A process that dies, or does not answer
- * before the deadline, leaves its call in doubt, and a new one takes over. Those of the first clients are started
- * before the load, and have half a minute.
+ * Defines a client that runs as a separate program. The program reads calls from standard input and writes responses to
+ * standard output, one at a time, each as a line of JSON. See docs/use/your-own-system.md for the protocol. If a
+ * process exits or times out, the outcome of its call is unknown and a new process takes over. The first processes
+ * start before the load and have 30 seconds to respond.
  *
  * @example
  * client: defineCommandClient({ command: ['python3', fileURLToPath(new URL('client.py', import.meta.url))] })
@@ -39,24 +39,21 @@ export function defineCommandClient({ command, operations }: CommandClientParts)
   };
 }
 
-/** So long a program may take to start, before the load, milliseconds. */
+/** How long a program may take to start before the load. */
 const START_MS = 30_000;
-/**
- * A program that takes longer than this to start is slow: others wait in reserve, so that a new client need not wait
- * for it, milliseconds.
- */
+/** If a program takes longer than this to start, spare processes are kept so that new clients do not have to wait. */
 const SLOW_MS = 500;
-/** What a program that has ended had to say is there so much later, milliseconds. */
-const LAST_WORDS_MS = 50;
+/** How long to wait for the last output of a program that has exited. */
+const LAST_OUTPUT_MS = 50;
 
 /**
- * The client programs of a run. The first are started before the load; of slow ones there are always as many in
- * reserve, started and not opened, as there are clients.
+ * The client processes of a run. The first ones start before the load. If the program is slow to start, one spare
+ * process per client is kept running but unopened.
  */
 export class ClientPrograms {
   readonly #command: CommandLine;
   readonly #run: Run;
-  /** By node: opened before the load, and not used yet. */
+  /** For each node, the processes that were opened before the load and are still unused. */
   readonly #opened = new Map<string, ClientProgram[]>();
   readonly #reserve: ClientProgram[] = [];
   #slowestMs = 0;
@@ -66,17 +63,14 @@ export class ClientPrograms {
     this.#run = run;
   }
 
-  /**
-   * How much longer than a call opening may take: twice what the slowest program took when all started at once; 0 for
-   * quick ones.
-   */
+  /** The extra time allowed for opening: twice the slowest initial start, or 0 if the program starts quickly. */
   get startMs(): number {
     return this.#isSlow ? 2 * this.#slowestMs : 0;
   }
 
   /**
-   * Opens a client for each thread. Throws FaultlineError `client-start` (usage) if no program gives an answer, and
-   * `bad-client`. One that cannot reach its node will be tried again in the load.
+   * Opens a client for each thread. A client that cannot reach its node is retried during the load. Throws
+   * FaultlineError (usage): `client-start` if no process responds, or `bad-client`.
    */
   async begin(signal: AbortSignal): Promise<void> {
     const { clock, concurrency, cluster } = this.#run;
@@ -92,7 +86,7 @@ export class ClientPrograms {
       throw mistake ?? failures[0];
     if (!this.#isSlow) return;
     this.#run.log(
-      `the client program takes ${Math.round(this.#slowestMs)} ms to start: ${concurrency} are kept in reserve`,
+      `the client program takes ${Math.round(this.#slowestMs)} ms to start, so ${concurrency} are kept in reserve`,
     );
     for (let i = 0; i < concurrency; i++) this.#reserve.push(this.#start());
     await clock.sleep(this.#slowestMs, signal);
@@ -111,9 +105,9 @@ export class ClientPrograms {
     }
   }
 
-  /** Ends those that no client has. */
+  /** Stops the processes that no client is using. */
   async end(): Promise<void> {
-    // What has no connection has nothing to bring to an end.
+    // Spare processes have no connection to close.
     for (const program of this.#reserve) program.kill();
     const left = [...this.#reserve.splice(0), ...[...this.#opened.values()].flat()];
     this.#opened.clear();
@@ -147,21 +141,21 @@ export class ClientPrograms {
     } catch (error) {
       await program[Symbol.asyncDispose]();
       if (error instanceof FaultlineError && error.exitCode === EXIT.usage) throw error;
-      await clock.sleep(LAST_WORDS_MS);
+      await clock.sleep(LAST_OUTPUT_MS);
       throw startFailure(program, deadline.aborted ? undefined : error);
     }
   }
 }
 
-/** `error`: how it ended; undefined: it did not answer in time. */
+/** `error` describes how the program exited, and is undefined if it timed out. */
 function startFailure({ name, lastWords }: ClientProgram, error: unknown): FaultlineError {
   const how =
     error === undefined ? `${name} did not answer "open" within ${START_MS / 1000} s of its start` : messageOf(error);
-  return new FaultlineError('client-start', `${how}${lastWords === '' ? '' : `. Its last words: ${lastWords}`}`, {
+  return new FaultlineError('client-start', `${how}${lastWords === '' ? '' : `. Last output: ${lastWords}`}`, {
     kind: 'usage',
     cause: error,
     hint:
-      'Start it by hand and type {"id":0,"f":"open","node":"n1","endpoints":{},"options":{}}: ' +
-      'it has to answer {"id":0,"type":"ok"}.',
+      'Start it by hand and type {"id":0,"f":"open","node":"n1","endpoints":{},"options":{}}. ' +
+      'It must respond with {"id":0,"type":"ok"}.',
   });
 }

@@ -45,14 +45,14 @@ async function invoke(f: string, key: string, value: unknown, signal = never): P
   return (await adapter.open(CONTEXT, RUN, never)).invoke({ f, key, value }, signal);
 }
 
-describe('a client in its parts', () => {
-  it('gives what was read, and what was written whatever the database says to it', async () => {
+describe('defineClient', () => {
+  it('returns the value read, or the value written regardless of the response', async () => {
     expect(await invoke('write', 'k', 5)).toEqual({ type: 'ok', value: 5 });
     expect(await invoke('read', 'k', null)).toEqual({ type: 'ok', value: 5 });
     expect(await invoke('cas', 'k', [1, 2])).toEqual({ type: 'ok', value: [1, 2] });
   });
 
-  it('takes a bigint from the database', async () => {
+  it('accepts a bigint from the database', async () => {
     await invoke('write', 'int8', 5);
     expect(await invoke('read', 'int8', null)).toEqual({ type: 'ok', value: 5n });
   });
@@ -67,11 +67,11 @@ describe('a client in its parts', () => {
       'was certainly not taken',
     ],
     ['add', 1, { type: 'info', error: { code: 'econnreset', message: 'reset' } }, 'may have taken effect'],
-  ])('%s %j: gives %j when it %s', async (f, value, outcome, _when) => {
+  ])('%s %j: returns %j when it %s', async (f, value, outcome, _when) => {
     expect(await invoke(f, 'k', value)).toEqual(outcome);
   });
 
-  it('never leaves a read in doubt, and everything else when the time was up', async () => {
+  it('records a timeout as failed for a read and as unknown otherwise', async () => {
     const over = AbortSignal.abort(Object.assign(new Error('no answer within 2000 ms'), { code: 'timeout' }));
     expect(await invoke('read', 'gone', null)).toEqual({
       type: 'fail',
@@ -81,11 +81,11 @@ describe('a client in its parts', () => {
   });
 
   it.each([
-    ['read', 'forgotten', 'the client of mydb: read: it gave a result that is none: undefined'],
-    ['propose', 'k', 'the client of mydb: propose: it gave a result that is none: a Map is not JSON data'],
+    ['read', 'forgotten', 'the client of mydb: read: it returned an invalid result: undefined'],
+    ['propose', 'k', 'the client of mydb: propose: it returned an invalid result: a Map is not JSON data'],
     ['enqueue', 'k', 'the client of mydb: enqueue: store.push is not a function (define-client.test.ts:'],
-    ['pop', 'k', 'the client of mydb: pop: it is asked for, and not one of its operations (read, write, '],
-  ])('%s %s: ends the run when only its author can help', async (f, key, message) => {
+    ['pop', 'k', 'the client of mydb: pop: the workload calls it, but the client defines only read, write, '],
+  ])('%s %s: ends the run if the client has a bug', async (f, key, message) => {
     await expect(invoke(f, key, 1)).rejects.toMatchObject({
       exitCode: 254,
       message: expect.stringContaining(message) as string,
@@ -99,7 +99,7 @@ describe('a client in its parts', () => {
 });
 
 describe('neverConnected', () => {
-  it('knows what fetch says when nobody listens, and nothing else', async () => {
+  it('recognizes a refused connection from fetch, and no other error', async () => {
     const port = await new Promise<number>((resolve) => {
       const server = createServer().listen(0, '127.0.0.1', () => {
         const { port } = server.address() as { readonly port: number };
@@ -111,5 +111,35 @@ describe('neverConnected', () => {
       neverConnected(new AggregateError([Object.assign(new Error(), { syscall: 'connect' }), new Error('reset')])),
     ).toBe(false);
     expect([new Error('no'), undefined, 'ECONNREFUSED'].map(neverConnected)).toEqual([false, false, false]);
+  });
+});
+
+describe('failed', () => {
+  const untyped = failed as (...args: unknown[]) => Error;
+  const invoke = async (f: string, operation: () => unknown) => {
+    const client = await defineClient({ connect: () => 0, operations: { [f]: operation } }).open(CONTEXT, RUN, never);
+    return client.invoke({ f, key: 'k', value: 1 }, never);
+  };
+
+  it.each([
+    ['write', ['busy', { cause: new Error('no') }], 'second', 'an object'],
+    ['read', ['busy', new Error('no')], 'second', 'an Error'],
+    ['write', [409], 'first', 'a number'],
+    ['write', [], 'first', 'undefined'],
+  ])('names the wrong argument in a %s: %j', async (f, args, position, type) => {
+    const outcome = invoke(f, () => Promise.reject(untyped(...args)));
+    await expect(outcome).rejects.toMatchObject({ code: 'bad-client', exitCode: 254 });
+    await expect(outcome).rejects.toThrow(
+      `the client of mydb: ${f}: the ${position} argument of failed(code, message) must be a string, not ${type}`,
+    );
+  });
+
+  it('treats a null message as absent', async () => {
+    const outcome = await invoke('write', () => Promise.reject(untyped('busy', null)));
+    expect(outcome).toEqual({ type: 'fail', error: { code: 'busy' } });
+  });
+
+  it('is not recorded as a success when it is returned instead of thrown', async () => {
+    await expect(invoke('write', () => failed('busy'))).rejects.toThrow('instead of throwing it');
   });
 });

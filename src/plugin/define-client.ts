@@ -2,14 +2,14 @@ import { FaultlineError } from '../errors.js';
 import { notData } from '../history/data.js';
 import type { Call, Client, ClientAdapter, ClientContext, Outcome } from './client.js';
 import type { Run } from './run-context.js';
-import { Failed, isSlip, messageWithPlace, opErrorOf } from './client-errors.js';
+import { BadFailure, Failed, isSlip, messageWithPlace, opErrorOf } from './client-errors.js';
 
-/** What the built-in workloads write and append: whole numbers of 32 bits, no two operations of a run the same. */
+/** A value that the built-in workloads write or append. It is a 32-bit integer that is unique within the run. */
 export type WrittenValue = number;
 
 /**
- * The values that the operations of the built-in workloads are called with. What `write` and `cas` give does not count,
- * but for `false` of a cas: the comparison failed.
+ * The argument of each operation in the built-in workloads. The return values of `write` and `cas` are ignored, except
+ * that `false` from `cas` means that the comparison failed.
  */
 export interface CallValues {
   readonly read: null;
@@ -22,47 +22,47 @@ export interface CallValues {
 
 const ECHOES: ReadonlySet<string> = new Set(['write', 'cas'] satisfies readonly (keyof CallValues)[]);
 
-/** A call of an operation by its name; those of the built-in workloads always have a key. */
+/** The call that the operation `F` receives. Calls from the built-in workloads always have a key. */
 export type CallOf<F extends string> = F extends keyof CallValues
   ? { readonly f: F; readonly key: string; readonly value: CallValues[F] }
   : Call;
 
 /**
- * What an operation does with a connection: gives the result, or throws. A result of `undefined` means: done as asked.
- * The signal ends at the call's deadline. (A method's type, so that an operation of a workload of one's own may say
- * what its value is.)
+ * Performs an operation on a connection and returns the result, or throws. Returning `undefined` means that it
+ * succeeded as requested. The signal aborts when the call times out. (This is a method type so that operations of a
+ * custom workload can narrow the type of their value.)
  */
 export type ClientOperation<C, A = Call> = { perform(connection: C, call: A, signal: AbortSignal): unknown }['perform'];
 
-/** A client in its usual parts: a connection, and what each operation does with it. */
+/** A client, described by how it connects and how it performs each operation. */
 export interface ClientParts<C, F extends string = string, Options = unknown> {
-  /**
-   * Opens the connection of one client to the node it is pinned to. No effect may come of an operation that could not
-   * connect.
-   */
+  /** Connects one client to the node it is pinned to. An operation whose client cannot connect must have no effect. */
   connect(context: ClientContext, run: Run<Options>, signal: AbortSignal): Promise<C> | C;
+  /** One function per operation. Each receives the connection, the call (`key` and `value`) and an abort signal. */
   readonly operations: { readonly [K in F]: ClientOperation<C, CallOf<K>> };
   /**
-   * Operations that change nothing: whatever goes wrong, they had no effect. They must give a result: null if there is
-   * nothing. Default: `read`.
+   * The operations that change nothing, so that any error counts as a definite failure. They must return a result, or
+   * null if there is no value. Defaults to `read`.
    */
   readonly readOnly?: readonly NoInfer<F>[];
   /**
-   * Whether an error says for certain that the operation had no effect, and never will: a refusal, not a time-out.
-   * Default: only what `failed` makes. See `neverConnected`.
+   * Returns whether an error proves that the operation did not and never will take effect. A refusal does; a timeout
+   * does not. By default, only errors from `failed` are definite. See `neverConnected`.
    */
   isDefinite?(error: unknown): boolean;
+  /** Closes the connection. */
   close?(connection: C): unknown;
-  /** Once, before the load: schema, keys ... */
+  /** Runs once before the load, for example to create a schema or keys. */
   setup?(run: Run<Options>, signal: AbortSignal): Promise<void>;
 }
 
 /**
- * A client adapter from its parts; `system` is the name of its system, for messages. Throws FaultlineError `bad-plugin`
- * (usage) for a part that is missing.
+ * Defines a client. `system` names its system in error messages. Throws FaultlineError `bad-plugin` (usage) if a
+ * required part is missing.
  *
- * What an operation throws becomes its outcome: a failure if it certainly had no effect, else unknown, after which the
- * connection is closed and a new client takes over. Retries within an operation must not be able to carry it out twice.
+ * If an operation throws, it is recorded as failed if it definitely had no effect. Otherwise its outcome is unknown,
+ * the connection is closed, and a new client takes over. An operation must not retry in a way that could execute it
+ * twice.
  *
  * @example
  * defineClient({
@@ -81,7 +81,7 @@ export function defineClient<C, F extends string, Options = unknown>(
 ): ClientAdapter<Options> {
   checkParts(parts, system === undefined ? 'defineClient' : `system "${system}": client`);
   const { operations } = parts;
-  /** Operations that have worked once: what fails in them later is not a slip of the pen. */
+  /** The operations that have succeeded at least once. Their later errors are not treated as typos. */
   const worked = new Set<string>();
   return {
     operations: Object.keys(operations),
@@ -91,7 +91,7 @@ export function defineClient<C, F extends string, Options = unknown>(
         return new PartedClient<C>(parts, await parts.connect(context, run, signal), run.system.name, worked);
       } catch (error) {
         throw isSlip(error)
-          ? mistake(run.system.name, 'connect', messageWithPlace(error), 'Correct it there.', error)
+          ? mistake(run.system.name, 'connect', messageWithPlace(error), 'Fix this error in the adapter.', error)
           : error;
       }
     },
@@ -108,12 +108,12 @@ async function prepared<Options>(
     await setup?.(run, signal);
   } catch (error) {
     throw isSlip(error)
-      ? mistake(run.system.name, 'setup', messageWithPlace(error), 'Correct it there.', error)
+      ? mistake(run.system.name, 'setup', messageWithPlace(error), 'Fix this error in the adapter.', error)
       : error;
   }
 }
 
-/** The parts as they are used: any operation by its name. */
+/** ClientParts with operations that can be looked up by any name. */
 type AnyParts<C> = Omit<ClientParts<C>, 'operations'> & {
   readonly operations: Readonly<Record<string, ClientOperation<C>>>;
 };
@@ -122,19 +122,19 @@ function checkParts(parts: Partial<AnyParts<unknown>>, whose: string): void {
   const bad = (what: string, hint: string): FaultlineError =>
     new FaultlineError('bad-plugin', `${whose}: ${what}`, { kind: 'usage', hint });
   if (typeof parts.connect !== 'function')
-    throw bad('connect is missing', 'connect: ({ node }) => ... gives the connection of a client to its node.');
+    throw bad('connect is missing', 'Add connect: ({ node }) => ..., which returns a connection to the node.');
   const operations = Object.entries(parts.operations ?? {});
   if (operations.length === 0)
-    throw bad('operations are missing', 'operations: { read: (connection, { key }) => ... } says what each does.');
+    throw bad('operations are missing', 'Add them, as in operations: { read: (connection, { key }) => ... }.');
   for (const [name, operation] of operations)
     if (typeof operation !== 'function')
       throw bad(
-        `the operation ${name} is no function`,
-        `operations: { ${name}: (connection, { key, value }) => ... } says what it does.`,
+        `the operation ${name} is not a function`,
+        `Write it as operations: { ${name}: (connection, { key, value }) => ... }.`,
       );
 }
 
-/** An error of whoever wrote the client, which ends the run. */
+/** Creates the error for a bug in the client, which ends the run. */
 function mistake(system: string, part: string, what: string, hint: string, cause?: unknown): FaultlineError {
   return new FaultlineError('bad-client', `the client of ${system}: ${part}: ${what}`, { kind: 'usage', hint, cause });
 }
@@ -154,7 +154,7 @@ class PartedClient<C> implements Client {
       throw mistake(
         this.system,
         call.f,
-        `it is asked for, and not one of its operations (${Object.keys(operations).join(', ')})`,
+        `the workload calls it, but the client defines only ${Object.keys(operations).join(', ')}`,
         `Add it: operations: { ${call.f}: (connection, { key, value }) => ... }.`,
       );
     const reads = readOnly.includes(call.f);
@@ -163,11 +163,16 @@ class PartedClient<C> implements Client {
       result = await operation(this.connection, call, signal);
     } catch (thrown) {
       if (thrown instanceof Failed) return { type: 'fail', error: thrown.error };
+      if (thrown instanceof BadFailure)
+        throw mistake(this.system, call.f, messageWithPlace(thrown), thrown.hint, thrown);
       if (isSlip(thrown) && !this.worked.has(call.f))
-        throw mistake(this.system, call.f, messageWithPlace(thrown), 'Correct it there.', thrown);
+        throw mistake(this.system, call.f, messageWithPlace(thrown), 'Fix this error in the adapter.', thrown);
       const definite = reads || (!signal.aborted && this.parts.isDefinite?.(thrown) === true);
       return { type: definite ? 'fail' : 'info', error: opErrorOf(signal.aborted ? signal.reason : thrown) };
     }
+    // The result of a write is ignored, so a failure that is returned would be recorded as a success.
+    if (result instanceof Failed)
+      throw mistake(this.system, call.f, 'it returned failed(...) instead of throwing it', 'Write throw failed(...).');
     this.worked.add(call.f);
     if (call.f === 'cas' && result === false) return { type: 'fail', error: { code: 'cas-mismatch' } };
     if (ECHOES.has(call.f)) return { type: 'ok', value: call.value };
@@ -176,8 +181,8 @@ class PartedClient<C> implements Client {
       throw mistake(
         this.system,
         call.f,
-        `it gave a result that is none: ${wrong}`,
-        'Return plain data that JSON can hold, and null if there is nothing.',
+        `it returned an invalid result: ${wrong}`,
+        'Return plain JSON data, or null if there is no value.',
       );
     return { type: 'ok', value: result === undefined ? call.value : result };
   }

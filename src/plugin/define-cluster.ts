@@ -14,7 +14,7 @@ const STAGES = ['stop', 'collect', 'release', 'remove', 'disconnect'] as const;
  */
 export type TeardownStage = (typeof STAGES)[number];
 
-/** What a provider uses to report on the cluster that it builds. */
+/** Lets a provider register cleanup steps and report failures of its cluster. */
 export interface ClusterContext {
   /** The names that the nodes must have: `n1`, `n2` ... */
   readonly names: readonly string[];
@@ -23,22 +23,22 @@ export interface ClusterContext {
    * failed step does not prevent any other.
    */
   readonly defer: (stage: TeardownStage, undo: () => PromiseLike<void> | void) => void;
-  /** Reports that a program ended although nobody asked it to. */
+  /** Reports that a program crashed. */
   readonly onUnexpectedExit: (exit: UnexpectedExit) => void;
   /** Reports that the cluster itself has broken, which ends the run and aborts `lost`. */
   readonly onLost: (error: Error) => void;
   readonly lost: AbortSignal;
 }
 
-/** What a provider builds for one run. */
+/** The parts of a cluster that a provider builds for one run. */
 export interface ClusterParts extends Pick<Cluster, 'nodes' | 'detours' | 'powerCut' | 'moment' | 'exchange'> {
   /** May be left out if the run has no link faults. */
   readonly net?: Net;
-  /** What can be done to these nodes, in the form that `examine` reports. */
+  /** The capabilities of these nodes, in the form that `examine` reports. */
   readonly capabilities: ReadonlyMap<Capability, Support>;
 }
 
-/** A cluster provider as its author writes it. */
+/** The argument of `defineCluster`. */
 export interface ClusterDraft extends Omit<ClusterProvider, 'provision' | 'clean'> {
   /** Creates the nodes, without starting a program on them. */
   provision(request: ProvisionRequest, context: ClusterContext): Promise<ClusterParts>;
@@ -46,7 +46,7 @@ export interface ClusterDraft extends Omit<ClusterProvider, 'provision' | 'clean
   readonly clean?: ClusterProvider['clean'];
 }
 
-const METHOD = z.custom((value) => typeof value === 'function', 'a function is needed');
+const METHOD = z.custom((value) => typeof value === 'function', 'expected a function');
 const methods = <T>(...names: readonly (keyof T)[]) => Object.fromEntries(names.map((name) => [name, METHOD]));
 
 const PARTS = z.object({
@@ -76,8 +76,8 @@ const UNTOUCHED: Net = {
 };
 
 /**
- * A place where nodes run, for `--cluster`; see docs/use/your-own-cluster.md. Throws FaultlineError `bad-plugin`
- * (usage) if the draft is incomplete; so does provisioning if the parts are.
+ * Defines a cluster provider for `--cluster`; see docs/use/your-own-cluster.md. Throws FaultlineError `bad-plugin`
+ * (usage) if the definition is incomplete. Provisioning throws the same error if it returns incomplete parts.
  */
 export function defineCluster(draft: ClusterDraft): ClusterProvider {
   const provision = (request: ProvisionRequest): Promise<Cluster> => buildCluster(draft, request);
@@ -113,7 +113,7 @@ async function buildCluster(draft: ClusterDraft, request: ProvisionRequest): Pro
   } catch (error) {
     const clean = draft.hosts === true ? `faultline clean --cluster ${draft.name}` : 'faultline clean';
     await teardown.run().catch((failure: unknown) => {
-      request.log(`not everything could be removed: ${messageOf(failure)} (${clean} tries again)`);
+      request.log(`not everything could be removed: ${messageOf(failure)} (run ${clean} to try again)`);
     });
     throw error;
   }

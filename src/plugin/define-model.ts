@@ -3,27 +3,26 @@ import { canonical } from '../history/canonical.js';
 import { notData } from '../history/data.js';
 import type { ModelOp, SequentialModel } from './model.js';
 
-/** What every model of one's own says. */
+/** The fields that all custom models have. */
 interface ModelParts<S> {
   readonly name: string;
-  /** Default: the name. */
+  /** Defaults to the name. */
   readonly description?: string;
-  /** The operations it knows, with the shape of argument and result for people. */
+  /** The supported operations, each with a description of its argument and result. */
   readonly operations: Readonly<Record<string, string>>;
-  /** The state of an object that nothing was done to; `initial` is that of the check's options, if it was given. */
+  /** Returns the initial state. `initial` is the check's option of that name, if it was set. */
   init(initial?: unknown): S;
-  /** Equal texts exactly for equal states. Default: the JSON text of a state that is JSON data. */
+  /** Returns a key such that two states are equal if and only if their keys are. Defaults to the state as JSON. */
   key?(state: S): string;
-  /** The state for people. Default: its key. */
+  /** Formats a state for display. Defaults to its key. */
   show?(state: S): string;
 }
 
-/** A model whose operations have one possible answer in each state: what a sequential implementation would do. */
+/** A model written like a sequential implementation, where each operation has one possible result in each state. */
 export interface ModelByAnswers<S> extends ModelParts<S> {
   /**
-   * The state after an operation, and its answer: both a pure function of state and argument, so that the given state
-   * is never changed. Without a `result` the answer is not judged. Undefined: the operation is impossible in this
-   * state.
+   * Returns the next state and the operation's result, or undefined if the operation is impossible in this state. It
+   * must be a pure function and must not modify `state`. If `result` is omitted, the result is not checked.
    */
   apply(
     state: S,
@@ -31,16 +30,13 @@ export interface ModelByAnswers<S> extends ModelParts<S> {
   ): { readonly state: S; readonly result?: unknown } | undefined;
 }
 
-/**
- * A model as the search knows it, for operations with several possible answers; and hints that make it faster. See
- * SequentialModel.
- */
+/** A model for operations with several possible results, with optional hints for speed. See SequentialModel. */
 export type ModelBySteps<S> = ModelParts<S> & Partial<SequentialModel<S>> & Pick<SequentialModel<S>, 'step'>;
 
 /**
- * A model of one's own, by what operations answer or by which steps are possible. An operation that nobody knows the
- * answer of is possible whatever it would have answered; a `step` must see to that itself: its `result` is undefined
- * then.
+ * Defines a custom model with either `apply`, which computes results, or `step`, which accepts or rejects them. An
+ * operation with an unknown outcome may have had any result. A `step` function must allow for that itself, and receives
+ * `result: undefined` in that case.
  *
  * @example
  * const account = defineModel({
@@ -68,21 +64,25 @@ function stepBy<S>(parts: ModelByAnswers<S>, state: S, { f, argument, result }: 
 function keyOfData(state: unknown, name: string): string {
   const wrong = notData(state);
   if (wrong === undefined) return canonical(state);
-  throw new FaultlineError('model-state', `the model ${name}: its state holds what cannot be compared: ${wrong}`, {
-    kind: 'usage',
-    hint: 'Make the state of plain data, or give the model a key(state) with equal texts exactly for equal states.',
-  });
+  throw new FaultlineError(
+    'model-state',
+    `the model ${name}: its state contains a value that cannot be compared: ${wrong}`,
+    {
+      kind: 'usage',
+      hint: 'Use plain data for the state, or add a key(state) function that returns one unique string per state.',
+    },
+  );
 }
 
-/** A model with all that it needs. Throws FaultlineError `bad-model` (usage). */
+/** Returns the model if it is complete. Otherwise throws FaultlineError `bad-model` (usage). */
 export function assertModel<M extends Pick<SequentialModel<unknown>, 'name' | 'operations'>>(model: M): M {
   const { name, operations } = model as Partial<SequentialModel<unknown>>;
   if (typeof name !== 'string' || name === '') throw modelError('a model needs a name');
   if (operations === null || typeof operations !== 'object' || Array.isArray(operations))
-    throw modelError(`the model ${name} needs its operations, an object of their names`);
+    throw modelError(`the model ${name} needs its operations as an object, keyed by name`);
   for (const part of ['init', 'step', 'key'] as const) {
     if (typeof (model as Partial<SequentialModel<unknown>>)[part] !== 'function')
-      throw modelError(`the model ${name} needs ${part}(), a function`);
+      throw modelError(`the model ${name} needs the function ${part}()`);
   }
   return model;
 }
@@ -91,7 +91,7 @@ function modelError(message: string): FaultlineError {
   return new FaultlineError('bad-model', message, {
     kind: 'usage',
     hint:
-      'defineModel({ name, operations, init, apply }) makes a model; or give one of the exported models, ' +
-      'such as registerModel, or the name of one, such as "register".',
+      'Create a model with defineModel({ name, operations, init, apply }), or pass a built-in model, ' +
+      'such as registerModel, or its name, such as "register".',
   });
 }

@@ -12,47 +12,45 @@ import { chooseTargets, releaseNode, reserveNode, type FaultStart, type TargetRu
 import type { FaultEnd, FaultValue, Nemesis } from './nemesis.js';
 import type { Run } from './run-context.js';
 
-/** One kind of a nemesis's faults. It is left out of runs that do not meet its conditions. */
+/** One kind of fault that a nemesis injects. Runs that do not meet its conditions skip it. */
 export interface FaultKind extends Pick<TargetRule, 'count' | 'atLeader'> {
   readonly description: string;
-  /** The smallest cluster in which it makes sense. Default: one node. */
+  /** The minimum number of nodes. Defaults to 1. */
   readonly minNodes?: number;
-  /** What it needs besides the `needs` of its nemesis. */
+  /** The capabilities that this kind requires in addition to the `needs` of its nemesis. */
   readonly needs?: readonly Capability[];
-  /** Any further condition. */
+  /** An additional condition that the run must meet. */
   readonly when?: (run: Run) => boolean;
   /** Multiplies the usual length of a fault. */
   readonly lengthFactor?: number | ((run: Run) => number);
 }
 
-/** What `start` returns. Everything except `stop` is recorded in the history. */
+/** The result of `start`. Everything except `stop` is recorded in the history. */
 export interface StartedFault extends Partial<FaultValue> {
-  /**
-   * Undoes the fault, even if the signal is aborted, and says what was seen. If it throws, it is called again later.
-   */
+  /** Heals the fault, even if the signal is aborted, and reports the evidence. If it throws, it is retried later. */
   readonly stop: (signal: AbortSignal) => Promise<Pick<FaultEnd, 'effect' | 'healed'>>;
 }
 
-/** The short form of a nemesis: faultline schedules its faults and sees that they are ended. */
+/** The short form of a nemesis. faultline schedules its faults and makes sure that they are healed. */
 export type NemesisDraft<Kind extends string = string, Drawn = object> = DraftBase<Kind, Drawn> &
   (ByStart<Kind, Drawn> | ByPrepare<Kind, Drawn>);
 
 interface DraftBase<Kind extends string, Drawn> extends Pick<Nemesis, 'name' | 'description' | 'needs' | 'stateLabel'> {
-  /** A string is short for `{ description }`. */
+  /** The kinds of fault, by name. A string is short for `{ description }`. */
   readonly kinds: Readonly<Record<Kind, string | FaultKind>>;
-  /** What else the seed decides about a fault, such as a delay. The schema checks it when the fault starts. */
+  /** Additional random parameters of a fault, such as a delay. The schema validates them when the fault starts. */
   readonly parameters?: {
     readonly schema: z.ZodType<Drawn>;
     draw(kind: NoInfer<Kind>, random: Random, run: Run): object;
   };
   /** Replaces the usual schedule. A start whose value is null means the first kind, with the nodes in their order. */
   schedule?(run: Run, random: Random): Generator;
-  /** No fault starts while an earlier one could not be ended. */
+  /** If set, no fault starts until all earlier ones have been healed. */
   readonly oneAtATime?: true;
 }
 
 interface ByStart<Kind extends string, Drawn> {
-  /** Starts one fault on the nodes that its kind selects, and returns how to end it. */
+  /** Injects one fault into the nodes that its kind selects, and returns `{ stop }` to heal it. */
   start(
     fault: NoInfer<FaultStart<Kind> & Drawn> & { readonly nodes: readonly [Node, ...Node[]] },
     run: Run,
@@ -61,7 +59,7 @@ interface ByStart<Kind extends string, Drawn> {
 }
 
 interface ByPrepare<Kind extends string, Drawn> {
-  /** Instead of `start`, for a fault that selects its own targets, or must be undone even if it began only in part. */
+  /** Replaces `start` for a fault that selects its own targets, or that must be healed even if only partly injected. */
   prepare(fault: NoInfer<FaultStart<Kind> & Drawn>, run: Run): Fault;
 }
 
@@ -87,8 +85,8 @@ const DRAFT = z.looseObject({
 const START = z.object({ kind: z.string(), order: z.array(z.string()).min(1) });
 
 /**
- * A source of faults, in the short form (docs/use/your-own-nemesis.md has an example) or with a `create` that does
- * everything itself. Throws FaultlineError `bad-plugin` (usage).
+ * Defines a nemesis, the component that injects faults. Use the short form (see docs/use/your-own-nemesis.md), or
+ * provide `create` for full control. Throws FaultlineError `bad-plugin` (usage) if the definition is invalid.
  */
 export function defineNemesis<Kind extends string, Drawn = object>(draft: NemesisDraft<Kind, Drawn>): Nemesis;
 export function defineNemesis(nemesis: Nemesis): Nemesis;
@@ -145,9 +143,9 @@ function possibleKinds(draft: NemesisDraft, run: Run): readonly ScheduledKind[] 
   });
 }
 
-/** Reads the value of a `start`. Throws FaultlineError `nemesis-value` for one that this nemesis cannot carry out. */
+/** Parses the value of a `start`. Throws FaultlineError `nemesis-value` if this nemesis cannot execute it. */
 function parseStart(draft: NemesisDraft, run: Run, recorded: unknown): FaultStart {
-  const bad = (what: string, hint = 'A start has a kind and an order of nodes.'): FaultlineError =>
+  const bad = (what: string, hint = 'A start must have a kind and an order of nodes.'): FaultlineError =>
     new FaultlineError('nemesis-value', `the start of a ${draft.name} fault: ${what}`, { hint });
   const [kinds, nodes] = [Object.keys(draft.kinds), run.cluster.nodes.map(({ name }) => name)];
   const value = draft.schedule === undefined ? recorded : (recorded ?? { kind: kinds[0], order: nodes });
@@ -156,13 +154,13 @@ function parseStart(draft: NemesisDraft, run: Run, recorded: unknown): FaultStar
     const issues = [start, drawn].flatMap((result) => result?.error?.issues ?? []);
     throw bad([...new Set(issues.map(({ path, message }) => `${path.join('.')}: ${message}`))].join('; '));
   }
-  if (!kinds.includes(start.data.kind)) throw bad(`no kind "${start.data.kind}"`, `Known are: ${kinds.join(', ')}.`);
+  if (!kinds.includes(start.data.kind)) throw bad(`no kind "${start.data.kind}"`, `Use one of: ${kinds.join(', ')}.`);
   const stranger = start.data.order.find((node) => !nodes.includes(node));
-  if (stranger !== undefined) throw bad(`no node "${stranger}"`, `The run has: ${nodes.join(', ')}.`);
+  if (stranger !== undefined) throw bad(`no node "${stranger}"`, `The nodes are: ${nodes.join(', ')}.`);
   return { ...start.data, ...drawn?.data };
 }
 
-/** The fault of a `start` function. If its nemesis ends programs, its nodes are reserved until it is over. */
+/** A fault defined by a `start` function. If the nemesis stops programs, the nodes are reserved until healed. */
 class PlainFault implements Fault {
   #value: FaultValue;
   #started: StartedFault | undefined;

@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import type { z } from 'zod';
 import type { ExecResult, Node, StopSignal } from '../control/cluster.js';
 import { FaultlineError, messageOf } from '../errors.js';
 import type { ClientAdapter } from './client.js';
@@ -9,17 +9,18 @@ import { isSlip, messageWithPlace } from './client-errors.js';
 import { defineClient, type ClientParts } from './define-client.js';
 import { checked } from './define.js';
 import { leadersByStatus, statusOf, type RawStatus } from './leaders.js';
+import { schemaOf, type OptionDefaults } from './system-options.js';
 
-/** The program of a node and its arguments. */
+/** A program and its arguments. */
 export type CommandLine = readonly [program: string, ...rest: string[]];
 
-/** What faultline waits for: these may answer directly as well as by a promise. */
+/** The methods that faultline awaits. They may return a value or a promise. */
 const AWAITED = ['transfer', 'powerLoss'] as const;
 type AwaitedPart = 'primaries' | (typeof AWAITED)[number];
-/** What it asks before a run, or in the middle of a decision: these have to answer directly. */
-const DIRECT = ['promise', 'quorum', 'appendOnlyFiles'] as const;
+/** The methods that must be synchronous, because faultline calls them while planning or in the middle of a decision. */
+const SYNCHRONOUS = ['promise', 'quorum', 'appendOnlyFiles'] as const;
 
-/** What is declared anew for authors. */
+/** The members of System that SystemDraft redeclares. */
 type OwnPart =
   | 'description'
   | 'ports'
@@ -35,63 +36,63 @@ type Shared<Options> = Omit<System<NoInfer<Options>>, OwnPart>;
 type Maybe<T> = T | null | undefined;
 
 /**
- * A system as its author writes it: what most have in common may be left out. `C` is a connection of its clients, `F`
- * the names of their operations.
+ * The argument of `defineSystem`. Most fields have defaults. `C` is the type of a client's connection, and `F` is the
+ * union of its operation names.
  */
 export type SystemDraft<Options = unknown, C = unknown, F extends string = string> = Shared<Options> & {
-  /** Default: the name. */
+  /** A short description. Defaults to the name. */
   readonly description?: string;
-  /** Default: `client`. */
+  /** The names of the ports that each node listens on. Defaults to `client`. */
   readonly ports?: readonly string[];
-  /** Default: `peer`, if that is one of its ports. */
+  /** The ports that nodes use to talk to each other. Defaults to `peer`, if `ports` includes it. */
   readonly peerPorts?: readonly string[];
   /**
-   * Options that `-o name=value` sets, by their defaults: `{ fsync: true, shards: 4 }`. Or a zod schema, where more is
-   * to be said. Default: it has none.
+   * The options that `-o name=value` can set, with their defaults: `{ fsync: true, reads: ['quorum', 'local'] }`. An
+   * array lists the allowed values, and its first element is the default. For anything more complex, pass a zod schema.
    */
-  readonly options?: z.ZodType<Options> | Options;
+  readonly options?: z.ZodType<Options> | OptionDefaults<Options>;
   /**
-   * Once on each node, before its first start: files, an empty database. Give what `node.exec` gave, and a command that
-   * failed ends the run with what it said.
+   * Prepares a node before its first start, for example by copying files or creating an empty database. If you return
+   * the result of `node.exec`, a failed command ends the run and its output is shown.
    */
   install?(node: Node, run: Run<NoInfer<Options>>): ExecResult | void | Promise<ExecResult | void>;
   /**
-   * Gives the command line of a node's program, which stays in the foreground and logs to `<name>.log`; or starts it by
-   * `node.start`.
+   * Returns the command line of a node's program, which must stay in the foreground. Its output goes to `<name>.log`.
+   * Alternatively, call `node.start` and return nothing.
    */
   start(node: Node, run: Run<NoInfer<Options>>): CommandLine | void | Promise<CommandLine | void>;
   /**
-   * What asks the program to end in order, where that is not SIGTERM: `SIGINT` for PostgreSQL, which waits for its
-   * clients else.
+   * The signal that stops the program gracefully. Defaults to SIGTERM. PostgreSQL needs `SIGINT`, because on SIGTERM it
+   * waits for its clients.
    */
   readonly stopSignal?: StopSignal;
   /**
-   * Rejects as long as the node does not answer: it is asked again. Each attempt has two seconds. Default: the first
-   * port takes connections.
+   * Throws or rejects if the node is not ready yet, and is then called again. Each attempt may take two seconds. By
+   * default, a node is ready once its first port accepts connections.
    */
   ready?(node: Node, run: Run<NoInfer<Options>>, signal: AbortSignal): unknown;
-  /** What a node says of itself: `leader` (the name of the node that leads, as far as it knows), `term`, `role` ... */
+  /** Returns the node's own view, such as `leader` (the name of the node it considers leader), `term` and `role`. */
   status?(node: Node, run: Run<NoInfer<Options>>, signal: AbortSignal): Maybe<RawStatus> | Promise<Maybe<RawStatus>>;
-  /** Nodes that lead now, newest first. Default: those that lead by what `status` says. */
+  /** Returns the names of the current leaders, newest first. By default, they are derived from `status`. */
   primaries?(run: Run<NoInfer<Options>>, signal: AbortSignal): readonly string[] | Promise<readonly string[]>;
-  /** Has the leader hand over, and says in words what it answered. Throws if the leader refuses. */
+  /** Asks the leader to hand over leadership, and returns a description of its response. Throws if it refuses. */
   transfer?(leader: string, to: Maybe<Node>, run: Run<NoInfer<Options>>, signal: AbortSignal): Promise<string> | string;
-  /** Takes back what was not durable, and says in words what that was. */
+  /** Discards a stopped node's unsynced data, and returns a description of the lost data. */
   powerLoss?(node: Node, run: Run<NoInfer<Options>>): string | Promise<string>;
-  /** How clients talk to it: a client in its parts, as defineClient takes it, or an adapter. */
+  /** How clients talk to the system. Pass either the argument of `defineClient` or a client adapter. */
   readonly client: ClientParts<C, F, NoInfer<Options>> | ClientAdapter<NoInfer<Options>>;
 };
 
 const ATTEMPT_MS = 2000;
 const PAUSE_MS = 50;
-/** So long a status may take unless the system says otherwise. */
+/** The default timeout for `status`. */
 const STATUS_MS = 500;
-/** So much is quoted of a command that failed, characters. */
-const SAID = 500;
+/** The maximum number of characters quoted from the output of a failed command. */
+const MAX_QUOTED_LENGTH = 500;
 
 /**
- * A system to test: how a node's program starts, when it answers, and how clients talk to it. Throws FaultlineError
- * `bad-plugin` (usage) that names it and what is missing.
+ * Defines a system to test: how to start a node, when it is ready, and how clients talk to it. Throws FaultlineError
+ * `bad-plugin` (usage) if a field is missing or invalid.
  *
  * @example
  * export default defineSystem({
@@ -120,7 +121,7 @@ export function defineSystem<Options = unknown, C = unknown, F extends string = 
   } as System);
 }
 
-/** What the runner calls, each so that its errors name the plug-in. What is missing stays so, to be found missing. */
+/** Wraps the methods so that their errors name the plug-in. Missing methods are left for validation to report. */
 function methodsOf(draft: SystemDraft): Partial<System> {
   const { name, client } = draft;
   const status: System['status'] = async (node, run, signal) => {
@@ -142,7 +143,7 @@ function methodsOf(draft: SystemDraft): Partial<System> {
     ),
     ...functionsOf(
       draft,
-      DIRECT,
+      SYNCHRONOUS,
       (call, part) =>
         (...args) =>
           direct(name, part, call(...args)),
@@ -163,7 +164,7 @@ function methodsOf(draft: SystemDraft): Partial<System> {
 type Call = (...args: readonly unknown[]) => unknown;
 type Change = (call: Call, name: string) => Call;
 
-/** Those of these functions that the system has, changed. */
+/** Applies `change` to each of the named methods that the system defines. */
 function functionsOf(draft: SystemDraft, names: readonly (keyof SystemDraft)[], change: Change): Partial<System> {
   const known = names.filter((name) => typeof draft[name] === 'function');
   return Object.fromEntries(known.map((name) => [name, change((draft[name] as Call).bind(draft), name)]));
@@ -171,11 +172,11 @@ function functionsOf(draft: SystemDraft, names: readonly (keyof SystemDraft)[], 
 
 function direct(system: string, part: string, answer: unknown): unknown {
   if (typeof (answer as { readonly then?: unknown } | undefined)?.then !== 'function') return answer;
-  const hint = 'It has to answer directly: write it without async and await.';
-  throw new FaultlineError('bad-plugin', `system "${system}": ${part} gives a promise`, { kind: 'usage', hint });
+  const hint = 'It must be synchronous. Write it without async and await.';
+  throw new FaultlineError('bad-plugin', `system "${system}": ${part} returned a promise`, { kind: 'usage', hint });
 }
 
-/** Does a part of a plug-in. What goes wrong in it carries its name; what faultline itself says stays as it is. */
+/** Runs a method of a plug-in and adds the plug-in's name to any error other than a FaultlineError. */
 async function runPart(system: string, part: string, action: () => Promise<void>): Promise<void> {
   try {
     await action();
@@ -193,7 +194,7 @@ async function installed(draft: SystemDraft, node: Node, run: Run): Promise<void
   if (typeof result !== 'object' || result.exitCode === 0) return;
   throw new Error(
     `${node.name}: a command ended with exit code ${result.exitCode}: ` +
-      `${(result.stderr.trim() || result.stdout.trim()).slice(-SAID)}`,
+      `${(result.stderr.trim() || result.stdout.trim()).slice(-MAX_QUOTED_LENGTH)}`,
   );
 }
 
@@ -217,10 +218,10 @@ async function answered(draft: SystemDraft, node: Node, run: Run, signal: AbortS
       if (isSlip(error))
         throw new FaultlineError('bad-plugin', `system "${draft.name}": ready: ${messageWithPlace(error)}`, {
           kind: 'usage',
-          hint: 'Correct it there.',
+          hint: 'Fix this error in the adapter.',
           cause: error,
         });
-      // The last answer says more than that the time was up.
+      // The last error is more useful than a timeout message.
       await run.clock.sleep(PAUSE_MS, signal).catch(() => {
         throw new Error(messageOf(error), { cause: error });
       });
@@ -232,31 +233,4 @@ async function asked(draft: SystemDraft, node: Node, run: Run, signal: AbortSign
   if (draft.ready !== undefined) return void (await draft.ready(node, run, signal));
   const why = await whyUnreachable(node.endpoint(draft.ports?.[0] ?? 'client'));
   if (why !== undefined) throw new Error(why);
-}
-
-/** The schema of the system's options, made of their defaults unless it is one. */
-function schemaOf(system: string, options: unknown): z.ZodType {
-  if (typeof (options as { readonly safeParse?: unknown }).safeParse === 'function') return options as z.ZodType;
-  return z.strictObject(
-    Object.fromEntries(
-      Object.entries(options as object).map(([name, value]: [string, unknown]) => [
-        name,
-        optionOf(system, name, value),
-      ]),
-    ),
-  );
-}
-
-function optionOf(system: string, name: string, value: unknown): z.ZodType {
-  const help = `default: ${JSON.stringify(value)}`;
-  if (typeof value === 'boolean') return z.boolean().default(value).describe(help);
-  if (typeof value === 'number') return z.number().default(value).describe(help);
-  // On the command line, `-o version=5` reads as a number.
-  if (typeof value === 'string') return z.coerce.string().default(value).describe(help);
-  throw new FaultlineError('bad-plugin', `system "${system}": the option ${name} has the default ${String(value)}`, {
-    kind: 'usage',
-    hint:
-      'Defaults are texts, numbers, true or false; for anything else give a zod schema: options: ' +
-      'z.strictObject({ ... }).',
-  });
 }

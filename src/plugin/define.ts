@@ -5,11 +5,16 @@ import type { Checker } from './checker.js';
 import type { Workload } from './workload.js';
 import { marked, type PluginKind, type PluginKinds } from './kinds.js';
 
-const NAME = z.string().regex(/^[a-z][a-z0-9-]{0,39}$/, 'a name of small letters, digits and dashes is needed');
-export const METHOD = z.custom((value) => typeof value === 'function', 'a function is needed');
+const NAME = z
+  .string()
+  .regex(/^[a-z][a-z0-9-]{0,39}$/, 'expected at most 40 lowercase letters, digits and hyphens, starting with a letter');
+export const METHOD = z.custom((value) => typeof value === 'function', 'expected a function');
 const TEXTS = z.array(z.string());
-const SPAN = z.number('a number of milliseconds is needed').positive('a number of milliseconds is needed').optional();
-/** Functions that a system may have. */
+const SPAN = z
+  .number('expected a positive number of milliseconds')
+  .positive('expected a positive number of milliseconds')
+  .optional();
+/** The optional methods of a system. */
 const OPTIONAL = z
   .looseObject({
     install: METHOD,
@@ -24,7 +29,7 @@ const OPTIONAL = z
   .partial().shape;
 const NAMED = z.record(z.string(), z.string());
 
-/** What must be there, by kind; what else there is, is the type's business. */
+/** The fields that are validated at run time for each kind of plug-in. The rest is left to the type checker. */
 const SHAPES = {
   system: z.looseObject({
     name: NAME,
@@ -66,38 +71,39 @@ const SHAPES = {
   cluster: z.looseObject({ name: NAME, description: z.string(), examine: METHOD, provision: METHOD, clean: METHOD }),
 } satisfies Record<PluginKind, z.ZodType>;
 
-/** What each part that may be missing is for: the remedy in the message. */
+/** The hint to show when a field is missing or invalid. */
 const REMEDIES: Readonly<Record<string, string>> = {
   'system.start':
-    'start: (node) => ["mydb", "--port", String(node.listen("client").port)] gives the command line of a node.',
-  'system.client': 'client: defineClient({ connect, operations }) says how a client talks to it.',
-  'system.workloads': 'workloads: ["register"] names what clients can do with it; faultline reference lists them.',
-  'nemesis.create': 'Give it create, or the short form start: async ({ nodes }) => ({ stop }), which starts one fault.',
-  'workload.final': 'final: (run, keys) => ... reads everything once more after healing.',
+    'Return the command line, as in start: (node) => ["mydb", "--port", String(node.listen("client").port)].',
+  'system.client': 'Describe how clients talk to the system with client: defineClient({ connect, operations }).',
+  'system.workloads':
+    'List the supported workloads, as in workloads: ["register"]. Run faultline reference to see them all.',
+  'nemesis.create': 'Add create, or the short form start: async ({ nodes }) => ({ stop }), which injects one fault.',
+  'workload.final': 'Add final: (run, keys) => ..., which reads every key again after healing.',
   'workload.checkers':
-    'checkers: [{ checker: "linearizable", options: { model: "register" } }] says what judges the history.',
+    'List at least one, as in checkers: [{ checker: "linearizable", options: { model: "register" } }].',
 };
 
-/** What clients do, and what judges it. Throws FaultlineError `bad-plugin` (usage). */
+/** Defines the operations that clients perform and how they are checked. Throws FaultlineError `bad-plugin` (usage). */
 export function defineWorkload(workload: Workload): Workload {
   return checked('workload', workload);
 }
 
-/** A judge of histories, for the `checkers` of a workload. Throws FaultlineError `bad-plugin` (usage). */
+/** Defines a checker for the `checkers` list of a workload. Throws FaultlineError `bad-plugin` (usage). */
 export function defineChecker(checker: Checker): Checker {
   return checked('checker', checker);
 }
 
 /**
- * What a plug-in brings, with its kind for whoever looks for it. Throws FaultlineError `bad-plugin` (usage) that names
- * it, the part that is wrong, and the remedy.
+ * Validates a definition and marks it with its kind. Throws FaultlineError `bad-plugin` (usage) with the definition's
+ * name, the invalid field and a hint.
  */
 export function checked<K extends PluginKind>(kind: K, thing: PluginKinds[K]): PluginKinds[K] {
   assertShape(kind, SHAPES[kind], thing);
   return marked(kind, thing);
 }
 
-/** Throws as `checked` does, unless a part of a plug-in has this shape. */
+/** Throws the same error as `checked` if a definition does not match `shape`. */
 export function assertShape(kind: PluginKind, shape: z.ZodType, thing: { readonly name: unknown }): void {
   const result = shape.safeParse(thing);
   if (result.success) return;
@@ -109,12 +115,12 @@ export function assertShape(kind: PluginKind, shape: z.ZodType, thing: { readonl
   const name = typeof thing.name === 'string' ? ` "${thing.name}"` : '';
   throw new FaultlineError(
     'bad-plugin',
-    `${kind}${name}: ${part} ${missing ? 'is missing' : `is not right: ${issue?.message ?? ''}`}`,
+    `${kind}${name}: ${part} ${missing ? 'is missing' : `is invalid: ${issue?.message ?? ''}`}`,
     {
       kind: 'usage',
       hint:
         REMEDIES[`${kind}.${String(issue?.path[0])}`] ??
-        `define${kind[0]?.toUpperCase()}${kind.slice(1)} takes what its type says: see the reference.`,
+        `See the reference for the fields of define${kind[0]?.toUpperCase()}${kind.slice(1)}.`,
     },
   );
 }

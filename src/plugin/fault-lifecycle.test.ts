@@ -4,7 +4,7 @@ import { FaultLifecycle, type Fault } from './fault-lifecycle.js';
 
 const signal = new AbortController().signal;
 
-/** Comes to an end at the attempt with a number; `Infinity`: never; its attempts before fail, or throw. */
+/** A fault that heals on attempt number `endsAt` (never, for `Infinity`). Earlier attempts fail or throw. */
 class Stubborn implements Fault {
   attempts = 0;
 
@@ -46,8 +46,8 @@ async function kinds(ends: Promise<readonly FaultEnd[]>): Promise<readonly strin
   return (await ends).map(({ kind }) => kind);
 }
 
-describe('a fault that does not end at once', () => {
-  it('is tried again by stop and by the next start, and healed beside later ones', async () => {
+describe('a fault that does not heal at once', () => {
+  it('is retried by stop and by the next start, and healed along with later faults', async () => {
     faults = [new Stubborn('first', 5), new Stubborn('second', 1)];
     await nemesis.invoke({ f: 'start', value: null }, signal);
     expect(await nemesis.invoke({ f: 'stop', value: null }, signal)).toMatchObject({
@@ -64,14 +64,14 @@ describe('a fault that does not end at once', () => {
     expect(await nemesis.heal(signal)).toEqual([]);
   });
 
-  it('is left after a number of tries, and known to be left', async () => {
+  it('is reported as unhealed after several attempts', async () => {
     faults = [new Stubborn('first', 9)];
     await nemesis.invoke({ f: 'start', value: null }, signal);
     expect((await nemesis.heal(signal)).map(({ healed }) => healed.observed)).toEqual([false, false, false]);
     expect(await kinds(nemesis.heal(AbortSignal.abort()))).toEqual(['first']);
   });
 
-  it('lets none begin beside it where one is borne at a time', async () => {
+  it('blocks new faults if oneAtATime is set', async () => {
     const careful = new FaultLifecycle({
       generator: () => ({ next: () => undefined }) as never,
       oneAtATime: true,
@@ -81,13 +81,13 @@ describe('a fault that does not end at once', () => {
     await careful.invoke({ f: 'start', value: null }, signal);
     await careful.invoke({ f: 'stop', value: null }, signal);
     await expect(careful.invoke({ f: 'start', value: null }, signal)).rejects.toThrow(
-      'an earlier fault could not be ended yet',
+      'an earlier fault has not been healed yet',
     );
     expect(await careful.invoke({ f: 'stop', value: null }, signal)).toMatchObject({ healed: { observed: true } });
     await careful.invoke({ f: 'start', value: null }, signal);
   });
 
-  it('keeps no other from its end, and is not forgotten when it throws', async () => {
+  it('does not keep other faults from healing, and is retried after it throws', async () => {
     faults = [new Stubborn('first', 2), new Stubborn('second', 3, true)];
     await nemesis.invoke({ f: 'start', value: null }, signal);
     await nemesis.invoke({ f: 'stop', value: null }, signal);
@@ -99,7 +99,7 @@ describe('a fault that does not end at once', () => {
   });
 });
 
-it('says that nothing was in force', async () => {
+it('reports that no fault was active', async () => {
   faults = [];
   expect(await nemesis.invoke({ f: 'stop', value: null }, signal)).toMatchObject({
     kind: 'none',

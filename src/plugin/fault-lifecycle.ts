@@ -3,52 +3,43 @@ import type { Generator } from '../generator/types.js';
 import type { Random } from '../random/random.js';
 import type { FaultEnd, FaultValue, NemesisCall, RunningNemesis } from './nemesis.js';
 
-/** One fault of a nemesis, from its start to its end. */
+/** One fault, from injection to healing. */
 export interface Fault {
-  /** Puts it into force and says what was done. If it throws, what was done so far counts as in force. */
+  /** Injects the fault and returns a record of it. If this throws, any changes made so far count as active. */
   begin(signal: AbortSignal): Promise<FaultValue>;
-  /**
-   * Undoes it and says what was seen. It undoes whatever it can although the signal is aborted; the signal only ends
-   * the watching.
-   */
+  /** Heals the fault and reports the evidence. Aborting the signal stops only the observation, not the healing. */
   end(signal: AbortSignal): Promise<FaultEnd>;
-  /** Whether something of it is left to undo. */
+  /** Whether any part of the fault still has to be healed. */
   readonly inForce: boolean;
 }
 
 export interface LifecycleOptions {
   readonly generator: (random: Random) => Generator;
-  /**
-   * Makes the fault that a `start` asks for, without putting it into force. Throws FaultlineError for a value that is
-   * none.
-   */
+  /** Creates the fault that a `start` requests, without injecting it. Throws FaultlineError for an invalid value. */
   readonly prepare: (value: unknown, signal: AbortSignal) => Promise<Fault>;
-  /**
-   * No fault may begin while something of an earlier one is left: together they would do more harm than one is meant
-   * to.
-   */
+  /** If set, no fault starts until earlier ones are fully healed, because together they would do too much harm. */
   readonly oneAtATime?: true | undefined;
 }
 
-/** How often healing tries to end a fault. */
-const HEAL_TRIES = 3;
+/** The maximum number of attempts that `heal` makes per fault. */
+const MAX_HEAL_ATTEMPTS = 3;
 
-/** What a stop says when there was nothing to end. */
+/** The result of a stop when no fault was active. */
 export const NO_FAULT: FaultEnd = {
   kind: 'none',
-  effect: { observed: false, evidence: 'no fault was in force' },
+  effect: { observed: false, evidence: 'no fault was active' },
   healed: { observed: true, evidence: 'nothing was left to heal' },
 };
 
 /**
- * A nemesis that puts one fault after the other into force. A fault counts as in force from the moment it begins until
- * nothing of it is left, whatever throws in between: `stop`, the next `start` and `heal` all try again, also when a
- * later one has begun.
+ * A nemesis that injects one fault after another. A fault counts as active from its start until it is fully healed,
+ * even if something throws in between. `stop`, the next `start` and `heal` all retry unhealed faults, including those
+ * that a later fault has followed.
  */
 export class FaultLifecycle implements RunningNemesis {
   readonly #options: LifecycleOptions;
   #current: Fault | undefined;
-  /** Earlier ones of which something is left. */
+  /** Earlier faults that are not fully healed. */
   #unfinished: readonly Fault[] = [];
   #turn: Promise<unknown> = Promise.resolve();
 
@@ -70,28 +61,28 @@ export class FaultLifecycle implements RunningNemesis {
 
   async #start(value: unknown, signal: AbortSignal): Promise<FaultValue> {
     if (this.#options.oneAtATime === true && this.#unfinished.length > 0)
-      throw new FaultlineError('not-over', 'an earlier fault could not be ended yet');
+      throw new FaultlineError('not-over', 'an earlier fault has not been healed yet');
     await this.#endAll(signal);
     const fault = await this.#options.prepare(value, signal);
     this.#current = fault;
     return fault.begin(signal);
   }
 
-  /** The end of the current fault, or else of what is left of an earlier one. */
+  /** Heals all faults and returns the result for the most recent one. */
   async #stop(signal: AbortSignal): Promise<FaultEnd> {
     const [end] = await this.#endAll(signal);
     return end ?? NO_FAULT;
   }
 
-  /** What one fault leaves, another may have held up that ends at the same time: so what is left is tried again. */
+  /** Retries unhealed faults, because another fault that was healing at the same time may have blocked them. */
   async #healAll(signal: AbortSignal): Promise<readonly FaultEnd[]> {
     const ends = await this.#endAll(signal);
-    for (let tries = 1; tries < HEAL_TRIES && this.#unfinished.length > 0 && !signal.aborted; tries++)
+    for (let tries = 1; tries < MAX_HEAL_ATTEMPTS && this.#unfinished.length > 0 && !signal.aborted; tries++)
       ends.push(...(await this.#endAll(signal)));
     return ends;
   }
 
-  /** The latest first. A failure to end one is thrown when all have been tried. */
+  /** Tries to heal every fault, newest first, and only then throws the first failure. */
   async #endAll(signal: AbortSignal): Promise<FaultEnd[]> {
     const faults = [...(this.#current === undefined ? [] : [this.#current]), ...this.#unfinished];
     const ends: FaultEnd[] = [];
@@ -107,7 +98,7 @@ export class FaultLifecycle implements RunningNemesis {
     return ends;
   }
 
-  /** A heal waits for an operation that is still under way; each is bounded in time. */
+  /** Serializes calls, so that healing waits for an operation in progress. Every operation has a timeout. */
   async #inTurn<T>(work: () => Promise<T>): Promise<T> {
     const mine = this.#turn.then(work, work);
     this.#turn = mine;

@@ -28,7 +28,7 @@ function context(timeNs: number, free: boolean): GeneratorContext {
   return self;
 }
 
-/** Drives a schedule whose operations take `opMs` each, asking it also when there is nothing to ask. */
+/** Drives a schedule whose operations take `opMs` each, and also polls it when nothing is due. */
 function drive(generator: Generator, opMs: number, nudgeMs = 0, end: unknown = null): readonly Done[] {
   const ops: Done[] = [];
   let now = ORIGIN_NS;
@@ -66,8 +66,8 @@ function schedule(seed: number, timeMs: number, kinds = KINDS): Generator {
 
 const seeds = fc.integer({ min: 0, max: 2 ** 31 });
 
-describe('a schedule of faults', () => {
-  it('goes on soon after a fault that had no effect, with the faults that it would have chosen anyhow', () => {
+describe('a fault schedule', () => {
+  it('continues sooner after an ineffective fault, without changing its choices', () => {
     const withEffect = (observed: boolean): readonly Done[] =>
       drive(schedule(5, 60_000), 100, 0, { effect: { observed } });
     const [vain, well] = [withEffect(false), withEffect(true)];
@@ -102,13 +102,13 @@ describe('a schedule of faults', () => {
     [10_000, 3],
     // The longest faults with the longest gaps leave room for four.
     [30_000, 4],
-  ])('makes several faults in %d ms', (timeMs, least) => {
+  ])('injects several faults in %d ms', (timeMs, least) => {
     fc.assert(
       fc.property(seeds, (seed) => drive(schedule(seed, timeMs), 100).filter(({ f }) => f === 'start').length >= least),
     );
   });
 
-  it('keeps a fault in force for its length after it began, however long that took', () => {
+  it('measures the length of a fault from the end of its injection', () => {
     fc.assert(
       fc.property(seeds, fc.integer({ min: 0, max: 3000 }), (seed, opMs) => {
         const ops = drive(schedule(seed, 60_000), opMs);
@@ -124,7 +124,7 @@ describe('a schedule of faults', () => {
     );
   });
 
-  it('keeps to a length that is given, whatever the kind, as often as the load phase allows', () => {
+  it('uses a requested length for every kind, as often as the load phase allows', () => {
     const lengths = fc.integer({ min: 100, max: 90_000 });
     const nemeses = fc.subarray(['kill', 'pause', 'power', 'disk', 'members'], { minLength: 1 });
     fc.assert(
@@ -145,7 +145,7 @@ describe('a schedule of faults', () => {
     );
   });
 
-  it('makes every kind before it makes one again, in an order that changes', () => {
+  it('uses every kind before repeating one, in varying order', () => {
     const orders = new Set<string>();
     fc.assert(
       fc.property(seeds, (seed) => {
@@ -163,7 +163,7 @@ describe('a schedule of faults', () => {
     expect(orders.size).toBeGreaterThan(12);
   });
 
-  it('chooses by the seed alone: not by when it is asked, nor how often, nor how long things take', () => {
+  it('makes choices that depend only on the seed, not on polling or timing', () => {
     fc.assert(
       fc.property(seeds, fc.integer({ min: 1, max: 400 }), fc.integer({ min: 0, max: 2000 }), (seed, nudgeMs, opMs) => {
         const generator = schedule(seed, 60_000);
@@ -179,7 +179,7 @@ describe('a schedule of faults', () => {
     );
   });
 
-  it('of no kinds has nothing to do', () => {
+  it('does nothing if it has no kinds', () => {
     expect(drive(schedule(1, 30_000, []), 0)).toEqual([]);
   });
 });

@@ -7,40 +7,40 @@ import { LONGEST_FAULT } from './limits.js';
 import type { FaultEnd } from './nemesis.js';
 import type { Run } from './run-context.js';
 
-/** How a nemesis keeps time, milliseconds. */
+/** The timing of a nemesis. All values are in milliseconds. */
 export interface Pace {
-  /** The first fault starts within [min, max] of the load phase. */
+  /** The earliest and latest start of the first fault, measured from the start of the load phase. */
   readonly first: readonly [number, number];
-  /** Mean of the exponential gap between the end of a fault and the next start, and its bounds. */
+  /** The mean of the exponentially distributed gap between faults. `gap` holds its bounds. */
   readonly gapMean: number;
   readonly gap: readonly [number, number];
-  /** A fault lasts so long, uniform in [min, max], from the moment it is in force. */
+  /** The length of a fault once it is injected, uniform in [min, max]. */
   readonly length: readonly [number, number];
-  /** Whether every kind of fault lasts so long, also one that is usually shorter or longer. */
+  /** If set, `length` also applies to kinds that are usually shorter or longer. */
   readonly isExact?: true;
   /** No fault starts later than this. */
   readonly lastStart: number;
-  /** The kinds of fault to keep to; all, if left out. */
+  /** The kinds of fault to use. Defaults to all. */
   readonly kinds?: readonly string[];
 }
 
-/** A load phase of this length or more has the full pace; shorter ones a quicker one. */
+/** In a load phase shorter than this, faults and gaps are scaled down. */
 const FULL_PACE_MS = 30_000;
-/** Faults shorter than an election are hardly noticed: the pace is never quickened beyond this. */
-const QUICKEST = 0.4;
-/** A fault needs so long to bite before the load ends. */
-const BITE_MS = 600;
+/** The smallest scale factor. Faults shorter than an election would hardly be noticed. */
+const MIN_SCALE = 0.4;
+/** The time that a fault needs to take effect before the load ends. */
+const EFFECT_MS = 600;
 
 type Timing = Pick<Run, 'timeMs' | 'nemeses' | 'nemesisTraits' | 'paces' | 'faultLengthMs'>;
 
 /**
- * The pace of a nemesis for a load phase of `timeMs`: in 30 s a nemesis makes about seven faults of one to three
- * seconds and leaves about as much quiet between them; in 10 s still about five. Where several nemeses of a run do the
- * same sort of harm each leaves more quiet, or there would be no service left to test.
+ * Returns the pace of a nemesis. In a 30 s load phase it injects about seven faults of one to three seconds, with gaps
+ * of similar length; in 10 s it still injects about five. If several nemeses do the same kind of harm, each leaves
+ * longer gaps, because otherwise there would be no service left to test.
  */
 export function paceFor(run: Timing, nemesis: string): Pace {
   const { timeMs, paces, faultLengthMs } = run;
-  const scale = Math.min(1, Math.max(QUICKEST, timeMs / FULL_PACE_MS));
+  const scale = Math.min(1, Math.max(MIN_SCALE, timeMs / FULL_PACE_MS));
   const first = Math.min(timeMs, FULL_PACE_MS);
   const crowd = crowdOf(run, nemesis);
   const { quiet, length, kinds } = paces?.[nemesis] ?? { quiet: 1, length: 1 };
@@ -49,13 +49,13 @@ export function paceFor(run: Timing, nemesis: string): Pace {
     gapMean: 2000 * scale * crowd * quiet,
     gap: [500 * scale * Math.min(1, quiet), 5000 * scale * crowd * quiet],
     length: [1200 * scale * length, 3200 * scale * length],
-    lastStart: Math.max(0.15 * timeMs, timeMs - BITE_MS),
+    lastStart: Math.max(0.15 * timeMs, timeMs - EFFECT_MS),
     ...(kinds === undefined ? {} : { kinds }),
   };
   return faultLengthMs === undefined ? pace : stretched(pace, faultLengthMs, timeMs, crowd);
 }
 
-/** The same with faults of a given length, and longer quiet between them. Those of several nemeses are spread. */
+/** Adapts a pace to a requested fault length by widening the gaps and staggering the nemeses. */
 function stretched(pace: Pace, faultMs: number, timeMs: number, crowd: number): Pace {
   const longest = faultMs * LONGEST_FAULT;
   const lastStart = Math.max(pace.first[0], timeMs - longest);
@@ -72,35 +72,34 @@ function stretched(pace: Pace, faultMs: number, timeMs: number, crowd: number): 
 }
 
 /** Up to this many nemeses that harm the same part of a cluster keep their usual pace. */
-const BORNE = 1.2;
+const MAX_AT_FULL_PACE = 1.2;
 
-/** By how much the quiet between two faults of a nemesis is longer because others harm the same part. */
+/** Returns the factor by which a nemesis widens its gaps because other nemeses harm the same part. */
 function crowdOf({ nemeses, nemesisTraits }: Timing, nemesis: string): number {
   const { part } = harmByName(nemesis, nemesisTraits);
   if (part === undefined) return 1;
-  return Math.max(1, nemeses.filter((name) => harmByName(name, nemesisTraits).part === part).length / BORNE);
+  return Math.max(1, nemeses.filter((name) => harmByName(name, nemesisTraits).part === part).length / MAX_AT_FULL_PACE);
 }
 
 /** A kind of fault as the schedule sees it. */
 export interface ScheduledKind {
   readonly name: string;
-  /** Multiplies the length of the fault: less than 1 for those that leave nothing to watch. */
+  /** Multiplies the length of the fault. It is below 1 for faults during which there is nothing to observe. */
   readonly lengthFactor?: number;
 }
 
 export interface FaultSchedule {
   readonly random: Random;
   readonly pace: Pace;
-  /** In a new random order each round, so that a run sees every kind before it sees one again. None: no faults. */
+  /** The kinds are shuffled for each round, so a run uses all before repeating one. If empty, there are no faults. */
   readonly kinds: readonly ScheduledKind[];
-  /** What is to be decided of a fault beforehand: the value of its `start`. */
+  /** Makes the random choices for one fault, and returns the value of its `start`. */
   readonly choose: (kind: string, random: Random) => unknown;
 }
 
 /**
- * Alternating `start` and `stop`. Every choice is a function of the seed and of the fault's number; only the moments
- * depend on how long the operations take, and on whether the faults bite: after one that had no effect the next comes
- * soon.
+ * Returns a generator that alternates `start` and `stop`. Every choice depends only on the seed and the fault's number.
+ * The timing also depends on how long operations take, and the gap after an ineffective fault is short.
  */
 export function faultSchedule(schedule: FaultSchedule): Generator {
   const allowed = schedule.pace.kinds;
@@ -109,15 +108,15 @@ export function faultSchedule(schedule: FaultSchedule): Generator {
 }
 
 interface Position {
-  /** Number of the fault, from 0. */
+  /** The fault's number, starting at 0. */
   readonly fault: number;
   readonly inForce: boolean;
-  /** When the schedule was first asked; nanoseconds of the run's clock. */
+  /** When the schedule was first polled, on the run's clock. */
   readonly beganNs?: number;
-  /** When the next operation is due; undefined until the one before is over. */
+  /** When the next operation is due. Undefined until the previous one has completed. */
   readonly dueNs?: number;
-  /** Whether the latest fault had no effect that was seen. */
-  readonly vain?: boolean;
+  /** Whether the latest fault had no observed effect. */
+  readonly ineffective?: boolean;
 }
 
 class Scheduled implements Generator {
@@ -151,17 +150,19 @@ class Scheduled implements Generator {
 
   update(context: GeneratorContext, { process, type, f, value }: Op): Generator {
     if (type === 'invoke' || f !== 'stop' || !context.threads.includes(context.threadOf(process) ?? '')) return this;
-    const vain = (value as Partial<FaultEnd> | null)?.effect?.observed === false;
-    return vain === (this.position.vain ?? false) ? this : new Scheduled(this.schedule, { ...this.position, vain });
+    const ineffective = (value as Partial<FaultEnd> | null)?.effect?.observed === false;
+    return ineffective === (this.position.ineffective ?? false)
+      ? this
+      : new Scheduled(this.schedule, { ...this.position, ineffective });
   }
 
-  /** From the end of the operation before to the next one. */
+  /** Returns the time between the end of the previous operation and the next one. */
   #pauseMs(): number {
     const { pace } = this.schedule;
     const factor = pace.isExact === true ? 1 : (this.#kind().lengthFactor ?? 1);
     if (this.position.inForce) return uniform(this.#random('length'), pace.length) * factor;
     if (this.position.fault === 0) return uniform(this.#random('gap'), pace.first);
-    if (this.position.vain === true) return pace.gap[0];
+    if (this.position.ineffective === true) return pace.gap[0];
     return Math.min(pace.gap[1], Math.max(pace.gap[0], this.#random('gap').exponential(pace.gapMean)));
   }
 

@@ -4,7 +4,7 @@ import type { FaultValue } from './nemesis.js';
 import type { Run } from './run-context.js';
 import { whoLeads } from './who-leads.js';
 
-/** What the seed decides about every fault: its kind, and the order in which nodes become its targets. */
+/** The random choices that every fault has: its kind, and the order in which nodes become targets. */
 export interface FaultStart<Kind extends string = string> {
   readonly kind: Kind;
   readonly order: readonly string[];
@@ -12,9 +12,9 @@ export interface FaultStart<Kind extends string = string> {
 
 /** Which nodes a fault hits. */
 export interface TargetRule {
-  /** How many, given the size of the cluster. Default: one. */
+  /** Returns the number of targets for a cluster of the given size. Defaults to 1. */
   readonly count?: (nodes: number) => number;
-  /** The current leader comes first. */
+  /** If true, the current leader is the first target. */
   readonly atLeader?: boolean;
   /** Nodes in these states are preferred. Default: running. */
   readonly states?: readonly ProgramState[];
@@ -22,10 +22,10 @@ export interface TargetRule {
   readonly unreserved?: boolean;
 }
 
-/** How long a fault waits for a node that is worth hitting, milliseconds. */
+/** How long a fault waits for a suitable target. */
 const PATIENCE_MS = 3000;
 
-/** The nodes that a fault hits now, and the value that records the choice. */
+/** Selects the targets of a fault, and returns them with the value that records the choice. */
 export async function chooseTargets(
   run: Run,
   start: FaultStart,
@@ -79,8 +79,8 @@ async function preferredFirst(
 const reservations = new WeakMap<Node, { readonly nemesis: string; readonly fault: object }>();
 
 /**
- * Reserves a node for one fault: no other brings it down or starts it until it is released. So no program is started on
- * files that are being damaged. Returns undefined on success, or else the nemesis that holds the node.
+ * Reserves a node so that no other fault stops or starts it until it is released. This keeps a program from starting on
+ * files that are being damaged. Returns undefined on success, or the name of the nemesis that holds the node.
  */
 export function reserveNode(node: Node, nemesis: string, fault: object): string | undefined {
   const holder = reservations.get(node);

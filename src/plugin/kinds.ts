@@ -4,7 +4,7 @@ import type { Nemesis } from './nemesis.js';
 import type { System } from './system.js';
 import type { Workload } from './workload.js';
 
-/** What a plug-in can bring, by kind. */
+/** The kinds of definition that a plug-in can export. */
 export interface PluginKinds {
   readonly system: System;
   readonly workload: Workload;
@@ -18,13 +18,13 @@ export type PluginKind = keyof PluginKinds;
 /** Shared by all copies of the package that may be loaded. */
 const KIND = Symbol.for('faultline.plugin.kind');
 
-/** Marks what a plug-in brings with its kind, so that its module can be looked through for it. */
+/** Marks a definition with its kind, so that it can be found among a module's exports. */
 export function marked<K extends PluginKind>(kind: K, thing: PluginKinds[K]): PluginKinds[K] {
   Object.defineProperty(thing, KIND, { value: kind });
   return thing;
 }
 
-/** The kind of something that a define function has made; undefined for anything else. */
+/** Returns the kind of a value created by a define function, or undefined for any other value. */
 export function kindOf(thing: unknown): PluginKind | undefined {
   return typeof thing === 'object' && thing !== null ? (thing as { readonly [KIND]?: PluginKind })[KIND] : undefined;
 }

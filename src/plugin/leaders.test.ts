@@ -15,7 +15,7 @@ function leaders(statuses: Readonly<Record<string, RawStatus | null>>): Promise<
   return defineSystem({ ...MYDB, status: ({ name }) => statuses[name] }).primaries?.(RUN, soon());
 }
 
-describe('the leader by what nodes say of themselves', () => {
+describe('the leader according to node status', () => {
   it.each<[string, Readonly<Record<string, RawStatus | null>>, readonly string[]]>([
     ['all know it', { n1: { leader: 'n2' }, n2: { leader: 'n2' }, n3: { leader: 'n2' } }, ['n2']],
     ['it alone knows, by its name', { n1: { role: 'follower' }, n2: { leader: 'n2', term: 1 }, n3: {} }, ['n2']],
@@ -43,14 +43,14 @@ describe('the leader by what nodes say of themselves', () => {
     await expect(defineSystem({ ...MYDB, status }).primaries?.(RUN, soon())).rejects.toThrow('no route');
   });
 
-  it('is what primaries says, if there is that', async () => {
+  it('comes from primaries, if that is defined', async () => {
     const system = defineSystem({ ...MYDB, status: () => ({ leader: 'n1' }), primaries: () => ['n3'] });
     expect(await system.primaries?.(RUN, soon())).toEqual(['n3']);
   });
 });
 
-describe('the functions of a system', () => {
-  it('may answer directly where an answer is waited for', async () => {
+describe('the methods of a system', () => {
+  it('may be synchronous if they are awaited', async () => {
     const methods = { status: () => ({ term: 3, leader: null }), transfer: () => 'done', powerLoss: () => 'nothing' };
     const system = defineSystem({ ...MYDB, ...methods });
     const [node] = NODES as readonly [Node];
@@ -59,15 +59,18 @@ describe('the functions of a system', () => {
     expect(await system.powerLoss?.(node, RUN).then((words) => words)).toBe('nothing');
   });
 
-  it.each(['promise', 'quorum', 'appendOnlyFiles'] as const)('have to answer directly where none is: %s', (part) => {
-    const system = defineSystem({ ...MYDB, [part]: async () => 'monotonic-reads' });
-    expect(() => (system[part] as unknown as () => unknown)()).toThrow(`system "mydb": ${part} gives a promise`);
-  });
+  it.each(['promise', 'quorum', 'appendOnlyFiles'] as const)(
+    'must be synchronous if they are not awaited: %s',
+    (part) => {
+      const system = defineSystem({ ...MYDB, [part]: async () => 'monotonic-reads' });
+      expect(() => (system[part] as unknown as () => unknown)()).toThrow(`system "mydb": ${part} returned a promise`);
+    },
+  );
 
   it.each([
-    [{ promise: 'monotonic-reads' }, 'promise is not right: a function is needed'],
-    [{ startMs: '60s' }, 'startMs is not right: a number of milliseconds is needed'],
-  ])('are functions, and limits are numbers: %o', (part, message) => {
+    [{ promise: 'monotonic-reads' }, 'promise is invalid: expected a function'],
+    [{ startMs: '60s' }, 'startMs is invalid: expected a positive number of milliseconds'],
+  ])('must be functions, and limits must be numbers: %o', (part, message) => {
     expect(() => defineSystem({ ...MYDB, ...part } as unknown as SystemDraft)).toThrow(`system "mydb": ${message}`);
   });
 });

@@ -2,18 +2,18 @@ import type { Run } from './run-context.js';
 import type { NodeStatus, System } from './system.js';
 import { heeding } from '../time/within.js';
 
-/** Roles by which a node says that it leads. */
+/** The roles that identify a leader. */
 const LEADING = /^(leader|leading|primary|master)$/i;
 
-/** What a `status` gives: JSON of a server may have null for what it does not know, and numbers for terms. */
+/** The result of an adapter's `status`. As in a server's JSON, fields may be null and the term may be a number. */
 export type RawStatus = { readonly [K in Exclude<keyof NodeStatus, 'term'>]?: NodeStatus[K] | null } & {
   readonly term?: string | number | bigint | null;
 };
 
-/** The status of a node as faultline knows it. A node whose role says that it leads need not name itself as leader. */
+/** Normalizes a node's status. A node with a leader's role does not have to name itself in `leader`. */
 export function statusOf(node: string, raw: RawStatus | null | undefined): NodeStatus | undefined {
   if (typeof raw !== 'object' || raw === null) return undefined;
-  // Servers also say `leader: true` of themselves, and `false` or '' if they know no leader.
+  // Some servers report `leader: true` for themselves, and `false` or '' if they know of no leader.
   const named: unknown = raw.leader;
   const present = Object.entries({
     ...raw,
@@ -30,13 +30,13 @@ type Ask = NonNullable<System['status']>;
 interface Claim {
   readonly leader: string;
   readonly term: string;
-  /** Whether the leader says so itself. */
+  /** Whether the claim comes from the leader itself. */
   readonly byLeader: boolean;
 }
 
 /**
- * The nodes that lead by what all nodes say, those of the newest term first. It is enough that one node knows: the
- * leader itself, or one that follows it. Rejects with the first error if no node gives its status in time.
+ * Asks all nodes for their status and returns the leaders, newest term first. One report is enough, from the leader or
+ * from a follower. Rejects with the first error if no node responds in time.
  */
 export async function leadersByStatus(status: Ask, run: Run, signal: AbortSignal): Promise<readonly string[]> {
   const errors: unknown[] = [];
@@ -59,7 +59,7 @@ export async function leadersByStatus(status: Ask, run: Run, signal: AbortSignal
   return [...new Set(ranked.map(({ leader }) => leader))];
 }
 
-/** Whether a node that others take for the leader says that it is none: by following another one, or by its role. */
+/** Returns whether a supposed leader denies it, by naming another leader or by reporting another role. */
 function isDenied(node: string, statuses: ReadonlyMap<string, NodeStatus>): boolean {
   const { leader, role } = statuses.get(node) ?? {};
   return leader === undefined ? role !== undefined : leader !== node;

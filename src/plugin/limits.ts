@@ -3,49 +3,53 @@ import type { System } from './system.js';
 
 type Limits = Pick<System, 'recoveryMs' | 'startMs' | 'statusMs'>;
 
+/** The default for `startMs`: how long a node may take to become ready, in milliseconds. */
 const START_MS = 15_000;
+/** The default for `recoveryMs`: how soon after healing every client must succeed again, in milliseconds. */
 const RECOVERY_MS = 15_000;
+/** How long a system may take to report its leader, in milliseconds, unless `statusMs` allows more. */
 const PRIMARIES_MS = 500;
 
-/** Maximum time from the start or restart of a node until it answers, milliseconds. */
+/** Returns how long a node may take to become ready after a start or restart, in milliseconds. */
 export function startLimitMs({ startMs = START_MS }: Limits): number {
   return startMs;
 }
 
-/**
- * How much longer than usual a start may take, milliseconds. Limits for steps that start nodes are extended by this.
- */
+/** Returns how far `startMs` exceeds its default, in milliseconds. Steps that start nodes get this much more time. */
 export function slowStartMs(system: Limits): number {
   return Math.max(0, startLimitMs(system) - START_MS);
 }
 
-/** Maximum time after the last fault until every client is served again, milliseconds. Nodes may still be starting. */
+/**
+ * Returns the time after the last fault within which every client must succeed again, in milliseconds. It is at least
+ * `startMs`, because nodes may still be starting.
+ */
 export function recoveryLimitMs({ recoveryMs = RECOVERY_MS, startMs = 0 }: Limits): number {
   return Math.max(recoveryMs, startMs);
 }
 
 /** A fault lasts up to this many times the requested length. */
 export const LONGEST_FAULT = 1.25;
-/** How long a fault goes on after the system has noticed it, so that its reaction is tested, milliseconds. */
+/** How long a fault continues after the system has detected it, so that its reaction is tested, in milliseconds. */
 const NOTICED_MS = 1000;
 
-/** The length of fault that the system notices, milliseconds; undefined if the usual length is enough. */
+/** Returns how long a fault must last to be detected, in milliseconds, or undefined if the usual length is enough. */
 export function noticedFaultMs({ detectionMs }: Pick<System, 'detectionMs'>): number | undefined {
   return detectionMs === undefined ? undefined : Math.round(1.5 * detectionMs) + NOTICED_MS;
 }
 
-/** The shortest load phase that has room for a fault of the given length, milliseconds. */
+/** Returns the shortest load phase that has room for a fault of the given length, in milliseconds. */
 export function leastLoadMs(faultLengthMs: number): number {
   return faultLengthMs * LONGEST_FAULT + NOTICED_MS;
 }
 
-/** Maximum time for a system to say which node leads, milliseconds. */
+/** Returns how long a system may take to report its leader, in milliseconds. */
 export function leaderLimitMs({ statusMs = 0 }: Limits): number {
   return Math.max(PRIMARIES_MS, statusMs);
 }
 
 /**
- * Why a started node does not answer. If `inTime` was aborted and `signal` was not, the time was up: the message then
+ * Explains why a started node does not respond. If it timed out (`inTime` aborted but `signal` did not), the message
  * names the limit and how to raise it.
  */
 export function whySilent(
@@ -57,5 +61,5 @@ export function whySilent(
 ): string {
   const why = messageOf(error);
   if (!inTime.aborted || signal.aborted) return why;
-  return `${why} (the limit is ${limitMs / 1000} s; startMs in the system ${system.name} sets it)`;
+  return `${why} (the limit is ${limitMs / 1000} s; to raise it, set startMs in the system ${system.name})`;
 }

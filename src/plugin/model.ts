@@ -3,59 +3,55 @@ export interface ModelOp {
   readonly f: string;
   readonly argument: unknown;
   /**
-   * Whether it took effect for certain, with `result`. Otherwise it may take effect at any time after its invocation,
-   * or never.
+   * Whether the operation definitely took effect, with `result`. If false, it may take effect at any time after its
+   * invocation, or never.
    */
   readonly known: boolean;
-  /** What it answered; undefined if that is not known, or is not to be judged. */
+  /** The operation's result, or undefined if it is unknown or should not be checked. */
   readonly result: unknown;
 }
 
 /**
- * A sequential specification: which answers an object may give if operations come one at a time. `step` must be a pure
- * function of state and operation. The optional parts are hints: without them a verdict is the same, but slower.
+ * A sequential specification, which defines the results that an object may return when operations run one at a time.
+ * `step` must be a pure function. The optional hints speed up the check without changing the verdict.
  */
 export interface SequentialModel<S> {
   readonly name: string;
   readonly description: string;
-  /** The operations it knows, with the shape of argument and result. */
+  /** The supported operations, each with a description of its argument and result. */
   readonly operations: Readonly<Record<string, string>>;
-  /** The state of an object that nothing was done to; `initial` undefined: the model's own. */
+  /** Returns the initial state. If `initial` is undefined, the model uses its own default. */
   init(initial?: unknown): S;
-  /**
-   * What is wrong with the shape of an operation, or undefined. An operation with a complaint is a usage error, not a
-   * violation.
-   */
+  /** Returns a message if the operation is malformed. That counts as a usage error, not as a violation. */
   complaint?(op: ModelOp): string | undefined;
-  /** The state after the operation, or undefined if it cannot take effect in this state with this result. */
+  /** Returns the next state, or undefined if the operation cannot have this result in this state. */
   step(state: S, op: ModelOp): S | undefined;
-  /** Equal texts exactly for equal states. */
+  /** Returns a key such that two states are equal if and only if their keys are. */
   key(state: S): string;
-  /** The state for people; default: its key. */
+  /** Formats a state for display. Defaults to its key. */
   show?(state: S): string;
-  /** Whether the operation leaves every state as it is. */
+  /** Whether the operation never changes the state. */
   observes?(op: ModelOp): boolean;
   /** Whether the operation is possible in every state and leads to the same state from all of them. */
   overwrites?(op: ModelOp): boolean;
   /**
-   * For objects that only grow: false only if the operation, with its result, is possible in no state that can follow
-   * this one, and not in it.
+   * A hint for objects that only grow. It may return false only if the operation, with its result, is impossible in
+   * this state and in every state that can follow it.
    */
   leadsTo?(state: S, op: ModelOp): boolean;
   /** Operations whose `ok` value is a result in some systems and an echo of the argument in others. */
   readonly echoes?: readonly string[];
-  /** Operations whose `ok` value says nothing: all their results are one to `step`. */
+  /** Operations whose `ok` value carries no information, so that `step` treats all results alike. */
   readonly silent?: readonly string[];
   /**
-   * Whether the operation is possible in every state with this result, as a write is: then it contradicts nothing, and
-   * a history of such operations alone proves nothing. Default: none is. The result is undefined where it is not
-   * judged.
+   * Whether the operation can have this result in every state, as a write can. A history with only such operations
+   * proves nothing. Defaults to false. The result is undefined if it is not checked.
    */
   blind?(op: ModelOp): boolean;
   /**
-   * For operations that all lie in a piece of a history: states such that every state of the model, as far as these
-   * operations can tell, behaves like one of them. Undefined: there are too many. With it, a violation is found and
-   * proved within a short piece of a long history.
+   * Given the operations in a section of a history, returns a set of states such that these operations cannot
+   * distinguish any other state from one in the set. Returns undefined if the set would be too large. This lets the
+   * checker find and prove a violation within a short section of a long history.
    */
   representatives?(ops: readonly ModelOp[], initial?: unknown): readonly S[] | undefined;
 }

@@ -3,69 +3,72 @@ import type { Generator } from '../generator/types.js';
 import type { Random } from '../random/random.js';
 import type { Run } from './run-context.js';
 
-/** A fault as it stands in the history: what was done, to whom. Enough for a report or a replay. */
+/** The record of a fault in the history, with enough detail for a report or a replay. */
 export interface FaultValue {
-  /** Which kind of the nemesis's faults: `majority-minority`, `one-way`, `leader` ... */
+  /** The kind of fault, such as `majority-minority`, `one-way` or `leader`. */
   readonly kind: string;
-  /** Nodes that it acts on. */
+  /** The names of the affected nodes. */
   readonly targets?: readonly string[];
-  /** Receiver -> senders it does not hear. */
+  /** For each receiver, the senders that it cannot hear. */
   readonly grudge?: Readonly<Record<string, readonly string[]>>;
-  /** Anything more, e.g. `drop: 'reset'`, `delayMs: 200`. */
+  /** Additional details, such as `drop: 'reset'` or `delayMs: 200`. */
   readonly [detail: string]: unknown;
 }
 
-/** What the end of a fault says: whether it bit, and whether it is gone. */
+/** The record of a fault's end, which says whether it took effect and whether it was healed. */
 export interface FaultEnd extends FaultValue {
-  /** Whether the fault was seen to have an effect, with the evidence for people. */
+  /** Whether the fault had an observed effect, with a description of the evidence. */
   readonly effect: { readonly observed: boolean; readonly evidence: string };
-  /** Whether its end was seen to have an effect. */
+  /** Whether healing was confirmed, with a description of the evidence. */
   readonly healed: { readonly observed: boolean; readonly evidence: string };
-  /** Why such a fault cannot be made or verified here, however long the run. An unknown verdict quotes it. */
+  /** Why this fault cannot be injected or verified here, however long the run is. An unknown verdict quotes it. */
   readonly obstacle?: string;
 }
 
 export interface NemesisCall {
-  /** `start` begins a fault, `stop` ends it. */
+  /** `start` injects a fault, and `stop` heals it. */
   readonly f: 'start' | 'stop';
-  /** What the generator chose (seeded): kind, and targets as far as they do not depend on the state of the run. */
+  /** The generator's seeded choices: the kind, and any targets that do not depend on the state of the run. */
   readonly value: unknown;
 }
 
-/** A kind of fault. It remembers what it has in force, so that `stop` and `heal` undo exactly that. */
+/** A component that injects faults. It tracks its active faults, so that `stop` and `heal` undo exactly those. */
 export interface Nemesis {
   readonly name: string;
   readonly description: string;
-  /** What all its faults use. This also decides how they are paced, shown in reports and blamed for lost data. */
+  /**
+   * The capabilities that all its faults require. They also determine how the faults are paced, how reports show them,
+   * and whether they can explain lost data.
+   */
   readonly needs: readonly Capability[];
-  /** What reports call a node under one of its faults: "without power". Default: "killed", "paused" ... by `needs`. */
+  /** How reports label an affected node, such as "without power". The default, such as "killed", depends on `needs`. */
   readonly stateLabel?: string;
   /**
-   * Kinds of fault it chooses from, with what each does. Its generator keeps to those in `run.paces[name].kinds`, if
-   * there are any: nobody else sees to it.
+   * The kinds of fault, each with a description. If `run.paces[name].kinds` is set, the generator must use only those
+   * kinds; faultline does not enforce this.
    */
   readonly kinds: Readonly<Record<string, string>>;
-  /** What single kinds need besides: they are left out where it cannot be had. */
+  /** The additional capabilities that each kind requires. A kind is skipped if they are unavailable. */
   readonly kindNeeds?: Readonly<Record<string, readonly Capability[]>>;
-  /** The fewest nodes that single kinds take: they are left out where there are fewer. Left out: one. */
+  /** The minimum number of nodes for each kind, 1 by default. A kind is skipped on smaller clusters. */
   readonly kindNodes?: Readonly<Record<string, number>>;
-  /** Makes the nemesis of one run. */
+  /** Creates an instance for one run. */
   create(run: Run): RunningNemesis;
 }
 
 export interface RunningNemesis {
-  /** Its schedule for the load phase: alternating start and stop at a pace of its own, chosen from the seed alone. */
+  /** Returns the schedule for the load phase, which alternates start and stop. Its choices depend only on the seed. */
   generator(random: Random): Generator;
   /**
-   * Does it. The result is the completion's value: FaultValue for start, FaultEnd for stop. A throw is recorded and the
-   * run goes on.
+   * Injects or heals a fault. Returns a FaultValue for start and a FaultEnd for stop, which becomes the completion's
+   * value. If it throws, the error is recorded and the run continues.
    */
   invoke(call: NemesisCall, signal: AbortSignal): Promise<FaultValue | FaultEnd>;
-  /** Ends what is still in force, verified; idempotent. Returns the ends of the faults that it ended, if any. */
+  /** Heals all active faults, verifies that they are gone, and returns a record for each. Idempotent. */
   heal(signal: AbortSignal): Promise<readonly FaultEnd[]>;
 }
 
-/** The kinds of a nemesis that so many nodes are enough for. */
+/** Returns the kinds of fault that are possible with the given number of nodes. */
 export function kindsOn(
   nodes: number,
   { kinds, kindNodes = {} }: Pick<Nemesis, 'kinds' | 'kindNodes'>,
@@ -73,12 +76,12 @@ export function kindsOn(
   return Object.keys(kinds).filter((kind) => (kindNodes[kind] ?? 1) <= nodes);
 }
 
-/** The fewest nodes with which a nemesis has anything to do. */
+/** Returns the minimum number of nodes on which a nemesis can inject any fault. */
 export function leastNodes({ kinds, kindNodes = {} }: Pick<Nemesis, 'kinds' | 'kindNodes'>): number {
   return Math.min(...Object.keys(kinds).map((kind) => kindNodes[kind] ?? 1));
 }
 
-/** All that nemeses may use, whether it can be had or not. */
+/** Returns every capability that the nemeses might use, whether or not it is available. */
 export function needsOf(nemeses: readonly Nemesis[]): readonly Capability[] {
   return [...new Set(nemeses.flatMap(({ needs, kindNeeds = {} }) => [...needs, ...Object.values(kindNeeds).flat()]))];
 }

@@ -3,7 +3,7 @@ import type { Endpoint } from '../control/cluster.js';
 
 const CONNECT_MS = 1000;
 
-/** Why nobody can be reached at an address, in words; undefined: somebody takes connections there. */
+/** Tries to connect to an address. Returns the reason if that fails, or undefined if it succeeds. */
 export function whyUnreachable(endpoint: Endpoint): Promise<string | undefined> {
   return new Promise((resolve) => {
     const socket = connect({ ...endpoint, timeout: CONNECT_MS });
@@ -12,7 +12,7 @@ export function whyUnreachable(endpoint: Endpoint): Promise<string | undefined> 
       resolve(why);
     };
     socket.once('connect', () => done());
-    socket.once('timeout', () => done(`nothing came back within ${CONNECT_MS / 1000} s`));
+    socket.once('timeout', () => done(`no response within ${CONNECT_MS / 1000} s`));
     socket.once('error', (error) => done(error.message));
   });
 }

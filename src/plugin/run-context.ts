@@ -6,8 +6,8 @@ import type { Clock } from '../time/clock.js';
 import type { System } from './system.js';
 
 /**
- * How a nemesis departs from its usual pace: factors of the quiet between two faults and of their length, and the kinds
- * that it keeps to (all, if left out).
+ * Adjusts the pace of a nemesis. `quiet` multiplies the gaps between faults, and `length` multiplies their duration.
+ * `kinds` restricts the kinds of fault, and defaults to all.
  */
 export interface Pacing {
   readonly quiet: number;
@@ -15,39 +15,46 @@ export interface Pacing {
   readonly kinds?: readonly string[];
 }
 
-/** What every plug-in gets: the run it is part of. `Options` are those of the system, as its schema parsed them. */
+/** The current run, as passed to every plug-in. `Options` is the type of the system's parsed options. */
 export interface Run<Options = unknown> {
+  /** The run's unique ID. */
   readonly id: string;
+  /** The seed from which all of the run's random choices are derived. */
   readonly seed: number;
-  /** The run's randomness; fork it with a label of your own. */
+  /** The run's seeded random generator. Call `fork` with your own label to get an independent stream. */
   readonly random: Random;
+  /** The run's clock. Use it for delays and timeouts, because time is virtual in a simulation. */
   readonly clock: Clock;
+  /** The run's nodes and the links between them. */
   readonly cluster: Cluster;
+  /** The system under test. */
   readonly system: System;
-  /** Name of the workload: `add` means one thing for a counter and another for a set. */
+  /** The name of the workload. Use it, for example, to distinguish a counter's `add` from a set's. */
   readonly workload: string;
-  /** Number of client threads. */
+  /** The number of client threads. */
   readonly concurrency: number;
-  /** Names of the nemeses at work. */
+  /** The names of the run's nemeses. */
   readonly nemeses: readonly string[];
-  /** What each of them declares about itself, if the plan says so. */
+  /** The traits that each nemesis declares, if the plan records them. */
   readonly nemesisTraits?: TraitsByNemesis | undefined;
-  /** What they will use of the cluster and the system. */
+  /** The capabilities of the cluster and the system that the nemeses will use. */
   readonly needs: readonly Capability[];
-  /** Length of the load phase, milliseconds. */
+  /** The length of the load phase, in milliseconds. */
   readonly timeMs: number;
-  /** How long each fault lasts, milliseconds, or up to a quarter longer; left out: as its nemesis likes. */
+  /**
+   * The requested length of each fault in milliseconds; it may last up to 25% longer. If absent, the nemesis decides.
+   */
   readonly faultLengthMs?: number;
-  /** By nemesis: how it departs from its usual pace. */
+  /** Adjustments to the usual pace, by nemesis name. */
   readonly paces?: Readonly<Record<string, Pacing>>;
-  /** Mean client operations a second over all clients; 0: as fast as they can. */
+  /** The mean number of operations per second across all clients. 0 means as fast as possible. */
   readonly rate: number;
-  /** Keys that clients use at a time; left out: as many as the workload likes. */
+  /** The number of keys in use at a time. If absent, the workload decides. */
   readonly keys?: number;
-  /** Whose files faults may destroy: at most a minority of the nodes, unless it was asked for more. */
+  /** Whether faults may destroy files on only a minority of the nodes (the default) or on a majority. */
   readonly damage: 'minority' | 'majority';
-  /** The system's own options, as its schema parsed them (`bugs` among them). */
+  /** The system's parsed options, from `-o name=value` and the defaults. Includes `bugs` if any are enabled. */
   readonly systemOptions: Options;
-  /** A line for the run's own log (runner.log). */
+  /** Writes a line to the run's log, runner.log. */
   log(message: string): void;
 }

@@ -5,189 +5,186 @@ import type { RunMatter, Simulation } from '../control/machine.js';
 import type { ClientAdapter } from './client.js';
 import type { Run } from './run-context.js';
 
-/** A switchable bug of a bundled system: what `faultline bugs` lists. */
+/** A bug that can be switched on in a bundled system, as listed by `faultline bugs`. */
 export interface BugInfo {
   readonly name: string;
-  /** What the code does wrong, one sentence. */
+  /** One sentence that says what the code does wrong. */
   readonly meaning: string;
-  /** The part of the protocol it belongs to, e.g. `phase 1`, `sessions`, `reads`. */
+  /** The affected part of the protocol, such as `phase 1`, `sessions` or `reads`. */
   readonly part: string;
-  /** Nemeses that bring it out. */
+  /** The nemeses that trigger the bug. */
   readonly faults: readonly string[];
-  /** Workloads that show it. */
+  /** The workloads that reveal the bug. */
   readonly workloads: readonly string[];
   readonly symptom: string;
-  /** How the run must fail: a broken promise, or no progress. */
+  /** Whether the bug breaks a guarantee (`safety`) or prevents progress (`liveness`). */
   readonly kind: 'safety' | 'liveness';
-  /** Options of the system with which the bug is run unless others are given: those it has by default would hide it. */
+  /** System options to use with this bug, because the defaults would hide it. The user can override them. */
   readonly setting?: Readonly<Record<string, unknown>>;
-  /** What runs in virtual time are to be about that look for it, where those about anything seldom show it. */
+  /** The theme for simulated runs that search for this bug, if unfocused runs rarely find it. */
   readonly about?: RunMatter;
   /**
-   * Why nobody can see it from outside, where that is so: the bug is an honest control. The expected verdict is then
-   * "survives", in any run; `faults` and `workloads` are those under which it was looked for, `kind` is what it would
-   * break if it broke anything, and `symptom` what it costs.
+   * If set, explains why the bug cannot be observed from outside. The bug then serves as a control, and is expected to
+   * survive every run. In that case `faults` and `workloads` record where it was searched for, `kind` is the property
+   * that it threatens, and `symptom` describes its cost.
    */
   readonly survives?: string;
 }
 
 /**
- * An honest control that is a bug in a setting that hides it: the same code is found elsewhere, but must not be with
- * these nemeses and no others. In a simulation neither the world nor the runner may make trouble besides: it is calm,
- * and no quorum is left alone. The expected verdict is "survives", and a failure is a false alarm of the tester. A bug
- * that nothing shows in any setting says so itself: `BugInfo.survives`.
+ * A control that runs a real bug under conditions that hide it. The bug must survive runs with only these nemeses, and
+ * any failure is a false alarm. In a simulation there must be no other disturbance: the world is calm, and the runner
+ * does not isolate a quorum. For bugs that no conditions reveal, see `BugInfo.survives`.
  */
 export interface ControlInfo {
   readonly name: string;
-  /** Name of the bug that is switched on. */
+  /** The name of the bug to switch on. */
   readonly bug: string;
-  /** The nemeses that may take part; none if empty. */
+  /** The nemeses that may run. If empty, there are no faults. */
   readonly faults: readonly string[];
-  /** Why nobody can see it from outside. */
+  /** Why the bug cannot be observed under these conditions. */
   readonly survives: string;
 }
 
-/** What a node says of itself; for the monitor and for nemeses that aim at the leader. Never used for a verdict. */
+/** A node's own view of its state, for monitoring and for faults that target the leader. Never used for a verdict. */
 export interface NodeStatus {
-  /** Name of the node that this one believes to lead, or undefined. */
+  /** The name of the node that this node considers leader, if any. */
   readonly leader?: string;
   /**
-   * The leader's term, epoch, or ballot as text; a new one means a leader change. Left out: leaders are numbered as
-   * they come.
+   * The leader's term, epoch or ballot. A new value means a leader change. By default, leaders are numbered in order.
    */
   readonly term?: string;
   readonly role?: string;
-  /** What the node's wall clock shows: milliseconds since 1970. */
+  /** The node's wall clock, in milliseconds since 1970. */
   readonly wallMs?: number;
-  /** Where the node stands: whatever else it tells in figures. */
+  /** Any other numbers that describe the node's current state. */
   readonly gauges?: Readonly<Record<string, number>>;
-  /** Tells the lives of the node's program apart. */
+  /** Identifies the current incarnation of the node's program. */
   readonly life?: string;
-  /**
-   * Counters of the node since its start, which only grow: what happened and how often. Summed over all nodes they say
-   * what a run has exercised.
-   */
+  /** Event counts since the node started, which never decrease. Their totals show what a run exercised. */
   readonly counters?: Readonly<Record<string, number>>;
 }
 
-/** A system under test. What is optional is a capability. */
+/** A system under test. Optional members enable additional features. */
 export interface System<Options = unknown> {
+  /** The name for `--system`. It starts with a letter and has at most 40 lowercase letters, digits and hyphens. */
   readonly name: string;
+  /** A short description. */
   readonly description: string;
-  /** Names of the ports a node listens on. */
+  /** The names of the ports that each node listens on. */
   readonly ports: readonly string[];
-  /** Those of them that nodes use among themselves. */
+  /** The ports that nodes use to talk to each other. */
   readonly peerPorts: readonly string[];
-  /** Parses the system's own options; unknown ones are an error. */
+  /** The schema of the system's options. It must reject unknown options. */
   readonly options: z.ZodType<Options>;
+  /** The bugs that `--bug` can switch on. */
   readonly bugs?: readonly BugInfo[];
-  /** Settings in which one of the bugs must not be found. */
+  /** Conditions under which one of the bugs must not be found. */
   readonly controls?: readonly ControlInfo[];
   /**
-   * What it promises with the given options (as `options` has parsed them), where that is less than linearizability: a
-   * level of the checker `consistency`.
+   * Returns the system's consistency guarantee for the given parsed options, as a level of the `consistency` checker.
+   * Returns undefined for linearizability.
    */
   promise?(options: unknown): string | undefined;
   /**
-   * How many nodes, whichever they are, can do everything by themselves with the given options (as `options` has parsed
-   * them). A majority if left out.
+   * Returns the quorum size for the given parsed options: any set of this many nodes can serve every operation.
+   * Defaults to a majority.
    */
   quorum?(options: unknown, nodes: number): number;
-  /** How many nodes a run has unless told otherwise: 1 for a database that runs alone. Left out: 5. */
+  /** The default number of nodes, such as 1 for a standalone database. Defaults to 5. */
   readonly nodes?: number;
   /**
-   * Within so long after the last fault it promises to serve everybody again, milliseconds, unless a run says
-   * otherwise. Left out: 15 s, enough for elections of a second or two.
+   * The time after the last fault within which every client must succeed again, in milliseconds. A run can override it.
+   * Defaults to 15 seconds, which is enough for elections that take a second or two.
    */
   readonly recoveryMs?: number;
-  /** Within so long after its start or restart a node has to answer, milliseconds. Left out: 15 s. */
+  /** How long a node may take to become ready after a start or restart, in milliseconds. Defaults to 15 seconds. */
   readonly startMs?: number;
   /**
-   * Within so long it notices that a member was lost, milliseconds: faults last longer then, or nothing would come of
-   * them. Left out: within a second or two.
+   * How long the system takes to detect a lost member, in milliseconds. Faults are lengthened so that they take effect.
+   * Omit it if detection takes only a second or two.
    */
   readonly detectionMs?: number;
-  /** So long `status` and `primaries` may take, milliseconds. Left out: 150 and 500. */
+  /**
+   * The timeout for `status` and `primaries`, in milliseconds. `defineSystem` defaults it to 500. Otherwise the
+   * defaults are 150 for `status` and 500 for `primaries`.
+   */
   readonly statusMs?: number;
-  /** The workloads it can run. */
+  /** The workloads that the system supports. The first is the default. */
   readonly workloads: readonly string[];
+  /** The capabilities that the system itself provides, such as `membership`, `transfer` or `power-loss`. */
   readonly capabilities?: readonly Capability[];
   /**
-   * Kinds of faults (`disk lost-directory`) that it does not promise to stand, each with the reason: they are left out.
+   * The kinds of fault that the system is not designed to survive, such as `disk lost-directory`, each with the reason.
+   * Runs skip them.
    */
   readonly unbearable?: Readonly<Record<string, string>>;
-  /**
-   * The image that its nodes run in a cluster of containers; faultline's own node image (Debian with Node.js) if left
-   * out.
-   */
+  /** The container image for the nodes. Defaults to faultline's own image, which is Debian with Node.js. */
   readonly image?: string;
   /**
-   * Debian packages that its nodes need besides, where they run in faultline's own image. Elsewhere what it starts must
-   * be installed.
+   * Debian packages to add to faultline's own image. On other nodes, the system's programs must already be installed.
    */
   readonly packages?: readonly string[];
   /**
-   * Of the files below the data folder, those that its program is only appending to: a write that was torn leaves a
-   * tail there, with which it must cope.
+   * Given the files in the data folder, returns those that the program only appends to. The program must cope with a
+   * torn write at the end of these files.
    */
   appendOnlyFiles?(files: readonly string[]): readonly string[];
   /**
-   * False: it keeps nothing when its program ends. Left out: what it has acknowledged outlives that. Faults that end
-   * programs are left out then.
+   * Whether acknowledged data survives a restart. Defaults to true. If false, faults that stop programs are skipped.
    */
   readonly durable?: boolean;
-  /** Files and packages on the node, before the first start. */
+  /** Installs files and packages on a node before its first start. */
   install?(node: Node, run: Run<Options>): Promise<void>;
-  /** Starts the node's program (node.start). */
+  /** Starts the node's program by calling `node.start`. */
   start(node: Node, run: Run<Options>): Promise<void>;
-  /** Resolves when the node answers; rejects at the signal. It need not be able to serve yet. */
+  /** Resolves once the node responds, even if it cannot serve clients yet. Rejects when the signal aborts. */
   ready(node: Node, run: Run<Options>, signal: AbortSignal): Promise<void>;
-  /** A snapshot of the node's view, or undefined if it does not answer within the signal. */
+  /** Returns the node's current view, or undefined if it does not respond before the signal aborts. */
   status?(node: Node, run: Run<Options>, signal: AbortSignal): Promise<NodeStatus | undefined>;
-  /** Nodes that lead now, newest term first, as far as one can tell from outside. */
+  /** Returns the names of the nodes that currently appear to be leaders, newest term first. */
   primaries?(run: Run<Options>, signal: AbortSignal): Promise<readonly string[]>;
   /**
-   * What a power failure leaves: called when the node's program is gone, it takes from the data folder what had not
-   * been made durable, and says in words what that was. Goes with the capability `power-loss`.
+   * Simulates a power failure by discarding unsynced data after the node's program has exited. Returns a description of
+   * the lost data. Declare the `power-loss` capability with it.
    */
   powerLoss?(node: Node, run: Run<Options>): Promise<string>;
-  /** Changes who belongs to the cluster. Goes with the capability `membership`. */
+  /** Adds and removes cluster members. Declare the `membership` capability with it. */
   readonly members?: Members;
   /**
-   * Asks the node that leads to hand over to another one, or to whom it likes. Says in words what it answered; rejects
-   * if it refused or did not answer: the fault then has no effect. Goes with the capability `transfer`.
+   * Asks the leader to hand over to `to`, or to a node of its choice, and returns a description of its response.
+   * Rejects if the leader refuses or does not respond, in which case the fault has no effect. Declare the `transfer`
+   * capability with it.
    */
   transfer?(leader: string, to: Node | undefined, run: Run<Options>, signal: AbortSignal): Promise<string>;
-  /** How it runs in a simulation. Absent: it does not. */
+  /** Runs the system in a simulation. If absent, the system cannot be simulated. */
   readonly simulate?: Simulation;
+  /** How clients talk to the system. */
   readonly client: ClientAdapter<Options>;
 }
 
 /**
- * How a system's cluster loses and gains members. Each works until it is done or the signal is aborted, and may then be
- * asked again; what was done already does no harm.
+ * Changes a system's membership. Each method keeps trying until it succeeds or the signal aborts, and must be safe to
+ * call again afterward.
  */
 export interface Members {
   /**
-   * Takes the nodes out, in one change if the system can. Their programs go on. Resolves when the others can do without
-   * what these have: they may be switched off and wiped.
+   * Removes the nodes, in a single change if possible, and leaves their programs running. Resolves once the other
+   * members no longer need their data, so that they can be stopped and wiped.
    */
   remove(nodes: readonly Node[], run: Run, signal: AbortSignal): Promise<void>;
   /**
-   * Takes a node in whose program is stopped, as a new one in place of whoever was a member there. It empties the data
-   * folder, once nobody counts on what was in it, starts the program, and resolves when the node is a member.
+   * Adds a stopped node as a new member, replacing any previous member on that node. Wipes the data folder once the
+   * cluster no longer depends on it, starts the program, and resolves when the node has joined.
    */
   add(node: Node, run: Run, signal: AbortSignal): Promise<void>;
-  /**
-   * How many nodes may be gone for good at a time, so that the others can still take new ones in their places. By
-   * default a minority.
-   */
+  /** Returns how many nodes can be lost permanently at once and still be replaced. Defaults to a minority. */
   bearableLosses?(run: Run): number;
   /**
-   * Resolves when every node knows who the members are: before, a quorum of the new ones may depend on one of the old.
-   * Rejects at the signal.
+   * Resolves once every node knows the current membership. Until then, a quorum of new members may depend on an old
+   * one. Rejects when the signal aborts.
    */
   settled(run: Run, signal: AbortSignal): Promise<void>;
-  /** Names of the nodes that are members, as far as can be told. */
+  /** Returns the names of the nodes that currently appear to be members. */
   list(run: Run, signal: AbortSignal): Promise<readonly string[]>;
 }

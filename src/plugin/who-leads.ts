@@ -2,37 +2,43 @@ import { messageOf } from '../errors.js';
 import { leaderLimitMs } from './limits.js';
 import type { Run } from './run-context.js';
 
-/** How long a system may take then to tell what it has heard: a paused node never answers, and the others may know. */
-const TELL_MS = 100;
+/**
+ * Extra time after the timeout for returning partial results. A paused node never responds, but the others may have.
+ */
+const GRACE_MS = 100;
 
-/** The node that leads now, or why there is none that is known. */
+/** The current leader, or the reason why none is known. */
 export type LeaderFound =
   | { readonly leader: string; readonly why?: never }
   | { readonly leader: null; readonly why: string };
 
-/** The node that leads now, by the newest term. */
+/** Finds the current leader. If there are several, returns the one with the newest term. */
 export async function whoLeads(run: Run, signal: AbortSignal): Promise<LeaderFound> {
   const answer = await askPrimaries(run, signal);
   if (typeof answer === 'string') return { leader: null, why: answer };
   const leader = answer.find((name) => run.cluster.nodes.some((node) => node.name === name));
   if (leader !== undefined) return { leader };
-  const why = answer.length === 0 ? 'no node leads now' : `${answer.join(', ')} leads, which is no node of the run`;
+  const why =
+    answer.length === 0
+      ? 'there is currently no leader'
+      : `the reported leader ${answer.join(', ')} is not a node of this run`;
   return { leader: null, why };
 }
 
-/** Who leads, newest first, or why nobody knows. */
+/** Returns the leaders, newest first, or the reason why they are unknown. */
 async function askPrimaries(run: Run, signal: AbortSignal): Promise<readonly string[] | string> {
   const ask = run.system.primaries?.bind(run.system);
-  if (ask === undefined) return `${run.system.name} does not say who leads (its status or primaries would)`;
+  if (ask === undefined)
+    return `${run.system.name} does not report its leader (add status or primaries to the adapter)`;
   const askMs = leaderLimitMs(run.system);
   const bounded = run.clock.within(askMs, signal);
-  const late = `${run.system.name} did not say within ${askMs} ms who leads (statusMs in the system allows more)`;
+  const late = `${run.system.name} did not report its leader within ${askMs} ms (raise statusMs in the adapter)`;
   const silence = new Promise<string>((resolve) => {
-    bounded.addEventListener('abort', () => void run.clock.sleep(TELL_MS).then(() => resolve(late)), { once: true });
+    bounded.addEventListener('abort', () => void run.clock.sleep(GRACE_MS).then(() => resolve(late)), { once: true });
   });
   try {
     return await Promise.race([ask(run, bounded), silence]);
   } catch (error) {
-    return bounded.aborted && !signal.aborted ? late : `asking who leads failed (${messageOf(error)})`;
+    return bounded.aborted && !signal.aborted ? late : `the leader lookup failed (${messageOf(error)})`;
   }
 }

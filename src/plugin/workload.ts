@@ -3,25 +3,25 @@ import type { Key } from '../history/op.js';
 import type { Checker } from './checker.js';
 import type { Run } from './run-context.js';
 
-/** A checker by its registered name, with its options; or one that a plug-in brings along. */
+/** A checker object, or the name of a registered checker with its options. */
 export type CheckerRef = Checker | { readonly checker: string; readonly options?: Readonly<Record<string, unknown>> };
 
-/** What clients do, and what the system promises of it. */
+/** The operations that clients perform, and the checkers that verify the results. */
 export interface Workload {
   readonly name: string;
   readonly description: string;
-  /** The operations it uses, with the shape of argument and result, for the reference. */
+  /** The workload's operations, each with a description of its argument and result for the reference. */
   readonly operations: Readonly<Record<string, string>>;
-  /** Those of them that it leaves out if the client does not know them. */
+  /** The operations that are skipped if the client does not support them. */
   readonly optional?: readonly string[];
-  /** Client operations for the load phase, endless and without gaps: the runner adds the rate and the time limit. */
+  /** Returns an endless, unpaced generator for the load phase. The runner applies the rate and the time limit. */
   generator(run: Run): Generator;
   /**
-   * After healing, over the keys that the load used: every client shows that it can work again, and reads settle what
-   * became of everything. The runner bounds its time. `round` tells such phases of a run apart, for values that must be
-   * unique: 0 if left out, 1 and so on for others.
+   * Returns the generator that runs after healing, on the keys that the load used. Every client shows that it can work
+   * again, and reads establish the final state. The runner limits its duration. `round`, which defaults to 0, numbers
+   * these phases within a run so that values can stay unique.
    */
   final(run: Run, keys: readonly Key[], round?: number): Generator;
-  /** What judges the history, besides the checkers of every run (statistics, liveness, coverage). */
+  /** The checkers to run in addition to the standard ones (statistics, liveness and coverage). */
   readonly checkers: readonly CheckerRef[];
 }
