@@ -11,8 +11,8 @@ import { clipWords, hang, hangCommand, wrap } from '../shared/text.js';
 import { commandWith } from './options.js';
 
 const OPTIONS = {
-  verbose: { flag: '--verbose', help: 'the details of every bug', parse: flag },
-  json: { flag: '--json', help: 'as JSON on standard output', parse: flag },
+  verbose: { flag: '--verbose', help: 'show the details of every bug', parse: flag },
+  json: { flag: '--json', help: 'print the list as JSON', parse: flag },
 } as const;
 
 /** A bug, or a setting in which a bug does no harm. */
@@ -25,7 +25,7 @@ const LABEL_WIDTH = 13;
 /** `faultline bugs`: the bugs that can be switched on in bundled systems, and the settings that must hide some. */
 export function bugsCommand(context: CliContext, done: (code: number) => void): Command {
   return commandWith('bugs', OPTIONS)
-    .argument('[name]', 'shows the details of this bug')
+    .argument('[name]', 'the bug to explain')
     .action((name: string | undefined, flags: Record<string, unknown>) => {
       const { json, verbose } = parseFlags(OPTIONS, flags);
       const entries = entriesNamed(name);

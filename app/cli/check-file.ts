@@ -47,16 +47,18 @@ export async function judgeFile(
 ): Promise<CheckedFile & { readonly json: unknown }> {
   const name = source === '-' ? 'standard input' : source;
   if (options.model === undefined)
-    throw usageError(`${source}: a bare history needs --model`, `Known are: ${Object.keys(models).join(', ')}.`);
+    throw usageError(`${source}: a history file needs --model`, `Choose from: ${Object.keys(models).join(', ')}.`);
   const model = lookUp('model', options.model, models);
   const level = options.level === undefined ? undefined : levelNamed(options.level);
   if (level !== undefined && model.register === undefined)
     throw usageError(
-      `--promise ${level}: weaker promises are judged of registers, and ${options.model} is none`,
-      `Give --model ${Object.values(models)
-        .filter(({ register }) => register !== undefined)
-        .map((each) => each.name)
-        .join(' or ')}, or leave out --promise.`,
+      `--promise ${level}: weaker promises apply only to registers, not to the model ${options.model}`,
+      'Use --model ' +
+        `${Object.values(models)
+          .filter(({ register }) => register !== undefined)
+          .map((each) => each.name)
+          .join(' or ')}, ` +
+        'or remove --promise.',
     );
   const clock = realClock();
   const { table, torn } = await readTable(source, options, context);
@@ -92,8 +94,8 @@ function assertBegins(value: unknown, model: AnyModel): void {
   const json = jsonOf(value);
   if (EMPTY_STATES.includes(json) || !isDeepStrictEqual(model.init(value), model.init())) return;
   const hint = [
-    'A register starts with a value, a counter with a number, a string with a text,',
-    'and a queue, stack, set or list with an array of its elements.',
+    'Use any value for a register, a number for a counter, a string for a string,',
+    'and an array of elements for a queue, stack, set or list.',
   ].join(' ');
   throw usageError(`--init: ${json} is not a state of the model ${model.name}`, hint);
 }
@@ -154,7 +156,7 @@ function assertUnkeyed(table: OpTable, { register }: AnyModel, name: string): vo
     )
       continue;
     const read = jsonOf(table.operation(row).invoke.value);
-    const hint = 'Give --keyed, so that each key is judged as a register of its own.';
+    const hint = 'Add --keyed to check each key as a separate register.';
     throw usageError(`${name}: event ${invoked[row]} reads ${read}, which is a [key value] tuple`, hint);
   }
 }

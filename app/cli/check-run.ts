@@ -49,7 +49,7 @@ export async function checkRun(
   const results = await judgeRun(plan, ops, { ...facts, readLogs: () => readLogs(folder) }, limits);
   if (before === undefined && options.level === undefined && !folder.has(FILES.report)) {
     if (goesOn(controllerOf(folder.dir), folder.path(FILES.history)))
-      notice(context, 'This run may still be going on. Check it again ten seconds after its end to get a report.');
+      notice(context, 'This run may still be in progress. To get a report, check it again ten seconds after it ends.');
     else await reportRun(folder, { plan, run: folder.run(), results, ops, trace: [] }, context);
   }
   if (options.explain !== undefined) await writeExplanation(options.explain, results, explainOptionsOf(plan), context);
@@ -64,17 +64,17 @@ export async function checkRun(
 /** Refuses options that would have no effect on a stored run. */
 function assertOfRuns({ init, format, keyed }: CheckOptions, path: string): void {
   if (init !== undefined) {
-    const hint = 'Leave it out, or give --model to check only the history of the run.';
+    const hint = "Remove --init, or add --model to check only the run's history.";
     throw usageError(`--init: ${path} is a stored run, whose workload defines the initial values`, hint);
   }
   const flag = format !== undefined ? '--format' : keyed === true ? '--keyed' : undefined;
   if (flag === undefined) return;
-  throw usageError(`${flag}: ${path} is a stored run, whose format is known`, 'Leave it out.');
+  throw usageError(`${flag}: ${path} is a stored run, whose format is known`, 'Remove it from the options.');
 }
 
 function promiseOf(name: string, workload: Workload): Level {
   const level = levelNamed(name);
   if (canPromiseLess(workload)) return level;
   const why = `only registers have weaker promises, and this run has the workload ${workload.name}`;
-  throw usageError(`--promise ${level}: ${why}`, 'Leave it out.');
+  throw usageError(`--promise ${level}: ${why}`, 'Remove it from the options.');
 }

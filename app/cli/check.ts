@@ -19,43 +19,47 @@ import { formatOf, judgeFile } from './check-file.js';
 const OPTIONS = {
   model: option({
     flag: '--model <name>',
-    help: `for a history file, the model of each key: ${Object.keys(models).join(', ')}`,
+    help: `data model of each key in a history file: ${Object.keys(models).join(', ')}`,
     parse: text,
   }),
   level: option({
     flag: '--promise <name>',
-    help: `judge registers by a weaker promise: ${Object.keys(PROMISES).join(', ')}`,
+    help: `check registers against a weaker consistency guarantee: ${Object.keys(PROMISES).join(', ')}`,
     parse: text,
   }),
   init: option({
     flag: '--init <json>',
-    help: 'state of a key that was never written',
-    defaultText: "the model's own",
+    help: 'initial state of each key',
+    defaultText: 'depends on the model',
     parse: jsonValue,
   }),
   format: formatOption,
   keyed: keyedOption,
   timeLimit: option({
     flag: '--time-limit <duration>',
-    help: 'gives up with the verdict unknown after this time',
+    help: 'stop checking after this long; the verdict is then "unknown"',
     defaultText: '60s',
     parse: duration(1),
   }),
   memoryLimit: option({
     flag: '--memory-limit <size>',
-    help: 'gives up with the verdict unknown at this much memory',
+    help: 'stop checking at this much memory; the verdict is then "unknown"',
     defaultText: '2g',
     parse: (value: string, source: string) => parseSize(source, value),
   }),
   explain: option({
     flag: '--explain <file.html>',
-    help: 'writes a page that shows step by step why the history is invalid',
+    help: 'write a page that explains an invalid verdict step by step',
     parse: text,
   }),
-  verbose: option({ flag: '--verbose', help: 'every finding in full; for a stored run, also its tables', parse: flag }),
+  verbose: option({
+    flag: '--verbose',
+    help: 'show every finding in full, and the tables of a stored run',
+    parse: flag,
+  }),
   json: option({
     flag: '--json',
-    help: 'one JSON document on standard output; an array for several files',
+    help: 'print the result as JSON (an array for several files)',
     parse: flag,
   }),
 } as const;
@@ -65,7 +69,7 @@ export type CheckOptions = OptionValues<typeof OPTIONS>;
 /** `faultline check`: judges a stored run again, or a bare history by a model. */
 export function checkCommand(context: CliContext, done: (code: number) => void): Command {
   return commandWith('check', OPTIONS)
-    .argument('<run or file...>', 'a folder below results/ (results/latest), history files, or -')
+    .argument('<run or file...>', 'a stored run such as results/latest, history files, or - for standard input')
     .action(async (sources: readonly [string, ...string[]], flags: Record<string, unknown>) => {
       const options = parseFlags(OPTIONS, flags);
       const limits = {
@@ -76,7 +80,7 @@ export function checkCommand(context: CliContext, done: (code: number) => void):
       if (absent !== undefined)
         throw usageError(
           `${absent}: there is no such file or folder`,
-          'Give the folder of a stored run (results/latest), a history file, or - for standard input.',
+          'Pass a stored run such as results/latest, a history file, or - for standard input.',
         );
       if (sources.length > 1) return done(await checkFiles(sources, options, limits, context));
       const [source] = sources;
@@ -84,7 +88,7 @@ export function checkCommand(context: CliContext, done: (code: number) => void):
         if (options.level !== undefined) {
           throw usageError(
             '--explain cannot be combined with --promise: it explains linearizability only',
-            'Leave out one.',
+            'Remove one of the two options.',
           );
         }
         explainTarget(options.explain);
@@ -136,7 +140,10 @@ async function checkFiles(
   if (explain !== undefined) throw usageError('--explain takes one history', 'Check the files one at a time.');
   if (sources.includes('-')) throw usageError('standard input cannot be combined with files', 'Check it separately.');
   if (model === undefined && sources.some(isFolder))
-    throw usageError('stored runs are checked one at a time', 'Give one run, or --model to check only the histories.');
+    throw usageError(
+      'stored runs are checked one at a time',
+      'Pass a single run, or add --model to check only the histories.',
+    );
   const files = [];
   for (const source of sources) {
     try {
@@ -164,7 +171,7 @@ function jsonValue(value: string, source: string): { readonly value: unknown } {
     throw new FaultlineError('bad-option', `${source}: ${value} is not JSON`, {
       kind: 'usage',
       cause: error,
-      hint: 'Write null, 0, "text" (with its quotes) or [1,2].',
+      hint: 'Use a value such as null, 0, "text" (with the quotes) or [1,2].',
     });
   }
 }

@@ -15,17 +15,17 @@ import { commandWith } from './options.js';
 const OPTIONS = {
   cluster: {
     flag: '--cluster <names>',
-    help: 'only what runs of these clusters left, with commas',
+    help: 'clusters to clean, separated by commas',
     defaultText: 'all',
     parse: list,
   } satisfies OptionSpec<readonly string[]>,
   dryRun: {
     flag: '--dry-run',
-    help: 'say what would be removed, and remove nothing',
+    help: 'list the leftovers without removing them',
     parse: flag,
   } satisfies OptionSpec<boolean>,
-  run: { flag: '--run <id>', help: 'only what this run left', parse: text } satisfies OptionSpec<string>,
-  yes: { flag: '--yes', help: 'do not ask before removing what runs from other folders left', parse: flag },
+  run: { flag: '--run <id>', help: 'remove only the leftovers of this run', parse: text } satisfies OptionSpec<string>,
+  yes: { flag: '--yes', help: 'do not ask before removing leftovers of runs from other folders', parse: flag },
   ...HOST_OPTIONS,
 } as const;
 
@@ -38,10 +38,7 @@ export function cleanCommand(context: CliContext, done: (code: number) => void):
     const providers = (names ?? Object.keys(clusters)).map((name) => lookUp('cluster', name, clusters));
     const withoutHosts = providers.filter(({ hosts }) => hosts === true && access === undefined);
     if (names !== undefined && withoutHosts[0] !== undefined)
-      throw usageError(
-        `--cluster ${withoutHosts[0].name}: it has no hosts to look at`,
-        'Name them: --hosts user@h1,user@h2.',
-      );
+      throw usageError(`--cluster ${withoutHosts[0].name} needs --hosts`, 'For example: --hosts user@h1,user@h2');
     const request = { dryRun: options.dryRun === true, ...defined({ runId: options.run, access }) };
     const asks = canAsk(context) && !request.dryRun && options.run === undefined && options.yes !== true;
     const outcomes: Outcome[] = [];
@@ -88,7 +85,8 @@ async function cleanCluster(
     for (const line of lines) printLine(context, line);
     count += lines.length;
   }
-  if (declined) notice(context, 'Kept the listed leftovers. faultline clean --run ID removes those of one run.');
+  if (declined)
+    notice(context, 'Kept the listed leftovers. To clean up after a single run, use faultline clean --run ID.');
   for (const [cause, hint] of unchecked) {
     if (isNamed) throw new FaultlineError('unchecked', cause, defined({ hint }));
     notice(context, `Could not check ${provider.name}: ${cause}\n${hint === undefined ? '' : `  ${hint}`}`);

@@ -18,17 +18,17 @@ const WRITERS = Object.fromEntries(
 const OPTIONS = {
   to: {
     flag: '--to <format>',
-    help: `what to write: ${Object.keys(WRITERS).join(', ')}`,
-    defaultText: 'edn for a file .edn, else ndjson',
+    help: `output format: ${Object.keys(WRITERS).join(', ')}`,
+    defaultText: 'edn if --out ends in .edn, otherwise ndjson',
     parse: text,
   } satisfies OptionSpec<string>,
   out: {
     flag: '--out <file>',
-    help: 'where to write it',
+    help: 'output file',
     defaultText: 'standard output',
     parse: text,
   } satisfies OptionSpec<string>,
-  force: { flag: '--force', help: 'replace the file if it is there', parse: flag } satisfies OptionSpec<boolean>,
+  force: { flag: '--force', help: 'overwrite the output file if it exists', parse: flag } satisfies OptionSpec<boolean>,
   format: formatOption,
   keyed: keyedOption,
 } as const;
@@ -36,16 +36,12 @@ const OPTIONS = {
 /** `faultline convert`: reads a history of any known format and writes it in another, as a stream. */
 export function convertCommand(context: CliContext, done: (code: number) => void): Command {
   return commandWith('convert', OPTIONS)
-    .argument('<file>', 'a history file, or -')
+    .argument('<file>', 'a history file, or - for standard input')
     .action(async (source: string, flags: Record<string, unknown>) => {
       const { to, out, force, format, keyed } = parseFlags(OPTIONS, flags);
-      const write = await lookUp(
-        'format to write',
-        to ?? (out?.endsWith('.edn') === true ? 'edn' : 'ndjson'),
-        WRITERS,
-      )();
+      const write = await lookUp('output format', to ?? (out?.endsWith('.edn') === true ? 'edn' : 'ndjson'), WRITERS)();
       if (out !== undefined && existsSync(out) && force !== true)
-        throw usageError(`${out} is there already`, 'Give another name, or --force to replace it.');
+        throw usageError(`${out} already exists`, 'Choose another name, or add --force to overwrite it.');
       const name = source === '-' ? 'standard input' : source;
       const progress = readProgress(name, context);
       const history = await openHistory(source === '-' ? (context.stdin as AsyncIterable<Uint8Array>) : source, {
@@ -60,8 +56,7 @@ export function convertCommand(context: CliContext, done: (code: number) => void
           ? await toStream(history.batches, write, context)
           : await toFile(history.batches, write, out, context);
       const torn = history.torn();
-      if (torn !== undefined)
-        notice(context, `faultline: line ${torn.line} was cut off while it was written, and is left out`);
+      if (torn !== undefined) notice(context, `faultline: line ${torn.line} was cut off and has been skipped`);
       if (out !== undefined)
         notice(context, `${out}: ${events.toLocaleString('en-US')} events (from ${history.format})`);
       done(EXIT.valid);
@@ -115,9 +110,6 @@ function orRefuse<T>(out: string, attempt: () => T): T {
   try {
     return attempt();
   } catch (error) {
-    throw usageError(
-      `${out} cannot be written: ${messageOf(error)}`,
-      'Give a file in a folder that is there and can be written.',
-    );
+    throw usageError(`${out} cannot be written: ${messageOf(error)}`, 'Choose a path in an existing, writable folder.');
   }
 }

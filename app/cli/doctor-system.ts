@@ -37,8 +37,8 @@ export async function examineAdapter(asked: AdapterOptions, context: CliContext)
   const provider = lookUp('cluster', cluster[0] ?? 'local', clusters);
   if (cluster.length !== 1 || provider.virtual !== undefined)
     throw usageError(
-      `--cluster ${cluster.join(',')}: an adapter is checked on real nodes, of one cluster`,
-      'Take --cluster local or docker.',
+      `--cluster ${cluster.join(',')}: checking an adapter needs exactly one cluster of real nodes`,
+      'Use --cluster local or docker.',
     );
   const system = lookUp('system', asked.system, systems);
   const { option, workload = ['all'], nodes = system.nodes ?? 3 } = asked;

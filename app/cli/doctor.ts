@@ -20,31 +20,31 @@ import { textWidth } from '../shared/answer.js';
 const OPTIONS = {
   cluster: {
     flag: '--cluster <names>',
-    help: 'which clusters to ask about, with commas',
+    help: 'clusters to check, separated by commas',
     defaultText: 'all',
     parse: list,
   },
   nodes: {
     flag: '--nodes <n>',
-    help: 'how many nodes a run is to have',
-    defaultText: '5; with --system 3, or its own',
+    help: 'number of nodes the run will use',
+    defaultText: "5; with --system, the system's default or 3",
     parse: integer(1, 99),
   },
   system: {
     flag: '--system <name>',
-    help: 'checks the adapter of this system on real nodes, and not the host',
+    help: "check this system's adapter on real nodes instead of checking the host",
     parse: text,
   },
   workload: {
     flag: '--workload <names>',
-    help: 'with --system: the workloads that it is checked with',
-    defaultText: 'all of the system',
+    help: 'workloads to check the adapter with (needs --system)',
+    defaultText: 'all that the system supports',
     parse: list,
   },
   option: TEST_OPTIONS.option,
   ...HOST_OPTIONS,
-  verbose: { flag: '--verbose', help: 'lists every check, not only what is missing', parse: flag },
-  json: { flag: '--json', help: 'one JSON object a cluster, or a check, on standard output', parse: flag },
+  verbose: { flag: '--verbose', help: 'show every check, including those that passed', parse: flag },
+  json: { flag: '--json', help: 'print one JSON object per cluster (with --system, per check)', parse: flag },
 } as const;
 
 /**

@@ -12,8 +12,8 @@ export interface Explored {
 
 const LIMITS: Readonly<Record<NonNullable<ExploreResult['limit']>, string>> = {
   maxStates: 'there are more states than --max-states allows',
-  timeMs: 'the time limit came first',
-  memoryBytes: 'the memory limit came first',
+  timeMs: 'the time limit was reached',
+  memoryBytes: 'the memory limit was reached',
 };
 
 /** The result for a person: figures, verdict, and the counterexample as numbered steps. */
@@ -27,12 +27,11 @@ export function exploreText(explored: Explored, result: ExploreResult, width: nu
     [
       'time',
       `${(elapsedMs / 1000).toFixed(1)} s` +
-        (elapsedMs < 1 ? '' : ` (${count(Math.round((1000 * distinct) / elapsedMs))} states a second)`),
+        (elapsedMs < 1 ? '' : ` (${count(Math.round((1000 * distinct) / elapsedMs))} states per second)`),
     ],
     [
       'fingerprints',
-      `${count(Math.ceil(tableBytes / 2 ** 20))} MiB; ` +
-        `odds that two states were taken for one ${collisionOdds.toExponential(1)}`,
+      `${count(Math.ceil(tableBytes / 2 ** 20))} MiB; collision probability ${collisionOdds.toExponential(1)}`,
     ],
   ];
   return [
@@ -53,7 +52,7 @@ export function exploreJson({ model, scope, bug }: Explored, result: ExploreResu
 export function progressText({ distinct, generated, depth, queue, elapsedMs }: ExploreProgress): string {
   return (
     `depth ${depth}: ${count(distinct)} states, ${count(generated)} generated, ${count(queue)} left, ` +
-    `${count(Math.round((1000 * distinct) / Math.max(1, elapsedMs)))} a second`
+    `${count(Math.round((1000 * distinct) / Math.max(1, elapsedMs)))} per second`
   );
 }
 
@@ -80,18 +79,19 @@ export function explorationsText(models: readonly Exploration[], width: number):
 }
 
 function verdictLines({ outcome, limit, counterexample }: ExploreResult, width: number): readonly string[] {
-  if (outcome === 'complete') return hang('No violation: ', 'every state within this scope was seen.', width);
+  if (outcome === 'complete') return hang('No violation: ', 'every state within this scope was explored.', width);
   if (counterexample === undefined)
     return hang(
       'Unknown: ',
-      `${limit === undefined ? 'it was not finished' : LIMITS[limit]}. No violation in what was seen.`,
+      `${limit === undefined ? 'the search did not finish' : LIMITS[limit]}. No violation in the states explored so ` +
+        'far.',
       width,
     );
   const { violated, steps } = counterexample;
   const digits = String(steps.length).length;
   return [
     ...hang('VIOLATED: ', `${violated}.`, width),
-    `A shortest way there, ${steps.length} step${steps.length === 1 ? '' : 's'}:`,
+    `Shortest counterexample, ${steps.length} step${steps.length === 1 ? '' : 's'}:`,
     '',
     ...steps.flatMap(({ label, changes }, i) => [
       ...hang(`${String(i + 1).padStart(digits)}. `, label, width),

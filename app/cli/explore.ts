@@ -32,26 +32,26 @@ import { textWidth } from '../shared/answer.js';
 const DEFAULT_MEMORY_BYTES = 3 * 1024 ** 3;
 
 const OPTIONS = {
-  bug: { flag: '--bug <name>', help: 'switches a bug of the model on', parse: text } satisfies OptionSpec<string>,
+  bug: { flag: '--bug <name>', help: 'switch on a bug in the model', parse: text } satisfies OptionSpec<string>,
   maxStates: {
     flag: '--max-states <n>',
-    help: 'stops when there are more distinct states',
+    help: 'stop after this many distinct states',
     defaultText: 'none',
     parse: integer(1, 2 ** 30),
   } satisfies OptionSpec<number>,
   timeLimit: {
     flag: '--time-limit <duration>',
-    help: 'then it stops',
+    help: 'stop after this long',
     defaultText: 'none',
     parse: duration(1),
   } satisfies OptionSpec<number>,
   memoryLimit: {
     flag: '--memory-limit <size>',
-    help: 'then it stops',
+    help: 'stop at this much memory',
     defaultText: '3g',
     parse: (value: string, source: string) => parseSize(source, value),
   } satisfies OptionSpec<number>,
-  json: { flag: '--json', help: 'one JSON document on standard output', parse: flag } satisfies OptionSpec<boolean>,
+  json: { flag: '--json', help: 'print the result as JSON', parse: flag } satisfies OptionSpec<boolean>,
 } as const;
 
 /** `faultline explore`: explores a model exhaustively, or lists the models. */
@@ -61,7 +61,7 @@ export function exploreCommand(context: CliContext, done: (code: number) => void
     ...scope,
     ...OPTIONS,
   })
-    .argument('[model]', `what to explore: ${Object.keys(explorations).join(', ')}`)
+    .argument('[model]', `the model to explore: ${Object.keys(explorations).join(', ')}`)
     .action(async (name: string | undefined, flags: Record<string, unknown>) => {
       const options = parseFlags(OPTIONS, flags);
       if (name === undefined) {
@@ -125,7 +125,7 @@ function settingsOf(
     else
       throw usageError(
         `${spelling}: the model ${model.name} has no such option`,
-        `It has: ${optionsOf(model, scope).join(', ')}.`,
+        `Its options are: ${optionsOf(model, scope).join(', ')}.`,
       );
   }
   if (bug !== undefined)
@@ -137,8 +137,8 @@ function bounded(model: Exploration, name: string, spelling: string, value: numb
   const { min, max } = model.numbers[name] ?? { min: 0, max: Infinity };
   if (value < min || value > max)
     throw usageError(
-      `${spelling}: ${value} is not from ${min} to ${max}`,
-      `It is the ${model.numbers[name]?.help ?? name} of the model ${model.name}.`,
+      `${spelling} must be between ${min} and ${max}, not ${value}`,
+      `In the model ${model.name}, this option means: ${model.numbers[name]?.help ?? name}.`,
     );
   return value;
 }

@@ -8,14 +8,14 @@ import { lookUp } from '../shared/suggest.js';
 /** The `--format` option of `check` and `convert`. */
 export const formatOption: OptionSpec<string> = {
   flag: '--format <name>',
-  help: `of the file: ${FORMAT_NAMES.join(', ')}`,
-  defaultText: 'detected from its beginning',
+  help: `input format: ${FORMAT_NAMES.join(', ')}`,
+  defaultText: 'detected from the first bytes',
   parse: text,
 };
 
 export const keyedOption: OptionSpec<boolean> = {
   flag: '--keyed',
-  help: 'values are [key value] tuples, as jepsen.independent writes them',
+  help: 'read values as [key value] tuples, as written by jepsen.independent',
   parse: flag,
 };
 
@@ -43,10 +43,7 @@ export function levelNamed(name: string): Level {
 /** Says that the last line of a history is incomplete and is not judged. */
 export function warnOfTornLine(torn: ReadResult['torn'], context: CliContext, prefix = ''): void {
   if (torn !== undefined)
-    notice(
-      context,
-      `faultline: ${prefix}line ${torn.line} was cut off while it was written; judging what comes before it`,
-    );
+    notice(context, `faultline: ${prefix}line ${torn.line} was cut off; checking the lines before it`);
 }
 
 /** Bytes from which the progress of reading is told. */

@@ -26,14 +26,12 @@ const BUILD_OPTIONS = {
   } satisfies OptionSpec<boolean>,
   online: {
     flag: '--online',
-    help: 'start from the official image of node, and fail if no registry answers',
+    help: 'build from the official Node.js image, and fail if no registry is reachable',
     parse: flag,
   } satisfies OptionSpec<boolean>,
   system: {
     flag: '--system <names>',
-    help:
-      'with the packages that the nodes of these systems need, or of `all`; ' +
-      'an image with more than a run needs serves it too',
+    help: 'include the packages that these systems need (or `all`); a run can use any image that has its packages',
     parse: list,
   } satisfies OptionSpec<readonly string[]>,
   plugin: TEST_OPTIONS.plugin,
@@ -52,11 +50,13 @@ export function imageCommand(context: CliContext, done: Done): Command {
 
 function buildCommand(context: CliContext, done: Done): Command {
   return commandWith('build', BUILD_OPTIONS)
-    .description('builds the image unless it is there: from a registry if one answers, or else from Debian packages')
+    .description(
+      'build the image if it is missing, from a registry if one is reachable, otherwise from Debian packages',
+    )
     .action(async (flags: Record<string, unknown>) => {
       const options = parseFlags(BUILD_OPTIONS, flags);
       if (options.offline === true && options.online === true)
-        throw usageError('--offline and --online exclude each other');
+        throw usageError('--offline cannot be combined with --online');
       const mode: ImageMode = options.offline === true ? 'offline' : options.online === true ? 'online' : 'auto';
       const names = options.system?.includes('all') === true ? Object.keys(systems) : (options.system ?? []);
       const packages = names.flatMap((name) => lookUp('system', name, systems).packages ?? []);
@@ -69,19 +69,19 @@ function buildCommand(context: CliContext, done: Done): Command {
         signal: context.signal,
         log: (line) => notice(context, line),
       });
-      printLine(context, `${image.tag} ${image.built ? 'was built' : 'is there'} (${image.id.slice(0, 19)})`);
+      printLine(context, `${image.tag} ${image.built ? 'was built' : 'already exists'} (${image.id.slice(0, 19)})`);
       done(EXIT.valid);
     });
 }
 
 function listCommand(context: CliContext, done: Done): Command {
   return commandWith('list', {})
-    .description("lists faultline's images on the engine")
+    .description("list faultline's images on the Docker engine")
     .action(async () => {
       const { docker } = await connectEngine(context.environment);
       const images = await listImages(docker);
       if (images.length === 0)
-        printLine(context, 'There are no images of faultline. `faultline image build` makes one.');
+        printLine(context, 'No faultline images found. Run `faultline image build` to create one.');
       else for (const line of imageLines(images, context.columns)) printLine(context, line);
       done(EXIT.valid);
     });
@@ -89,12 +89,12 @@ function listCommand(context: CliContext, done: Done): Command {
 
 function removeCommand(context: CliContext, done: Done): Command {
   return commandWith('remove', {})
-    .description("removes faultline's images that no container uses")
+    .description('remove the faultline images that no container uses')
     .action(async () => {
       const { docker } = await connectEngine(context.environment);
       const lines = await removeImages(docker);
       for (const line of lines) printLine(context, line);
-      if (lines.length === 0) printLine(context, 'There are no images of faultline.');
+      if (lines.length === 0) printLine(context, 'No faultline images found.');
       done(EXIT.valid);
     });
 }
@@ -102,9 +102,11 @@ function removeCommand(context: CliContext, done: Done): Command {
 /** A table, or a paragraph for each image where the table is too wide. */
 function imageLines(images: readonly OwnImage[], width: number): readonly string[] {
   const rows = images.map(rowOf);
-  const table = columns([['KIND', 'IMAGE', 'SIZE', 'MADE', 'USED BY'], ...rows]);
+  const table = columns([['KIND', 'IMAGE', 'SIZE', 'CREATED', 'USED BY'], ...rows]);
   if (table.every((line) => line.length < textWidth(width))) return table;
-  return rows.map(([kind, name, size, made, users]) => `${kind}  ${name}\n  ${size}, made ${made}, used by: ${users}`);
+  return rows.map(
+    ([kind, name, size, made, users]) => `${kind}  ${name}\n  ${size}, created ${made}, used by: ${users}`,
+  );
 }
 
 function rowOf(image: OwnImage): readonly string[] {

@@ -16,14 +16,14 @@ export function adapterProject(
   readonly next: string;
 } {
   if (name === undefined)
-    throw usageError('init adapter: it needs the name of the system', 'For example: faultline init adapter mydb');
+    throw usageError('init adapter needs the name of the system', 'For example: faultline init adapter mydb');
   if (!/^[a-z][a-z0-9-]{0,39}$/.test(name))
     throw usageError(
-      `init adapter: "${name}" cannot be the name of a system`,
-      'Take small letters, digits and dashes.',
+      `init adapter: "${name}" is not a valid system name`,
+      'Use at most 40 lowercase letters, digits and dashes, starting with a letter.',
     );
   if (existsSync(name))
-    throw usageError(`${name} is there already, and is left as it is`, 'Take another name, or move it away.');
+    throw usageError(`${name} already exists and was not changed`, 'Choose another name, or move it out of the way.');
   const example = (path: string): string => readFileSync(join(packageFolder(), 'examples/adapter', path), 'utf8');
   const template = (path: string): string => example(`project/${path}`).replaceAll('NAME', name);
   const adapter = example('kv.mjs')
@@ -41,7 +41,8 @@ export function adapterProject(
   return {
     files: Object.fromEntries(Object.entries(files).map(([path, text]) => [join(name, path), text])),
     next: [
-      `The adapter talks to the example ${name}/server.mjs: put your database in its place. Check the adapter with:`,
+      `The adapter connects to the example ${name}/server.mjs; replace that with your database. Check the ` +
+        'adapter with:',
       ...hangCommand('    ', `faultline doctor --plugin ${name}/adapter.mjs --system ${name}`, width),
     ].join('\n'),
   };

@@ -18,7 +18,8 @@ export async function main(argv: readonly string[], context: CliContext): Promis
   let exitCode: number = EXIT.valid;
   const program = new Command('faultline')
     .description(
-      'Finds consistency bugs in distributed systems: concurrent clients, injected faults, a judged history.',
+      'Find consistency bugs in distributed systems. faultline runs concurrent clients, injects faults and ' +
+        'checks the recorded history.',
     )
     .version(version(), '-V, --version');
   const done = (code: number): void => {

@@ -67,17 +67,19 @@ export function scoreText(rows: readonly MutantScore[], controls: readonly Contr
   const names = (some: readonly MutantScore[]): string => some.map(({ name }) => name).join(', ');
   const except = (label: string, some: readonly MutantScore[]) =>
     some.length === 0 ? '' : `; ${label}: ${names(some)}`;
-  const survived = `${survivors.length - accused.length} of ${plural(survivors.length, 'honest control')} survived`;
+  const survived = `${survivors.length - accused.length} of ${plural(survivors.length, 'harmless variant')} survived`;
   const operations = plural(median(shrunk.map((size) => size.operations)), 'client operation');
   const faults = plural(median(shrunk.map((size) => size.faults)), 'fault');
   return [
     '',
     `${bugs.length - missed.length} of ${plural(bugs.length, 'bug')} found${except('not found', missed)}.`,
     ...(hinted.length === 0 ? [] : [`${hinted.length} of them only in runs aimed at them: ${names(hinted)}.`]),
-    `${survived}${except('found all the same', accused)}.`,
-    ...(shrunk.length === 0 ? [] : [`Shrunk to a median of ${operations} and ${faults} (${shrunk.length} finds).`]),
+    `${survived}${except('flagged anyway', accused)}.`,
+    ...(shrunk.length === 0
+      ? []
+      : [`Shrunk to a median of ${operations} and ${faults} (${shrunk.length} failing runs).`]),
     ...controls.map(controlText),
-    `${seconds.toFixed(0)} s in all.`,
+    `Total time: ${seconds.toFixed(0)} s.`,
   ].join('\n');
 }
 
@@ -100,7 +102,7 @@ export function mutantsMarkdown(rows: readonly MutantScore[], controls: readonly
       '',
     ]),
     ...controls.map(
-      ({ system, runs, failures }) => `The correct ${system} beside them: ${runs} runs, ${failures.length} failures.`,
+      ({ system, runs, failures }) => `The correct ${system}: ${runs} runs, ${failures.length} failures.`,
     ),
     '',
     ...rows.flatMap(({ name, why }) => (why === undefined ? [] : [`- \`${name}\` is expected to survive: ${why}`])),

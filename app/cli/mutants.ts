@@ -30,66 +30,80 @@ import { headerText, mutantsMarkdown, rowText, scoreText, type Control } from '.
 import { commandWith } from './options.js';
 
 const OPTIONS = {
-  only: option({ flag: '--only <names>', help: 'only these bugs', defaultText: 'all', parse: list, repeatable: true }),
-  system: option({ flag: '--system <names>', help: 'only the bugs of these systems', defaultText: 'all', parse: list }),
+  only: option({
+    flag: '--only <names>',
+    help: 'search only for these bugs',
+    defaultText: 'all',
+    parse: list,
+    repeatable: true,
+  }),
+  system: option({
+    flag: '--system <names>',
+    help: 'search only for the bugs of these systems',
+    defaultText: 'all',
+    parse: list,
+  }),
   cluster: option({
     flag: '--cluster <name>',
-    help: 'where they are looked for; on real nodes with --only',
+    help: 'cluster to search on: sim, local or docker; real nodes need --only',
     defaultText: 'sim',
     parse: oneOf('sim', 'local', 'docker'),
   }),
-  seed: option({ flag: '--seed <n>', help: 'of the first search', defaultText: '1', parse: integer(0, 2 ** 31) }),
+  seed: option({ flag: '--seed <n>', help: 'seed of the first search', defaultText: '1', parse: integer(0, 2 ** 31) }),
   seeds: option({
     flag: '--seeds <n>',
-    help: 'each bug is looked for so many times, with seeds of their own; the figures are medians',
-    defaultText: '3',
+    help: 'searches per bug, each with its own seed; the table shows medians',
+    defaultText: '3, or 1 on real nodes',
     parse: integer(1, 99),
   }),
   runs: option({
     flag: '--runs <n>',
-    help: 'for one search at most',
-    defaultText: '1000, on real nodes 5',
+    help: 'maximum number of runs per search',
+    defaultText: '1000, or 5 on real nodes',
     parse: integer(1, 100_000),
   }),
   budget: option({
     flag: '--budget <duration>',
-    help: 'processor time for one search at most',
+    help: 'maximum CPU time per search',
     defaultText: '30s',
     parse: duration(100),
   }),
   told: option({
     flag: '--told <duration>',
-    help:
-      'then, if it was not found, in runs aimed at the bug (test --about), ' + 'for so long at most; 0ms: not at all',
+    help: 'if a bug is not found, search this much longer with runs aimed at it (test --about); 0ms disables this',
     defaultText: '60s',
     parse: duration(0),
   }),
   shrink: option({
     flag: '--shrink <duration>',
-    help: 'make the first find of each smaller, for so long at most',
-    defaultText: 'not done',
+    help: 'shrink the first failing run of each bug for at most this long',
+    defaultText: 'no shrinking',
     parse: duration(1000),
   }),
   control: option({
     flag: '--control <n>',
-    help: 'so many runs of each correct system, none of which may fail',
+    help: 'also run each correct system this many times; any failure is a false alarm',
     defaultText: '200',
     parse: integer(0, 1_000_000),
   }),
   atLeast: option({
     flag: '--at-least <n>',
-    help: 'so many bugs have to be found for exit code 0',
+    help: 'exit 0 only if at least this many bugs are found',
     defaultText: 'all',
     parse: integer(0, 10_000),
   }),
   jobs: option({
     flag: '--jobs <n>',
-    help: 'threads',
-    defaultText: 'as many as there are processors',
+    help: 'number of threads',
+    defaultText: 'one per CPU',
     parse: integer(1, 256),
   }),
-  markdown: option({ flag: '--markdown', help: 'the table of docs/inside/mutants.md on standard output', parse: flag }),
-  json: option({ flag: '--json', help: 'one JSON document on standard output', parse: flag }),
+  markdown: option({
+    flag: '--markdown',
+    help: 'print the results as Markdown, as in docs/inside/mutants.md',
+    parse: flag,
+  }),
+  json: option({ flag: '--json', help: 'print the result as JSON', parse: flag }),
 } as const;
 
 type MutantsOptions = OptionValues<typeof OPTIONS>;
@@ -104,8 +118,8 @@ export function mutantsCommand(context: CliContext, done: (code: number) => void
     const cluster = options.cluster ?? 'sim';
     if (cluster !== 'sim' && options.only === undefined)
       throw usageError(
-        `--cluster ${cluster}: on real nodes a run takes as long as it says`,
-        'Choose some bugs by --only.',
+        `--cluster ${cluster}: searching for every bug on real nodes would take too long`,
+        'Choose a few bugs with --only.',
       );
     const host = await lookUp('cluster', cluster, clusters).examine({ nodeCount: 5, signal: context.signal });
     const mutants = mutantsOf(options, cluster, host);

@@ -17,10 +17,10 @@ export function processWarnings(
     const why = process.startsWith('nemesis')
       ? `it performs ${JSON.stringify(f)}, but "nemesis…" names are for faults; rename it if it is a client`
       : `no model has an operation ${JSON.stringify(f)}`;
-    return `${plural(events, 'event')} of ${process} ${events === 1 ? 'is' : 'are'} not judged: ${why}`;
+    return `${plural(events, 'event')} of ${process} ${events === 1 ? 'is' : 'are'} not checked: ${why}`;
   });
   if (passedOver.length > MAX_WARNINGS)
-    warnings.push(`in all, events of ${passedOver.length} processes are not judged; --json lists them`);
+    warnings.push(`in total, events of ${passedOver.length} processes are not checked; --json lists them`);
   const names = [...clients]
     .filter(([name, number]) => !new RegExp(`(^|\\D)0*${number}$`).test(name))
     .slice(0, MAX_LISTED)
@@ -35,8 +35,8 @@ export function clientsLeftOut({ passedOver = [] }: OpTable): (Reason & { readon
   if (names.length === 0) return undefined;
   return {
     sentence: 'Some clients performed operations that no model knows.',
-    cause: `events of ${names.slice(0, MAX_LISTED).join(', ')} are not judged`,
-    advice: "Rename those operations to the model's, or remove them from the history if they change nothing.",
+    cause: `events of ${names.slice(0, MAX_LISTED).join(', ')} are not checked`,
+    advice: 'Rename those operations to match the model, or remove them from the history if they change nothing.',
   };
 }
 

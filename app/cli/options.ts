@@ -12,7 +12,7 @@ export function commandWith(name: string, table: OptionTable): Command {
   if (!Object.hasOwn(table, 'plugin') && TAKES_PLUGINS.includes(name))
     command.option(
       '--plugin <path|package>',
-      'loads what a plug-in brings; repeatable',
+      'load a plug-in; repeatable',
       (value: string, previous: string | undefined) => (previous === undefined ? value : `${previous},${value}`),
     );
   for (const spec of Object.values(table)) {

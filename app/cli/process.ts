@@ -15,10 +15,10 @@ export async function runProcess(): Promise<void> {
   const abort = new AbortController();
   const onSignal = (signal: NodeJS.Signals): void => {
     if (abort.signal.aborted) {
-      notice(context, 'faultline: ended at once; faultline clean removes what is left\n');
+      notice(context, 'faultline: stopped immediately; run faultline clean to remove any leftovers\n');
       process.exit(EXIT.interrupted);
     }
-    notice(context, `\nfaultline: ${signal}: ending in order (once more: at once)\n`);
+    notice(context, `\nfaultline: ${signal}: stopping gracefully; repeat the signal to stop immediately\n`);
     abort.abort(new Error(`interrupted by ${signal}`));
   };
   let listening = false;
@@ -91,11 +91,11 @@ function unhandledError(error: unknown): FaultlineError {
       : [];
   const ours =
     frames.length > 0 && frames.every((line) => /[/\\]dist[/\\]/.test(line) && !line.includes('node_modules'));
-  return new FaultlineError('unhandled', `nobody handled this error: ${messageWithPlace(error)}`, {
+  return new FaultlineError('unhandled', `unhandled error: ${messageWithPlace(error)}`, {
     cause: error,
     hint: ours
-      ? 'This looks like a defect of faultline. FAULTLINE_DEBUG=1 shows where it happened.'
-      : "A client that emits errors needs somebody who listens: client.on('error', () => {}). " +
-        'FAULTLINE_DEBUG=1 shows where it came from.',
+      ? 'This looks like a bug in faultline. Set FAULTLINE_DEBUG=1 to see the stack trace.'
+      : "A client that emits errors needs a listener: client.on('error', () => {}). Set FAULTLINE_DEBUG=1 to see " +
+        'the stack trace.',
   });
 }

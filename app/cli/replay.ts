@@ -20,13 +20,13 @@ import { commandWith } from './options.js';
 const OPTIONS = {
   times: option({
     flag: '--times <n>',
-    help: 'of a run on real nodes: how often its faults are repeated, until one fails as it did',
+    help: 'replay at most this many times, stopping when the failure recurs (real nodes only)',
     defaultText: '1',
     parse: integer(1, 1000),
   }),
   results: TEST_OPTIONS.results,
   verbose: TEST_OPTIONS.verbose,
-  json: option({ flag: '--json', help: 'one JSON document a run on standard output', parse: flag }),
+  json: option({ flag: '--json', help: 'print one JSON document per run', parse: flag }),
 } as const;
 
 /**
@@ -35,7 +35,7 @@ const OPTIONS = {
  */
 export function replayCommand(context: CliContext, done: (code: number) => void): Command {
   return commandWith('replay', OPTIONS)
-    .argument('<run>', 'a folder below results/ (results/latest)')
+    .argument('<run>', 'the folder of a stored run, such as results/latest')
     .action(async (path: string, flags: Record<string, unknown>) => {
       const options = parseFlags(OPTIONS, flags);
       const folder = RunFolder.open(path);
@@ -60,7 +60,7 @@ async function replayVirtual(
   const isIdentical = events(folder) === events(again.folder);
   const difference = isIdentical ? undefined : await firstDifference(folder, again.folder);
   if (difference === undefined) {
-    const how = isIdentical ? 'to the byte' : 'apart from notes and wording';
+    const how = isIdentical ? 'byte for byte' : 'apart from notes and wording';
     notice(context, `the same history, ${how}: ${again.results.events} events\n`);
     return exitCodeOf(again.results);
   }
@@ -68,7 +68,7 @@ async function replayVirtual(
   const why =
     by === version()
       ? 'the code has changed since, or the run was cut short'
-      : `the run is of faultline ${by}, this is ${version()}`;
+      : `the run was recorded by faultline ${by}, and this is ${version()}`;
   notice(context, `the history differs from event ${difference} on: ${why}\n`);
   return worstExitCode([exitCodeOf(again.results), EXIT.unknown]);
 }
@@ -91,8 +91,8 @@ async function replayLive(
   const faults = plan.script?.faults ?? [...faultsOf(ops)];
   if (faults.length === 0)
     throw usageError(
-      `${folder.dir}: no fault is recorded in this run`,
-      'There is nothing to be done again; faultline test --seed repeats what a seed decides.',
+      `${folder.dir}: this run has no faults to replay`,
+      'Use faultline test --seed to repeat its plan.',
     );
   const before = folder.has(FILES.results) ? folder.results() : undefined;
   const times = options.times ?? 1;

@@ -10,16 +10,16 @@ import { commandWith } from './options.js';
 
 /** What there is a schema of, and its title. */
 export const SCHEMAS = {
-  suite: { schema: suiteSchema, title: 'A suite of faultline: what faultline test --suite reads' },
+  suite: { schema: suiteSchema, title: 'A faultline suite, as read by faultline test --suite' },
   results: {
     schema: resultsSchema,
-    title: 'results.json of a stored run of faultline: the verdict and how it came about',
+    title: 'results.json of a faultline run: the verdict and its evidence',
   },
   plan: {
     schema: planSchema,
-    title: 'plan.json of a stored run of faultline: everything that was decided before it started',
+    title: 'plan.json of a faultline run: the settings chosen before it started',
   },
-  run: { schema: runSchema, title: 'run.json of a stored run of faultline: what carried it out' },
+  run: { schema: runSchema, title: 'run.json of a faultline run: the version and environment that ran it' },
 } as const;
 
 /**
@@ -28,7 +28,7 @@ export const SCHEMAS = {
  */
 export function schemaCommand(context: CliContext, done: (code: number) => void): Command {
   return commandWith('schema', {})
-    .argument('<file>', Object.keys(SCHEMAS).join(', '))
+    .argument('<file>', `the kind of file: ${Object.keys(SCHEMAS).join(', ')}`)
     .action((name: string) => {
       lookUp('file', name, SCHEMAS);
       context.out(schemaText(name as keyof typeof SCHEMAS));

@@ -15,13 +15,13 @@ const OPTIONS = {
   } satisfies OptionSpec<string>,
   port: {
     flag: '--port <n>',
-    help: 'port to listen on; 0 takes one that is free',
+    help: 'port to listen on; 0 picks a free port',
     defaultText: '8420',
     parse: integer(0, 65_535),
   } satisfies OptionSpec<number>,
   host: {
     flag: '--host <address>',
-    help: 'address to listen on; any but loopback lets others read the results',
+    help: 'address to listen on; a non-loopback address lets others read the results',
     defaultText: '127.0.0.1',
     parse: text,
   } satisfies OptionSpec<string>,
@@ -32,17 +32,17 @@ export function serveCommand(context: CliContext, done: (code: number) => void):
   return commandWith('serve', OPTIONS).action(async (flags: Record<string, unknown>) => {
     const { results: root = 'results', port = 8420, host = '127.0.0.1' } = parseFlags(OPTIONS, flags);
     if (statSync(root, { throwIfNoEntry: false })?.isDirectory() !== true)
-      throw new FaultlineError('no-results', `${root} is no folder`, {
+      throw new FaultlineError('no-results', `${root} is not a folder`, {
         kind: 'usage',
-        hint: 'Give --results the folder of the stored runs; faultline test makes one.',
+        hint: 'Point --results to a folder of stored runs, or run faultline test to create one.',
       });
     // Loaded here: no other command needs it.
     const { listen } = await import('../server/listen.js');
     const { url, local, ended } = await listen({ root, host, port, signal: context.signal });
     if (!local)
-      notice(context, `faultline: whoever reaches ${host} can read all results in ${root}; there is no password`);
+      notice(context, `faultline: anyone who can reach ${host} can read all results in ${root}; there is no password`);
     context.out(`${url}\n`);
-    context.err('Ctrl-C ends it.\n');
+    context.err('Press Ctrl-C to stop.\n');
     await ended;
     done(EXIT.valid);
   });

@@ -13,7 +13,7 @@ import type { StoredPlan } from '../store/schema.js';
 import { hang, hangCommand, wrapMessage } from '../shared/text.js';
 
 /** So many client operations are shown. */
-const SHOWN = 15;
+const MAX_SHOWN = 15;
 
 /**
  * What a seed would do, in words: the faults in full, and the first client operations, on a system that answers
@@ -32,9 +32,9 @@ export function planText(plan: StoredPlan, host?: HostReport, width = Infinity):
     `Faults (${count}${faultLengthText(plan)}; ${how}):`,
     ...faults.flatMap((op) => faultLines(op, width)),
     '',
-    `Client operations (${calls.length} in the load phase if none is held up; ` +
-      `the first ${Math.min(SHOWN, calls.length)}):`,
-    ...calls.slice(0, SHOWN).flatMap((op) => callLines(op, width)),
+    `Client operations (${calls.length} in the load phase if none is delayed; the first ` +
+      `${Math.min(MAX_SHOWN, calls.length)}):`,
+    ...calls.slice(0, MAX_SHOWN).flatMap((op) => callLines(op, width)),
     '',
   ].join('\n');
   return [...hangCommand('', plan.command, width), wrapMessage(text, width)].join('\n');

@@ -22,20 +22,20 @@ import { commandWith } from './options.js';
 const OPTIONS = {
   timeLimit: option({
     flag: '--time-limit <duration>',
-    help: 'then the smallest so far is taken',
-    defaultText: '60s in virtual time, 30m on real nodes',
+    help: 'stop after this long and keep the smallest failing run found',
+    defaultText: '60s in simulation, 30m on real nodes',
     parse: duration(1000),
   }),
   tries: option({
     flag: '--tries <n>',
-    help: 'on real nodes: how often a schedule of faults is tried before it counts as one that does not fail',
+    help: 'attempts to reproduce the failure with each fault schedule (real nodes only)',
     defaultText: '3',
     parse: integer(1, 100),
   }),
   jobs: TEST_OPTIONS.jobs,
   results: TEST_OPTIONS.results,
   verbose: TEST_OPTIONS.verbose,
-  json: option({ flag: '--json', help: 'one JSON document on standard output', parse: flag }),
+  json: option({ flag: '--json', help: 'print the result as JSON', parse: flag }),
 } as const;
 
 type ShrinkOptions = OptionValues<typeof OPTIONS>;
@@ -43,17 +43,14 @@ type ShrinkOptions = OptionValues<typeof OPTIONS>;
 /** `faultline shrink`: makes a failing run smaller and stores a run of what is left, with its report. */
 export function shrinkCommand(context: CliContext, done: (code: number) => void): Command {
   return commandWith('shrink', OPTIONS)
-    .argument('<run>', 'a folder below results/ (results/latest)')
+    .argument('<run>', 'the folder of a stored run, such as results/latest')
     .action(async (path: string, flags: Record<string, unknown>) => {
       const options = parseFlags(OPTIONS, flags);
       const folder = RunFolder.open(path);
       const [plan, results] = [folder.plan(), folder.results()];
       await useStoredPlugins(plan, context);
       if (results.verdict !== 'invalid')
-        throw usageError(
-          `${path}: this run is ${results.verdict}, not invalid`,
-          'Only a run that failed can be made smaller.',
-        );
+        throw usageError(`${path}: this run is ${results.verdict}, not invalid`, 'Only an invalid run can be shrunk.');
       const { ops } = await readHistory(folder.path(FILES.history));
       const isVirtual = clusters[plan.cluster]?.virtual !== undefined;
       const limitMs = options.timeLimit ?? (isVirtual ? 60_000 : 1_800_000);
@@ -101,8 +98,8 @@ async function conclude(
   if (shrunk === undefined) {
     notice(
       context,
-      'faultline: what was done in this run does not make it fail again as it did; nothing was made smaller. ' +
-        'On real nodes try --tries 10; in virtual time: does faultline replay give the same history?\n',
+      'faultline: the failure could not be reproduced, so the run was not shrunk. On real nodes, use --tries 10. ' +
+        'In simulation, check that faultline replay produces the same history.\n',
     );
     return EXIT.unknown;
   }

@@ -43,7 +43,7 @@ export function planCommand(context: CliContext, done: (code: number) => void): 
 }
 
 function withConfig(command: Command): Command {
-  return command.option('--config <file>', 'options as a JSON object (default: faultline.json if it is there)');
+  return command.option('--config <file>', 'read options from this JSON file (default: faultline.json, if present)');
 }
 
 function sourcesOf({ config, ...flags }: Flags, { environment }: CliContext): OptionSources {
@@ -52,7 +52,7 @@ function sourcesOf({ config, ...flags }: Flags, { environment }: CliContext): Op
 
 function optionsOf(flags: Flags, context: CliContext): TestOptions {
   for (const name of unknownVariables(TEST_OPTIONS, context))
-    notice(context, `faultline: ${name} is in the environment, but there is no such option\n`);
+    notice(context, `faultline: ${name} is set, but there is no such option\n`);
   return loadOptions(TEST_OPTIONS, sourcesOf(flags, context));
 }
 
@@ -95,20 +95,20 @@ function refuseSearchOptions(options: TestOptions): void {
   const flags = [options.jobs === undefined ? [] : '--jobs', options.keepGoing === true ? '--keep-going' : []].flat();
   if (!searches && flags.length > 0)
     throw usageError(
-      `${flags.join(', ')}: only for many runs in virtual time`,
-      'Give --cluster sim and --runs 2 or more, or leave it out.',
+      `${flags.join(', ')}: available only for multiple runs in simulation`,
+      'Add --cluster sim and --runs 2 or more, or remove the option.',
     );
   if (options.budget !== undefined && (options.runs ?? 1) === 1)
     throw usageError(
-      '--budget: there is only one run, and none is cut short',
-      'Give --runs 2 or more, or --time for the length of a run.',
+      '--budget: there is only one run, and a budget never cuts a run short',
+      'Use --runs 2 or more, or --time to set the length of a run.',
     );
   if (options.shard !== undefined && (options.runs ?? 1) === 1)
-    throw usageError('--shard: there is only one run', 'Give --suite, or --runs 2 or more.');
+    throw usageError('--shard: there is only one run', 'Use --suite, or --runs 2 or more.');
   if (searches && options.shard !== undefined)
     throw usageError(
-      '--shard: many runs in virtual time are one search, which is not divided',
-      'Give each machine another --seed, or none.',
+      '--shard: simulated runs form a single search, which cannot be split',
+      'Give each machine a different --seed, or omit the seed.',
     );
 }
 
@@ -164,7 +164,7 @@ async function showBatch(
     const rows = items.map((item) => [item.name, item.expected, runnableCommand(itemCommand(item))]);
     const mind = items.flatMap((item) => {
       const short = shortLoadText(item.planned(0));
-      return short === undefined ? [] : [`Mind that in ${item.name} ${short}.`];
+      return short === undefined ? [] : [`Warning: in ${item.name}, ${short}.`];
     });
     const table = columns([['ENTRY', 'EXPECTED', 'COMMAND'], ...rows]);
     const head = `${name}: ${plural(items.length, 'run')}, with seeds from ${seed}`;

@@ -37,7 +37,7 @@ export async function checkOperations(trial: Trial, workload: Workload): Promise
     'operations',
     `${never.join(', ')} never succeeded on healthy ` +
       `nodes${error === undefined ? '' : `: ${error.message ?? error.code}`}`,
-    'Try that request by hand against a node, for example one of faultline test --nemesis none.',
+    'Send the request to a node by hand, for example while faultline test --nemesis none is running.',
   );
 }
 
@@ -59,8 +59,8 @@ export async function checkClosing(trial: Trial, signal: AbortSignal): Promise<F
   if (left < SPARE) return ok('closing', `${CLIENTS} clients were opened and closed, and nothing was left open`);
   return failure(
     'closing',
-    `${CLIENTS} clients were opened and closed, and ${left} connections or processes are still there`,
-    'End the connection in close: (connection) => ...',
+    `${CLIENTS} clients were opened and closed, but ${left} connections or processes remain`,
+    "Close the connection in the client's close function: close: (connection) => ...",
   );
 }
 
@@ -95,8 +95,8 @@ function doubtOf({ run }: Trial, unanswered: readonly Op[], refusal: string | un
     return failure(
       'time-outs',
       `${answered.f} succeeded while every node was paused`,
-      'Does it wait for the answer of the database? If it does, a process of that node was not paused: ' +
-        'its children must not leave it.',
+      "Make the operation wait for the database's response. If it already does, one of the node's processes " +
+        'escaped the pause; child processes must not detach.',
     );
   const certain = changes.find(
     ({ type, error }) =>
@@ -107,33 +107,31 @@ function doubtOf({ run }: Trial, unanswered: readonly Op[], refusal: string | un
   if (certain !== undefined)
     return failure(
       'time-outs',
-      `${certain.f} got no answer and was called failed (${certain.error?.message ?? ''}): it may still take effect`,
-      'Let isDefinite be true only for refusals, and throw failed(...) only for them.',
+      `${certain.f} got no answer and was reported as failed (${certain.error?.message ?? ''}), but it may still ` +
+        'take effect',
+      'Return true from isDefinite, or throw failed(...), only if the request was definitely refused.',
     );
   if (refusal !== undefined)
     return failure(
       'time-outs',
-      `after the pause ${refusal}`,
-      'A new client follows each unknown outcome: does connect open a new connection, ' +
-        'and does close end the old one, with what it had begun?',
+      `after the pause, ${refusal}`,
+      'A client is replaced after each unknown outcome. Check that connect opens a new connection, and that ' +
+        'close ends the old one along with its pending work.',
     );
   const doubtful = changes.filter(({ type }) => type === 'info').length;
   return doubtful > 0
-    ? ok('time-outs', `${doubtful} changes that paused nodes did not answer have an unknown outcome`)
-    : notChecked('time-outs', 'no change reached a paused node');
+    ? ok('time-outs', `${doubtful} unanswered updates to paused nodes were correctly reported as unknown`)
+    : notChecked('time-outs', 'no update reached a paused node');
 }
 
 function deadlineOf({ unheeded, overdue }: Trial): Finding {
   if (unheeded.size === 0 && overdue === 0)
-    return notChecked(
-      'deadlines',
-      'no operation was at work at its deadline: all had ended before, also while the nodes were paused',
-    );
-  if (unheeded.size === 0) return ok('deadlines', 'every operation ended at its signal');
+    return notChecked('deadlines', 'every operation finished before its deadline, even while the nodes were paused');
+  if (unheeded.size === 0) return ok('deadlines', 'every operation stopped when its signal was aborted');
   return failure(
     'deadlines',
-    `${[...unheeded].join(', ')} went on after the deadline`,
-    'Hand the signal on (fetch(url, { signal })), or end the connection when it is aborted.',
+    `${[...unheeded].join(', ')} kept running after the deadline`,
+    'Pass the signal on, as in fetch(url, { signal }), or close the connection when the signal is aborted.',
   );
 }
 
@@ -143,14 +141,11 @@ async function retriesOf(trial: Trial, { name }: Workload, unanswered: readonly 
     return failure(
       'retries',
       `after the pause: ${complaint}`,
-      'Does the client library repeat requests by itself? Switch that off, or give requests an id by which the ' +
-        'database knows them again.',
+      'If the client library retries requests, turn that off, or give each request an ID that lets the database ' +
+        'detect duplicates.',
     );
   if (name === 'register')
-    return notChecked(
-      'retries',
-      'a register does not show whether a write was done twice; the workloads append and counter do',
-    );
+    return notChecked('retries', 'a register cannot reveal duplicate writes; the append and counter workloads can');
   if (!unanswered.some(({ type }) => type === 'info')) return notChecked('retries', 'no outcome was unknown');
   return ok('retries', 'operations with an unknown outcome took effect at most once');
 }
@@ -164,12 +159,12 @@ export async function checkUnreachable(trial: Trial): Promise<readonly Finding[]
     return [
       failure(
         'stopping',
-        `${node.name} still takes connections on its port ${escaped} after its program was killed`,
-        'The program has to stay in the foreground, and what it needs has to be started by it: ' +
-          'no daemon, no service manager.',
+        `${node.name} still accepts connections on its port ${escaped} after its program was killed`,
+        'The program must stay in the foreground and start its own helper processes. Do not run it as a daemon ' +
+          'or through a service manager.',
       ),
     ];
-  const stopping = ok('stopping', 'nothing answers on the ports of a node whose program was killed');
+  const stopping = ok('stopping', 'a killed node no longer accepts connections');
   // The first may find its old connection broken, and end as unknown.
   const [, ...completions] = await trial.perform({ count: 8, thread: 0 });
   const hung = completions.find(
@@ -180,8 +175,9 @@ export async function checkUnreachable(trial: Trial): Promise<readonly Finding[]
       stopping,
       failure(
         'unreachable',
-        `${hung.f} waited for its deadline when its node was gone`,
-        'Switch off the reconnecting and queueing of the client library, so that it says at once that nobody listens.',
+        `${hung.f} hung until its deadline while its node was down`,
+        'Turn off reconnecting and queueing in the client library, so that a refused connection fails ' +
+          'immediately.',
       ),
     ];
   const doubtful = completions.find(({ type }) => type === 'info');
@@ -190,8 +186,9 @@ export async function checkUnreachable(trial: Trial): Promise<readonly Finding[]
       stopping,
       failure(
         'unreachable',
-        `${doubtful.f} ended as unknown though its node was gone before it began (${doubtful.error?.message ?? ''})`,
-        'Nothing can have come of it: isDefinite: neverConnected says so.',
+        `${doubtful.f} ended as unknown although its node was already down when it began ` +
+          `(${doubtful.error?.message ?? ''})`,
+        'Such an operation cannot have taken effect. Set isDefinite: neverConnected to report it as failed.',
       ),
     ];
   return [
@@ -199,8 +196,8 @@ export async function checkUnreachable(trial: Trial): Promise<readonly Finding[]
     ok(
       'unreachable',
       completions.some(({ type }) => type === 'ok')
-        ? 'clients turn to another node at once'
-        : 'operations on a node that is gone fail at once',
+        ? 'clients switch to another node immediately'
+        : 'operations on a stopped node fail immediately',
     ),
   ];
 }
@@ -220,14 +217,14 @@ export async function checkRestart(trial: Trial, how: 'SIGTERM' | 'SIGKILL', sig
   const [check, what] =
     how === 'SIGTERM'
       ? (['restart', 'a clean restart of all nodes'] as const)
-      : (['kill', 'a kill of all nodes'] as const);
+      : (['kill', 'killing all nodes'] as const);
   await Promise.all(trial.nodes.map((node) => node.signal(how)));
   const [trouble] = await reviveNodes(trial.run, signal);
   if (trouble !== undefined)
     return failure(
       check,
       `after ${what}: ${trouble}`,
-      'The same command line has to start a node again on the data that it left.',
+      "The node's command line must also work when its data folder already contains data.",
     );
   await trial.perform({ count: 4 * trial.run.concurrency });
   const refusal = await trial.settle();
@@ -235,23 +232,24 @@ export async function checkRestart(trial: Trial, how: 'SIGTERM' | 'SIGKILL', sig
   if (refusal !== undefined && durable)
     return failure(
       check,
-      `after ${what} ${refusal}`,
-      'A client has to dial again when its connection is lost, and the same command line has to start a node again ' +
-        'on the data that it left.',
+      `after ${what}, ${refusal}`,
+      "Clients must reconnect after losing their connection, and the node's command line must also work when its " +
+        'data folder already contains data.',
     );
-  const surprise = durable ? '' : ', though the system says that it keeps nothing (durable: false)';
+  const surprise = durable ? '' : ', although the adapter declares durable: false';
   const complaint = refusal ?? (await trial.complaint().catch(messageOf));
-  if (complaint === undefined) return ok(check, `what was acknowledged is there after ${what}${surprise}`);
+  if (complaint === undefined) return ok(check, `acknowledged data is intact after ${what}${surprise}`);
   if (!durable)
     return ok(
       check,
-      `data is lost by ${what}, as the system says (durable: false): leave out the nemeses kill, terminate and power`,
+      `data is lost after ${what}, as expected with durable: false; do not use the nemeses kill, terminate and ` +
+        'power',
     );
   return failure(
     check,
-    `data is lost by ${what}: ${complaint}`,
-    'Does it write to node.dataDir, and does it wait for the disk? If it keeps everything in ' +
-      'memory, say durable: false.',
+    `data is lost after ${what}: ${complaint}`,
+    'Check that the system writes to node.dataDir and syncs to disk. If it keeps its data only in memory, set ' +
+      'durable: false.',
   );
 }
 
@@ -268,12 +266,14 @@ export async function checkLeader(run: Run, signal: AbortSignal): Promise<Findin
   };
   const wait = { clock: run.clock, timeoutMs: ELECTION_MS, intervalMs: 100, signal };
   const leader = await waitUntil('a leader', find, wait).catch(() => signal.throwIfAborted());
-  if (typeof leader === 'string') return ok('leader', `${leader} leads, as the system says`);
-  const remedy = 'Without it faults at the leader hit any node: mend status or primaries, or leave them out.';
+  if (typeof leader === 'string') return ok('leader', `the system reports ${leader} as the leader`);
+  const remedy =
+    'Fix status or primaries in the adapter, or remove them. Until then, faults aimed at the leader hit an ' +
+    'arbitrary node.';
   return failure('leader', why, remedy);
 }
 
-const SHAPES = 'compare what the operations return with the shapes in faultline reference';
+const SHAPES = "compare the operations' return values with the formats in faultline reference";
 
 /** What one node has acknowledged the others show, and every answer is one that the workload allows. */
 export async function checkAnswers(trial: Trial): Promise<Finding> {
@@ -283,37 +283,37 @@ export async function checkAnswers(trial: Trial): Promise<Finding> {
     return ok(
       'answers',
       trial.nodes.length === 1
-        ? 'what was written is what is read (there is one node)'
-        : 'what was written through one node is read from the others',
+        ? 'reads return the written values (single node)'
+        : 'writes through one node are visible on the others',
     );
   trial.wrong = true;
   if (refusal !== undefined)
     return failure(
       'answers',
-      `on healthy nodes ${refusal}`,
+      `on healthy nodes, ${refusal}`,
       trial.partlyServed ??
-        'Can the database hold what the workload writes, as faultline reference shows it, ' +
-          'and does every node serve its clients?',
+        "Check that the database can store the workload's values (see faultline reference) and that every node " +
+          'serves its clients.',
     );
   return failure('answers', complaint ?? '', await remedyOf(trial));
 }
 
 async function remedyOf(trial: Trial): Promise<string> {
-  if (trial.nodes.length === 1) return `Do they wait until the database is done? If they do, ${SHAPES}.`;
+  if (trial.nodes.length === 1) return `Check that operations wait for the database to finish. If they do, ${SHAPES}.`;
   if (trial.isRegister && !trial.shares)
     return (
-      'No node shows what was written through another one. If each is a store of its own, take nodes: 1; ' +
+      'No node sees writes made through another node. If the nodes are independent stores, set nodes: 1; ' +
       `otherwise ${SHAPES}.`
     );
   const promise = await trial.concede();
   if (promise !== undefined)
     return (
-      `The answers do keep the promise ${promise}. If the replicas may lag behind and promise no more, say so: ` +
-      `promise: () => '${promise}'. What follows is judged by that.`
+      `The answers do keep the promise ${promise}. If replicas are allowed to lag, declare that with promise: () ` +
+      `=> '${promise}'. The remaining checks use this promise.`
     );
-  if (trial.isRegister) return `Not even a weaker promise of faultline reference is kept: ${SHAPES}.`;
+  if (trial.isRegister) return `The answers do not keep any weaker promise either; ${SHAPES}.`;
   return (
-    'If the replicas may lag behind, leave this workload out: only register can be judged by less, with promise: ' +
-    `() => 'monotonic-reads'. Otherwise ${SHAPES}.`
+    'If replicas are allowed to lag, remove this workload. Only register supports weaker guarantees, such as ' +
+    `promise: () => 'monotonic-reads'. Otherwise ${SHAPES}.`
   );
 }

@@ -47,7 +47,7 @@ export async function* examineSystem(plan: StoredPlan, dir: string, signal: Abor
   const { workload, nodes } = plan;
   const reported = new Set<string>(nodes === 1 ? ['links'] : []);
   if (!hasLeader(partsOf(plan).system, nodes)) reported.add('leader');
-  let why = 'what comes before it has to work first';
+  let why = 'an earlier check must pass first';
   try {
     for await (const finding of findings(plan, dir, signal)) {
       reported.add(finding.check);
@@ -57,7 +57,7 @@ export async function* examineSystem(plan: StoredPlan, dir: string, signal: Abor
     signal.throwIfAborted();
     const check = CHECKS.find((name) => !reported.has(name)) ?? 'removal';
     reported.add(check);
-    why = 'an error came before it';
+    why = 'an earlier check ended with an error';
     yield { workload, ...failure(check, messageOf(error), error instanceof FaultlineError ? error.hint : undefined) };
   }
   for (const check of CHECKS) if (!reported.has(check)) yield { workload, ...notChecked(check, why) };
@@ -94,7 +94,7 @@ async function* findings(plan: StoredPlan, runDir: string, signal: AbortSignal):
     disposed = true;
     await run.system.client.teardown?.(run);
     await run.cluster[Symbol.asyncDispose]();
-    yield ok('removal', 'every program was ended');
+    yield ok('removal', 'all programs were stopped');
   } finally {
     if (!disposed) {
       await run.system.client.teardown?.(run).catch(() => undefined);
@@ -121,9 +121,9 @@ async function* afterStart(trial: Trial, workload: Workload, signal: AbortSignal
   const why = trial.wrong
     ? WRONG
     : restart.status === 'failed'
-      ? 'a clean restart failed already: see restart'
+      ? 'the restart check has already failed'
       : durable
         ? undefined
-        : 'it does not keep its data (durable: false)';
+        : 'the system does not persist its data (durable: false)';
   yield why === undefined ? await checkRestart(trial, 'SIGKILL', signal) : notChecked('kill', why);
 }

@@ -11,7 +11,7 @@ import type { Trial } from './trial.js';
  * So long each node stands still, milliseconds: what others want of it meanwhile keeps its connection, which may be too
  * short to be seen otherwise.
  */
-const STILL_MS = 300;
+const PAUSE_MS = 300;
 
 /** Watches the links between several nodes; undefined: there is one node. */
 export async function watchLinks({ cluster, clock }: Run): Promise<LinkUse | string | undefined> {
@@ -20,38 +20,38 @@ export async function watchLinks({ cluster, clock }: Run): Promise<LinkUse | str
 
 /** What nodes say to each other goes over the links, where faults reach it. */
 export async function checkLinks(trial: Trial, use: LinkUse | string, signal: AbortSignal): Promise<Finding> {
-  if (typeof use === 'string') return notChecked('links', `what the nodes send is not counted here: ${use}`);
+  if (typeof use === 'string') return notChecked('links', `traffic between the nodes cannot be measured here: ${use}`);
   const { run } = trial;
   await reviveNodes(run, signal);
   for (const node of run.cluster.detours === undefined ? [] : run.cluster.nodes) {
     const work = { count: run.concurrency, together: true };
-    await Promise.all([lookWhileStill(node, run, signal), trial.perform(work)]);
+    await Promise.all([inspectWhilePaused(node, run, signal), trial.perform(work)]);
   }
   const { used, detours } = await use.seen();
   const [detour] = detours;
   if (detour !== undefined) return failure('links', detourWords(detour), `${detour.remedy}.`);
-  if (used) return ok('links', 'what the nodes say to each other goes over the links, where faults reach it');
+  if (used) return ok('links', 'traffic between the nodes uses the links, so network faults affect it');
   return silence(run);
 }
 
 function silence({ cluster, system: { peerPorts } }: Run): Finding {
-  const nowhere = cluster.detours === undefined ? '' : ', and none was connected to another one';
+  const nowhere = cluster.detours === undefined ? '' : ' and had no direct connections';
   const silent = `the nodes sent nothing over the links between them${nowhere}`;
-  if (peerPorts.length === 0) return ok('links', `${silent}: faults on links are left out`);
+  if (peerPorts.length === 0) return ok('links', `${silent}, so network faults are skipped`);
   const remedy = [
-    `Each has to dial the others at node.peer(..., '${peerPorts[0]}').`,
-    'If they have nothing to say to each other, say peerPorts: [].',
+    `Each node must connect to the others at node.peer(..., '${peerPorts[0]}').`,
+    'If the nodes do not communicate, set peerPorts: [].',
     ...(cluster.provider === 'local'
-      ? ['If they talk by UDP, take --cluster docker: these links carry TCP alone.']
+      ? ['If they communicate over UDP, use --cluster docker; local links carry only TCP.']
       : []),
   ].join(' ');
-  return failure('links', `${silent}: no fault on links can affect them`, remedy);
+  return failure('links', `${silent}, so network faults cannot affect them`, remedy);
 }
 
-async function lookWhileStill(node: Node, { cluster, clock }: Run, signal: AbortSignal): Promise<void> {
+async function inspectWhilePaused(node: Node, { cluster, clock }: Run, signal: AbortSignal): Promise<void> {
   await node.signal('SIGSTOP');
   try {
-    await clock.sleep(STILL_MS, signal);
+    await clock.sleep(PAUSE_MS, signal);
     await cluster.detours?.();
   } finally {
     await node.signal('SIGCONT');

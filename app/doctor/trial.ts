@@ -23,7 +23,7 @@ import { turns, type Bookmark, type TurnOptions } from './turns.js';
 /** As in a run. */
 const CALL_TIMEOUT_MS = 2000;
 /** So many operations more show which weaker promise is kept. */
-const EVIDENCE = 200;
+const EXTRA_OPERATIONS = 200;
 const LIMITS = { timeLimitMs: 20_000, memoryLimitBytes: 2 ** 30 };
 
 /** Operations on real nodes, recorded and judged like those of a run, a few at a time. */
@@ -80,7 +80,7 @@ export class Trial {
     const refusal = unserved(await this.#interpret(timeLimit(recoveryLimitMs(this.run.system), final)));
     if (refusal === undefined) return undefined;
     for (const node of this.nodes) {
-      const end = (await node.state()) === 'stopped' ? endOf(node, this.run, 'by itself') : undefined;
+      const end = (await node.state()) === 'stopped' ? endOf(node, this.run, 'unexpectedly') : undefined;
       if (end !== undefined) throw end;
     }
     return refusal;
@@ -126,7 +126,7 @@ export class Trial {
    */
   async concede(): Promise<string | undefined> {
     if (!this.isRegister) return undefined;
-    await this.perform({ count: EVIDENCE, together: true });
+    await this.perform({ count: EXTRA_OPERATIONS, together: true });
     for (const promise of Object.keys(PROMISES)) {
       if ((await this.complaint(promise)) !== undefined) continue;
       this.#conceded = promise;

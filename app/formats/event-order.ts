@@ -4,17 +4,17 @@ import type { OpType, ProcessId } from '../../src/history/op.js';
  * Clocks are read before events are put down, so that two threads may do it crosswise: by that much, in nanoseconds,
  * and by such a part of an operation, times go back in sound histories.
  */
-const MOST_BACK_NS = 1_000_000;
-const MOST_BACK = 0.1;
+const MAX_BACK_NS = 1_000_000;
+const MAX_BACK = 0.1;
 /** The same if indices say that the order is right. */
-const MOST_BACK_INDEXED = 0.5;
+const MAX_BACK_INDEXED = 0.5;
 /** Processes below this have their place in an array. */
 const DENSE_PROCESSES = 1 << 16;
 
 /** What to do about events out of order. */
 export const ORDER_HINT =
-  'The order of the events is their order in real time: sort them by index or time. Judge several runs one by one. ' +
-  'If the order is right, leave index and time out.';
+  'Events must be listed in real-time order, so sort them by index or time. Check separate runs separately. If ' +
+  'the order is already correct, remove the index and time fields.';
 
 /** What an event says of its place, that what stands before it does not allow. */
 export interface Disorder {
@@ -88,7 +88,7 @@ export class EventOrder {
     return {
       field: 'time',
       message:
-        `expected at least ${this.#end}, found ${time}: an operation that ended at ${this.#end} stands before ` +
+        `expected at least ${this.#end}, found ${time}: an operation that ended at ${this.#end} is listed before ` +
         'one that began earlier',
     };
   }
@@ -98,8 +98,8 @@ export class EventOrder {
       return {
         field: 'time',
         message:
-          `expected at least ${this.#begin}, found ${time}: an operation that began at ${this.#begin} stands before ` +
-          'the end of one that ended earlier',
+          `expected at least ${this.#begin}, found ${time}: an operation that began at ${this.#begin} is listed ` +
+          'before the end of one that ended earlier',
       };
     }
     if (time > this.#end) [this.#end, this.#endBegan] = [time, began];
@@ -107,7 +107,7 @@ export class EventOrder {
   }
 
   #tolerated(duration: number): number {
-    return Math.min(MOST_BACK_NS, duration * (this.#indexed ? MOST_BACK_INDEXED : MOST_BACK));
+    return Math.min(MAX_BACK_NS, duration * (this.#indexed ? MAX_BACK_INDEXED : MAX_BACK));
   }
 
   #setBegan(process: ProcessId, time: number | undefined): void {

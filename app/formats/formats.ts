@@ -42,7 +42,7 @@ const isJepsenLog = ({ text }: Sample): boolean => /^INFO\s+jepsen\.util\s+-\s/m
 
 const TABLE = {
   ndjson: {
-    example: '{"process":0,"type":"invoke","f":"write","value":3}, one a line',
+    example: '{"process":0,"type":"invoke","f":"write","value":3}, one per line',
     looksLike: isNdjson,
     open: async (chunks, options, onTorn) => {
       const batches = readBatches(chunks, options.source, onTorn);
@@ -77,7 +77,7 @@ const TABLE = {
     },
   },
   'jepsen-txt': {
-    example: '0 :invoke :write 3, one a line',
+    example: '0 :invoke :write 3, one per line',
     looksLike: (sample) => /^[\w:"]\S*\s+:[a-z]+\s+:\S/.test(sample.start) && !isJepsenLog(sample),
     open: async (chunks, options) => {
       const { textEvents } = await import('./import/jepsen-lines.js');
@@ -112,8 +112,8 @@ export function detectFormat(sample: Uint8Array, name: string): HistoryFormat {
   const known = FORMAT_NAMES.map((format) => `${format}: ${FORMATS[format].example}`).join('; ');
   throw new FaultlineError(
     'history-format',
-    `${name}: not a history of a known format, it begins with ${JSON.stringify(start.slice(0, 40))}`,
-    { kind: 'usage', hint: `Say which one it is by --format. Known are ${known}.` },
+    `${name}: unrecognized history format; the file begins with ${JSON.stringify(start.slice(0, 40))}`,
+    { kind: 'usage', hint: `Specify the format with --format. The formats are ${known}.` },
   );
 }
 
@@ -142,7 +142,7 @@ async function* piecewise(
       throw new FaultlineError('history-encoding', `${name}: not UTF-8 text`, {
         kind: 'usage',
         cause: error,
-        hint: 'A history is UTF-8 text.',
+        hint: 'Convert the history to UTF-8.',
       });
     }
   };

@@ -35,7 +35,7 @@ export class JournalWriter implements Disposable {
       this.#file = openSync(path, 'wx');
     } catch (error) {
       if (isExisting(error)) {
-        throw new FaultlineError('journal-exists', `${path} exists already and is never overwritten`, {
+        throw new FaultlineError('journal-exists', `${path} already exists and is never overwritten`, {
           hint: 'Choose another folder for the results.',
           cause: error,
         });
@@ -139,7 +139,7 @@ export class JournalWriter implements Disposable {
   #writeError(error: unknown): FaultlineError {
     return new FaultlineError('journal-write', `the history cannot be written to ${this.#path}: ${messageOf(error)}`, {
       cause: error,
-      hint: 'Is the disk full, or the folder read-only?',
+      hint: 'Check that the disk has free space and that the folder is writable.',
     });
   }
 }

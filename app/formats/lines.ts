@@ -45,7 +45,7 @@ export async function* readLines(
       throw new FaultlineError(
         'history-line-length',
         `${file}:${number}: longer than ${MAX_LINE_BYTES / 1024 / 1024} MiB`,
-        { kind: 'usage', hint: 'A history has one event a line.' },
+        { kind: 'usage', hint: 'A history must have one event per line.' },
       );
     }
   }
@@ -78,6 +78,8 @@ function encodingError(block: Buffer, first: number, file: string): FaultlineErr
   const zipped = first === 1 && ((block[0] === 0x1f && block[1] === 0x8b) || (block[0] === 0x28 && block[1] === 0xb5));
   return new FaultlineError('history-encoding', `${file}:${number}: not UTF-8 text`, {
     kind: 'usage',
-    hint: zipped ? 'The file is compressed: unpack it first.' : 'A history is UTF-8 text with one JSON object a line.',
+    hint: zipped
+      ? 'The file is compressed: unpack it first.'
+      : 'A history must be UTF-8 text with one JSON object per line.',
   });
 }

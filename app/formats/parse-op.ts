@@ -34,15 +34,15 @@ export interface LinePlace {
 
 /** What each field of a line must hold, for messages. */
 const EXPECTED = {
-  index: 'a whole number from 0 up',
-  time: 'nanoseconds from 0 up',
-  process: 'a whole number from 0 up for a client (without quotes), or a name such as "nemesis/partition" for another',
+  index: 'a non-negative integer',
+  time: 'a non-negative number of nanoseconds',
+  process: 'a non-negative integer (without quotes) for a client, or a name such as "nemesis/partition"',
   type: '"invoke", "ok", "fail" or "info"',
   f: 'the name of the operation, such as "read"',
-  key: 'a text or a number',
+  key: 'a string or a number',
   node: 'the name of a node',
-  error: '{"code": text, "message": text} or a text',
-  value: 'the result of the operation; null for none',
+  error: '{"code": string, "message": string} or a string',
+  value: 'the result of the operation (null if it has none)',
 } as const;
 
 /**
@@ -66,7 +66,7 @@ export function parseOpLine(line: string, place: LinePlace): OpLine {
   if (!isRecord(raw) || Array.isArray(raw)) throw lineError('history-line', place, 1, 'expected a JSON object');
   const result = lineOrWrongField(raw);
   if (typeof result !== 'string') return result;
-  const found = raw[result] === undefined ? 'it is missing' : `found ${JSON.stringify(raw[result])}`;
+  const found = raw[result] === undefined ? 'but it is missing' : `found ${JSON.stringify(raw[result])}`;
   throw lineError('history-line', place, columnOf(result, line), `${result}: expected ${EXPECTED[result]}, ${found}`);
 }
 
@@ -107,8 +107,8 @@ export function lineError(
 }
 
 const FORMAT_HINT =
-  'A history has one JSON object a line: {"process":0,"type":"invoke","f":"write","value":1}; ' +
-  'key, index, time, node and error are optional.';
+  'A history has one JSON object per line, such as {"process":0,"type":"invoke","f":"write","value":1}. The ' +
+  'fields key, index, time, node and error are optional.';
 
 /** Validates without a schema library: reading a large history spends most of its time here. */
 function lineOrWrongField(raw: Readonly<Record<string, unknown>>): OpLine | keyof OpLine {

@@ -62,7 +62,7 @@ async function* fileChunks(path: string): AsyncGenerator<Uint8Array> {
     throw new FaultlineError('history-file', `${path} cannot be read: ${messageOf(error)}`, {
       kind: 'usage',
       cause: error,
-      hint: 'Give a history file, a folder of results, or - for standard input.',
+      hint: 'Pass a history file, the folder of a stored run, or - for standard input.',
     });
   }
 }

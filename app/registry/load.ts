@@ -20,7 +20,7 @@ export async function loadPlugin(name: string): Promise<readonly Brought[]> {
   if (brought.length > 0) return brought;
   throw badPlugin(
     `--plugin ${name}: it exports nothing that faultline can use`,
-    'Export what defineSystem, defineWorkload, defineNemesis, defineChecker or defineCluster gives.',
+    'Export the result of defineSystem, defineWorkload, defineNemesis, defineChecker or defineCluster.',
   );
 }
 
@@ -43,7 +43,7 @@ async function imported(name: string): Promise<Readonly<Record<string, unknown>>
       });
     throw badPlugin(
       `--plugin ${name} cannot be loaded: ${messageOf(error)}`,
-      'It has to be a module that Node can import.',
+      'A plug-in must be a module that Node can import.',
       error,
     );
   }
@@ -56,8 +56,8 @@ function pathOf(name: string): string {
     return createRequire(resolve('package.json')).resolve(name);
   } catch (error) {
     throw badPlugin(
-      `--plugin ${name}: there is no such file, and no such package is installed here`,
-      'Give the path of a module, such as ./mydb.mjs, or the name of an installed package.',
+      `--plugin ${name}: there is no such file or installed package`,
+      'Pass the path of a module, such as ./mydb.mjs, or the name of an installed package.',
       error,
     );
   }

@@ -50,7 +50,7 @@ function register(kind: PluginKind, thing: { readonly name: string }, plugin: st
   const earlier = parts.get(label);
   if (earlier?.part === thing) return;
   if (earlier !== undefined) {
-    throw new FaultlineError('bad-plugin', `--plugin ${plugin}: there is a ${kind} "${thing.name}" already`, {
+    throw new FaultlineError('bad-plugin', `--plugin ${plugin}: the ${kind} "${thing.name}" is already defined`, {
       kind: 'usage',
       hint: `It comes from ${earlier.plugin}. Rename one of them.`,
     });

@@ -29,7 +29,7 @@ export async function reportRun(folder: RunFolder, judged: JudgedRun, context: C
     const { writePages } = await import('./report-pages.js');
     await writePages(folder, judged);
   } catch (error) {
-    notice(context, `faultline: the report could not be made: ${messageOf(error)}`);
+    notice(context, `faultline: could not write the report: ${messageOf(error)}`);
   }
 }
 
@@ -94,7 +94,7 @@ export function shortLoadText({ faultLengthMs, timeMs, script }: StoredPlan): st
   if (faultLengthMs === undefined || script !== undefined || timeMs >= leastLoadMs(faultLengthMs)) return undefined;
   const [load, fault] = [formatDuration(timeMs), formatDuration(faultLengthMs)];
   const least = Math.ceil(leastLoadMs(faultLengthMs) / 1000);
-  const remedy = `give --time ${least}s or more, or a shorter --fault-length`;
+  const remedy = `use --time ${least}s or more, or a shorter --fault-length`;
   return `the load phase of ${load} is too short for a fault of ${fault}: ${remedy}`;
 }
 

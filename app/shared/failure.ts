@@ -7,7 +7,7 @@ export function failureText(error: unknown): string {
   const hint =
     error instanceof FaultlineError
       ? error.hint
-      : 'This looks like a defect of faultline. FAULTLINE_DEBUG=1 shows where it happened.';
+      : 'This looks like a bug in faultline. Set FAULTLINE_DEBUG=1 to see the stack trace.';
   return printableLines(messageOf(error) + (hint === undefined ? '' : `\n  ${hint}`)).join('\n');
 }
 

@@ -113,7 +113,7 @@ export function readConfigFile(path: string | undefined): ConfigFile {
     if (path === undefined && (error as NodeJS.ErrnoException).code === 'ENOENT') return { path: name, values: {} };
     throw new FaultlineError('bad-config', `cannot read the configuration file ${name}: ${messageOf(error)}`, {
       kind: 'usage',
-      hint: 'Give --config the path of a readable JSON file.',
+      hint: 'Point --config to a readable JSON file.',
     });
   }
   return { path: name, values: parseConfig(name, source) };
@@ -133,7 +133,7 @@ function parseConfig(name: string, source: string): ConfigFile['values'] {
   const isItem = (value: unknown): boolean => typeof value === 'string' || Number.isFinite(value);
   for (const [key, value] of Object.entries(json)) {
     if (typeof value === 'boolean' || [value].flat().every(isItem)) continue;
-    throw refusal(`${key}: expected a text, a number, true, false, or a list of texts and numbers`);
+    throw refusal(`${key}: expected a string, a number, true, false, or a list of strings and numbers`);
   }
   return json as ConfigFile['values'];
 }

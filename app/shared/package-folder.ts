@@ -11,8 +11,8 @@ export function packageFolder(): string {
   for (let folder = dirname(fileURLToPath(import.meta.url)); folder !== dirname(folder); folder = dirname(folder)) {
     if (nameIn(join(folder, 'package.json')) === 'faultline') return folder;
   }
-  throw new FaultlineError('package', 'the files of the package faultline are not found', {
-    hint: 'Install it again.',
+  throw new FaultlineError('package', 'cannot find the files of the faultline package', {
+    hint: 'Reinstall faultline.',
   });
 }
 

@@ -9,7 +9,7 @@ export function parseSize(option: string, text: string): number {
   if (!Number.isFinite(bytes) || bytes <= 0) {
     throw new FaultlineError('bad-option', `${option}: "${text}" is not a size`, {
       kind: 'usage',
-      hint: 'Write it like 512m or 2g.',
+      hint: 'Use a value such as 512m or 2g.',
     });
   }
   return bytes;

@@ -15,7 +15,7 @@ export function unknownName(
   what: string,
   name: string,
   names: readonly string[],
-  hint = `Known are: ${names.join(', ') || 'none'}.`,
+  hint = `Choose from: ${names.join(', ') || 'none'}.`,
 ): FaultlineError {
   const suggestion = guess(name, names);
   return usageError(

@@ -9,23 +9,23 @@ import { list, longFlag, text, usageError, type OptionValues } from './option-sp
 export const HOST_OPTIONS = {
   hosts: {
     flag: '--hosts <list|file>',
-    help: 'with --cluster ssh: the hosts that are its nodes, user@host:port with commas, or a file with one a line',
+    help: 'hosts for --cluster ssh, as user@host:port separated by commas, or a file with one host per line',
     parse: hostList,
   },
   sshKey: {
     flag: '--ssh-key <file>',
     help: 'private key to log in with',
-    defaultText: 'those of the ssh agent, and the usual ones without a passphrase',
+    defaultText: "the SSH agent's keys, and the standard key files that have no passphrase",
     parse: text,
   },
   sshJump: {
     flag: '--ssh-jump <host>',
-    help: 'host through which the others are reached, user@host:port',
+    help: 'jump host to connect through, as user@host:port',
     parse: text,
   },
   sshKnownHosts: {
     flag: '--ssh-known-hosts <file>',
-    help: 'where the keys of the hosts stand',
+    help: 'known_hosts file to check host keys against',
     defaultText: '~/.ssh/known_hosts',
     parse: text,
   },
@@ -40,7 +40,10 @@ export function accessOf(options: HostOptions) {
     const keys = Object.keys(HOST_OPTIONS) as (keyof HostOptions)[];
     const flags = keys.filter((key) => options[key] !== undefined).map((key) => longFlag(HOST_OPTIONS[key]));
     if (flags.length > 0)
-      throw usageError(`${flags.join(', ')}: there is no host to reach`, 'Name some: --hosts user@h1,user@h2,user@h3.');
+      throw usageError(
+        `${flags.join(', ')} cannot be used without --hosts`,
+        'For example: --hosts user@h1,user@h2,user@h3',
+      );
     return undefined;
   }
   return {
@@ -57,7 +60,7 @@ export function nodeCountOf(
   usual = 5,
 ): number {
   if (nodes !== undefined && hosts !== undefined && nodes > hosts.length)
-    throw usageError(`--nodes ${nodes}: there are ${hosts.length} --hosts`, 'Every node needs a host of its own.');
+    throw usageError(`--nodes ${nodes}: --hosts lists only ${hosts.length}`, 'Each node needs its own host.');
   return nodes ?? hosts?.length ?? usual;
 }
 
@@ -66,8 +69,7 @@ function hostList(value: string, source: string): readonly string[] {
   const hosts = isFile(value) ? linesOf(value, source) : list(value);
   if (hosts.length === 0) throw usageError(`${source}: "${value}" names no host`);
   const twice = hosts.find((host, i) => hosts.indexOf(host) !== i);
-  if (twice !== undefined)
-    throw usageError(`${source}: ${twice} is named twice`, 'Every node needs a host of its own.');
+  if (twice !== undefined) throw usageError(`${source}: ${twice} is named twice`, 'Each node needs its own host.');
   return hosts;
 }
 

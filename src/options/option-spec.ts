@@ -34,8 +34,8 @@ export function integer(min: number, max = Number.MAX_SAFE_INTEGER): (text: stri
   return (text, source) => {
     const value = Number(text);
     if (!/^-?\d+$/.test(text.trim()) || !Number.isSafeInteger(value) || value < min || value > max) {
-      const range = max === Number.MAX_SAFE_INTEGER ? `from ${min} up` : `from ${min} to ${max}`;
-      throw usageError(`${source}: "${text}" is not a whole number ${range}`);
+      const range = max === Number.MAX_SAFE_INTEGER ? `of at least ${min}` : `from ${min} to ${max}`;
+      throw usageError(`${source} must be a whole number ${range}, not "${text}"`);
     }
     return value;
   };
@@ -45,7 +45,7 @@ export function integer(min: number, max = Number.MAX_SAFE_INTEGER): (text: stri
 export function nonNegative(text: string, source: string): number {
   const value = Number(text);
   if (text.trim() === '' || !Number.isFinite(value) || value < 0)
-    throw usageError(`${source}: "${text}" is not a number from 0 up`);
+    throw usageError(`${source} must be a non-negative number, not "${text}"`);
   return value;
 }
 
@@ -54,7 +54,7 @@ export function duration(minMs: number, maxMs = 24 * 3_600_000): (text: string, 
   return (text, source) => {
     const ms = parseDuration(source, text);
     if (ms < minMs || ms > maxMs)
-      throw usageError(`${source}: ${text} is outside ${minMs} ms to ${maxMs / 3_600_000} h`);
+      throw usageError(`${source} must be between ${minMs} ms and ${maxMs / 3_600_000} h, not ${text}`);
     return ms;
   };
 }
@@ -67,7 +67,7 @@ export function text(value: string): string {
 export function oneOf<T extends string>(...words: readonly T[]): (text: string, source: string) => T {
   return (value, source) => {
     const found = words.find((word) => word === value.trim());
-    if (found === undefined) throw usageError(`${source}: "${value}" is none of ${words.join(', ')}`);
+    if (found === undefined) throw usageError(`${source} must be one of ${words.join(', ')}, not "${value}"`);
     return found;
   };
 }
@@ -84,7 +84,7 @@ export function list(value: string): readonly string[] {
 export function flag(value: string, source: string): boolean {
   if (['', 'true', '1', 'yes', 'on'].includes(value.toLowerCase())) return true;
   if (['false', '0', 'no', 'off'].includes(value.toLowerCase())) return false;
-  throw usageError(`${source}: "${value}" is neither true nor false`);
+  throw usageError(`${source} must be true or false, not "${value}"`);
 }
 
 /** `-o, --option <key=value>` -> `--option`. */
@@ -117,7 +117,7 @@ function parseDuration(option: string, text: string): number {
   if (!Number.isFinite(ms)) {
     throw new FaultlineError('bad-option', `${option}: "${text}" is not a duration`, {
       kind: 'usage',
-      hint: 'Write it like 500ms, 30s, 2m or 1h.',
+      hint: 'Use a value such as 500ms, 30s, 2m or 1h.',
     });
   }
   return ms;

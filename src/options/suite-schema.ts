@@ -15,7 +15,7 @@ const OPTIONS = Object.fromEntries(
 /** The keys of options that a suite file may set. */
 export const SUITE_OPTION_KEYS = Object.keys(OPTIONS) as readonly SuiteKey[];
 
-const options = z.strictObject(OPTIONS, { error: 'a list of options' }).partial();
+const options = z.strictObject(OPTIONS, { error: 'a map of options' }).partial();
 /** Plug-ins are loaded once for the whole suite, so a matrix cannot vary them. */
 const optionsWithPlugin = options.extend({
   plugin: z
@@ -36,28 +36,25 @@ export type Expectation = (typeof EXPECTATIONS)[number];
 
 const entrySchema = optionsWithPlugin.extend({
   name: z
-    .string({ error: 'a text' })
-    .min(1, 'a text')
-    .describe('what reports call the entry; the same from night to night'),
+    .string({ error: 'a string' })
+    .min(1, 'a string')
+    .describe('name of the entry in reports; keep it stable, because nightly results are compared by name'),
   matrix: z
     .strictObject(axes, { error: 'options with lists of values' })
     .optional()
-    .describe('a run of every combination of these values'),
+    .describe('run every combination of these values'),
   exclude: z
     .array(options, { error: 'a list of combinations' })
     .optional()
-    .describe('combinations of the matrix that are left out: those that have all the values of one item'),
+    .describe('skip the matrix combinations that match all values of any item in this list'),
   seeds: z
     .union([z.int(), z.array(z.int())], { error: 'a number of runs, or a list of seeds' })
     .optional()
-    .describe('so many runs, each with a seed of its own; or a run for each seed of a list'),
+    .describe('number of runs, each with its own seed, or a list of seeds to run'),
   expect: z
     .enum(EXPECTATIONS, { error: `one of ${EXPECTATIONS.join(', ')}` })
     .optional()
-    .describe(
-      'the verdict that every run of the entry has to come to: ' +
-        'invalid or stuck for a bug that has to be found (default: valid)',
-    ),
+    .describe('expected verdict of every run; use invalid or stuck for a bug that must be found (default: valid)'),
 });
 
 /**
@@ -67,16 +64,16 @@ const entrySchema = optionsWithPlugin.extend({
  */
 export const suiteSchema = z.strictObject(
   {
-    $schema: z.string().optional().describe('where an editor finds the schema of this file'),
+    $schema: z.string().optional().describe("location of this file's schema, for editors"),
     name: z
-      .string({ error: 'a text' })
+      .string({ error: 'a string' })
       .regex(/^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/, 'a name of letters, digits, dots, dashes and underscores')
-      .describe('names the suite in reports, and its folder below results/'),
-    defaults: optionsWithPlugin.optional().describe('options of every entry that does not say otherwise'),
+      .describe('name of the suite in reports, and of its folder under results/'),
+    defaults: optionsWithPlugin.optional().describe('default options for all entries'),
     entries: z
       .array(entrySchema, { error: 'a list of entries' })
       .min(1, 'a list of at least one entry')
-      .describe('what is run, one after the other'),
+      .describe('the entries to run, in order'),
   },
   { error: 'a suite: a name and a list of entries' },
 );

@@ -23,7 +23,7 @@ export function planField<Name extends string, S extends z.ZodType>(name: Name, 
   return { name, schema, defaultValue };
 }
 
-export const TEXT = { parse: text, suiteType: z.string({ error: 'a text' }) };
+export const TEXT = { parse: text, suiteType: z.string({ error: 'a string' }) };
 export const SWITCH = { parse: flag, suiteType: z.boolean({ error: 'true or false' }) };
 export const NUMBER = { parse: nonNegative, suiteType: z.number({ error: 'a number' }) };
 export const NAMES = {

@@ -27,14 +27,14 @@ export const TEST_OPTIONS = {
   },
   plugin: {
     flag: '--plugin <path|package>',
-    help: 'loads systems, workloads, nemeses or checkers of your own; repeatable',
+    help: 'load your own systems, workloads, nemeses, checkers or clusters; repeatable',
     parse: list,
     repeatable: true,
     plan: planField('plugins', z.array(z.string()).exactOptional()),
   },
   cluster: {
     flag: '--cluster <name>',
-    help: 'where its nodes come from',
+    help: 'where the nodes run: local, docker, ssh or sim',
     defaultText: 'local',
     ...TEXT,
     plan: planField('cluster', z.string()),
@@ -48,14 +48,14 @@ export const TEST_OPTIONS = {
   },
   workload: {
     flag: '--workload <names>',
-    help: 'what clients do: a name, several with commas, or all; several take turns over --runs',
-    defaultText: 'the first of the system: register for paxos',
+    help: 'workloads to run, separated by commas, or all; with --runs, they take turns',
+    defaultText: "the system's first workload; register for paxos",
     ...NAMES,
-    suiteHelp: 'what clients do; several take turns over the seeds of an entry',
+    suiteHelp: 'workloads to run; they take turns across the seeds of an entry',
   },
   nemesis: {
     flag: '--nemesis <names>',
-    help: 'faults: names with commas, all, or none; partition/leader is one kind only',
+    help: 'faults to inject, separated by commas, or all or none; select a single kind as in partition/leader',
     defaultText: 'all',
     ...NAMES,
   },
@@ -68,14 +68,14 @@ export const TEST_OPTIONS = {
   },
   faultLength: {
     flag: '--fault-length <duration>',
-    help: 'minimum length of each fault; it lasts up to 25 % longer',
+    help: 'minimum length of each fault; a fault may last up to 25% longer',
     defaultText: '1 to 3 s, or longer if the system sets detectionMs',
     ...timeSpan(100),
     plan: planField('faultLengthMs', z.number().exactOptional()),
   },
   concurrency: {
     flag: '--concurrency <n>',
-    help: 'number of clients; 2n means two for each node',
+    help: 'number of clients; 2n means two per node',
     defaultText: '2n',
     parse: concurrency,
     format: ({ count, perNode }: Concurrency) => `${count}${perNode ? 'n' : ''}`,
@@ -83,30 +83,30 @@ export const TEST_OPTIONS = {
   },
   rate: {
     flag: '--rate <n>',
-    help: 'operations a second over all clients; 0: as fast as they can',
+    help: 'total operations per second across all clients; 0 means as fast as possible',
     defaultText: '100',
     ...NUMBER,
     plan: planField('rate', z.number(), 100),
   },
   seed: {
     flag: '--seed <n>',
-    help: 'decides every random choice of the plan; the next run has the next seed',
+    help: 'seed for all random choices in the plan; each further run adds 1',
     defaultText: 'random',
     ...count(0, 2 ** 32 - 1),
-    suiteHelp: 'decides every random choice of the run',
+    suiteHelp: 'seed for all random choices in the run',
     plan: planField('seed', z.int().min(0)),
   },
   runs: {
     flag: '--runs <n>',
-    help: 'number of runs; the worst verdict gives the exit code',
+    help: 'number of runs; the worst verdict determines the exit code',
     defaultText: '1',
     ...count(1, 100_000),
-    suiteHelp: 'number of runs; with cluster: sim they are one search on all cores',
+    suiteHelp: 'number of runs; in simulation, they form one search that uses all cores',
     repeatIn: 'batch',
   },
   bug: {
     flag: '--bug <name>',
-    help: 'switches on a bug of the bundled system (see faultline bugs); repeatable',
+    help: 'switch on a bug in a bundled system (see faultline bugs); repeatable',
     ...NAMES,
     repeatable: true,
     suiteHelp: 'bugs of the bundled system to switch on',
@@ -114,39 +114,39 @@ export const TEST_OPTIONS = {
   },
   option: {
     flag: '-o, --option <key=value>',
-    help: 'an option of the system, e.g. q1=4; repeatable',
+    help: 'set an option of the system, such as q1=4; repeatable',
     parse: keyValues,
     repeatable: true,
     format: (values: object) => Object.entries(values).map(keyValueText),
     suiteType: z.record(z.string(), z.union([z.string(), z.number(), z.boolean()]), {
-      error: 'a list of settings, like { q1: 4 }',
+      error: 'a map of settings, like { q1: 4 }',
     }),
     suiteHelp: 'options of the system, e.g. { q1: 4 }',
   },
   callTimeout: {
     flag: '--call-timeout <duration>',
-    help: 'deadline of a client operation',
+    help: 'timeout for each client operation',
     defaultText: '2s',
     ...timeSpan(10),
     plan: planField('callTimeoutMs', z.number(), 2000),
   },
   livenessBound: {
     flag: '--liveness-bound <duration>',
-    help: 'within so long after healing every client must succeed',
-    defaultText: 'what the system promises, or 15s',
+    help: 'time after healing within which every client must succeed again',
+    defaultText: "the system's own limit, or 15s",
     ...timeSpan(500),
     plan: planField('livenessBoundMs', z.number()),
   },
   damage: {
-    flag: '--damage <whom>',
-    help: 'whose files the disk nemesis may destroy: at most a minority of the nodes, or a majority',
+    flag: '--damage <extent>',
+    help: 'how many nodes may have their files damaged by the disk nemesis: minority or majority',
     defaultText: 'minority',
     ...choice('minority', 'majority'),
     plan: planField('damage', z.enum(['minority', 'majority']).exactOptional(), 'minority'),
   },
   image: {
     flag: '--image <name>',
-    help: 'what the nodes run in, in a cluster of containers',
+    help: 'container image for the nodes',
     defaultText: "the system's own, or faultline's",
     ...TEXT,
     plan: planField('image', z.string().exactOptional()),
@@ -157,8 +157,8 @@ export const TEST_OPTIONS = {
   sshKnownHosts: { ...TEXT, ...HOST_OPTIONS.sshKnownHosts },
   basePort: {
     flag: '--base-port <n>',
-    help: 'first port of the nodes',
-    defaultText: 'free ones',
+    help: 'first port to assign to the nodes',
+    defaultText: 'any free ports',
     ...count(1024, 65_000),
     plan: planField('basePort', z.int().exactOptional()),
   },
@@ -171,7 +171,7 @@ export const TEST_OPTIONS = {
   },
   name: {
     flag: '--name <name>',
-    help: 'folder of this run below it',
+    help: 'subfolder of the results folder to store the run in',
     defaultText: "the suite's name, or system-workload",
     parse: folderName,
     plan: planField('suite', z.string()),
@@ -179,64 +179,62 @@ export const TEST_OPTIONS = {
   },
   suite: {
     flag: '--suite <file>',
-    help: 'carries out the runs that a file lists (YAML, JSON or a module); options given here count for all of them',
+    help: 'run the suite in this file (YAML, JSON or a module); command-line options apply to all its runs',
     parse: text,
     repeatIn: 'batch',
   },
   shard: {
     flag: '--shard <i/n>',
-    help: 'only the i-th of n parts of the runs, for n machines that share them',
+    help: 'split the runs into n shards, one per machine, and run only shard i',
     parse: shard,
     repeatIn: 'batch',
   },
   keepData: {
     flag: '--keep-data',
-    help: "keep the nodes' data folders of a valid run too",
+    help: "keep the nodes' data folders even if the run is valid",
     ...SWITCH,
     plan: planField('keepData', z.boolean(), false),
     repeatIn: 'batch',
   },
   about: {
-    flag: '--about <matter>',
-    help: 'in virtual time: what the runs are about: leaders, disks, time, members or duels',
-    defaultText: 'each run something else',
+    flag: '--about <theme>',
+    help: 'focus all runs on one theme: leaders, disks, time, members or duels (simulation only)',
+    defaultText: 'varies by run',
     ...choice('leaders', 'disks', 'time', 'members', 'duels'),
   },
   jobs: {
     flag: '--jobs <n>',
-    help: 'threads for runs in virtual time',
-    defaultText: 'as many as there are processors',
+    help: 'number of threads for simulated runs',
+    defaultText: 'one per CPU',
     ...count(1, 256),
     repeatIn: 'batch',
   },
   keepGoing: {
     flag: '--keep-going',
-    help: 'with --runs in virtual time: go on after a run that is not valid',
+    help: 'continue after a run that is not valid (simulation only, with --runs)',
     ...SWITCH,
-    suiteHelp: 'a search goes on after a run that is not valid',
+    suiteHelp: 'continue a search after a run that is not valid',
     repeatIn: 'batch',
   },
   budget: {
     flag: '--budget <duration>',
-    help: 'with several runs: begin none after so long, and say what was left out',
+    help: 'start no further run after this long, and report the skipped runs',
     ...timeSpan(1000),
-    suiteHelp: 'a search begins no run after so long',
+    suiteHelp: 'start no further run of a search after this long',
     repeatIn: 'batch',
   },
   revision: {
     flag: '--revision <text>',
-    help: 'what is tested, as your project names it; runs of one revision whose verdicts differ are called flaky',
-    defaultText: 'the commit, where a CI service names it',
+    help: 'revision under test; runs of the same revision with different verdicts are reported as flaky',
+    defaultText: 'the commit reported by the CI service',
     parse: text,
     repeatIn: 'none',
   },
   failFast: {
     flag: '--fail-fast',
-    help:
-      'end a run at the first violation that is proven while it goes on; with --runs: ' +
-      'stop after the first run that is not valid',
+    help: 'end a run as soon as a violation is proven; with --runs, stop after the first run that is not valid',
     ...SWITCH,
-    suiteHelp: 'ends a run at the first violation that is proven while it goes on',
+    suiteHelp: 'end a run as soon as a violation is proven',
     plan: planField('failFast', z.boolean().exactOptional(), false),
   },
   verbose: {
@@ -245,22 +243,27 @@ export const TEST_OPTIONS = {
     ...SWITCH,
     repeatIn: 'batch',
   },
-  dryRun: { flag: '--dry-run', help: 'print what the seed would do, and do nothing', parse: flag, repeatIn: 'none' },
+  dryRun: {
+    flag: '--dry-run',
+    help: 'show the planned faults and operations without running them',
+    parse: flag,
+    repeatIn: 'none',
+  },
   junit: {
     flag: '--junit <file>',
-    help: 'also write the verdicts as JUnit XML, which CI services read',
+    help: 'also write the verdicts to this file as JUnit XML',
     parse: text,
     repeatIn: 'none',
   },
   artifact: {
     flag: '--artifact <name>',
-    help: 'the CI artifact that will hold the results folder, so that summaries can say where a report is',
+    help: 'name of the CI artifact that will hold the results, so that summaries can point to the reports',
     parse: text,
     repeatIn: 'none',
   },
   json: {
     flag: '--json',
-    help: 'one JSON document a run on standard output, and a last one for a suite; messages on standard error',
+    help: 'print one JSON document per run, and a final one for a suite; messages go to standard error',
     parse: flag,
     repeatIn: 'none',
   },
@@ -288,7 +291,10 @@ function concurrency(value: string, source: string): Concurrency {
   const match = /^(\d+)(n?)$/.exec(value.trim());
   const count = Number(match?.[1] ?? 0);
   if (match === null || count < 1 || count > 10_000) {
-    throw usageError(`${source}: "${value}" is not a number of clients`, 'Write 10, or 2n for two a node.');
+    throw usageError(
+      `${source}: "${value}" is not a number of clients`,
+      'Use a number such as 10, or 2n for two clients per node.',
+    );
   }
   return { count, perNode: match[2] === 'n' };
 }
@@ -339,8 +345,8 @@ function shard(value: string, source: string): Shard {
   const [part, of] = [Number(match?.[1]), Number(match?.[2])];
   if (match === null || part < 1 || part > of)
     throw usageError(
-      `${source}: "${value}" is not a part of the runs`,
-      'Write 2/5 for the second of five parts; the first is 1/5.',
+      `${source}: "${value}" is not a valid shard`,
+      'Use 2/5 for the second of five shards. The first is 1/5.',
     );
   return { part, of };
 }

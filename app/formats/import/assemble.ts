@@ -76,7 +76,7 @@ export class Assembler {
           this.#options.source,
           event.place,
           `process ${process} invokes ${event.f} while its ${invoked.f} is still open`,
-          'A process has one open operation at a time.',
+          'A process can have only one open operation at a time.',
         );
       this.#open.set(process, { value, key, f: event.f });
       return this.#op(event, process, key, value);
@@ -86,7 +86,7 @@ export class Assembler {
         this.#options.source,
         event.place,
         `process ${process} completes ${event.f} (${event.type}) that it did not invoke`,
-        'Every completion needs an invocation of the same process before it.',
+        'Every completion must follow an invocation by the same process.',
       );
     this.#open.delete(process);
     return event.type === 'ok'
@@ -125,6 +125,6 @@ function splitKey(
     source,
     event.place,
     `the value of ${event.f} is not a pair [key, value]`,
-    'Leave out --keyed if the values carry no keys.',
+    'Remove --keyed if the values contain no keys.',
   );
 }

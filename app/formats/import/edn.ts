@@ -97,7 +97,7 @@ export class EdnReader {
 
   /** What is thrown when the text ends within a form. */
   #cut(error?: () => FaultlineError): Error {
-    if (this.#more) return new EdnIncomplete('the text goes on');
+    if (this.#more) return new EdnIncomplete('more input is needed');
     return error?.() ?? this.error('the text ends within a form', this.#text.length);
   }
 
@@ -121,7 +121,7 @@ export class EdnReader {
         throw this.error(`unexpected "${character}"`);
       case '^':
         this.at++;
-        this.#required('a form of metadata after ^');
+        this.#required('metadata after ^');
         return this.#required('a form after its metadata');
       default:
         return this.#atom();
@@ -178,7 +178,7 @@ export class EdnReader {
     let out = '';
     for (let from = this.at; ;) {
       const code = text.charCodeAt(this.at);
-      if (Number.isNaN(code)) throw this.#cut(() => this.error('a string that does not end', start));
+      if (Number.isNaN(code)) throw this.#cut(() => this.error('unterminated string', start));
       if (code === QUOTE) return out + text.slice(from, this.at++);
       if (code !== BACKSLASH) {
         this.at++;

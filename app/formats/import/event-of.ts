@@ -10,7 +10,7 @@ const HINT =
 /** An operation type's name. Throws FaultlineError `history-format` (usage). */
 export function opType(name: string, source: string, place: Place): OpType {
   if (name === 'invoke' || name === 'ok' || name === 'fail' || name === 'info') return name;
-  throw formatError(source, place, `"${name}" is not a type of event: expected invoke, ok, fail or info`, HINT);
+  throw formatError(source, place, `"${name}" is not an event type: expected invoke, ok, fail or info`, HINT);
 }
 
 /** A client's number or another's name; undefined if there is none. Throws FaultlineError `history-format` (usage). */
@@ -21,7 +21,7 @@ export function processOf(process: unknown, source: string, place: Place): Proce
   throw formatError(
     source,
     place,
-    `process: expected a whole number from 0 up, or a name, found ${JSON.stringify(process)}`,
+    `process: expected a non-negative integer or a name, found ${JSON.stringify(process)}`,
     HINT,
   );
 }
@@ -76,8 +76,9 @@ function numberIn(
   throw formatError(
     source,
     place,
-    `${name}: expected ${name === 'time' ? 'nanoseconds' : 'a whole number'} from 0 up, found ${JSON.stringify(field)}`,
-    'Leave it out if the order of the events is right.',
+    `${name}: expected a non-negative ${name === 'time' ? 'number of nanoseconds' : 'integer'}, ` +
+      `found ${JSON.stringify(field)}`,
+    'Remove this field if the events are already in the correct order.',
   );
 }
 

@@ -50,7 +50,7 @@ export class EdnEvents {
         const next = reader.peek();
         from = reader.at;
         if (next === undefined) break;
-        if (this.#closed) throw reader.error('nothing more was expected: the list of events is closed');
+        if (this.#closed) throw reader.error('unexpected text after the list of events');
         if (next === this.#close) {
           this.#closed = true;
           from = ++reader.at;

@@ -54,7 +54,7 @@ export class JsonEvents {
     }
     this.#held = text.slice(at);
     if (last && (!this.#closed || this.#held.trim() !== ''))
-      throw this.#error(this.#held === '' ? 'the list of events is not closed by "]"' : 'an event that does not end');
+      throw this.#error(this.#held === '' ? 'the list of events is not closed by "]"' : 'unterminated event');
   }
 
   #event(text: string): Op {

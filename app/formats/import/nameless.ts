@@ -37,7 +37,7 @@ export class Nameless {
         this.#source,
         event.place,
         `${event.f} (${event.type}) has no process, and ${why}`,
-        'Give every event its process, or let completions follow their invocations.',
+        'Add a process to every event, or put each completion directly after its invocation.',
       );
     }
     this.#open = this.#open.filter((open) => open !== only);

@@ -58,7 +58,7 @@ function sizeOf(path: string): number {
     throw new FaultlineError('history-file', `${path} cannot be read: ${messageOf(error)}`, {
       kind: 'usage',
       cause: error,
-      hint: 'Give a history file, a folder of results, or - for standard input.',
+      hint: 'Pass a history file, the folder of a stored run, or - for standard input.',
     });
   }
 }
@@ -81,7 +81,7 @@ async function* counted(
     throw new FaultlineError('history-file', `${name} cannot be read: ${messageOf(error)}`, {
       kind: 'usage',
       cause: error,
-      hint: 'Give a history file, a folder of results, or - for standard input.',
+      hint: 'Pass a history file, the folder of a stored run, or - for standard input.',
     });
   }
 }

@@ -66,7 +66,7 @@ function opened(path: string): number {
     throw new FaultlineError('history-file', `${path} cannot be read: ${messageOf(error)}`, {
       kind: 'usage',
       cause: error,
-      hint: 'Give a history file, a folder of results, or - for standard input.',
+      hint: 'Pass a history file, the folder of a stored run, or - for standard input.',
     });
   }
 }
@@ -76,7 +76,7 @@ function widened(buffer: Buffer, path: string, line: number): Buffer<ArrayBuffer
     throw new FaultlineError(
       'history-line-length',
       `${path}:${line}: longer than ${MAX_LINE_BYTES / 1024 / 1024} MiB`,
-      { kind: 'usage', hint: 'A history has one event a line.' },
+      { kind: 'usage', hint: 'A history must have one event per line.' },
     );
   }
   return Buffer.concat([buffer], 2 * buffer.length);
@@ -163,6 +163,8 @@ function encodingError(line: Buffer, file: string, number: number): FaultlineErr
   const zipped = number === 1 && ((line[0] === 0x1f && line[1] === 0x8b) || (line[0] === 0x28 && line[1] === 0xb5));
   return new FaultlineError('history-encoding', `${file}:${number}: not UTF-8 text`, {
     kind: 'usage',
-    hint: zipped ? 'The file is compressed: unpack it first.' : 'A history is UTF-8 text with one JSON object a line.',
+    hint: zipped
+      ? 'The file is compressed: unpack it first.'
+      : 'A history must be UTF-8 text with one JSON object per line.',
   });
 }

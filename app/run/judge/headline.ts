@@ -43,19 +43,19 @@ function unknownHeadline(plan: StoredPlan, evidence: Evidence, checker: StoredCh
   if (checker.judges === 'safety')
     return /\blimit\b|not begun within/.test(cause)
       ? {
-          headline: 'The check reached its limit of time or memory before it could decide.',
+          headline: 'The check reached its time or memory limit before it could decide.',
           cause,
           advice: 'Run faultline check on this run with a higher --time-limit or --memory-limit.',
         }
       : {
-          headline: briefOf({ message: `The checker ${checker.name} could not judge this history.` }),
+          headline: briefOf({ message: `The checker ${checker.name} could not reach a verdict on this history.` }),
           cause,
           advice: 'Compare what the client returned (see the report) with what the workload expects.',
         };
   if (interrupted)
     return {
-      headline: 'The run was interrupted; nothing wrong was found until then.',
-      advice: 'Run it again to the end.',
+      headline: 'The run was interrupted; no violation was found up to that point.',
+      advice: 'Run it again and let it finish.',
     };
   if (checker.judges === 'liveness')
     return {

@@ -128,10 +128,10 @@ function unconfirmed(endedEarly: EarlyEnd | undefined, { valid, kind, outcomes }
   const found = `--fail-fast ended the run at event #${endedEarly.event} (${endedEarly.message})`;
   if (isDenied(endedEarly, outcomes.map(storedChecker)))
     return [
-      `BUG IN FAULTLINE: ${found}, but the final check of the same history finds no violation. ` +
-        `Neither is to be trusted; please report this with the run's folder.`,
+      `BUG IN FAULTLINE: ${found}, but the final check of the same history finds no violation. Do not trust ` +
+        "either result. Please report this and include the run's folder.",
     ];
-  return [`${found}, but the final check could not decide about the same history within its limits`];
+  return [`${found}, but the final check could not reach a verdict within its limits`];
 }
 
 function verdictOf({ valid }: Judgement): StoredResults['verdict'] {

@@ -35,7 +35,10 @@ export function chooseNemeses(
     const nemesis = lookUp<Nemesis>('nemesis', name, nemeses);
     const few = tooFew(nemesis, nodes);
     if (few !== undefined)
-      throw usageError(`--nemesis ${name}: ${few}`, `Give --nodes ${leastNodes(nemesis)} or more, or leave it out.`);
+      throw usageError(
+        `--nemesis ${name}: ${few}`,
+        `Use --nodes ${leastNodes(nemesis)} or more, or remove this fault from --nemesis.`,
+      );
     if (host !== undefined && isHindered(nemesis)) throw unable(nemesis, host, system);
     return nemesis;
   });
@@ -53,7 +56,7 @@ export function meansAll(names: readonly string[] = ['all']): boolean {
 /** Checks the names of an option against those that are known. `all` means those that are `able`. */
 export function chooseNames(what: string, names: readonly string[], all: readonly string[], able = all) {
   if (meansAll(names)) return able;
-  if (names.length === 0) throw usageError(`--${what}: no name given`, `Known are: ${all.join(', ')}, all.`);
+  if (names.length === 0) throw usageError(`--${what}: no name given`, `Choose from: ${all.join(', ')}, all.`);
   const table = Object.fromEntries(all.map((name) => [name, name]));
   return [...new Set(names.map((name) => lookUp(what, name, table)))];
 }
@@ -98,18 +101,21 @@ export function refuseKinds(
       const option = `--nemesis ${name}/${kind}`;
       const unbearable = system.unbearable?.[`${name} ${kind}`];
       if (unbearable !== undefined)
-        throw usageError(`${option}: ${system.name} does not promise to stand it: ${unbearable}`, 'Leave it out.');
+        throw usageError(
+          `${option}: ${system.name} is not designed to survive this fault: ${unbearable}`,
+          'Remove it from the options.',
+        );
       const least = kindNodes[kind] ?? 1;
       if (nodes !== undefined && nodes < least)
         throw usageError(
-          `${option}: it takes ${least} nodes, and there are ${nodes}`,
-          `Give --nodes ${least} or more, or another kind (faultline reference lists them).`,
+          `${option}: it needs ${least} nodes, but the run has ${nodes}`,
+          `Use --nodes ${least} or more, or choose another kind of fault (faultline reference lists them).`,
         );
       const [obstacle] = host === undefined ? [] : obstacles({ needs: kindNeeds[kind] ?? [] }, host, system);
       if (obstacle !== undefined)
         throw usageError(
-          `${option}: it would have to ${CAPABILITIES[obstacle.capability]}, but ${obstacle.why}`,
-          [obstacle.remedy, `faultline doctor --cluster ${host?.provider} shows what can be had.`]
+          `${option}: it needs to ${CAPABILITIES[obstacle.capability]}, but ${obstacle.why}`,
+          [obstacle.remedy, `Run faultline doctor --cluster ${host?.provider} to see what is available.`]
             .flatMap((text) => text ?? [])
             .join(' '),
         );
@@ -152,9 +158,7 @@ export function settledNodes(
 /** Says that a nemesis has nothing to do on so few nodes; undefined if they are enough. */
 function tooFew(nemesis: Nemesis, nodes: number | undefined): string | undefined {
   const least = leastNodes(nemesis);
-  return nodes === undefined || nodes >= least
-    ? undefined
-    : `it takes ${least} nodes, and there ${nodes === 1 ? 'is 1' : `are ${nodes}`}`;
+  return nodes === undefined || nodes >= least ? undefined : `it needs ${least} nodes, but the run has ${nodes}`;
 }
 
 /** What would show nothing of a system, whatever the host can do. */
@@ -164,13 +168,13 @@ function whySenseless(
 ): Pick<Obstacle, 'why' | 'remedy'> | undefined {
   if (durable === false && ['kill', 'terminate', 'out-of-memory', 'power-loss', 'disk-damage'].includes(capability))
     return {
-      why: `${name} keeps nothing when its program ends`,
-      remedy: 'Take durable: false out of its adapter if it is to survive that.',
+      why: `${name} loses its data when its program exits`,
+      remedy: 'If the data should survive a restart, remove durable: false from the adapter.',
     };
   if (peerPorts.length === 0 && capability.startsWith('link'))
     return {
       why: `the nodes of ${name} do not talk to each other`,
-      remedy: "If they do, name the port: ports: ['client', 'peer'], and let them reach each other by node.peer.",
+      remedy: "If they do, declare ports: ['client', 'peer'] and connect them through node.peer.",
     };
   return undefined;
 }
@@ -178,13 +182,11 @@ function whySenseless(
 /** The refusal of a nemesis that was asked for by name. */
 function unable(nemesis: Nemesis, host: HostReport, system: System): FaultlineError {
   const found = obstacles(nemesis, host, system);
-  const reasons = found
-    .map(({ capability, why }) => `it would have to ${CAPABILITIES[capability]}, but ${why}`)
-    .join('; ');
+  const reasons = found.map(({ capability, why }) => `it needs to ${CAPABILITIES[capability]}, but ${why}`).join('; ');
   const remedies = found.flatMap(({ remedy }) => remedy ?? []);
   return usageError(
-    `--nemesis ${nemesis.name} cannot be had on the ${host.provider} cluster: ${reasons}`,
-    [...new Set(remedies), `faultline doctor --cluster ${host.provider} shows what can.`].join(' '),
+    `--nemesis ${nemesis.name} is not available on the ${host.provider} cluster: ${reasons}`,
+    [...new Set(remedies), `Run faultline doctor --cluster ${host.provider} to see what is available.`].join(' '),
   );
 }
 
@@ -229,7 +231,7 @@ export function leftOutText(
   const partly = available === all.length ? ', some in part' : '';
   const count = `${available} of ${all.length} kinds of fault available${partly}`;
   const doctor = `faultline doctor${host.provider === 'local' ? '' : ` --cluster ${host.provider}`}`;
-  if (verbose) return `${count}, without ${reasons.join(', ')}: ${doctor} tells more\n`;
+  if (verbose) return `${count}, without ${reasons.join(', ')}; for details, run ${doctor}\n`;
   // `doctor` examines the host, so it cannot explain what the system or the number of nodes rules out.
   const isHost = [...host.capabilities.values()].some((support) => !support.ok);
   return `${count}; ${isHost ? `${doctor} shows how to get more` : '--verbose shows what is left out'}\n`;

@@ -74,8 +74,8 @@ export function partsOf(plan: StoredPlan): RunParts {
   if (!parsed.success)
     throw new FaultlineError(
       'stored-plan',
-      `the plan's options of ${plan.system} are not understood: ${messageOf(parsed.error)}`,
-      { kind: 'usage', hint: 'Was it written by another version of faultline?' },
+      `the stored plan has invalid options for ${plan.system}: ${messageOf(parsed.error)}`,
+      { kind: 'usage', hint: 'It may have been written by another version of faultline or of the adapter.' },
     );
   return {
     system,
@@ -94,14 +94,14 @@ export function targetOf({ system = 'paxos', cluster = 'local' }: Options): Pick
 /** How the hosts are reached. Refuses options that do not apply to this kind of cluster. */
 function checkedAccess(options: Options, provider: ClusterProvider): StoredPlan['access'] {
   if (options.image !== undefined && provider.containers !== true)
-    throw usageError(`--image: the cluster ${provider.name} does not run images`, 'Take --cluster docker.');
+    throw usageError(`--image: the cluster ${provider.name} does not run images`, 'Use --cluster docker.');
   const access = accessOf(options);
   if (provider.hosts !== true && access !== undefined)
-    throw usageError(`--hosts: the cluster ${provider.name} makes its own nodes`, 'Take --cluster ssh.');
+    throw usageError(`--hosts: the cluster ${provider.name} creates its own nodes`, 'Use --cluster ssh.');
   if (provider.hosts === true && access === undefined)
     throw usageError(
-      `--cluster ${provider.name}: it needs hosts`,
-      'Name them: --hosts user@h1,user@h2,user@h3, or a file with one a line.',
+      `--cluster ${provider.name} needs --hosts`,
+      'Add --hosts user@h1,user@h2,user@h3, or pass a file with one host per line.',
     );
   return access;
 }
@@ -116,10 +116,10 @@ function chooseWorkload(options: Options, system: System, number: number): Workl
   );
   if (missing.length > 0)
     throw usageError(
-      `--workload ${workload.name}: ` +
-        `the client of ${name} does not know ${missing.map((f) => `${f} (${workload.operations[f]})`).join(', ')}; ` +
-        `it knows ${client.operations?.join(', ')}`,
-      `Add it to the operations of its client, or take ${workload.name} out of the workloads of ${name}.`,
+      `--workload ${workload.name}: the client of ${name} does not define ` +
+        `${missing.map((f) => `${f} (${workload.operations[f]})`).join(', ')}; it defines ` +
+        `${client.operations?.join(', ')}`,
+      `Add the missing operations to the client, or remove ${workload.name} from the workloads of ${name}.`,
     );
   return workload;
 }
@@ -147,25 +147,25 @@ function configure(system: System, options: Options) {
 function refuseUnjudged({ failFast }: Options, workload: Workload, promise: string | undefined): void {
   const checkers = promisedCheckers(workload, promise);
   if (failFast !== true || checkers.some((checker) => checker.monitor !== undefined)) return;
-  const what = promise === undefined ? 'what this workload promises' : `${promise} consistency`;
-  const hint = 'Leave it out: the history is judged at the end.';
-  throw usageError(`--fail-fast: nothing watches for violations of ${what} during a run`, hint);
+  const what = promise === undefined ? "this workload's guarantees" : `${promise} consistency`;
+  const hint = 'Remove --fail-fast. The history is still checked when the run ends.';
+  throw usageError(`--fail-fast cannot detect violations of ${what} during a run`, hint);
 }
 
 /** Refuses a simulation, or a matter for it, that the cluster or the system does not offer. */
 function refuseUnsimulated({ about }: Options, provider: ClusterProvider, { name, simulate }: System): void {
   if (provider.virtual === undefined) {
     if (about === undefined) return;
-    const hint = 'Give --cluster sim, or choose the faults by --nemesis.';
-    throw usageError(`--about ${about}: only runs in virtual time are about something`, hint);
+    const hint = 'Add --cluster sim, or choose the faults with --nemesis.';
+    throw usageError(`--about ${about} works only in simulation`, hint);
   }
   if (simulate === undefined) {
-    const hint = 'Take --cluster local or docker.';
+    const hint = 'Use --cluster local or docker.';
     throw usageError(`--cluster ${provider.name}: ${name} does not run in a simulation`, hint);
   }
   const { matters = RUN_MATTERS } = simulate;
   if (about !== undefined && !matters.includes(about))
-    throw usageError(`--about ${about}: there is no such matter with ${name}`, `Known are: ${matters.join(', ')}.`);
+    throw usageError(`--about ${about}: ${name} does not support this theme`, `Choose from: ${matters.join(', ')}.`);
 }
 
 /** In virtual time the seed draws what the user has left open, so the command must leave the same options open. */

@@ -23,9 +23,9 @@ function weaker(ref: CheckerRef, workload: Workload, promise: string): CheckerRe
   const { model, init } = modelOf(ref);
   if (model === undefined) {
     throw usageError(
-      `--workload ${workload.name}: with these options the system promises no more than ${promise} consistency, ` +
-        'which is judged of registers only',
-      'Take --workload register, or reads that promise more.',
+      `--workload ${workload.name}: with these options the system promises only ${promise} consistency, which ` +
+        'can be checked only for registers',
+      'Use --workload register, or choose options with a stronger guarantee.',
     );
   }
   return { checker: 'consistency', options: { level: promise, ...(init === undefined ? {} : { init }) } };

@@ -19,7 +19,7 @@ export async function useStoredPlugins({ plugins = [] }: StoredPlan, context: Cl
     if (path === undefined && hasReplacement) continue;
     if (path === undefined)
       throw usageError(
-        `this run needs the plug-in ${name}, which is not here`,
+        `this run needs the plug-in ${name}, which was not found`,
         'Run the command in a checkout of the tested project, or name the file with --plugin.',
       );
     if (isMissing) notice(context, printable(`Using ${portablePath(path)} for the run's plug-in ${name}.`));

@@ -60,7 +60,7 @@ export async function corePhase(recording: Recording, monitor: Monitor): Promise
   }
   recording.begin('heal');
   for (const failure of await reviveNodes(run, signal))
-    recording.trouble(`not up after the quorum was alone: ${failure}`);
+    recording.trouble(`not up after the quorum-only phase: ${failure}`);
 }
 
 /** Whether everybody knows who belongs to the cluster. */
@@ -71,7 +71,7 @@ async function membersSettled({ run, signal }: Recording): Promise<boolean> {
     await members.settled(run, run.clock.within(SETTLED_MS, signal));
     return true;
   } catch (error) {
-    run.log(`no quorum is left alone: ${messageOf(error)}`);
+    run.log(`skipping the quorum-only phase: ${messageOf(error)}`);
     return false;
   }
 }

@@ -68,7 +68,7 @@ export class FailFast {
       return monitor.observe(op);
     } catch (error) {
       this.#monitors.delete(monitor);
-      this.#trouble(`a monitor of --fail-fast failed at event #${op.index} and was left out: ${messageOf(error)}`);
+      this.#trouble(`a --fail-fast monitor failed at event #${op.index} and was disabled: ${messageOf(error)}`);
       return undefined;
     }
   }

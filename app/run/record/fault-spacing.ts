@@ -87,7 +87,7 @@ class Breather implements Generator {
  */
 const REST_MS = 1200;
 const USUAL_MS = 30_000;
-const LEAST_REST_MS = 400;
+const MIN_REST_MS = 400;
 /**
  * For every fault that a nemesis is ahead of the one with the fewest it lets the others go first for so long,
  * milliseconds.
@@ -162,7 +162,7 @@ class InTurn implements Generator {
     if (!served) return endedNs + patienceMs * NS_PER_MS;
     const ahead = (begun.get(this.name) ?? 0) - Math.min(...names.map((name) => begun.get(name) ?? 0));
     return (
-      endedNs + (Math.max(LEAST_REST_MS, Math.min(1, timeMs / USUAL_MS) * REST_MS) + ahead * COURTESY_MS) * NS_PER_MS
+      endedNs + (Math.max(MIN_REST_MS, Math.min(1, timeMs / USUAL_MS) * REST_MS) + ahead * COURTESY_MS) * NS_PER_MS
     );
   }
 }

@@ -232,7 +232,7 @@ class Interpreter implements WorkerHost {
   /** The end, of whatever kind. Idempotent. */
   #stop(): void {
     if (this.ended.aborted) return;
-    const reason = new FaultlineError('interrupted', 'the run was ended while this was open');
+    const reason = new FaultlineError('interrupted', 'the run ended while this operation was in progress');
     this.#end.abort(reason);
     this.#alarm.clear();
     for (const worker of this.#workers.values()) worker.stop(reason);

@@ -35,7 +35,7 @@ export async function noteLinks(recording: Recording, links: LinkUse): Promise<v
 }
 
 function useUnknown(recording: Recording, error: unknown): undefined {
-  recording.trouble(`whether the nodes use the links between them is not known: ${messageOf(error)}`);
+  recording.trouble(`could not determine whether the nodes use the links between them: ${messageOf(error)}`);
 }
 
 /** Watches how the nodes use the links between them. */
@@ -111,7 +111,7 @@ export async function unhealthyLinks(run: Run, signal: AbortSignal): Promise<str
     return dead.length === 0;
   };
   try {
-    await waitUntil('links that carry', allCarry, { clock: run.clock, timeoutMs: PASS_MS, intervalMs: 50, signal });
+    await waitUntil('working links', allCarry, { clock: run.clock, timeoutMs: PASS_MS, intervalMs: 50, signal });
     return undefined;
   } catch (error) {
     return dead.length > 0

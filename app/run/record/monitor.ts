@@ -123,7 +123,7 @@ export class Monitor implements AsyncDisposable {
     if (slow.length === 0) return undefined;
     const names = slow.map(([name]) => name).join(', ');
     const { name: system } = this.#run.system;
-    return `${names} gave no status within ${this.#answerMs} ms: statusMs in the system ${system} allows more`;
+    return `${names} returned no status within ${this.#answerMs} ms; raise statusMs in the adapter of ${system}`;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

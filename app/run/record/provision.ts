@@ -98,6 +98,6 @@ export async function tearDown(run: Run): Promise<string | undefined> {
     await cluster[Symbol.asyncDispose]();
     return undefined;
   } catch (error) {
-    return `the cluster could not be removed: ${messageOf(error)} (faultline clean tries again)`;
+    return `the cluster could not be removed: ${messageOf(error)} (run faultline clean to try again)`;
   }
 }

@@ -90,7 +90,9 @@ function collectOutcome(recording: Recording, monitor: Monitor): RunOutcome {
   if (slow !== undefined) recording.trouble(slow);
   if (failFast.found === undefined)
     for (const words of failFast.unfollowed)
-      recording.trouble(`--fail-fast did not follow everything: ${words}; the final check judged it all the same`);
+      recording.trouble(
+        `--fail-fast could not monitor everything: ${words}; the final check still covered the whole history`,
+      );
   const statuses = monitor.latest();
   const exits = run.cluster.unexpectedExits();
   const nodes = run.cluster.nodes.map(({ name }) => {
@@ -112,6 +114,6 @@ function collectOutcome(recording: Recording, monitor: Monitor): RunOutcome {
 /** The error that ended the run, with its remedy, if it was not a person who did. */
 function crashIn({ reason }: AbortSignal): readonly string[] {
   return reason instanceof FaultlineError
-    ? [`It was ended by an error: ${reason.message}${reason.hint === undefined ? '' : `. ${reason.hint}`}`]
+    ? [`The run was ended by an error: ${reason.message}${reason.hint === undefined ? '' : `. ${reason.hint}`}`]
     : [];
 }

@@ -5,7 +5,7 @@ import { whyUnreachable } from '../../../src/plugin/reach.js';
 import type { Run } from '../../../src/plugin/run-context.js';
 
 /** So long it has, after the deadline, to say what was wrong, milliseconds. */
-const LAST_WORD_MS = 500;
+const READY_GRACE_MS = 500;
 
 /**
  * Installs and starts the system on every node, and waits until each answers. Throws FaultlineError `node-start` that
@@ -26,8 +26,8 @@ export async function setUp(run: Run, signal: AbortSignal): Promise<void> {
     throw new FaultlineError('setup', `the client of ${name}: setup failed: ${messageOf(error)}`, {
       cause: error,
       hint:
-        'It is called as soon as every node is ready. If the database was still starting, define ready: ' +
-        'it has to throw until the database serves what setup asks for.',
+        'setup runs as soon as every node is ready. If the database was still starting, define a ready function ' +
+        'that throws until the database can serve the requests of setup.',
     });
   }
 }
@@ -44,7 +44,7 @@ async function startNode(node: Node, run: Run, signal: AbortSignal): Promise<voi
   } catch (error) {
     signal.throwIfAborted();
     if (error instanceof FaultlineError && error.exitCode === EXIT.usage) throw error;
-    throw endOf(node, run, 'as soon as it was started') ?? (await silence(node, run, error));
+    throw endOf(node, run, 'during startup') ?? (await silence(node, run, error));
   } finally {
     ready.abort();
   }
@@ -55,8 +55,8 @@ export function endOf(node: Node, { cluster }: Run, when: string): FaultlineErro
   const exit = cluster.unexpectedExits().findLast(({ node: name }) => name === node.name);
   if (exit === undefined) return undefined;
   const how = exit.signal === null ? `exit code ${exit.code}` : exit.signal;
-  const what = `${node.name} ended ${when} (${how}). Its last words:\n${indent(exit.tail)}`;
-  return new FaultlineError('node-start', what, { hint: `Its whole log is in ${node.logDir}.` });
+  const what = `${node.name} exited ${when} (${how}). Last output:\n${indent(exit.tail)}`;
+  return new FaultlineError('node-start', what, { hint: `The full log is in ${node.logDir}.` });
 }
 
 /** What is known of a node that runs and does not answer: that it cannot be reached, or that it can. */
@@ -66,15 +66,17 @@ async function silence(node: Node, run: Run, cause: unknown): Promise<FaultlineE
   const why = endpoint === undefined || run.cluster.exchange !== undefined ? undefined : await whyUnreachable(endpoint);
   const where = endpoint === undefined ? '' : ` at ${endpoint.host}:${endpoint.port}`;
   const limitS = startLimitMs(run.system) / 1000;
-  const limit = `within ${limitS} s after its start`;
-  const more = `startMs: ${2000 * limitS} gives it ${2 * limitS} s`;
-  const longer = `If it only needs longer, say so in the system ${run.system.name}: ${more}.`;
+  const limit = `within ${limitS} s of starting`;
+  const more = `startMs: ${2000 * limitS} allows ${2 * limitS} s`;
+  const longer = `If the node needs more time, raise the limit in the adapter of ${run.system.name} (${more}).`;
   const log = `Its log is in ${node.logDir}.`;
   if (why !== undefined) {
-    const hint = `${longer} Otherwise: does it run, and does a firewall or a name stand between? ${log}`;
+    const hint =
+      `${longer} Otherwise, check that it is running, that its host name resolves and that no firewall blocks it. ` +
+      `${log}`;
     return new FaultlineError('node-start', `${node.name} cannot be reached${where} ${limit}: ${why}`, { cause, hint });
   }
-  const what = `${node.name} does not answer${where} ${limit}, though it takes connections: ${messageOf(cause)}`;
+  const what = `${node.name} does not answer${where} ${limit}, although it accepts connections: ${messageOf(cause)}`;
   return new FaultlineError('node-start', what, { cause, hint: `${longer} ${log}` });
 }
 
@@ -82,9 +84,9 @@ async function silence(node: Node, run: Run, cause: unknown): Promise<FaultlineE
 async function deathOf(node: Node, run: Run, signal: AbortSignal): Promise<never> {
   for (;;) {
     if (run.cluster.unexpectedExits().some(({ node: name }) => name === node.name))
-      throw new FaultlineError('node-died', `${node.name} has ended`);
+      throw new FaultlineError('node-died', `${node.name} has exited`);
     // Whoever waits for an answer knows more about why there is none: it has the first word.
-    await run.clock.sleep(50, signal).catch(() => run.clock.sleep(LAST_WORD_MS).then(() => signal.throwIfAborted()));
+    await run.clock.sleep(50, signal).catch(() => run.clock.sleep(READY_GRACE_MS).then(() => signal.throwIfAborted()));
   }
 }
 

@@ -31,7 +31,7 @@ export class NemesisWorker implements Worker {
   }
 
   start(op: AssignedDraft, process: ProcessId): void {
-    const timeout = (): FaultlineError => new FaultlineError('timeout', `not done within ${this.#timeoutMs} ms`);
+    const timeout = (): FaultlineError => new FaultlineError('timeout', `did not finish within ${this.#timeoutMs} ms`);
     const task: Task = {
       op,
       process,
@@ -57,7 +57,7 @@ export class NemesisWorker implements Worker {
     if (task?.deadline.abandoned(nowNs) === true)
       this.#settle(task, task.op.value, {
         code: 'timeout',
-        message: `not done within ${this.#timeoutMs} ms, and it did not stop`,
+        message: `did not finish within ${this.#timeoutMs} ms and ignored the abort signal`,
       });
   }
 

@@ -65,7 +65,7 @@ export function checkedOutcome(outcome: unknown, client: string): Outcome {
       return { type: outcome.type, error: outcome.error, ...nodeOf(outcome) };
   }
   const message =
-    `${client} gave ${shown(outcome)}, which is no outcome: {type: "ok", value} or {type: ` +
+    `${client} returned ${shown(outcome)}, which is not a valid outcome; expected {type: "ok", value} or {type: ` +
     '"fail" | "info", error: {code}}';
   return { type: 'info', error: { code: 'bad-outcome', message } };
 }
