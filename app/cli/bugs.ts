@@ -9,6 +9,7 @@ import { parseFlags } from '../shared/load-options.js';
 import { unknownName } from '../shared/suggest.js';
 import { clipWords, hang, hangCommand, wrap } from '../shared/text.js';
 import { commandWith } from './options.js';
+import { pluginFlags } from '../shared/plugin-files.js';
 
 const OPTIONS = {
   verbose: { flag: '--verbose', help: 'show the details of every bug', parse: flag },
@@ -75,7 +76,7 @@ function details(entry: Entry, width: number): string {
     ...hang('  ', meaning, width),
     '',
     ...Object.entries(fields).flatMap(([name, text]) => hang(label(name), text, width)),
-    ...hangCommand(label('run'), `faultline test --system ${entry.system} ${flags}`, width),
+    ...hangCommand(label('run'), `faultline test${pluginFlags()} --system ${entry.system} ${flags}`, width),
     '',
   ].join('\n');
 }

@@ -125,7 +125,7 @@ export const COMMANDS: readonly CommandRow[] = [
   },
   {
     name: 'reference',
-    usage: '[options]',
+    usage: '[options] [page]',
     summary: 'print the reference for options, workloads, nemeses, checkers and bugs as Markdown',
     load: async () => (await import('./reference.js')).referenceCommand,
   },

@@ -13,6 +13,7 @@ import { hang, hangCommand, plural, shellWord, wrap } from '../shared/text.js';
 import { textWidth } from '../shared/answer.js';
 import { TEST_OPTIONS } from '../../src/options/test-options.js';
 import { lookForLeftovers } from './leftovers.js';
+import { pluginFlags } from '../shared/plugin-files.js';
 
 /** What `faultline doctor --system` is asked. */
 export interface AdapterOptions {
@@ -21,7 +22,6 @@ export interface AdapterOptions {
   readonly nodes?: number | undefined;
   readonly workload?: readonly string[] | undefined;
   readonly option?: Readonly<Record<string, unknown>> | undefined;
-  readonly plugin?: string | undefined;
   readonly verbose?: boolean | undefined;
   readonly json?: boolean | undefined;
 }
@@ -109,12 +109,12 @@ function conclusion(findings: readonly Finding[], asked: AdapterOptions, width: 
 }
 
 /** The command that tests the same setup under faults. */
-function testCommand({ plugin, system, cluster, nodes, workload, option = {} }: AdapterOptions): string {
-  const flags = Object.entries({ plugin, system, cluster, nodes, workload }).flatMap(([name, value]) =>
+function testCommand({ system, cluster, nodes, workload, option = {} }: AdapterOptions): string {
+  const flags = Object.entries({ system, cluster, nodes, workload }).flatMap(([name, value]) =>
     value === undefined ? [] : [`--${name}`, String(value)],
   );
   const settings = TEST_OPTIONS.option.format(option).flatMap((setting) => ['-o', setting]);
-  return ['faultline', 'test', ...flags, ...settings].map(shellWord).join(' ');
+  return `faultline test${pluginFlags()} ${[...flags, ...settings].map(shellWord).join(' ')}`;
 }
 
 function findingText({ check, status, detail, remedy = '' }: Finding, width: number): string {

@@ -54,9 +54,8 @@ const OPTIONS = {
 export function doctorCommand(context: CliContext, done: (code: number) => void): Command {
   return commandWith('doctor', OPTIONS).action(async (flags: Record<string, unknown>) => {
     const options = parseFlags(OPTIONS, flags);
-    const plugin = typeof flags['plugin'] === 'string' ? flags['plugin'] : undefined;
     if (options.system !== undefined)
-      return done(await examineAdapter({ ...options, system: options.system, plugin }, context));
+      return done(await examineAdapter({ ...options, system: options.system }, context));
     const system = lookUp('system', 'paxos', systems);
     const access = accessOf(options);
     // If no ssh hosts were named, that is not a problem of this machine.

@@ -4,6 +4,7 @@ import { extname, resolve } from 'node:path';
 import { FaultlineError, messageOf } from '../../src/errors.js';
 import { importModule } from './import-module.js';
 import { kindOf, type PluginKind, type PluginKinds } from '../../src/plugin/kinds.js';
+import { notePluginFile } from '../shared/plugin-files.js';
 
 /** Something that a plug-in brings. */
 export type Brought = { readonly [K in PluginKind]: { readonly kind: K; readonly thing: PluginKinds[K] } }[PluginKind];
@@ -33,7 +34,9 @@ function gather(value: unknown, found: Set<unknown>): void {
 async function imported(name: string): Promise<Readonly<Record<string, unknown>>> {
   const path = pathOf(name);
   try {
-    return await importModule(path);
+    const module = await importModule(path);
+    notePluginFile(name, path);
+    return module;
   } catch (error) {
     if (error instanceof FaultlineError)
       throw new FaultlineError(error.code, `--plugin ${name}: ${error.message}`, {

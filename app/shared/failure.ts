@@ -1,13 +1,14 @@
 import { EXIT, FaultlineError, messageOf } from '../../src/errors.js';
 import { notice, type CliContext } from './context.js';
 import { printableLines } from './text.js';
+import { errorOrigin } from './plugin-files.js';
 
 /** The message of an error, with its remedy on an indented line below. */
 export function failureText(error: unknown): string {
   const hint =
     error instanceof FaultlineError
       ? error.hint
-      : 'This looks like a bug in faultline. Set FAULTLINE_DEBUG=1 to see the stack trace.';
+      : `${errorOrigin(error)} Set FAULTLINE_DEBUG=1 to see the stack trace.`;
   return printableLines(messageOf(error) + (hint === undefined ? '' : `\n  ${hint}`)).join('\n');
 }
 

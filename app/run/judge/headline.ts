@@ -1,9 +1,9 @@
 import { decisiveChecker, decisiveFindings, operationCount } from '../../report/answer.js';
 import { briefOf } from '../../shared/findings.js';
-import { portablePath } from '../../shared/paths.js';
-import { plural, shellWord } from '../../shared/text.js';
+import { plural } from '../../shared/text.js';
 import type { StoredChecker, StoredPlan, StoredResults } from '../../store/schema.js';
 import { crashCause, stuckCause, type Evidence } from './stuck-cause.js';
+import { pluginFlags } from '../../shared/plugin-files.js';
 
 type Headline = Pick<StoredResults, 'headline' | 'cause' | 'advice'>;
 
@@ -78,9 +78,8 @@ function unknownHeadline(plan: StoredPlan, evidence: Evidence, checker: StoredCh
   };
 }
 
-function doctorCommand({ plugins = [], system }: StoredPlan): string {
-  const flags = plugins.map((path) => `--plugin ${shellWord(portablePath(path))} `);
-  return `faultline doctor ${flags.join('')}--system ${system}`;
+function doctorCommand({ plugins = [], system, cluster }: StoredPlan): string {
+  return `faultline doctor${pluginFlags(plugins)} --system ${system}${cluster === 'docker' ? ' --cluster docker' : ''}`;
 }
 
 function runLonger({ timeMs, nemeses }: StoredPlan): string {

@@ -5,6 +5,7 @@ import { FaultlineError, messageOf } from '../../../src/errors.js';
 import { accessOf, nodeCountOf } from '../../../src/options/host-options.js';
 import { usageError } from '../../../src/options/option-spec.js';
 import type { TestOptions } from '../../../src/options/test-options.js';
+import { messageWithPlace } from '../../../src/plugin/client-errors.js';
 import { noticedFaultMs, recoveryLimitMs } from '../../../src/plugin/limits.js';
 import type { Nemesis } from '../../../src/plugin/nemesis.js';
 import type { System } from '../../../src/plugin/system.js';
@@ -20,6 +21,7 @@ import { planFields, runCommand, withDefaults } from './from-options.js';
 import { chooseNames, chooseNemeses, meansAll, settledNodes } from './nemeses.js';
 import { promisedCheckers } from './promised.js';
 import { swarm, type Pinned } from './swarm.js';
+import { pluginFlags } from '../../shared/plugin-files.js';
 
 /** Without --time, the load phase is this many times as long as a fault: enough for two faults and pauses. */
 const FAULTS_IN_LOAD = 4;
@@ -109,6 +111,14 @@ function checkedAccess(options: Options, provider: ClusterProvider): StoredPlan[
 /** The workload whose turn it is. Refuses one with an operation that the client does not know. */
 function chooseWorkload(options: Options, system: System, number: number): Workload {
   const { name, client } = system;
+  const unsupported = options.workload?.find(
+    (each) => Object.hasOwn(workloads, each) && !system.workloads.includes(each),
+  );
+  if (unsupported !== undefined)
+    throw usageError(
+      `--workload ${unsupported}: ${name} does not support this workload`,
+      `It supports: ${system.workloads.join(', ')}.`,
+    );
   const names = chooseNames('workload', options.workload ?? system.workloads.slice(0, 1), system.workloads);
   const workload = lookUp('workload', names[number % names.length] ?? '', workloads);
   const missing = Object.keys(workload.operations).filter(
@@ -132,7 +142,7 @@ function configure(system: System, options: Options) {
   const option = Object.assign({}, ...settings, options.option) as Record<string, unknown>;
   const systemOptions = bugs.length === 0 ? option : { ...option, bugs };
   const parsed = system.options.safeParse(systemOptions);
-  if (parsed.success) return { option, systemOptions, promise: system.promise?.(parsed.data) };
+  if (parsed.success) return { option, systemOptions, promise: promiseOf(system, parsed.data) };
   const names = Object.keys((system.options as { readonly shape?: object }).shape ?? {});
   const issue = parsed.error.issues[0];
   const unknown = issue?.code === 'unrecognized_keys' ? issue.keys[0] : undefined;
@@ -140,7 +150,21 @@ function configure(system: System, options: Options) {
     unknown === undefined
       ? `${issue?.path.join('.') ?? ''}: ${issue?.message ?? messageOf(parsed.error)}`
       : `${unknown}: ${system.name} has no such option.${guess(unknown, names)}`;
-  throw usageError(`-o ${problem}`, `faultline reference lists the options of ${system.name}.`);
+  throw usageError(`-o ${problem}`, `faultline reference${pluginFlags()} lists the options of ${system.name}.`);
+}
+
+/** Calls the adapter's `promise`, which may throw to reject an option value. */
+function promiseOf(system: System, options: unknown): string | undefined {
+  try {
+    return system.promise?.(options);
+  } catch (error) {
+    if (error instanceof FaultlineError) throw error;
+    throw new FaultlineError('bad-plugin', `system "${system.name}": promise: ${messageWithPlace(error)}`, {
+      kind: 'usage',
+      hint: `Check the -o options and the promise function in the adapter of ${system.name}.`,
+      cause: error,
+    });
+  }
 }
 
 /** Refuses a promise that no checker can judge for this workload, at the end or, for --fail-fast, during the run. */

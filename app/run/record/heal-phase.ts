@@ -7,7 +7,7 @@ import type { Recording } from './recording.js';
 import { reviveNodes } from './run-nodes.js';
 
 /** Time limit for a nemesis to heal and verify it, milliseconds; longer if nodes start slowly. */
-const HEAL_MS = 20_000;
+export const HEAL_MS = 20_000;
 
 /** Ends every fault: each nemesis undoes its own, then the links are healed and stopped nodes are started. */
 export async function healPhase(recording: Recording): Promise<void> {

@@ -15,7 +15,7 @@ import { Recorder, type Phase } from './recorder.js';
 import type { NemesisInvoke } from './worker-nemesis.js';
 
 /** Time limit of a call of a nemesis, milliseconds; longer if nodes start slowly. */
-const CALL_MS = 60_000;
+export const CALL_MS = 60_000;
 
 /** A run while it is recorded: the state that its phases share. */
 export class Recording {
