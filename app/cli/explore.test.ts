@@ -36,7 +36,7 @@ describe('faultline explore', () => {
     const { code, out } = await run(['single-decree']);
     expect(code).toBe(0);
     expect(out).toMatch(/distinct states +3,921\n +states generated +23,563\n +depth +17\n/);
-    expect(out).toMatch(/odds that two states were taken for one 4\.2e-12/);
+    expect(out).toMatch(/collision probability 4\.2e-12/);
     expect(out).toMatch(/^No violation/m);
   });
 
@@ -64,7 +64,7 @@ describe('faultline explore', () => {
     expect(code).toBe(2);
     expect(out).toMatch(/^Unknown: there are more states than --max-states allows/m);
     expect((await run(['single-decree', '--ballots', '4', '--memory-limit', '1m'])).out).toMatch(
-      /the memory limit came first/,
+      /the memory limit was reached/,
     );
   });
 
@@ -85,10 +85,10 @@ describe('faultline explore', () => {
 
   it.each([
     [['sngle-decree'], /Did you mean single-decree\?/],
-    [['single-decree', '--acceptors', '99'], /--acceptors: 99 is not from 1 to 8/],
-    [['single-decree', '--acceptors', 'x'], /--acceptors: "x" is not a whole number/],
+    [['single-decree', '--acceptors', '99'], /--acceptors must be between 1 and 8, not 99/],
+    [['single-decree', '--acceptors', 'x'], /--acceptors must be a whole number .*not "x"/],
     [['single-decree', '--q1', '4'], /a quorum of 4 needs as many acceptors[^]*Give a smaller --q1/],
-    [['core', '--values', '2'], /--values: the model core has no such option[^]*It has: .*--nodes/],
+    [['core', '--values', '2'], /--values: the model core has no such option[^]*Its options are: .*--nodes/],
     [['core', '--q1', '1'], /q1 \+ q2 is 3; it must be more than 3/],
     [['single-decree', '--bug', 'own-valu'], /Did you mean own-value\?/],
   ])('%j is refused with what to do', async (argv, message) => {

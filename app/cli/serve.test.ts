@@ -47,13 +47,13 @@ it('prints its address, explains a port in use, and ends on an interrupt despite
 it('warns when others can read the results', async () => {
   const server = start('--port', '0', '--host', '0.0.0.0');
   await expect.poll(server.out, { timeout: 20_000 }).not.toBe('');
-  expect(server.err()).toContain('whoever reaches 0.0.0.0 can read all results');
+  expect(server.err()).toContain('anyone who can reach 0.0.0.0 can read all results');
   server.end();
   await server.code;
 });
 
 it.each([
-  [['--results', '/nowhere'], '/nowhere is no folder'],
+  [['--results', '/nowhere'], '/nowhere is not a folder'],
   [['--port', '70000'], 'from 0 to 65535'],
   [['--host', 'no such host'], 'cannot listen on no such host'],
 ])('refuses %j', async (argv, message) => {

@@ -244,10 +244,18 @@ describe('readHistory', () => {
     [
       '{"process":"3","type":"ok","f":"r","value":1}\n',
       'history-line',
-      ':1:2: process: expected a whole number from 0 up for a client (without quotes)',
+      ':1:2: process: expected a non-negative integer (without quotes) for a client',
     ],
-    ['{"process":-1,"type":"ok","f":"r","value":1}\n', 'history-line', ':1:2: process: expected a whole number'],
-    ['{"process":1.5,"type":"ok","f":"r","value":1}\n', 'history-line', ':1:2: process: expected a whole number'],
+    [
+      '{"process":-1,"type":"ok","f":"r","value":1}\n',
+      'history-line',
+      ':1:2: process: expected a non-negative integer',
+    ],
+    [
+      '{"process":1.5,"type":"ok","f":"r","value":1}\n',
+      'history-line',
+      ':1:2: process: expected a non-negative integer',
+    ],
     [
       '{"process":0,"type":"OK","f":"r","value":1}\n',
       'history-line',
@@ -263,12 +271,12 @@ describe('readHistory', () => {
     [
       '{"process":0,"type":"ok","f":"r","value":1,"key":{}}\n',
       'history-line',
-      ':1:44: key: expected a text or a number, found {}',
+      ':1:44: key: expected a string or a number, found {}',
     ],
     [
       '{"process":0,"type":"ok","f":"r","value":1,"index":-1}\n',
       'history-line',
-      'index: expected a whole number from 0 up',
+      'index: expected a non-negative integer',
     ],
     ['{"process":0,"type":"ok","f":"r","value":1,"time":"1"}\n', 'history-line', 'time: expected nanoseconds'],
     ['{"process":0,"type":"ok","f":"r","value":1,"node":1}\n', 'history-line', 'node: expected the name of a node'],

@@ -137,7 +137,7 @@ describe('a plug-in', () => {
 
   it('that is nowhere is named', async () => {
     await expect(loadPlugin('./nowhere.mjs')).rejects.toThrow(
-      '--plugin ./nowhere.mjs: there is no such file, and no such package is installed here',
+      '--plugin ./nowhere.mjs: there is no such file or installed package',
     );
   });
 });

@@ -46,7 +46,7 @@ describe('options', () => {
   });
 
   it.each([
-    [{ nodes: 'five' }, {}, '{}', /--nodes: "five" is not a whole number/],
+    [{ nodes: 'five' }, {}, '{}', /--nodes must be a whole number .*not "five"/],
     [{ nodes: '0' }, {}, '{}', /--nodes/],
     [{}, { FAULTLINE_TIME: 'soon' }, '{}', /FAULTLINE_TIME: "soon" is not a duration/],
     [{}, {}, '{"rate": -1}', /faultline\.json: rate/],

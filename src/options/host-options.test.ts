@@ -32,6 +32,6 @@ describe('--hosts', () => {
 
   it('is what the other options are about', () => {
     expect(accessOf({})).toBeUndefined();
-    expect(() => accessOf({ sshKey: 'k' })).toThrow('--ssh-key: there is no host to reach');
+    expect(() => accessOf({ sshKey: 'k' })).toThrow('--ssh-key cannot be used without --hosts');
   });
 });

@@ -61,7 +61,7 @@ describe('readEdn', () => {
     ['[1\n (2]', 'x.edn:2:4: not closed by ")"'],
     ['1\n }', 'x.edn:2:2: unexpected "}"'],
     ['{:a}', 'x.edn:1:1: a map with a key but no value'],
-    ['\n "abc', 'x.edn:2:2: a string that does not end'],
+    ['\n "abc', 'x.edn:2:2: unterminated string'],
     ['"\\q"', 'x.edn:1:2: unknown escape "\\q" in a string'],
     ['12ab', 'x.edn:1:1: "12ab" is not a number'],
     ['#_', 'x.edn:1:3: a form after #_ is missing'],
@@ -111,7 +111,7 @@ describe('readJepsenEdn', () => {
   it.each([
     ['{:process 0 :type :invoke :f :read}\n{:type :ok}', 'h.edn:2:1: txn (ok) has no process'],
     ['\n{:process 0}', 'h.edn:2:1: an event without a type'],
-    ['{:process 0 :type :done :f :read}', 'h.edn:1:1: "done" is not a type of event'],
+    ['{:process 0 :type :done :f :read}', 'h.edn:1:1: "done" is not an event type'],
     ['{:process 0 :type :ok :f :read}', 'h.edn:1:1: process 0 completes read (ok) that it did not invoke'],
     ['42', 'h.edn:1:1: expected an event, found 42'],
   ])('says where %j is wrong', (text, message) => {

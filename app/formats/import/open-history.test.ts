@@ -82,7 +82,7 @@ describe('openHistory', () => {
     [
       'edn',
       '[{:process 0 :type :invoke :f :read}]\n{:process 0 :type :ok :f :read}',
-      /^h:2:1: nothing more was expected/,
+      /^h:2:1: unexpected text after the list/,
     ],
     ['edn', '{:process 0 :type :invoke :f :read}\n{:process 0 :type :ok :f}', /^h:2:1: a map with a key but no value/],
     [
@@ -102,7 +102,7 @@ describe('openHistory', () => {
 
   it('says what it saw when it knows no such format', async () => {
     await expect(read(pieces('<html>', []))).rejects.toThrow(
-      /h: not a history of a known format, it begins with "<html>"/,
+      /h: unrecognized history format; the file begins with "<html>"/,
     );
     expect(() => detectFormat(Uint8Array.of(0x1f, 0x8b, 8), 'h.gz')).toThrow(/compressed/);
     await expect(read('/no/such/file')).rejects.toThrow(/cannot be read/);

@@ -25,12 +25,12 @@ describe('kinds of fault that are asked for', () => {
     [
       'on fewer nodes than they take',
       { nodes: 3, nemesis: ['partition/majority-minority'] },
-      /it takes 5 nodes, and there are 3/,
+      /it needs 5 nodes, but the run has 3/,
     ],
     [
       'where the system does not stand them',
       { system: 'etcd', nemesis: ['disk/lost-directory'] },
-      /etcd does not promise to stand it/,
+      /etcd is not designed to survive this fault/,
     ],
   ])('are refused %s', (_, options, message) => {
     expect(() => planRun(options, 1, 0)).toThrow(message);
@@ -44,7 +44,7 @@ describe('kinds of fault that are asked for', () => {
       ]),
     };
     expect(() => refuseKinds({ disk: ['full-disk'] }, nemeses, systems['paxos'] as System, 3, host as never)).toThrow(
-      /--nemesis disk\/full-disk: it would have to .*, but it is not root/,
+      /--nemesis disk\/full-disk: it needs to .*, but it is not root/,
     );
   });
 
@@ -74,10 +74,10 @@ describe('a nemesis that has nothing to do on so few nodes', () => {
       'disk',
     ]);
     expect(() => planRun({ nodes: 1, nemesis: ['kill', 'partition'] }, 1, 0)).toThrow(
-      /--nemesis partition: it takes 2 nodes, and there is 1/,
+      /--nemesis partition: it needs 2 nodes, but the run has 1/,
     );
     expect(() => planRun({ nodes: 2, nemesis: ['members'] }, 1, 0)).toThrow(
-      /--nemesis members: it takes 3 nodes, and there are 2/,
+      /--nemesis members: it needs 3 nodes, but the run has 2/,
     );
   });
 

@@ -27,10 +27,10 @@ describe('what judges a run', () => {
 
   it('is refused where it can be judged of nothing that the workload does, or not during the run', () => {
     expect(() => plan({ option: ['reads=stale'], workload: 'append' })).toThrow(
-      /--workload append: .* no more than sequential consistency/,
+      /--workload append: .* only sequential consistency/,
     );
     expect(() => plan({ option: ['reads=stale'], failFast: true })).toThrow(
-      /--fail-fast: nothing watches for violations of sequential consistency/,
+      /--fail-fast cannot detect violations of sequential consistency/,
     );
   });
 

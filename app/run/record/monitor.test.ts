@@ -146,7 +146,7 @@ describe('the monitor', () => {
     await monitor.poll();
     expect(monitor.slow()).toBeUndefined();
     await monitor.poll();
-    expect(monitor.slow()).toBe('n1 gave no status within 20 ms: statusMs in the system mydb allows more');
+    expect(monitor.slow()).toBe('n1 returned no status within 20 ms; raise statusMs in the adapter of mydb');
   });
 
   it('works with systems whose status has no clock', async () => {
