@@ -19,11 +19,11 @@ const OPTIONS = {
 /** A bug, or a setting in which a bug does no harm. */
 type Entry = (BugInfo | ControlInfo) & { readonly system: string };
 
-/** The few longer names push their text to the right, so that the others keep their room. */
+/** Width of the name column. The few longer names overflow it instead of narrowing every other row. */
 const NAME_WIDTH = 26;
 const LABEL_WIDTH = 13;
 
-/** `faultline bugs`: the bugs that can be switched on in bundled systems, and the settings that must hide some. */
+/** `faultline bugs`: lists the bugs that can be switched on, and the settings in which some must be harmless. */
 export function bugsCommand(context: CliContext, done: (code: number) => void): Command {
   return commandWith('bugs', OPTIONS)
     .argument('[name]', 'the bug to explain')
@@ -38,7 +38,7 @@ export function bugsCommand(context: CliContext, done: (code: number) => void): 
     });
 }
 
-/** Several systems may have a bug of the same name. Without a name: all entries. */
+/** Returns the entries with this name (several systems may share one), or all entries if there is no name. */
 function entriesNamed(name: string | undefined): readonly Entry[] {
   const all = (['bugs', 'controls'] as const).flatMap((list) =>
     [...bugCatalogues.values()].flatMap((system) =>

@@ -12,16 +12,19 @@ export interface CheckedFile {
   readonly level: Level | undefined;
   readonly operations: number;
   readonly ms: number;
-  /** Weaker promises call their figures `detail`. */
+  /** The checkers for weaker promises report their statistics as `detail`. */
   readonly result: CheckResult & { readonly detail?: CheckResult['details'] };
-  /** Set if the checker accepted the history, but that means nothing. */
+  /** Set if the checker accepted the history but the result is inconclusive. */
   readonly inconclusive: Reason | undefined;
 }
 
 /** Why a verdict is unknown, and what to do about it. */
 export type Reason = Pick<Answer, 'sentence' | 'cause' | 'advice'>;
 
-/** What `check` ends with. The advice for an invalid history depends on the options, and is left to the caller. */
+/**
+ * Builds the closing answer of `check`. The caller adds the advice for an invalid history, which depends on the
+ * options.
+ */
 export function fileAnswer(file: CheckedFile): Answer {
   const { result, level, model } = file;
   const extent = [...keysOf(result), plural(file.operations, 'operation')];
@@ -65,7 +68,7 @@ function undecided({ anomalies, summary, details }: CheckResult): Reason {
     : { sentence: `The check ran out of ${limit[1]}.`, cause, advice: `Raise ${limit[2]}, or record ${easier}.` };
 }
 
-/** How the checkers name a limit, what ran out, and the setting that raises it. */
+/** Each row has a pattern for the checker's message, the resource that ran out, and the setting that raises it. */
 const LIMITS = [
   [/time limit|not begun within/, 'time', '--time-limit'],
   [/memory limit/, 'memory', '--memory-limit'],

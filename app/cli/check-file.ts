@@ -28,7 +28,7 @@ import { clientsLeftOut, processWarnings, unlessClientsLeftOut } from './named-c
 import type { CheckedFile, Reason } from './check-answer.js';
 import { lookUp } from '../shared/suggest.js';
 
-/** The options of `check` that say how a file is read and judged. */
+/** The options of `check` that control how a file is read and checked. */
 interface FileOptions {
   readonly model?: string | undefined;
   readonly level?: string | undefined;
@@ -89,7 +89,7 @@ function lackOfEvidence({ missing }: Evidence): Reason | undefined {
 /** JSON texts of initial states that mean "empty"; every model accepts them. */
 const EMPTY_STATES: readonly string[] = ['null', '0', '""', 'false', '[]', '{}'];
 
-/** Refuses an initial state that the model would ignore. */
+/** Rejects an initial state that the model would ignore. */
 function assertBegins(value: unknown, model: AnyModel): void {
   const json = jsonOf(value);
   if (EMPTY_STATES.includes(json) || !isDeepStrictEqual(model.init(value), model.init())) return;
@@ -100,7 +100,7 @@ function assertBegins(value: unknown, model: AnyModel): void {
   throw usageError(`--init: ${json} is not a state of the model ${model.name}`, hint);
 }
 
-/** Turns valid into unknown if the history proves nothing, and says what the checkers left out. */
+/** Turns valid into unknown if the history proves nothing, and adds the skipped operations to the summary. */
 function weighed(result: CheckResult, { missing, failed, echoes }: Evidence): CheckResult {
   const provesNothing = result.valid === true && missing !== undefined;
   const valid = provesNothing ? 'unknown' : result.valid;
@@ -111,8 +111,8 @@ function weighed(result: CheckResult, { missing, failed, echoes }: Evidence): Ch
 }
 
 /**
- * The operations of a file as columns. Lines of JSON are scanned without an object for each; other formats go by way of
- * events.
+ * Reads a file's operations into columns. NDJSON is scanned directly, without allocating an object per line. Other
+ * formats are parsed into events first.
  */
 async function readTable(
   source: string,
@@ -140,8 +140,8 @@ async function readTable(
 }
 
 /**
- * A register is read without an argument: one that is read with [8 nil] is many, as jepsen.independent writes them, and
- * would be judged wrongly as one.
+ * Rejects a keyed history that was read without --keyed. A register read takes no argument, so a read of [8 nil] must
+ * be a jepsen.independent tuple. Checking all keys as one register would give a wrong verdict.
  */
 function assertUnkeyed(table: OpTable, { register }: AnyModel, name: string): void {
   const { size, names, f, keys, key, argument2, invoked, values } = table;

@@ -18,8 +18,8 @@ import { lookUp } from '../shared/suggest.js';
 import type { CheckOptions } from './check.js';
 
 /**
- * A stored run gets the verdict that it got when it was performed: the same checkers see the same history. No file in
- * it is changed; a run that was killed gets the report that it lacks.
+ * Checks a stored run again with the checkers it originally used. No existing file is changed, but a killed run gets
+ * its missing report.
  */
 export async function checkRun(
   path: string,
@@ -61,7 +61,7 @@ export async function checkRun(
   return exitCodeOf(results);
 }
 
-/** Refuses options that would have no effect on a stored run. */
+/** Rejects options that would have no effect on a stored run. */
 function assertOfRuns({ init, format, keyed }: CheckOptions, path: string): void {
   if (init !== undefined) {
     const hint = "Remove --init, or add --model to check only the run's history.";

@@ -79,7 +79,7 @@ function findingsText({ name, ms, result }: CheckedFile, { columns, verbose }: C
   ].join('\n');
 }
 
-/** A kind of finding, and where its simplest example is. The answer has the sentence of the first. */
+/** Describes a kind of finding and locates its simplest example. The closing answer describes the first group. */
 function groupLines({ label, anomalies }: FindingGroup, isFirst: boolean, width: number): readonly string[] {
   const [simplest] = anomalies;
   if (simplest === undefined) return [];

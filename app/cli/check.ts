@@ -66,7 +66,7 @@ const OPTIONS = {
 
 export type CheckOptions = OptionValues<typeof OPTIONS>;
 
-/** `faultline check`: judges a stored run again, or a bare history by a model. */
+/** `faultline check`: checks a stored run again, or checks history files against a model. */
 export function checkCommand(context: CliContext, done: (code: number) => void): Command {
   return commandWith('check', OPTIONS)
     .argument('<run or file...>', 'a stored run such as results/latest, history files, or - for standard input')

@@ -4,7 +4,7 @@ import { notice, type CliContext } from '../shared/context.js';
 import { printable } from '../shared/text.js';
 import { countByKind } from './leftovers.js';
 
-/** What `clean` may remove on one cluster. */
+/** The user's decision about the leftovers on one cluster. */
 export interface Consent {
   /** The options for each call of the provider's `clean`. */
   readonly requests: readonly CleanOptions[];
@@ -37,7 +37,7 @@ export async function askConsent(
     .map(({ runId, folder = 'folder unknown', parts }) => `${folder}: run ${runId}, ${countByKind(parts)}`);
   if (lines.length === 0) return { requests: [request], declined: false };
   const agreed = await confirm(`${provider.name}: killed runs from other folders left these:`, lines, context);
-  // By id, because the answer does not cover a run that is killed while the question is open.
+  // Select runs by ID, because the answer does not cover a run that is killed while the prompt is open.
   const chosen = agreed ? runs : runs.filter(isFromHere);
   return { requests: chosen.map(({ runId }) => ({ ...request, runId })), declined: !agreed };
 }

@@ -29,7 +29,7 @@ const OPTIONS = {
   ...HOST_OPTIONS,
 } as const;
 
-/** `faultline clean`: removes what runs whose controller is gone left behind. Stored results are not touched. */
+/** `faultline clean`: removes the leftovers of runs whose controller has died. Stored results are kept. */
 export function cleanCommand(context: CliContext, done: (code: number) => void): Command {
   return commandWith('clean', OPTIONS).action(async (flags: Record<string, unknown>) => {
     const options = parseFlags(OPTIONS, flags);
@@ -61,7 +61,7 @@ export function cleanCommand(context: CliContext, done: (code: number) => void):
 
 type Outcome = 'empty' | 'found' | 'unchecked';
 
-/** Prints what it removes. Throws if something stays, or if a cluster that the user named cannot be checked. */
+/** Cleans one cluster and prints each removal. Throws if a removal fails or a requested cluster cannot be checked. */
 async function cleanCluster(
   provider: ClusterProvider,
   selection: CleanOptions,

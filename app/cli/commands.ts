@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import type { CliContext } from '../shared/context.js';
 
-/** What `faultline --help` shows of a command, and how to load the rest. */
+/** A command's entry in `faultline --help`, and a function that loads its implementation. */
 export interface CommandRow {
   readonly name: string;
   readonly usage: string;
@@ -12,7 +12,7 @@ export interface CommandRow {
   readonly load: () => Promise<(context: CliContext, done: (code: number) => void) => Command>;
 }
 
-/** The commands in the order of the help. Only the one that is called is loaded. */
+/** The commands, in help order. Only the invoked command is loaded. */
 export const COMMANDS: readonly CommandRow[] = [
   {
     name: 'test',

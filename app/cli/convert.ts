@@ -33,7 +33,7 @@ const OPTIONS = {
   keyed: keyedOption,
 } as const;
 
-/** `faultline convert`: reads a history of any known format and writes it in another, as a stream. */
+/** `faultline convert`: streams a history from any supported format into another. */
 export function convertCommand(context: CliContext, done: (code: number) => void): Command {
   return commandWith('convert', OPTIONS)
     .argument('<file>', 'a history file, or - for standard input')
@@ -77,7 +77,7 @@ async function toStream(
   return events;
 }
 
-/** Writes beside the file and renames, so that a file is there whole or not at all. */
+/** Writes to a temporary file and renames it, so that the output is either complete or absent. */
 async function toFile(
   batches: AsyncIterable<readonly Op[]>,
   write: (op: Op) => string,
@@ -105,7 +105,7 @@ async function toFile(
   return events;
 }
 
-/** What the file system refuses is not a defect of ours: FaultlineError (usage). */
+/** Reports file system errors as usage errors. */
 function orRefuse<T>(out: string, attempt: () => T): T {
   try {
     return attempt();

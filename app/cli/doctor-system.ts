@@ -15,7 +15,7 @@ import { TEST_OPTIONS } from '../../src/options/test-options.js';
 import { lookForLeftovers } from './leftovers.js';
 import { pluginFlags } from '../shared/plugin-files.js';
 
-/** What `faultline doctor --system` is asked. */
+/** The options of `faultline doctor --system`. */
 export interface AdapterOptions {
   readonly system: string;
   readonly cluster?: readonly string[] | undefined;
@@ -43,7 +43,7 @@ export async function examineAdapter(asked: AdapterOptions, context: CliContext)
   const system = lookUp('system', asked.system, systems);
   const { option, workload = ['all'], nodes = system.nodes ?? 3 } = asked;
   const options = { system: system.name, cluster: provider.name, nemesis: ['none'], option, workload, nodes };
-  // Workloads take turns over the runs, so this many plans cover all that were asked for.
+  // Workloads take turns across runs, so one plan per workload covers all the requested ones.
   const names = new Set(system.workloads.map((_, number) => planRun(options, 1, number).workload));
   const width = textWidth(context.columns);
   const findings: Finding[] = [];
@@ -51,7 +51,7 @@ export async function examineAdapter(asked: AdapterOptions, context: CliContext)
   for (const name of names) {
     const plan = planRun({ ...options, workload: [name] }, 1, 0);
     const dir = mkdtempSync(join(tmpdir(), 'faultline-doctor-'));
-    // The system's program may run as another user, whose folder lies below.
+    // The system may run as another user, who must be able to reach its subfolder.
     chmodSync(dir, 0o711);
     const size = nodes === 1 ? 'one node' : `${nodes} nodes`;
     const title = `${system.name}, workload ${name}, ${size} (${provider.name})`;
@@ -72,7 +72,7 @@ export async function examineAdapter(asked: AdapterOptions, context: CliContext)
   return findings.some(isFailure) ? EXIT.invalid : EXIT.valid;
 }
 
-/** Shows a line of progress while the next finding is awaited. */
+/** Shows a progress line while waiting for each finding. */
 async function* withProgress(
   findings: AsyncIterable<Finding>,
   title: string,

@@ -17,7 +17,7 @@ export function neededFromSystem({ needs }: Nemesis, report: HostReport): readon
   return needs.filter((capability) => report.capabilities.get(capability)?.ok !== true);
 }
 
-/** Which clusters are ready, then what each lacks and how to get it; with `verbose`, everything that was checked. */
+/** Lists the clusters that are ready, then their missing features with remedies. `verbose` lists every check. */
 export function doctorText(reports: readonly HostReport[], system: System, width: number, verbose: boolean): string {
   const ready = reports.filter(isReady);
   const unready = reports.filter((report) => !isReady(report));
@@ -48,14 +48,14 @@ function missingLines(report: HostReport, width: number): readonly string[] {
   const problems = isReady(report)
     ? missingCapabilities(report)
     : report.facts.flatMap(({ ok, what, detail, remedy }) => (ok ? [] : { text: `${what}: ${detail}`, remedy }));
-  // Problems without a remedy come last, where no fix seems to apply to them.
+  // Problems without a remedy come last, so that they do not appear to belong to another problem's fix.
   return [...new Set(problems.flatMap(({ remedy }) => remedy ?? [])), undefined].flatMap((remedy) => [
     ...problems.flatMap((problem) => (problem.remedy === remedy ? hang('  - ', problem.text, width) : [])),
     ...hang('  fix: ', remedy ?? '', width),
   ]);
 }
 
-/** One problem for each reason. */
+/** Groups the missing capabilities by reason. */
 function missingCapabilities({ capabilities }: HostReport): readonly { text: string; remedy: string | undefined }[] {
   const missing = [...capabilities].flatMap(([name, support]) => (support.ok ? [] : { name, ...support }));
   return missing.flatMap(({ name, why, remedy }) => {

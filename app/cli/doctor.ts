@@ -48,8 +48,8 @@ const OPTIONS = {
 } as const;
 
 /**
- * `faultline doctor`: what this host (or the engine it talks to) can do, and what would help where it cannot. Exit code
- * 0 if every cluster asked about can be used.
+ * `faultline doctor`: reports the capabilities of this host or its Docker engine, and how to add missing ones. Exits
+ * with 0 if every requested cluster is usable.
  */
 export function doctorCommand(context: CliContext, done: (code: number) => void): Command {
   return commandWith('doctor', OPTIONS).action(async (flags: Record<string, unknown>) => {
@@ -58,7 +58,7 @@ export function doctorCommand(context: CliContext, done: (code: number) => void)
       return done(await examineAdapter({ ...options, system: options.system }, context));
     const system = lookUp('system', 'paxos', systems);
     const access = accessOf(options);
-    // If no ssh hosts were named, that is not a problem of this machine.
+    // Skip clusters that need --hosts if there are none; nothing is wrong with this machine.
     const all = Object.values(clusters)
       .filter((provider) => provider.hosts !== true || access !== undefined)
       .map(({ name }) => name);
@@ -85,7 +85,7 @@ export function doctorCommand(context: CliContext, done: (code: number) => void)
   });
 }
 
-/** A report of a cluster that cannot even be asked. */
+/** Builds the report for a cluster that could not be examined. */
 function unusable(provider: string, error: unknown): HostReport {
   const remedy = error instanceof FaultlineError ? error.hint : undefined;
   return {
@@ -102,7 +102,7 @@ function unusable(provider: string, error: unknown): HostReport {
   };
 }
 
-/** The report as JSON, every capability and every nemesis with its answer. */
+/** Converts a report to JSON data, with the status of every capability and nemesis. */
 function plain(report: HostReport, system: System): unknown {
   const capabilities = Object.fromEntries(
     [...report.capabilities].map(([name, support]: readonly [Capability, unknown]) => [name, support]),

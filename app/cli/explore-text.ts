@@ -3,7 +3,7 @@ import { definitions } from '../shared/columns.js';
 import { hang } from '../shared/text.js';
 import { runnable } from '../shared/invocation.js';
 
-/** What was explored. */
+/** The model, bounds and bug of an exploration. */
 export interface Explored {
   readonly model: string;
   readonly scope: Readonly<Record<string, number | boolean>>;
@@ -16,7 +16,7 @@ const LIMITS: Readonly<Record<NonNullable<ExploreResult['limit']>, string>> = {
   memoryBytes: 'the memory limit was reached',
 };
 
-/** The result for a person: figures, verdict, and the counterexample as numbered steps. */
+/** Formats the statistics, the verdict and any counterexample as numbered steps. */
 export function exploreText(explored: Explored, result: ExploreResult, width: number): string {
   const { distinct, generated, depth, queue, elapsedMs, collisionOdds, tableBytes } = result;
   const rows = [
@@ -43,12 +43,12 @@ export function exploreText(explored: Explored, result: ExploreResult, width: nu
   ].join('\n');
 }
 
-/** The result for a program: what was explored, and the figures. */
+/** Formats the settings and the result as JSON. */
 export function exploreJson({ model, scope, bug }: Explored, result: ExploreResult): string {
   return `${JSON.stringify({ model, scope, ...(bug === undefined ? {} : { bug }), ...result }, null, 2)}\n`;
 }
 
-/** One line for a terminal. */
+/** Formats the progress line. */
 export function progressText({ distinct, generated, depth, queue, elapsedMs }: ExploreProgress): string {
   return (
     `depth ${depth}: ${count(distinct)} states, ${count(generated)} generated, ${count(queue)} left, ` +
@@ -56,7 +56,7 @@ export function progressText({ distinct, generated, depth, queue, elapsedMs }: E
   );
 }
 
-/** The models for a person, each with its options, its bugs and a command to begin with. */
+/** Lists each model with its options, its bugs and an example command. */
 export function explorationsText(models: readonly Exploration[], width: number): string {
   return models
     .map(({ name, description, numbers, switches, bugs }) => {

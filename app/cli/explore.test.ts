@@ -32,7 +32,7 @@ describe('faultline explore', () => {
     );
   });
 
-  it('exits 0 when the whole scope is right, with the figures', async () => {
+  it('exits 0 and prints statistics when there is no violation', async () => {
     const { code, out } = await run(['single-decree']);
     expect(code).toBe(0);
     expect(out).toMatch(/distinct states +3,921\n +states generated +23,563\n +depth +17\n/);
@@ -40,7 +40,7 @@ describe('faultline explore', () => {
     expect(out).toMatch(/^No violation/m);
   });
 
-  it('exits 1 with numbered steps that can be followed', async () => {
+  it('exits 1 and prints a counterexample as numbered steps', async () => {
     const { code, out } = await run(['single-decree', '--own-values', '--bug', 'own-value']);
     expect(code).toBe(1);
     expect(out).toMatch(/^VIOLATED: Agreement/m);
@@ -48,7 +48,7 @@ describe('faultline explore', () => {
     expect(out).toMatch(/^12\. /m);
   });
 
-  it('gives one JSON document', async () => {
+  it('prints one JSON document', async () => {
     const { code, out } = await run(['single-decree', '--q1', '1', '--own-values', '--json']);
     expect(code).toBe(1);
     expect(JSON.parse(out)).toMatchObject({
@@ -59,7 +59,7 @@ describe('faultline explore', () => {
     });
   });
 
-  it('exits 2 when a limit comes first', async () => {
+  it('exits 2 when it reaches a limit', async () => {
     const { code, out } = await run(['single-decree', '--max-states', '100']);
     expect(code).toBe(2);
     expect(out).toMatch(/^Unknown: there are more states than --max-states allows/m);
@@ -68,12 +68,12 @@ describe('faultline explore', () => {
     );
   });
 
-  it('takes what a bug needs for its scope', async () => {
+  it('uses the scope that a bug needs', async () => {
     expect((await run(['single-decree', '--own-values', '--bug', 'any-value'])).code).toBe(1);
     expect((await run(['single-decree', '--own-values', '--bug', 'any-value', '--ballots', '2'])).code).toBe(0);
   });
 
-  it('shows a terminal how far it is, and leaves nothing there', async () => {
+  it('shows progress on a terminal and clears it afterward', async () => {
     const { err } = await run(['single-decree', '--ballots', '3'], { terminal: true });
     expect(err.endsWith('\r\u001b[K')).toBe(true);
   });
@@ -91,7 +91,7 @@ describe('faultline explore', () => {
     [['core', '--values', '2'], /--values: the model core has no such option[^]*Its options are: .*--nodes/],
     [['core', '--q1', '1'], /q1 \+ q2 is 3; it must be more than 3/],
     [['single-decree', '--bug', 'own-valu'], /Did you mean own-value\?/],
-  ])('%j is refused with what to do', async (argv, message) => {
+  ])('rejects %j with a hint', async (argv, message) => {
     const { code, err } = await run(argv);
     expect([code, err]).toEqual([254, expect.stringMatching(message)]);
   });

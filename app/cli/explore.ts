@@ -80,7 +80,7 @@ export function exploreCommand(context: CliContext, done: (code: number) => void
     });
 }
 
-/** An option for every name that a model declares, a model's switches without value. */
+/** Builds a command-line option for each number and switch that the models declare. */
 function scopeOptions(models: readonly Exploration[]): OptionTable {
   const kebab = (name: string): string => name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
   const numbers = models.flatMap(({ name: model, numbers }) =>
@@ -177,7 +177,7 @@ function limitsOf({ maxStates, timeLimit, memoryLimit }: OptionValues<typeof OPT
   };
 }
 
-/** Runs it, with a pause now and then for signals, and for a terminal that is told how far it is. */
+/** Runs an exploration, yielding regularly to handle signals and show progress. */
 async function carryOut(run: ExplorationRun, limits: ExploreLimits, context: CliContext): Promise<ExploreResult> {
   const clock = realClock();
   const exploration = run.run(limits, {

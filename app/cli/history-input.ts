@@ -23,34 +23,34 @@ const OPERATIONS: ReadonlySet<string> = new Set(
   Object.values(models).flatMap(({ operations }) => Object.keys(operations)),
 );
 
-/** Whether clients do something of that name, in any model: a nemesis does not. */
+/** Whether any model has an operation with this name. Used to distinguish named clients from nemeses. */
 export function isOperation(f: string): boolean {
   return OPERATIONS.has(f);
 }
 
-/** The format of a name. Throws a usage error that lists them. */
+/** Validates a format name. Throws a usage error if it is unknown. */
 export function formatNamed(name: string): HistoryFormat {
   lookUp('format', name, FORMATS);
   return name as HistoryFormat;
 }
 
-/** The promise of a name. Throws a usage error that lists them. */
+/** Validates a promise name. Throws a usage error if it is unknown. */
 export function levelNamed(name: string): Level {
   lookUp('promise', name, PROMISES);
   return name as Level;
 }
 
-/** Says that the last line of a history is incomplete and is not judged. */
+/** Warns that the last line of a history is incomplete and will not be checked. */
 export function warnOfTornLine(torn: ReadResult['torn'], context: CliContext, prefix = ''): void {
   if (torn !== undefined)
     notice(context, `faultline: ${prefix}line ${torn.line} was cut off; checking the lines before it`);
 }
 
-/** Bytes from which the progress of reading is told. */
+/** Minimum input size for showing progress, in bytes. */
 const PROGRESS_FROM = 2 ** 25;
 const MEBIBYTE = 2 ** 20;
 
-/** Tells a terminal how far the reading of a large file is; undefined where there is no terminal. */
+/** Returns a callback that shows the progress of reading a large file, or undefined if there is no terminal. */
 export function readProgress(
   name: string,
   context: CliContext,

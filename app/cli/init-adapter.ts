@@ -5,8 +5,8 @@ import { packageFolder } from '../shared/package-folder.js';
 import { hangCommand } from '../shared/text.js';
 
 /**
- * The files of a project that tests a system, by their path from here, and what to do with them. Throws FaultlineError
- * (usage) for a name that is none, or a folder that is there.
+ * Returns the files of a new adapter project by relative path, and the next step for the user. Throws a usage error if
+ * the name is invalid or the folder exists.
  */
 export function adapterProject(
   name: string | undefined,
@@ -48,7 +48,10 @@ export function adapterProject(
   };
 }
 
-/** Links to a clone; an installed copy is found anyway. A version number would fetch a stranger's package. */
+/**
+ * Links to faultline if it runs from a clone; an installed copy is found without a link. A version number would fetch
+ * an unrelated package from the registry.
+ */
 function dependencies(folder: string): object {
   const installed = packageFolder();
   return installed.includes(`${sep}node_modules${sep}`)

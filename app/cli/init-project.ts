@@ -15,7 +15,7 @@ export function ignoreResults(): readonly string[] {
   }
 }
 
-/** Why a CI job would not work in a fresh clone of the project in the working directory. */
+/** Lists the reasons why a CI job would fail in a fresh clone of the current project. */
 export function projectWarnings(): readonly string[] {
   const warnings: string[] = [];
   const problem = dependencyProblem();

@@ -16,8 +16,8 @@ export function countByKind(leftovers: readonly Leftover[]): string {
 }
 
 /**
- * Starts looking for what killed runs left, and returns a function that mentions it in one line. This is only a hint,
- * so a search that fails or is slow is ignored.
+ * Starts searching for leftovers of killed runs, and returns a function that reports them in one line. This is only a
+ * hint, so a slow or failed search is ignored.
  */
 export function lookForLeftovers(provider: ClusterProvider, context: CliContext): () => Promise<void> {
   const search = (async () => (await provider.leftovers?.()) ?? [])().catch(() => []);

@@ -12,7 +12,7 @@ import { setInvocation } from '../shared/invocation.js';
 import { invocationOf } from '../shared/paths.js';
 import { wallClock } from '../../src/time/clock.js';
 
-/** Runs one command line (without the leading `node` and script) and gives its exit code. Prints every error itself. */
+/** Runs a command line (without `node` and the script), prints any error, and returns the exit code. */
 export async function main(argv: readonly string[], context: CliContext): Promise<number> {
   const started = wallClock();
   let exitCode: number = EXIT.valid;
@@ -28,7 +28,7 @@ export async function main(argv: readonly string[], context: CliContext): Promis
   const [first, second] = argv.filter((word) => !word.startsWith('-'));
   const called = COMMANDS.find(({ name }) => name === (first === 'help' ? second : first));
   try {
-    // The reference is a document, which reads the same everywhere.
+    // The reference must not depend on how faultline was started.
     if (called?.name !== 'reference') setInvocation(invocationOf(process.argv[1] ?? '', context.environment));
     for (const row of COMMANDS) {
       const command = row === called ? (await row.load())(context, done) : new Command(row.name);
@@ -70,15 +70,14 @@ function junitNamed(argv: readonly string[], { environment }: CliContext): strin
   try {
     return named ?? readConfigFile(valuesOf(argv, '--config')[0]).values['junit']?.toString();
   } catch {
-    // The configuration file may be the very mistake that is being reported.
+    // The error being reported may be in the configuration file itself.
     return undefined;
   }
 }
 
 /**
- * The plug-ins that a command line asks for: `--plugin` wherever it stands, FAULTLINE_PLUGIN, and `plugin` in the
- * configuration file. They are loaded before the command is read, as they may bring what its other options name. Throws
- * FaultlineError (usage) for a file that is not understood.
+ * Collects the plug-ins from `--plugin`, FAULTLINE_PLUGIN and the configuration file. They are loaded before the
+ * command is parsed, because other options may refer to them. Throws a usage error if the file is invalid.
  */
 function pluginsNamed(argv: readonly string[], { environment }: Pick<CliContext, 'environment'>): readonly string[] {
   const file = valuesOf(argv, '--config')[0] ?? DEFAULT_CONFIG_FILE;

@@ -56,7 +56,7 @@ function shrunkText({ shrunk }: MutantScore): string {
   return shrunk === null ? '-' : `${shrunk.operations} op, ${shrunk.faults} f, ${shrunk.nodes} n`;
 }
 
-/** The last lines: the score. */
+/** Formats the summary below the table. */
 export function scoreText(rows: readonly MutantScore[], controls: readonly Control[], seconds: number): string {
   const bugs = rows.filter(({ expected }) => expected === 'found');
   const missed = bugs.filter(({ found }) => !found);

@@ -109,8 +109,8 @@ const OPTIONS = {
 type MutantsOptions = OptionValues<typeof OPTIONS>;
 
 /**
- * `faultline mutants`: tests the tester. Each known bug is switched on and looked for, and the correct systems run
- * beside them.
+ * `faultline mutants`: tests faultline itself. It searches for each known bug, then runs the correct systems to check
+ * for false alarms.
  */
 export function mutantsCommand(context: CliContext, done: (code: number) => void): Command {
   return commandWith('mutants', OPTIONS).action(async (flags: Record<string, unknown>) => {
@@ -129,7 +129,7 @@ export function mutantsCommand(context: CliContext, done: (code: number) => void
     const jobs = options.jobs ?? availableParallelism();
     await using pool = new Pool(cluster === 'sim' ? jobs : 0);
     const first = options.seed ?? 1;
-    // Far apart, so that the searches have no seed in common.
+    // The seeds are far apart so that the searches do not overlap.
     const seeds = Array.from({ length: options.seeds ?? (cluster === 'sim' ? 3 : 1) }, (_, i) => first + i * 1_000_000);
     const rows: MutantScore[] = [];
     for (const mutant of mutants) {
@@ -159,10 +159,7 @@ export function mutantsCommand(context: CliContext, done: (code: number) => void
   });
 }
 
-/**
- * Whether all bugs were found, or as many as were asked for, nothing was found that must survive, and nothing correct
- * was accused.
- */
+/** Whether enough bugs were found, and no harmless variant or correct system was flagged. */
 function asExpected(rows: readonly MutantScore[], controls: readonly Control[], atLeast: number | undefined): boolean {
   const bugs = rows.filter(({ expected }) => expected === 'found');
   const enough = bugs.filter(({ found }) => found).length >= (atLeast ?? bugs.length);
@@ -173,9 +170,7 @@ function asExpected(rows: readonly MutantScore[], controls: readonly Control[], 
   );
 }
 
-/**
- * The bugs that are asked for, as what the tester is tried on. Throws FaultlineError (usage) for a name that is none.
- */
+/** Builds a mutant for each requested bug. Throws a usage error for an unknown name. */
 function mutantsOf(options: MutantsOptions, cluster: string, host: HostReport): readonly Mutant[] {
   for (const name of options.system ?? []) lookUp('system', name, systems);
   const candidates = systemsOf(options, cluster);
@@ -187,14 +182,14 @@ function mutantsOf(options: MutantsOptions, cluster: string, host: HostReport): 
   return all.filter(({ bug }) => options.only?.includes(bug.name) ?? true);
 }
 
-/** The systems that were asked for and can run on this cluster. */
+/** The requested systems that can run on this cluster. */
 function systemsOf(options: MutantsOptions, cluster: string): readonly System[] {
   return Object.values(systems).filter(
     ({ name, simulate }) => (options.system?.includes(name) ?? true) && (cluster !== 'sim' || simulate !== undefined),
   );
 }
 
-/** A bug in a setting that hides it: a calm world, its nemeses and no others, and no quorum that is left alone. */
+/** Builds a mutant in a setting that hides its bug, with a calm world, only the listed nemeses and no core phase. */
 function controlMutant(system: System, { name, bug: hidden, faults, survives }: ControlInfo): Mutant {
   const bug = (system.bugs ?? []).find((each) => each.name === hidden);
   const { kind = 'safety', part = '', workloads = system.workloads } = bug ?? {};
@@ -218,8 +213,8 @@ function controlMutant(system: System, { name, bug: hidden, faults, survives }: 
 }
 
 /**
- * In virtual time nothing is said of what would bring it out, but for the workloads that could show it; on real nodes,
- * where a run takes long, the faults that bring it out.
+ * Builds the mutant for a bug. In simulation, the first search is given only the workloads that can reveal it. Runs on
+ * real nodes are slow, so they are also given the faults that trigger it.
  */
 function bugMutant({ name: system }: System, bug: BugInfo, cluster: string, host: HostReport): Mutant {
   const planner = (hints: Partial<TestOptions>) => (seed: number, number: number) =>
@@ -230,7 +225,7 @@ function bugMutant({ name: system }: System, bug: BugInfo, cluster: string, host
   return { system, bug, survives, planOf: planner({}), ...defined({ hintedPlanOf }) };
 }
 
-/** Runs of the correct systems: each failure among them is a false alarm, or a bug that nobody has switched on. */
+/** Runs the correct systems. Any failure is either a false alarm or a real, unintended bug. */
 async function controlRuns(
   options: MutantsOptions,
   pool: Pool,

@@ -8,7 +8,7 @@ const MAX_LISTED = 20;
 /** At most this many processes get a warning each. */
 const MAX_WARNINGS = 2;
 
-/** Says which named processes are not judged, and which numbers the findings use for named clients. */
+/** Warns about named processes that are not checked, and lists the numbers that findings use for named clients. */
 export function processWarnings(
   { valid }: CheckResult,
   { clients = new Map<string, number>(), passedOver = [] }: OpTable,

@@ -2,13 +2,13 @@ import { Command, Option } from 'commander';
 import { optionVariable, type OptionTable } from '../../src/options/option-spec.js';
 import type { CliContext } from '../shared/context.js';
 
-/** Commands without a table entry of their own for it that show or use what plug-ins bring. */
+/** Commands that accept --plugin although it is not in their option table. */
 const TAKES_PLUGINS = ['check', 'replay', 'shrink', 'doctor', 'bugs', 'reference', 'clean'];
 
-/** Makes a command of a commander, with the options of a table. */
+/** Creates a Commander command from an option table. */
 export function commandWith(name: string, table: OptionTable): Command {
   const command = new Command(name);
-  // Read before the command is: see main.ts.
+  // main.ts reads this option before the command is parsed.
   if (!Object.hasOwn(table, 'plugin') && TAKES_PLUGINS.includes(name))
     command.option(
       '--plugin <path|package>',
@@ -27,7 +27,7 @@ export function commandWith(name: string, table: OptionTable): Command {
   return command;
 }
 
-/** The FAULTLINE_ variables that no option reads: most likely a misspelling. */
+/** Returns the FAULTLINE_ variables that match no option and are probably misspelled. */
 export function unknownVariables(table: OptionTable, context: CliContext): readonly string[] {
   const known = new Set([
     ...Object.values(table).map(optionVariable),

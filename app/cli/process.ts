@@ -6,10 +6,12 @@ import { messageWithPlace } from '../../src/plugin/client-errors.js';
 const DEFAULT_COLUMNS = 100;
 
 /**
- * The command as a process: signals, streams, exit code. Of a command that asks for `signal` the first SIGINT or
- * SIGTERM ends the run in order (faults healed, history closed, nothing left running), the second the process at once,
- * its nodes with it. Any other command has nothing to put in order: it dies of the first, also in the middle of a long
- * computation. An error that nobody handled ends it in the same way, with the exit code of a crash.
+ * Runs the command line with this process's signals and streams, then exits.
+ *
+ * If the command uses `context.signal`, the first SIGINT, SIGTERM or SIGHUP stops it gracefully: faults are healed, the
+ * history is closed and nothing is left running. A second signal ends the process and its nodes immediately. Other
+ * commands have nothing to clean up, so the first signal kills them even during a long computation. An unhandled error
+ * stops the command in the same way, with the exit code for a crash.
  */
 export async function runProcess(): Promise<void> {
   const abort = new AbortController();
@@ -24,7 +26,7 @@ export async function runProcess(): Promise<void> {
   let listening = false;
   let crashed = false;
   process.on('uncaughtException', (error) => {
-    // What comes after the first is mostly its consequence.
+    // Later errors are usually caused by the first.
     if (crashed) return;
     crashed = true;
     const unhandled = unhandledError(error);
@@ -41,7 +43,7 @@ export async function runProcess(): Promise<void> {
     listening = true;
     for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, onSignal);
   };
-  // A reader that goes away (| head) is not a failure of the run.
+  // A closed pipe, as with `| head`, does not fail the run.
   for (const stream of [process.stdout, process.stderr]) {
     stream.on('error', (error: NodeJS.ErrnoException) => {
       if (error.code !== 'EPIPE') throw error;
@@ -70,12 +72,12 @@ export async function runProcess(): Promise<void> {
   };
   const code = await main(process.argv.slice(2), context);
   await Promise.all([process.stdout, process.stderr].map(flushed));
-  // Everything is closed by now. An explicit exit, because on Node 20 the orderly one was seen to spin for ever in the
-  // environment's clean-up after child processes whose pipes had been destroyed.
+  // Everything is closed by now. Exit explicitly, because Node 20 can spin forever in its own cleanup after the pipes
+  // of child processes have been destroyed.
   process.exit(crashed ? EXIT.crash : abort.signal.aborted ? EXIT.interrupted : code);
 }
 
-/** Resolves when what was written has left the process, or its reader has gone. */
+/** Resolves when pending output has been written or the reader has gone. */
 function flushed(stream: NodeJS.WriteStream): Promise<void> {
   return new Promise((resolve) => {
     if (stream.destroyed) resolve();
@@ -83,7 +85,7 @@ function flushed(stream: NodeJS.WriteStream): Promise<void> {
   });
 }
 
-/** An error that reached nobody, in words: most often a client library emits one, and the adapter does not listen. */
+/** Explains an unhandled error. The usual cause is an `error` event of a client library that has no listener. */
 function unhandledError(error: unknown): FaultlineError {
   const frames =
     error instanceof Error

@@ -30,8 +30,8 @@ const OPTIONS = {
 } as const;
 
 /**
- * `faultline replay`: does a stored run again. In virtual time it gives the same history to the byte; on real nodes the
- * same faults come at the same times.
+ * `faultline replay`: repeats a stored run. A simulation reproduces the history byte for byte. On real nodes, the same
+ * faults are injected at the same times.
  */
 export function replayCommand(context: CliContext, done: (code: number) => void): Command {
   return commandWith('replay', OPTIONS)
@@ -48,7 +48,7 @@ export function replayCommand(context: CliContext, done: (code: number) => void)
 
 type ReplayOptions = OptionValues<typeof OPTIONS>;
 
-/** The same plan, and then a look at whether it was the same run. */
+/** Runs the plan again and compares the two histories. */
 async function replayVirtual(
   folder: RunFolder,
   plan: StoredPlan,
@@ -80,7 +80,7 @@ async function firstDifference(first: RunFolder, second: RunFolder): Promise<num
   return (before.find(({ text }, i) => text !== after[i]?.text) ?? after[before.length])?.index;
 }
 
-/** The same faults at the same times; clients and the network go their own way. */
+/** Injects the same faults at the same times. The timing of clients and the network is not reproducible. */
 async function replayLive(
   folder: RunFolder,
   plan: StoredPlan,

@@ -8,7 +8,7 @@ import { suiteSchema } from '../../src/options/suite-schema.js';
 import type { CliContext } from '../shared/context.js';
 import { commandWith } from './options.js';
 
-/** What there is a schema of, and its title. */
+/** The schema and title of each kind of file. */
 export const SCHEMAS = {
   suite: { schema: suiteSchema, title: 'A faultline suite, as read by faultline test --suite' },
   results: {
@@ -23,8 +23,8 @@ export const SCHEMAS = {
 } as const;
 
 /**
- * `faultline schema`: JSON schemas, for editors and for programs that read stored runs. Those in docs/schema are made
- * by it; a test fails when they are stale.
+ * `faultline schema`: prints JSON schemas for editors and for programs that read stored runs. It also generates the
+ * schemas in the docs; a test fails if those are stale.
  */
 export function schemaCommand(context: CliContext, done: (code: number) => void): Command {
   return commandWith('schema', {})
@@ -36,14 +36,14 @@ export function schemaCommand(context: CliContext, done: (code: number) => void)
     });
 }
 
-/** A JSON schema (draft 7, which editors know) as text. */
+/** Returns a JSON schema as text. It uses draft 7, which editors support. */
 export function schemaText(name: keyof typeof SCHEMAS): string {
   const { schema, title } = SCHEMAS[name];
   const { $schema, ...rest } = z.toJSONSchema(schema, { target: 'draft-7', io: 'input', unrepresentable: 'any' });
   return `${JSON.stringify({ $schema, title, ...(name === 'suite' ? (withNames(rest) as object) : rest) }, null, 2)}\n`;
 }
 
-/** The names that options of a suite may have: an editor completes them. */
+/** The allowed values of suite options, for completion in editors. */
 const NAMES: Readonly<Record<string, readonly string[]>> = {
   system: Object.keys(systems),
   cluster: Object.keys(clusters),
@@ -79,13 +79,10 @@ function propertiesWithNames(properties: object): object {
   );
 }
 
-/**
- * Of these there may be several, as a list or with commas; and of nemeses single kinds (`partition/leader`). What no
- * list of names can say fits this pattern.
- */
+/** Patterns for values that an enum cannot express: comma-separated names, and fault kinds like `partition/leader`. */
 const SEVERAL: Readonly<Record<string, string>> = { workload: ',', nemesis: '[,/]', bug: ',' };
 
-/** Every text in a schema becomes one of the names. */
+/** Restricts every string in a schema to the given names. */
 function onlyNames(schema: unknown, names: object): unknown {
   if (Array.isArray(schema)) return schema.map((item) => onlyNames(item, names));
   if (typeof schema !== 'object' || schema === null) return schema;

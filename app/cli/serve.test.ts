@@ -8,7 +8,7 @@ import { main } from './main.js';
 const root = mkdtempSync(join(tmpdir(), 'faultline-cli-serve-'));
 afterAll(() => rmSync(root, { recursive: true }));
 
-/** A command that goes on until it is ended. */
+/** Starts a command that runs until it is stopped. */
 function start(...argv: readonly string[]): {
   readonly out: () => string;
   readonly err: () => string;

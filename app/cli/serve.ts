@@ -27,7 +27,7 @@ const OPTIONS = {
   } satisfies OptionSpec<string>,
 } as const;
 
-/** `faultline serve`: the stored runs in a browser, until it is interrupted. */
+/** `faultline serve`: serves the results browser until it is interrupted. */
 export function serveCommand(context: CliContext, done: (code: number) => void): Command {
   return commandWith('serve', OPTIONS).action(async (flags: Record<string, unknown>) => {
     const { results: root = 'results', port = 8420, host = '127.0.0.1' } = parseFlags(OPTIONS, flags);
@@ -36,7 +36,7 @@ export function serveCommand(context: CliContext, done: (code: number) => void):
         kind: 'usage',
         hint: 'Point --results to a folder of stored runs, or run faultline test to create one.',
       });
-    // Loaded here: no other command needs it.
+    // Loaded on demand, because no other command needs it.
     const { listen } = await import('../server/listen.js');
     const { url, local, ended } = await listen({ root, host, port, signal: context.signal });
     if (!local)

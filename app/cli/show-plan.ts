@@ -12,13 +12,10 @@ import { buildRun } from '../run/record/provision.js';
 import type { StoredPlan } from '../store/schema.js';
 import { hang, hangCommand, wrapMessage } from '../shared/text.js';
 
-/** So many client operations are shown. */
+/** Maximum number of client operations to show. */
 const MAX_SHOWN = 15;
 
-/**
- * What a seed would do, in words: the faults in full, and the first client operations, on a system that answers
- * everything at once.
- */
+/** Describes all planned faults and the first client operations, assuming that the system responds instantly. */
 export function planText(plan: StoredPlan, host?: HostReport, width = Infinity): string {
   const ops = simulated(plan, host);
   const faults = ops.filter((op) => typeof op.process === 'string' && op.type === 'invoke');
@@ -51,7 +48,7 @@ function simulated(plan: StoredPlan, host?: HostReport): readonly Op[] {
   return simulate(load, { threads: plan.concurrency, nemeses: run.nemeses, seed: plan.seed, ...limit }).ops;
 }
 
-/** A cluster with nodes that have names only, and what the host can do: all that schedules look at. */
+/** Builds a stub cluster with node names and host capabilities, which is all that schedules need. */
 function imagined(plan: StoredPlan, host?: HostReport): Cluster {
   const nodes = Array.from({ length: plan.nodes }, (_, index) => ({ name: `n${index + 1}`, index }));
   return {

@@ -40,7 +40,7 @@ const OPTIONS = {
 
 type ShrinkOptions = OptionValues<typeof OPTIONS>;
 
-/** `faultline shrink`: makes a failing run smaller and stores a run of what is left, with its report. */
+/** `faultline shrink`: reduces a failing run and stores the smaller run with its report. */
 export function shrinkCommand(context: CliContext, done: (code: number) => void): Command {
   return commandWith('shrink', OPTIONS)
     .argument('<run>', 'the folder of a stored run, such as results/latest')
@@ -65,7 +65,7 @@ async function inVirtualTime(task: ShrinkTask, jobs = availableParallelism()): P
   return await shrinkRun(task, pool);
 }
 
-/** How far it is, on standard error; and when the time is up. */
+/** Returns callbacks that report progress on standard error and enforce the time limit. */
 function progress(context: CliContext, limitMs: number): Pick<ShrinkTask, 'enough' | 'onTrial' | 'onPass'> {
   const clock = realClock();
   let size = '';
@@ -86,7 +86,7 @@ function words({ operations, faults, nodes }: PlanSize): string {
   return `${plural(operations, 'client operation')}, ${plural(faults, 'fault')}, ${plural(nodes, 'node')}`;
 }
 
-/** Runs what is left, which fails as the whole did, and stores it. */
+/** Runs the shrunk plan once more and stores the result. */
 async function conclude(
   shrunk: Shrunk | undefined,
   folder: RunFolder,

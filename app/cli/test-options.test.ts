@@ -25,7 +25,7 @@ await usePlugins([PLUGIN]);
 /** Runs are only planned here: no host is contacted. */
 const SSH = { cluster: 'ssh', hosts: '127.0.0.1:1,127.0.0.1:2' };
 
-/** For each option a value other than its default, as a suite writes it, and the flags that it needs beside it. */
+/** A non-default value for each option, in suite syntax, and any other options that it requires. */
 const SAMPLES: Record<keyof TestOptions, readonly [value: unknown, beside?: object]> = {
   system: ['synod'],
   plugin: [[PLUGIN]],

@@ -23,10 +23,10 @@ import { lookForLeftovers } from './leftovers.js';
 import { commandWith, unknownVariables } from './options.js';
 import { planText } from './show-plan.js';
 
-/** What the user gave: flags as commander read them, with `config`, the path of a configuration file. */
+/** The flags as parsed by Commander, including `config`, the path of a configuration file. */
 type Flags = Readonly<Record<string, unknown>>;
 
-/** `faultline test`: carries out one run, several, or those of a suite, and judges them. */
+/** `faultline test`: performs and checks one run, several runs or a suite. */
 export function testCommand(context: CliContext, done: (code: number) => void): Command {
   return withConfig(commandWith('test', TEST_OPTIONS)).action(async (flags: Flags) => {
     const options = optionsOf(flags, context);
@@ -35,7 +35,7 @@ export function testCommand(context: CliContext, done: (code: number) => void): 
   });
 }
 
-/** `faultline plan`: what `test` with the same options would do. */
+/** `faultline plan`: shows what `test` would do with the same options. */
 export function planCommand(context: CliContext, done: (code: number) => void): Command {
   return withConfig(commandWith('plan', TEST_OPTIONS)).action(async (flags: Flags) => {
     done(await showBatch(await batchOf({ ...optionsOf(flags, context), dryRun: true }, flags, context), context));
@@ -57,8 +57,8 @@ function optionsOf(flags: Flags, context: CliContext): TestOptions {
 }
 
 /**
- * Everything that was asked for, planned: every mistake in the options shows before anything is asked of the host, and
- * every fault that it cannot make before the first run.
+ * Plans all requested runs. Invalid options are reported before the host is examined, and unsupported faults before the
+ * first run starts.
  */
 async function batchOf(options: TestOptions, flags: Flags, context: CliContext): Promise<Batch> {
   const seed = options.seed ?? freshSeed();
@@ -86,10 +86,7 @@ async function batchOf(options: TestOptions, flags: Flags, context: CliContext):
   return { ...common, name: plan.suite, isSuite: false, items: shardOf(items, options.shard) };
 }
 
-/**
- * Options of a search say nothing to runs that come one after the other, and a search is not divided. Throws
- * FaultlineError (usage).
- */
+/** Throws a usage error if --jobs, --keep-going, --budget or --shard does not apply to the requested runs. */
 function refuseSearchOptions(options: TestOptions): void {
   const searches = isSearch(options);
   const flags = [options.jobs === undefined ? [] : '--jobs', options.keepGoing === true ? '--keep-going' : []].flat();
@@ -112,7 +109,7 @@ function refuseSearchOptions(options: TestOptions): void {
     );
 }
 
-/** What the host of the nodes can do; asked once for each cluster, number of nodes and what these need installed. */
+/** Returns a function that examines the host, once per combination of cluster, node count and packages. */
 export function examiner(context: CliContext): (options: TestOptions) => Promise<HostReport> {
   const known = new Map<string, Promise<HostReport>>();
   const searched = new Set<string>();
@@ -138,7 +135,7 @@ export function examiner(context: CliContext): (options: TestOptions) => Promise
   };
 }
 
-/** What to say about faults that `--nemesis all` leaves out. A dry run shows the faults themselves. */
+/** Returns a note about the faults that `--nemesis all` skips. A dry run lists the faults instead. */
 function leftOutNote(options: TestOptions, host: HostReport): string | undefined {
   if (options.dryRun === true || !meansAll(options.nemesis)) return undefined;
   const { system, provider } = targetOf(options);

@@ -13,12 +13,12 @@ import type { Trial } from './trial.js';
 
 const OPERATIONS = 80;
 const CLIENTS = 20;
-/** Connections and processes that may remain after so many clients: pools of libraries keep a few. */
+/** The number of leftover connections and processes that counts as a leak. Connection pools keep a few open. */
 const SPARE = CLIENTS / 2;
-/** Why what is lost or done twice cannot be told. */
+/** The reason for skipping the checks for lost and duplicated writes. */
 export const WRONG = 'the answers were wrong before any fault';
 
-/** Each operation of the workload succeeds at least once on healthy nodes. */
+/** Checks that each operation of the workload succeeds at least once on healthy nodes. */
 export async function checkOperations(trial: Trial, workload: Workload): Promise<Finding> {
   const completions = await trial.perform({ count: OPERATIONS });
   const known = trial.run.system.client.operations;
@@ -41,7 +41,7 @@ export async function checkOperations(trial: Trial, workload: Workload): Promise
   );
 }
 
-/** Clients that are closed leave no connection and no process behind. */
+/** Checks that closed clients leave no connections or processes behind. */
 export async function checkClosing(trial: Trial, signal: AbortSignal): Promise<Finding> {
   const { run } = trial;
   const openMs = 5000 + (run.system.client.startMs?.(run) ?? 0);
@@ -69,7 +69,7 @@ function resources(): number {
     .length;
 }
 
-/** What nobody answers has an unknown outcome, ends at its deadline, and is done at most once. */
+/** Checks that unanswered operations end as unknown, stop at their deadline and take effect at most once. */
 export async function checkTimeouts(trial: Trial, workload: Workload): Promise<readonly Finding[]> {
   await Promise.all(trial.nodes.map((node) => node.signal('SIGSTOP')));
   let unanswered: readonly Op[];
@@ -150,7 +150,7 @@ async function retriesOf(trial: Trial, { name }: Workload, unanswered: readonly 
   return ok('retries', 'operations with an unknown outcome took effect at most once');
 }
 
-/** A node that is gone is noticed at once, and what was meant for it has failed. */
+/** Checks that operations on a killed node fail immediately and definitely. */
 export async function checkUnreachable(trial: Trial): Promise<readonly Finding[]> {
   const node = nodeOfThread(trial.run, 0);
   await node.signal('SIGKILL');
@@ -165,7 +165,7 @@ export async function checkUnreachable(trial: Trial): Promise<readonly Finding[]
       ),
     ];
   const stopping = ok('stopping', 'a killed node no longer accepts connections');
-  // The first may find its old connection broken, and end as unknown.
+  // The first operation may hit the broken connection and end as unknown.
   const [, ...completions] = await trial.perform({ count: 8, thread: 0 });
   const hung = completions.find(
     ({ error }) => error?.code === 'timeout' || /no client within/.test(error?.message ?? ''),
@@ -203,16 +203,13 @@ export async function checkUnreachable(trial: Trial): Promise<readonly Finding[]
 }
 
 async function stillReachable({ run }: Trial, node: Node): Promise<string | undefined> {
-  // Where ports are forwarded, somebody else takes the connections.
+  // A port forwarder accepts connections even when the node is down.
   if (run.cluster.provider !== 'local') return undefined;
   for (const port of run.system.ports) if ((await whyUnreachable(node.endpoint(port))) === undefined) return port;
   return undefined;
 }
 
-/**
- * What was acknowledged is there after all programs have ended, in order (SIGTERM) or not (SIGKILL), and were started
- * again.
- */
+/** Checks that acknowledged data survives a restart of all nodes after SIGTERM or SIGKILL. */
 export async function checkRestart(trial: Trial, how: 'SIGTERM' | 'SIGKILL', signal: AbortSignal): Promise<Finding> {
   const [check, what] =
     how === 'SIGTERM'
@@ -253,10 +250,10 @@ export async function checkRestart(trial: Trial, how: 'SIGTERM' | 'SIGKILL', sig
   );
 }
 
-/** Where operations succeed, a leader is known at once, or after one election. */
+/** Time to wait for a leader. If operations succeed, at most one election is needed. */
 const ELECTION_MS = 5000;
 
-/** The system says who leads, so that faults at the leader can find it. */
+/** Checks that the adapter reports the leader, so that faults can target it. */
 export async function checkLeader(run: Run, signal: AbortSignal): Promise<Finding> {
   let why = '';
   const find = async (): Promise<string | undefined> => {
@@ -275,7 +272,7 @@ export async function checkLeader(run: Run, signal: AbortSignal): Promise<Findin
 
 const SHAPES = "compare the operations' return values with the formats in faultline reference";
 
-/** What one node has acknowledged the others show, and every answer is one that the workload allows. */
+/** Checks that acknowledged writes are visible on all nodes and that the workload allows every result. */
 export async function checkAnswers(trial: Trial): Promise<Finding> {
   const refusal = await trial.settle();
   const complaint = refusal === undefined ? await trial.complaint() : undefined;

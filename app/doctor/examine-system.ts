@@ -20,7 +20,7 @@ import { failure, notChecked, ok, type Finding } from './finding.js';
 import { checkLinks, watchLinks } from './links.js';
 import { Trial } from './trial.js';
 
-/** All checks in their order; each needs those before it. `links` and `leader` are some of several nodes. */
+/** All checks, in order. Each depends on the earlier ones. `links` and `leader` need more than one node. */
 const CHECKS = [
   'starts',
   'operations',
@@ -39,9 +39,9 @@ const CHECKS = [
 ] as const;
 
 /**
- * Checks an adapter on real nodes before any fault is injected: whether it tells the truth about what happened to an
- * operation, and whether its programs can be stopped and started. What could not be checked is said, with the reason.
- * The data and logs of the nodes go to `dir`. Rejects only if the signal is aborted.
+ * Checks on real nodes that an adapter reports outcomes correctly and that its programs can be stopped and restarted.
+ * Skipped checks are reported with a reason. The nodes' data and logs go to `dir`. Rejects only if the signal is
+ * aborted.
  */
 export async function* examineSystem(plan: StoredPlan, dir: string, signal: AbortSignal): AsyncGenerator<Finding> {
   const { workload, nodes } = plan;
@@ -63,7 +63,7 @@ export async function* examineSystem(plan: StoredPlan, dir: string, signal: Abor
   for (const check of CHECKS) if (!reported.has(check)) yield { workload, ...notChecked(check, why) };
 }
 
-/** Whether there is a leader to be found among several nodes. */
+/** Whether the leader check applies. */
 function hasLeader(system: System, nodeCount: number): boolean {
   return nodeCount > 1 && system.primaries !== undefined;
 }

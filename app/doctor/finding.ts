@@ -1,13 +1,13 @@
-/** What came of one check of an adapter. */
+/** The result of one adapter check. */
 export interface Finding {
-  /** The workload that it was checked with; undefined for what concerns all. */
+  /** The workload used for the check, or undefined if the result applies to all workloads. */
   readonly workload?: string;
-  /** Kebab-case and stable: `starts`, `operations`, `other-nodes` ... */
+  /** A stable kebab-case name, such as `starts` or `operations`. */
   readonly check: string;
   readonly status: 'ok' | 'failed' | 'not-checked';
-  /** What was seen, or why nothing was, in one or two sentences. */
+  /** The observation, or the reason for skipping, in one or two sentences. */
   readonly detail: string;
-  /** What its author can do about it. */
+  /** Advice for the adapter's author. */
   readonly remedy?: string;
 }
 

@@ -8,17 +8,17 @@ import { failure, notChecked, ok, type Finding } from './finding.js';
 import type { Trial } from './trial.js';
 
 /**
- * So long each node stands still, milliseconds: what others want of it meanwhile keeps its connection, which may be too
- * short to be seen otherwise.
+ * How long each node is paused, in milliseconds. Pending requests from its peers then keep open connections that might
+ * otherwise be too brief to observe.
  */
 const PAUSE_MS = 300;
 
-/** Watches the links between several nodes; undefined: there is one node. */
+/** Starts watching the links. Returns an error message if that fails, or undefined for a single node. */
 export async function watchLinks({ cluster, clock }: Run): Promise<LinkUse | string | undefined> {
   return cluster.nodes.length === 1 ? undefined : LinkUse.begin(cluster, clock).catch(messageOf);
 }
 
-/** What nodes say to each other goes over the links, where faults reach it. */
+/** Checks that traffic between nodes uses the links, where faults can affect it. */
 export async function checkLinks(trial: Trial, use: LinkUse | string, signal: AbortSignal): Promise<Finding> {
   if (typeof use === 'string') return notChecked('links', `traffic between the nodes cannot be measured here: ${use}`);
   const { run } = trial;

@@ -20,37 +20,34 @@ import { defined } from '../shared/defined.js';
 import { plural } from '../shared/text.js';
 import { turns, type Bookmark, type TurnOptions } from './turns.js';
 
-/** As in a run. */
+/** The same as the default of --call-timeout. */
 const CALL_TIMEOUT_MS = 2000;
-/** So many operations more show which weaker promise is kept. */
+/** The number of additional operations used to find out which weaker promise holds. */
 const EXTRA_OPERATIONS = 200;
 const LIMITS = { timeLimitMs: 20_000, memoryLimitBytes: 2 ** 30 };
 
-/** Operations on real nodes, recorded and judged like those of a run, a few at a time. */
+/** Performs small batches of operations on real nodes, and records and checks them as a run does. */
 export class Trial {
   readonly run: Run;
   readonly #workload: Workload;
   readonly #signal: AbortSignal;
   readonly #ops: Op[] = [];
-  /** How often all has been settled: what is written then is unique. */
+  /** Counts the calls to `settle`, so that each writes unique values. */
   #rounds = 0;
   readonly #recorder: Recorder;
   readonly #bookmark: Bookmark;
-  /** Processes whose client is at work. */
+  /** Processes with an operation in progress. */
   readonly #busy = new Set<number>();
-  /**
-   * By thread: clients that are still good, for the next operations. So there are open ones when nodes are paused or
-   * killed.
-   */
+  /** Reusable clients by thread. Keeping them ensures that connections are open when nodes are paused or killed. */
   readonly #idle = new Map<number, Client>();
   #processes: readonly number[] | undefined;
-  /** Names of operations that went on after their deadline and the time of grace. */
+  /** Names of operations that kept running after their deadline and grace period. */
   readonly unheeded = new Set<string>();
-  /** How many operations were at work when their deadline came. */
+  /** The number of operations that were still running at their deadline. */
   overdue = 0;
-  /** Whether answers were wrong before any fault: then what is lost, or done twice, cannot be told. */
+  /** Whether results were wrong before any fault, in which case lost or duplicated writes cannot be detected. */
   wrong = false;
-  /** The promise that answers are judged by from now on, where another was found than the system names. */
+  /** The weaker promise found by `concede`, which replaces the declared one in later checks. */
   #conceded: string | undefined;
 
   constructor(run: Run, workload: Workload, signal: AbortSignal) {
@@ -65,14 +62,14 @@ export class Trial {
     return this.run.cluster.nodes;
   }
 
-  /** Does the next operations of the workload, and gives their completions. */
+  /** Performs the workload's next operations and returns their completions. */
   async perform(options: TurnOptions): Promise<readonly Op[]> {
     return this.#interpret(turns(this.#bookmark, options));
   }
 
   /**
-   * Every client makes a change, and every node reads every key, again and again until it succeeds. Says what never
-   * did; undefined: all is served. Rejects if that is because a node's program has ended by itself.
+   * Has every client make a change and every node read every key, retrying until they succeed. Returns a description of
+   * the operations that never did, if any. Rejects if the cause is a node that exited unexpectedly.
    */
   async settle(): Promise<string | undefined> {
     const keys = [...new Set(this.#ops.flatMap(({ key }): readonly Key[] => (key === undefined ? [] : [key])))];
@@ -86,10 +83,7 @@ export class Trial {
     return refusal;
   }
 
-  /**
-   * What is wrong with everything that was seen so far, by the workload's own checkers and what the system promises;
-   * undefined: nothing.
-   */
+  /** Checks the history so far against the workload and the system's promise. Returns the first problem, if any. */
   async complaint(
     promise = this.#conceded ?? this.run.system.promise?.(this.run.systemOptions),
   ): Promise<string | undefined> {
@@ -108,7 +102,7 @@ export class Trial {
     return anomaly?.message ?? summary;
   }
 
-  /** What only some nodes have carried out so far, though all were healthy, in words; undefined: nothing. */
+  /** Describes an operation that has succeeded on only some of the healthy nodes, if there is one. */
   get partlyServed(): string | undefined {
     const [part] = servedInPart(History.from(this.#ops).clientOperations());
     return part === undefined ? undefined : partWords(part);
@@ -120,9 +114,9 @@ export class Trial {
   }
 
   /**
-   * The strongest of the weaker promises that all answers keep so far; what comes is judged by it, and right again.
-   * Undefined: none, or the workload cannot show it. Before that every client does more, one operation right after the
-   * other: a promise that is kept by chance would fail the first run.
+   * Finds the strongest weaker promise that the history keeps, and uses it for later checks. Returns undefined if none
+   * holds or the workload does not support them. It first runs more operations back to back, because a promise that
+   * held only by chance would fail in the first real run.
    */
   async concede(): Promise<string | undefined> {
     if (!this.isRegister) return undefined;
@@ -137,8 +131,8 @@ export class Trial {
   }
 
   /**
-   * Whether a node has shown something that was written through another one. Of registers only: what they show is what
-   * was written.
+   * Whether a read on one node has returned a value written through another. Works only for registers, whose reads
+   * return written values unchanged.
    */
   get shares(): boolean {
     const writers = new Map(
@@ -169,7 +163,7 @@ export class Trial {
     return this.#ops.slice(first).filter(({ type }) => type !== 'invoke');
   }
 
-  /** Closes the clients that are left. */
+  /** Closes the remaining clients. */
   async close(): Promise<void> {
     const idle = [...this.#idle.values()];
     this.#idle.clear();
@@ -211,8 +205,8 @@ export class Trial {
 }
 
 /**
- * What never succeeded, in words and with the error, where everything was tried until it does; undefined: all did.
- * Operations count by their name and node.
+ * Describes the operations that never succeeded despite retries, with their most common error. Operations are grouped
+ * by name and node. Returns undefined if all succeeded.
  */
 export function unserved(completions: readonly Op[]): string | undefined {
   const served = new Set(completions.flatMap((op) => (op.type === 'ok' ? placeOf(op) : [])));

@@ -2,23 +2,23 @@ import { ask, tell, withThread } from '../../src/generator/ask.js';
 import type { Generator, GeneratorContext, Next } from '../../src/generator/types.js';
 import type { Op } from '../../src/history/op.js';
 
-/** A generator that is gone on with later: where it stands. */
+/** The saved position of a generator that will be resumed. */
 export interface Bookmark {
   current: Generator;
 }
 
-/** Which of a generator's operations are done now. */
+/** How many operations to perform, and how to schedule them. */
 export interface TurnOptions {
   readonly count: number;
-  /** All by this thread; left out: the threads take turns. */
+  /** The thread that performs all of them. By default, the threads take turns. */
   readonly thread?: number;
-  /** Without waiting for each other. */
+  /** Whether the operations may run concurrently. */
   readonly together?: boolean;
 }
 
 /**
- * The next operations of a generator, one after the other, each by another client; the next call goes on where this one
- * ended, so that unique values stay unique.
+ * Hands a generator's next operations to the clients in turn. The next call resumes where this one ended, so that
+ * generated values stay unique.
  */
 export function turns(bookmark: Bookmark, options: TurnOptions): Generator {
   return new Turns(bookmark, bookmark.current, options, 0);

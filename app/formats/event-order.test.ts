@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { EventOrder, type Disorder } from './event-order.js';
 
-/** `0 invoke 5 #2`: process, type, time, index; the first that is out of order. */
+/** Returns the first ordering error in events written as `0 invoke 5 #2` (process, type, time, index). */
 function disorder(...events: readonly string[]): Disorder | undefined {
   const order = new EventOrder();
   for (const event of events) {
@@ -39,7 +39,7 @@ describe('EventOrder', () => {
       '1 ok 5000000 #3',
     ],
     ['an operation that failed, as it is before no other', '0 invoke 1', '0 fail 9000', '1 invoke 2000', '1 ok 3000'],
-  ])('takes %s', (_what, ...events) => {
+  ])('accepts %s', (_what, ...events) => {
     expect(disorder(...events)).toBeUndefined();
   });
 

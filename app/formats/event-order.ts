@@ -1,57 +1,57 @@
 import type { OpType, ProcessId } from '../../src/history/op.js';
 
 /**
- * Clocks are read before events are put down, so that two threads may do it crosswise: by that much, in nanoseconds,
- * and by such a part of an operation, times go back in sound histories.
+ * Threads read the clock before they log an event, so timestamps can go back slightly in a sound history. The tolerance
+ * is limited both in nanoseconds and as a fraction of the operation's duration.
  */
 const MAX_BACK_NS = 1_000_000;
 const MAX_BACK = 0.1;
-/** The same if indices say that the order is right. */
+/** The tolerated fraction when indices confirm the order. */
 const MAX_BACK_INDEXED = 0.5;
-/** Processes below this have their place in an array. */
+/** Process numbers below this are stored in an array instead of a map. */
 const DENSE_PROCESSES = 1 << 16;
 
-/** What to do about events out of order. */
+/** The hint for events that are out of order. */
 export const ORDER_HINT =
   'Events must be listed in real-time order, so sort them by index or time. Check separate runs separately. If ' +
   'the order is already correct, remove the index and time fields.';
 
-/** What an event says of its place, that what stands before it does not allow. */
+/** An index or time that contradicts earlier events. */
 export interface Disorder {
   readonly field: 'index' | 'time';
   readonly message: string;
 }
 
 /**
- * Finds events whose index or time contradicts their position. Indices must go up. Times may go back, unless the end of
- * one operation and the beginning of another change their order: then operations that overlap would seem to follow each
- * other, or the other way round.
+ * Finds events whose index or time contradicts their position. Indices must increase. Times may go back unless that
+ * swaps the end of one operation with the start of another, which would make concurrent operations look sequential, or
+ * vice versa.
  */
 export class EventOrder {
   #index = -1;
   #indexed = true;
   #time = -1;
-  /** The latest end of an operation so far, and when that operation began; the latest beginning. */
+  /** The latest completion time, the start time of that operation, and the latest invocation time. */
   #end = -Infinity;
   #endBegan = -Infinity;
   #begin = -Infinity;
   /** When the open operation of each process began. */
   readonly #began: (number | undefined)[] = [];
   readonly #beganOf = new Map<ProcessId, number | undefined>();
-  /** By process: the end that its open operation follows in the file, although it began a little before that. */
+  /** For each process, a completion time that was logged before its open operation but is slightly later. */
   readonly #overtaken = new Map<ProcessId, number>();
 
-  /** An event is in order for certain if its index is above this, */
+  /** An event is certainly in order if its index is above this and its time is at least `lastTime`. */
   get lastIndex(): number {
     return this.#index;
   }
 
-  /** and its time is not below this. */
+  /** The latest invocation or completion time so far. */
   get lastTime(): number {
     return Math.max(this.#begin, this.#end);
   }
 
-  /** Takes the next event. `index`, `time`: undefined if it does not say. */
+  /** Adds the next event. `index` and `time` are undefined if the event omits them. */
   add(process: ProcessId, type: OpType, index: number | undefined, time: number | undefined): Disorder | undefined {
     if (index === undefined) this.#indexed = false;
     else if (index <= this.#index)
@@ -67,7 +67,7 @@ export class EventOrder {
     this.#setBegan(process, undefined);
     const overtaken = this.#overtaken.size === 0 ? undefined : this.#overtaken.get(process);
     if (overtaken !== undefined) this.#overtaken.delete(process);
-    // An operation whose end is not known, or that did nothing, is before no other.
+    // A failed or unknown operation does not precede any other.
     if (type !== 'ok' || time === undefined) return undefined;
     // One event may be logged late, but not a whole operation.
     if (overtaken !== undefined && time < overtaken) {
@@ -77,7 +77,7 @@ export class EventOrder {
     return began === undefined ? (this.#begins(time) ?? this.#ends(time, time)) : this.#ends(time, began);
   }
 
-  /** The time to put down for the event that was added last: its own, or else a nanosecond after the one before. */
+  /** Returns the time to record for the last added event: its own, or one nanosecond after the previous event. */
   timeFor(time: number | undefined): number {
     return (this.#time = time ?? this.#time + 1);
   }

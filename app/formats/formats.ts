@@ -92,7 +92,7 @@ export type HistoryFormat = keyof typeof TABLE;
 export const FORMATS: Readonly<Record<HistoryFormat, Format>> = TABLE;
 export const FORMAT_NAMES = Object.keys(FORMATS) as readonly HistoryFormat[];
 
-/** How much of a file the detection looks at. */
+/** The number of bytes used to detect a format. */
 export const SAMPLE_BYTES = 64 * 1024;
 
 /** Detects the format of a history by its first bytes. Throws FaultlineError `history-format` (usage). */

@@ -41,7 +41,7 @@ function write(path: string, ops: readonly Op[]): void {
   for (const op of ops) journal.append(op);
 }
 
-/** What JSON keeps of a value: -0 becomes 0. */
+/** Round-trips a value through JSON, which turns -0 into 0. */
 function asJson<T>(value: T): T {
   return JSON.parse(JSON.stringify(value)) as T;
 }
@@ -55,7 +55,7 @@ async function* chunksOf(bytes: Uint8Array, sizes: readonly number[]): AsyncGene
 }
 
 describe('JournalWriter and readHistory', () => {
-  it('give back what was written, however the bytes are cut into chunks', async () => {
+  it('round-trip events regardless of chunk boundaries', async () => {
     let n = 0;
     await fc.assert(
       fc.asyncProperty(someOps, fc.array(fc.integer({ min: 1, max: 40 }), { minLength: 1 }), async (ops, sizes) => {
@@ -97,7 +97,7 @@ describe('JournalWriter and readHistory', () => {
     }
   });
 
-  it('write within milliseconds, and after SIGKILL a prefix is there', async () => {
+  it('write within milliseconds and leave a prefix after SIGKILL', async () => {
     const path = join(folder, 'killed');
     const module = new URL('./journal.ts', import.meta.url);
     const source = `const { JournalWriter } = await import(${JSON.stringify(await compiled(module.pathname))});
@@ -120,7 +120,7 @@ describe('JournalWriter and readHistory', () => {
     expect(ops.map((op) => op.index)).toEqual(ops.map((_, i) => i));
   });
 
-  it('write a lone event without further ado', async () => {
+  it('write a single event without an explicit flush', async () => {
     const path = join(folder, 'lone');
     using journal = new JournalWriter(path);
     journal.append({ index: 0, time: 0, process: 0, type: 'invoke', f: 'read', value: null });
@@ -134,7 +134,7 @@ describe('JournalWriter and readHistory', () => {
     expect(readFileSync(path, 'utf8')).toBe('precious');
   });
 
-  it('report a value that is not JSON by its event, and a disk that takes nothing', async () => {
+  it('report a non-JSON value with its event, and a failed write', async () => {
     const op: Op = { index: 3, time: 0, process: 1, type: 'invoke', f: 'write', value: 10n };
     using journal = new JournalWriter(join(folder, 'bad-value'));
     expect(() => journal.append(op)).toThrow(/event 3 \(invoke write of process 1\)/);
@@ -151,7 +151,7 @@ describe('JournalWriter and readHistory', () => {
   });
 });
 
-/** The descriptor that was opened last: descriptors are handed out from the lowest. */
+/** Returns the most recently opened descriptor, relying on the lowest free number being assigned first. */
 function lastDescriptor(): number {
   const next = openSync(folder, 'r');
   closeSync(next);
@@ -193,7 +193,7 @@ async function read(text: string): ReturnType<typeof readHistory> {
 }
 
 describe('readHistory', () => {
-  it('fills in what a bare history leaves out', async () => {
+  it('fills in omitted fields', async () => {
     const { ops, renumbered, torn } = await read(
       '{"process":0,"type":"invoke","f":"read"}\n{"process":0,"type":"ok","f":"read","value":null}',
     );
@@ -204,7 +204,7 @@ describe('readHistory', () => {
     expect([renumbered, torn]).toEqual([true, undefined]);
   });
 
-  it('takes CRLF, a byte order mark, blank lines and unknown fields; keeps the rest', async () => {
+  it('accepts CRLF, a byte order mark, blank lines and unknown fields', async () => {
     const { ops } = await read(
       '\uFEFF{"process":"nemesis","type":"info","f":"start","value":1,"extra":[]}\r\n\r\n  \n' +
         '{"process":4,"type":"info","f":"w","value":2,"key":7,"node":"n1","error":"boom"}\r\n',
@@ -215,7 +215,7 @@ describe('readHistory', () => {
     ]);
   });
 
-  it('numbers a filtered history anew and says so', async () => {
+  it('renumbers a filtered history and reports that', async () => {
     const { ops, renumbered } = await read(
       '{"index":4,"time":9,"process":0,"type":"invoke","f":"r","value":1}\n' +
         '{"index":7,"time":9,"process":0,"type":"ok","f":"r","value":1}\n',
@@ -227,7 +227,7 @@ describe('readHistory', () => {
     expect(renumbered).toBe(true);
   });
 
-  it('says of an empty history that it has no events', async () => {
+  it('returns no events for an empty history', async () => {
     expect(await read('')).toEqual({ ops: [], torn: undefined, renumbered: false });
   });
 
@@ -300,7 +300,7 @@ describe('readHistory', () => {
     });
   });
 
-  it('refuses what is not text, with the line, and names a compressed file as such', async () => {
+  it('rejects binary data with its line number, and recognizes a compressed file', async () => {
     const bytes = Buffer.concat([Buffer.from(good), Buffer.from([0xff, 0x0a])]);
     await expect(readHistory(chunksOf(bytes, [9]), 'b')).rejects.toMatchObject({
       code: 'history-encoding',
@@ -311,7 +311,7 @@ describe('readHistory', () => {
     });
   });
 
-  it('says so if the file is not there', async () => {
+  it('reports a missing file', async () => {
     await expect(readHistory(join(folder, 'none'))).rejects.toMatchObject({ code: 'history-file', exitCode: 254 });
   });
 
@@ -342,7 +342,7 @@ describe('locateJsonError', () => {
     );
   });
 
-  it('blames a place up to which the text could still have become JSON', () => {
+  it('reports an offset up to which the text is a valid JSON prefix', () => {
     expect(locateJsonError('{"a":1,"b":tru}')).toEqual({ offset: 11, expected: 'a value' });
     expect(locateJsonError('{"a":"\\x"}')).toEqual({
       offset: 6,

@@ -7,15 +7,15 @@ import { HISTORY_FORMAT } from './parse-op.js';
 
 export { readHistory, type ReadResult } from './read-history.js';
 
-/** So much text is written at once. */
+/** A batch is flushed when it reaches this many characters. */
 const BATCH_CHARS = 64 * 1024;
-/** No event waits longer than this to be written, milliseconds. */
+/** Maximum time that an event is buffered, in milliseconds. */
 const BATCH_MS = 3;
 
 /**
- * Appends events to a file as NDJSON while the run goes, in the order given, in small synchronous batches: whatever
- * happens to this process, the file holds a prefix of the history, of which only the last line may be torn. Never
- * overwrites. Writing is synchronous, so the writer can never lag behind by more than a batch.
+ * Appends events to a new NDJSON file during a run, in small batches. If this process dies, the file holds a prefix of
+ * the history in which only the last line may be truncated. Writes are synchronous, so the file is never more than one
+ * batch behind. An existing file is never overwritten.
  */
 export class JournalWriter implements Disposable {
   readonly #path: string;
@@ -26,9 +26,7 @@ export class JournalWriter implements Disposable {
   #failure: FaultlineError | undefined;
   #closed = false;
 
-  /**
-   * Creates the file. Throws FaultlineError `journal-exists` if there is one, `journal-write` if that fails otherwise.
-   */
+  /** Creates the file. Throws FaultlineError `journal-exists` if it exists, or `journal-write` on other failures. */
   constructor(path: string) {
     this.#path = path;
     try {
@@ -45,8 +43,8 @@ export class JournalWriter implements Disposable {
   }
 
   /**
-   * Takes an event over. Throws FaultlineError `journal-write` if an earlier batch, or this one, could not be written,
-   * `journal-value` if its value is not JSON, and `journal-closed` after close.
+   * Buffers an event. Throws FaultlineError `journal-write` if this or an earlier batch could not be written,
+   * `journal-value` if the value is not JSON, or `journal-closed` after `close`.
    */
   append(op: Op): void {
     if (this.#closed) throw new FaultlineError('journal-closed', `${this.#path} was closed before event ${op.index}`);
@@ -56,7 +54,7 @@ export class JournalWriter implements Disposable {
     else this.#timer ??= setTimeout(() => this.#flushLater(), BATCH_MS);
   }
 
-  /** Writes what waits. Throws FaultlineError `journal-write`. */
+  /** Writes the buffered events. Throws FaultlineError `journal-write`. */
   flush(): void {
     clearTimeout(this.#timer);
     this.#timer = undefined;
@@ -73,8 +71,7 @@ export class JournalWriter implements Disposable {
   }
 
   /**
-   * Writes what waits, and waits for the disk. Throws FaultlineError `journal-write`; closes the file even then.
-   * Idempotent.
+   * Flushes, syncs and closes the file. It is closed even if this throws FaultlineError `journal-write`. Idempotent.
    */
   close(): void {
     if (this.#closed) return;
@@ -93,7 +90,7 @@ export class JournalWriter implements Disposable {
     this.close();
   }
 
-  /** On the timer nobody could catch: the failure is thrown by the next call. */
+  /** An error in a timer callback cannot be caught, so it is saved for the next call to throw. */
   #flushLater(): void {
     try {
       this.flush();
@@ -126,7 +123,7 @@ export class JournalWriter implements Disposable {
     }
   }
 
-  /** Names come again and again: each is quoted once. Keys may be many, so what is kept is bounded. */
+  /** Quotes a name and caches the result. The cache is bounded because there may be many keys. */
   #quote(text: string): string {
     const known = this.#quoted.get(text);
     if (known !== undefined) return known;

@@ -1,16 +1,13 @@
 import { JsonReader, JsonStop } from '../../src/history/json.js';
 
-/** Where a text stops being JSON, and what would have been possible there. */
+/** The position of a JSON syntax error, and the input expected there. */
 export interface JsonError {
   /** Offset in UTF-16 units, from 0. */
   readonly offset: number;
   readonly expected: string;
 }
 
-/**
- * The first error of a text that is not JSON, the same on every version of Node (whose messages differ and often name
- * no position); undefined if there is none.
- */
+/** Locates the first JSON syntax error, if any. Node's own messages vary by version and often lack a position. */
 export function locateJsonError(text: string): JsonError | undefined {
   try {
     new JsonReader(text).all();

@@ -1,23 +1,23 @@
 import { isUtf8 } from 'node:buffer';
 import { FaultlineError } from '../../src/errors.js';
 
-/** A line longer than this is refused: it is no event, and must not fill the memory. */
+/** Longer lines are rejected, because they cannot be events and could exhaust memory. */
 const MAX_LINE_BYTES = 64 * 1024 * 1024;
 const NEWLINE = 0x0a;
 const BYTE_ORDER_MARK = '\uFEFF';
 
 export interface Line {
   readonly text: string;
-  /** From 1; blank lines count. */
+  /** Starts at 1 and includes blank lines. */
   readonly number: number;
   /** Whether a newline ended it. Only the last line may have none. */
   readonly terminated: boolean;
 }
 
 /**
- * The lines of a stream of UTF-8 without their ends (LF or CRLF) and without a byte order mark, a block at a time,
- * holding no more than a block and a line. Throws FaultlineError (usage) `history-encoding` and `history-line-length`
- * that name file and line.
+ * Splits a UTF-8 stream into batches of lines, dropping line endings (LF or CRLF) and any byte order mark. It buffers
+ * at most one chunk and one line. Throws FaultlineError `history-encoding` or `history-line-length` (usage) with the
+ * file and line.
  */
 export async function* readLines(
   chunks: AsyncIterable<Uint8Array | string>,
@@ -38,7 +38,7 @@ export async function* readLines(
       tailBytes = 0;
     }
     if (end === bytes.length) continue;
-    // A copy: the stream may reuse its buffer.
+    // Copy the bytes, because the stream may reuse its buffer.
     tail.push(Buffer.from(bytes.subarray(end)));
     tailBytes += bytes.length - end;
     if (tailBytes > MAX_LINE_BYTES) {

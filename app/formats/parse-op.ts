@@ -12,7 +12,7 @@ import { parseJson } from '../../src/history/json.js';
  */
 export const HISTORY_FORMAT = 1;
 
-/** A line of a history as it may come from outside; what is missing is filled in by the reader. */
+/** A parsed history line, before the reader fills in missing fields. */
 export interface OpLine {
   readonly index: number | undefined;
   readonly time: number | undefined;
@@ -25,14 +25,14 @@ export interface OpLine {
   readonly error: OpError | undefined;
 }
 
-/** Where a line stands, for messages. */
+/** The position of a line, for error messages. */
 export interface LinePlace {
   readonly file: string;
-  /** From 1. */
+  /** Starts at 1. */
   readonly line: number;
 }
 
-/** What each field of a line must hold, for messages. */
+/** The expected content of each field, for error messages. */
 const EXPECTED = {
   index: 'a non-negative integer',
   time: 'a non-negative number of nanoseconds',
@@ -46,8 +46,8 @@ const EXPECTED = {
 } as const;
 
 /**
- * One line, not blank. Throws FaultlineError (usage) `history-json` or `history-line` that names file, line, column and
- * what was expected.
+ * Parses a non-blank line. Throws FaultlineError `history-json` or `history-line` (usage) with the file, line, column
+ * and expected input.
  */
 export function parseOpLine(line: string, place: LinePlace): OpLine {
   let raw: unknown;
@@ -77,7 +77,7 @@ function assertKnownFormat(raw: unknown, line: string, place: LinePlace): void {
   throw lineError('history-line', place, columnOf('format', line), message, 'Update faultline.');
 }
 
-/** Makes sure that a line stands where it belongs. Throws FaultlineError `history-order` (usage). */
+/** Throws FaultlineError `history-order` (usage) if the line's index or time contradicts its position. */
 export function assertInOrder(
   { process, type, index, time }: OpLine,
   order: EventOrder,
@@ -95,7 +95,7 @@ export function assertInOrder(
     );
 }
 
-/** The error of a place in a file. Columns from 1. */
+/** Creates a usage error for a position in a file. Columns start at 1. */
 export function lineError(
   code: string,
   place: LinePlace,
@@ -126,12 +126,12 @@ function lineOrWrongField(raw: Readonly<Record<string, unknown>>): OpLine | keyo
   return { index, time, process, type, f, value: value ?? null, key, node, error };
 }
 
-/** Column of a field's name in the line, or of the line's beginning if it is not there. */
+/** Returns the column of a field's name, or 1 if the field is missing. */
 function columnOf(field: string, line: string): number {
   return Math.max(0, line.search(new RegExp(`"${field}"\\s*:`))) + 1;
 }
 
-/** A name of digits would be a client that the checkers pass over. */
+/** Rejects names that consist of digits, because the checkers would silently skip such a client. */
 function isProcess(value: unknown): value is Op['process'] {
   return isNatural(value) || (typeof value === 'string' && /\D/.test(value));
 }
@@ -140,7 +140,7 @@ function isNatural(value: unknown): value is number {
   return Number.isSafeInteger(value) && (value as number) >= 0;
 }
 
-/** An error as an object; a bare text (as other tools write) is its code. */
+/** Normalizes an error to an object. A plain string, as other tools write, becomes the code. */
 function opError(error: unknown): OpError | undefined {
   if (typeof error === 'string') return { code: error };
   if (typeof error !== 'object' || error === null) return undefined;

@@ -6,22 +6,22 @@ import { EventOrder } from './event-order.js';
 import { assertInOrder, parseOpLine, type LinePlace, type OpLine } from './parse-op.js';
 import { identity } from '../../src/history/table/values.js';
 
-/** What a reader found. */
+/** The result of reading a history. */
 export interface ReadResult {
   readonly ops: readonly Op[];
-  /** The last line, if it was cut off in the middle of being written; it is not among the events. */
+  /** The last line, if it was truncated. It is not included in the events. */
   readonly torn: { readonly line: number; readonly text: string } | undefined;
-  /** Whether the events' indices were left out or had gaps, so that they were counted from 0 anew. */
+  /** Whether the events were renumbered from 0 because indices were missing or had gaps. */
   readonly renumbered: boolean;
 }
 
 /**
- * Reads a history: one JSON object a line with process, type, f and value; index, time, key, node and error if they are
- * there. Blank lines, CRLF, a byte order mark and a last line without end are fine. Text is not kept, so the file may
- * be larger than the memory for strings.
- * `source` is a path or a stream of bytes; `name` is what messages call it.
- * Throws FaultlineError (usage) `history-file`, `history-json`, `history-line`, `history-order`, `history-encoding`
- * that name file, line and column.
+ * Reads a history with one JSON object per line. Each has process, type, f and value, and optionally index, time, key,
+ * node and error. Blank lines, CRLF, a byte order mark and a missing final newline are accepted. The text is not
+ * retained, so the file may exceed the maximum string size.
+ *
+ * `source` is a path or a byte stream, and `name` identifies it in messages. Throws FaultlineError (usage)
+ * `history-file`, `history-json`, `history-line`, `history-order` or `history-encoding` with the file, line and column.
  */
 export async function readHistory(
   source: string | AsyncIterable<Uint8Array | string>,
@@ -34,7 +34,7 @@ export async function readHistory(
   return { ops, torn: reader.torn, renumbered: reader.renumbered };
 }
 
-/** The same a few events at a time, so that memory does not depend on the length. `onTorn` is told at the end. */
+/** Like `readHistory`, but yields batches so that memory use stays bounded. Calls `onTorn` at the end. */
 export async function* readBatches(
   chunks: AsyncIterable<Uint8Array | string>,
   name: string,
@@ -80,7 +80,7 @@ class OpReader {
     this.#file = file;
   }
 
-  /** Undefined: a blank or torn line. */
+  /** Returns undefined for a blank or truncated line. */
   read(line: Line): Op | undefined {
     if (line.text.trim() === '') return undefined;
     const place = { file: this.#file, line: line.number };
@@ -93,7 +93,7 @@ class OpReader {
     }
   }
 
-  /** Gives the event its place, and makes sure that what it says of its place is not the contrary. */
+  /** Numbers the event after checking that its own index and time agree with its position. */
   #place(line: OpLine, place: LinePlace, text: string): Op {
     assertInOrder(line, this.#order, place, text);
     const index = this.#count++;
@@ -116,7 +116,7 @@ class OpReader {
     };
   }
 
-  /** One copy of each name, instead of one for every line. */
+  /** Interns a name, so that all events share one copy. */
   #shared<T extends Key>(name: T): T {
     const same = identity(name);
     const known = this.#names.get(same);

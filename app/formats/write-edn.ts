@@ -1,13 +1,13 @@
 import { ExactNumber } from '../../src/history/exact-number.js';
 import type { Op } from '../../src/history/op.js';
 
-/** A name that EDN can hold as a keyword. */
+/** Matches names that are valid EDN keywords. */
 const KEYWORD = /^[A-Za-z*!_?$%&=<>.+-][A-Za-z0-9*!_?$%&=<>.+#/-]*$/;
 
 /**
- * An event as Jepsen writes it: one EDN map. A keyed value becomes a tuple [key value], as jepsen.independent has it; a
- * nemesis becomes the process `:nemesis`, its name a part of the operation's name; whoever else is no client becomes a
- * keyword.
+ * Formats an event as a Jepsen EDN map. A keyed value becomes a [key value] tuple, as in jepsen.independent. Every
+ * nemesis becomes the process `:nemesis`, with its name appended to the operation's. Other named processes become
+ * keywords.
  */
 export function ednLine(op: Op): string {
   const value = op.key === undefined ? ednOf(op.value) : `[${ednOf(op.key)} ${ednOf(op.value)}]`;
@@ -28,15 +28,15 @@ export function ednLine(op: Op): string {
   );
 }
 
-/** A JSON value in EDN: names of fields become keywords where they can. */
+/** Formats a JSON value as EDN. Field names become keywords where possible. */
 export function ednOf(value: unknown): string {
   if (value === null || value === undefined) return 'nil';
-  // Not all readers take an exponent with a plus sign.
+  // Some readers reject a plus sign in an exponent.
   if (typeof value === 'number')
     return Number.isFinite(value)
       ? String(value).replace('e+', 'e')
       : `##${Number.isNaN(value) ? 'NaN' : value > 0 ? 'Inf' : '-Inf'}`;
-  // Without an M, a reader of EDN rounds what is no whole number.
+  // Without the M suffix, EDN readers round decimals.
   if (value instanceof ExactNumber) return /^-?\d+$/.test(value.text) ? value.text : `${value.text}M`;
   if (typeof value === 'boolean') return String(value);
   if (typeof value === 'string') return stringOf(value);
@@ -51,7 +51,7 @@ function keyword(name: string): string {
 }
 
 function stringOf(text: string): string {
-  // JSON's escapes are EDN's, but for the two below.
+  // EDN has the same escapes as JSON, except for these two.
   return JSON.stringify(text).replace(/\\./g, (escape) =>
     escape === '\\b' ? '\\u0008' : escape === '\\f' ? '\\u000c' : escape,
   );

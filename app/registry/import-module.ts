@@ -2,9 +2,9 @@ import { createRequire, register } from 'node:module';
 import { pathToFileURL } from 'node:url';
 
 /**
- * Imports a module of the user's by its absolute path. TypeScript is read as well, in the same way on every version of
- * Node: its types are taken out, not checked. `import ... from 'faultline'` in it means this very copy, also where none
- * is installed beside it. Rejects with whatever the module throws.
+ * Imports a user's module by absolute path. TypeScript types are stripped without checking, in the same way on every
+ * Node version. Imports of 'faultline' resolve to this copy, even if none is installed next to the module. Rejects with
+ * any error that the module throws.
  */
 export async function importModule(path: string): Promise<Readonly<Record<string, unknown>>> {
   readOthersModules();
@@ -21,7 +21,7 @@ function readOthersModules(): void {
   });
 }
 
-/** Where our own entries are; none before they are built: what is installed beside the module will do. */
+/** Returns the URLs of our entry points. Before a build there are none, and normal module resolution applies. */
 function entryUrls(): Readonly<Record<string, string>> {
   const { resolve } = createRequire(import.meta.url);
   try {
@@ -34,8 +34,8 @@ function entryUrls(): Readonly<Record<string, string>> {
 }
 
 /**
- * Node runs these in a thread of their own, whence it asks them for every module (node:module, "Customization
- * hooks"). As in TypeScript, `./other.js` may be `./other.ts`.
+ * Module hooks, which Node runs in a separate thread for every import (node:module, "Customization hooks"). As in
+ * TypeScript, `./other.js` may refer to `./other.ts`.
  */
 const HOOKS = `
 import { readFile } from 'node:fs/promises';

@@ -6,12 +6,12 @@ import { importModule } from './import-module.js';
 import { kindOf, type PluginKind, type PluginKinds } from '../../src/plugin/kinds.js';
 import { notePluginFile } from '../shared/plugin-files.js';
 
-/** Something that a plug-in brings. */
+/** A part that a plug-in provides. */
 export type Brought = { readonly [K in PluginKind]: { readonly kind: K; readonly thing: PluginKinds[K] } }[PluginKind];
 
 /**
- * Loads a plug-in, a file or an installed package, and gives what it exports of what the define functions have made; a
- * list or an object of them counts as well. Throws FaultlineError `bad-plugin` (usage) that names it.
+ * Loads a plug-in from a file or an installed package. Returns the exports created by the define functions, including
+ * those inside an exported array or object. Throws FaultlineError `bad-plugin` (usage) with its name.
  */
 export async function loadPlugin(name: string): Promise<readonly Brought[]> {
   const module = await imported(name);
@@ -52,7 +52,7 @@ async function imported(name: string): Promise<Readonly<Record<string, unknown>>
   }
 }
 
-/** A path that exists is a file; anything else a package, looked for from the working directory. */
+/** Resolves a name as a file if one exists, and otherwise as a package from the working directory. */
 function pathOf(name: string): string {
   if (existsSync(name) && extname(name) !== '') return resolve(name);
   try {

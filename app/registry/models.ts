@@ -1,4 +1,4 @@
-/** What judges a bare history. It is apart from built-ins.ts so that `check` loads no cluster, system or nemesis. */
+/** The checkers for history files. Separate from built-ins.ts so that `check` loads no cluster, system or nemesis. */
 export { checkHistory, operationsIn } from '../../checkers/check-history.js';
 export { PROMISES, type Level } from '../../checkers/consistency/levels.js';
 export { judgeLevel } from '../../checkers/consistency/weaker-promises.js';

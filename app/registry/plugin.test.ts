@@ -14,11 +14,11 @@ import { loadPlugin } from './load.js';
 const RUN = { clock: realClock() } as Run;
 const NODE = { name: 'n1' } as Node;
 
-describe('what is defined', () => {
+describe('a defined system', () => {
   const client = { connect: () => null, operations: { read: async () => null } };
   const mydb: SystemDraft = { name: 'mydb', workloads: ['register'], start: () => ['mydb', '--fast'], client };
 
-  it('has what most systems have in common', () => {
+  it('gets the common defaults', () => {
     const system = defineSystem(mydb);
     expect(system).toMatchObject({
       description: 'mydb',
@@ -31,7 +31,7 @@ describe('what is defined', () => {
     expect(defineSystem({ ...mydb, ports: ['client', 'peer'] }).peerPorts).toEqual(['peer']);
   });
 
-  it('has options by their defaults', () => {
+  it('derives its options from their defaults', () => {
     const { options } = defineSystem({ ...mydb, options: { fsync: true, shards: 4, version: 'latest' } });
     expect(options.parse({ shards: 2, version: 5 })).toEqual({ fsync: true, shards: 2, version: '5' });
     expect(options.safeParse({ fsync: 'yes' }).success).toBe(false);
@@ -50,7 +50,7 @@ describe('what is defined', () => {
     ]);
   });
 
-  it('is not installed if a command of that failed', async () => {
+  it('fails to install if an install command fails', async () => {
     const install = (exitCode: number) => async () => ({
       exitCode,
       stdout: '',
@@ -62,7 +62,7 @@ describe('what is defined', () => {
     await expect(defineSystem({ ...mydb, install: install(0) }).install?.(NODE, RUN)).resolves.toBeUndefined();
   });
 
-  it('asks a node until it answers, and then says why it did not', async () => {
+  it('polls a node until it is ready, or reports the last error', async () => {
     let asked = 0;
     const ready = async (): Promise<void> => {
       if (++asked < 3) throw new Error('not yet');
@@ -77,7 +77,7 @@ describe('what is defined', () => {
     await expect(defineSystem({ ...mydb, ready: silent }).ready(NODE, RUN, stop.signal)).rejects.toThrow('status 500');
   });
 
-  it('names itself and the part when that does not work', async () => {
+  it('names the system and the part that failed', async () => {
     const slip = (): never => (NODE as unknown as { lissten(): never }).lissten();
     await expect(defineSystem({ ...mydb, start: slip }).start(NODE, RUN)).rejects.toThrow(
       /^system "mydb": start: .*lissten is not a function \(plugin.test.ts:\d+\)$/,
@@ -102,7 +102,7 @@ describe('what is defined', () => {
     [{ ...mydb, stopSignal: 'SIGKILL' }, 'system "mydb": stopSignal is not right'],
     [{ ...mydb, workloads: [] }, 'system "mydb": workloads is not right'],
     [{ ...mydb, options: { limit: [1] } }, 'system "mydb": the option limit has the default 1'],
-  ])('is refused by name if a part is wrong', (draft, message) => {
+  ])('is rejected by name if a part is invalid', (draft, message) => {
     expect(() => defineSystem(draft as unknown as SystemDraft)).toThrow(message);
     expect(() => defineWorkload({ name: 'w' } as never)).toThrow('workload "w": description is missing');
   });
@@ -118,7 +118,7 @@ describe('a plug-in', () => {
     return file;
   };
 
-  it('is looked through for what was defined, each once', async () => {
+  it('yields each exported definition once', async () => {
     const file = write(
       'mydb.mjs',
       `import { defineSystem } from '${source('../../src/plugin/define-system.ts')}';
@@ -135,7 +135,7 @@ describe('a plug-in', () => {
     await expect(loadPlugin(write(name, text))).rejects.toThrow(message);
   });
 
-  it('that is nowhere is named', async () => {
+  it('is named in the error if it cannot be found', async () => {
     await expect(loadPlugin('./nowhere.mjs')).rejects.toThrow(
       '--plugin ./nowhere.mjs: there is no such file or installed package',
     );

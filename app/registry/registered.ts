@@ -4,7 +4,7 @@ import { checkers, clusters, nemeses, systems, workloads } from './built-ins.js'
 import type { PluginKind } from '../../src/plugin/kinds.js';
 import { loadPlugin } from './load.js';
 
-/** Plug-ins of this process by the name they were loaded by, in order. */
+/** The names of the loaded plug-ins, in load order. */
 const loaded = new Set<string>();
 
 /** The parts that plug-ins provide, by kind and name: `nemesis kill`. */
@@ -23,7 +23,7 @@ export async function usePlugins(names: readonly string[]): Promise<void> {
   }
 }
 
-/** Names of the plug-ins in use: what another thread, or a later run, has to load. */
+/** Returns the names of the loaded plug-ins, which a worker thread or a replay must also load. */
 export function pluginsInUse(): readonly string[] {
   return [...loaded];
 }
@@ -35,7 +35,7 @@ export function replacedParts(): readonly string[] {
     .map(([label, { plugin }]) => `the ${label} of ${plugin} replaces the built-in one`);
 }
 
-/** The registry's tables, to add to. */
+/** Writable views of the registry's tables. */
 const TABLES: Readonly<Record<PluginKind, Record<string, unknown>>> = {
   cluster: clusters,
   system: systems,

@@ -60,7 +60,7 @@ describe('writeExplanation', () => {
     expect(said).toBe('');
   });
 
-  it('takes times and nodes from the file that was judged', async () => {
+  it('takes times and nodes from the checked file', async () => {
     const history = join(FOLDER, 'history.ndjson');
     writeFileSync(
       history,

@@ -10,7 +10,7 @@ import { plural } from '../shared/text.js';
 import type { StoredPlan } from '../store/schema.js';
 import { notice, type CliContext } from '../shared/context.js';
 
-/** What the page says about a run. */
+/** Returns the title and system description for a run's explanation page. */
 export function explainOptionsOf({ workload, seed, system, nodes, bugs }: StoredPlan): ExplainOptions {
   return {
     title: `${workload}, seed ${seed}`,
@@ -19,8 +19,8 @@ export function explainOptionsOf({ workload, seed, system, nodes, bugs }: Stored
 }
 
 /**
- * Throws a usage error if there is something of that name, as no file is ever overwritten, or no folder to write it to.
- * Asked before judging, which may take long.
+ * Throws a usage error if the path exists (files are never overwritten) or its folder does not. Call it before the
+ * check, which may take a long time.
  */
 export function explainTarget(path: string): void {
   if (existsSync(path))
@@ -33,9 +33,9 @@ export function explainTarget(path: string): void {
 }
 
 /**
- * Writes the page that explains an invalid verdict, or says why there is none. `history`: the file from which to take
- * the times and nodes of the operations, if they are to be had from there: a check of a file keeps none of them. Throws
- * a usage error if the page cannot be written.
+ * Writes the page that explains an invalid verdict, or reports why there is none. Checking a file discards the
+ * operations' times and nodes, so they are read again from `history` if it is set. Throws a usage error if the page
+ * cannot be written.
  */
 export async function writeExplanation(
   path: string,
@@ -64,7 +64,7 @@ export async function writeExplanation(
   }
 }
 
-/** The same with the times and nodes that the file has for their events. */
+/** Adds the times and nodes from the history file to the explained operations. */
 async function timed(
   explained: readonly Explained[],
   file: string,

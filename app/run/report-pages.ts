@@ -13,7 +13,7 @@ import { FILES, type RunFolder } from '../store/run-folder.js';
 import { explainOptionsOf } from './explain-file.js';
 import { partsOf } from './plan/plan.js';
 
-/** What the pages of a run are made from. */
+/** The input for a run's report pages. */
 export interface JudgedRun extends Pick<ReportInput, 'plan' | 'run' | 'results' | 'ops'> {
   readonly trace: readonly TraceEvent[];
 }

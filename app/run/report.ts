@@ -15,7 +15,7 @@ import { FILES, type RunFolder } from '../store/run-folder.js';
 import type { StoredPlan, StoredResults } from '../store/schema.js';
 import type { JudgedRun } from './report-pages.js';
 
-/** A run that has been judged and stored. */
+/** A run that has been checked and stored. */
 export interface FinishedRun {
   readonly folder: RunFolder;
   readonly plan: StoredPlan;
@@ -25,7 +25,7 @@ export interface FinishedRun {
 /** Writes the pages of a run. A failure is reported and does not change the verdict. */
 export async function reportRun(folder: RunFolder, judged: JudgedRun, context: CliContext): Promise<void> {
   try {
-    // Loaded here: the drawing library takes longer to load than most commands take to run.
+    // Loaded on demand, because the chart library takes longer to load than most commands take to run.
     const { writePages } = await import('./report-pages.js');
     await writePages(folder, judged);
   } catch (error) {

@@ -1,7 +1,7 @@
 import { painter, type Style } from './style.js';
 import { hangCommand, inert, printable, wrapLines } from './text.js';
 
-/** What a reader needs to know first. */
+/** The verdict and its summary, as shown at the end of a command. */
 export interface Answer {
   readonly verdict: 'valid' | 'invalid' | 'stuck' | 'unknown';
   /** What happened, in at most 120 characters. */

@@ -11,7 +11,7 @@ export function columns(rows: readonly (readonly string[])[]): readonly string[]
   );
 }
 
-/** The least room that the text of a definition gets. */
+/** Minimum width of a definition's text column. */
 const MIN_TEXT_WIDTH = 36;
 
 /** An indented term with its text wrapped in a second column. The text starts below a term that is too long. */

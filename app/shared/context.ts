@@ -2,13 +2,13 @@ import { textWidth, type Layout } from './answer.js';
 import { clip, wrapMessage } from './text.js';
 import { isLive, wantsColor } from './style.js';
 
-/** What a command gets from the process that runs it; tests give their own. */
+/** The streams, environment and signal of a command. Tests supply their own. */
 export interface CliContext {
-  /** Results: what a program would read. */
+  /** Writes results to standard output. */
   out(text: string): void;
-  /** Resolves when the reader of the results has taken what was written: for results that are long. */
+  /** Resolves when standard output has drained. Use it for long output. */
   drained?(): Promise<void>;
-  /** Messages for people. */
+  /** Writes messages to standard error. */
   err(text: string): void;
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** Aborted at the first SIGINT or SIGTERM. */
@@ -50,7 +50,7 @@ export function outLayout({ columns, environment, outTerminal = false }: CliCont
   return { columns, color: wantsColor(environment, outTerminal) };
 }
 
-/** Replaces the line of progress on a terminal; an empty text removes it. */
+/** Replaces the progress line on a terminal. An empty string clears it. */
 export function showProgress(context: CliContext, text: string): void {
   if (isLive(context.environment, context.terminal)) context.err(`\r${clip(text, context.columns - 1)}\u001b[K`);
 }

@@ -1,4 +1,4 @@
-/** The properties whose value is not undefined: for spreading into an object whose optional fields must be absent. */
+/** Drops undefined properties, so that optional fields stay absent when the result is spread into an object. */
 export function defined<T extends object>(properties: T): Defined<T> {
   return Object.fromEntries(Object.entries(properties).filter(([, value]) => value !== undefined)) as Defined<T>;
 }

@@ -12,10 +12,7 @@ export function failureText(error: unknown): string {
   return printableLines(messageOf(error) + (hint === undefined ? '' : `\n  ${hint}`)).join('\n');
 }
 
-/**
- * Shows an error as one message with its remedy and gives the exit code. The stack of a defect of faultline itself is
- * shown only with FAULTLINE_DEBUG=1.
- */
+/** Prints an error with its remedy and returns the exit code. FAULTLINE_DEBUG=1 adds the stack trace. */
 export function reportFailure(error: unknown, context: CliContext): number {
   if (context.signal.aborted) {
     context.err('faultline: interrupted\n');

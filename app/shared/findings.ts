@@ -1,7 +1,7 @@
 import type { Anomaly } from '../../src/plugin/checker.js';
 import { clip, plural } from './text.js';
 
-/** Characters in the sentence of a verdict. */
+/** Maximum length of a verdict's sentence, in characters. */
 export const MAX_SENTENCE = 120;
 
 /** Findings of the same kind. */

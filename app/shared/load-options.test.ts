@@ -23,7 +23,7 @@ function load(
 }
 
 describe('options', () => {
-  it('come from flags over environment over file', () => {
+  it('prefer flags to the environment, and the environment to the file', () => {
     const file = '{"nodes": 9, "rate": 7, "time": "90s"}';
     const options = load({ nodes: '3' }, { FAULTLINE_NODES: '5', FAULTLINE_RATE: '50' }, file);
     expect(options.nodes).toBe(3);
@@ -57,11 +57,11 @@ describe('options', () => {
     [{ option: 'q1' }, {}, '{}', /--option: "q1" is not key=value/],
     [{ callTimeout: '1ms' }, {}, '{}', /--call-timeout/],
     [{ name: '../up' }, {}, '{}', /--name/],
-  ])('of %j, %j, %s are refused by name', (flags, environment, file, message) => {
+  ])('from %j, %j, %s are rejected with their source', (flags, environment, file, message) => {
     expect(() => load(flags, environment, file)).toThrow(message);
   });
 
-  it('say that a named file cannot be read', () => {
+  it('report an unreadable configuration file', () => {
     expect(() =>
       loadOptions(TEST_OPTIONS, { flags: {}, environment: {}, configFile: join(folder, 'missing.json') }),
     ).toThrow(/cannot read the configuration file/);

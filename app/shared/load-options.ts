@@ -10,28 +10,25 @@ import {
 } from '../../src/options/option-spec.js';
 import { unknownName } from './suggest.js';
 
-/** The file that is read from the working directory if there is one and --config names none. */
+/** The file that is read from the working directory, if present, when --config is not set. */
 export const DEFAULT_CONFIG_FILE = 'faultline.json';
 
 export interface OptionSources {
-  /** Texts by option key, as the command line gave them. */
+  /** Raw command-line values by option key. */
   readonly flags: Readonly<Record<string, unknown>>;
   readonly environment: Readonly<Record<string, string | undefined>>;
-  /** A configuration file's path, or undefined to take faultline.json if it is there. */
+  /** Path of the configuration file. Defaults to faultline.json, if present. */
   readonly configFile?: string;
 }
 
-/**
- * One place that options come from: what it says of an option, and the words that name the spot in an error. Undefined:
- * nothing.
- */
+/** A source of options. Returns an option's value and a label for error messages, or undefined if it is not set. */
 export type OptionLayer = (
   spec: OptionSpec<unknown>,
 ) => { readonly value: unknown; readonly source: string } | undefined;
 
 /**
- * Reads the options of a table: flags over environment over file over defaults.
- * Throws FaultlineError (usage) that names the flag, the variable or the file and key at fault.
+ * Reads the options of a table from flags, the environment and the configuration file, in that order of precedence.
+ * Throws a usage error that names the offending flag, variable, or file and key.
  */
 export function loadOptions<T extends OptionTable>(table: T, sources: OptionSources): OptionValues<T> {
   return layeredOptions(table, [...commandLineLayers(sources), fileLayer(table, sources.configFile)]);
@@ -42,14 +39,14 @@ export function parseFlags<T extends OptionTable>(table: T, flags: Readonly<Reco
   return layeredOptions(table, commandLineLayers({ flags, environment: {} }));
 }
 
-/** Each option from the first layer that has it. Throws what the option's parser throws. */
+/** Reads each option from the first layer that sets it. Errors from its parser propagate. */
 export function layeredOptions<T extends OptionTable>(table: T, layers: readonly OptionLayer[]): OptionValues<T> {
   return Object.fromEntries(
     Object.entries(table).map(([name, spec]) => [name, optionValue(spec, layers)]),
   ) as OptionValues<T>;
 }
 
-/** What the user gives at the call: flags over environment. */
+/** Returns the layers for flags and environment variables, in that order of precedence. */
 export function commandLineLayers({
   flags,
   environment,
@@ -61,8 +58,8 @@ export function commandLineLayers({
 }
 
 /**
- * A configuration file; undefined: faultline.json, if it is there. Throws FaultlineError (usage) for one that is not
- * understood.
+ * Returns the layer for a configuration file (by default faultline.json, if present). Throws a usage error if the file
+ * is invalid.
  */
 export function fileLayer(table: OptionTable, path: string | undefined): OptionLayer {
   const file = readConfigFile(path);
@@ -87,7 +84,7 @@ function optionValue(spec: OptionSpec<unknown>, layers: readonly OptionLayer[]):
   return undefined;
 }
 
-/** The text of an option as the command line would give it: lists and objects are joined by commas. */
+/** Converts a value to command-line syntax. Lists and objects are joined with commas. */
 export function optionText(value: unknown): string {
   if (Array.isArray(value)) return value.map(String).join(',');
   return typeof value === 'object' && value !== null
@@ -97,13 +94,13 @@ export function optionText(value: unknown): string {
     : String(value);
 }
 
-/** A configuration file, read. */
+/** A parsed configuration file. */
 export interface ConfigFile {
   readonly path: string;
   readonly values: Readonly<Record<string, string | number | boolean | readonly (string | number)[]>>;
 }
 
-/** What a configuration file says, by option. Throws FaultlineError (usage) for one that is not understood. */
+/** Reads a configuration file. Throws a usage error if it is unreadable or invalid. */
 export function readConfigFile(path: string | undefined): ConfigFile {
   const name = path ?? DEFAULT_CONFIG_FILE;
   let source: string;

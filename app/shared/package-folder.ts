@@ -4,8 +4,8 @@ import { fileURLToPath } from 'node:url';
 import { FaultlineError } from '../../src/errors.js';
 
 /**
- * The folder of the installed package, which lies above this file, at a distance that differs between source and dist.
- * Throws FaultlineError `package`.
+ * Finds the package's root folder by searching upward, because its depth differs between the source and dist. Throws
+ * FaultlineError `package` if there is none.
  */
 export function packageFolder(): string {
   for (let folder = dirname(fileURLToPath(import.meta.url)); folder !== dirname(folder); folder = dirname(folder)) {

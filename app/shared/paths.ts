@@ -22,13 +22,13 @@ export function portablePath(path: string, cwd = process.cwd()): string {
   return extname(short) === '' && isInside(cwd, path) ? `./${short}` : short;
 }
 
-/** What a user in `cwd` types to start `script`, the main module of this process, again. */
+/** Returns the command that starts `script`, this process's main module, from `cwd`. */
 export function invocationOf(
   script: string,
   environment: Readonly<Record<string, string | undefined>>,
   cwd = process.cwd(),
 ): string {
-  // Otherwise faultline runs inside another program.
+  // If the script is not ours, faultline is embedded in another program.
   if (!existsSync(script) || basename(realpathSync(script)) !== 'faultline.js') return 'faultline';
   const link = join('node_modules', '.bin', 'faultline');
   const project = foldersUp(cwd).find((folder) => existsSync(join(folder, link)));

@@ -1,9 +1,9 @@
 const CODES = { bold: '1', dim: '2', red: '31', green: '32', yellow: '33', cyan: '36' } as const;
 
-/** Emphasis that never carries meaning alone: without color the words say the same. */
+/** A text style. Output must mean the same without it. */
 export type Style = keyof typeof CODES;
 
-/** Puts text in a style. */
+/** Applies a style to text. */
 export type Paint = (style: Style, text: string) => string;
 
 /** A painter that emits ANSI (ECMA-48 SGR) sequences, or leaves text as it is. */
@@ -14,8 +14,8 @@ export function painter(color: boolean): Paint {
 type Environment = Readonly<Record<string, string | undefined>>;
 
 /**
- * Whether to write in color: FORCE_COLOR says yes (0 or false: no) also where there is no terminal, then NO_COLOR says
- * no, then it is as the terminal can.
+ * Whether to use color. FORCE_COLOR takes precedence, even without a terminal (0 or false disables color). Otherwise
+ * color is used on a capable terminal unless NO_COLOR is set.
  */
 export function wantsColor(environment: Environment, terminal: boolean): boolean {
   const forced = environment['FORCE_COLOR'];
@@ -23,7 +23,7 @@ export function wantsColor(environment: Environment, terminal: boolean): boolean
   return (environment['NO_COLOR'] ?? '') === '' && isLive(environment, terminal);
 }
 
-/** Whether lines can be drawn again: not on a terminal that moves no cursor. */
+/** Whether the terminal can move its cursor to redraw lines. */
 export function isLive(environment: Environment, terminal: boolean): boolean {
   return terminal && environment['TERM'] !== 'dumb';
 }

@@ -1,7 +1,7 @@
 import type { FaultlineError } from '../../src/errors.js';
 import { usageError } from '../../src/options/option-spec.js';
 
-/** Looks a name up; an unknown one is a usage error. */
+/** Looks up a name. Throws a usage error if it is unknown. */
 export function lookUp<T>(what: string, name: string, table: Readonly<Record<string, T>>): T {
   const found = Object.hasOwn(table, name) ? table[name] : undefined;
   if (found !== undefined) return found;
@@ -24,7 +24,7 @@ export function unknownName(
   );
 }
 
-/** ` Did you mean kill?`, with a space before it; empty if no known name is near. */
+/** Returns a suggestion such as ` Did you mean kill?` (with a leading space), or '' if no name is close. */
 export function guess(name: string, names: readonly string[]): string {
   const nearest = names
     .map((known) => ({ known, distance: editDistance(name, known) }))

@@ -1,21 +1,15 @@
 import { jsonOf } from '../../src/history/json.js';
 import { runnable, runnableCommand } from './invocation.js';
 
-/**
- * Control, format and line-separating characters: what could move a terminal's cursor, hide text, or turn its
- * direction.
- */
+/** Control, format and line separator characters, which can move the cursor, hide text or reverse its direction. */
 const UNPRINTABLE = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
 
-/**
- * Text from outside on one line, without characters that a terminal would obey; each becomes its code, such as
- * `\u001b`.
- */
+/** Makes untrusted text safe to print on one line by replacing control characters with escapes such as `\u001b`. */
 export function printable(text: string): string {
   return text.replace(UNPRINTABLE, (char) => `\\u${(char.codePointAt(0) ?? 0).toString(16).padStart(4, '0')}`);
 }
 
-/** Like `printable` for text that may quote a log: it keeps its lines and their indentation, and loses its colors. */
+/** Like `printable`, for text that may quote a log. Keeps line breaks and indentation, and strips colors. */
 export function printableLines(text: string): readonly string[] {
   return text
     .replace(/[^\P{Cc}\s]\[[\d;]*m/gu, '')
@@ -24,8 +18,8 @@ export function printableLines(text: string): readonly string[] {
 }
 
 /**
- * Escapes what GitHub Actions would obey in a job's log: `::name::` at the start of a line, however indented, and `##[`
- * anywhere. It must come after wrapping, which decides where lines start.
+ * Escapes GitHub Actions workflow commands: `::name::` at the start of a line, however indented, and `##[` anywhere.
+ * Call it after wrapping, which determines where lines start.
  */
 export function inert(text: string): string {
   return text.replace(/^([^\S\r\n]*)::(?=[a-z].*::)/gim, '$1:\\u003a').replaceAll('##[', '#\\u0023[');
@@ -53,7 +47,7 @@ export function wrap(text: string, width: number): readonly string[] {
   return fill(words, width);
 }
 
-/** Wraps each line of a text from outside. Lines indented by four or more spaces quote a log, and stay whole. */
+/** Wraps each line of untrusted text. Lines indented by four or more spaces quote a log and are not wrapped. */
 export function wrapLines(text: string, width: number): readonly string[] {
   return printableLines(text).flatMap((line) => (line.startsWith('    ') ? line : wrap(line, width)));
 }
@@ -99,7 +93,7 @@ export function wrapMessage(text: string, width: number): string {
   return inert(wrapped);
 }
 
-/** A value as people read it in a history: JSON, at most `limit` characters. */
+/** Formats a history value as JSON of at most `limit` characters. */
 export function showValue(value: unknown, limit = 60): string {
   return clip(value === undefined ? '' : jsonOf(value), limit);
 }
@@ -111,7 +105,7 @@ export function showCount(count: number): string {
     .replace(/\B(?=(\d{3})+$)/g, ',');
 }
 
-/** Milliseconds with three significant digits at most: `0.42 ms`, `12.3 ms`, `1.24 s`. Null: a dash. */
+/** Formats milliseconds to about three significant digits (`0.42 ms`, `12.3 ms`, `1.24 s`), and null as a dash. */
 export function showMs(ms: number | null): string {
   if (ms === null) return '–';
   if (ms < 0.9995) return `${ms.toFixed(2)} ms`;
@@ -126,7 +120,7 @@ export function plural(count: number, noun: string): string {
   return `${showCount(count)} ${noun}${count === 1 ? '' : 's'}`;
 }
 
-/** A word for a shell: in quotes if it needs them. */
+/** Quotes a word for the shell if necessary. */
 export function shellWord(text: string): string {
   return /^[\w./@:=+,-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }

@@ -10,18 +10,18 @@ const hosts = (text: string): readonly string[] => HOST_OPTIONS.hosts.parse(text
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 describe('--hosts', () => {
-  it('is a list, or a file with one a line', () => {
+  it('accepts a list, or a file with one host per line', () => {
     expect(hosts('root@h1, h2:23')).toEqual(['root@h1', 'h2:23']);
     writeFileSync(join(folder, 'hosts'), '# ours\nroot@h1\n\nh2:23  # the slow one\n');
     expect(hosts(join(folder, 'hosts'))).toEqual(['root@h1', 'h2:23']);
   });
 
-  it('names somebody, and nobody twice', () => {
+  it('rejects an empty list and duplicates', () => {
     expect(() => hosts(',')).toThrow('names no host');
     expect(() => hosts('h1,h2,h1')).toThrow('h1 is named twice');
   });
 
-  it('decides how many nodes there are, unless fewer are asked for', () => {
+  it('sets the number of nodes unless fewer are requested', () => {
     expect([
       nodeCountOf({ hosts: ['h1', 'h2', 'h3'] }),
       nodeCountOf({ hosts: ['h1', 'h2'], nodes: 1 }),
@@ -30,7 +30,7 @@ describe('--hosts', () => {
     expect(() => nodeCountOf({ hosts: ['h1'], nodes: 2 })).toThrow('there are 1 --hosts');
   });
 
-  it('is what the other options are about', () => {
+  it('is required by the other SSH options', () => {
     expect(accessOf({})).toBeUndefined();
     expect(() => accessOf({ sshKey: 'k' })).toThrow('--ssh-key cannot be used without --hosts');
   });

@@ -2,10 +2,7 @@ import { readFileSync, statSync } from 'node:fs';
 import { messageOf } from '../errors.js';
 import { list, longFlag, text, usageError, type OptionValues } from './option-spec.js';
 
-/**
- * The options that name hosts and say how they are reached: of every command that has to do with a cluster of the
- * user's own machines.
- */
+/** The host and SSH options, shared by all commands that work with the user's own machines. */
 export const HOST_OPTIONS = {
   hosts: {
     flag: '--hosts <list|file>',
@@ -33,7 +30,7 @@ export const HOST_OPTIONS = {
 
 type HostOptions = Partial<OptionValues<typeof HOST_OPTIONS>>;
 
-/** See HostAccess; undefined if no host is named. Throws FaultlineError (usage) if only the way to one is. */
+/** Returns the HostAccess, or undefined without --hosts. Throws a usage error for SSH options without --hosts. */
 export function accessOf(options: HostOptions) {
   const { hosts, sshKey, sshJump, sshKnownHosts } = options;
   if (hosts === undefined) {
@@ -54,7 +51,7 @@ export function accessOf(options: HostOptions) {
   };
 }
 
-/** How many nodes there are to be: as many as hosts, unless said otherwise; without hosts as many as is `usual`. */
+/** Returns --nodes if it is set, otherwise the number of hosts, otherwise `usual`. */
 export function nodeCountOf(
   { nodes, hosts }: { readonly nodes?: number | undefined; readonly hosts?: readonly string[] | undefined },
   usual = 5,
@@ -64,7 +61,7 @@ export function nodeCountOf(
   return nodes ?? hosts?.length ?? usual;
 }
 
-/** A text that names a file is that file's lines; `#` begins a comment. */
+/** Parses a comma-separated list, or reads one host per line if the value names a file. `#` starts a comment. */
 function hostList(value: string, source: string): readonly string[] {
   const hosts = isFile(value) ? linesOf(value, source) : list(value);
   if (hosts.length === 0) throw usageError(`${source}: "${value}" names no host`);

@@ -1,17 +1,15 @@
 import { FaultlineError } from '../errors.js';
 
-/**
- * One option: its flag, its place in the environment and in a configuration file, its help and its meaning, in one row.
- */
+/** The definition of an option. Its environment variable and configuration key are derived from the flag. */
 export interface OptionSpec<T> {
-  /** As commander wants it: `--nodes <n>`. The name in a configuration file is the flag's in camelCase. */
+  /** The flag in Commander syntax, such as `--nodes <n>`. Configuration files use its name in camelCase. */
   readonly flag: string;
   readonly help: string;
-  /** As text, for the help; undefined: none. */
+  /** The default, as shown in the help. */
   readonly defaultText?: string;
-  /** Gives the value; `source` names where the text came from, for errors. */
+  /** Parses the value. `source` names its origin in error messages. */
   readonly parse: (text: string, source: string) => T;
-  /** May be given several times, or as a list in a file; the texts are joined by commas. */
+  /** Whether the option can be repeated, or be a list in a file. The values are joined with commas. */
   readonly repeatable?: boolean;
 }
 
@@ -29,7 +27,7 @@ export function usageError(message: string, hint?: string): FaultlineError {
   return new FaultlineError('bad-option', message, hint === undefined ? { kind: 'usage' } : { kind: 'usage', hint });
 }
 
-/** A whole number within bounds. */
+/** Returns a parser for whole numbers from `min` to `max`. */
 export function integer(min: number, max = Number.MAX_SAFE_INTEGER): (text: string, source: string) => number {
   return (text, source) => {
     const value = Number(text);
@@ -41,7 +39,7 @@ export function integer(min: number, max = Number.MAX_SAFE_INTEGER): (text: stri
   };
 }
 
-/** A number that is not negative. */
+/** Parses a non-negative number. */
 export function nonNegative(text: string, source: string): number {
   const value = Number(text);
   if (text.trim() === '' || !Number.isFinite(value) || value < 0)
@@ -49,7 +47,7 @@ export function nonNegative(text: string, source: string): number {
   return value;
 }
 
-/** Milliseconds. */
+/** Returns a parser that converts a duration to milliseconds. */
 export function duration(minMs: number, maxMs = 24 * 3_600_000): (text: string, source: string) => number {
   return (text, source) => {
     const ms = parseDuration(source, text);
@@ -63,7 +61,7 @@ export function text(value: string): string {
   return value;
 }
 
-/** One of a few words. */
+/** Returns a parser that accepts only the given words. */
 export function oneOf<T extends string>(...words: readonly T[]): (text: string, source: string) => T {
   return (value, source) => {
     const found = words.find((word) => word === value.trim());
@@ -72,7 +70,7 @@ export function oneOf<T extends string>(...words: readonly T[]): (text: string, 
   };
 }
 
-/** Names separated by commas. */
+/** Parses comma-separated names. */
 export function list(value: string): readonly string[] {
   return value
     .split(',')
@@ -80,7 +78,7 @@ export function list(value: string): readonly string[] {
     .filter((name) => name !== '');
 }
 
-/** A switch: true unless the text says no. */
+/** Parses a boolean. An empty string means true. */
 export function flag(value: string, source: string): boolean {
   if (['', 'true', '1', 'yes', 'on'].includes(value.toLowerCase())) return true;
   if (['false', '0', 'no', 'off'].includes(value.toLowerCase())) return false;
@@ -108,7 +106,7 @@ export function optionVariable(spec: Pick<OptionSpec<unknown>, 'flag'>): string 
 const UNITS: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
 
 /**
- * Milliseconds of `500ms`, `30s`, `2m`, `1h` or a bare number of seconds. Throws FaultlineError (usage) that names the
+ * Parses `500ms`, `30s`, `2m`, `1h` or a plain number of seconds into milliseconds. Throws a usage error that names the
  * option.
  */
 function parseDuration(option: string, text: string): number {

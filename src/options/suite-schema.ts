@@ -5,7 +5,7 @@ type Table = typeof TEST_OPTIONS;
 type SuiteKey = { [K in keyof Table]: Table[K] extends { suiteType: object } ? K : never }[keyof Table];
 type Options = { readonly [K in SuiteKey]: Table[K]['suiteType'] };
 
-/** The options of `faultline test` that say what a run is; the others belong to the command. */
+/** The options of `faultline test` that describe a run. The others apply to the command as a whole. */
 const OPTIONS = Object.fromEntries(
   TEST_OPTION_ROWS.flatMap(([key, { suiteType, help, suiteHelp = help }]) =>
     suiteType === undefined ? [] : [[key, suiteType.describe(suiteHelp)]],
@@ -30,7 +30,7 @@ const axes = Object.fromEntries(
   ]),
 ) as { readonly [K in keyof Options]: z.ZodOptional<z.ZodArray<Options[K]>> };
 
-/** What an entry may be expected to come to. */
+/** The verdicts that an entry can expect. */
 const EXPECTATIONS = ['valid', 'invalid', 'stuck'] as const;
 export type Expectation = (typeof EXPECTATIONS)[number];
 
@@ -58,9 +58,8 @@ const entrySchema = optionsWithPlugin.extend({
 });
 
 /**
- * The shape of a suite file. The texts given as errors say what a value has to be ("a whole number"), and become
- * sentences in mistakes.ts. Whether a value is within its bounds and a name is known is told by the parsers of the
- * options themselves, which the command line uses too.
+ * The schema of a suite file. Each error text describes the expected value ("a whole number"), and mistakes.ts turns it
+ * into a sentence. Ranges and names are validated by the same parsers as on the command line.
  */
 export const suiteSchema = z.strictObject(
   {
@@ -78,6 +77,6 @@ export const suiteSchema = z.strictObject(
   { error: 'a suite: a name and a list of entries' },
 );
 
-/** What `defineSuite` takes, and what a YAML or JSON file holds. */
+/** A suite, as passed to `defineSuite` or written in a YAML or JSON file. */
 export type Suite = z.input<typeof suiteSchema>;
 export type SuiteEntry = Suite['entries'][number];

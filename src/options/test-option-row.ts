@@ -3,15 +3,20 @@ import { duration, flag, integer, list, nonNegative, oneOf, text, type OptionSpe
 
 /** A row of `TEST_OPTIONS`. The types below (`TEXT`, `count` ...) supply `parse`, `suiteType` and `format`. */
 export interface TestOptionRow extends OptionSpec<unknown> {
-  /** Its type in a suite file; the error text completes "has to be ...". Absent: a suite cannot set it. */
+  /**
+   * The option's type in a suite file, whose error text describes the expected value. If absent, suites cannot set it.
+   */
   readonly suiteType?: z.ZodType;
   /** Replaces `help` in the schema of suites. */
   readonly suiteHelp?: string;
-  /** Where plan.json stores the value: see `planField`. Absent: nowhere, or `planRun` derives other fields from it. */
+  /**
+   * Where plan.json stores the value (see `planField`). If absent, it is not stored, or `planRun` derives other fields
+   * from it.
+   */
   readonly plan?: { readonly name: string; readonly schema: z.ZodType; readonly defaultValue: unknown };
-  /** The inverse of `parse`. Default: `String`, for a list of each item. */
+  /** The inverse of `parse`. Defaults to `String`, applied to each item of a list. */
   format?(value: unknown): string | readonly string[];
-  /** By default the "run again" commands of a single run and of a whole batch both repeat it. */
+  /** Limits which repeat commands include the option. By default, those of both a run and a batch do. */
   readonly repeatIn?: 'batch' | 'none';
 }
 

@@ -299,7 +299,7 @@ function concurrency(value: string, source: string): Concurrency {
   return { count, perNode: match[2] === 'n' };
 }
 
-/** `key=value`; the value is JSON if it reads as such, text otherwise. */
+/** Parses `key=value` pairs. A value that is not valid JSON is taken as a string. */
 function keyValues(value: string, source: string): Readonly<Record<string, unknown>> {
   return Object.fromEntries(
     list(value).map((pair) => {
@@ -322,7 +322,7 @@ function keyValueText([key, value]: readonly [string, unknown]): string {
   return `${key}=${typeof value === 'string' ? value : JSON.stringify(value)}`;
 }
 
-/** A text that names a folder below the results folder. Throws FaultlineError (usage). */
+/** Validates the name of a subfolder of the results folder. Throws a usage error if it is invalid. */
 function folderName(value: string, source: string): string {
   if (!/^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/.test(value)) {
     throw usageError(
@@ -335,7 +335,7 @@ function folderName(value: string, source: string): string {
 
 /** `2/5`: the second of five parts. */
 export interface Shard {
-  /** From 1. */
+  /** Starts at 1. */
   readonly part: number;
   readonly of: number;
 }

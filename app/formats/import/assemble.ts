@@ -5,33 +5,33 @@ import { isNamedClient, type IsOperation } from '../../../src/history/table/inde
 import { Nameless } from './nameless.js';
 import { formatError, type Place } from './text-error.js';
 
-/** An event as a foreign history has it: what it lacks is filled in. */
+/** An event from another tool's history, before missing fields are filled in. */
 export interface ForeignEvent {
   readonly type: OpType;
   readonly f: string;
   readonly value: unknown;
-  /** Undefined: the history does not say. */
+  /** Undefined if the history omits it. */
   readonly process: ProcessId | undefined;
   readonly key?: Key;
-  /** What it says of its place: a whole number that goes up, and nanoseconds. */
+  /** The event's own increasing index, and its time in nanoseconds. */
   readonly index?: number;
   readonly time?: number;
   readonly node?: string;
   readonly error?: OpError;
-  /** Where it stands, for errors. */
+  /** The position in the file, for error messages. */
   readonly place: Place;
 }
 
-/** How values of a foreign history are to be read. */
+/** Options for reading another tool's history. */
 export interface ImportOptions {
-  /** For errors: the file's name. */
+  /** The file name, for error messages. */
   readonly source: string;
   /**
-   * Values are pairs [key, value], as jepsen.independent writes them. EDN cannot tell such a pair from a list: one has
-   * to say so.
+   * Whether values are [key, value] pairs, as written by jepsen.independent. This cannot be detected, because such a
+   * pair looks like any other list in EDN.
    */
   readonly keyed?: boolean;
-  /** Tells clients among processes that have names; without it there are none. */
+  /** Identifies clients among named processes. Without it, no named process is a client. */
   readonly isOperation?: IsOperation;
 }
 
@@ -42,10 +42,11 @@ interface Invoked {
 }
 
 /**
- * Makes a history of foreign events as they come: dense indices in the order of the text; `fail` and `info` get back
- * the argument of their invocation. An event whose index or time contradicts its position, a client completion without
- * an invocation, a second open invocation of a client, and keyed values that are no pairs, are errors (FaultlineError
- * `history-format`, usage).
+ * Builds a history from a stream of imported events. Events are numbered consecutively in file order, and `fail` and
+ * `info` events get their invocation's argument as their value.
+ *
+ * Throws FaultlineError `history-format` (usage) if an index or time contradicts the event's position, a client
+ * completes an operation it did not invoke or has two open at once, or a keyed value is not a pair.
  */
 export class Assembler {
   readonly #options: ImportOptions;
@@ -119,7 +120,7 @@ function splitKey(
     const [key, inner] = value as readonly unknown[];
     if (typeof key === 'string' || isNumber(key)) return { key, value: inner };
   }
-  // An outcome that is not known often carries a reason in place of the pair.
+  // Failed and unknown outcomes often carry a reason instead of the pair.
   if (invoked !== undefined && (event.type === 'fail' || event.type === 'info')) return { key: invoked.key, value };
   throw formatError(
     source,

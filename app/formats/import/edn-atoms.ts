@@ -12,12 +12,12 @@ const CHARACTERS: Readonly<Record<string, string>> = {
 
 const BLANK = 1;
 const ENDS_TOKEN = 2;
-/** What a character is, by its code. A comma is a blank. */
+/** Character classes by code. EDN treats commas as whitespace. */
 const CLASSES = new Uint8Array(128);
 for (const character of ' \t\n\r\f\v,') CLASSES[character.charCodeAt(0)] = BLANK | ENDS_TOKEN;
 for (const character of ';"()[]{}') CLASSES[character.charCodeAt(0)] = ENDS_TOKEN;
 
-/** Whether a character code is a blank of EDN. */
+/** Whether a character code is EDN whitespace. */
 export function isBlank(code: number): boolean {
   return code < 128 && ((CLASSES[code] as number) & BLANK) !== 0;
 }
@@ -27,7 +27,7 @@ export function endsToken(code: number): boolean {
   return code < 128 && ((CLASSES[code] as number) & ENDS_TOKEN) !== 0;
 }
 
-/** What a token without brackets and quotes means; undefined for what looks like a number and is none. */
+/** Parses a token without brackets or quotes. Returns undefined for a malformed number. */
 export function atomOf(token: string): EdnValue | undefined {
   if (token === 'nil') return null;
   if (token === 'true' || token === 'false') return token === 'true';
@@ -36,7 +36,7 @@ export function atomOf(token: string): EdnValue | undefined {
   return digit >= 0x30 && digit <= 0x39 ? numberOf(token) : new EdnName(token);
 }
 
-/** What `\name` means; undefined if nothing. */
+/** Returns the character for the literal `\name`, or undefined if it is unknown. */
 export function characterOf(name: string): string | undefined {
   if (name.length === 1) return name;
   if (/^u[0-9a-fA-F]{4}$/.test(name)) return String.fromCharCode(parseInt(name.slice(1), 16));
@@ -50,12 +50,12 @@ function numberOf(token: string): EdnValue | undefined {
   return Number.isFinite(number) ? number : undefined;
 }
 
-/** A keyword or a symbol, apart from strings: `:ok` has the text `:ok`. */
+/** A keyword or symbol, as distinct from a string. The text of a keyword includes its colon. */
 export class EdnName {
   constructor(readonly text: string) {}
 }
 
-/** A map, with its entries in the order of the text. */
+/** A map with its entries in source order. */
 export interface EdnMap {
   readonly kind: 'map';
   readonly entries: readonly (readonly [EdnValue, EdnValue])[];
@@ -67,7 +67,7 @@ export interface EdnMap {
  */
 export type EdnValue = null | boolean | number | string | EdnName | EdnMap | readonly EdnValue[];
 
-/** A form as plain JSON data: keywords as their names, maps as objects with their keys as text. */
+/** Converts a form to JSON data. Keywords become their names, and maps become objects with string keys. */
 export function plain(value: EdnValue): unknown {
   if (value instanceof EdnName) return value.text.startsWith(':') ? value.text.slice(1) : value.text;
   if (value === null || typeof value !== 'object' || isNumber(value)) return value;
@@ -79,7 +79,7 @@ function keyText(key: unknown): string {
   return typeof key === 'string' ? key : jsonOf(key);
 }
 
-/** The map with its bare keyword keys in a namespace, as `#:ns{...}` means it; `:_/x` stays bare. */
+/** Qualifies a map's unqualified keyword keys, as `#:ns{...}` does. `:_/x` stays unqualified. */
 export function inNamespace(map: EdnMap, namespace: string): EdnMap {
   const rename = (key: EdnValue): EdnValue => {
     if (!(key instanceof EdnName) || !key.text.startsWith(':')) return key;

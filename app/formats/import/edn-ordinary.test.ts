@@ -6,7 +6,7 @@ import { plain, readEdn } from './edn.js';
 
 const forms = new OrdinaryForms();
 
-/** Pieces of EDN put together at random: seldom well formed, and never harmless. */
+/** Random sequences of tricky EDN fragments, most of them malformed. */
 const scraps = fc.array(
   fc.constantFrom(
     '{',
@@ -51,7 +51,7 @@ const scraps = fc.array(
 );
 
 describe('OrdinaryForms', () => {
-  it('gives what the general reader gives, or leaves it alone', () => {
+  it('agrees with the general reader or defers to it', () => {
     let read = 0;
     fc.assert(
       fc.property(fc.constantFrom('{', '[', '('), scraps, (open, rest) => {
@@ -67,7 +67,7 @@ describe('OrdinaryForms', () => {
     expect(read).toBeGreaterThan(500);
   });
 
-  it('takes of a map what an event has', () => {
+  it('keeps only the event fields of a map', () => {
     const named = fc.constantFrom(
       ':type',
       ':f',
@@ -101,7 +101,7 @@ describe('OrdinaryForms', () => {
     );
   });
 
-  it('reads what is written, at any offset, and takes nothing for whole that is cut off', () => {
+  it('reads forms at any offset and never accepts a truncated one', () => {
     fc.assert(
       fc.property(
         fc.dictionary(

@@ -2,27 +2,27 @@ import { endsToken, isBlank } from './edn-atoms.js';
 
 const [QUOTE, BACKSLASH, COLON, MINUS, SLASH] = [0x22, 0x5c, 0x3a, 0x2d, 0x2f];
 const [LIST, LIST_END, ROUND, ROUND_END, MAP, MAP_END] = [0x5b, 0x5d, 0x28, 0x29, 0x7b, 0x7d];
-/** Digits that a number may have to be exact. */
+/** Integers of up to this many digits are exact as doubles. */
 const EXACT_DIGITS = 15;
 const MAX_DEPTH = 20;
-/** Names that are told without a look at every letter; a power of two. */
+/** Size of the cache of recent names. Must be a power of two. */
 const RECENT = 256;
 
-/** Given up: the general reader must say what it is, or what is wrong with it. */
+/** Returned when the general reader must parse the form or report its error. */
 const OTHER = Symbol('not ordinary');
 
 /**
- * Reads the ordinary forms of EDN (maps with keywords for keys, lists, keywords, whole numbers, strings without
- * escapes) straight into plain data, as `plain` of the general reader gives it, without a tree of forms between. It
- * never decides that a text is wrong or cut off: whatever is not ordinary is left to the general reader.
+ * A fast path for common EDN forms: maps with keyword keys, lists, keywords, integers and strings without escapes. It
+ * produces the same data as the general reader followed by `plain`, without an intermediate tree. It never reports
+ * errors; malformed, truncated and unusual input is left to the general reader.
  */
 export class OrdinaryForms {
-  /** Where the form that was read ends. */
+  /** The offset after the last form read. */
   end = 0;
   readonly #names: string[] = new Array<string>(RECENT).fill('');
   #text = '';
 
-  /** The map or list that begins at an offset; undefined: it is not ordinary. */
+  /** Reads the map or list at an offset. Returns undefined if it needs the general reader. */
   read(text: string, at: number): object | undefined {
     this.#text = text;
     this.end = at;
@@ -30,7 +30,7 @@ export class OrdinaryForms {
     return form !== OTHER && form !== null && typeof form === 'object' ? form : undefined;
   }
 
-  /** The same for an event: of a map, only the fields that an event has. */
+  /** Like `read`, but keeps only the event fields of a map. */
   event(text: string, at: number): object | undefined {
     if (text.charCodeAt(at) !== MAP) return this.read(text, at);
     this.#text = text;
@@ -38,10 +38,7 @@ export class OrdinaryForms {
     return this.#event();
   }
 
-  /**
-   * Fields in variables: nearly all maps of a history are events, and a field set by its name costs more than to read
-   * it.
-   */
+  /** Collects fields in variables, because nearly all maps are events and a dynamic store costs more than parsing. */
   #event(): object | undefined {
     let type: unknown,
       f: unknown,
@@ -135,7 +132,7 @@ export class OrdinaryForms {
     return items;
   }
 
-  /** Goes over blanks. */
+  /** Skips whitespace and returns the next character code. */
   #next(): number {
     const text = this.#text;
     let code = text.charCodeAt(this.end);
@@ -148,7 +145,7 @@ export class OrdinaryForms {
     const start = this.end + 1;
     let at = start;
     for (let code = text.charCodeAt(at); at < text.length && !endsToken(code); code = text.charCodeAt(++at));
-    // A token at the end of a piece may go on.
+    // A token at the end of a chunk may be incomplete.
     if (at === text.length || at === start) return OTHER;
     this.end = at;
     const slot =
@@ -192,7 +189,7 @@ export class OrdinaryForms {
   }
 }
 
-/** The text as the engine keeps names of fields: to set a field by it takes no look into the table of all names. */
+/** Interns a string, so that using it as a property name needs no lookup in the engine's string table. */
 function asName(text: string): string {
   return Object.keys({ [text]: 0 })[0] as string;
 }

@@ -18,19 +18,19 @@ const ESCAPES: Readonly<Record<string, string>> = { n: '\n', t: '\t', r: '\r', b
 const SYMBOLIC: readonly string[] = ['Inf', '-Inf', 'NaN'];
 const [SEMICOLON, HASH, UNDERSCORE, QUOTE, BACKSLASH] = [0x3b, 0x23, 0x5f, 0x22, 0x5c];
 
-/** Deepest nesting that is read. */
+/** Maximum nesting depth. */
 const MAX_DEPTH = 200;
 
-/** The text ends within a form, and more of it may come. */
+/** Thrown when a chunk ends inside a form and more input may follow. */
 export class EdnIncomplete extends Error {}
 
-/** What is known of a text that is read in pieces. */
+/** The context of a chunk of input. */
 export interface Piece {
-  /** What errors call the text. */
+  /** The name of the input in error messages. */
   readonly source: string;
-  /** More of the text follows this piece. */
+  /** Whether more input follows this chunk. */
   readonly more?: boolean;
-  /** Where the piece begins. */
+  /** The position where the chunk starts. */
   readonly begins?: Required<Place>;
 }
 
@@ -42,12 +42,9 @@ export function readEdn(text: string, source: string): readonly EdnValue[] {
   return forms;
 }
 
-/**
- * Reads the forms of a text, or of a piece of one, one by one: a form that the end of a piece cuts off is an
- * EdnIncomplete.
- */
+/** Reads forms one at a time from a text or chunk. Throws EdnIncomplete if a form continues in the next chunk. */
 export class EdnReader {
-  /** Where the next form begins, or blanks before it. */
+  /** The offset of the next form, or of the whitespace before it. */
   at = 0;
   readonly #text: string;
   readonly #source: string;
@@ -62,7 +59,7 @@ export class EdnReader {
     this.#places = new Places(text, begins);
   }
 
-  /** Goes over blanks, commas, comments and discarded forms; gives the character that follows, undefined at the end. */
+  /** Skips whitespace, commas, comments and discarded forms. Returns the next character, or undefined at the end. */
   peek(): string | undefined {
     const text = this.#text;
     for (;;) {
@@ -80,12 +77,12 @@ export class EdnReader {
     }
   }
 
-  /** The next form. There must be one: peek first. */
+  /** Reads the next form. Call `peek` first to make sure that there is one. */
   next(): EdnValue {
     return this.#form(this.peek() ?? '');
   }
 
-  /** A mistake at an offset of the text: FaultlineError `history-format` (usage). */
+  /** Creates a FaultlineError `history-format` (usage) for an offset. */
   error(message: string, offset = this.at, hint = HINT): FaultlineError {
     return formatError(this.#source, this.placeAt(offset), message, hint);
   }
@@ -95,7 +92,7 @@ export class EdnReader {
     return this.#places.of(offset);
   }
 
-  /** What is thrown when the text ends within a form. */
+  /** Creates the error for input that ends inside a form. */
   #cut(error?: () => FaultlineError): Error {
     if (this.#more) return new EdnIncomplete('more input is needed');
     return error?.() ?? this.error('the text ends within a form', this.#text.length);
@@ -225,7 +222,7 @@ export class EdnReader {
     let at = start;
     while (at < text.length && !endsToken(text.charCodeAt(at))) at++;
     this.at = at;
-    // The rest of the token may still come.
+    // The token may continue in the next chunk.
     if (at === text.length && this.#more) throw this.#cut();
     return text.slice(start, at);
   }

@@ -7,13 +7,13 @@ const HINT =
   'An event has a type, a process, the name f of its operation and a value: {:type :invoke, :f :write, :value 3, ' +
   ':process 0} in EDN, {"type":"invoke","f":"write","value":3,"process":0} in JSON.';
 
-/** An operation type's name. Throws FaultlineError `history-format` (usage). */
+/** Validates an event type. Throws FaultlineError `history-format` (usage). */
 export function opType(name: string, source: string, place: Place): OpType {
   if (name === 'invoke' || name === 'ok' || name === 'fail' || name === 'info') return name;
   throw formatError(source, place, `"${name}" is not an event type: expected invoke, ok, fail or info`, HINT);
 }
 
-/** A client's number or another's name; undefined if there is none. Throws FaultlineError `history-format` (usage). */
+/** Validates a process number or name, which may be absent. Throws FaultlineError `history-format` (usage). */
 export function processOf(process: unknown, source: string, place: Place): ProcessId | undefined {
   if (process === undefined || process === null) return undefined;
   if (Number.isSafeInteger(process) && (process as number) >= 0) return process as number;
@@ -26,7 +26,7 @@ export function processOf(process: unknown, source: string, place: Place): Proce
   );
 }
 
-/** The event of a map's fields. Throws FaultlineError `history-format` (usage). */
+/** Builds an event from a map's fields. Throws FaultlineError `history-format` (usage). */
 export function eventOf(fields: Readonly<Record<string, unknown>>, source: string, place: Place): ForeignEvent {
   const { type, f, key, node, value } = fields;
   if (type === undefined) throw formatError(source, place, 'an event without a type', HINT);
@@ -39,7 +39,7 @@ export function eventOf(fields: Readonly<Record<string, unknown>>, source: strin
   const error = errorOf(fields.error);
   return {
     type: opType(type, source, place),
-    // Elle's histories leave the name out: all that they have are transactions.
+    // Elle's histories omit the name because they contain only transactions.
     f: f ?? 'txn',
     value: value ?? null,
     process: processOf(fields.process, source, place),
@@ -53,8 +53,8 @@ export function eventOf(fields: Readonly<Record<string, unknown>>, source: strin
 }
 
 /**
- * What an event says of its place: a number from 0 up, or a text of one, or for a time a date. Jepsen has -1 for what
- * it does not know. Throws FaultlineError `history-format` (usage).
+ * Reads an index or time as a non-negative number or numeric string. A time may also be a date. Jepsen writes -1 for an
+ * unknown value. Throws FaultlineError `history-format` (usage).
  */
 function numberIn(
   fields: Readonly<Record<string, unknown>>,
@@ -82,7 +82,7 @@ function numberIn(
   );
 }
 
-/** Nanoseconds since 1970 of a date such as 2026-01-31T12:00:00.000000001Z; undefined: it is none. */
+/** Converts a date such as 2026-01-31T12:00:00.000000001Z to nanoseconds since 1970, or undefined if invalid. */
 function nanosecondsOf(date: string): number | undefined {
   const [, day, clock, fraction = '', zone = 'Z'] =
     /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?(Z|[+-]\d\d:?\d\d)?$/.exec(date) ?? [];
@@ -91,8 +91,8 @@ function nanosecondsOf(date: string): number | undefined {
 }
 
 /**
- * Jepsen's errors are keywords, texts, or vectors [:code "message"]; ours are {code, message}. What is neither is kept
- * as text.
+ * Converts a Jepsen error (a keyword, a string or [:code "message"]) to {code, message}. Any other value is kept as
+ * JSON text in `code`.
  */
 export function errorOf(error: unknown): OpError | undefined {
   if (error === undefined || error === null) return undefined;

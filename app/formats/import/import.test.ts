@@ -66,7 +66,7 @@ describe('readEdn', () => {
     ['12ab', 'x.edn:1:1: "12ab" is not a number'],
     ['#_', 'x.edn:1:3: a form after #_ is missing'],
     ['['.repeat(300), 'x.edn:1:202: nested deeper than 200'],
-  ])('says where %j is wrong', (text, message) => {
+  ])('locates the error in %j', (text, message) => {
     expect(() => edn(text)).toThrow(message);
   });
 });
@@ -74,7 +74,7 @@ describe('readEdn', () => {
 describe('readJepsenEdn', () => {
   const read = (text: string, keyed = false): unknown => readJepsenEdn(text, { source: 'h.edn', keyed });
 
-  it('takes a vector, lines of maps, and lines of tuples alike', () => {
+  it('accepts a vector, lines of maps, and lines of tuples', () => {
     const expected = [
       { index: 0, time: 0, process: 3, type: 'invoke', f: 'write', value: 7 },
       { index: 1, time: 1, process: 3, type: 'ok', f: 'write', value: 7 },
@@ -86,7 +86,7 @@ describe('readJepsenEdn', () => {
     expect(read('[3 :invoke :write 7]\n[3 :ok :write 7]')).toEqual(expected);
   });
 
-  it('gives fail and info their argument back, keeps the reason, and leaves the nemesis alone', () => {
+  it('restores the argument of fail and info, keeps the reason, and leaves nemesis events unchanged', () => {
     const text =
       '{:process 0 :type :invoke :f :cas :value [1 2] :time 10}{:process :nemesis :type :info :f :start}{:process ' +
       '0 :type :info :f :cas :value :timed-out :error :timeout :time 20}';
@@ -97,7 +97,7 @@ describe('readJepsenEdn', () => {
     ]);
   });
 
-  it('splits keyed values when told so', () => {
+  it('splits keyed values on request', () => {
     const text = '[0 :invoke :read ["a" nil]]\n[1 :invoke :cas [4 [0 2]]]\n[0 :ok :read ["a" 5]]\n[1 :fail :cas :why]';
     expect(read(text, true)).toMatchObject([
       { key: 'a', value: null },
@@ -114,13 +114,13 @@ describe('readJepsenEdn', () => {
     ['{:process 0 :type :done :f :read}', 'h.edn:1:1: "done" is not an event type'],
     ['{:process 0 :type :ok :f :read}', 'h.edn:1:1: process 0 completes read (ok) that it did not invoke'],
     ['42', 'h.edn:1:1: expected an event, found 42'],
-  ])('says where %j is wrong', (text, message) => {
+  ])('locates the error in %j', (text, message) => {
     expect(() => read(text)).toThrow(message);
   });
 });
 
 describe('readJepsenLog', () => {
-  it('takes event lines and passes over the rest', () => {
+  it('reads event lines and skips the rest', () => {
     const log = [
       'starting up',
       'INFO  jepsen.util - 1\t:invoke\t:cas\t[0 1]',
@@ -138,7 +138,7 @@ describe('readJepsenLog', () => {
     ]);
   });
 
-  it('says if there is none, and where a value is broken', () => {
+  it('reports a log without events, and locates a malformed value', () => {
     expect(() => readJepsenLog('nothing here', { source: 'x.log' })).toThrow('x.log:1: no event line');
     expect(() => readJepsenLog('\nINFO  jepsen.util - 1 :invoke :cas [0 1', { source: 'x.log' })).toThrow(
       'x.log:2:36: not closed',

@@ -10,23 +10,23 @@ const HINT =
   'or tuples [0 :invoke :write 3].';
 
 /**
- * Reads a Jepsen history in EDN: one vector or list of maps, or maps one after the other; or vectors [process type f
- * value] one a line, as old Knossos has them. Porcupine's key-value logs are the same with a `:key`. Keywords become
- * strings, maps become objects. Throws FaultlineError `history-format` (usage) with line and column.
+ * Reads a Jepsen history in EDN. It accepts a vector or list of maps, a sequence of maps, or one [process type f value]
+ * vector per line, as in old Knossos histories. Porcupine's key-value logs add a `:key`. Keywords become strings and
+ * maps become objects. Throws FaultlineError `history-format` (usage) with the line and column.
  */
 export function readJepsenEdn(text: string, options: ImportOptions): readonly Op[] {
   const stream = new EdnEvents(options);
   return [...stream.feed(text, true)];
 }
 
-/** Reads events out of pieces of a text, holding no more of it than the form that the last piece cut off. */
+/** Reads events from chunks of EDN, buffering only the incomplete form at the end of a chunk. */
 export class EdnEvents {
   readonly #source: string;
   readonly #assembler: Assembler;
   readonly #ordinary = new OrdinaryForms();
   #held = '';
   #begins: Required<Place> = { line: 1, column: 1 };
-  /** The bracket that closes the list that all events stand in, once it is known; none: they stand by themselves. */
+  /** The bracket that closes the list of events, 'none' if there is no list, or undefined until that is known. */
   #close: ']' | ')' | 'none' | undefined;
   #closed = false;
 
@@ -35,7 +35,7 @@ export class EdnEvents {
     this.#assembler = new Assembler(options);
   }
 
-  /** Events that are complete now. `last`: nothing follows this piece. */
+  /** Yields the events that this chunk completes. `last` marks the final chunk. */
   *feed(piece: string, last: boolean): Generator<Op> {
     const text = this.#held + piece;
     const reader = new EdnReader(text, { source: this.#source, more: !last, begins: this.#begins });
@@ -89,7 +89,7 @@ export class EdnEvents {
   }
 }
 
-/** Whether the events stand in a list: told by what its first bracket holds. Undefined: the text does not say yet. */
+/** Looks inside the first bracket to detect a list of events. Returns undefined if more input is needed. */
 function containerOf(reader: EdnReader, text: string, last: boolean): ']' | ')' | 'none' | undefined {
   const first = reader.peek();
   if (first === undefined) return last ? 'none' : undefined;

@@ -7,15 +7,12 @@ import { formatError, type Place } from './text-error.js';
 
 const HINT = 'An event is an object such as {"type":"invoke","f":"write","value":3,"process":0}.';
 
-/**
- * Reads the events of an array of JSON objects out of pieces of a text, holding no more of it than the object that the
- * last piece cut off.
- */
+/** Reads events from chunks of a JSON array, buffering only the incomplete object at the end of a chunk. */
 export class JsonEvents {
   readonly #source: string;
   readonly #assembler: Assembler;
   #held = '';
-  /** Of what is read next. */
+  /** The position of the next character. */
   #place: Required<Place> = { line: 1, column: 1 };
   #opened = false;
   #closed = false;
@@ -25,7 +22,7 @@ export class JsonEvents {
     this.#assembler = new Assembler(options);
   }
 
-  /** Events that are complete now. `last`: nothing follows this piece. */
+  /** Yields the events that this chunk completes. `last` marks the final chunk. */
   *feed(piece: string, last: boolean): Generator<Op> {
     const text = this.#held + piece;
     let at = 0;
@@ -69,7 +66,7 @@ export class JsonEvents {
     return this.#assembler.add(eventOf(bare(raw), this.#source, this.#place));
   }
 
-  /** Counts lines and columns over what was read. */
+  /** Advances the line and column over consumed text. */
   #pass(text: string, from: number, to: number): void {
     let { line, column } = this.#place;
     let start = -1;
@@ -86,7 +83,7 @@ export class JsonEvents {
   }
 }
 
-/** What JSON that was made of EDN has as ":ok" is meant as "ok". */
+/** Strips the colon from keywords such as ":ok" in JSON that was converted from EDN. */
 function bare(raw: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {
   return Object.fromEntries(
     Object.entries(raw).map(([name, value]) => [
@@ -98,7 +95,7 @@ function bare(raw: Readonly<Record<string, unknown>>): Readonly<Record<string, u
 
 const BARE: ReadonlySet<string> = new Set(['type', 'f', 'process']);
 
-/** Where the object that begins at `start` ends; -1: not in this text. */
+/** Returns the offset after the object at `start`, or -1 if it is incomplete. */
 function endOfObject(text: string, start: number): number {
   let depth = 0;
   for (let at = start; at < text.length; at++) {

@@ -5,7 +5,7 @@ import { EdnReader, plain } from './edn.js';
 import { errorOf, opType } from './event-of.js';
 import { formatError, type Place } from './text-error.js';
 
-/** `INFO  jepsen.util - 1 :invoke :cas [0 1]`: the console of an old Jepsen. */
+/** Matches the console output of old Jepsen versions: `INFO  jepsen.util - 1 :invoke :cas [0 1]`. */
 const LOG_EVENT = /^INFO\s+jepsen\.util\s+-\s+("[^"]+"|\S+)\s+:(invoke|ok|fail|info)\s+:(\S+)\s+(.*)$/;
 /**
  * `94  :fail :write  0 :conn-not-ready`, `1	:info	:txn	[[:append 9 2]]	:timeout`: Jepsen's history.txt, and Knossos's.
@@ -13,19 +13,17 @@ const LOG_EVENT = /^INFO\s+jepsen\.util\s+-\s+("[^"]+"|\S+)\s+:(invoke|ok|fail|i
 const TEXT_EVENT = /^(\d+|:\S+|"[^"]+"|[A-Za-z]\S*)\s+:([a-z]+)\s+:(\S+)\s*(.*)$/;
 const REASON = /^:[a-z]/;
 
-/** Reads histories of one event a line, line by line. */
+/** A reader for histories with one event per line. */
 export interface LineEvents {
-  /**
-   * The event of a line, or undefined if it holds none. Throws FaultlineError `history-format` (usage) with its place.
-   */
+  /** Returns the line's event, if any. Throws FaultlineError `history-format` (usage) with the position. */
   read(line: string, number: number): Op | undefined;
   /** Throws FaultlineError `history-format` (usage) if there was no event at all. */
   end(): void;
 }
 
 /**
- * Events among the lines of an old Jepsen's console, as in Porcupine's corpus of etcd runs; other lines (start-up,
- * nemesis, the final report) are passed over.
+ * Reads events from the console log of an old Jepsen version, as in Porcupine's etcd corpus. Other lines (startup,
+ * nemesis, the final report) are skipped.
  */
 export function logEvents(options: ImportOptions): LineEvents {
   const assembler = new Assembler(options);
@@ -40,7 +38,7 @@ export function logEvents(options: ImportOptions): LineEvents {
       const process = processNamed(who);
       if (isOther(process, f, options)) return undefined;
       const place = { line: number, column: text.length - rest.length + 1 };
-      // A reason stands in the place of the value.
+      // An error keyword may replace the value.
       const { value, error } = REASON.test(rest)
         ? { value: null, error: rest.slice(1) }
         : valueAndReason(rest, options.source, place);
@@ -61,8 +59,8 @@ export function logEvents(options: ImportOptions): LineEvents {
 }
 
 /**
- * Events of Jepsen's history.txt (fields apart by tabs) and of Knossos's own logs (by blanks): process, type, name,
- * value, and perhaps a reason.
+ * Reads Jepsen's history.txt (tab-separated) and Knossos logs (space-separated). The fields are process, type, name,
+ * value and an optional reason.
  */
 export function textEvents(options: ImportOptions): LineEvents {
   const assembler = new Assembler(options);
@@ -80,7 +78,7 @@ export function textEvents(options: ImportOptions): LineEvents {
         );
       const [, who = '', type = '', f = '', rest = ''] = match;
       const process = processNamed(who);
-      // What a nemesis says of itself is often no EDN.
+      // Nemesis values are often not valid EDN.
       const { value, error } = isOther(process, f, options)
         ? { value: rest === '' ? null : rest, error: undefined }
         : valueAndReason(rest, options.source, { line: number, column: text.length - rest.length + 1 });
@@ -97,7 +95,7 @@ function processNamed(who: string): ProcessId {
   return /^\d+$/.test(who) ? Number(who) : who.replace(/^:|^"|"$/g, '');
 }
 
-/** Whether a process is no client. */
+/** Whether a process is not a client. */
 function isOther(process: ProcessId, f: string, { isOperation = () => false }: ImportOptions): boolean {
   return typeof process === 'string' && !isNamedClient(process, { type: 'invoke', f }, false, isOperation);
 }

@@ -2,13 +2,13 @@ import { canonical } from '../../../src/history/canonical.js';
 import type { ForeignEvent } from './assemble.js';
 import { formatError } from './text-error.js';
 
-/** Processes that a history does not name are numbered from here: one each, as nothing is known of who issued what. */
+/** The first number for operations without a process. Each gets its own, because its client is unknown. */
 const FIRST = 1_000_000;
 
 /**
- * Gives processes to events without one, by their position: a completion belongs to the open invocation of the same
- * name, and of several to the only one whose argument fits its value. A completion that fits none or several is an
- * error (FaultlineError `history-format`, usage): a guess could make a verdict wrong.
+ * Assigns processes to events that have none. A completion belongs to the open invocation with the same name or, if
+ * there are several, to the one whose argument matches its value. Throws FaultlineError `history-format` (usage) unless
+ * there is exactly one match, because a guess could change the verdict.
  */
 export class Nameless {
   readonly #source: string;
@@ -45,7 +45,7 @@ export class Nameless {
   }
 }
 
-/** Whether a value may be the result of an argument: what the argument left out is filled in, the rest is the same. */
+/** Whether a result equals an argument, except where the argument has null placeholders. */
 function fits(argument: unknown, value: unknown): boolean {
   if (argument === null) return true;
   if (Array.isArray(argument) && Array.isArray(value))

@@ -22,7 +22,7 @@ async function read(
   return { format, ops };
 }
 
-/** A text as a stream of pieces of the given lengths, over and over. */
+/** Streams text in chunks, cycling through the given lengths. */
 async function* pieces(text: string, lengths: readonly number[]): AsyncGenerator<Uint8Array> {
   const bytes = Buffer.from(text);
   for (let from = 0, i = 0; from < bytes.length; i++) {
@@ -64,7 +64,7 @@ const SAMPLES: readonly (readonly [string, string])[] = [
 ];
 
 describe('openHistory', () => {
-  it.each(SAMPLES)('knows %s by its beginning, and reads it in pieces of any size: %j', async (format, text) => {
+  it.each(SAMPLES)('detects %s and reads it in chunks of any size: %j', async (format, text) => {
     const whole = await read(pieces(text, []));
     expect(whole.format).toBe(format);
     expect(whole.ops.length).toBeGreaterThan(1);
@@ -100,7 +100,7 @@ describe('openHistory', () => {
     await expect(read(pieces(text, []), { format: format as 'edn' })).rejects.toThrow(message);
   });
 
-  it('says what it saw when it knows no such format', async () => {
+  it('quotes the start of a file in an unknown format', async () => {
     await expect(read(pieces('<html>', []))).rejects.toThrow(
       /h: unrecognized history format; the file begins with "<html>"/,
     );
@@ -108,7 +108,7 @@ describe('openHistory', () => {
     await expect(read('/no/such/file')).rejects.toThrow(/cannot be read/);
   });
 
-  it('tells how far it is', async () => {
+  it('reports progress', async () => {
     const reports: (readonly [number, number | undefined])[] = [];
     await read(pieces(SAMPLES[0]?.[1] ?? '', [50]), { onProgress: (bytes, total) => reports.push([bytes, total]) });
     expect(reports.at(-1)).toEqual([Buffer.byteLength(SAMPLES[0]?.[1] ?? ''), undefined]);
@@ -151,7 +151,7 @@ const history = fc
     ]),
   );
 
-describe('what is written', () => {
+describe('a history written', () => {
   it('as edn reads as the same history', () => {
     fc.assert(
       fc.property(history, (ops) => {
@@ -194,7 +194,7 @@ describe.skipIf(!present)(
     const of = (folder: string): readonly string[] =>
       rows.map(({ file }) => file).filter((file) => file.startsWith(folder) && existsSync(DATA + file));
 
-    it('are all told and read as a stream', async () => {
+    it('are all detected and read as streams', async () => {
       const files = [
         'porcupine/jepsen/',
         'porcupine/kv/',
@@ -211,7 +211,7 @@ describe.skipIf(!present)(
       }
     });
 
-    it('read the same by the readers of whole texts', async () => {
+    it('give the same events with the non-streaming readers', async () => {
       for (const file of [...of('porcupine/jepsen/').slice(0, 5), ...of('knossos/').slice(0, 5)]) {
         const text = readFileSync(DATA + file, 'utf8');
         const whole = file.startsWith('porcupine')

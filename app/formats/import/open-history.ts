@@ -5,34 +5,34 @@ import type { ReadResult } from '../read-history.js';
 import type { IsOperation } from '../../../src/history/table/index.js';
 import { detectFormat, FORMATS, SAMPLE_BYTES, type HistoryFormat } from '../formats.js';
 
-/** How a history is to be opened. */
+/** Options for `openHistory`. */
 export interface OpenOptions {
-  /** What messages call it. */
+  /** The name of the history in messages. */
   readonly name: string;
-  /** Default: told by how it begins. */
+  /** Detected from the first bytes by default. */
   readonly format?: HistoryFormat;
   /** Values are pairs [key, value]. */
   readonly keyed?: boolean;
-  /** Tells clients among processes that have names. */
+  /** Identifies clients among named processes. */
   readonly isOperation?: IsOperation;
-  /** Is told bytes read, and how many there are if that is known, after every piece. */
+  /** Called after each chunk with the number of bytes read and the total, if known. */
   readonly onProgress?: (bytes: number, total: number | undefined) => void;
 }
 
 /** A history that is being read. */
 export interface OpenedHistory {
   readonly format: HistoryFormat;
-  /** Events in order, some at a time. Reading them throws FaultlineError (usage) where the text is malformed. */
+  /** Batches of events, in order. Iteration throws a usage error on malformed input. */
   readonly batches: AsyncIterable<readonly Op[]>;
-  /** After the batches: the last line, if it was cut off while it was written. */
+  /** Returns the last line if it was truncated. Call it after reading all batches. */
   torn(): ReadResult['torn'];
 }
 
 const CHUNK_BYTES = 1024 * 1024;
 
 /**
- * Opens a history of any known format, as a stream: memory does not depend on its length. `source` is a path or a
- * stream of bytes. Throws FaultlineError (usage) `history-file`, `history-format`.
+ * Opens a history in any supported format as a stream, so memory use does not depend on its length. `source` is a path
+ * or a byte stream. Throws FaultlineError `history-file` or `history-format` (usage).
  */
 export async function openHistory(
   source: string | AsyncIterable<Uint8Array | string>,
@@ -86,7 +86,7 @@ async function* counted(
   }
 }
 
-/** The first bytes, and all of them again. */
+/** Returns the first bytes, and a stream that still includes them. */
 async function peeked(
   chunks: AsyncIterator<Uint8Array>,
 ): Promise<{ readonly sample: Uint8Array; readonly all: AsyncIterable<Uint8Array> }> {

@@ -1,21 +1,18 @@
 import { FaultlineError } from '../../../src/errors.js';
 
-/** A place in a text, from 1. Columns count UTF-16 units. */
+/** A 1-based position in a text. Columns count UTF-16 code units. */
 export interface Place {
   readonly line: number;
   readonly column?: number;
 }
 
-/** A mistake in a text that was read, with its place: FaultlineError `history-format` (usage). */
+/** Creates a FaultlineError `history-format` (usage) with the position of the problem. */
 export function formatError(source: string, place: Place, message: string, hint: string): FaultlineError {
   const where = place.column === undefined ? `${source}:${place.line}` : `${source}:${place.line}:${place.column}`;
   return new FaultlineError('history-format', `${where}: ${message}`, { kind: 'usage', hint });
 }
 
-/**
- * Lines and columns of offsets in a text, or in a piece of one that begins elsewhere. Asking for offsets in ascending
- * order costs one pass.
- */
+/** Maps offsets in a text or chunk to lines and columns. Lookups in ascending order take one pass in total. */
 export class Places {
   readonly #text: string;
   readonly #first: Required<Place>;

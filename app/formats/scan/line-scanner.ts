@@ -23,7 +23,7 @@ const LETTER_F = 0x66;
 const LETTER_K = 0x6b;
 const LETTER_X = 0x78;
 
-/** Four letters as they are read by one load. */
+/** Packs four letters into the integer that a 32-bit load reads. */
 const word = (text: string): number => Buffer.from(text, 'latin1').readInt32LE();
 const WORD = {
   type: word('type'),
@@ -43,23 +43,22 @@ const WORD = {
 } as const;
 const OK = 0x6b6f;
 const FIELD = { f: 1, type: 2, value: 4, index: 8, time: 16, process: 32, key: 64, node: 128 } as const;
-/** Names of operations that are told without a look into the table; a power of two. */
+/** Size of the cache of recent operation names. Must be a power of two. */
 const RECENT = 32;
 /**
- * No line is shorter. Its last field is followed by a brace at least, so that loads of four bytes stay within the
- * buffer, which is longer than any line.
+ * Minimum line length. At least a brace follows the last field, so four-byte loads stay inside the buffer, which is
+ * longer than any line.
  */
 const SHORTEST = 12;
 
-/** Digits that a number may have to be exact. */
+/** Integers of up to this many digits are exact as doubles. */
 const EXACT_DIGITS = 15;
 const NONE = -1;
 const INVOKE = 3;
 
 /**
- * Reads the ordinary lines of a history (one JSON object a line, numbers, plain texts, pairs of them) straight from
- * bytes into columns. It never decides that a line is wrong: whatever is not ordinary is left to the parser, which
- * knows everything and says what is amiss.
+ * A fast path that reads common NDJSON lines (with numbers, plain strings and pairs of them) from bytes directly into
+ * columns. It never reports errors; any other line is left to the full parser.
  */
 export class LineScanner {
   readonly #builder: TableBuilder;
@@ -67,7 +66,7 @@ export class LineScanner {
   readonly #names: TextIds;
   readonly #textKeys: TextIds;
   readonly #texts: TextIds;
-  /** Numbers of more digits than are sure to fit a double, and keys that are such. */
+  /** IDs of numeric values and keys that may have too many digits for a double. */
   readonly #longNumbers: TextIds;
   readonly #longKeys: TextIds;
   readonly #numberKeys = new Map<number, number>();
@@ -77,7 +76,7 @@ export class LineScanner {
   readonly #false: number;
   #bytes: Uint8Array = new Uint8Array(0);
   #view: DataView = new DataView(new ArrayBuffer(0));
-  /** Where a value is read, and afterwards what follows it. */
+  /** The offset at which `#scalar` reads. It is advanced past the value. */
   #at = 0;
   readonly #recentHead = new Int32Array(RECENT);
   readonly #recentTail = new Int32Array(RECENT);
@@ -99,8 +98,8 @@ export class LineScanner {
   }
 
   /**
-   * Reads the line at bytes[from, to), without its end; `index` is its place among the events. False: it is not
-   * ordinary, and nothing was added. One long function: this is where a gigabyte spends its time.
+   * Reads event number `index` from bytes[from, to), which excludes the newline. Returns false without adding anything
+   * if the line needs the full parser. This is one long function because it is the hot loop for large files.
    */
   scan(bytes: Buffer, from: number, to: number, index: number): boolean {
     let end = to - 1;
@@ -127,7 +126,7 @@ export class LineScanner {
         field = bytes[start] === LETTER_F ? FIELD.f : 0;
         at = start + 1;
       } else {
-        // Names are told by whole words of four bytes; one that is not known is the parser's.
+        // Match field names four bytes at a time. Unknown names are left to the parser.
         switch (view.getInt32(start, true)) {
           case WORD.type:
             field = FIELD.type;
@@ -171,7 +170,7 @@ export class LineScanner {
         for (let digit = (bytes[at] as number) - ZERO; digit >= 0 && digit <= 9; digit = (bytes[++at] as number) - ZERO)
           value = value * 10 + digit;
         const long = at - digits > EXACT_DIGITS;
-        // An index or a process of that many digits is the parser's; times are compared as doubles.
+        // Leave overlong indices and process numbers to the parser. Times are compared as doubles.
         if ((long && (field & (FIELD.index | FIELD.process)) !== 0) || (head === ZERO && at - digits > 1)) return false;
         switch (field) {
           case FIELD.value:
@@ -215,7 +214,7 @@ export class LineScanner {
             break;
           case FIELD.node:
             break;
-          // A process with a name is no client.
+          // Named processes are left to the parser.
           default:
             return false;
         }
@@ -258,8 +257,8 @@ export class LineScanner {
   }
 
   /**
-   * The name of an operation, not empty. The last few are told by their first and last four bytes, quotes included:
-   * short names have no others.
+   * Returns the ID of an operation name, or NONE if it is empty. Short names are cached by their first and last four
+   * bytes, including the quotes, which together cover the whole name.
    */
   #nameAt(text: number, length: number): number {
     if (length === 0) return NONE;
@@ -285,7 +284,7 @@ export class LineScanner {
     return id;
   }
 
-  /** The number of a value that is no list and no object, with the blanks around it; -1: the parser must see to it. */
+  /** Reads a scalar and the spaces around it. Returns its ID, or NONE if it needs the full parser. */
   #scalar(): number {
     const bytes = this.#bytes;
     let at = this.#at;
@@ -304,7 +303,7 @@ export class LineScanner {
       let value = 0;
       for (let digit = (bytes[at] as number) - ZERO; digit >= 0 && digit <= 9; digit = (bytes[++at] as number) - ZERO)
         value = value * 10 + digit;
-      // A fraction or an exponent is left to the parser, as nothing that may follow a number follows this one.
+      // A fraction or exponent ends up with the parser, because the caller finds no delimiter after the digits.
       if (at === digits || (bytes[digits] === ZERO && at - digits > 1)) return NONE;
       id =
         at - digits > EXACT_DIGITS
@@ -327,7 +326,7 @@ export class LineScanner {
   }
 }
 
-/** The type of an event by the first four bytes of its name, the length of that, and two more bytes; -1: none. */
+/** Identifies an event type from the length and first six bytes of its name. Returns NONE if it is unknown. */
 function typeOf(word: number, length: number, fifth: number, sixth: number): number {
   if (length === 6) return word === WORD.invo && fifth === LETTER_K && sixth === LETTER_E ? INVOKE : NONE;
   if (length === 2) return (word & 0xffff) === OK ? OUTCOME.ok : NONE;

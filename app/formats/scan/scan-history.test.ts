@@ -36,7 +36,7 @@ const value = fc.oneof(
 );
 const blank = fc.constantFrom('', '', '', ' ', '  ');
 
-/** Lines of a history, as many ways to write them as JSON has. */
+/** Generates history lines in many equivalent JSON spellings. */
 const lines = fc
   .array(
     fc.record({
@@ -106,7 +106,7 @@ const lines = fc
   });
 
 describe('scanHistory', () => {
-  it('reads what readHistory reads, however the lines are written', async () => {
+  it('agrees with readHistory however the lines are formatted', async () => {
     await fc.assert(
       fc.asyncProperty(lines, fc.constantFrom('\n', '\r\n', '\n\n'), fc.boolean(), async (all, end, closed) => {
         const path = file(all.join(end) + (closed && all.length > 0 ? end : ''));
@@ -114,7 +114,7 @@ describe('scanHistory', () => {
         const { table, events } = scanHistory(path);
         expect(events).toBe(ops.length);
         const operations = History.from(ops).clientOperations();
-        // Columns know neither nodes nor times.
+        // The columns store neither nodes nor times.
         const known = ({ index, process, type, f, value: of, key, error }: Op): unknown => ({
           index,
           process,
@@ -152,7 +152,7 @@ describe('scanHistory', () => {
     ['something after the object', '{"process":0,"type":"invoke","f":"read"} x\n'],
     ['a bad byte', Buffer.from('{"process":0,"type":"invoke","f":"re\xffad"}\n', 'latin1')],
     ['a compressed file', Buffer.from([0x1f, 0x8b, 0x08, 0x00, 0x0a])],
-  ])('refuses %s in the same words', async (_what, text) => {
+  ])('rejects %s with the same message', async (_what, text) => {
     const path = file(text);
     const expected = await readHistory(path).then(
       () => undefined,
@@ -162,7 +162,7 @@ describe('scanHistory', () => {
     expect(() => scanHistory(path)).toThrow((expected as Error).message);
   });
 
-  it('leaves a line that was cut off, and says so', () => {
+  it('skips and reports a truncated last line', () => {
     const path = file('{"process":0,"type":"invoke","f":"write","value":1}\n{"process":0,"type":"ok","f":"wri');
     expect(scanHistory(path)).toMatchObject({ events: 1, torn: { line: 2 } });
     expect(() => scanHistory(join(DIR, 'absent'))).toThrow(/absent cannot be read/);

@@ -9,22 +9,22 @@ import { LineScanner } from './line-scanner.js';
 const CHUNK_BYTES = 4 * 1024 * 1024;
 const MAX_LINE_BYTES = 64 * 1024 * 1024;
 const NEWLINE = 0x0a;
-/** Bytes of an ordinary operation: two lines. A guess for the first allocation only. */
+/** Estimated size of an operation's two lines. Used only for the initial allocation. */
 const OPERATION_BYTES = 110;
 
-/** What was read of a file. */
+/** The result of scanning a file. */
 export interface ScannedHistory {
   readonly table: OpTable;
-  /** Events, those of non-clients included. */
+  /** The number of events, including those of non-clients. */
   readonly events: number;
-  /** The last line, if it was cut off in the middle of being written; it is not among the events. */
+  /** The last line, if it was truncated. It is not included in the events. */
   readonly torn: { readonly line: number; readonly text: string } | undefined;
 }
 
 /**
- * Reads a history file (one JSON object a line) into columns, without an object for any ordinary operation. The same
- * rules and the same errors as `readHistory`. `onProgress` is told bytes read, of how many, after every few megabytes.
- * `isOperation` tells clients among processes that have names.
+ * Reads an NDJSON history into columns without allocating objects for common operations. It has the same rules and
+ * errors as `readHistory`. `onProgress` receives the bytes read and the total every few megabytes. `isOperation`
+ * identifies clients among named processes.
  */
 export function scanHistory(
   path: string,
@@ -82,7 +82,7 @@ function widened(buffer: Buffer, path: string, line: number): Buffer<ArrayBuffer
   return Buffer.concat([buffer], 2 * buffer.length);
 }
 
-/** Lines of bytes to columns: the ordinary ones by the scanner, the others by the parser. */
+/** Reads lines into columns with the scanner, falling back to the parser. */
 class TableReader {
   /** Number of the next line, from 1. */
   line = 1;
@@ -99,7 +99,7 @@ class TableReader {
     this.#scanner = new LineScanner(this.#builder, this.#order);
   }
 
-  /** Reads whole lines: bytes[0, end), the last of them a newline. */
+  /** Reads the lines in bytes[0, end), which must end with a newline. */
   lines(bytes: Buffer, end: number): void {
     for (let from = 0; from < end;) {
       const to = bytes.indexOf(NEWLINE, from);
@@ -109,7 +109,7 @@ class TableReader {
     }
   }
 
-  /** Reads what stands after the last newline: it may have been cut off. */
+  /** Reads the text after the last newline, which may be truncated. */
   lastLine(bytes: Buffer, end: number): void {
     if (!this.#quickly(bytes, 0, end)) this.#slowly(bytes, 0, end, false);
   }

@@ -1,25 +1,22 @@
 const EMPTY = -1;
 const FIELDS = 3;
 
-/**
- * Numbers for texts that are met as bytes again and again: a text is decoded the first time only. Texts are plain ASCII
- * without escapes, so that their bytes are their characters.
- */
+/** Maps recurring byte strings to IDs, decoding each only once. They must be plain ASCII without escapes. */
 export class TextIds {
   readonly #idOf: (text: string) => number;
   #arena = Buffer.alloc(4096);
   #used = 0;
-  /** By entry: where its bytes begin in the arena, how many there are, its number. */
+  /** Three numbers per entry: its offset in the arena, its length and its ID. */
   #entries = new Int32Array(64 * FIELDS);
   #size = 0;
   #buckets = new Int32Array(128).fill(EMPTY);
 
-  /** `idOf` gives the number of a text that was not met before. */
+  /** `idOf` returns the ID for a string that has not been seen before. */
   constructor(idOf: (text: string) => number) {
     this.#idOf = idOf;
   }
 
-  /** The number of the text at bytes[from, to). */
+  /** Returns the ID of the string at bytes[from, to). */
   of(bytes: Uint8Array, from: number, to: number): number {
     const mask = this.#buckets.length - 1;
     let bucket = hash(bytes, from, to) & mask;

@@ -6,13 +6,13 @@ import { NS_PER_MS } from '../../../src/time/clock.js';
 import type { Judgement } from '../../registry/built-ins.js';
 import type { StoredFault, StoredResults } from '../../store/schema.js';
 
-/** What the liveness checker measured. */
+/** The measurements of the liveness checker. */
 const measured = z.object({
   recoveryMs: z.record(z.string(), z.number()).exactOptional(),
   availability: z.object({ okDuringFaults: z.number(), okOtherwise: z.number() }).exactOptional(),
 });
 
-/** The figures by which runs are compared: of the load phase, and how long the system took to come back after it. */
+/** Computes the metrics for comparing runs: performance during the load phase, and the recovery time after it. */
 export function figuresOf(history: History, { outcomes }: Judgement): NonNullable<StoredResults['figures']> {
   const phase = (name: string): number | undefined =>
     history.ops.find((op) => op.process === 'runner' && op.f === 'phase' && op.value === name)?.time;
@@ -37,7 +37,7 @@ export function figuresOf(history: History, { outcomes }: Judgement): NonNullabl
   };
 }
 
-/** How long completed operations took, milliseconds, the shortest first. */
+/** Returns the latencies of completed operations in milliseconds, in ascending order. */
 function latenciesOf(operations: readonly Operation[]): Float64Array {
   return Float64Array.from(
     operations,
@@ -65,7 +65,7 @@ export function faultsIn(history: History): readonly StoredFault[] {
   });
 }
 
-/** Client operations by function: their outcomes and latencies. */
+/** Summarizes the outcomes and latencies of client operations by name. */
 export function operationCounts(operations: readonly Operation[]): StoredResults['operations'] {
   const names = [...new Set(operations.map(({ invoke }) => invoke.f))].sort();
   return names.map((f) => {

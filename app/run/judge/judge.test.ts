@@ -26,7 +26,7 @@ const PLAN: StoredPlan = {
   command: '',
 };
 
-/** A register is written and read; then the runner notes that it found a violation. */
+/** Checks a history that writes and reads a register and ends with the runner's note of a violation. */
 async function judged(
   seen: number,
   over: Partial<StoredPlan> = {},
@@ -51,8 +51,8 @@ async function judged(
   );
 }
 
-describe('a system that need not go on', () => {
-  it('is not judged by whether it does', async () => {
+describe('a system that need not make progress', () => {
+  it('is not checked for liveness', async () => {
     expect((await judged(1)).checkers.map(({ name }) => name)).toContain('liveness');
     const { checkers } = await judged(1, { progress: false });
     expect(checkers.map(({ name }) => name)).not.toContain('liveness');
@@ -91,7 +91,7 @@ describe('a run that ended early', () => {
     expect(exitCodeOf(results)).toBe(EXIT.invalid);
   });
 
-  it('is a bug of faultline, said loudly, if the final check finds nothing', async () => {
+  it('reports a bug in faultline if the final check finds nothing', async () => {
     const results = await judged(1);
     expect(results.troubles).toEqual([expect.stringMatching(/BUG IN FAULTLINE.*#3/)]);
     expect(exitCodeOf(results)).toBe(EXIT.crash);

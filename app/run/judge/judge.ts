@@ -22,13 +22,10 @@ import { faultsIn, figuresOf, operationCounts } from './figures.js';
 import { headlineOf } from './headline.js';
 import type { Evidence } from './stuck-cause.js';
 
-/** What is known of a run besides its history. */
+/** Facts about a run that are not in its history. */
 export type RunFacts = RunOutcome & Pick<StoredResults, 'runId' | 'durationMs'> & Pick<Evidence, 'readLogs'>;
 
-/**
- * Judges the history of a planned run: the workload's checkers and those of every run. The same for `test` and for
- * `check`.
- */
+/** Checks a run's history with the workload's checkers and the standard ones. Used by `test` and `check`. */
 export async function judgeRun(
   plan: StoredPlan,
   ops: readonly Op[],
@@ -91,8 +88,8 @@ export async function judgeRun(
 }
 
 /**
- * The exit code of results. A crashed checker is a crash of the tool, unless another one found a violation all the
- * same; so is a violation that ended the run early and that the final check denies.
+ * Returns the exit code for a run. A crashed checker counts as a crash unless another checker found a violation. So
+ * does a --fail-fast violation that the final check contradicts.
  */
 export function exitCodeOf(results: StoredResults): number {
   if (isDenied(results.endedEarly, results.checkers)) return EXIT.crash;
@@ -103,7 +100,7 @@ export function exitCodeOf(results: StoredResults): number {
 
 const SEVERITY: readonly number[] = [EXIT.valid, EXIT.unknown, EXIT.invalid, EXIT.usage, EXIT.crash, EXIT.interrupted];
 
-/** The worst of several exit codes: interrupted over crash over usage over invalid over unknown over valid. */
+/** Returns the most severe exit code. From worst to best: interrupted, crash, usage, invalid, unknown, valid. */
 export function worstExitCode(codes: readonly number[]): number {
   return codes.reduce<number>(
     (worst, code) => (SEVERITY.indexOf(code) > SEVERITY.indexOf(worst) ? code : worst),
@@ -111,10 +108,7 @@ export function worstExitCode(codes: readonly number[]): number {
   );
 }
 
-/**
- * Whether every checker of safety calls a history valid in which a violation was proven while it was recorded: one of
- * the two is wrong.
- */
+/** Whether all safety checkers accept a history in which a monitor proved a violation. One side must be wrong. */
 function isDenied(
   endedEarly: EarlyEnd | undefined,
   checkers: readonly { readonly judges: string; readonly valid: unknown }[],
@@ -122,7 +116,7 @@ function isDenied(
   return endedEarly !== undefined && checkers.every(({ judges, valid }) => judges !== 'safety' || valid === true);
 }
 
-/** What is to be said of a run that ended early and that is not found invalid. */
+/** Returns a warning if --fail-fast ended the run but the final check did not confirm the violation. */
 function unconfirmed(endedEarly: EarlyEnd | undefined, { valid, kind, outcomes }: Judgement): readonly string[] {
   if (endedEarly === undefined || (valid === false && kind === 'safety')) return [];
   const found = `--fail-fast ended the run at event #${endedEarly.event} (${endedEarly.message})`;

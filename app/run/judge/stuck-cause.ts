@@ -11,7 +11,7 @@ import { clip, plural, showCount, showMs } from '../../shared/text.js';
 import type { LogFile } from '../../store/node-logs.js';
 import type { StoredResults } from '../../store/schema.js';
 
-/** What is known about a judged run. */
+/** The results, history and logs of a checked run. */
 export interface Evidence {
   readonly results: Omit<StoredResults, 'headline'>;
   readonly history: History;
@@ -24,14 +24,14 @@ interface Diagnosis {
   readonly advice: string;
 }
 
-/** The phase in which the system made no progress. Times are nanoseconds of the run. */
+/** The phase in which the system made no progress. Times are in nanoseconds on the run's clock. */
 interface Standstill extends Evidence {
   readonly from: number;
   readonly to: number;
   /** The leaders of the whole run up to the end of the phase, and those within it. */
   readonly leadersSoFar: readonly LeaderSpan[];
   readonly leaders: readonly LeaderSpan[];
-  /** By node: the fault that stayed in force while the other nodes had to work alone. */
+  /** The fault on each node outside the quorum during the core phase. */
   readonly ailments: Readonly<Record<string, string>>;
 }
 
@@ -39,7 +39,7 @@ interface Standstill extends Evidence {
 const MANY_ELECTIONS = 50;
 const FEW_WON = 0.1;
 const MANY_LEADERS = 4;
-/** Characters quoted from an error or a log. */
+/** Maximum number of characters quoted from an error or a log. */
 const MAX_QUOTE = 100;
 const ALARMING = /\b(warn(ing)?|wrn|err(or)?|fatal|panic|crit(ical)?|fail(ed|ure)?|cannot|unable)\b/i;
 const AILMENT_WORDS: Readonly<Record<string, string>> = {
@@ -50,7 +50,7 @@ const AILMENT_WORDS: Readonly<Record<string, string>> = {
 };
 const corePhase = z.object({ ailments: z.record(z.string(), z.string()) });
 
-/** The likely cause of a stuck run: the first rule that fits, and what the nodes logged or answered meanwhile. */
+/** Diagnoses a stuck run with the first matching rule, and quotes the most common log warning or client error. */
 export async function stuckCause(evidence: Evidence): Promise<Diagnosis> {
   const standstill = standstillOf(evidence);
   const crash = crashCause(evidence);
@@ -64,7 +64,7 @@ export async function stuckCause(evidence: Evidence): Promise<Diagnosis> {
   };
 }
 
-/** Names a node whose program ended although no fault ended it. */
+/** Names a node whose program exited unexpectedly, if there is one. */
 export function crashCause({ results }: Evidence): Diagnosis | undefined {
   const [node, ...others] = results.nodes.filter(({ unexpectedExits }) => unexpectedExits.length > 0);
   if (node === undefined) return undefined;

@@ -2,14 +2,16 @@ import type { RunMatter } from '../../../src/control/machine.js';
 import type { Random } from '../../../src/random/random.js';
 
 /**
- * What a run is like. `everything`: many nemeses with many kinds of fault. `focused`: few with few kinds, but these
- * again and again: what needs the same thing twice, or two things in a row, hardly happens where everything does. The
- * others are about one matter, with the nemeses that go with it: what goes wrong when leaders change needs many
- * changes, and what disks lose many restarts.
+ * The style of a simulated run.
+ * - `everything` uses many nemeses with many kinds of fault.
+ * - `focused` repeats a few kinds, because a broad mix rarely produces the same fault twice or two specific faults in a
+ *   row.
+ * - The others are themes ("matters") with matching nemeses. For example, election bugs need many leader changes, and
+ *   durability bugs need many restarts.
  */
 export type Style = 'everything' | 'focused' | RunMatter;
 
-/** How often each comes up. */
+/** The relative frequency of each style. */
 const SHARES: Readonly<Record<Style, number>> = {
   everything: 1,
   focused: 2,
@@ -20,7 +22,7 @@ const SHARES: Readonly<Record<Style, number>> = {
   duels: 3,
 };
 
-/** A style for a system with these matters. */
+/** Draws a style for a system that supports these themes. */
 export function drawStyle(random: Random, matters: readonly RunMatter[] | undefined): Style {
   const styles = (Object.keys(SHARES) as Style[]).filter(
     (style) => style === 'everything' || style === 'focused' || (matters?.includes(style) ?? true),
@@ -28,18 +30,18 @@ export function drawStyle(random: Random, matters: readonly RunMatter[] | undefi
   return random.pick(styles.flatMap((style) => Array.from({ length: SHARES[style] }, () => style)));
 }
 
-/** What the runs about a matter have in common. */
+/** The choices available to runs with a given theme. */
 interface MatterTraits {
-  /** The first is always there; of the others, which may stand here more than once, as many as `others` says. */
+  /** The first nemesis is always used. `others` lists how many of the rest may join it; duplicates add weight. */
   readonly nemeses: readonly [string, ...string[]];
   readonly others: readonly number[];
-  /** Operations a second. */
+  /** Operations per second. */
   readonly rates: readonly number[];
-  /** How many of them begin at the same moment. */
+  /** How many operations start at the same moment. */
   readonly together: readonly number[];
-  /** Keys in use at a time; undefined: as the workload likes. */
+  /** How many keys are in use at a time. Undefined leaves it to the workload. */
   readonly keys: readonly (number | undefined)[];
-  /** By nemesis: sets of kinds, one of which it keeps to, and the length of its faults. */
+  /** For each nemesis, the sets of fault kinds and the fault lengths to draw from. */
   readonly kinds: Readonly<Record<string, readonly (readonly string[])[]>>;
   readonly lengths: Readonly<Record<string, readonly number[]>>;
 }
@@ -51,7 +53,7 @@ export const MATTERS: Readonly<Record<RunMatter, MatterTraits>> = {
     nemeses: ['partition', 'kill', 'pause', 'transfer', 'slow', 'packet', 'power', 'members', 'memory'],
     others: [0, 1, 1, 2],
     rates: [15, 25, 50],
-    // Several commands under way when a leader falls leave gaps.
+    // Gaps appear in the log when a leader fails with several commands in flight.
     together: [1, 5],
     keys: [undefined],
     kinds: { partition: CHASING },
@@ -63,7 +65,7 @@ export const MATTERS: Readonly<Record<RunMatter, MatterTraits>> = {
     rates: [25, 50, 100],
     together: [1],
     keys: [undefined],
-    // Files that are damaged are one matter, disks that are full or slow another.
+    // Test damaged files separately from full or slow disks.
     kinds: {
       power: [
         ['majority', 'all'],
@@ -79,7 +81,7 @@ export const MATTERS: Readonly<Record<RunMatter, MatterTraits>> = {
     },
     lengths: { power: [0.1, 0.4], disk: [0.1, 0.4] },
   },
-  // Whoever still relies on a lease must be asked while it does: by many, for few keys.
+  // Catching a node that still trusts its lease takes frequent requests for a few keys.
   time: {
     nemeses: ['partition', 'slow', 'slow', 'slow', 'transfer', 'transfer', 'transfer', 'clock', 'pause', 'terminate'],
     others: [1, 1, 1, 2],
@@ -111,7 +113,7 @@ export const MATTERS: Readonly<Record<RunMatter, MatterTraits>> = {
       kill: [['one'], ['one', 'leader'], ['one', 'majority', 'all']],
       partition: [['moving'], ['swizzle'], ['bridge'], ['leader-after-leader']],
     },
-    // Who comes back at once finds what it has sent still on its way.
+    // A node that restarts immediately still has its earlier messages in flight.
     lengths: { kill: [0.05, 0.2] },
   },
 };

@@ -4,8 +4,8 @@ import type { System } from '../../../src/plugin/system.js';
 import { askedFaults, refuseKinds } from './nemeses.js';
 import { planRun } from './plan.js';
 
-describe('kinds of fault that are asked for', () => {
-  it('are those of their nemesis, in the order of asking, and none if the whole of it is wanted too', () => {
+describe('requested fault kinds', () => {
+  it('restrict their nemesis, in the given order, unless the whole nemesis is also requested', () => {
     expect(askedFaults(['partition/leader', 'kill', 'partition/one-node'], nemeses)).toEqual({
       names: ['partition', 'kill'],
       kinds: { partition: ['leader', 'one-node'] },
@@ -36,7 +36,7 @@ describe('kinds of fault that are asked for', () => {
     expect(() => planRun(options, 1, 0)).toThrow(message);
   });
 
-  it('are refused on a host that cannot make them', () => {
+  it('are rejected on a host that does not support them', () => {
     const host = {
       provider: 'local',
       capabilities: new Map([
@@ -54,7 +54,7 @@ describe('kinds of fault that are asked for', () => {
     );
   });
 
-  it('are the only ones of their nemesis, however many nodes the seed would take', () => {
+  it('are the only kinds used, regardless of the node count that the seed draws', () => {
     for (let seed = 0; seed < 20; seed++) {
       const { paces, nodes } = planRun({ cluster: 'sim', nemesis: ['partition/majority-minority', 'kill'] }, seed, 0);
       expect([paces?.['partition']?.kinds, nodes]).toEqual([['majority-minority'], 5]);
@@ -62,8 +62,8 @@ describe('kinds of fault that are asked for', () => {
   });
 });
 
-describe('a nemesis that has nothing to do on so few nodes', () => {
-  it('is left out, or refused if it was asked for', () => {
+describe('a nemesis that needs more nodes', () => {
+  it('is skipped, or rejected if it was requested', () => {
     expect(planRun({ nodes: 1 }, 1, 0).nemeses).toEqual([
       'kill',
       'pause',
@@ -81,7 +81,7 @@ describe('a nemesis that has nothing to do on so few nodes', () => {
     );
   });
 
-  it('may be had in virtual time, where the seed draws how many there are', () => {
+  it('is allowed in simulation, where the seed draws the node count', () => {
     expect(planRun({ cluster: 'sim', nemesis: ['members'] }, 1, 0).nodes).toBeGreaterThanOrEqual(3);
   });
 });

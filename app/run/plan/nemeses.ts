@@ -12,12 +12,12 @@ import { nemeses } from '../../registry/built-ins.js';
 import { lookUp } from '../../shared/suggest.js';
 import type { StoredPace, StoredPlan } from '../../store/schema.js';
 
-/** The kinds of fault that nemeses are to keep to, by nemesis; those that are not here make all of theirs. */
+/** The fault kinds that each nemesis is restricted to. An unlisted nemesis uses all its kinds. */
 export type AskedKinds = Readonly<Record<string, readonly string[]>>;
 
 /**
- * The part of a plan that `--nemesis` decides. `all` means those that are possible with this system, number of nodes
- * and host. Throws FaultlineError (usage) for an impossible one that is asked for by name.
+ * Builds the part of a plan that `--nemesis` controls. `all` selects the nemeses that work with this system, node count
+ * and host. Throws a usage error if an explicitly requested one does not.
  */
 export function chooseNemeses(
   words: TestOptions['nemesis'],
@@ -53,7 +53,7 @@ export function meansAll(names: readonly string[] = ['all']): boolean {
   return names.join() === 'all';
 }
 
-/** Checks the names of an option against those that are known. `all` means those that are `able`. */
+/** Validates an option's names against the known ones. The name `all` selects those in `able`. */
 export function chooseNames(what: string, names: readonly string[], all: readonly string[], able = all) {
   if (meansAll(names)) return able;
   if (names.length === 0) throw usageError(`--${what}: no name given`, `Choose from: ${all.join(', ')}, all.`);
@@ -62,8 +62,8 @@ export function chooseNames(what: string, names: readonly string[], all: readonl
 }
 
 /**
- * Takes `partition/leader` apart; a nemesis that is also named as a whole makes all its faults. Throws FaultlineError
- * (usage) for a kind that it does not have.
+ * Splits names such as `partition/leader` into nemesis and kind. A nemesis that is also listed alone uses all its
+ * kinds. Throws a usage error for an unknown kind.
  */
 export function askedFaults(
   words: readonly string[],
@@ -84,10 +84,7 @@ function nameIn(word: string): string {
   return word.split('/', 1)[0] ?? word;
 }
 
-/**
- * Whoever asks for a kind of fault means it. Throws FaultlineError (usage) for one that cannot be had with this system,
- * on so many nodes, or on this host.
- */
+/** Throws a usage error if a requested fault kind does not work with this system, node count or host. */
 export function refuseKinds(
   kinds: AskedKinds,
   nemeses: Readonly<Record<string, Nemesis>>,
@@ -123,14 +120,14 @@ export function refuseKinds(
   }
 }
 
-/** Something that a nemesis needs and that neither the host nor the system gives. */
+/** A capability that a nemesis needs and that neither the host nor the system provides. */
 export interface Obstacle {
   readonly capability: Capability;
   readonly why: string;
   readonly remedy?: string;
 }
 
-/** Why a nemesis, or a kind of it with these needs, cannot be had here; empty if it can. */
+/** Lists the reasons why a nemesis or fault kind is unavailable. The list is empty if it is available. */
 export function obstacles(nemesis: Pick<Nemesis, 'needs'>, host: HostReport, system: System): readonly Obstacle[] {
   return nemesis.needs.flatMap((capability): readonly Obstacle[] => {
     const senseless = whySenseless(capability, system);
@@ -144,9 +141,7 @@ export function obstacles(nemesis: Pick<Nemesis, 'needs'>, host: HostReport, sys
   });
 }
 
-/**
- * How many nodes a run will have; undefined if its seed is to say: in virtual time, unless somebody asked for so many.
- */
+/** Returns the run's node count, or undefined if the seed draws it (in simulation without --nodes). */
 export function settledNodes(
   options: Partial<Pick<TestOptions, 'nodes' | 'hosts'>>,
   provider: ClusterProvider,
@@ -155,13 +150,13 @@ export function settledNodes(
   return provider.virtual === undefined || options.nodes !== undefined ? nodeCountOf(options, system.nodes) : undefined;
 }
 
-/** Says that a nemesis has nothing to do on so few nodes; undefined if they are enough. */
+/** Returns a message if there are too few nodes for a nemesis. */
 function tooFew(nemesis: Nemesis, nodes: number | undefined): string | undefined {
   const least = leastNodes(nemesis);
   return nodes === undefined || nodes >= least ? undefined : `it needs ${least} nodes, but the run has ${nodes}`;
 }
 
-/** What would show nothing of a system, whatever the host can do. */
+/** Explains why a capability is pointless for this system on any host, if it is. */
 function whySenseless(
   capability: Capability,
   { name, durable, peerPorts }: System,
@@ -179,7 +174,7 @@ function whySenseless(
   return undefined;
 }
 
-/** The refusal of a nemesis that was asked for by name. */
+/** Creates the error for an explicitly requested nemesis that is unavailable. */
 function unable(nemesis: Nemesis, host: HostReport, system: System): FaultlineError {
   const found = obstacles(nemesis, host, system);
   const reasons = found.map(({ capability, why }) => `it needs to ${CAPABILITIES[capability]}, but ${why}`).join('; ');
@@ -190,15 +185,15 @@ function unable(nemesis: Nemesis, host: HostReport, system: System): FaultlineEr
   );
 }
 
-/** The kinds of fault that the user asked for. None once a simulated world is drawn: then the seed chose them. */
+/** Returns the fault kinds that the user requested. Empty once a simulated world is drawn, as the seed chose those. */
 export function askedKinds({ paces = {}, world }: StoredPlan): AskedKinds {
   const entries = world === undefined ? Object.entries(paces) : [];
   return Object.fromEntries(entries.flatMap(([name, { kinds }]) => (kinds === undefined ? [] : [[name, kinds]])));
 }
 
 /**
- * Says how many kinds of fault `--nemesis all` has here, with `verbose` also which are missing and why. Undefined if
- * none is missing.
+ * Reports how many kinds of fault `--nemesis all` covers here. `verbose` adds which are missing and why. Returns
+ * undefined if none is missing.
  */
 export function leftOutText(
   system: System,

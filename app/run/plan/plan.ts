@@ -29,9 +29,8 @@ const FAULTS_IN_LOAD = 4;
 type Options = Partial<TestOptions>;
 
 /**
- * Makes the plan of the run with the given number, from 0: it has its own seed, and the workloads take turns. With
- * `host`, `all` nemeses are those that it can make, and any other is refused. Throws FaultlineError (usage) that names
- * the option.
+ * Plans the run with the given 0-based number. Each run has its own seed, and the workloads take turns. If `host` is
+ * set, `all` selects the nemeses that it supports, and others are rejected. Throws a usage error that names the option.
  */
 export function planRun(options: Options, firstSeed: number, number: number, host?: HostReport): StoredPlan {
   const { system, provider } = targetOf(options);
@@ -69,7 +68,7 @@ export function planRun(options: Options, firstSeed: number, number: number, hos
   return provider.virtual === undefined ? plan : drawWorld(plan, options, settled);
 }
 
-/** What a stored plan names. Throws FaultlineError (usage) for a name or an option that this version does not know. */
+/** Resolves the names in a stored plan. Throws a usage error for an unknown name or option. */
 export function partsOf(plan: StoredPlan): RunParts {
   const system = lookUp('system', plan.system, systems);
   const parsed = system.options.safeParse(plan.systemOptions);
@@ -93,7 +92,7 @@ export function targetOf({ system = 'paxos', cluster = 'local' }: Options): Pick
   return { system: lookUp('system', system, systems), provider: lookUp('cluster', cluster, clusters) };
 }
 
-/** How the hosts are reached. Refuses options that do not apply to this kind of cluster. */
+/** Returns the SSH access settings. Rejects options that do not apply to this cluster. */
 function checkedAccess(options: Options, provider: ClusterProvider): StoredPlan['access'] {
   if (options.image !== undefined && provider.containers !== true)
     throw usageError(`--image: the cluster ${provider.name} does not run images`, 'Use --cluster docker.');
@@ -108,7 +107,7 @@ function checkedAccess(options: Options, provider: ClusterProvider): StoredPlan[
   return access;
 }
 
-/** The workload whose turn it is. Refuses one with an operation that the client does not know. */
+/** Picks the workload for this run. Rejects one that the system or its client does not support. */
 function chooseWorkload(options: Options, system: System, number: number): Workload {
   const { name, client } = system;
   const unsupported = options.workload?.find(
@@ -134,7 +133,7 @@ function chooseWorkload(options: Options, system: System, number: number): Workl
   return workload;
 }
 
-/** The options of the system: the settings that its bugs need, then `-o`. Also what it promises with them. */
+/** Merges the settings that the bugs need with the `-o` options, and determines the system's promise for them. */
 function configure(system: System, options: Options) {
   const bugs = options.bug ?? [];
   const known = Object.fromEntries((system.bugs ?? []).map((bug) => [bug.name, bug]));
@@ -167,7 +166,7 @@ function promiseOf(system: System, options: unknown): string | undefined {
   }
 }
 
-/** Refuses a promise that no checker can judge for this workload, at the end or, for --fail-fast, during the run. */
+/** Rejects a promise that cannot be checked for this workload, or cannot be monitored for --fail-fast. */
 function refuseUnjudged({ failFast }: Options, workload: Workload, promise: string | undefined): void {
   const checkers = promisedCheckers(workload, promise);
   if (failFast !== true || checkers.some((checker) => checker.monitor !== undefined)) return;
@@ -176,7 +175,7 @@ function refuseUnjudged({ failFast }: Options, workload: Workload, promise: stri
   throw usageError(`--fail-fast cannot detect violations of ${what} during a run`, hint);
 }
 
-/** Refuses a simulation, or a matter for it, that the cluster or the system does not offer. */
+/** Rejects a simulation or theme that the cluster or system does not support. */
 function refuseUnsimulated({ about }: Options, provider: ClusterProvider, { name, simulate }: System): void {
   if (provider.virtual === undefined) {
     if (about === undefined) return;
@@ -192,7 +191,7 @@ function refuseUnsimulated({ about }: Options, provider: ClusterProvider, { name
     throw usageError(`--about ${about}: ${name} does not support this theme`, `Choose from: ${matters.join(', ')}.`);
 }
 
-/** In virtual time the seed draws what the user has left open, so the command must leave the same options open. */
+/** Draws the unspecified options of a simulated run from its seed. The repeat command must omit the same options. */
 function drawWorld(plan: StoredPlan, options: Options, settled: Options): StoredPlan {
   const pinned: Pinned = {
     nodes: options.nodes !== undefined,

@@ -12,12 +12,12 @@ function fail(name: string): never {
   throw new Error(`no workload ${name}`);
 }
 
-describe('what judges a run', () => {
-  it('are the checkers of its workload', () => {
+describe('checking a run', () => {
+  it('uses the checkers of its workload', () => {
     expect(promisedCheckers(named('register'), undefined).map(({ name }) => name)).toEqual(['linearizable']);
   });
 
-  it('is the weaker promise of the system in the setting that was chosen', () => {
+  it('uses the weaker promise that the system makes for its options', () => {
     expect(promisedCheckers(named('register'), 'sequential').map(({ name }) => name)).toEqual([
       'consistency/sequential',
     ]);
@@ -25,7 +25,7 @@ describe('what judges a run', () => {
     expect(plan({ option: ['reads=lease'] }).promise).toBeUndefined();
   });
 
-  it('is refused where it can be judged of nothing that the workload does, or not during the run', () => {
+  it('rejects a promise that cannot be checked for the workload or during the run', () => {
     expect(() => plan({ option: ['reads=stale'], workload: 'append' })).toThrow(
       /--workload append: .* only sequential consistency/,
     );
@@ -34,7 +34,7 @@ describe('what judges a run', () => {
     );
   });
 
-  it('is within how long the system serves everybody again, unless the run says otherwise', () => {
+  it('uses the recovery time of the system unless the run overrides it', () => {
     const boundOf = (flags: Record<string, unknown>): number => plan(flags).livenessBoundMs;
     expect([boundOf({}), boundOf({ system: 'nats' }), boundOf({ system: 'nats', livenessBound: '20s' })]).toEqual([
       15_000, 60_000, 20_000,

@@ -5,15 +5,14 @@ import type { CheckerRef, Workload } from '../../../src/plugin/workload.js';
 import { lookUp } from '../../shared/suggest.js';
 
 /**
- * What judges a workload: its checkers, or, where the system promises less in the setting that was chosen, that promise
- * in the place of linearizability. Throws FaultlineError (usage) if it cannot be judged of what the workload reads and
- * writes.
+ * Returns a workload's checkers. If the system makes a weaker promise, that is checked instead of linearizability.
+ * Throws a usage error if the workload does not support weaker promises.
  */
 export function promisedCheckers(workload: Workload, promise: string | undefined): readonly Checker[] {
   return workload.checkers.map((ref) => checkerOf(promise === undefined ? ref : weaker(ref, workload, promise)));
 }
 
-/** Whether a promise less than linearizability can be judged of what a workload reads and writes. */
+/** Whether a workload can be checked against promises weaker than linearizability. */
 export function canPromiseLess({ checkers }: Workload): boolean {
   return checkers.every((ref) => modelOf(ref).model !== undefined);
 }
@@ -31,10 +30,7 @@ function weaker(ref: CheckerRef, workload: Workload, promise: string): CheckerRe
   return { checker: 'consistency', options: { level: promise, ...(init === undefined ? {} : { init }) } };
 }
 
-/**
- * The register that a checker judges: its model, and the state of a key that was never written. Nothing if it is
- * another object.
- */
+/** Returns a checker's register model and initial state, or an empty object if it does not check registers. */
 function modelOf(ref: CheckerRef): { readonly model?: string; readonly init?: unknown } {
   const { model, init } = 'checker' in ref && ref.checker === 'linearizable' ? (ref.options ?? {}) : {};
   return typeof model !== 'string' || models[model]?.register === undefined ? {} : { model, init };

@@ -8,8 +8,8 @@ import { printable } from '../../shared/text.js';
 import type { StoredPlan } from '../../store/schema.js';
 
 /**
- * Loads the plug-ins of a stored run, which may come from another machine. A file that is not where it was is looked
- * for in this checkout; plug-ins that the user named stand in for one that is not found. Throws FaultlineError (usage).
+ * Loads the plug-ins of a stored run, which may come from another machine. A missing file is searched for in this
+ * checkout. If it is not found, the user's own --plugin replaces it; without one, this throws a usage error.
  */
 export async function useStoredPlugins({ plugins = [] }: StoredPlan, context: CliContext): Promise<void> {
   const hasReplacement = pluginsInUse().length > 0;

@@ -18,8 +18,8 @@ function different<T>(of: (plan: StoredPlan) => T): number {
   return new Set(Array.from({ length: RUNS }, (_, seed) => JSON.stringify(of(drawn(seed))))).size;
 }
 
-describe('what a seed decides', () => {
-  it('is the same each time, and can be carried out', () => {
+describe('the plan drawn from a seed', () => {
+  it('is reproducible and runnable', () => {
     for (let seed = 0; seed < 50; seed++) {
       const plan = drawn(seed);
       expect(drawn(seed)).toEqual(plan);
@@ -31,7 +31,7 @@ describe('what a seed decides', () => {
     }
   });
 
-  it('has many sides', () => {
+  it('varies widely', () => {
     expect(different(({ nodes }) => nodes)).toBe(2);
     expect(different(({ timeMs }) => timeMs)).toBe(3);
     expect(different(({ rate }) => rate)).toBe(6);
@@ -67,7 +67,7 @@ describe('what a seed decides', () => {
     expect(churning.length / RUNS).toBeGreaterThan(0.2);
   });
 
-  it('has every kind of every nemesis in some', () => {
+  it('covers every kind of every nemesis across runs', () => {
     const kept = Object.fromEntries(Object.keys(nemeses).map((name) => [name, new Set<string>()]));
     for (let seed = 0; seed < 3 * RUNS; seed++) {
       for (const [name, { kinds }] of Object.entries(drawn(seed).paces ?? {}))
@@ -78,7 +78,7 @@ describe('what a seed decides', () => {
   });
 });
 
-describe('what was asked for', () => {
+describe('an explicit option', () => {
   const asked = {
     nodes: 7,
     concurrency: 14,
@@ -88,7 +88,7 @@ describe('what was asked for', () => {
     systemOptions: { leaseMs: 123 },
   };
 
-  it('stays as it is', () => {
+  it('is not overridden', () => {
     for (let seed = 0; seed < 50; seed++) {
       const plan = drawn(seed, { nodes: true, nemeses: true, time: true, rate: true, options: ['leaseMs'] }, asked);
       expect(plan).toMatchObject(asked);
@@ -96,7 +96,7 @@ describe('what was asked for', () => {
     }
   });
 
-  it('is what the runs are about', () => {
+  it('sets the theme', () => {
     for (let seed = 0; seed < 30; seed++) {
       expect(drawn(seed, { about: 'duels' })).toMatchObject({
         progress: false,
@@ -110,26 +110,23 @@ describe('what was asked for', () => {
     }
   });
 
-  it.each([1, 2, 3, 4, 5])(
-    'is a number of nodes, %i, and every usable nemesis gets a kind of fault that needs no more',
-    (nodes) => {
-      const able = Object.keys(nemeses).filter((name) => leastNodes(nemeses[name] as Nemesis) <= nodes);
-      for (let seed = 0; seed < 60; seed++) {
-        const { paces = {} } = drawn(seed, { nodes: true }, { nodes, nemeses: able });
-        for (const [name, { kinds }] of Object.entries(paces)) {
-          if (kinds === undefined) continue;
-          expect(kinds.length, name).toBeGreaterThan(0);
-          expect(kindsOn(nodes, nemeses[name] as Nemesis)).toEqual(expect.arrayContaining([...kinds]));
-        }
+  it.each([1, 2, 3, 4, 5])('sets %i nodes, and every usable nemesis gets a fault kind that fits', (nodes) => {
+    const able = Object.keys(nemeses).filter((name) => leastNodes(nemeses[name] as Nemesis) <= nodes);
+    for (let seed = 0; seed < 60; seed++) {
+      const { paces = {} } = drawn(seed, { nodes: true }, { nodes, nemeses: able });
+      for (const [name, { kinds }] of Object.entries(paces)) {
+        if (kinds === undefined) continue;
+        expect(kinds.length, name).toBeGreaterThan(0);
+        expect(kindsOn(nodes, nemeses[name] as Nemesis)).toEqual(expect.arrayContaining([...kinds]));
       }
-    },
-  );
+    }
+  });
 
-  it('may be no nemesis at all', () => {
+  it('can disable all nemeses', () => {
     expect(drawn(1, { nemeses: true }, { nemeses: [] })).toMatchObject({ nemeses: [], paces: {} });
   });
 
-  it('keeps a number of clients that is not so many a node', () => {
+  it('keeps a client count that is not a multiple of the node count', () => {
     for (let seed = 0; seed < 20; seed++) expect(drawn(seed, {}, { concurrency: 7 }).concurrency).toBe(7);
   });
 
@@ -139,7 +136,7 @@ describe('what was asked for', () => {
     ['rate', { rate: true }, {}],
     ['nemeses', { nemeses: true }, {}],
     ['an option', { options: ['leaseMs'] }, { systemOptions: { leaseMs: 0 } }],
-  ] as const)('changes nothing else that is drawn: %s', (_, pinned, over) => {
+  ] as const)('does not affect other draws: %s', (_, pinned, over) => {
     for (let seed = 0; seed < 30; seed++) {
       const free = drawn(seed);
       const bound = drawn(seed, pinned, over);
@@ -149,7 +146,7 @@ describe('what was asked for', () => {
       if (!('time' in pinned)) expect(bound.timeMs).toBe(free.timeMs);
       if (!('rate' in pinned)) expect(bound.rate).toBe(free.rate);
       if (!('nemeses' in pinned)) expect(bound.nemeses).toEqual(free.nemeses);
-      // How many nodes there are says which kinds of fault can be had.
+      // The available fault kinds depend on the node count.
       const paceOf = ({ paces }: StoredPlan, name: string): unknown => ({
         ...paces?.[name],
         ...('nodes' in pinned ? { kinds: undefined } : {}),
@@ -160,7 +157,7 @@ describe('what was asked for', () => {
     }
   });
 
-  it('is all there is of a system that names no options to try', () => {
+  it('is the only system option if the system draws none', () => {
     const plan = basePlan(1);
     const { simulate: _, ...system } = { ...partsOf(plan).system };
     expect(swarm(plan, { ...partsOf(plan), system }, FREE).systemOptions).toEqual({});

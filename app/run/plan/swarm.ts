@@ -9,7 +9,7 @@ import type { RunParts } from '../record/provision.js';
 import { drawStyle, MATTERS, type Style } from './matters.js';
 import { askedKinds } from './nemeses.js';
 
-/** What was asked for explicitly, and is not drawn. */
+/** The settings that the user specified, which must not be drawn. */
 export interface Pinned {
   readonly nodes: boolean;
   readonly nemeses: boolean;
@@ -17,17 +17,17 @@ export interface Pinned {
   readonly rate: boolean;
   /** Names of options of the system. */
   readonly options: readonly string[];
-  /** What the run is to be about. */
+  /** The theme of the run. */
   readonly about?: RunMatter;
 }
 
-/** In a run with everything a nemesis takes part with this probability, if nobody says which do. */
+/** The probability that a nemesis takes part in a run of the style `everything`. */
 const SHARE = 0.4;
 
 /**
- * Expands the seed of a plan in virtual time into a full configuration (swarm testing, Groce et al., ISSTA 2012): the
- * world, which nemeses take part, at what pace and with which kinds of fault, how many nodes, how long, and options of
- * the system. What was pinned stays as it is. Every draw has a stream of its own, so that pinning one changes no other.
+ * Expands the seed of a simulated run into a full configuration (swarm testing, Groce et al., ISSTA 2012). It draws the
+ * world, the nemeses with their pace and fault kinds, the node count, the duration and the system's options. Pinned
+ * settings are kept. Each draw has its own random stream, so pinning one does not change the others.
  */
 export function swarm(plan: StoredPlan, parts: RunParts, pinned: Pinned): StoredPlan {
   const random = Random.fromSeed(plan.seed).fork('swarm');
@@ -74,9 +74,8 @@ export function swarm(plan: StoredPlan, parts: RunParts, pinned: Pinned): Stored
 }
 
 /**
- * What a focused run takes more often than the rest: most failures of distributed systems need a partition or a crash
- * (Alquraan et al., OSDI 2018; Yuan et al., OSDI 2014); and cuts that change by themselves show more in a run than
- * those that stand.
+ * Weights for focused runs. Most failures of distributed systems need a partition or a crash (Alquraan et al., OSDI
+ * 2018; Yuan et al., OSDI 2014), and moving partitions reveal more per run than static ones.
  */
 const NEED_WEIGHTS = [
   ['links', 10],
@@ -91,7 +90,7 @@ const kindWeight = (kind: string): number => KIND_WEIGHTS[kind] ?? 1;
 const nemesisWeight = (name: string): number =>
   NEED_WEIGHTS.find(([need]) => allNemeses[name]?.needs.includes(need))?.[1] ?? 2;
 
-/** So many of these, those with more weight more often. */
+/** Draws up to `count` distinct names by weight. */
 function drawFew(names: readonly string[], count: number, random: Random, weight = kindWeight): readonly string[] {
   const left = [...names];
   const few: string[] = [];
@@ -104,7 +103,7 @@ function drawFew(names: readonly string[], count: number, random: Random, weight
   return names.filter((name) => few.includes(name));
 }
 
-/** Some of them, but at least one: any, or up to three. */
+/** Draws at least one nemesis: any number for the style `everything`, and at most three otherwise. */
 function drawNemeses(names: readonly string[], random: Random, style: Style): readonly string[] {
   const some = names.filter(() => random.float() < SHARE);
   if (style === 'everything') return some.length > 0 || names.length === 0 ? some : [random.pick(names)];
@@ -115,7 +114,7 @@ function drawNemeses(names: readonly string[], random: Random, style: Style): re
   return names.filter((name) => few.includes(name));
 }
 
-/** Quick and short, or slow and long, and often with some kinds only. */
+/** Draws the frequency and length of a nemesis's faults, and often a subset of its kinds. */
 function drawPace(nemesis: Nemesis, random: Random, style: Style, { system }: RunParts): StoredPace {
   const { name, kinds } = nemesis;
   const all = Object.keys(kinds);
@@ -143,7 +142,7 @@ function drawPace(nemesis: Nemesis, random: Random, style: Style, { system }: Ru
   };
 }
 
-/** Without the kinds that take more nodes than there are; if none is left, with another. */
+/** Removes fault kinds that need more nodes. If none remains, draws one that fits. */
 function onNodes(nodes: number, pace: StoredPace, nemesis: Nemesis, random: Random): StoredPace {
   const possible = kindsOn(nodes, nemesis);
   if (pace.kinds === undefined || possible.length === 0) return pace;

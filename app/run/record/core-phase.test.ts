@@ -4,7 +4,7 @@ import { Random } from '../../../src/random/random.js';
 import { AILMENTS, Ailments, drawCore, type Ailment } from './core-phase.js';
 import type { Run } from '../../../src/plugin/run-context.js';
 
-/** A run of which only the nodes matter, with what is done to them. */
+/** A stub run that records the actions on its nodes. */
 function runOf(
   count: number,
   { quorum, slowDisks = true }: { readonly quorum?: number; readonly slowDisks?: boolean } = {},
@@ -33,7 +33,7 @@ function runOf(
   };
 }
 
-describe('a quorum that is to be left alone', () => {
+describe('the quorum of the core phase', () => {
   const plans = (leader?: string, options: Parameters<typeof runOf>[1] = {}, count = 5) =>
     Array.from({ length: 300 }, (_, seed) => {
       const plan = drawCore(runOf(count, options).run, Random.fromSeed(seed), leader);
@@ -41,7 +41,7 @@ describe('a quorum that is to be left alone', () => {
       return plan;
     });
 
-  it('is a majority, or as large as the system says, and everybody else ails', () => {
+  it('is a majority or the size that the system declares, and all other nodes are faulty', () => {
     for (const [options, size] of [
       [{}, 3],
       [{ quorum: 4 }, 4],
@@ -54,12 +54,12 @@ describe('a quorum that is to be left alone', () => {
     }
   });
 
-  it('is not drawn where it is everybody', () => {
+  it('is not drawn if it would include every node', () => {
     expect(drawCore(runOf(5, { quorum: 5 }).run, Random.fromSeed(1), 'n1')).toBeUndefined();
     expect(drawCore(runOf(2).run, Random.fromSeed(1), 'n1')).toBeUndefined();
   });
 
-  it('is any, and what ails the others is anything that the cluster can do', () => {
+  it('can be any set of nodes, with any supported fault on the others', () => {
     expect(new Set(plans().map(({ core }) => core.join())).size).toBe(10);
     expect(new Set(plans().flatMap(({ ailments }) => Object.values(ailments)))).toEqual(new Set(AILMENTS));
     expect(new Set(plans(undefined, { slowDisks: false }).flatMap(({ ailments }) => Object.values(ailments)))).toEqual(
@@ -67,15 +67,15 @@ describe('a quorum that is to be left alone', () => {
     );
   });
 
-  it('often has to do without the leader of before, and sometimes has it', () => {
+  it('usually excludes the previous leader', () => {
     const without = plans('n2').filter(({ core }) => !core.includes('n2')).length / 300;
-    // In seven of ten by intent, and in two fifths of the others by chance.
+    // The leader is excluded on purpose in 70% of draws, and by chance in 40% of the rest.
     expect(without).toBeGreaterThan(0.72);
     expect(without).toBeLessThan(0.92);
   });
 });
 
-describe('leaving it alone', () => {
+describe('isolating the quorum', () => {
   const cases: readonly (readonly [Ailment, readonly string[], readonly string[]])[] = [
     ['cut', ['core: n1>n3 stall, n2>n3 stall, n3>n1 stall, n3>n2 stall'], ['core cleared']],
     ['deaf', ['core: n1>n3 stall, n2>n3 stall'], ['core cleared']],
@@ -85,7 +85,7 @@ describe('leaving it alone', () => {
     ['disk', ['slow n3'], ['core cleared', 'fast n3']],
   ];
 
-  it.each(cases)('puts into force and ends: %s', async (ailment, begun, ended) => {
+  it.each(cases)('injects and heals %s', async (ailment, begun, ended) => {
     const { run, done } = runOf(3);
     const phase = new Ailments(run, { core: ['n1', 'n2'], ailments: { n3: ailment } });
     await phase.begin();
@@ -94,7 +94,7 @@ describe('leaving it alone', () => {
     expect(done.slice(begun.length)).toEqual(ended);
   });
 
-  it('has all links in force at once', async () => {
+  it('applies all link faults at once', async () => {
     const { run, done } = runOf(5);
     await new Ailments(run, { core: ['n1', 'n2', 'n3'], ailments: { n4: 'deaf', n5: 'mute' } }).begin();
     expect(done).toEqual([
@@ -103,8 +103,8 @@ describe('leaving it alone', () => {
   });
 });
 
-describe('a quorum alone', () => {
-  it('leaves no disk behind that does not answer: what hung returns when the phase ends', async () => {
+describe('the core phase', () => {
+  it('releases hung disk calls when it ends', async () => {
     const slowed: number[] = [];
     let ended = 0;
     const disk = {
@@ -124,7 +124,7 @@ describe('a quorum alone', () => {
     } as unknown as Run;
     const phase = new Ailments(run, { core: ['n2'], ailments: { n1: 'disk' } });
     await phase.begin();
-    // Longer than the phase is not enough: a sync that has begun lasts as long as it was told to.
+    // A long finite delay would not work, because a sync in progress always waits out its delay.
     expect([slowed, ended]).toEqual([[Infinity], 0]);
     await phase.end();
     expect(ended).toBe(1);

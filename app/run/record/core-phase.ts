@@ -12,20 +12,20 @@ import { reviveNodes } from './run-nodes.js';
 import { timedOps } from './script.js';
 
 /**
- * What ails a node outside the core, until the phase is over: who cannot hear, who cannot be heard, who stands still,
- * is gone, or has a disk that does not answer.
+ * The faults that a node outside the quorum can have throughout the core phase. A `deaf` node cannot receive, a `mute`
+ * node cannot send, a `cut` node can do neither, and `disk` makes its disk hang.
  */
 export const AILMENTS = ['cut', 'deaf', 'mute', 'paused', 'killed', 'disk'] as const;
 export type Ailment = (typeof AILMENTS)[number];
 
-/** A quorum that is well, and what ails the others: what the runner notes when the phase begins. */
+/** The healthy quorum and the faults on the other nodes. Recorded in the history when the phase begins. */
 export interface CorePlan {
   readonly core: readonly string[];
   readonly ailments: Readonly<Record<string, Ailment>>;
 }
 
 const OWNER = 'core';
-/** Time limit for the nodes to agree on their members, milliseconds. */
+/** Time limit for the nodes to agree on membership, in milliseconds. */
 const SETTLED_MS = 5000;
 
 /** Whether a plan includes the core phase. Its script, if it has one, decides. */
@@ -33,7 +33,7 @@ export function hasCorePhase({ script, core }: StoredPlan): boolean {
   return script?.core === undefined ? core === true : script.core !== null;
 }
 
-/** A quorum must make progress alone: its clients work while the other nodes are broken. Then those are healed too. */
+/** Tests that a quorum makes progress while all other nodes are faulty, then heals those nodes. */
 export async function corePhase(recording: Recording, monitor: Monitor): Promise<void> {
   const { run, parts, signal } = recording;
   const leader = [...monitor.latest()].find(([name, status]) => status.leader === name)?.[0];
@@ -63,7 +63,7 @@ export async function corePhase(recording: Recording, monitor: Monitor): Promise
     recording.trouble(`not up after the quorum-only phase: ${failure}`);
 }
 
-/** Whether everybody knows who belongs to the cluster. */
+/** Waits for the nodes to agree on membership, and returns whether they did. */
 async function membersSettled({ run, signal }: Recording): Promise<boolean> {
   const { members } = run.system;
   if (members === undefined || !run.needs.includes('membership')) return true;
@@ -77,8 +77,8 @@ async function membersSettled({ run, signal }: Recording): Promise<boolean> {
 }
 
 /**
- * Chooses a quorum at random that is to make progress by itself, and what ails the rest. Often the leader, who ever it
- * is (`leader`), is among these: whether it is missed in time is the question. Undefined: the quorum is everybody.
+ * Draws a quorum and a fault for each remaining node. The current leader is usually excluded, to test that it is
+ * replaced in time. Returns undefined if a quorum needs every node.
  */
 export function drawCore(run: Run, random: Random, leader: string | undefined): CorePlan | undefined {
   const { nodes } = run.cluster;
@@ -95,7 +95,7 @@ export function drawCore(run: Run, random: Random, leader: string | undefined): 
   };
 }
 
-/** Puts the ailments of a plan into force, and ends them. */
+/** Injects and heals the faults of a core phase. */
 export class Ailments {
   readonly #run: Run;
   readonly #plan: CorePlan;
@@ -117,7 +117,7 @@ export class Ailments {
     }
   }
 
-  /** Heals the links and the disks, and lets go who was paused. Who was killed is started by whoever revives nodes. */
+  /** Heals links and disks and resumes paused nodes. `reviveNodes` restarts the killed ones. */
   async end(): Promise<void> {
     await this.#run.cluster.net.clear(OWNER);
     for (const fault of this.#disks) await fault.end();

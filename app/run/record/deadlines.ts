@@ -1,18 +1,16 @@
 import type { FaultlineError } from '../../../src/errors.js';
 import type { Clock } from '../../../src/time/clock.js';
 
-/** How long an aborted call has to end by itself before it is given up, milliseconds. */
+/** How long an aborted call may take to finish before it is abandoned, in milliseconds. */
 export const GRACE_MS = 500;
 
-/**
- * So many calls in a row get the same signal, if it was not aborted. Fewer than the listeners that Node takes for a
- * leak.
- */
+/** How many consecutive calls share a signal. This stays below Node's threshold for listener leak warnings. */
 const CALLS_PER_SIGNAL = 8;
 
 /**
- * Gives the calls of one worker their signals. To make a signal costs more than everything else about an operation, and
- * a worker does one call at a time, so that several in a row can share one: it is aborted in the last of them or never.
+ * Provides abort signals for a worker's calls. Creating a signal costs more than the rest of an operation, so
+ * consecutive calls share one. This is safe because a worker makes one call at a time and an aborted signal is never
+ * reused.
  */
 export class SignalSource {
   #controller = new AbortController();
@@ -28,9 +26,8 @@ export class SignalSource {
 }
 
 /**
- * The deadline of something that was asked of a plug-in: its signal is aborted at the deadline, and after a time of
- * grace it counts as abandoned. The interpreter looks at the deadlines of all workers in turn: a timer for each would
- * cost more than the calls.
+ * The deadline of a call into a plug-in. Its signal is aborted at the deadline, and the call is abandoned after a grace
+ * period. The interpreter polls all deadlines, because a timer per call would cost more than the call.
  */
 export class Deadline {
   readonly #controller: AbortController;
@@ -47,12 +44,12 @@ export class Deadline {
     return this.#controller.signal;
   }
 
-  /** When there is something to be done about it: at the deadline, and at the end of the time of grace. */
+  /** When to check next: at the deadline, then at the end of the grace period. */
   get dueNs(): number {
     return this.#controller.signal.aborted ? this.#atNs + GRACE_MS * 1e6 : this.#atNs;
   }
 
-  /** Looks at the clock: aborts at the deadline; true if the time of grace is over too. */
+  /** Aborts the signal if the deadline has passed. Returns true if the grace period has also passed. */
   abandoned(nowNs: number): boolean {
     if (nowNs < this.#atNs) return false;
     if (!this.#controller.signal.aborted) this.abort(this.#reason());
@@ -64,7 +61,7 @@ export class Deadline {
   }
 }
 
-/** Starts something asynchronous; what it throws before its first await becomes a rejection too. */
+/** Starts an asynchronous action and turns a synchronous throw into a rejection. */
 export function started<T>(action: () => Promise<T>): Promise<T> {
   try {
     return Promise.resolve(action());
@@ -73,13 +70,10 @@ export function started<T>(action: () => Promise<T>): Promise<T> {
   }
 }
 
-/** Longer sleeps are cut: the alarm then goes off early, which is allowed. */
+/** Longer sleeps are capped. The alarm then fires early, which is allowed. */
 const MAX_SLEEP_MS = 1e9;
 
-/**
- * Calls back at a moment or a little earlier. One timer at a time, and none is made while an earlier one is running:
- * setting it is nearly free.
- */
+/** Calls back at or before a given time. Setting it is cheap, because no timer is created if an earlier one exists. */
 export class Alarm {
   readonly #clock: Clock;
   readonly #ring: () => void;
@@ -91,7 +85,7 @@ export class Alarm {
     this.#ring = ring;
   }
 
-  /** Rings at `atNs` of the clock at the latest. */
+  /** Fires no later than `atNs` on the clock. */
   set(atNs: number): void {
     if (!(atNs < this.#atNs)) return;
     this.clear();

@@ -14,7 +14,7 @@ function finds(at: number): HistoryMonitor {
 }
 
 describe('failing fast', () => {
-  it('finds once, at the event of the first monitor that does', () => {
+  it('reports only the first violation that any monitor finds', () => {
     const failFast = new FailFast([finds(3), finds(2)], () => undefined);
     expect([0, 1, 2, 3, 4].map((index) => failFast.observe(event(index)))).toEqual([false, false, true, false, false]);
     expect(failFast.found).toEqual({ event: 2, message: 'key k1: read 7 found what was gone' });
@@ -26,7 +26,7 @@ describe('failing fast', () => {
     expect(failFast.found?.event).toBe(2);
   });
 
-  it('leaves a monitor out that throws, and says so', () => {
+  it('disables and reports a monitor that throws', () => {
     const troubles: string[] = [];
     const broken: HistoryMonitor = {
       observe: () => {
@@ -38,13 +38,13 @@ describe('failing fast', () => {
     expect(troubles).toEqual([expect.stringMatching(/#0 .* no such state/)]);
   });
 
-  it('tells what was not followed', () => {
+  it('lists what could not be monitored', () => {
     expect(new FailFast([finds(1), { ...finds(1), unfollowed: '2 of 3 keys' }], () => undefined).unfollowed).toEqual([
       '2 of 3 keys',
     ]);
   });
 
-  it('is told by the history', () => {
+  it('can be read back from the history', () => {
     const found = { event: 4, message: 'gone' };
     expect(earlyEndOf([event(0), { ...event(1), process: 'runner', type: 'info', ...earlyEndNote(found) }])).toEqual(
       found,

@@ -12,7 +12,7 @@ export interface EarlyEnd {
   readonly message: string;
 }
 
-/** What the runner notes in the history when it ends a run early: `note('runner', ...)`. */
+/** Builds the runner's history note for a run that ends early. */
 export function earlyEndNote({ event, message }: EarlyEnd): { readonly f: string; readonly value: EarlyEnd } {
   return { f: NOTE, value: { event, message } };
 }
@@ -24,10 +24,7 @@ export function earlyEndOf(ops: readonly Op[]): EarlyEnd | undefined {
   return { event: Number(value.event), message: String(value.message) };
 }
 
-/**
- * Shows the events of a run to monitors, until one of them has proven a violation. A monitor that throws is left out
- * from then on: it must not cost the run.
- */
+/** Feeds events to monitors until one proves a violation. A monitor that throws is disabled, and the run continues. */
 export class FailFast {
   readonly #monitors: Set<HistoryMonitor>;
   readonly #trouble: (message: string) => void;
@@ -43,7 +40,7 @@ export class FailFast {
     return this.#found;
   }
 
-  /** What was not followed, so that a violation there would not have ended the run; in words. */
+  /** Describes the parts of the history that were not monitored, where a violation would not have ended the run. */
   get unfollowed(): readonly string[] {
     return [...this.#monitors].flatMap(({ unfollowed }) => unfollowed ?? []);
   }

@@ -5,8 +5,8 @@ import { withBreathers, inTurn, stopsPrograms } from './fault-spacing.js';
 const S = 1e9;
 
 /**
- * When faults begin, in seconds, while the service is down from 10 s until `untilS`. Each nemesis makes a fault about
- * every 200 ms.
+ * Returns fault start times in seconds for an outage from 10 s to `untilS`. Each nemesis injects a fault about every
+ * 200 ms.
  */
 function startsWith(untilS: number, patienceMs: number): readonly (readonly number[])[] {
   const names = ['kill', 'partition'];
@@ -38,7 +38,7 @@ const between = (starts: readonly number[], from: number, to: number): number =>
   starts.filter((at) => at > from && at < to).length;
 
 describe('faults with breathers', () => {
-  it('go on during a short outage, not during a long one, and come back one by one', () => {
+  it('continue during a short outage, pause during a long one, and resume one by one', () => {
     const all = startsWith(30, 25_000);
     for (const starts of all) {
       expect(between(starts, 10, 11.5)).toBeGreaterThan(2);
@@ -49,7 +49,7 @@ describe('faults with breathers', () => {
     expect(Math.abs(first - second)).toBeGreaterThan(0.2);
   });
 
-  it('do not wait for ever for a service that should have come back, and give it another chance', () => {
+  it('resume for a while if the service does not recover, then pause again', () => {
     for (const starts of startsWith(60, 15_000)) {
       expect(between(starts, 12, 26)).toBe(0);
       expect(between(starts, 26.5, 28)).toBeGreaterThan(2);
@@ -67,8 +67,8 @@ interface Fault {
 }
 
 /**
- * The faults of three nemeses that want to begin one every moment; the service is served again `backS` seconds after
- * the end of each, and never after `deadS`.
+ * Returns the faults of three nemeses that are always ready. The service recovers `backS` seconds after each fault, but
+ * never after `deadS`.
  */
 function faultsOf(backS: number, deadS = Infinity): readonly Fault[] {
   const turns = { names: NAMES, timeMs: 30_000, patienceMs: 5000, startNs: 0 };
@@ -98,7 +98,7 @@ const gaps = (faults: readonly Fault[]): readonly number[] =>
   faults.slice(1).map(({ from }, i) => from - (faults[i]?.to ?? Infinity));
 
 describe('nemeses that take turns', () => {
-  it('have one fault at a time, with time between them, and as many each', () => {
+  it('inject one fault at a time, with pauses and in equal numbers', () => {
     const faults = faultsOf(0.2);
     expect(faults.length).toBeGreaterThan(15);
     expect(Math.min(...gaps(faults))).toBeGreaterThan(1.199);
@@ -106,14 +106,14 @@ describe('nemeses that take turns', () => {
     expect(Math.max(...counts) - Math.min(...counts)).toBeLessThanOrEqual(2);
   });
 
-  it('wait until the service is back, but not for ever', () => {
+  it('wait for the service to recover, but not forever', () => {
     expect(Math.min(...gaps(faultsOf(3)))).toBeGreaterThanOrEqual(3);
     const late = faultsOf(0.2, 10).filter(({ from }) => from > 15);
     expect(late.length).toBeGreaterThan(3);
     expect(Math.min(...gaps(late))).toBeGreaterThanOrEqual(5);
   });
 
-  it('are those that keep programs from working', () => {
+  it('are those that stop programs', () => {
     expect(
       [['pause'], ['kill', 'disk-damage'], ['clock'], ['links']].map((needs) => stopsPrograms({ needs } as never)),
     ).toEqual([true, true, false, false]);

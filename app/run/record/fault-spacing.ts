@@ -4,16 +4,15 @@ import { isClientOp, type Op } from '../../../src/history/op.js';
 import type { Nemesis } from '../../../src/plugin/nemesis.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 
-/** An outage of this length is no election any more, milliseconds. */
+/** A longer outage is more than an election. In milliseconds. */
 const OUTAGE_MS = 1500;
-/** Faults that were held back come one by one within so long of the first success. */
+/** Postponed faults are spread over this many milliseconds after the first success. */
 const SPREAD_MS = 6000;
 
 /**
- * The faults of a generator, but none that begins while the service has been down for long: a system that needs seconds
- * to start again would otherwise never be up while faults are at work, and the run would show nothing. `startNs`: when
- * the load began. If it is still down after `patienceMs`, when it had to be served again, faults begin for a while all
- * the same; then it has another chance.
+ * Postpones new faults during a long outage. Otherwise a system that takes seconds to restart would never be up, and
+ * the run would show nothing. If it is still down after `patienceMs`, faults resume for a while and then pause again.
+ * `startNs` is the start of the load phase.
  */
 export function withBreathers(faults: Generator, patienceMs: number, startNs: number): Generator {
   return new Breather(faults, patienceMs, { servedNs: startNs, holds: 0, held: false, fromNs: 0 });
@@ -21,14 +20,14 @@ export function withBreathers(faults: Generator, patienceMs: number, startNs: nu
 
 interface BreatherState {
   /**
-   * When an operation last succeeded, or the load began if none has; nanoseconds of the run's clock, give or take a
-   * tenth of an outage.
+   * The time of the last successful operation, or the start of the load phase. In nanoseconds on the run's clock,
+   * accurate to a tenth of OUTAGE_MS.
    */
   readonly servedNs: number;
-  /** A fault waits for the end of an outage. */
+  /** Whether a fault is waiting for an outage to end. */
   readonly held: boolean;
   readonly holds: number;
-  /** No fault begins before. */
+  /** The earliest start of the next fault. */
   readonly fromNs: number;
 }
 
@@ -72,7 +71,7 @@ class Breather implements Generator {
     });
   }
 
-  /** Undefined: a fault may begin now. */
+  /** Returns undefined if a fault may start now. */
   #heldUntil(nowNs: number): number | undefined {
     const { servedNs, fromNs } = this.state;
     if (nowNs < fromNs) return fromNs;
@@ -82,47 +81,42 @@ class Breather implements Generator {
   }
 }
 
-/**
- * Between two faults the service is there for so long; less in runs that are shorter than the usual 30 s. Milliseconds.
- */
+/** The pause between two faults, in milliseconds. It is scaled down for runs shorter than the usual 30 s. */
 const REST_MS = 1200;
 const USUAL_MS = 30_000;
 const MIN_REST_MS = 400;
-/**
- * For every fault that a nemesis is ahead of the one with the fewest it lets the others go first for so long,
- * milliseconds.
- */
+/** A nemesis waits this many extra milliseconds for each fault by which it leads the least active one. */
 const COURTESY_MS = 300;
 
-/** Whether a nemesis keeps programs from working. */
+/** Whether a nemesis stops or pauses programs. */
 export function stopsPrograms({ needs }: Pick<Nemesis, 'needs'>): boolean {
   return harmOf({ needs }).part === 'programs';
 }
 
 export interface Turns {
-  /** Of all nemeses that take turns, this one included. */
+  /** All nemeses that take turns, including this one. */
   readonly names: readonly string[];
   readonly timeMs: number;
-  /** When the load began, nanoseconds of the run's clock. */
+  /** The start of the load phase, in nanoseconds on the run's clock. */
   readonly startNs: number;
-  /** A service that does not come back is not waited for any longer, milliseconds. */
+  /** Maximum time to wait for the service to recover, in milliseconds. */
   readonly patienceMs: number;
 }
 
 /**
- * The faults of a nemesis that stops programs, where there is only one node: one at a time, each when the service has
- * been back for a while. All of them at their own pace would keep the node down, and the run would show nothing.
+ * Makes nemeses that stop programs take turns on a single-node cluster. Each fault waits until the service has
+ * recovered. At their own pace, they would keep the node down and the run would show nothing.
  */
 export function inTurn(name: string, faults: Generator, turns: Turns): Generator {
   return new InTurn(name, faults, turns, { begun: new Map(), endedNs: turns.startNs, served: false });
 }
 
 interface TurnState {
-  /** By nemesis. */
+  /** The number of faults started by each nemesis. */
   readonly begun: ReadonlyMap<string, number>;
-  /** Whose fault is in force. */
+  /** The nemesis whose fault is active. */
   readonly whose?: string | undefined;
-  /** When the latest fault was over, or the load began. */
+  /** The end of the latest fault, or the start of the load phase. */
   readonly endedNs: number;
   /** Whether an operation has succeeded since. */
   readonly served: boolean;
@@ -167,7 +161,7 @@ class InTurn implements Generator {
   }
 }
 
-/** A fault is in force from the moment when it is asked for until its end is over. */
+/** Applies an event. A fault is active from the invocation of its start to the completion of its stop. */
 function after(state: TurnState, event: Op, names: readonly string[]): TurnState {
   if (event.type === 'ok' && !state.served && isClientOp(event)) return { ...state, served: true };
   const name = names.find((each) => event.process === `nemesis/${each}`);

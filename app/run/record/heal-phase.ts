@@ -6,7 +6,7 @@ import { unhealthyLinks } from './links.js';
 import type { Recording } from './recording.js';
 import { reviveNodes } from './run-nodes.js';
 
-/** Time limit for a nemesis to heal and verify it, milliseconds; longer if nodes start slowly. */
+/** Time limit for a nemesis to heal and verify a fault, in milliseconds. Extended if nodes start slowly. */
 export const HEAL_MS = 20_000;
 
 /** Ends every fault: each nemesis undoes its own, then the links are healed and stopped nodes are started. */
@@ -17,13 +17,13 @@ export async function healPhase(recording: Recording): Promise<void> {
   await Promise.all([...nemeses].map(([name, nemesis]) => heal(recording, name, nemesis)));
   run.cluster.lost?.throwIfAborted();
   await run.cluster.net.heal();
-  // An interrupted run must be left quickly; its nodes are removed anyway.
+  // Exit quickly after an interrupt. The nodes will be removed anyway.
   if (signal.aborted) return;
   const unhealed = (): readonly [string, RunningNemesis][] => [...nemeses].filter(([name]) => recording.hasFault(name));
   const open = unhealed();
   let failures = await reviveNodes(run, signal, { mayEnd: open.length > 0 });
   if (open.length > 0) {
-    // Some could not be ended without nodes that had crashed: a member, for one, is taken in by a majority.
+    // Some faults can be healed only once crashed nodes are back. Adding a member, for example, needs a majority.
     await Promise.all(open.map(([name, nemesis]) => heal(recording, name, nemesis)));
     failures = await reviveNodes(run, signal, { mayEnd: unhealed().length > 0 });
   }

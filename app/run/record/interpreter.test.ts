@@ -62,7 +62,7 @@ describe('operations', () => {
     expect([opened, closed]).toEqual([[0], [0]]);
   });
 
-  it('of bigints reach the client as they are, and the history as exact numbers', async () => {
+  it('pass bigints to the client unchanged and record them exactly', async () => {
     const asked: unknown[] = [];
     const { ops } = await run({
       generator: clients(
@@ -75,7 +75,7 @@ describe('operations', () => {
     expect(ops.map(({ value }) => jsonOf(value))).toEqual(['9007199254740993', '[1,7]', '[9007199254740993]', '[2,7]']);
   });
 
-  it('run side by side, one per thread, invoked before the call and completed in its callback', async () => {
+  it('run concurrently, one per thread, and are recorded before the call and in its callback', async () => {
     let open = 0;
     let most = 0;
     const { ops } = await run({
@@ -104,7 +104,7 @@ describe('operations', () => {
     expect(opened).toEqual([0]);
   });
 
-  it('that end in info retire the process, and close its client without holding anyone up', async () => {
+  it('that end in info retire the process and close its client without blocking', async () => {
     const { ops, opened, closed, stats } = await run({
       generator: clients(limit(4, repeat({ f: 'w', value: 1 }))),
       threads: 1,
@@ -124,7 +124,7 @@ describe('operations', () => {
     expect(stats).toMatchObject({ processes: [2], info: 2, ok: 2 });
   });
 
-  it('go on under new processes in a further interpretation', async () => {
+  it('continue under new processes in a later interpretation', async () => {
     const { ops } = await run({ generator: reads(6), threads: 3, processes: [3, 7, 2] });
     expect(new Set(ops.map((op) => op.process))).toEqual(new Set([3, 7, 2]));
   });
@@ -157,7 +157,7 @@ describe('operations', () => {
 });
 
 describe('nemeses', () => {
-  it('complete as info with their result, and a throw is recorded while the run goes on', async () => {
+  it('complete as info with their result, and an exception is recorded without ending the run', async () => {
     const nemeses = new Map([
       [
         'kill',
@@ -182,8 +182,8 @@ describe('nemeses', () => {
   });
 });
 
-describe('the end', () => {
-  it('comes at once with the signal: what is open is recorded as info', async () => {
+describe('the interpreter', () => {
+  it('stops immediately on abort and records open operations as info', async () => {
     const controller = new AbortController();
     const signals: AbortSignal[] = [];
     const running = run({
@@ -200,11 +200,11 @@ describe('the end', () => {
     expect(signals.every((signal) => signal.aborted)).toBe(true);
   });
 
-  it('comes before it begins if the signal was aborted already', async () => {
+  it('does not start if the signal is already aborted', async () => {
     expect((await run({ generator: reads(5), signal: AbortSignal.abort() })).ops).toEqual([]);
   });
 
-  it('comes while a client is being opened, without a trace of the operation', async () => {
+  it('records nothing if it stops while a client is opening', async () => {
     const controller = new AbortController();
     const { ops } = await run({
       generator: reads(5),
@@ -214,7 +214,7 @@ describe('the end', () => {
     expect(ops).toEqual([]);
   });
 
-  it('comes in the pause after a client could not be opened, without a trace of the operation', async () => {
+  it('records nothing if it stops in the pause after a failed open', async () => {
     const controller = new AbortController();
     setTimeout(() => controller.abort(), 20);
     const { ops } = await run({
@@ -226,7 +226,7 @@ describe('the end', () => {
     expect(ops).toEqual([]);
   });
 
-  it('comes before a call whose invocation could not be recorded', async () => {
+  it('stops before a call whose invocation could not be recorded', async () => {
     let calls = 0;
     const record = (): never => {
       throw new FaultlineError('journal-write', 'full');
@@ -237,7 +237,7 @@ describe('the end', () => {
     expect(calls).toBe(0);
   });
 
-  it('waits for what is open when the generator is done', async () => {
+  it('waits for open operations when the generator is done', async () => {
     const { ops } = await run({
       generator: timeLimit(20, clients(repeat({ f: 'r' }))),
       invoke: async () => (await pause(60), { type: 'ok', value: 1 }),
@@ -245,7 +245,7 @@ describe('the end', () => {
     expect(completions(ops).map((op) => op.type)).toEqual(['ok', 'ok', 'ok']);
   });
 
-  it('wakes for a moment that comes before the one it was waiting for', async () => {
+  it('wakes up for an earlier time than the one it was waiting for', async () => {
     const { stats } = await run({
       generator: timeLimit(3_600_000, clients(phases({ f: 'slow' }, sleep(10), { f: 'r' }))),
       invoke: async () => (await pause(20), { type: 'ok', value: 1 }),
@@ -312,7 +312,7 @@ describe('the end', () => {
       { generator: reads(10), ready: () => Promise.reject(new Error('sink')) },
       { message: 'sink' },
     ],
-  ])('comes with an error if %s', async (_, options, error) => {
+  ])('rejects if %s', async (_, options, error) => {
     await expect(run(options)).rejects.toMatchObject(error);
   });
 

@@ -18,55 +18,51 @@ export interface InterpreterOptions {
   readonly generator: Source;
   /** Number of client threads. */
   readonly threads: number;
-  /** The processes they start as, if the history has earlier ones: the result of the previous interpretation. */
+  /** The initial process of each thread, as returned by the previous call to `interpret`. */
   readonly processes?: readonly number[];
-  /** By name; each is a thread `nemesis/<name>`. */
+  /** The nemeses by name. Each runs as the thread `nemesis/<name>`. */
   readonly nemeses?: ReadonlyMap<string, NemesisInvoke>;
-  /**
-   * Opens a client for a process; a rejection is recorded as `fail`, code `open-failed`, of the operation that wanted
-   * it.
-   */
+  /** Opens a client for a process. If it rejects, the waiting operation fails with the code `open-failed`. */
   readonly openClient: (
     client: { readonly thread: number; readonly process: number },
     signal: AbortSignal,
   ) => Promise<Client>;
-  /** What messages about a misbehaving client call it. */
+  /** The client's name in error messages. */
   readonly clientName?: string;
-  /** The node that a client thread is pinned to: recorded with its events. */
+  /** Returns the node that a client thread is pinned to, which is recorded with its events. */
   readonly nodeOf?: (thread: number) => string | undefined;
   readonly clock: Clock;
   readonly seed: number | string;
-  /** Records an event, at once. What it throws ends the run. */
+  /** Records an event synchronously. An exception ends the run. */
   readonly record: (event: Unrecorded) => Op;
-  /** Back-pressure: asked before every invocation; nothing is invoked before the promise it gives, if any, resolves. */
+  /** Called before every invocation for backpressure. If it returns a promise, invocations wait for it. */
   readonly ready?: () => Promise<void> | undefined;
   readonly callTimeoutMs: number;
-  /** Default: callTimeoutMs. */
+  /** Defaults to `callTimeoutMs`. */
   readonly openTimeoutMs?: number;
-  /** Default: 60 s. */
+  /** Defaults to 60 s. */
   readonly nemesisTimeoutMs?: number;
-  /** How long a client may take to close. Default: 2 s. */
+  /** How long a client may take to close. Defaults to 2 s. */
   readonly closeTimeoutMs?: number;
   /** Ends the run: open operations are recorded as `info` with code `interrupted`. */
   readonly signal?: AbortSignal;
 }
 
-/** After so much work without a break, timers and sockets get their turn. */
+/** The interpreter yields to timers and sockets after working for this long. */
 const TURN_NS = 4e6;
 const INTERRUPTED_CLOSE_MS = 250;
 
 /**
- * Performs what a generator says: each client thread and each nemesis is a worker that does one operation at a time. An
- * invocation is recorded immediately before the call and a completion in the very callback of its answer, so that
- * recorded intervals are as tight as they can be and the order of events is their order in real time.
+ * Performs a generator's operations. Each client thread and nemesis is a worker that runs one operation at a time. An
+ * invocation is recorded just before the call and a completion directly in its callback, so intervals are as tight as
+ * possible and events are in real-time order.
  *
- * Every call has a deadline; a client that ignores its signal is abandoned half a second later. An operation that ends
- * `info` retires its process: nobody knows whether it will still take effect, so nothing else may happen under its
- * name.
+ * Every call has a deadline. A client that ignores its signal is abandoned half a second later. An `info` outcome
+ * retires the process, because the operation may still take effect at any time.
  *
- * Resolves when the generator is done and everything has completed, or quickly after the signal. Rejects with what the
- * generator or `record` threw (FaultlineError `generator-invalid`, `generator-stuck`, `journal-write` ...), after
- * having recorded open operations as `info`. The result is the process that each client thread has at the end.
+ * Resolves with each client thread's final process when the generator and all operations are done, or soon after the
+ * signal is aborted. If the generator or `record` throws (FaultlineError `generator-invalid`, `generator-stuck`,
+ * `journal-write` and others), open operations are recorded as `info` and the promise rejects with that error.
  */
 export async function interpret(options: InterpreterOptions): Promise<readonly number[]> {
   return new Interpreter(options).run();
@@ -81,7 +77,7 @@ class Interpreter implements WorkerHost {
   readonly #alarm: Alarm;
   readonly #closing = new Set<Promise<void>>();
   readonly #end = new AbortController();
-  /** Operations that were given to a worker and have not completed. */
+  /** The number of operations assigned to workers and not yet completed. */
   #open = 0;
   #turnNs: number;
   #pumping = false;
@@ -100,7 +96,7 @@ class Interpreter implements WorkerHost {
       this.#workers.set(nemesisThread(name), new NemesisWorker(invoke, options.nemesisTimeoutMs ?? 60_000, this));
     this.#alarm = new Alarm(clock, () => this.#pump());
     this.#turnNs = clock.now();
-    // Every worker may be in a pause that ends with it: that is no leak.
+    // Every paused worker listens to this signal, so many listeners do not indicate a leak.
     setMaxListeners(0, this.#end.signal);
   }
 
@@ -151,7 +147,7 @@ class Interpreter implements WorkerHost {
     return new ClientWorker({ name: clientName, open, callTimeoutMs, openTimeoutMs }, this);
   }
 
-  /** Asks the generator as long as it has something to do now. The one place where operations begin. */
+  /** Starts operations while the generator has any that are due. All operations start here. */
   #pump(): void {
     if (this.#pumping || this.#paused || this.ended.aborted) return;
     this.#pumping = true;
@@ -164,7 +160,7 @@ class Interpreter implements WorkerHost {
     }
   }
 
-  /** Begins one operation; false if there is none now. */
+  /** Starts one operation. Returns false if none is due. */
   #begin(): boolean {
     if (this.ended.aborted) return false;
     const now = this.clock.now();
@@ -229,7 +225,7 @@ class Interpreter implements WorkerHost {
     this.#stop();
   }
 
-  /** The end, of whatever kind. Idempotent. */
+  /** Stops the interpreter and all workers. Idempotent. */
   #stop(): void {
     if (this.ended.aborted) return;
     const reason = new FaultlineError('interrupted', 'the run ended while this operation was in progress');
@@ -238,7 +234,7 @@ class Interpreter implements WorkerHost {
     for (const worker of this.#workers.values()) worker.stop(reason);
   }
 
-  /** Looks at all deadlines, often enough that one is missed by a twentieth of the shortest at most, or 25 ms. */
+  /** Polls all deadlines. Each is noticed within a twentieth of the shortest timeout, clamped to 1 to 25 ms. */
   async #watchDeadlines(): Promise<void> {
     const { callTimeoutMs, openTimeoutMs = callTimeoutMs, nemesisTimeoutMs = callTimeoutMs } = this.#options;
     const shortestMs = Math.min(callTimeoutMs, openTimeoutMs, nemesisTimeoutMs);
@@ -252,10 +248,7 @@ class Interpreter implements WorkerHost {
     }
   }
 
-  /**
-   * In how many milliseconds the earliest deadline is. Of what is begun from now on none is earlier than the shortest
-   * time that is given.
-   */
+  /** Returns the milliseconds until the earliest deadline. Future calls cannot expire before the shortest timeout. */
   #nextDeadlineMs(): number {
     let dueNs = Infinity;
     for (const worker of this.#workers.values()) dueNs = Math.min(dueNs, worker.dueNs);

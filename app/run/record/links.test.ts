@@ -10,7 +10,7 @@ const LINKS: readonly LinkName[] = [
   { from: 'n2', to: 'n1' },
 ];
 
-/** A run whose links carry by what this says of each, at each look. */
+/** A stub run whose link probes return the given counts. */
 function run(received: (link: LinkName, look: number) => number): Run {
   let look = 0;
   const probe = async (): Promise<readonly LinkProbe[]> => {
@@ -28,13 +28,13 @@ function run(received: (link: LinkName, look: number) => number): Run {
   return { clock: realClock(), cluster: { net: { probe } } } as unknown as Run;
 }
 
-it('waits until every link carries', async () => {
+it('waits until every link delivers', async () => {
   let looks = 0;
   const healing = run(({ from }, look) => ((looks = look) < 3 && from === 'n2' ? 0 : 1));
   expect([await unhealthyLinks(healing, new AbortController().signal), looks]).toEqual([undefined, 3]);
 });
 
-it('names the links that carry nothing, and says why none could be probed', async () => {
+it('names dead links, and reports why probing failed', async () => {
   const signal = AbortSignal.timeout(300);
   expect(
     await unhealthyLinks(
@@ -49,7 +49,7 @@ it('names the links that carry nothing, and says why none could be probed', asyn
   expect(await unhealthyLinks(broken, new AbortController().signal)).toBe('the links could not be probed: no agent');
 });
 
-it('survives a search for connections that fails, and says why only when asked', async () => {
+it('tolerates a failed connection scan and reports the error only when asked', async () => {
   const detours = async (): Promise<never> => Promise.reject(new Error('too many open files'));
   const cluster = { net: { stats: async () => [] }, detours } as unknown as Cluster;
   const links = await LinkUse.begin(cluster, realClock());

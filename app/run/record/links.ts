@@ -14,7 +14,7 @@ export interface LinksNote {
   readonly detours: readonly Detour[];
 }
 
-/** Minimum pause between two searches for connections that bypass the links, milliseconds. */
+/** Minimum pause between scans for connections that bypass the links, in milliseconds. */
 const PAUSE_MS = 250;
 /** The pause is this many times as long as the search before it, up to a maximum. */
 const PAUSE_FACTOR = 30;
@@ -58,7 +58,7 @@ export class LinkUse implements AsyncDisposable {
     return new LinkUse(cluster, clock, trafficOn(await cluster.net.stats()));
   }
 
-  /** What was seen so far. Rejects if the counters or the connections cannot be read. */
+  /** Returns the observations so far. Rejects if the counters or connections cannot be read. */
   async seen(): Promise<LinksNote> {
     return {
       used: trafficOn(await this.#cluster.net.stats()) > this.#before,
@@ -94,13 +94,13 @@ function trafficOn(links: readonly LinkStats[]): number {
   );
 }
 
-/** How long links may take to carry what is sent along them, ms. */
+/** Time limit for probes to arrive on all links, in milliseconds. */
 const PASS_MS = 5000;
 
 /**
- * Sends messages along every directed link and waits until some of them arrive on each. Gives in words what is wrong:
- * the links that carry nothing, or why they could not be probed; undefined: all is well. Each fault looks at the links
- * that it had; this looks at all, when nobody has a fault in force.
+ * Probes every directed link until each delivers a message. Returns a description of the dead links or of the probe
+ * error, or undefined if all work. Each fault verifies only its own links; this checks all of them while no fault is
+ * active.
  */
 export async function unhealthyLinks(run: Run, signal: AbortSignal): Promise<string | undefined> {
   let dead: readonly string[] = [];

@@ -7,7 +7,7 @@ import type { RunParts } from './provision.js';
 import type { Recording } from './recording.js';
 import { timedFaults, timedOps } from './script.js';
 
-/** Clients work while the nemeses inject faults. A script in the plan replaces what either would choose. */
+/** Runs the clients while the nemeses inject faults. A script in the plan overrides the choices of both. */
 export function loadPhase(recording: Recording): Promise<void> {
   const { plan, parts, run } = recording;
   recording.begin('load');

@@ -8,7 +8,7 @@ import type { Run } from '../../../src/plugin/run-context.js';
 const never = new AbortController().signal;
 const MOMENT: Moment = { sort: 'promise', was: 'sent', from: 'n2', to: 'n3', laterMs: 0.3 };
 
-/** A run whose cluster tells of this moment after 40 ms, and a nemesis that says what it was told. */
+/** A stub run whose cluster reports this moment after 40 ms, and a nemesis that echoes its call. */
 function scene(moment: Moment | undefined | 'nobody can tell'): {
   readonly run: Run;
   readonly nemesis: RunningNemesis;
@@ -39,7 +39,7 @@ function scene(moment: Moment | undefined | 'nobody can tell'): {
 const START: NemesisCall = { f: 'start', value: { kind: 'one', order: ['n1', 'n2', 'n3'] } };
 
 describe('a fault that waits for a moment', () => {
-  it('says what it waited for, and how long, and begins with a node of that message often', async () => {
+  it('records the moment and the wait, and often targets a node involved in the message', async () => {
     const firsts = new Set<string | undefined>();
     for (let seed = 0; seed < 50; seed++) {
       const { run, nemesis, calls } = scene(MOMENT);
@@ -52,7 +52,7 @@ describe('a fault that waits for a moment', () => {
     expect(firsts).toEqual(new Set([undefined, 'n2', 'n3']));
   });
 
-  it('hits the node on whose disk it was, and is sought there where what is not durable is lost', async () => {
+  it('targets the node of a disk event, and waits for one if it can lose unsynced data', async () => {
     for (let seed = 0; seed < 20; seed++) {
       const { run, nemesis } = scene({ sort: 'write', was: 'begun', from: 'n2', to: 'n2', laterMs: 0.001 });
       expect(
@@ -63,7 +63,7 @@ describe('a fault that waits for a moment', () => {
     expect(aiming(0.5, ['kill', 'power-loss']).onDisk).toBeGreaterThan(aiming(0.5, ['kill']).onDisk);
   });
 
-  it('says how long it waited when no message came', async () => {
+  it('records the wait if no message arrived', async () => {
     const { run, nemesis, calls } = scene(undefined);
     expect(await atMoment(run, nemesis, START, { share: 1, onDisk: 0 }, Random.fromSeed(1), never)).toEqual({
       kind: 'one',
@@ -72,7 +72,7 @@ describe('a fault that waits for a moment', () => {
     expect(calls).toEqual([START]);
   });
 
-  it('is as rare as asked for, and begins at once where nobody can tell', async () => {
+  it('occurs at the requested rate, and starts immediately if the cluster reports no moments', async () => {
     let waited = 0;
     for (let seed = 0; seed < 400; seed++) {
       const { run, nemesis } = scene(MOMENT);
@@ -90,7 +90,7 @@ describe('a fault that waits for a moment', () => {
     });
   });
 
-  it('keeps the order of nodes otherwise, and a value that has none', () => {
+  it('keeps the other nodes in order, and leaves a value without an order unchanged', () => {
     expect(withFirst({ kind: 'one', order: ['n1', 'n2', 'n3'] }, 'n3')).toEqual({
       kind: 'one',
       order: ['n3', 'n1', 'n2'],

@@ -4,42 +4,39 @@ import type { Random } from '../../../src/random/random.js';
 import type { FaultEnd, FaultValue, NemesisCall, RunningNemesis } from '../../../src/plugin/nemesis.js';
 import type { Run } from '../../../src/plugin/run-context.js';
 
-/** So long a fault, or its end, waits for the message that it is to follow; milliseconds. */
+/** Maximum time that the start or end of a fault waits for its trigger, in milliseconds. */
 const PATIENCE_MS = 600;
 /**
- * How often it is something on a disk that is waited for, by what a nemesis does to nodes: what was not synced is lost
- * with the power, what was not written with the program.
+ * The probability of waiting for a disk event instead of a message, by capability. A power loss drops unsynced data,
+ * and a kill drops unwritten data.
  */
 const ON_DISK: readonly (readonly [Capability, number])[] = [
   ['power-loss', 0.7],
   ['kill', 0.4],
 ];
 
-/**
- * Which faults of a nemesis wait for a moment: the part of them, 0 to 1, and what part of these waits for one on a
- * disk.
- */
+/** The fraction of faults that wait for a moment (0 to 1), and the fraction of those that wait for a disk event. */
 export interface Aiming {
   readonly share: number;
   readonly onDisk: number;
 }
 
-/** Those of a nemesis that uses these capabilities. */
+/** Returns the aiming for a nemesis with these capabilities. */
 export function aiming(share: number, needs: readonly Capability[]): Aiming {
   return { share, onDisk: ON_DISK.find(([capability]) => needs.includes(capability))?.[1] ?? 0 };
 }
 
-/** What a fault, or its end, says of the moment that it waited for; only how long it waited, if none came. */
+/** The moment that the start or end of a fault waited for. If none came, only `waitedMs` is set. */
 export interface MomentNote extends Partial<Moment> {
   readonly waitedMs: number;
-  /** The node of the message that the fault is about before all others. */
+  /** The sender or receiver that the fault targets first. */
   readonly first?: string;
 }
 
 /**
- * Lets some of the faults of a nemesis begin and end when a message of a certain sort is sent or has arrived, as far as
- * the cluster can tell, and some of them hit its sender or its receiver: what matters to a protocol happens between two
- * messages, and what matters to a disk between two calls. What was waited for stands in the value, as `moment`.
+ * Times some faults to start or end when a certain kind of message is sent or received, if the cluster supports that,
+ * and aims some at its sender or receiver. Protocol bugs tend to hide between two messages, and storage bugs between
+ * two disk calls. The trigger is recorded in the value as `moment`.
  */
 export async function atMoment(
   run: Run,
@@ -64,7 +61,7 @@ export async function atMoment(
   return { ...value, moment: { ...moment, waitedMs, ...(first === undefined || call.f === 'stop' ? {} : { first }) } };
 }
 
-/** The value of a start, with this node first in its order of nodes, if it has one. */
+/** Moves a node to the front of a start value's `order`, if it has one. */
 export function withFirst(value: unknown, first: string): unknown {
   const order = (value as { readonly order?: readonly string[] } | null)?.order;
   return order?.includes(first) === true
@@ -72,7 +69,7 @@ export function withFirst(value: unknown, first: string): unknown {
     : value;
 }
 
-/** What a fault or its end waited for; undefined: nothing. */
+/** Returns the moment that the start or end of a fault waited for, if any. */
 export function momentOf(value: unknown): MomentNote | undefined {
   return (value as { readonly moment?: MomentNote } | null)?.moment;
 }

@@ -12,7 +12,7 @@ import {
 import type { Run } from '../../../src/plugin/run-context.js';
 import type { NodeStatus } from '../../../src/plugin/system.js';
 
-/** A run of which only the nodes' names, their statuses and the time matter. */
+/** A stub run with only node names, statuses and a clock. */
 function runOf(statusOf: (node: string) => NodeStatus | undefined, nowNs: () => number): Run {
   const nodes = ['n1', 'n2'].map((name) => ({ name }));
   return {
@@ -23,7 +23,7 @@ function runOf(statusOf: (node: string) => NodeStatus | undefined, nowNs: () => 
 }
 
 describe('the monitor', () => {
-  it('notes clocks that it is asked to watch: at first, when one moves or is lost, and once a second', async () => {
+  it('records clocks initially, when one moves or is lost, and once per second', async () => {
     const moved: Record<string, number | undefined> = { n1: 0, n2: 0 };
     let ms = 0;
     const notes: ClocksNote[] = [];
@@ -50,7 +50,7 @@ describe('the monitor', () => {
     expect(await poll()).toBe(4);
   });
 
-  it('notes leaders and no clocks if it is not asked to', async () => {
+  it('records leaders but not clocks by default', async () => {
     const leaders: LeaderNote[] = [];
     const monitor = new Monitor(
       runOf(
@@ -82,7 +82,7 @@ describe('the monitor', () => {
     expect(noted).toBe('L.....-.+.-..');
   });
 
-  it('has the node read the clock of a program whose status has none, if it can', async () => {
+  it('reads the clock through the node if the status has none', async () => {
     const notes: ClocksNote[] = [];
     const run = runOf(
       () => ({ role: 'follower' }),
@@ -94,7 +94,7 @@ describe('the monitor', () => {
     expect(notes[0]?.['n1']).toBeCloseTo(60_000, -2);
   });
 
-  it('numbers leaders that tell no term, also while one that was deposed has not heard of it', async () => {
+  it('numbers leaders that report no term, even while a deposed leader still claims to lead', async () => {
     const leaders: LeaderNote[] = [];
     let leading: readonly string[] = ['n1'];
     const monitor = new Monitor(
@@ -112,7 +112,7 @@ describe('the monitor', () => {
     ]);
   });
 
-  it('counts leaders by primaries as long as no status tells of one', async () => {
+  it('uses primaries until a status reports a leader', async () => {
     const leaders: LeaderNote[] = [];
     let [leading, status]: [readonly string[], NodeStatus] = [['n1'], { role: 'follower' }];
     const run = runOf(
@@ -134,7 +134,7 @@ describe('the monitor', () => {
     expect(leaders.slice(3)).toEqual([{ node: 'n1', term: '1.6' }]);
   });
 
-  it('tells of nodes that run and give their status too late, whether they heed the signal or not', async () => {
+  it('reports running nodes whose status is late, whether or not they honor the signal', async () => {
     const run = runOf(
       () => undefined,
       () => 0,
@@ -164,7 +164,7 @@ describe('the monitor', () => {
 });
 
 describe('ClockNotes', () => {
-  it('takes no notice of changes that slow answers explain, however they add up between notes', () => {
+  it('ignores changes that slow responses explain', () => {
     const notes = new ClockNotes();
     expect(notes.due({ n1: 0 }, 0)).toBe(true);
     expect(notes.due({ n1: 4 }, 1e8)).toBe(false);
@@ -173,7 +173,7 @@ describe('ClockNotes', () => {
     expect(notes.due({ n1: 5.1 }, 12e8)).toBe(true);
   });
 
-  it('says nothing while no node has ever answered', () => {
+  it('records nothing until a node has responded', () => {
     const notes = new ClockNotes();
     expect(notes.due({}, 0)).toBe(false);
     expect(notes.due({ n1: 0 }, 1)).toBe(true);
@@ -182,7 +182,7 @@ describe('ClockNotes', () => {
 });
 
 describe('offsetMs', () => {
-  it('takes the middle of the question, to a tenth', () => {
+  it('uses the midpoint of the round trip and rounds to a tenth', () => {
     expect(offsetMs(1500, 1000, 1001)).toBe(499.5);
     expect(offsetMs(1000, 1000, 1010)).toBe(-5);
   });
@@ -197,7 +197,7 @@ describe('totals of counters', () => {
     expect(totals.totals()).toEqual({ elections: 4, reads: 5 });
   });
 
-  it('add up over the lives of a node, told by their names or by a counter that has sunk', () => {
+  it('add up across incarnations, detected by ID or by a decreasing counter', () => {
     const totals = new CounterTotals();
     totals.note('n1', { reads: 5, writes: 1 }, '1');
     totals.note('n1', { reads: 7, writes: 2 }, '2');
@@ -206,7 +206,7 @@ describe('totals of counters', () => {
     expect(totals.totals()).toEqual({ reads: 17, writes: 16 });
   });
 
-  it('name what never happened too', () => {
+  it('include counters that stayed at zero', () => {
     const totals = new CounterTotals();
     totals.note('n1', { snapshots: 0 });
     expect(totals.totals()).toEqual({ snapshots: 0 });
@@ -230,7 +230,7 @@ function node(role: string, committed: number, more: Partial<NodeStatus> = {}): 
 }
 
 describe('the fingerprint of a cluster', () => {
-  it('does not depend on who is who', () => {
+  it('does not depend on the order of nodes', () => {
     fc.assert(
       fc.property(
         statuses.chain((all) => fc.tuple(fc.constant(all), fc.shuffledSubarray(all, { minLength: all.length }))),
@@ -241,7 +241,7 @@ describe('the fingerprint of a cluster', () => {
     );
   });
 
-  it('does not depend on how far all of them are, only on who is ahead', () => {
+  it('depends on relative progress, not on absolute values', () => {
     fc.assert(
       fc.property(statuses, fc.nat(100), fc.integer({ min: 1, max: 4 }), (all, more, times) => {
         const later = all.map(
@@ -266,7 +266,7 @@ describe('the fingerprint of a cluster', () => {
     expect(cluster('2.1', '1.1')).not.toBe(cluster('1.1', '2.1'));
   });
 
-  it('tells roles, ranks, silence, who knows a leader, and sizes of clusters apart', () => {
+  it('distinguishes roles, ranks, silent nodes, knowledge of a leader and cluster sizes', () => {
     const all = [
       [node('follower', 5), node('follower', 5)],
       [node('leader', 5), node('follower', 5)],
@@ -283,7 +283,7 @@ describe('the fingerprint of a cluster', () => {
     expect(new Set(all.map(fingerprintOf)).size).toBe(all.length);
   });
 
-  it('is had by systems that say little of themselves', () => {
+  it('works for systems with a minimal status', () => {
     expect(fingerprintOf([{}, {}])).toBe(fingerprintOf([{}, {}]));
     expect(fingerprintOf([{}, {}])).not.toBe(fingerprintOf([{}, { role: 'leader' }]));
   });

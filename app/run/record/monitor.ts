@@ -8,53 +8,50 @@ import { heeding } from '../../../src/time/within.js';
 import { NS_PER_S } from '../../../src/time/clock.js';
 import { hashString } from '../../../src/random/random.js';
 
-/** How often the monitor asks every node who leads, and how long it waits if the system does not say, milliseconds. */
+/** The polling interval and the default status timeout, in milliseconds. */
 const INTERVAL_MS = 200;
 const ANSWER_MS = 150;
-/** A node that is late so often, and more often than not, is slow. */
+/** A node is slow if it is late at least this many times, and more often than not. */
 const SLOW = 2;
 /** A leader that misses this many polls in a row no longer counts as leading. */
 const MAX_MISSED_POLLS = 3;
 
-/** How a node has answered so far: in time, and too late although it ran. */
+/** How often a running node has responded on time and too late. */
 interface Punctuality {
   inTime: number;
   late: number;
 }
 
-/** A change of leader as the monitor saw it: what it notes in the history. */
+/** A leader change, as recorded in the history. */
 export interface LeaderNote {
   readonly node: string;
   readonly term: string;
 }
 
-/** Where the monitor's notes go. */
+/** Callbacks for the monitor's observations. */
 export interface MonitorNotes {
   leader(note: LeaderNote): void;
   /** The latest leader has stopped leading without a successor, or leads again in the same term. */
   leading?(note: LeaderNote & { readonly leads: boolean }): void;
-  /** Left out: the clocks are nobody's concern. */
+  /** If omitted, clocks are not monitored. */
   clocks?(note: ClocksNote): void;
   /** An abstract state of the cluster, as a hash. */
   state?(fingerprint: number): void;
 }
 
-/**
- * Watches who leads and what the nodes' clocks show, from outside, and gathers the counters of the nodes. Never used
- * for a verdict on safety.
- */
+/** Polls the nodes for their leader, clocks and counters. Its observations never affect a safety verdict. */
 export class Monitor implements AsyncDisposable {
   readonly #run: Run;
   readonly #notes: MonitorNotes;
   readonly #clockNotes = new ClockNotes();
   readonly #stop = new AbortController();
   readonly #latest = new Map<string, NodeStatus>();
-  /** Nodes that say they lead and name no term, with the number of that claim: the latest is the newest. */
+  /** Sequence numbers for nodes that claim to lead without reporting a term. The latest claim counts as newest. */
   readonly #claims = new Map<string, string>();
   #claimed = 0;
   readonly #totals = new CounterTotals();
   readonly #punctuality = new Map<string, Punctuality>();
-  /** The leader that `primaries` named last, as long as no status tells of one. */
+  /** The last leader returned by `primaries`. Used until a status reports one. */
   #primary: string | undefined;
   #term: string | undefined;
   #leader: { readonly note: LeaderNote; leads: boolean; missed: number } | undefined;
@@ -69,17 +66,17 @@ export class Monitor implements AsyncDisposable {
     this.#loop ??= this.#watch();
   }
 
-  /** The last status that each node gave, by name. */
+  /** Returns the latest status of each node, by name. */
   latest(): ReadonlyMap<string, NodeStatus> {
     return this.#latest;
   }
 
-  /** Asks every node once; those that do not answer in time are left out. */
+  /** Polls every node once, skipping those that do not respond in time. */
   async poll(): Promise<void> {
     const { system, cluster } = this.#run;
     const ask = system.status?.bind(system);
     if (ask !== undefined) await this.#askAll(ask);
-    // In a simulation every question changes the run, and status tells enough.
+    // In simulation, every extra request changes the run, and the status is sufficient.
     const isKnownFromStatus = this.#term !== undefined && this.#primary === undefined;
     if (cluster.exchange === undefined && !isKnownFromStatus) await this.#notePrimary();
   }
@@ -87,7 +84,7 @@ export class Monitor implements AsyncDisposable {
   async #askAll(ask: NonNullable<System['status']>): Promise<void> {
     const { cluster } = this.#run;
     const answers = new Map<string, NodeStatus>();
-    // One deadline for all, which is gone when they have answered: to let one pass costs more than all the rest.
+    // Share one deadline and cancel it afterward. Letting it expire costs more than the rest of the poll.
     const deadline = new AbortController();
     const late = new FaultlineError('timeout', `no status within ${this.#answerMs} ms`);
     const inTime = this.#run.clock.after(this.#answerMs, () => deadline.abort(late));
@@ -112,12 +109,12 @@ export class Monitor implements AsyncDisposable {
     this.#noteClocks(Object.fromEntries(offsets.flat()));
   }
 
-  /** What all nodes have counted in all their lives; see CounterTotals. */
+  /** Returns the counters summed over all nodes and incarnations. See CounterTotals. */
   exercised(): Readonly<Record<string, number>> {
     return this.#totals.totals();
   }
 
-  /** What to do about nodes that mostly give their status too late, in words; undefined: there are none. */
+  /** Returns a warning with a remedy if some nodes usually return their status too late. */
   slow(): string | undefined {
     const slow = [...this.#punctuality].filter(([, { inTime, late }]) => late >= SLOW && late > inTime);
     if (slow.length === 0) return undefined;
@@ -150,7 +147,7 @@ export class Monitor implements AsyncDisposable {
     this.#totals.note(node, status.counters ?? {}, status.life);
   }
 
-  /** As its status has it, or else as the node reads it from the program, if anybody wants to know. */
+  /** Returns a node's clock offset from its status or, failing that and if clocks are monitored, from its program. */
   async #clockOf(node: Node, { wallMs }: NodeStatus, askedMs: number): Promise<number | undefined> {
     const { clock } = this.#run;
     if (wallMs !== undefined) return offsetMs(wallMs, askedMs, clock.wallMs());
@@ -167,10 +164,7 @@ export class Monitor implements AsyncDisposable {
     }
   }
 
-  /**
-   * A leader is a node that says so of itself; of several (an old one that was cut off, say) the one with the newest
-   * term.
-   */
+  /** Records a new leader. If several nodes claim to lead, as during a partition, the newest term wins. */
   #noteLeader(): void {
     const leaders = [...this.#latest].flatMap(([node, { leader, term = this.#claims.get(node) }]) =>
       leader === node && term !== undefined ? [{ node, term }] : [],
@@ -200,7 +194,7 @@ export class Monitor implements AsyncDisposable {
     leader.leads = leads;
   }
 
-  /** Who leads by `primaries`, where no status has told it yet. Such leaders are numbered as they come. */
+  /** Finds the leader through `primaries` while no status reports one. Such leaders get consecutive numbers. */
   async #notePrimary(): Promise<void> {
     const { system, clock, cluster } = this.#run;
     if (system.primaries === undefined) return;
@@ -219,35 +213,30 @@ export class Monitor implements AsyncDisposable {
   }
 }
 
-/** A smaller change is as likely a slow answer as a moved clock, milliseconds. */
+/** A smaller change may come from a slow response instead of the clock. In milliseconds. */
 const CHANGE_MS = 5;
 const SILENCE_NS = NS_PER_S;
 
 /**
- * How far the wall clock of each node is ahead of the controller's, milliseconds; nodes that gave no answer are left
- * out. What the monitor notes in the history.
+ * The history note of how far each node's wall clock is ahead of the controller's, in milliseconds. Nodes that did not
+ * respond are omitted.
  */
 export type ClocksNote = Readonly<Record<string, number>>;
 
 /**
- * The offset that an answer shows, milliseconds to a tenth: the clock was read when the question had gone half of its
- * way, give or take the other half.
+ * Estimates a clock offset in milliseconds, rounded to a tenth. It assumes that the clock was read halfway through the
+ * round trip, so the error is at most half of that trip.
  */
 export function offsetMs(wallMs: number, askedMs: number, answeredMs: number): number {
   return Math.round((wallMs - (askedMs + answeredMs) / 2) * 10) / 10;
 }
 
-/**
- * Keeps the history short: a note of the clocks is due when one has moved, was lost or came back, and otherwise once a
- * second.
- */
+/** Limits clock notes to one per second, unless a clock moves, disappears or returns. */
 export class ClockNotes {
   #noted: ClocksNote | undefined;
   #notedNs = 0;
 
-  /**
-   * Whether to note these offsets now, nanoseconds of the run; if so, they are what the next ones are compared with.
-   */
+  /** Whether to record these offsets at `nowNs` on the run's clock. If so, they become the new baseline. */
   due(offsets: ClocksNote, nowNs: number): boolean {
     if (
       this.#noted === undefined
@@ -269,16 +258,16 @@ function hasChanged(before: ClocksNote, after: ClocksNote): boolean {
 
 type Counters = Readonly<Record<string, number>>;
 
-/** Counters of the nodes, summed over all nodes and all their lives, as far as they were seen. */
+/** Sums the observed counters over all nodes and incarnations. */
 export class CounterTotals {
-  /** What each node said last, in its present life. */
+  /** The latest counters of each node's current incarnation. */
   readonly #latest = new Map<string, { readonly life: string | undefined; readonly counters: Counters }>();
-  /** Of lives that are over. */
+  /** The last counters of earlier incarnations. */
   readonly #past: Counters[] = [];
 
   /**
-   * Takes in what a node says of itself. Counters begin at 0 in each of its lives; where it does not name its life, a
-   * counter that has sunk tells of a new one.
+   * Records a node's counters, which start at 0 in each incarnation. If the node does not identify its incarnation in
+   * `life`, a decreasing counter indicates a restart.
    */
   note(node: string, counters: Counters, life?: string): void {
     const last = this.#latest.get(node);
@@ -287,10 +276,7 @@ export class CounterTotals {
     this.#latest.set(node, { life, counters });
   }
 
-  /**
-   * By name, in the order of the alphabet. At least so much: what a node counted after it was last seen alive is lost
-   * with it.
-   */
+  /** Returns the totals sorted by name. They are lower bounds, because counts after a node's last poll are lost. */
   totals(): Counters {
     const totals = new Map<string, number>();
     for (const counters of [...this.#past, ...[...this.#latest.values()].map((last) => last.counters)]) {
@@ -305,10 +291,9 @@ function hasSunk(now: Counters, before: Counters): boolean {
 }
 
 /**
- * A hash of what the nodes' statuses have in common with others of the same sort: the role of each, whether it takes
- * itself for the leader, and the ranks of its term and its gauges among those of all nodes, whoever is who. Undefined:
- * a node that gave none. Two clusters in the same abstract state have the same hash; what was never seen before is
- * worth going on from (after Mallory, CCS 2023, and ModelFuzz, OOPSLA 2025).
+ * Hashes the cluster's abstract state: each node's role, whether it knows a leader, and the ranks of its term and
+ * gauges among all nodes. Node identities are ignored, and an undefined status means that the node did not respond. A
+ * search continues from states it has not seen before (after Mallory, CCS 2023, and ModelFuzz, OOPSLA 2025).
  */
 export function fingerprintOf(statuses: readonly (NodeStatus | undefined)[]): number {
   const present = statuses.filter((status) => status !== undefined);
@@ -331,7 +316,7 @@ export function fingerprintOf(statuses: readonly (NodeStatus | undefined)[]): nu
   return hashString(words.sort().join('|'));
 }
 
-/** The rank of each value among the different ones. */
+/** Returns the rank of each value among the distinct values. */
 function ranks<T>(values: readonly T[], compare: (a: T, b: T) => number): readonly number[] {
   const order = [...new Set(values)].sort(compare);
   return values.map((value) => order.indexOf(value));

@@ -13,7 +13,7 @@ import { defined } from '../../shared/defined.js';
 import type { StoredPlan } from '../../store/schema.js';
 import type { Phase } from './recorder.js';
 
-/** What a plan names, resolved. */
+/** The objects that the names in a plan refer to. */
 export interface RunParts {
   readonly system: System;
   /** The system's options as its schema parsed them. */
@@ -21,24 +21,24 @@ export interface RunParts {
   readonly provider: ClusterProvider;
   readonly workload: Workload;
   readonly nemeses: readonly Nemesis[];
-  /** What ends the run at the first violation it proves; none: the run takes its time. */
+  /** Monitors that end the run at the first proven violation. Without any, the run lasts its full time. */
   readonly monitors?: readonly HistoryMonitor[];
 }
 
-/** What a run tells while it goes on, and where its records go. */
+/** The destinations for a run's events, progress and logs. */
 export interface RunSinks {
   readonly runId: string;
   readonly runDir: string;
-  /** Takes every event, at once, in order. What it throws ends the run. */
+  /** Receives every event synchronously and in order. An exception ends the run. */
   readonly event?: (op: Op) => void;
-  /** `limitMs`: how long the phase may take, if that is known. */
+  /** Called when a phase starts, with its time limit if known. */
   readonly phase?: (phase: Phase, limitMs?: number) => void;
   readonly log?: (message: string) => void;
-  /** Takes what happens inside a simulation; left out: it is not wanted. */
+  /** Receives the internal events of a simulation. Omit it to disable tracing. */
   readonly trace?: (event: TraceEvent) => void;
-  /** Takes the abstract states of the cluster as the monitor sees them, as hashes: what a search goes by. */
+  /** Receives hashes of the abstract cluster states that the monitor sees, which guide a search. */
   readonly state?: (fingerprint: number) => void;
-  /** Takes what the programs of simulated nodes log; on real ones they do it themselves. */
+  /** Receives the log output of simulated nodes. Real nodes write their own log files. */
   readonly nodeLog?: (node: string, text: string) => void;
 }
 
@@ -65,7 +65,7 @@ export async function provision(plan: StoredPlan, parts: RunParts, sinks: RunSin
   return buildRun(plan, parts, { id: runId, clock, cluster, log });
 }
 
-/** The programs and the world of a run in virtual time. */
+/** Returns the programs and the world of a simulated run. */
 function simulationOf(plan: StoredPlan, parts: RunParts, sinks: RunSinks): SimulationRequest | undefined {
   const programs = parts.system.simulate;
   if (parts.provider.virtual === undefined || programs === undefined) return undefined;

@@ -13,13 +13,13 @@ import { Recording } from './recording.js';
 import { setUp, startNodes } from './run-nodes.js';
 import { timedOps } from './script.js';
 
-/** What a run leaves besides its history. The fields are described in the schema of results.json. */
+/** A run's results other than its history. The schema of results.json describes the fields. */
 export type RunOutcome = Pick<StoredResults, 'nodes' | 'exercised' | 'troubles' | 'interrupted' | 'zeroWallMs'>;
 
 /**
- * Records the history of a plan. Whatever happens, the cluster is removed and the sinks have every event so far. Throws
- * what made the run impossible (FaultlineError: a node that does not start, a port in use, a full disk). An aborted
- * signal ends the run early but cleanly.
+ * Runs a plan and records its history. The cluster is always removed, and the sinks receive every event. Throws a
+ * FaultlineError if the run cannot proceed, for example because a node does not start, a port is in use or the disk is
+ * full. Aborting the signal ends the run early but cleanly.
  */
 export async function recordRun(
   plan: StoredPlan,
@@ -75,7 +75,7 @@ function startMonitor({ run, parts, sinks, recorder }: Recording): Monitor {
   return monitor;
 }
 
-/** The workload's last operations, which show what has survived and whether every client is served again. */
+/** Runs the workload's final operations, which show which data survived and whether every client is served again. */
 function finalPhase(recording: Recording): Promise<void> {
   const { plan, parts, run, keys } = recording;
   recording.begin('final', recording.recoveryMs);
@@ -111,7 +111,7 @@ function collectOutcome(recording: Recording, monitor: Monitor): RunOutcome {
   };
 }
 
-/** The error that ended the run, with its remedy, if it was not a person who did. */
+/** Describes the error that aborted the run, with its remedy. A user's interrupt is not an error. */
 function crashIn({ reason }: AbortSignal): readonly string[] {
   return reason instanceof FaultlineError
     ? [`The run was ended by an error: ${reason.message}${reason.hint === undefined ? '' : `. ${reason.hint}`}`]

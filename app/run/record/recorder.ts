@@ -2,12 +2,12 @@ import { withoutBigints } from '../../../src/history/data.js';
 import type { Op } from '../../../src/history/op.js';
 import type { Clock } from '../../../src/time/clock.js';
 
-/** An event before it has its place in the history. */
+/** An event that has no index or time yet. */
 export type Unrecorded = Omit<Op, 'index' | 'time'>;
 
 /**
- * Gives events their index and time, in one place for everyone who has something to record (the interpreter, the
- * monitor, the phases of the run), so that index order is real-time order, and hands them on at once.
+ * Assigns each event its index and time and forwards it immediately. The interpreter, the monitor and the phases share
+ * one recorder, so index order is real-time order.
  */
 export class Recorder {
   readonly #clock: Clock;
@@ -30,20 +30,17 @@ export class Recorder {
     return op;
   }
 
-  /** A single event of somebody who is not a client: `note('runner', 'phase', 'heal')`. */
+  /** Records a standalone non-client event, as in `note('runner', 'phase', 'heal')`. */
   note(process: string, f: string, value: unknown): Op {
     return this.record({ process, type: 'info', f, value });
   }
 }
 
-/**
- * The phases of a run, in order (`core` only where it was asked for); each begins with an event of process `runner`, f
- * `phase`.
- */
+/** The phases of a run, in order; `core` is optional. Each starts with a `phase` event of the process `runner`. */
 const PHASES = ['provision', 'load', 'heal', 'core', 'final', 'done'] as const;
 export type Phase = (typeof PHASES)[number];
 
-/** The phase that an event begins, if it is such an event. */
+/** Returns the phase that an event starts, if any. */
 export function phaseOf(op: Op): Phase | undefined {
   return op.process === 'runner' && op.f === 'phase' ? PHASES.find((phase) => phase === op.value) : undefined;
 }

@@ -14,10 +14,10 @@ import type { RunParts, RunSinks } from './provision.js';
 import { Recorder, type Phase } from './recorder.js';
 import type { NemesisInvoke } from './worker-nemesis.js';
 
-/** Time limit of a call of a nemesis, milliseconds; longer if nodes start slowly. */
+/** Timeout for a nemesis call, in milliseconds. Extended if nodes start slowly. */
 export const CALL_MS = 60_000;
 
-/** A run while it is recorded: the state that its phases share. */
+/** The state shared by the phases of a run in progress. */
 export class Recording {
   readonly recorder: Recorder;
   readonly failFast: FailFast;
@@ -25,12 +25,12 @@ export class Recording {
   /** The keys that clients have used, in order of first use. */
   readonly keys = new Set<Key>();
   readonly troubles: string[] = [];
-  /** Processes of the nemeses with a fault that was started and has not been seen to end. */
+  /** The nemesis processes whose fault has started and is not known to be healed. */
   readonly #inForce = new Set<string>();
   /** Ends the current phase when a violation is proven. */
   readonly #proven = new AbortController();
   #processes: readonly number[] | undefined;
-  /** By nemesis: how often it was called. */
+  /** The number of calls to each nemesis. */
   readonly #calls = new Map<string, number>();
 
   constructor(
@@ -115,7 +115,7 @@ export class Recording {
     if (this.failFast.observe(op)) this.#endEarly();
   }
 
-  /** Notes the violation. The load ends when what is being recorded has been. */
+  /** Records the violation, and ends the phase once the current event has been recorded. */
   #endEarly(): void {
     const { found } = this.failFast;
     if (found === undefined) return;
@@ -126,7 +126,7 @@ export class Recording {
   }
 }
 
-/** Whether the end of a fault, as its nemesis tells it, leaves nothing that is known to be left. */
+/** A fault counts as healed unless its nemesis reports otherwise. */
 function isHealed(end: unknown): boolean {
   return (end as Partial<FaultEnd> | null)?.healed?.observed !== false;
 }

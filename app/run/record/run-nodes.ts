@@ -4,7 +4,7 @@ import { startLimitMs, whySilent } from '../../../src/plugin/limits.js';
 import { whyUnreachable } from '../../../src/plugin/reach.js';
 import type { Run } from '../../../src/plugin/run-context.js';
 
-/** So long it has, after the deadline, to say what was wrong, milliseconds. */
+/** Time after the deadline in which `ready` can still report its own error, in milliseconds. */
 const READY_GRACE_MS = 500;
 
 /**
@@ -15,7 +15,7 @@ export async function startNodes(run: Run, signal: AbortSignal): Promise<void> {
   await Promise.all(run.cluster.nodes.map((node) => startNode(node, run, signal)));
 }
 
-/** Lets the client prepare the database, once its nodes answer. Throws FaultlineError `setup` with what went wrong. */
+/** Runs the client's `setup` once the nodes are ready. Throws FaultlineError `setup` if it fails. */
 export async function setUp(run: Run, signal: AbortSignal): Promise<void> {
   const { name, client } = run.system;
   try {
@@ -50,7 +50,7 @@ async function startNode(node: Node, run: Run, signal: AbortSignal): Promise<voi
   }
 }
 
-/** That a node's program has ended though nobody ended it, with its last words; undefined: it has not. */
+/** Returns an error with the node's last output if its program exited unexpectedly. */
 export function endOf(node: Node, { cluster }: Run, when: string): FaultlineError | undefined {
   const exit = cluster.unexpectedExits().findLast(({ node: name }) => name === node.name);
   if (exit === undefined) return undefined;
@@ -59,7 +59,7 @@ export function endOf(node: Node, { cluster }: Run, when: string): FaultlineErro
   return new FaultlineError('node-start', what, { hint: `The full log is in ${node.logDir}.` });
 }
 
-/** What is known of a node that runs and does not answer: that it cannot be reached, or that it can. */
+/** Creates the error for a running node that did not become ready, stating whether its port is reachable. */
 async function silence(node: Node, run: Run, cause: unknown): Promise<FaultlineError> {
   const [port] = run.system.ports;
   const endpoint = port === undefined ? undefined : node.endpoint(port);
@@ -80,19 +80,19 @@ async function silence(node: Node, run: Run, cause: unknown): Promise<FaultlineE
   return new FaultlineError('node-start', what, { cause, hint: `${longer} ${log}` });
 }
 
-/** Rejects when the node's program has ended by itself. */
+/** Rejects when the node's program exits unexpectedly. */
 async function deathOf(node: Node, run: Run, signal: AbortSignal): Promise<never> {
   for (;;) {
     if (run.cluster.unexpectedExits().some(({ node: name }) => name === node.name))
       throw new FaultlineError('node-died', `${node.name} has exited`);
-    // Whoever waits for an answer knows more about why there is none: it has the first word.
+    // At the deadline, let `ready` reject first, because its error is more informative.
     await run.clock.sleep(50, signal).catch(() => run.clock.sleep(READY_GRACE_MS).then(() => signal.throwIfAborted()));
   }
 }
 
 /**
- * Starts every program that is not running, at the end of the faults, and waits until each answers. With `mayEnd` a
- * program may end again by itself. Returns what could not be started, in words.
+ * Resumes or restarts every program that is not running, and waits until all nodes are ready. With `mayEnd`, a program
+ * may exit again without counting as a crash. Returns a message for each node that did not come up.
  */
 export async function reviveNodes(
   run: Run,
@@ -108,7 +108,7 @@ export async function reviveNodes(
         if (state === 'stopped') await node.restart(options);
         inTime = run.clock.within(startLimitMs(run.system), signal);
         await run.system.ready(node, run, inTime);
-        // It may have been started before with leave to end.
+        // An earlier restart may have allowed the program to exit.
         if (options.mayEnd !== true) node.expectEnd(false);
         return [];
       } catch (error) {

@@ -10,10 +10,7 @@ const never = new AbortController().signal;
 
 const TIME_MS = 2000;
 
-/**
- * What clients did, and were told, under load. What is still open when its time is up waits for healing, which is
- * another matter.
- */
+/** Returns the client events of the load phase, without operations that are still waiting for healing at its end. */
 function load(ops: readonly Op[]): readonly unknown[] {
   const begun = ops.find((op) => phaseOf(op) === 'load')?.time ?? 0;
   const end = ops.findIndex((op) => phaseOf(op) === 'heal');
@@ -23,14 +20,17 @@ function load(ops: readonly Op[]): readonly unknown[] {
     .map(({ index: _, ...op }) => op);
 }
 
-describe('the script of a run in virtual time', { timeout: 60_000 }, () => {
-  it.each(RUN_MATTERS)('about %s does all of it again, faults that had waited for a moment too', async (about) => {
-    for (let number = 0; number < 4; number++) {
-      const plan = planRun({ cluster: 'sim', about, time: TIME_MS, workload: ['all'] }, 11, number);
-      const { ops } = await runInMemory(plan, never);
-      const again = await runInMemory({ ...plan, script: scriptOf(plan, ops) }, never);
-      expect(load(ops).length).toBeGreaterThan(10);
-      expect(load(again.ops), `seed ${plan.seed}`).toEqual(load(ops));
-    }
-  });
+describe('the script of a simulated run', { timeout: 60_000 }, () => {
+  it.each(RUN_MATTERS)(
+    'with the theme %s reproduces the run, including faults that waited for a moment',
+    async (about) => {
+      for (let number = 0; number < 4; number++) {
+        const plan = planRun({ cluster: 'sim', about, time: TIME_MS, workload: ['all'] }, 11, number);
+        const { ops } = await runInMemory(plan, never);
+        const again = await runInMemory({ ...plan, script: scriptOf(plan, ops) }, never);
+        expect(load(ops).length).toBeGreaterThan(10);
+        expect(load(again.ops), `seed ${plan.seed}`).toEqual(load(ops));
+      }
+    },
+  );
 });

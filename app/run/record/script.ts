@@ -6,7 +6,7 @@ import type { Op, Operation } from '../../../src/history/op.js';
 import { momentOf, withFirst } from './moments.js';
 import { phaseOf } from './recorder.js';
 
-/** Client operations at their times, counted from `startNs` of the run's clock, each on its thread. */
+/** Schedules client operations on their threads, at times relative to `startNs` on the run's clock. */
 export function timedOps(ops: readonly StoredTimedOp[], startNs: number): Generator {
   const threads = [...new Set(ops.map(({ thread }) => thread))].sort((a, b) => a - b);
   return any(
@@ -20,7 +20,7 @@ export function timedOps(ops: readonly StoredTimedOp[], startNs: number): Genera
   );
 }
 
-/** The faults of one nemesis at their times. One that would begin before the one before has ended waits for that. */
+/** Schedules the faults of one nemesis. A fault is delayed if the previous one has not ended. */
 export function timedFaults(nemesis: string, faults: readonly StoredTimedFault[], startNs: number): Generator {
   const ofNemesis = faults.filter((fault) => fault.nemesis === nemesis).sort((a, b) => a.atMs - b.atMs);
   const at = (ms: number): number => startNs + Math.round(ms * 1e6);
@@ -35,15 +35,15 @@ export function timedFaults(nemesis: string, faults: readonly StoredTimedFault[]
   );
 }
 
-/** Where the phases of a history begin: nanoseconds, and indices of their events. */
+/** The start of a phase: its time in nanoseconds and its event index. */
 interface Place {
   readonly atNs: number;
   readonly index: number;
 }
 
 /**
- * What was done when in a recorded run: with it in its plan, the run does the same again, whatever the workload and the
- * nemeses would choose.
+ * Extracts the timed operations and faults of a recorded run. A plan with this script repeats them instead of using the
+ * generators of the workload and nemeses.
  */
 export function scriptOf({ concurrency }: Pick<StoredPlan, 'concurrency'>, ops: readonly Op[]): StoredScript {
   const history = History.from(ops);
@@ -72,7 +72,7 @@ export function scriptOf({ concurrency }: Pick<StoredPlan, 'concurrency'>, ops: 
   };
 }
 
-/** The faults alone: what can be done again where clients never do the same twice. */
+/** Extracts only the faults, for replay on real nodes, where client behavior is not reproducible. */
 export function faultsOf(ops: readonly Op[]): readonly StoredTimedFault[] {
   const load = placeOf(ops, 'load');
   return load === undefined ? [] : recordedFaults(History.from(ops), load, placeOf(ops, 'heal'));
@@ -97,7 +97,7 @@ function timedOp(
   };
 }
 
-/** Faults from when they were begun to when they were to end; one that healing ended lasts to the end of the load. */
+/** Returns each fault's start and requested end. A fault that the heal phase ended lasts to the end of the load. */
 function recordedFaults(history: History, load: Place, heal: Place | undefined): readonly StoredTimedFault[] {
   const { faults, failed } = pairFaults(history.operations);
   const end = heal?.atNs ?? history.ops.at(-1)?.time ?? load.atNs;

@@ -14,7 +14,7 @@ import type { Client, Outcome } from '../../../src/plugin/client.js';
 import { completions, never, ok, reads, run } from './testing/interpreted.js';
 
 describe('deadlines', () => {
-  it('abort the call; whatever it then throws is a timeout', async () => {
+  it('abort the call and record any resulting error as a timeout', async () => {
     const { ops, stats } = await run({
       generator: reads(1),
       callTimeoutMs: 30,
@@ -25,7 +25,7 @@ describe('deadlines', () => {
     expect(stats.timeouts).toBe(1);
   });
 
-  it('give up a client that ignores its signal, and ignore what it answers later', async () => {
+  it('abandon a client that ignores its signal, and discard its late result', async () => {
     let answer: (outcome: Outcome) => void = () => undefined;
     const { ops, opened, closed } = await run({
       generator: clients(phases(...[1, 2].map((value) => ({ f: 'w', value })), sleep(20))),
@@ -60,7 +60,7 @@ describe('deadlines', () => {
     expect(ops).toHaveLength(4);
   });
 
-  it('give the next call a signal of its own', async () => {
+  it('give the next call a fresh signal', async () => {
     let calls = 0;
     const { ops } = await run({
       generator: clients(phases({ f: 'a' }, { f: 'b' })),
@@ -79,7 +79,7 @@ describe('deadlines', () => {
     ]);
   });
 
-  it('hold for the nemesis too', async () => {
+  it('also apply to nemeses', async () => {
     const nemeses = new Map([
       ['deaf', () => never],
       [
@@ -102,7 +102,7 @@ describe('deadlines', () => {
 });
 
 describe('clients that cannot be opened', () => {
-  it('make their operations fail, with pauses that grow', async () => {
+  it('fail their operations with increasing pauses', async () => {
     const started = performance.now();
     const { ops, stats } = await run({
       generator: reads(3),
@@ -113,11 +113,11 @@ describe('clients that cannot be opened', () => {
       Array(3).fill([0, 'fail', { code: 'open-failed', message: 'ECONNREFUSED' }]),
     );
     expect(stats).toMatchObject({ openFailures: 3, fail: 3 });
-    // 50 + 100 + 200 ms of pauses that were asked for: a busy loop would take none.
+    // The pauses add up to 50 + 100 + 200 ms. A busy loop would take no time.
     expect(performance.now() - started).toBeGreaterThan(300);
   });
 
-  it('are given up at a deadline, and closed if they come later', async () => {
+  it('are abandoned at the deadline, and closed if they open later', async () => {
     let late: (client: Client) => void = () => undefined;
     let closed = 0;
     const { ops } = await run({
@@ -131,7 +131,7 @@ describe('clients that cannot be opened', () => {
     await expect.poll(() => closed).toBe(1);
   });
 
-  it('are tried again', async () => {
+  it('are retried', async () => {
     let attempts = 0;
     const { ops } = await run({
       generator: clients(untilOk(repeat({ f: 'r' }))),
@@ -145,19 +145,19 @@ describe('clients that cannot be opened', () => {
   });
 });
 
-describe('spinning', () => {
-  it('is braked when a client only fails at once', async () => {
+describe('a busy loop', () => {
+  it('is throttled when a client keeps failing immediately', async () => {
     const { stats } = await run({
       generator: timeLimit(250, clients(repeat({ f: 'cas' }))),
       threads: 1,
       invoke: async () => ({ type: 'fail', error: { code: 'not-leader' } }),
     });
     expect(stats.fail).toBeGreaterThan(3);
-    // Without a brake these are thousands; a call that the machine delays begins the pauses anew.
+    // Without throttling there would be thousands. A call delayed by machine load resets the backoff.
     expect(stats.fail).toBeLessThan(100);
   });
 
-  it('lets timers and sockets have their turn', async () => {
+  it('yields to timers and sockets', async () => {
     let turns = 0;
     const timer = setInterval(() => turns++, 1);
     const { stats } = await run({ generator: timeLimit(100, reads(1e9)) });

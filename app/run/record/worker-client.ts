@@ -7,27 +7,24 @@ import { type Completion, type Worker, type WorkerHost, checkedOutcome, thrownEr
 import { Deadline, SignalSource, started } from './deadlines.js';
 
 export interface ClientWorkerOptions {
-  /** What messages call the client. */
+  /** The client's name in error messages. */
   readonly name: string;
   readonly open: (process: number, signal: AbortSignal) => Promise<Client>;
   readonly callTimeoutMs: number;
   readonly openTimeoutMs: number;
 }
 
-/** Pause after a client could not be opened, doubled each time in a row up to the maximum, milliseconds. */
+/** The initial pause after a client fails to open, in milliseconds. It doubles with each consecutive failure. */
 const OPEN_PAUSE_MS = 50;
 const MAX_OPEN_PAUSE_MS = 1000;
-/**
- * So many failures at once in a row are normal (a compare-and-set that misses); then each is followed by a pause that
- * doubles.
- */
+/** A few immediate failures in a row are normal, as with compare-and-set. Further ones back off exponentially. */
 const FREE_FAILURES = 3;
 const FAIL_PAUSE_MS = 1;
 const MAX_FAIL_PAUSE_MS = 50;
-/** A failure that took longer than this was no spinning. */
+/** A failure that takes longer than this does not count as immediate. */
 const AT_ONCE_NS = 5e6;
 
-/** What the worker is doing; replaced when it is over, so that an answer that comes too late is recognised as such. */
+/** The worker's current task. Comparing task identity detects results that arrive too late. */
 interface Task {
   readonly op: AssignedDraft;
   readonly process: ProcessId;
@@ -35,10 +32,7 @@ interface Task {
   readonly startedNs: number;
 }
 
-/**
- * Performs operations of one client thread through one client at a time, opened when first needed and closed after an
- * `info`.
- */
+/** Performs the operations of one thread. Its client is opened on demand and closed after an `info` outcome. */
 export class ClientWorker implements Worker {
   readonly #options: ClientWorkerOptions;
   readonly #host: WorkerHost;
@@ -112,10 +106,7 @@ export class ClientWorker implements Worker {
     );
   }
 
-  /**
-   * The system was not reached, so the operation certainly had no effect. The pause keeps a dead node from filling the
-   * history.
-   */
+  /** Fails the operation, which never reached the system. The pause keeps a dead node from flooding the history. */
   async #openFailed(opening: Task, message: string): Promise<void> {
     if (this.#opening !== opening) return;
     this.#opening = undefined;
@@ -131,7 +122,7 @@ export class ClientWorker implements Worker {
     const call = this.#task(op, process, this.#options.callTimeoutMs);
     const { signal } = call.deadline;
     this.#host.invoked(op, process);
-    // The host stops everyone if it cannot record.
+    // The host stops all workers if recording fails.
     if (this.#stopped) return;
     this.#call = call;
     const { f, key } = op;
@@ -189,7 +180,7 @@ export class ClientWorker implements Worker {
   }
 }
 
-/** Whether an error is of whoever wrote the client, and not of the system: every call would end like this one. */
+/** Whether an error is a mistake in the adapter, which would recur on every call. */
 function isMistake(error: unknown): boolean {
   return error instanceof FaultlineError && error.exitCode === EXIT.usage;
 }

@@ -4,7 +4,7 @@ import type { OpError, ProcessId } from '../../../src/history/op.js';
 import { type Worker, type WorkerHost, thrownError } from './worker.js';
 import { Deadline, started } from './deadlines.js';
 
-/** Does what a nemesis was told; the result is the completion's value. */
+/** Performs a nemesis operation. The result becomes the completion's value. */
 export type NemesisInvoke = (
   call: { readonly f: string; readonly value: unknown },
   signal: AbortSignal,
@@ -39,7 +39,7 @@ export class NemesisWorker implements Worker {
     };
     const { signal } = task.deadline;
     this.#host.invoked(op, process);
-    // The host stops everyone if it cannot record.
+    // The host stops all workers if recording fails.
     if (this.#stopped) return;
     this.#task = task;
     started(() => this.#invoke({ f: op.f, value: op.value }, signal)).then(

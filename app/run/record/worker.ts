@@ -5,48 +5,45 @@ import type { Clock } from '../../../src/time/clock.js';
 import type { Outcome } from '../../../src/plugin/client.js';
 import { isRecord } from '../../../src/history/is-record.js';
 
-/** What a worker does: one operation at a time, for one thread. */
+/** Performs one operation at a time for one thread. */
 export interface Worker {
-  /**
-   * Begins an operation. Its invocation and completion are recorded through the host, which is told when the thread is
-   * free again.
-   */
+  /** Starts an operation. The worker reports its invocation and completion to the host, then releases the thread. */
   start(op: AssignedDraft, process: ProcessId): void;
-  /** When by the host's clock its earliest deadline is, ns; Infinity: it has none. */
+  /** The earliest deadline in nanoseconds on the host's clock, or Infinity if there is none. */
   readonly dueNs: number;
-  /** Looks at its deadlines, `nowNs` on the host's clock. */
+  /** Enforces the deadlines. `nowNs` is on the host's clock. */
   tick(nowNs: number): void;
-  /** Gives up what is open: recorded as `info` with the reason's code, at once. The worker is not used again. */
+  /** Immediately records any open operation as `info` with the reason's code. The worker is not used again. */
   stop(reason: FaultlineError): void;
-  /** Closes what it holds. Never rejects. */
+  /** Releases the worker's resources. Never rejects. */
   close(): Promise<void>;
 }
 
-/** What the interpreter is to its workers: the one place where history, generator and threads change. */
+/** The workers' view of the interpreter. All changes to the history, generator and threads go through it. */
 export interface WorkerHost {
   readonly clock: Clock;
-  /** Ends when the interpreter does: for pauses. */
+  /** Aborted when the interpreter stops. Use it to cancel pauses. */
   readonly ended: AbortSignal;
   invoked(op: AssignedDraft, process: ProcessId): void;
   completed(op: AssignedDraft, process: ProcessId, completion: Completion): void;
-  /** The thread can take an operation again; `retired`: as a new process. */
+  /** Frees the thread for another operation. If `retired` is true, it continues as a new process. */
   released(op: AssignedDraft, retired: boolean): void;
-  /** A client is to be closed while the run goes on. */
+  /** Closes a client in the background. */
   discard(client: AsyncDisposable): void;
-  /** Ends the run with an error: there is no sense in going on. */
+  /** Ends the run with a fatal error. */
   fail(error: unknown): void;
 }
 
-/** How an operation is recorded to have ended: with a result, or with the argument again and an error. */
+/** The recorded end of an operation: either its result, or its argument and an error. */
 export interface Completion {
   readonly type: Exclude<OpType, 'invoke'>;
   readonly value: unknown;
   readonly error?: OpError;
-  /** The node that answered, if it was another than the thread's. */
+  /** The node that responded, if it differs from the thread's node. */
   readonly node?: string;
 }
 
-/** Resolves when something is closed, or `ms` later; never rejects, for what is closed is of no more use. */
+/** Closes a resource, waiting at most `ms`. Errors are ignored because the resource is no longer needed. */
 export async function closeWithin(ms: number, closing: AsyncDisposable, clock: Clock): Promise<void> {
   const timer = new AbortController();
   const late = clock.sleep(ms, timer.signal).catch(() => undefined);
@@ -55,9 +52,7 @@ export async function closeWithin(ms: number, closing: AsyncDisposable, clock: C
   timer.abort('closed');
 }
 
-/**
- * The outcome that a client gave, if it is one; otherwise `info` with an error that names the client as the culprit.
- */
+/** Validates a client's outcome. An invalid one becomes `info` with an error that names the client. */
 export function checkedOutcome(outcome: unknown, client: string): Outcome {
   if (isRecord(outcome)) {
     if (outcome.type === 'ok') return { type: 'ok', value: outcome.value ?? null, ...nodeOf(outcome) };
@@ -71,8 +66,8 @@ export function checkedOutcome(outcome: unknown, client: string): Outcome {
 }
 
 /**
- * What is recorded of something thrown. A FaultlineError keeps its code; at or after the deadline it is a timeout,
- * whatever was thrown.
+ * Converts an exception to a recorded error. A FaultlineError keeps its code. After the deadline, any exception counts
+ * as a timeout.
  */
 export function thrownError(error: unknown, signal: AbortSignal): OpError {
   const cause: unknown = signal.aborted ? signal.reason : error;

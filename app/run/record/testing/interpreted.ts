@@ -23,7 +23,7 @@ interface Ran {
 export const ok: Invoke = async (call) => ({ type: 'ok', value: call.value });
 export const never = new Promise<never>(() => undefined);
 
-/** Interprets with clients that do what `invoke` says, and checks of every history that it is well formed. */
+/** Runs the interpreter with clients that call `invoke`, and asserts that the history is well formed. */
 export async function run(
   options: Partial<InterpreterOptions> & { readonly invoke?: Invoke; readonly ops?: Op[] },
 ): Promise<Ran> {
@@ -59,7 +59,7 @@ export async function run(
 export const reads = (count: number): ReturnType<typeof limit> => clients(limit(count, repeat({ f: 'read' })));
 export const completions = (ops: readonly Op[]): readonly Op[] => ops.filter((op) => op.type !== 'invoke');
 
-/** How the operations of clients and nemeses ended. */
+/** Counts the outcomes of client and nemesis operations. */
 function countsOf(ops: readonly Op[]) {
   const calls = completions(ops).filter(({ process }) => typeof process === 'number');
   const faults = completions(ops).filter(({ process }) => typeof process === 'string');
