@@ -59,7 +59,7 @@ const HISTORIES: Readonly<Record<string, fc.Arbitrary<readonly Op[]>>> = {
 
 const PADDING = fc.string({ unit: fc.constantFrom('a', '\n', '😀', '{0}', '$&', '"'), minLength: 150 });
 
-/** A value with every number in it made huge: a long text, unless the model calculates with it. */
+/** Makes every number in a value huge. It becomes a long string, unless the model does arithmetic with it. */
 function inflate(name: string, value: unknown, padding: string): unknown {
   if (Array.isArray(value)) return value.map((part) => inflate(name, part, padding));
   if (typeof value === 'string' && /kv|string/.test(name)) return value.replace(/./g, (letter) => letter + padding);
@@ -130,7 +130,7 @@ describe('the brief of a finding', () => {
       `users/${'0'.repeat(500)}/name`,
       'n4 returned null for users/00000000000000…00000000000000/name, although 22 had been written.',
     ],
-  ])('names node and key as far as there are any (%#)', (node, key, brief) => {
+  ])('names the node and the key if there are any (%#)', (node, key, brief) => {
     const { anomalies, explained } = checkLinearizable(
       stale.map((op) => ({ ...op, node, key })),
       'register',

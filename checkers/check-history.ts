@@ -5,16 +5,16 @@ import type { CheckOptions } from './linearizable/judge.js';
 import { checkInParallel } from './linearizable/parallel.js';
 import { modelOf, type AnyModel } from './linearizable/models/index.js';
 
-/** Histories longer than this are not judged by weaker promises too. */
-const MOST_FOR_PROMISES = 200_000;
+/** Longer histories are not checked for weaker promises. */
+const MAX_FOR_PROMISES = 200_000;
 const PROMISES_MS = 10_000;
-/** The same where values repeat, so that an order has to be searched for: in long histories mostly in vain. */
-const MOST_TO_SEARCH = 5_000;
+/** The limit when values repeat. An order must then be found by search, which rarely succeeds in long histories. */
+const MAX_TO_SEARCH = 5_000;
 const SEARCHED_MS = 300;
 
 /**
- * Judges a history against a model, on all cores where that pays; and if it is a register that is not linearizable,
- * tells which weaker promises it keeps all the same. Throws FaultlineError (usage) as checkTable does.
+ * Checks a history against a model, using all cores if that is faster. For a register that is not linearizable, also
+ * reports which weaker promises still hold. Throws the same usage errors as checkTable.
  */
 export async function checkHistory(
   table: OpTable,
@@ -27,7 +27,7 @@ export async function checkHistory(
   if (
     result.valid !== false ||
     chosen.register === undefined ||
-    table.size > (searched ? MOST_TO_SEARCH : MOST_FOR_PROMISES)
+    table.size > (searched ? MAX_TO_SEARCH : MAX_FOR_PROMISES)
   )
     return result;
   const promises = weakerPromises(operationsIn(table), {

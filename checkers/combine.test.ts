@@ -44,7 +44,7 @@ describe('judge', () => {
     );
   });
 
-  it('isolates a crash: no verdict of its own, none of true for the run, no harm to a false', async () => {
+  it('isolates a crashed checker, which prevents a valid verdict but not an invalid one', async () => {
     const crash = throwing(new Error('oops'));
     expect(await of(crash, fake('safety', true))).toMatchObject({
       valid: 'unknown',
@@ -54,19 +54,19 @@ describe('judge', () => {
     expect(await of(crash, fake('safety', false))).toMatchObject({ valid: false, kind: 'safety', crashed: ['broken'] });
   });
 
-  it('passes on a mistake of the caller', async () => {
+  it('rethrows usage errors', async () => {
     await expect(of(throwing(new FaultlineError('x', 'wrong model', { kind: 'usage' })))).rejects.toThrow(
       'wrong model',
     );
   });
 
-  it('takes a verdict that is none for a crash', async () => {
+  it('treats a malformed verdict as a crash', async () => {
     expect((await of(fake('safety', 'yes' as unknown as Verdict))).crashed).toEqual(['safety-yes']);
   });
 });
 
 describe('the registry of checkers', () => {
-  it('makes checkers by name and refuses what it does not know', () => {
+  it('creates checkers by name and rejects unknown names and options', () => {
     expect(checkerOf({ checker: 'linearizable', options: { model: 'register', init: null } }).name).toBe(
       'linearizable',
     );

@@ -11,7 +11,7 @@ import {
 } from '../src/index.js';
 import { unlessMistyped } from './linearizable/validate.js';
 
-/** What came of one checker: a verdict, or a crash of the tool, which is no verdict. */
+/** The outcome of one checker. A checker that crashed has no verdict. */
 export type CheckerOutcome =
   | {
       readonly name: string;
@@ -27,11 +27,11 @@ export type CheckerOutcome =
       readonly stack?: string;
     };
 
-/** The verdict over all checkers. */
+/** The combined verdict of all checkers. */
 export interface Judgement {
-  /** Merged over the checkers that judged; not `true` if one of them crashed. */
+  /** Merged from the checkers that returned a verdict. Never `true` if a checker crashed. */
   readonly valid: Verdict;
-  /** What made it so, if it is not true: a broken promise beats "safe but stuck", which beats what remained unknown. */
+  /** The kind of checker that decided a verdict other than `true`. Safety outranks liveness, then coverage. */
   readonly kind: Checker['judges'] | undefined;
   /** Names of checkers that crashed. */
   readonly crashed: readonly string[];
@@ -43,9 +43,8 @@ export interface Judgement {
 const BY_WEIGHT: readonly Checker['judges'][] = ['safety', 'liveness', 'coverage'];
 
 /**
- * Runs checkers over a history, one after the other, each isolated from the others' crashes.
- * Throws FaultlineError (usage) only: a history or options that a checker cannot be asked about are the caller's
- * mistake.
+ * Runs the checkers on a history in sequence. A crash in one does not affect the others. Throws only FaultlineError
+ * (usage), because an unsuitable history or option is the caller's mistake.
  */
 export async function judge(checkers: readonly Checker[], history: History, context: CheckContext): Promise<Judgement> {
   const outcomes: CheckerOutcome[] = [];
@@ -81,7 +80,7 @@ async function outcomeOf(checker: Checker, history: History, context: CheckConte
   }
 }
 
-/** What only shows that a test was vacuous never makes a history invalid. */
+/** A coverage checker can only show that a test was vacuous, so it never makes a history invalid. */
 function verdictOf({ judges, result }: Extract<CheckerOutcome, { status: 'judged' }>): Verdict {
   return judges === 'coverage' && result.valid === false ? 'unknown' : result.valid;
 }

@@ -21,7 +21,7 @@ export { lost } from './lost/index.js';
 export { evidenceIn, unjudgedWords, type Evidence } from './stats/evidence.js';
 export { stats } from './stats/index.js';
 
-/** Makes a checker of its options. Throws FaultlineError (usage) for options it does not know. */
+/** Creates a checker from its options. Throws FaultlineError (usage) for unknown options. */
 export type CheckerFactory = (options?: unknown) => Checker;
 
 const MODEL = z.custom<string | AnyModel>(
@@ -29,14 +29,14 @@ const MODEL = z.custom<string | AnyModel>(
   'the name of a model is needed, or what defineModel gives',
 );
 
-// Made once: to make a schema, and to use it for the first time, takes longer than to judge a short history.
+// The schemas are created once, because building and first using one takes longer than checking a short history.
 const NO_OPTIONS = z.strictObject({});
 const LINEARIZABLE_OPTIONS = z.strictObject({ model: MODEL, init: z.unknown() }).partial({ init: true });
 const CONSISTENCY_OPTIONS = z
   .strictObject({ level: z.enum(LEVELS).default('sequential'), init: z.unknown() })
   .partial({ init: true });
 
-/** The checkers by name: what a workload refers to. */
+/** The checkers that a workload can refer to by name. */
 export const checkers: Readonly<Record<string, CheckerFactory>> = {
   linearizable: (options) => {
     const chosen = parsed('linearizable', LINEARIZABLE_OPTIONS, options);
@@ -55,7 +55,7 @@ export const checkers: Readonly<Record<string, CheckerFactory>> = {
 export const standardCheckers: readonly Checker[] = [stats, liveness, coverage];
 
 /**
- * The checker that a workload refers to, or brings along. Throws FaultlineError `unknown-checker` or
+ * Resolves the checker that a workload names or supplies. Throws FaultlineError `unknown-checker` or
  * `bad-checker-options` (usage).
  */
 export function checkerOf(ref: CheckerRef): Checker {

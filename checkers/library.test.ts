@@ -21,7 +21,7 @@ const READ_STALE: readonly HistoryOperation[] = [
 ];
 
 describe('checkLinearizable', () => {
-  it('says which operations contradict themselves, by their positions, and why as data', () => {
+  it('returns the positions of conflicting operations and a structured explanation', () => {
     const { valid, anomalies, explained, findings } = checkLinearizable(READ_STALE.toReversed(), registerModel, {
       initial: 0,
     });
@@ -34,7 +34,7 @@ describe('checkLinearizable', () => {
     expect(findings[0]?.counterexample).toHaveLength(2);
   });
 
-  it('gives one verdict on a history, as events or as operations in any order', () => {
+  it('returns the same verdict for events and for operations in any order', () => {
     fc.assert(
       fc.property(
         historyOf(queueMachine('unique'), { maxOps: 8, processes: 3, edited: true }),
@@ -60,7 +60,7 @@ describe('checkLinearizable', () => {
     );
   });
 
-  it('takes operations that touch for concurrent, and those without an end for unknown', () => {
+  it('treats touching operations as concurrent and those without an end as unknown', () => {
     const touching = [
       { f: 'write', value: 1, start: 0, end: 2 },
       { f: 'read', result: null, start: 2, end: 3 },
@@ -83,7 +83,7 @@ describe('checkLinearizable', () => {
     ['1', 1],
     ['worker-1', 'worker-2'],
     ['a', 'b'],
-  ])('judges clients that have names: %j and %j', (one, other) => {
+  ])('checks named clients: %j and %j', (one, other) => {
     const write = (process: number | string, value: number): readonly HistoryEvent[] => [
       { process, type: 'invoke', f: 'write', value },
       { process, type: 'ok', f: 'write' },
@@ -107,7 +107,7 @@ describe('checkLinearizable', () => {
     ).toBe(false);
   });
 
-  it('keeps keys apart, passes over those that are no clients, and knows the empty history', async () => {
+  it('separates keys, ignores processes that are not clients, and accepts an empty history', async () => {
     const keyed = READ_STALE.map((item, i) => ({ ...item, key: i }));
     expect(checkLinearizable(keyed, registerModel, { initial: 0 }).valid).toBe(true);
     expect(
@@ -131,7 +131,7 @@ describe('checkLinearizable', () => {
     end: start + 1,
   });
 
-  it("takes a model of one's own, by answers or by steps", () => {
+  it('accepts a custom model, defined by answers or by steps', () => {
     const byAnswers = defineModel({ ...light, apply: (on: boolean) => ({ state: !on, result: !on }) });
     const bySteps = defineModel({
       ...light,
@@ -146,7 +146,7 @@ describe('checkLinearizable', () => {
     }
   });
 
-  it('refuses states that it cannot tell apart', () => {
+  it('rejects states that it cannot distinguish', () => {
     const model = defineModel({ ...light, init: () => new Set<number>(), apply: (state: Set<number>) => ({ state }) });
     expect(() => checkLinearizable([toggled(true, 0)], model)).toThrow(
       /the model light: its state holds what cannot be compared: a Set/,
@@ -250,14 +250,14 @@ describe('checkLinearizable', () => {
     );
   });
 
-  it('refuses limits that are none', () => {
+  it('rejects invalid limits', () => {
     expect(() => checkLinearizable([], registerModel, { timeLimitMs: -1 })).toThrow(
       /timeLimitMs: expected a number above 0/,
     );
   });
 });
 
-it('takes bigints for the numbers that they are', () => {
+it('treats bigints as numbers', () => {
   const write = { f: 'write', value: 9007199254740993n, start: 1, end: 2 };
   const validWith = (result: unknown): unknown =>
     checkLinearizable([write, { f: 'read', result, start: 3, end: 4 }], 'register').valid;
@@ -265,7 +265,7 @@ it('takes bigints for the numbers that they are', () => {
 });
 
 describe('checkPromise', () => {
-  it('judges sessions, and needs to know them', () => {
+  it('checks sessions and requires processes', () => {
     const sessions = READ_STALE.map((item, process) => ({ ...item, process }));
     expect(checkPromise('sequential', sessions, { initial: 0 }).valid).toBe(true);
     expect(
@@ -281,7 +281,7 @@ describe('checkPromise', () => {
 });
 
 describe('Recorder', () => {
-  it('takes an error for unknown, unless it proves that nothing happened', async () => {
+  it('records an error as unknown unless it proves that nothing happened', async () => {
     const recorder = new Recorder();
     const refuse = (): never => {
       throw new Error('full');

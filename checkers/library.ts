@@ -1,6 +1,6 @@
 /**
  * The checkers as a library: `import { checkLinearizable, registerModel } from 'faultline/checkers'`. It starts no
- * process, reads no file, and loads no npm package. docs/use/library.md teaches it by examples.
+ * processes, reads no files, and loads no npm packages. See docs/use/library.md for examples.
  */
 import { assertModel, FaultlineError, tableOf, type Anomaly, type Verdict } from '../src/index.js';
 import { judgeLevel, PROMISES, type Level } from './consistency/index.js';
@@ -30,25 +30,25 @@ export type { GivenHistory, HistoryEvent, HistoryOperation } from './library/giv
 export { Recorder, type Recorded } from './library/recorder.js';
 export type { KeyFinding };
 
-/** Conventions and limits of a check. */
+/** Options for a check. */
 export interface LibraryOptions {
-  /** State of an object that nothing was done to. Default: the model's own. */
+  /** The initial state of each object. Defaults to the model's initial state. */
   readonly initial?: unknown;
-  /** Milliseconds; then the verdict is unknown. Default: 60,000. */
+  /** The time limit in milliseconds. If it is reached, the verdict is unknown. Defaults to 60,000. */
   readonly timeLimitMs?: number;
-  /** Bytes; then the verdict is unknown. Default: 2 GiB. */
+  /** The memory limit in bytes. If it is reached, the verdict is unknown. Defaults to 2 GiB. */
   readonly memoryLimitBytes?: number;
-  /** False: only the verdict is wanted, no explanation of an invalid history. Default: true. */
+  /** Set to false to get only the verdict, without an explanation of an invalid history. Defaults to true. */
   readonly explain?: boolean;
 }
 
-/** An anomaly with its place in the given history. */
+/** A finding with its location in the input. */
 export interface LocatedAnomaly extends Anomaly {
-  /** Positions in the given array of what contradicts itself. */
+  /** The indexes of the conflicting events or operations in the input array. */
   readonly at: readonly number[];
 }
 
-/** What was found. `true` and `false` are theorems about the history; `unknown`: a limit was hit. */
+/** The result of a check. The verdicts `true` and `false` are proven; `unknown` means that a limit was hit. */
 export interface Result {
   readonly valid: Verdict;
   /** One line. */
@@ -56,24 +56,23 @@ export interface Result {
   readonly anomalies: readonly LocatedAnomaly[];
 }
 
-/** What was found on linearizability. */
+/** The result of a linearizability check. */
 export interface LinearizabilityResult extends Result {
-  /** For each key that is not linearizable, as far as time allowed: why, as data to be drawn. */
+  /** A structured explanation, suitable for drawing, of each key that is not linearizable, as far as time allowed. */
   readonly explained: readonly Explained[];
-  /** For each key that is not linearizable, or undecided: how it was judged, and a small counterexample. */
+  /** The algorithm used, and any small counterexample, for each key that is undecided or not linearizable. */
   readonly findings: readonly KeyFinding[];
 }
 
 const LIMITS = { timeLimitMs: 60_000, memoryLimitBytes: 2 ** 31 };
 
 /**
- * Judges whether a history is linearizable as a model: whether every operation can have taken effect at one instant
- * between its invocation and its completion, each key on its own. `model`: an exported model, its name, or one's own.
- * Throws FaultlineError (usage) for a history that is none, an operation that the model does not know, or an unknown
- * model.
+ * Checks whether a history is linearizable, that is, whether every operation could have taken effect at one instant
+ * between its invocation and its completion. Each key is checked separately. `model` is an exported model, the name of
+ * one, or a custom model. Throws FaultlineError (usage) for a malformed history, an unknown model, or an operation that
+ * the model does not have.
  *
- * @example
- * checkLinearizable([
+ * @example checkLinearizable([
  *   { f: 'write', value: 1, start: 0, end: 1 },
  *   { f: 'read', result: 0, start: 2, end: 3 },
  * ], registerModel, { initial: 0 }).valid; // false
@@ -87,7 +86,7 @@ export function checkLinearizable(
   return linearizabilityResult(checkTable(tableOf(input.operations), chosen, limits), input);
 }
 
-/** The same on all cores: worth it for long histories of many keys, and models of ours. */
+/** Like checkLinearizable, but uses all cores. This helps with long histories of many keys and a built-in model. */
 export async function checkLinearizableParallel(
   history: GivenHistory,
   model: string | AnyModel,
@@ -102,9 +101,9 @@ export async function checkLinearizableParallel(
 }
 
 /**
- * Judges a promise weaker than linearizability, for registers with read, write and cas: see PROMISES. Sessions are
- * processes. Throws FaultlineError (usage) as checkLinearizable does, for an unknown level, and for a history without
- * processes.
+ * Checks a promise weaker than linearizability (see PROMISES) on registers with read, write and cas. Each process is a
+ * session. Throws FaultlineError (usage) for an unknown level, for a history without processes, and in the same cases
+ * as checkLinearizable.
  */
 export function checkPromise(level: Level, history: GivenHistory, options: LibraryOptions = {}): Result {
   if (!Object.hasOwn(PROMISES, level))
@@ -177,41 +176,41 @@ function located(anomalies: readonly Anomaly[], input: Accepted): readonly Locat
   return anomalies.map((anomaly) => ({ ...anomaly, at: input.at(anomaly.ops) }));
 }
 
-/** A register: the last value written is read. `read`, `write`. */
+/** A register with `read` and `write`. A read returns the last value written. */
 export const registerModel: AnyModel = modelOf('register');
-/** A register with compare-and-set. `read`, `write`, `cas` of [from, to]. */
+/** A register with `read`, `write` and `cas` (compare-and-set), which takes [from, to]. */
 export const casRegisterModel: AnyModel = modelOf('cas-register');
-/** Registers that transactions read and write at once. `txn`. */
+/** Registers that `txn` reads and writes atomically. */
 export const multiRegisterModel: AnyModel = modelOf('multi-register');
-/** Lists that transactions append to and read at once. `txn`. */
+/** Lists that `txn` appends to and reads atomically. */
 export const listAppendModel: AnyModel = modelOf('list-append');
-/** A string. `get`, `put`, `append`. */
+/** A string with `get`, `put` and `append`. */
 export const appendStringModel: AnyModel = modelOf('append-string');
-/** A key-value store of strings. `get`, `put`, `append`, each with its key as the key of the operation. */
+/** A key-value store of strings with `get`, `put` and `append`. The operation's `key` selects the entry. */
 export const kvModel: AnyModel = modelOf('kv');
-/** A list. `append`, `read` of the whole. */
+/** A list with `append` and `read`, which returns the whole list. */
 export const appendListModel: AnyModel = modelOf('append-list');
-/** A set. `add`, `remove`, `contains`, `read` of the whole. */
+/** A set with `add`, `remove`, `contains` and `read`, which returns the whole set. */
 export const setModel: AnyModel = modelOf('set');
-/** A counter. `add` of a number, `read`. */
+/** A counter with `read` and `add`, which takes a number. */
 export const counterModel: AnyModel = modelOf('counter');
-/** A counter that only grows. `add`, `read`. */
+/** A counter that only grows, with `add` and `read`. */
 export const growOnlyCounterModel: AnyModel = modelOf('grow-only-counter');
-/** A queue, first in, first out. `enqueue`, `dequeue`; null: it was empty. */
+/** A first-in, first-out queue with `enqueue` and `dequeue`, which returns null if the queue is empty. */
 export const fifoQueueModel: AnyModel = modelOf('fifo-queue');
-/** A bag: a queue in any order. `enqueue`, `dequeue`; null: it was empty. */
+/** An unordered queue (a bag) with `enqueue` and `dequeue`, which returns null if the queue is empty. */
 export const unorderedQueueModel: AnyModel = modelOf('unordered-queue');
-/** A priority queue. `insert`, `extract-min`; null: it was empty. */
+/** A priority queue with `insert` and `extract-min`, which returns null if the queue is empty. */
 export const priorityQueueModel: AnyModel = modelOf('priority-queue');
-/** A stack. `push`, `pop`; null: it was empty. */
+/** A stack with `push` and `pop`, which returns null if the stack is empty. */
 export const stackModel: AnyModel = modelOf('stack');
-/** A lock that anybody may release. `acquire`, `release`. */
+/** A lock with `acquire` and `release`. Any client may release it. */
 export const mutexModel: AnyModel = modelOf('mutex');
-/** A lock that its owner releases. `acquire`, `release` of an owner. */
+/** A lock that only its owner may release. `acquire` and `release` take the owner. */
 export const ownerMutexModel: AnyModel = modelOf('owner-mutex');
-/** A lock with fencing tokens. `acquire`, which answers the token; `release` of a token. */
+/** A lock with fencing tokens. `acquire` returns a token, and `release` takes one. */
 export const fencedMutexModel: AnyModel = modelOf('fenced-mutex');
-/** A generator of identifiers, no two alike. `generate`. */
+/** An ID generator. `generate` never returns the same ID twice. */
 export const uniqueIdsModel: AnyModel = modelOf('unique-ids');
-/** An object that is decided once: proposals that are all told the decision. */
+/** A value that is decided once. Every proposal returns the decision. */
 export const consensusModel: AnyModel = modelOf('consensus');

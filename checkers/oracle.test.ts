@@ -30,11 +30,11 @@ import {
 } from './testing/machines.js';
 import { priorityQueueMachine, stackMachine } from './testing/stack-machines.js';
 
-/** Generated histories that are judged in all; for a long run set ORACLE_HISTORIES. */
+/** The total number of generated histories. Set ORACLE_HISTORIES for a longer run. */
 const HISTORIES = Number(process.env.ORACLE_HISTORIES ?? 100_000);
-/** Where they start; the same in every run unless it is set. */
+/** The seed is fixed unless ORACLE_SEED is set. */
 const SEED = Number(process.env.ORACLE_SEED ?? 1);
-/** Histories judged together, as keys of one: that keys do not disturb each other is a part of what is tested. */
+/** This many histories are checked together as keys of one history, which also tests that keys are independent. */
 const KEYS = 25;
 const LIMITS = { timeLimitMs: 60_000, memoryLimitBytes: 2 ** 29 };
 const SIZES = [
@@ -122,7 +122,7 @@ describe.each(CASES)('against brute force over every order: %s, %s', (name, _, o
   );
 });
 
-/** Histories as keys of one, an event of each in turn. */
+/** Interleaves histories as the keys of one, taking an event from each in turn. */
 function together(histories: readonly (readonly Op[])[]): readonly Op[] {
   const length = Math.max(...histories.map((ops) => ops.length));
   const all = Array.from({ length }, (_, i) =>

@@ -17,7 +17,7 @@ import {
 import { CONTEXT, history } from './testing/script.js';
 
 describe('liveness', () => {
-  it('is given when every node and key is served again within the bound', async () => {
+  it('holds when every node and key is served again within the bound', async () => {
     const result = await liveness.check(
       run([
         ...op(210, 0, 'write', 'ok'),
@@ -51,7 +51,7 @@ describe('liveness', () => {
     );
   });
 
-  it('is broken for a reason that is quoted: what all attempts ended with', async () => {
+  it('quotes the error that all attempts ended with', async () => {
     const refused = { error: { code: '22p02', message: 'invalid input syntax for type integer' } };
     const { anomalies } = await liveness.check(
       run([...op(210, 0, 'write', 'info', refused), ...op(900, 3, 'write', 'info', refused)]),
@@ -70,9 +70,9 @@ describe('liveness', () => {
     });
   });
 
-  it('is broken when one client stays stuck though another is served that is pinned to the same node', async () => {
+  it('is broken when one client stays stuck while another at the same node is served', async () => {
     const ofNode = [0, 1, 2].flatMap((process) => op(210 + 10 * process, process, 'write', 'ok'));
-    // Processes 3 and 9 are client 0 of three, which was served as process 0; of six clients they are the fourth.
+    // With three clients, processes 3 and 9 are client 0, which was served as process 0. With six, they are client 3.
     const failing = [...op(300, 3, 'write', 'info'), ...op(400, 9, 'write', 'fail')];
     expect((await liveness.check(run([...ofNode, ...failing]), { ...context, concurrency: 3 })).valid).toBe(true);
     expect(await liveness.check(run([...ofNode, ...failing]), { ...context, concurrency: 6 })).toMatchObject({
@@ -117,7 +117,7 @@ describe('liveness', () => {
     ).toMatchObject({ valid: 'unknown', summary: 'no operation was tried at n2 after healing' });
   });
 
-  it('is broken when the phase ends just as the bound does, and open for what was tried only at its end', async () => {
+  it('is broken if the phase ends exactly at the bound, but open for operations first tried near its end', async () => {
     const served = [...op(210, 0, 'write', 'ok'), ...op(230, 2, 'write', 'ok')];
     expect((await liveness.check(run([...served, ...op(240, 1, 'write', 'open')], 1190), context)).valid).toBe(false);
     expect((await liveness.check(run([...served, ...op(900, 1, 'write', 'open')], 1190), context)).valid).toBe(
@@ -125,7 +125,7 @@ describe('liveness', () => {
     );
   });
 
-  it('counts an operation that hangs since before healing against its node', async () => {
+  it('counts an operation that has hung since before healing against its node', async () => {
     const hanging = history(
       phase(0, 'load'),
       ...op(10, 1, 'write', 'open'),
@@ -145,7 +145,7 @@ describe('coverage', () => {
   const load = (...middle: readonly Event[]): History =>
     history(phase(0, 'load'), ...op(1, 0, 'write', 'ok'), ...middle);
 
-  it('is given by a fault that bit while operations succeeded', async () => {
+  it('is valid if a fault took effect while operations succeeded', async () => {
     const result = await coverage.check(
       load(...nemesis(10, 'start', cut), ...op(20, 1, 'write', 'ok'), ...nemesis(30, 'stop', cutEnd)),
       context,
@@ -179,7 +179,7 @@ describe('coverage', () => {
     expect(result.summary).toContain(why);
   });
 
-  it('is unknown if nothing succeeded before healing, whatever did afterwards', async () => {
+  it('is unknown if nothing succeeded before healing, regardless of later successes', async () => {
     const run = (type: 'ok' | 'fail') =>
       history(
         phase(0, 'load'),
@@ -198,7 +198,7 @@ describe('coverage', () => {
     expect((await coverage.check(run('ok'), context)).valid).toBe(true);
   });
 
-  it('does not ask for successes during faults that nobody has time to get over', async () => {
+  it('requires no success during faults that are too short to recover from', async () => {
     expect(
       (
         await coverage.check(
@@ -209,7 +209,7 @@ describe('coverage', () => {
     ).toBe(true);
   });
 
-  it('bears and notes one nemesis in five without an effect', async () => {
+  it('only warns if one nemesis in five has no effect', async () => {
     const others = ['kill', 'pause', 'disk', 'clock'].flatMap((name, i) =>
       nemesis(40 + 10 * i, 'start', cut)
         .concat(nemesis(45 + 10 * i, 'stop', cutEnd))
@@ -224,7 +224,7 @@ describe('coverage', () => {
     expect((await among(['kill', 'pause', 'disk', 'clock', 'transfer', 'members'])).valid).toBe('unknown');
   });
 
-  describe('with several nemeses of which all had an effect', () => {
+  describe('with several nemeses that all took effect', () => {
     const nemeses = ['partition', 'kill', 'pause', 'disk', 'clock', 'slow'];
     const bitten = nemeses.flatMap((name, i) => [
       ...nemesis(40 + 10 * i, 'start', cut, name),
@@ -239,7 +239,7 @@ describe('coverage', () => {
     it.each([
       ['nodes used the links', { used: true, detours: [] }],
       ['a later version notes something else', { carried: 5 }],
-    ])('is given if %s', async (_, value) => {
+    ])('is valid if %s', async (_, value) => {
       expect(await judged(value)).toMatchObject({ valid: true, anomalies: [] });
     });
 
@@ -254,7 +254,7 @@ describe('coverage', () => {
     });
   });
 
-  describe('of faults that were to hit the leader', () => {
+  describe('of faults aimed at the leader', () => {
     const lost = { kind: 'leader', targets: ['n1'], leader: null, note: 'mydb does not say who leads' };
     const late = { kind: 'leader', targets: ['n1'], leader: 'n2' };
     const found = { kind: 'leader', targets: ['n2'], leader: 'n2' };
@@ -275,7 +275,7 @@ describe('coverage', () => {
     it.each([
       [lost, 'the leader was never found: mydb does not say who leads'],
       [late, 'the leader was never hit: n2 led, and was down or had by another fault'],
-    ])('is unknown if none hit it and no others were asked for, else notes it', async (value, why) => {
+    ])('is unknown if none hit it and no others were requested, and warns otherwise', async (value, why) => {
       const events = load(...bitten(10, value));
       const summary = `nemesis partition: ${why}`;
       expect(await coverage.check(events, alone)).toMatchObject({ valid: 'unknown', summary });
@@ -286,7 +286,7 @@ describe('coverage', () => {
     });
   });
 
-  it('asks no success under a fault that takes everyone down', async () => {
+  it('requires no success under a fault that takes down every node', async () => {
     const all = { kind: 'all', targets: NODES };
     const result = await coverage.check(
       load(
@@ -299,7 +299,7 @@ describe('coverage', () => {
     expect(result.valid).toBe(true);
   });
 
-  it('lists what failed, had no effect or was not seen to heal, and counts leaders', async () => {
+  it('lists failed, ineffective and unhealed faults, and counts leader changes', async () => {
     const leader = (ms: number, node: string, term: string): Event => ({
       time: ms * 1e6,
       process: 'monitor',
@@ -328,7 +328,7 @@ describe('coverage', () => {
     expect(result.details).toMatchObject({ leaderChanges: 1, faults: 2, effective: 1 });
   });
 
-  it('is not asked for without nemeses', async () => {
+  it('is not required without nemeses', async () => {
     expect(await coverage.check(load(), { ...context, nemeses: [] })).toMatchObject({
       valid: true,
       summary: 'no faults were asked for',
@@ -357,7 +357,7 @@ describe('stats', () => {
     });
   });
 
-  it('notes what ended in doubt without any fault, and why', async () => {
+  it('warns about unknown outcomes in a run without faults, and says why', async () => {
     const doubtful = [
       ...op(1, 0, 'write', 'ok'),
       ...op(5, 1, 'write', 'info', { error: { code: '55p03', message: 'canceling statement due to lock timeout' } }),
@@ -373,7 +373,7 @@ describe('stats', () => {
     expect((await stats.check(history(...nemesis(0, 'start', cut), ...doubtful), CONTEXT)).anomalies).toEqual([]);
   });
 
-  it('is unknown if a much-tried function never succeeded, if nothing did, or if nothing was tried', async () => {
+  it('is unknown if a frequent operation never succeeded, if nothing did, or if nothing was tried', async () => {
     const tried = (times: number) =>
       stats.check(
         history(

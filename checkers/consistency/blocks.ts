@@ -3,30 +3,30 @@ import { eventsOf, listOf, showOperation, showRefusal, showValue } from '../shar
 import { seenFromNowhere, type Register, type Step, type Steps, type Version } from './steps.js';
 
 /**
- * A write, the reads of its value, the cas that consumed it, the reads of that one's value, and so on. As a value that
- * is written once never comes back, every legal order of a register holds each block in one piece (Gibbons & Korach,
- * "Testing Shared Memories", SIAM J. Comput. 26(4), 1997, call them clusters; the cas is added here).
+ * A write, the reads of its value, the cas that replaced it, the reads of the new value, and so on. A value that is
+ * written once never comes back, so each block is contiguous in every legal order of a register. Gibbons & Korach
+ * ("Testing Shared Memories", SIAM J. Comput. 26(4), 1997) call blocks clusters; cas is our extension.
  */
 export interface Block {
   readonly register: number;
-  /** The write it begins with; -1: the block of the initial value, before all others. */
+  /** The write that starts the block, or -1 for the block of the initial value, which precedes all others. */
   readonly head: number;
   /** Its steps, layer by layer. */
   readonly members: readonly number[];
-  /** Those that every other member comes before: the reads of the last value, or what wrote it. */
+  /** The last layer: the reads of the last value, or its writer if there are none. */
   readonly ends: readonly number[];
 }
 
 /** The blocks of registers with unique values. */
 export interface Blocks {
   readonly blocks: readonly Block[];
-  /** By step: its block; -1 for those of other registers. */
+  /** The block of each step, or -1 if its register has repeated values. */
   readonly of: Int32Array;
-  /** By step: its place in the order of its block; reads of one value share theirs. */
+  /** The position of each step within its block. Reads of the same value share a position. */
   readonly layer: Int32Array;
 }
 
-/** What no order whatever can explain: values from nowhere, a value consumed twice, cas that need each other. */
+/** Finds violations that no order can explain: values never written, values replaced twice, and cas cycles. */
 export function valueFaults(history: Steps, register: Register): readonly Finding[] {
   const { steps, versions } = history;
   const ofRegister = register.versions.map((id) => versions[id] as Version);
@@ -39,7 +39,7 @@ export function valueFaults(history: Steps, register: Register): readonly Findin
   ];
 }
 
-/** A value that was seen and cannot have been written: no promise allows that, whether values repeat or not. */
+/** Finds an observed value that cannot have been written. This breaks every promise, even if values repeat. */
 export function fromNowhere({ steps, versions }: Steps, register: Register): Finding | undefined {
   for (const id of register.versions) {
     const fault = nowhereFault(versions[id] as Version, steps, register);
@@ -67,7 +67,7 @@ function nowhereFault(version: Version, steps: readonly Step[], register: Regist
   );
 }
 
-/** The blocks of all registers with unique values; only for histories without value faults. */
+/** Builds the blocks of all registers with unique values. The history must have no value faults. */
 export function blocksOf({ steps, versions, registers }: Steps): Blocks {
   const blocks: Block[] = [];
   const of = new Int32Array(steps.length).fill(-1);
@@ -123,7 +123,7 @@ function consumedTwice({ consumers, value }: Version, steps: readonly Step[], re
   );
 }
 
-/** Steps that no write leads to hang on a cycle of cas: goes back from one of them until it repeats. */
+/** A step that no write leads to depends on a cas cycle. Finds the cycle by walking backward until a step repeats. */
 function casCycle({ steps, versions }: Steps, register: Register): readonly Finding[] {
   const state = new Map<number, 'open' | 'done'>();
   for (const start of register.steps) {

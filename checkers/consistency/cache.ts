@@ -5,14 +5,15 @@ import { Digraph } from '../shared/digraph.js';
 import { predecessors, type Register, type Step, type Steps } from './steps.js';
 
 /**
- * Cache consistency (Goodman, "Cache Consistency and Sequential Consistency", 1989; also called coherence) of one
- * register with unique values: is there a legal order of its operations that keeps the order of each session?
+ * Checks one register with unique values for cache consistency, also called coherence (Goodman, "Cache Consistency and
+ * Sequential Consistency", 1989): is there a legal order of its operations that preserves each session's order?
  *
- * Why it is exact. In a legal order every block is in one piece, and inside it the layers come in order. So a step must
- * not follow one of a later layer of its own block in its session, and a session that goes from one block to another
- * orders the two wholly. If both demands are met and the order of blocks has no cycle, any order of blocks that extends
- * it, each laid out by layers and inside a layer by session, is legal and keeps the sessions. It is enough to look at
- * neighbours in a session: demands between others follow. One pass, in time linear in the number of steps.
+ * The check is exact. In a legal order, every block is contiguous and its layers appear in order. This gives two
+ * constraints. Within a session, a step must not follow a step from a later layer of the same block. And a session that
+ * moves from one block to another puts all of the first before all of the second. If both hold and the order of blocks
+ * is acyclic, extend it to any total order, lay out each block by layer and each layer in session order. The result is
+ * legal and preserves the sessions. Only adjacent steps of a session need to be compared, because the other constraints
+ * follow. The check takes one pass and is linear in the number of steps.
  */
 export function cacheFault(history: Steps, register: Register, { blocks, of, layer }: Blocks): Finding | undefined {
   const { steps } = history;

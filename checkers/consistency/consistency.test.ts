@@ -11,10 +11,7 @@ import {
   type WeakerPromises,
 } from './index.js';
 
-/**
- * Events of sessions, each `process: f key argument [result]`, one after the other: sessions order nothing between
- * them.
- */
+/** Builds a history from lines of the form `process: f key argument [result]`. Order matters only within a session. */
 function sessions(...lines: readonly string[]): History {
   const ops = lines.flatMap((line, i): readonly Op[] => {
     const [process = '', f = '', key = '', json = 'null', outcome = 'ok'] = line.replace(':', '').split(' ');
@@ -82,9 +79,9 @@ describe('litmus tests', () => {
     expect(found.strongest).toEqual(['read-your-writes', 'monotonic-writes', 'writes-follow-reads']);
   });
 
-  it('coherence across guarantees: each may hold, and no order of versions serves them all', () => {
+  it('coherence across guarantees: each can hold although no version order satisfies them all', () => {
     const found = judge('0: write x 1', '0: write x 2', '1: read x 2', '1: read x 1');
-    // Monotonic reads want 2 before 1, monotonic writes 1 before 2.
+    // Monotonic reads require 2 before 1, and monotonic writes require 1 before 2.
     expect(found).toMatchObject({ strongest: 'all-session-guarantees', levels: { cache: { valid: false } } });
   });
 });
@@ -99,7 +96,7 @@ describe('session guarantees', () => {
   });
 
   it('monotonic writes: a cas that shows the order', () => {
-    // Only a cas shows an order of writes; so the session that made it saw what it wrote later.
+    // Only a cas reveals the order of writes, so this session saw a value that it wrote later.
     const found = judge('0: cas x [3,2]', '0: write x 3');
     expect(verdicts(found)).toMatchObject({
       'read-your-writes': true,
@@ -109,7 +106,7 @@ describe('session guarantees', () => {
     });
   });
 
-  it('monotonic reads: of a backup that lags, while cas goes to the primary', () => {
+  it('monotonic reads: reads go to a lagging backup while cas goes to the primary', () => {
     const lagging = judge(
       '0: write x 1',
       '0: cas x [1,2]',
@@ -123,14 +120,14 @@ describe('session guarantees', () => {
     expect(back.strongest).toEqual(['monotonic-writes', 'writes-follow-reads']);
   });
 
-  it('monotonic reads: what a cas saw is not older than what was read, or seen by cas, before', () => {
+  it('monotonic reads: a cas sees nothing older than an earlier read or cas did', () => {
     const order = ['0: write x 1', '0: cas x [1,2]', '0: cas x [2,3]'];
     expect(verdicts(judge(...order, '1: read x 3', '1: cas x [2,4]'))['monotonic-reads']).toBe(false);
     expect(verdicts(judge(...order, '1: cas x [3,4]', '1: cas x [2,5]'))['monotonic-reads']).toBe(false);
     expect(verdicts(judge(...order, '1: read x 2', '1: cas x [3,4]'))['monotonic-reads']).toBe(true);
   });
 
-  it('tells the cycle in words', () => {
+  it('explains the cycle', () => {
     const stale = judge('2: write x 5', '3: cas x [5,7]', '3: read x 7', '3: read x 5');
     expect(stale.levels['monotonic-reads'].anomalies[0]).toMatchObject({
       kind: 'not-monotonic-reads',
@@ -155,7 +152,7 @@ describe('session guarantees', () => {
 });
 
 describe('explanations', () => {
-  it('tell what contradicts in store buffering', () => {
+  it('describe the contradiction in store buffering', () => {
     const [anomaly] = judge('0: write x 1', '0: read y null', '1: write y 2', '1: read x null').levels.sequential
       .anomalies;
     expect(anomaly?.kind).toBe('no-order-of-operations');
@@ -166,7 +163,7 @@ describe('explanations', () => {
     );
   });
 
-  it('tell why a key has no order', () => {
+  it('say why a key has no legal order', () => {
     const [anomaly] = judge('0: write x 1', '1: write x 2', '2: read x 1', '2: read x 2', '3: read x 2', '3: read x 1')
       .levels.cache.anomalies;
     expect(anomaly?.message).toContain(
@@ -176,17 +173,17 @@ describe('explanations', () => {
   });
 });
 
-describe('what is unknown about operations', () => {
-  it('an indeterminate write takes effect after what its session did before it, not before what it did next', () => {
+describe('operations with an unknown outcome', () => {
+  it('an indeterminate write follows earlier steps of its session, but need not precede later ones', () => {
     expect(judge('0: write x 1 info', '0: read x null', '0: read x 1').strongest).toBe('sequential');
     expect(judge('0: write x 1', '0: write x 2 info', '1: read x 2', '1: read x 1').levels.cache.valid).toBe(false);
   });
 
-  it('an indeterminate write that nobody saw says nothing', () => {
+  it('an unobserved indeterminate write adds no constraint', () => {
     expect(judge('0: write x 1', '0: write x 2 info', '0: read x 1').strongest).toBe('sequential');
   });
 
-  it('an indeterminate cas must find its value if its own was seen', () => {
+  it('an indeterminate cas must have found its expected value if its new value was seen', () => {
     expect(judge('0: cas x [7,8] info', '1: read x 8').strongest).toEqual([]);
   });
 });
@@ -215,7 +212,7 @@ describe('values that repeat', () => {
     expect(found.undecided).toEqual(['monotonic-reads', 'monotonic-writes', 'writes-follow-reads']);
   });
 
-  it('leave a search undecided at its limit, and say how far it came', () => {
+  it('leave the verdict undecided when the search hits a limit, and report its progress', () => {
     const lines = [1, 2, 3, 4, 5, 6, 7, 8].flatMap((p) => [`${p}: write x 1`, `${p}: write x 2`, `${p}: write x 3`]);
     const history = sessions(...lines, '10: read x 8', '10: write x 9', '11: read x 9', '11: write x 8');
     let now = 0;
@@ -227,7 +224,7 @@ describe('values that repeat', () => {
 });
 
 describe('weakerPromises', () => {
-  it('takes linearizability for an answer to everything', () => {
+  it('infers every weaker promise from linearizability', () => {
     const found = weakerPromises(sessions('0: write x 1', '0: read x null').clientOperations(), {
       timeLimitMs: 1000,
       linearizable: true,
@@ -236,24 +233,24 @@ describe('weakerPromises', () => {
     expect(Object.values(verdicts(found))).toEqual(LEVELS.map(() => true));
   });
 
-  it('knows the initial value', () => {
+  it('uses the initial value', () => {
     const operations = sessions('0: read - 0', '0: write - 1', '1: read - 0').clientOperations();
     expect(weakerPromises(operations, { initial: 0, timeLimitMs: 1000 }).strongest).toBe('sequential');
     expect(weakerPromises(operations, { timeLimitMs: 1000 }).strongest).toEqual([]);
   });
 
-  it('refuses what is no operation of a register', () => {
+  it('rejects operations that a register does not have', () => {
     expect(() => judge('0: append x 1')).toThrow('not an operation of a register: append 1');
   });
 });
 
-describe('the checker consistency', () => {
-  it.each(LEVELS)('judges %s', async (level) => {
+describe('the consistency checker', () => {
+  it.each(LEVELS)('checks %s', async (level) => {
     const result = await consistency({ level }).check(sessions('0: write x 1', '0: read x 1'), CONTEXT);
     expect(result).toMatchObject({ valid: true, anomalies: [], details: { level } });
   });
 
-  it('uses the initial value of its options over that of the context', async () => {
+  it('prefers the initial value in its options to the one in the context', async () => {
     const history = sessions('0: read x 5');
     expect(await consistency({ level: 'cache', init: 5 }).check(history, { ...CONTEXT, initial: 4 })).toMatchObject({
       valid: true,

@@ -2,29 +2,29 @@ import type { Blocks } from './blocks.js';
 import { Digraph } from '../shared/digraph.js';
 import { predecessors, type Steps, type Version } from './steps.js';
 
-/** Why one node must come before another; the labels of the graph's edges. */
+/** Edge labels, which say why one node must precede another. */
 export const EDGE = {
-  /** A session did the one, then the other. */
+  /** A session performed the first step, then the second. */
   session: 0,
-  /** The one wrote what the other read or replaced. */
+  /** The first step wrote the value that the second read or replaced. */
   source: 1,
-  /** The one read what the other replaced. */
+  /** The first step read the value that the second replaced. */
   replaced: 2,
-  /** A step, and the end of its block. */
+  /** A step precedes the end of its block. */
   end: 3,
-  /** The end of the block of an initial value, and a write. */
+  /** The block of the initial value ends before any write. */
   initial: 4,
   /**
-   * Blocks of one register may not overlap, and a step of the first precedes one of the second: so the end of the first
-   * precedes the write of the second.
+   * A step of one block precedes a step of another block of the same register. Blocks cannot overlap, so the first
+   * block ends before the write that starts the second.
    */
   apart: 5,
 } as const;
 
 /**
- * What every sequentially consistent order must respect. Nodes below the number of steps are steps, the others stand
- * for the ends of blocks: node `steps + b` comes after all of block b. In registers whose values repeat only sessions
- * demand anything.
+ * Builds the graph of constraints ("demands") that every sequentially consistent order must satisfy. The first nodes
+ * are the steps. The others are the ends of blocks: node `steps + b` follows all of block b. Registers with repeated
+ * values are constrained only by session order.
  */
 export function demandGraph({ steps, versions, registers }: Steps, { blocks, of }: Blocks): Digraph {
   const graph = new Digraph(steps.length + blocks.length);
@@ -54,10 +54,7 @@ export function demandGraph({ steps, versions, registers }: Steps, { blocks, of 
   return graph;
 }
 
-/**
- * What follows at once from blocks of one register not overlapping: a session that goes from one to another orders
- * them.
- */
+/** Blocks of one register cannot overlap, so a session that moves from one block to another orders the two. */
 function keepSessionsApart(
   graph: Digraph,
   steps: Steps['steps'],
@@ -72,7 +69,7 @@ function keepSessionsApart(
   });
 }
 
-/** The block of a register's initial value, -1 if nobody saw it. */
+/** Returns the block of a register's initial value, or -1 if no step saw that value. */
 function initialBlock({ versions, registers }: Steps, of: Int32Array, register: number): number {
   const { readers, consumers } = versions[registers[register]?.versions[0] as number] as Version;
   const seen = readers[0] ?? consumers[0];

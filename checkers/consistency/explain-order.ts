@@ -6,13 +6,10 @@ import { EDGE } from './demands.js';
 import type { Digraph } from '../shared/digraph.js';
 import type { Step, Steps } from './steps.js';
 
-/** Demands that followed from others and are proved in the message; the rest of them is only counted. */
-const PROVED = 6;
+/** The message proves at most this many derived constraints and only counts the rest. */
+const MAX_PROOFS = 6;
 
-/**
- * A cycle of demands on the order of all operations, in words, with the proofs of the demands that followed from
- * others.
- */
+/** Explains a cycle of ordering constraints, with proofs of the derived ones. */
 export function explainCycle(cycle: readonly number[], graph: Digraph, history: Steps, blocks: Blocks): Finding {
   const teller = new Teller(graph, history, blocks);
   const open = cycle.filter((edge) => graph.label(edge) === EDGE.apart);
@@ -23,7 +20,7 @@ export function explainCycle(cycle: readonly number[], graph: Digraph, history: 
   for (const edge of open) {
     const { from, to } = teller.blocksOf(edge);
     const path = graph.path(from.head, teller.endOf(to), (e) => e < edge) ?? [];
-    if (proofs.length < PROVED)
+    if (proofs.length < MAX_PROOFS)
       proofs.push(`${teller.name(from)} was there before ${teller.name(to)}: ${teller.tell(path)}`);
     else more++;
     for (const used of path) {
@@ -42,7 +39,7 @@ export function explainCycle(cycle: readonly number[], graph: Digraph, history: 
   );
 }
 
-/** How far an exhaustive search came, if that is all there is to say. */
+/** Reports how far an exhaustive search got. Used when there is no cycle to show. */
 export function explainExhausted({ steps }: Steps, placed: number, of: number, stuck: readonly number[]): Finding {
   const operations = stuck.map((id) => (steps[id] as Step).operation);
   const next =
@@ -89,7 +86,7 @@ class Teller {
     return `${head < 0 ? 'the initial value ' : ''}${value}${key === undefined ? '' : ` of ${key}`}${more}`;
   }
 
-  /** The steps of a path, each with why the next one comes after it. A cycle is told from a step on. */
+  /** Describes the steps of a path and why each precedes the next. A cycle is rotated to start at a step. */
   tell(path: readonly number[]): string {
     const { steps } = this.#history;
     const start = Math.max(
@@ -110,7 +107,7 @@ class Teller {
       case EDGE.replaced:
         return `${this.#show(from)}, whose value ${this.#show(to)} replaced`;
       case EDGE.end:
-        // A path that ends here ends inside the block; the step has been told.
+        // This edge stays inside the block, and its step has already been described.
         return undefined;
       default: {
         const block = this.#blocks.blocks[from - this.#history.steps.length] as Block;
@@ -119,7 +116,7 @@ class Teller {
     }
   }
 
-  /** In full when it is named first. */
+  /** Describes a step in full on first mention, and by its event number afterward. */
   #show(id: number): string {
     const { operation } = this.#history.steps[id] as Step;
     const { invoke } = operation;

@@ -15,16 +15,15 @@ export {
 /** Options of the checker `consistency`. */
 export interface ConsistencyOptions {
   readonly level: Level;
-  /** State of a key that was never written; default: the context's, else null. */
+  /** The state of a key that was never written. Defaults to the context's initial value, or null. */
   readonly init?: unknown;
 }
 
 /**
- * Judges a promise weaker than linearizability, for registers with read, write and cas. Throws FaultlineError
+ * Checks a promise weaker than linearizability on registers with read, write and cas. Throws FaultlineError
  * `unknown-level` (usage).
  *
- * @example
- * checker: { checker: 'consistency', options: { level: 'sequential' } }
+ * @example checker: { checker: 'consistency', options: { level: 'sequential' } }
  */
 export function consistency({ level, init }: ConsistencyOptions): Checker {
   if (!LEVELS.includes(level))

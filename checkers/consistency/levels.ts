@@ -4,13 +4,13 @@ import type { Finding } from '../shared/brief.js';
 /** The session guarantees (Terry et al., "Session Guarantees for Weakly Consistent Replicated Data", PDIS 1994). */
 export const GUARANTEES = ['read-your-writes', 'monotonic-reads', 'monotonic-writes', 'writes-follow-reads'] as const;
 
-/** The promises that are judged here, strongest first. */
+/** The supported promises, strongest first. */
 export const LEVELS = ['sequential', 'cache', ...GUARANTEES] as const;
 
 export type Guarantee = (typeof GUARANTEES)[number];
 export type Level = (typeof LEVELS)[number];
 
-/** What each level promises, as a sentence. */
+/** A one-sentence description of each level. */
 export const PROMISES: Readonly<Record<Level, string>> = {
   sequential: 'All operations on all keys fit into one order that keeps the order of each session.',
   cache: 'The operations on each key fit into one order that keeps the order of each session on that key.',
@@ -20,12 +20,12 @@ export const PROMISES: Readonly<Record<Level, string>> = {
   'writes-follow-reads': 'What a session writes is ordered after what it had read.',
 };
 
-/** What was found for one level. `true` and `false` are theorems about the history. */
+/** The result for one level. The verdicts `true` and `false` are both proven. */
 export interface LevelResult {
   readonly valid: Verdict;
   /** One line. */
   readonly summary: string;
   readonly anomalies: readonly Finding[];
-  /** Figures, for results.json. */
+  /** Statistics for results.json. */
   readonly detail?: Readonly<Record<string, unknown>>;
 }

@@ -54,7 +54,7 @@ describe.each(LEVELS)('%s', (level) => {
   });
 });
 
-describe('sequential, where single keys are sound', () => {
+describe('sequential consistency when each key is consistent by itself', () => {
   const litmus = litmusHistories({ minOps: 9, maxOps: 12, processes: 5, keys: 2 });
   const replicas = weakHistories({
     minOps: 8,
@@ -83,7 +83,7 @@ describe('sequential, where single keys are sound', () => {
     expect(contradictions).toBeGreaterThan(enough);
   });
 
-  it('is decided alike by the search alone, and with all demands drawn first', () => {
+  it('gets the same verdict from the search alone as after deriving all constraints', () => {
     fc.assert(
       fc.property(litmus, (ops) => {
         const history = stepsOf(operationsOf(ops), null);
@@ -100,7 +100,7 @@ describe('sequential, where single keys are sound', () => {
   });
 });
 
-describe.each(['sequential', 'cache'] as const)('%s of values that repeat', (level) => {
+describe.each(['sequential', 'cache'] as const)('%s with repeated values', (level) => {
   it('agrees with the definition', () => {
     const { valid, invalid } = agree(small, level, 2000);
     expect(valid).toBeGreaterThan(300);
@@ -109,7 +109,7 @@ describe.each(['sequential', 'cache'] as const)('%s of values that repeat', (lev
 });
 
 describe('session guarantees', () => {
-  it('are judged alike without the shortcut through cache consistency', () => {
+  it('get the same verdicts without the shortcut through cache consistency', () => {
     fc.assert(
       fc.property(narrow, (ops) => {
         const operations = operationsOf(ops);
@@ -138,7 +138,7 @@ describe('the levels', () => {
     );
   });
 
-  it('together give what each gives alone', () => {
+  it('get the same verdicts together as separately', () => {
     fc.assert(
       fc.property(fc.oneof(unique, small), (ops) => {
         const { levels } = weakerPromises(operationsOf(ops), LIMITS);
@@ -162,7 +162,7 @@ describe('the levels', () => {
   });
 });
 
-/** Replays an order: every step finds the value it needs, and no session is turned round. */
+/** Replays an order and checks that every step finds the value it needs and that session order is preserved. */
 function expectLegal(order: readonly number[], { steps, registers }: Steps): void {
   const values = registers.map(({ versions }) => versions[0]);
   const last = new Map<number, number>();

@@ -9,18 +9,18 @@ import { sequential } from './sequential.js';
 import { guaranteeFault } from './session-guarantees.js';
 import { stepsOf, type Register, type Steps } from './steps.js';
 
-/** What was found for one key. */
+/** The result for one key. */
 export interface KeyResult {
   readonly register: Register;
   readonly valid: Verdict;
   readonly anomalies: readonly Finding[];
-  /** Why it is unknown. */
+  /** The reason for an unknown verdict. */
   readonly why?: string;
 }
 
 /**
- * Judges cache consistency of every key: exactly and at once where values are unique, by search, one key after the
- * other, where they repeat.
+ * Checks every key for cache consistency. Keys with unique values are decided directly and exactly. Keys with repeated
+ * values are searched one at a time.
  */
 export function cacheOfKeys(history: Steps, budget: Budget): readonly KeyResult[] {
   const faults = history.registers.map((register) => valueFaults(history, register));
@@ -42,14 +42,14 @@ export function cacheOfKeys(history: Steps, budget: Budget): readonly KeyResult[
   );
 }
 
-/** The keys together, as the result of the level. */
+/** Merges the results of all keys. */
 export function cacheLevel(keys: readonly KeyResult[]): LevelResult {
   return levelOf(keys, 'cache consistent');
 }
 
 /**
- * Judges a session guarantee on every key. Where values repeat it is only known if the key is cache consistent, which
- * implies it, or a value came from nowhere.
+ * Checks a session guarantee on every key. A key with repeated values is decided only if it is cache consistent, which
+ * implies the guarantee, or if it returned a value that was never written.
  */
 export function guaranteeLevel(guarantee: Guarantee, history: Steps, cache: readonly KeyResult[]): LevelResult {
   const keys = cache.map((coherent): KeyResult => {
@@ -78,7 +78,7 @@ function bySearch(history: Steps, register: Register, budget: Budget): KeyResult
   };
 }
 
-/** Registers at fault count as ones whose values tell nothing. */
+/** Marks registers with value faults as having repeated values, so that no blocks are built for them. */
 function without(history: Steps, faulty: (register: number) => boolean): Steps {
   return {
     ...history,

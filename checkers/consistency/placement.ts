@@ -3,41 +3,40 @@ import type { Adjacency, Digraph } from '../shared/digraph.js';
 import type { Step, Steps } from './steps.js';
 
 const NONE = -1;
-/** 2^32 divided by the golden ratio, odd: spreads small numbers over 32 bits. */
+/** 2^32 divided by the golden ratio. This odd factor spreads small numbers over 32 bits. */
 const DIGEST_FACTOR = 0x9e3779b1;
 
 /**
- * An order of steps in the making. Steps are appended while the demands of a graph and the values allow it, and taken
- * back, last first. Blocks of one register are kept apart by a latch: while a block is begun and not ended no other may
- * begin there.
+ * An order of steps under construction. Steps are appended when the graph's constraints and the values allow it, and
+ * are undone in reverse order. A latch per register keeps its blocks apart: no block may start while another is open.
  */
 export class Placement {
   readonly #graph: Digraph;
   readonly #out: Adjacency;
   readonly #steps: readonly Step[];
   readonly #blocks: Blocks;
-  /** By node: unplaced nodes before it. */
+  /** The number of unplaced predecessors of each node. */
   readonly #waits: Int32Array;
   /** Nodes in the order in which they were placed, ends of blocks included. */
   readonly #placed: number[] = [];
-  /** By step: 1 if values repeat in its register. */
+  /** For each step, 1 if its register has repeated values. */
   readonly #loose: Uint8Array;
   readonly #loosely: boolean;
-  /** By register: the block begun and not ended. */
+  /** The open block of each register. */
   readonly #latch: Int32Array;
-  /** By register: its value as a version; only kept where values repeat. With what to go back to. */
+  /** The current version of each register with repeated values. `#former` is the undo stack. */
   readonly #value: Int32Array;
   readonly #former: number[] = [];
-  /** Nodes that nothing stands before and that need no choice. */
+  /** Nodes that have no unplaced predecessors and involve no choice. */
   #ready: number[] = [];
-  /** Steps that nothing stands before and that are choices, by rank. */
+  /** Steps that have no unplaced predecessors and are choices, sorted by rank. */
   readonly #open: number[] = [];
   readonly #rank: Float64Array;
   readonly #slot: Int32Array;
   readonly #situation: Int32Array;
-  /** A sum over the situation: unequal for situations that differ, most of the time. */
+  /** A hash of the situation. Different situations usually have different digests. */
   digest = 0;
-  /** Steps that must be placed in the end, and those of them that are. */
+  /** The number of steps that must be placed. `required` counts those placed so far. */
   readonly obligations: number;
   required = 0;
   lastRank = NONE;
@@ -77,9 +76,9 @@ export class Placement {
   }
 
   /**
-   * Places what can do no harm: a read that finds its value, a cas inside the block that is open. In any legal order
-   * that goes on from here it can be moved to the front: nothing that it passes works on its register, or only reads
-   * it.
+   * Places the steps that are always safe: a read that finds its value, and a cas inside the open block. In any legal
+   * continuation such a step can be moved to the front, because the steps that it passes either use another register or
+   * only read.
    */
   settle(): void {
     for (;;) {
@@ -96,7 +95,7 @@ export class Placement {
     }
   }
 
-  /** Places the possible choice of least rank above `tried`; false if there is none. `lastRank` is then its rank. */
+  /** Places the lowest-ranked possible choice above `tried` and sets `lastRank`. Returns false if there is none. */
   choose(tried: number): boolean {
     for (let at = this.#from(tried + 0.5); at < this.#open.length; at++) {
       const id = this.#open[at] as number;
@@ -109,21 +108,24 @@ export class Placement {
     return false;
   }
 
-  /** Takes back what was placed after the first `size`. */
+  /** Undoes all but the first `size` placements. */
   undo(size: number): void {
     this.#ready = [];
     while (this.#placed.length > size) this.#takeBack(this.#placed.pop() as number);
   }
 
-  /** Equal texts exactly for situations from which the same can follow. Only between `settle` and `choose`. */
+  /**
+   * Returns a key that two situations share if and only if they have the same continuations. Call it only between
+   * `settle` and `choose`.
+   */
   situation(): string {
     const { length } = this.#value;
-    // The value of a register whose values are unique follows from what was placed.
+    // For a register with unique values, the placed steps determine the value.
     this.#situation.set(this.#value, this.#situation.length - length);
     return this.#situation.join(',');
   }
 
-  /** Steps that nothing but values stands before. */
+  /** Returns steps that can be blocked only by the current values. */
   next(): readonly number[] {
     return this.#open.slice(0, 64);
   }
@@ -184,7 +186,7 @@ export class Placement {
     this.#open.splice(this.#from(this.#rank[id] as number), 1);
   }
 
-  /** The first place in `open` of a rank that is not less. */
+  /** Returns the first index in `open` whose rank is at least `rank`. */
   #from(rank: number): number {
     let [low, high] = [0, this.#open.length];
     while (low < high) {
@@ -197,9 +199,9 @@ export class Placement {
 }
 
 /**
- * By step: its place in the order in which choices are tried. A block of a linearizable history lies where its first
- * completion or its last invocation is, whichever comes first (see the linearizability of registers); other steps where
- * they complete, and what need not have happened last.
+ * Ranks the steps in the order in which choices are tried. In a linearizable history, a block lies at its first
+ * completion or its last invocation, whichever is earlier (see linearizable/unique.ts). Other steps are ranked by
+ * completion, and indeterminate steps come last.
  */
 function ranks(steps: readonly Step[], { blocks, of }: Blocks, loose: Uint8Array): Float64Array {
   const end = ({ certain, operation: { invoke, completion } }: Step): number =>
@@ -224,8 +226,8 @@ function ranks(steps: readonly Step[], { blocks, of }: Blocks, loose: Uint8Array
 }
 
 /**
- * By step: where a situation counts it: one place for the certain steps of a session, which come in order, and one for
- * every other step.
+ * Assigns each step its counter in a situation. The successful steps of a session share one, because they are placed in
+ * order. Every other step has its own.
  */
 function slots(steps: readonly Step[]): Int32Array {
   const bySession = new Map<number, number>();

@@ -4,39 +4,38 @@ import { EDGE } from './demands.js';
 import type { Digraph } from '../shared/digraph.js';
 import type { Step, Steps } from './steps.js';
 
-/** What was done to draw demands from demands. */
+/** The result of deriving constraints from other constraints. */
 export interface Saturation {
-  /** Why not all that follow were drawn, if so: the time, or more lanes than were allowed or have room. */
+  /** Why the derivation is incomplete, if it is: time ran out, or there were more lanes than allowed or than fit. */
   readonly limit?: 'time' | 'lanes';
   /** Passes over the graph. */
   readonly rounds: number;
-  /** Demands that were added. */
+  /** The number of constraints added. */
   readonly added: number;
 }
 
-/** Writes that begin blocks, in chains: every write of a lane certainly comes before the next one. */
+/** The writes that start blocks, arranged in chains. Every write in a lane is known to precede the next. */
 interface Lanes {
   readonly count: number;
   /**
-   * By block: its lane and its place there, from 1; lane -1 for blocks without a write, and of lanes that are not
-   * followed.
+   * Each block's lane and 1-based position in it. The lane is -1 if the block has no write or its lane is not tracked.
    */
   readonly lane: Int32Array;
   readonly place: Int32Array;
-  /** By lane and register: the blocks in order. */
+  /** The blocks of each lane and register, in order. */
   readonly blocks: readonly (readonly (readonly number[] | undefined)[])[];
 }
 
 /**
- * Adds to the graph what follows from blocks of one register not overlapping, until nothing more follows or there is a
- * cycle: if the write of block A comes before any step of block B (so before its end), then all of A comes before the
- * write of B. A cycle proves that there is no legal order; without one there may still be none, as deciding that is
- * NP-complete even for unique values (Gibbons & Korach, "Testing Shared Memories", SIAM J. Comput. 26(4), 1997).
+ * Adds the constraints that follow because blocks of one register cannot overlap, until a fixed point or a cycle is
+ * reached. The rule: if the write of block A precedes any step of block B (and thus its end), then all of A precedes
+ * the write of B. A cycle proves that no legal order exists. The absence of a cycle proves nothing, since the problem
+ * is NP-complete even for unique values (Gibbons & Korach, "Testing Shared Memories", SIAM J. Comput. 26(4), 1997).
  *
- * Of the writes that come before a node it is enough to know the last of each lane: the earlier ones of that lane and
- * register are before it already, wholly. So a pass costs O(edges × lanes). The room for it is nodes × lanes numbers.
- * If there are more than `mostLanes`, or than there is room for, only the longest lanes are followed: what is drawn
- * then is still true.
+ * Among the writes that precede a node, only the last of each lane matters, because the earlier blocks of that lane and
+ * register already precede it entirely. A pass therefore takes O(edges × lanes) time and nodes × lanes numbers of
+ * memory. If there are more lanes than `mostLanes` or than fit in memory, only the longest are tracked. The derived
+ * constraints are still sound.
  */
 export function saturate(
   graph: Digraph,
@@ -67,7 +66,7 @@ export function saturate(
   }
 }
 
-/** For every node and lane: the place of the last write of the lane that comes before the node or is the node. */
+/** Computes, for every node and lane, the position of the lane's last write that precedes or equals the node. */
 function propagate(
   graph: Digraph,
   order: Int32Array,
@@ -92,7 +91,7 @@ function propagate(
   }
 }
 
-/** `known` holds, by block and lane, the place of the last block that was put before it. */
+/** For each block and lane, `known` holds the position of the last block already ordered before it. */
 function keepApart(
   graph: Digraph,
   steps: number,
@@ -117,7 +116,7 @@ function keepApart(
   }
 }
 
-/** The last of some blocks of a lane whose place is at most `reach`, other than `self`; -1: none. */
+/** Returns the last of `laneBlocks`, other than `self`, whose position is at most `reach`, or -1. */
 function lastUpTo(laneBlocks: readonly number[], place: Int32Array, reach: number, self: number): number {
   let [low, high] = [0, laneBlocks.length];
   while (low < high) {
@@ -130,8 +129,8 @@ function lastUpTo(laneBlocks: readonly number[], place: Int32Array, reach: numbe
 }
 
 /**
- * A lane for each session that writes. An indeterminate write which its session did not wait for has one of its own,
- * unless the session began no block after it.
+ * Creates a lane for each session that writes. A session does not wait for an indeterminate write, so such a write gets
+ * its own lane unless it starts the session's last block.
  */
 function lanesOf(steps: readonly Step[], blocks: readonly Block[], registers: number): Lanes {
   const bySession = new Map<number, number>();
@@ -161,7 +160,7 @@ function lanesOf(steps: readonly Step[], blocks: readonly Block[], registers: nu
   return { count: lists.length, lane, place, blocks: lists };
 }
 
-/** The lanes of most writes, renumbered. */
+/** Keeps the lanes with the most writes and renumbers them. */
 function longest(lanes: Lanes, most: number): Lanes {
   if (lanes.count <= most) return lanes;
   const sizes = new Int32Array(lanes.count);

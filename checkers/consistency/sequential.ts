@@ -10,12 +10,15 @@ import type { Register, Steps } from './steps.js';
 import { findWitness } from './witness.js';
 
 /**
- * Sequential consistency (Lamport, "How to Make a Multiprocessor Computer That Correctly Executes Multiprocess
- * Programs", IEEE ToC C-28(9), 1979) of all registers together. An operation whose outcome is unknown comes after what
- * its session did before it, and anywhere relative to what it did later. The problem is NP-complete, so three things
- * are done: what makes a single register impossible is looked for; demands are drawn from demands until they contradict
- * (both exact, and enough for most violations); and an order is searched for, which finds one quickly if the history is
- * near to linearizable, and else goes on until everything was tried or a limit is hit.
+ * Checks all registers together for sequential consistency (Lamport, "How to Make a Multiprocessor Computer That
+ * Correctly Executes Multiprocess Programs", IEEE ToC C-28(9), 1979). An operation with an unknown outcome follows the
+ * earlier operations of its session, but is unordered relative to the later ones.
+ *
+ * The problem is NP-complete, so the check has three parts. The first two are exact and find most violations.
+ * 1. Look for violations within a single register.
+ * 2. Derive ordering constraints until they contradict each other.
+ * 3. Search for an order. This is fast if the history is nearly linearizable. Otherwise it runs until it has tried
+ *    everything or hits a limit.
  */
 export function sequential(history: Steps, budget: Budget): LevelResult {
   const faults = history.registers.flatMap((register) => valueFaults(history, register));
@@ -39,9 +42,9 @@ export function sequential(history: Steps, budget: Budget): LevelResult {
 }
 
 /**
- * Lanes followed and dead ends allowed, stage by stage. A history near to linearizable needs no derived demands; the
- * lanes of a few long sessions mostly suffice for a contradiction; only what is still open then is worth all the time
- * there is.
+ * The lanes tracked and the dead ends allowed at each stage. A nearly linearizable history needs no derived
+ * constraints, and the lanes of a few long sessions usually expose a contradiction. Only the remaining cases get the
+ * full time limit.
  */
 const STAGES = [
   { lanes: 0, deadEnds: 1024 },

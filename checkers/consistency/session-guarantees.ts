@@ -6,9 +6,9 @@ import { demandsOf, type Reason } from './session-order.js';
 import type { Register, Step, Steps, Version } from './steps.js';
 
 /**
- * Judges a session guarantee for one register with unique values: the anomaly, or undefined if it holds. The order of
- * versions is not observed, so that the guarantee is taken to hold if there is any order with which it does; a
- * violation is a cycle of demands on it.
+ * Checks a session guarantee on one register with unique values. Returns the finding, or undefined if the guarantee
+ * holds. The version order cannot be observed, so the guarantee holds if any version order satisfies it. A violation is
+ * a cycle of constraints on that order.
  */
 export function guaranteeFault(guarantee: Guarantee, history: Steps, register: Register): Finding | undefined {
   const nowhere = fromNowhere(history, register);
@@ -40,7 +40,7 @@ interface Demanded extends Reason {
 }
 
 function inWords(guarantee: Guarantee, { steps }: Steps, register: Register, demands: readonly Demanded[]): Finding {
-  // The demand that the reader should see broken comes first: one of a session, with the later read if there is one.
+  // Start with the constraint to present as broken: one between two steps of a session, if there is one.
   const main = Math.max(
     0,
     demands.findIndex(({ earlier, later }) => earlier >= 0 && earlier !== later),
@@ -73,7 +73,7 @@ function inWords(guarantee: Guarantee, { steps }: Steps, register: Register, dem
   return anomalyOf(`not-${guarantee}`, briefOf(guarantee, steps, ordered), message, operations, register);
 }
 
-/** Describes the latest demand of a session as the broken one: by the other demands, its older value is the newer. */
+/** Presents the latest session constraint as the broken one. The others imply that its older value is the newer. */
 function briefOf(guarantee: Guarantee, steps: readonly Step[], demands: readonly Demanded[]): Brief {
   const operationOf = ({ later }: Demanded): Step['operation'] => (steps[later] as Step).operation;
   const observed = demands.filter(({ earlier }) => earlier >= 0);
@@ -87,7 +87,7 @@ function briefOf(guarantee: Guarantee, steps: readonly Step[], demands: readonly
   return brief(operationOf(last), `{node} {did} after the same client ${verb} ${what}.`, last.older.value);
 }
 
-/** What a step did with a version: `read 7 (#10–#11)`; a cas both read and wrote. */
+/** Describes what a step did with a version, such as `read 7 (#10–#11)`. A cas both reads and writes. */
 function act({ role, operation }: Step, { value }: Version, reading: boolean): string {
   const span = showSpan(operation).replace(/, process \d+/, '');
   if (role === 'cas') return `${reading ? 'saw' : 'wrote'} ${showValue(value)} by ${showOperation(operation)}`;

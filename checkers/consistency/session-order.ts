@@ -5,31 +5,32 @@ import type { Register, Step, Steps, Version } from './steps.js';
 /** Why one version must be older than another: an edge of a version order. */
 export interface Reason {
   /**
-   * The session's earlier step and its later one; for a cas that is the reason by itself, both are the cas; -1 twice:
-   * the initial value is the oldest.
+   * The earlier and the later step of a session. If a single cas is the reason, both are that cas. If the reason is
+   * that the initial value is the oldest, both are -1.
    */
   readonly earlier: number;
   readonly later: number;
 }
 
 /**
- * Demands on the order of versions of one register. Nodes below the number of versions are versions; the others only
- * stand for several at once.
+ * Constraints on the version order of one register. The first nodes are the versions. The others are helper nodes that
+ * represent several versions at once.
  */
 export interface VersionDemands {
   readonly graph: Digraph;
-  /** For a path of edges from one version to the next: its reason. */
+  /** Returns the reason for a path of edges from one version to the next. */
   readonly reasonOf: (path: readonly number[]) => Reason;
 }
 
-/** One session's steps on one register, in the order in which each came to know what it did. */
+/** One session's steps on one register, in session order. */
 type Session = readonly number[];
 
 /**
- * What a session guarantee demands of the order of a register's versions, besides that the initial one is the oldest
- * and that a cas makes a younger one of an older. The guarantee holds exactly if some order of all versions meets the
- * demands, so exactly if they have no cycle. Demands that are many to one (all own writes before a read, all reads
- * before a write) go through nodes that stand for ranges, so that there are O(n log n) of them.
+ * Builds the constraints that a session guarantee puts on a register's version order. In addition, the initial version
+ * is the oldest, and a cas writes a newer version than it replaces. The guarantee holds if and only if some order of
+ * all versions satisfies the constraints, that is, if and only if they are acyclic. Many-to-one constraints (a
+ * session's writes before a read, or its reads before a write) pass through range nodes, which keeps the number of
+ * edges at O(n log n).
  */
 export function demandsOf(guarantee: Guarantee, history: Steps, register: Register): VersionDemands {
   const { steps, versions } = history;
@@ -54,7 +55,7 @@ interface Demand {
   readonly node: (version: number) => number;
 }
 
-/** Steps of a session in order; the indeterminate come where they were invoked, as later steps need not follow them. */
+/** Groups the steps by session. Indeterminate steps are listed by invocation, but later steps need not follow them. */
 function sessionsOf({ steps }: Steps, register: Register): readonly Session[] {
   const sessions = new Map<number, number[]>();
   for (const id of register.steps) {
@@ -74,8 +75,8 @@ const DEMANDS: Readonly<Record<Guarantee, (demand: Demand, session: Session) => 
 };
 
 /**
- * Own write w, then a read of v other than w: w before v. Which of the earlier writes were already demanded for v is
- * kept, so that each is demanded once.
+ * If a session writes w and then reads another value v, w precedes v. `demanded` tracks the writes already ordered
+ * before v, so that each constraint is added once.
  */
 function readYourWrites({ graph, steps, node }: Demand, session: Session): void {
   const certainWrites = session.filter((id) => (steps[id] as Step).certain && (steps[id] as Step).makes >= 0);
@@ -100,13 +101,13 @@ function readYourWrites({ graph, steps, node }: Demand, session: Session): void 
 }
 
 /**
- * Of reads and of what cas saw, but for a read after a cas: whether that may be older is what `read-your-writes` says,
- * as the session has written there. Terry et al. and Viotti & Vukolić ("Consistency in Non-Transactional Distributed
- * Storage Systems", ACM Computing Surveys 49(1), 2016) speak of reads only, so that a replica that lags keeps the
- * promise though its clients change things elsewhere.
+ * Covers the values seen by reads and by cas, except for a read after a cas. The session wrote in that cas, so
+ * `read-your-writes` decides whether the read may be older. Terry et al. and Viotti & Vukolić ("Consistency in
+ * Non-Transactional Distributed Storage Systems", ACM Computing Surveys 49(1), 2016) define the guarantee for reads
+ * only, so a lagging replica keeps it even if its clients write elsewhere.
  */
 function monotonicReads({ graph, steps, node }: Demand, session: Session): void {
-  // Neighbours suffice: the demand is transitive.
+  // The constraint is transitive, so adjacent steps are enough.
   const last = { read: -1, cas: -1 };
   for (const id of session) {
     const { role, needs, certain } = steps[id] as Step;
@@ -130,7 +131,7 @@ function monotonicWrites({ graph, steps, node }: Demand, session: Session): void
   }
 }
 
-/** Every version read before goes into a chain of nodes, and from there to the version written. */
+/** Links every version read so far to the version written, through a chain of helper nodes. */
 function writesFollowReads({ graph, steps, node }: Demand, session: Session): void {
   let before = -1;
   for (const id of session) {
@@ -144,16 +145,14 @@ function writesFollowReads({ graph, steps, node }: Demand, session: Session): vo
   }
 }
 
-/**
- * Two edges with a node between, so that the first carries the earlier step as its label and the second the later one.
- */
+/** Adds two edges joined by a helper node. The first is labeled with the earlier step, the second with the later. */
 function through(graph: Digraph, from: number, earlier: number, to: number, later: number): void {
   const between = graph.node();
   graph.edge(from, between, earlier);
   graph.edge(between, to, later);
 }
 
-/** A segment tree over nodes of a graph: its inner nodes stand for ranges. */
+/** A segment tree over graph nodes. Its inner nodes represent ranges. */
 class Ranges {
   readonly #graph: Digraph;
   readonly #size: number;
@@ -166,7 +165,7 @@ class Ranges {
     this.#size = leaves.length;
   }
 
-  /** Demands that the leaves from..to-1 come before a node. */
+  /** Orders the leaves from..to-1 before a node. */
   before(from: number, to: number, node: number, label: number): void {
     for (let [low, high] = [from + this.#size, to + this.#size]; low < high; low >>= 1, high >>= 1) {
       if (low & 1) this.#graph.edge(this.#node(low++), node, label);
@@ -175,8 +174,8 @@ class Ranges {
   }
 
   /**
-   * Positions from `size` are leaves; position p has the children 2p and 2p+1. A leaf stands behind a node of its own,
-   * whose edge carries its label.
+   * Positions from `size` up are leaves, and position p has the children 2p and 2p+1. Each leaf is connected through
+   * its own helper node, by an edge that carries the leaf's label.
    */
   #node(position: number): number {
     const known = this.#inner.get(position);

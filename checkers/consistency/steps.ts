@@ -6,42 +6,42 @@ export interface Step {
   readonly role: 'read' | 'write' | 'cas';
   readonly session: number;
   /**
-   * Whether it succeeded. Otherwise it took effect at some time after its invocation, perhaps after what its session
-   * did next.
+   * Whether it succeeded. If not, it may take effect at any time after its invocation, even after later steps of its
+   * session.
    */
   readonly certain: boolean;
   /** Whether it must have happened: it succeeded, or its value was seen. */
   readonly required: boolean;
-  /** Number of its register. */
+  /** The index of its register. */
   readonly register: number;
-  /** The version it read or consumed; -1: none. */
+  /** The version that it read or replaced, or -1. */
   readonly needs: number;
-  /** The version it wrote; -1: none. */
+  /** The version that it wrote, or -1. */
   readonly makes: number;
 }
 
-/** A value of a register. Where written values are unique it was there for one stretch of time only. */
+/** A value of a register. If written values are unique, the register holds it for one interval only. */
 export interface Version {
   readonly register: number;
   readonly value: unknown;
-  /** The initial value of its register. */
+  /** Whether this is the register's initial value. */
   readonly root: boolean;
-  /** The steps that wrote it. More than one, or one that wrote the initial value again: values repeat. */
+  /** The steps that wrote it. Values repeat if there are several, or if one wrote the initial value again. */
   readonly writers: readonly number[];
   readonly readers: readonly number[];
-  /** The cas that needed it. */
+  /** The cas steps that expected it. */
   readonly consumers: readonly number[];
-  /** Operations that failed to write it, for the explanation of a value from nowhere. */
+  /** Failed attempts to write it, used to explain a `value-from-nowhere` finding. */
   readonly failed: readonly Operation[];
 }
 
-/** What was done with one key. */
+/** The steps and versions of one key. */
 export interface Register {
   readonly key: Key | undefined;
   /** In order of invocation. */
   readonly steps: readonly number[];
   readonly versions: readonly number[];
-  /** Why its values do not tell who wrote them, if so. */
+  /** If values do not identify their writers, the reason. */
   readonly repeated?: string;
 }
 
@@ -52,7 +52,7 @@ export interface Steps {
   readonly registers: readonly Register[];
 }
 
-/** A step before it is known which are kept. */
+/** A step that may still be dropped. */
 interface Draft extends Step {
   required: boolean;
 }
@@ -69,10 +69,10 @@ interface GrowingVersion extends Version {
 }
 
 /**
- * Lays out the operations that count. Failed ones had no effect, reads of unknown result constrain nothing. An
- * indeterminate write or cas is kept if a kept step saw its value: any other could be taken out of every order that
- * explains the history. (Where values repeat nobody can say which were seen: all are kept, as possibilities.) Throws
- * FaultlineError `model-operation` (usage) for what is no operation of a register.
+ * Converts the relevant operations to steps. Failed operations had no effect, and reads without a result constrain
+ * nothing. An indeterminate write or cas is kept only if a kept step saw its value, because otherwise it can be removed
+ * from any order that explains the history. If values repeat, it is unclear which were seen, so all are kept as
+ * optional steps. Throws FaultlineError `model-operation` (usage) for an operation that registers do not have.
  */
 export function stepsOf(operations: readonly Operation[], initial: unknown): Steps {
   const registers: Growing[] = [];
@@ -208,8 +208,8 @@ function numbered(
 }
 
 /**
- * By step: the last certain step of its session before it, among the steps given (in order of invocation); -1: none. By
- * number of step, -1 elsewhere.
+ * For each step in `among` (in order of invocation), finds the last earlier successful step of its session in `among`.
+ * The result is indexed by step and holds -1 everywhere else.
  */
 export function predecessors(steps: readonly Step[], among: readonly number[]): Int32Array {
   const before = new Int32Array(steps.length).fill(-1);

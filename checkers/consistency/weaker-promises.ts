@@ -7,29 +7,25 @@ import { cacheLevel, cacheOfKeys, guaranteeLevel, type KeyResult } from './per-k
 import { sequential } from './sequential.js';
 import { stepsOf } from './steps.js';
 
-/** Conventions and limits of the judgement of weaker promises. */
+/** Options for checking weaker promises. */
 export interface PromiseOptions {
-  /** State of a key that was never written; default: null. */
+  /** The state of a key that was never written. Defaults to null. */
   readonly initial?: unknown;
-  /** Milliseconds. */
   readonly timeLimitMs: number;
-  /** Bytes; default: 512 MiB. */
+  /** Defaults to 512 MiB. */
   readonly memoryLimitBytes?: number;
-  /** The verdict on linearizability, if it is known: true implies all that is judged here. */
+  /** The verdict on linearizability, if known. `true` implies every weaker promise. */
   readonly linearizable?: Verdict;
   readonly clock?: Clock;
 }
 
-/** The strongest promise that certainly holds. A list: only these session guarantees do, perhaps none. */
+/** The strongest promise proven to hold, or the list (possibly empty) of session guarantees proven to hold. */
 export type Strongest = 'linearizable' | 'sequential' | 'cache' | 'all-session-guarantees' | readonly Guarantee[];
 
-/** What was found for all levels. */
+/** The results for all levels. */
 export interface WeakerPromises {
   readonly strongest: Strongest;
-  /**
-   * Levels that could not be decided, strongest first: what is stronger than `strongest` and not listed here is
-   * violated.
-   */
+  /** The undecided levels, strongest first. Any other level stronger than `strongest` is violated. */
   readonly undecided: readonly Level[];
   /** One line. */
   readonly summary: string;
@@ -39,9 +35,9 @@ export interface WeakerPromises {
 const MEMORY_BYTES = 2 ** 29;
 
 /**
- * Which promises weaker than linearizability a history of registers (read, write, cas) keeps. Sequential implies cache
- * consistency, and that implies the session guarantees, which are independent of each other. Throws FaultlineError
- * `model-operation` (usage) for operations that are none of a register.
+ * Finds the promises weaker than linearizability that a history of registers (read, write, cas) keeps. Sequential
+ * consistency implies cache consistency, which implies the four mutually independent session guarantees. Throws
+ * FaultlineError `model-operation` (usage) for an operation that registers do not have.
  */
 export function weakerPromises(operations: readonly Operation[], options: PromiseOptions): WeakerPromises {
   const levels = options.linearizable === true ? implied('linearizable', LEVELS) : judgeAll(operations, options);
@@ -50,7 +46,7 @@ export function weakerPromises(operations: readonly Operation[], options: Promis
   return { strongest, undecided, summary: inWords(strongest, undecided), levels };
 }
 
-/** Judges one level only. */
+/** Checks a single level. */
 export function judgeLevel(level: Level, operations: readonly Operation[], options: PromiseOptions): LevelResult {
   if (options.linearizable === true) return implied('linearizable', [level])[level];
   const history = stepsOf(operations, options.initial);
@@ -70,7 +66,7 @@ export function judgeLevel(level: Level, operations: readonly Operation[], optio
 function judgeAll(operations: readonly Operation[], options: PromiseOptions): Readonly<Record<Level, LevelResult>> {
   const history = stepsOf(operations, options.initial);
   const budget = budgetFor(options);
-  // Where values repeat, keys are searched one by one. Half of the time is kept for that.
+  // Keys with repeated values are searched one by one, so reserve half of the time for them.
   const searches = history.registers.some(({ repeated }) => repeated !== undefined);
   const first = searches ? budgetFor({ ...options, timeLimitMs: options.timeLimitMs / 2 }) : budget;
   const whole = sequential(history, first);

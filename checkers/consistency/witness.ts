@@ -4,14 +4,11 @@ import type { Digraph } from '../shared/digraph.js';
 import { Placement } from './placement.js';
 import type { Steps } from './steps.js';
 
-/** What a search for an order came to. */
+/** The result of a search for an order. */
 export type Witness =
-  /** A legal order of the steps that keeps every session. */
+  /** A legal order of the steps that preserves every session. */
   | { readonly kind: 'valid'; readonly order: readonly number[] }
-  /**
-   * There is none: everything was tried. `placed` is the most that could be put in order, `stuck` what came next in the
-   * sessions then.
-   */
+  /** No order exists. At most `placed` steps could be ordered, and `stuck` holds the next steps at that point. */
   | { readonly kind: 'invalid'; readonly placed: number; readonly stuck: readonly number[] }
   | {
       readonly kind: 'unknown';
@@ -20,22 +17,22 @@ export type Witness =
       readonly of: number;
     };
 
-/** Choices between two looks at the clock. */
+/** The number of choices between checks of the clock. */
 const CLOCK_INTERVAL = 256;
 
-/** A point where the search may go on in several ways. */
+/** A branch point of the search. */
 interface Choice {
   /** Steps placed before it. */
   readonly size: number;
-  /** Rank of the last way that was tried. */
+  /** The rank of the last branch tried. */
   tried: number;
 }
 
 /**
- * Looks for a legal order depth first, by real time: of the writes that may come next, first the one whose block lies
- * first in time, as most systems are nearly linearizable. What cannot do harm is placed at once (see Placement.settle),
- * so that only beginnings of blocks are choices. A situation that led nowhere is remembered and not entered again. The
- * graph has no cycle; its demands cut off most of what would lead nowhere.
+ * Searches depth-first for a legal order. Most systems are nearly linearizable, so it first tries the write whose block
+ * is earliest in real time. Safe steps are placed immediately (see Placement.settle), which leaves only the starts of
+ * blocks as choices. Dead ends are remembered and not revisited. The graph must be acyclic; its constraints prune most
+ * dead ends.
  */
 export function findWitness(
   graph: Digraph,
@@ -46,7 +43,7 @@ export function findWitness(
 ): Witness {
   const placement = new Placement(graph, history, blocks);
   const deadEnds = new Set<string>();
-  /** Most situations are told from all dead ends by their digest. */
+  /** The digest alone shows that most situations are not known dead ends. */
   const digests = new Set<number>();
   const choices: Choice[] = [];
   let bytes = 0;

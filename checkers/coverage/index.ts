@@ -18,7 +18,7 @@ import { isAnswered } from '../stats/evidence.js';
 /** Faults of one kind. */
 export interface KindCount {
   readonly started: number;
-  /** How many were seen to have an effect, and how many of the ended ones were seen to be gone. */
+  /** How many took effect. `healed` counts the ended faults whose healing was confirmed. */
   readonly effective: number;
   readonly healed: number;
 }
@@ -37,8 +37,8 @@ const linksNote = z.looseObject({
 });
 
 /**
- * Whether the run was a test at all: faults that were asked for must have bitten, and the service must have been at
- * work meanwhile. A run that shows nothing is unknown, not valid.
+ * Checks that the run tested something: the requested faults must have taken effect, and the service must have handled
+ * operations meanwhile. Otherwise the verdict is unknown rather than valid.
  */
 export const coverage: Checker = {
   name: 'coverage',
@@ -56,11 +56,11 @@ function check(history: History, context: CheckContext): CheckResult {
   const { faults, failed } = faultsOf(history);
   const without = unproven(faults, history, context);
   const aimless = astray(faults, without);
-  const borne = without.length * MANY <= context.nemeses.length;
+  const tolerated = without.length * TOLERATE_ONE_IN <= context.nemeses.length;
   const past = pastLinks(history);
   const others = [...idle(faults, history, context), ...unserved(history, context), ...unended(faults)];
-  const gaps = [...past.slice(0, 1), ...(borne ? [] : without), ...others];
-  const notes = [...(borne ? without : []), ...aimless, ...ineffective(faults), ...unhealed(faults)];
+  const gaps = [...past.slice(0, 1), ...(tolerated ? [] : without), ...others];
+  const notes = [...(tolerated ? without : []), ...aimless, ...ineffective(faults), ...unhealed(faults)];
   const failures = failed.map(({ nemesis, index, message }): Anomaly => ({
     kind: 'nemesis-failed',
     message: `nemesis ${nemesis} failed at #${index}: ${message}`,
@@ -79,7 +79,7 @@ function check(history: History, context: CheckContext): CheckResult {
               `${count(effective.length, 'fault')} of ${faults.length} had an effect that was seen ` +
                 `(${kindsIn(effective)})`,
               count(leaders, 'leader change'),
-              ...[...(borne ? without : []), ...aimless].map(({ message }) => message),
+              ...[...(tolerated ? without : []), ...aimless].map(({ message }) => message),
             ].join('; '),
     anomalies: [...gaps, ...past.slice(1), ...notes, ...failures],
     details: {
@@ -94,13 +94,13 @@ function check(history: History, context: CheckContext): CheckResult {
 }
 
 /**
- * One nemesis in so many may go without a visible effect, which is noted: with all of them at once some find no moment
- * to bite (nobody leads when leadership is to be handed over), and the others made the run a test. Whoever asks for
- * fewer means each of them.
+ * One in this many nemeses may have no observed effect and cause only a warning. When many run together, some get no
+ * opportunity (for example, there is no leader to hand over from), and the others still make the run a test. If fewer
+ * are requested, each must take effect.
  */
-const MANY = 5;
+const TOLERATE_ONE_IN = 5;
 
-/** Nemeses that were asked for and of which no fault was seen to bite. */
+/** Reports the requested nemeses that had no observed effect. */
 function unproven(
   faults: readonly RecordedFault[],
   history: History,
@@ -153,7 +153,7 @@ const UNUSED = [
     'faultline doctor --system checks this',
 ].join(' ');
 
-/** Notes that no fault aimed at the leader hit it in the whole run. `reported`: anomalies that may say so already. */
+/** Warns if no fault aimed at the leader ever hit it. `reported` holds the findings that may already say so. */
 function astray(faults: readonly RecordedFault[], reported: readonly Anomaly[]): readonly Anomaly[] {
   const missed = faults.filter((fault) => fault.astray !== undefined);
   if (missed.length === 0 || reported.length > 0 || faults.some(({ kind }) => kind.includes('leader'))) return [];
@@ -168,21 +168,19 @@ function neverHit(faults: readonly RecordedFault[], whose = ''): Anomaly {
   return { kind: `leader-not-${what}`, message, brief, ops: faults.map(({ startIndex }) => startIndex) };
 }
 
-/**
- * A service may need so long to get over a fault; what a shorter one shows is how it goes on afterwards. Nanoseconds.
- */
-const GET_OVER_NS = NS_PER_S;
+/** How long a service may take to recover from a fault, in nanoseconds. Shorter faults only test what follows them. */
+const RECOVERY_NS = NS_PER_S;
 
 const UNSERVED = 'No operation succeeded under the faults, so the run tested too little.';
 
 /**
- * Nothing succeeded during any of the faults that leave a majority alone and last: then the service was never tested
- * under fault.
+ * Reports a run in which nothing succeeded during any long fault that spared a majority. Such a run never tested the
+ * service under faults.
  */
 function idle(faults: readonly RecordedFault[], history: History, { nodes }: CheckContext): readonly Anomaly[] {
   const bearable = faults.filter(
     ({ effect, targets, from, to }) =>
-      effect?.observed === true && to - from >= GET_OVER_NS && targets.length > 0 && targets.length * 2 < nodes.length,
+      effect?.observed === true && to - from >= RECOVERY_NS && targets.length > 0 && targets.length * 2 < nodes.length,
   );
   const during = (time: number): boolean => anyInForce(bearable, time);
   const tried = history.clientOperations().filter(({ invoke }) => during(invoke.time));
@@ -197,10 +195,7 @@ function idle(faults: readonly RecordedFault[], history: History, { nodes }: Che
   return [{ kind: 'idle-under-faults', message, brief: UNSERVED, ops: bearable.map(({ startIndex }) => startIndex) }];
 }
 
-/**
- * Nothing at all succeeded until everything was healed: whatever the service does under faults, it was not seen doing
- * it.
- */
+/** Reports a run in which nothing succeeded before the final healing, so behavior under faults was not observed. */
 function unserved(history: History, { nemeses }: CheckContext): readonly Anomaly[] {
   const heal = history.ops.find((op) => op.process === 'runner' && op.f === 'phase' && op.value === 'heal')?.index;
   if (heal === undefined || nemeses.length === 0) return [];
@@ -263,7 +258,7 @@ function kindsIn(faults: readonly RecordedFault[]): string {
   );
 }
 
-/** By `nemesis/kind`. */
+/** Counts the faults by `nemesis/kind`. */
 function countByKind(faults: readonly RecordedFault[]): ReadonlyMap<string, KindCount> {
   const counts = new Map<string, KindCount>();
   for (const { nemesis, kind, effect, healed } of faults) {
@@ -278,7 +273,7 @@ function countByKind(faults: readonly RecordedFault[]): ReadonlyMap<string, Kind
   return counts;
 }
 
-/** How often the monitor saw another leader than before; the first one seen is no change. */
+/** Counts the leader changes that the monitor saw. The first leader is not a change. */
 function leaderChanges(history: History): number {
   const terms = history.ops.flatMap((op) => {
     const note = op.process === 'monitor' && op.f === 'leader' ? leaderNote.safeParse(op.value) : undefined;

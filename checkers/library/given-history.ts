@@ -12,62 +12,59 @@ import {
   type Operation,
 } from '../../src/index.js';
 
-/**
- * An event of a history: an invocation, or the completion of the open invocation of its process. The order of the array
- * is the order in real time.
- */
+/** An invocation, or the completion of its process's pending invocation. Events must be listed in real-time order. */
 export interface HistoryEvent {
   /**
-   * A client: a whole number from 0, or a name, if it does what the model knows. Events of others, such as `nemesis`,
-   * are passed over.
+   * The client, as a non-negative integer or a name. A named process counts as a client if it performs operations of
+   * the model. Events of other processes, such as `nemesis`, are ignored.
    */
   readonly process: number | string;
-  /** `invoke`; `ok`: it took effect; `fail`: it certainly did not; `info`: nobody knows. */
+  /** `invoke`, or the outcome: `ok` (took effect), `fail` (definitely did not) or `info` (unknown). */
   readonly type: OpType;
-  /** What is done: one of the model's operations. */
+  /** The name of one of the model's operations. */
   readonly f: string;
-  /** Of an invocation the argument, of `ok` the result, as JSON data. Default: null. */
+  /** The argument of an invocation or the result of an `ok`, as JSON data. Defaults to null. */
   readonly value?: unknown;
-  /** The object it is done to, if there are several of them: each key is one of its own. */
+  /** The object to operate on, if there are several. Each key is an independent object. */
   readonly key?: Key | undefined;
-  /** For explanations only. Default: the position in the array. */
+  /** Used only in explanations. Defaults to the index in the array. */
   readonly time?: number | undefined;
   readonly node?: string | undefined;
 }
 
 /** An operation from its invocation to its completion. The order of the array does not matter. */
 export interface HistoryOperation {
-  /** What was done: one of the model's operations. */
+  /** The name of one of the model's operations. */
   readonly f: string;
-  /** The argument, as JSON data. Default: null. */
+  /** The argument, as JSON data. Defaults to null. */
   readonly value?: unknown;
-  /** What it answered, as JSON data. Default: null. */
+  /** The result, as JSON data. Defaults to null. */
   readonly result?: unknown;
   /**
-   * When it was invoked and completed, on one clock of any unit. Equal times count as concurrent. No `end`: nobody
-   * knows whether it took effect, or will.
+   * The times of invocation and completion, from a single clock in any unit. Equal times count as concurrent. Without
+   * `end`, the outcome is unknown and the operation may still take effect.
    */
   readonly start: number;
   readonly end?: number | undefined;
-  /** `fail`: it certainly took no effect; `info`: nobody knows. Default: `ok`, and `info` for one without an end. */
+  /** `fail` means it definitely had no effect, and `info` means unknown. Defaults to `ok`, or `info` without `end`. */
   readonly type?: 'ok' | 'fail' | 'info' | undefined;
-  /** The client. All operations have one, or none has. */
+  /** The client. Set it on all operations or on none. */
   readonly process?: number | undefined;
   readonly key?: Key | undefined;
 }
 
-/** A history as it is given: all events, or all operations. */
+/** An input history, which consists of either events or operations. */
 export type GivenHistory = readonly HistoryEvent[] | readonly HistoryOperation[];
 
-/** A history that was found to be one. */
+/** A validated history. */
 export interface Accepted {
-  /** What the given array is made of. */
+  /** The kind of item in the input array. */
   readonly noun: 'event' | 'operation';
-  /** Of clients, in order of invocation. */
+  /** The client operations, in order of invocation. */
   readonly operations: readonly Operation[];
-  /** Positions in the given array of what events, by index, stand for. */
+  /** Maps event indexes to positions in the input array. */
   at(events: readonly number[]): readonly number[];
-  /** Whether it says which client did what. */
+  /** Whether the input says which client performed each operation. */
   readonly hasProcesses: boolean;
 }
 
@@ -82,8 +79,8 @@ const OPERATION =
   '12}, without end if nobody knows whether it took effect.';
 
 /**
- * Reads a history of either form. `isOperation` tells clients among processes that have names. Throws FaultlineError
- * (usage) `history-input` or `history-pairing` with the position of what is wrong.
+ * Validates a history of either form. `isOperation` is used to decide which named processes are clients. Throws
+ * FaultlineError `history-input` or `history-pairing` (usage) with the position of the problem.
  */
 export function acceptHistory(history: GivenHistory, isOperation: IsOperation): Accepted {
   if (!Array.isArray(history))
@@ -174,7 +171,7 @@ function eventOf(fields: Fields, index: number): Op {
   };
 }
 
-/** An event that is still to be put in its place. */
+/** An event that has no index yet. */
 interface Draft {
   readonly item: number;
   readonly event: Omit<Op, 'index'>;
@@ -191,8 +188,8 @@ function acceptOperations(items: readonly unknown[]): Accepted {
       'Give all operations a process, or none.',
     );
   }
-  // Intervals are closed: what completes when another begins is concurrent with it, for a clock that cannot tell two
-  // times apart proves no order.
+  // Intervals are closed. An operation that completes just as another starts is concurrent with it, because equal clock
+  // readings prove no order.
   drafts.sort(
     (a, b) =>
       a.event.time - b.event.time ||

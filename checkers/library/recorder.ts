@@ -1,25 +1,26 @@
 import type { Key } from '../../src/index.js';
 import type { HistoryEvent } from './given-history.js';
 
-/** Where an operation belongs. */
+/** Options for recording an operation. */
 export interface Recorded {
   readonly key?: Key;
-  /** Whether an error proves that the operation took no effect. Default: none does. */
+  /** Whether an error proves that the operation had no effect. By default, no error does. */
   readonly isFailure?: (error: unknown) => boolean;
 }
 
-/** Records what clients do at the moment they do it, as events for a check. */
+/** Records client operations as they happen, producing a history to check. */
 export class Recorder {
   readonly #events: HistoryEvent[] = [];
 
-  /** All that was recorded so far. */
+  /** The events recorded so far. */
   get history(): readonly HistoryEvent[] {
     return this.#events;
   }
 
   /**
-   * Does an operation and gives what it gives. One that throws is recorded as `info`, for it may have taken effect all
-   * the same, or as `fail` if `isFailure` says so; the error is thrown on. A process does one thing at a time.
+   * Runs an operation and returns its result. If it throws, it is recorded as `info`, because it may still have taken
+   * effect, or as `fail` if `isFailure` returns true. The error is rethrown. Each process must run one operation at a
+   * time.
    */
   async run<T>(
     process: number,

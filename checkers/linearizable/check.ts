@@ -7,7 +7,7 @@ import { inOrder, Judge, type CheckOptions, type Judged, type KeyFinding } from 
 import { modelOf, type AnyModel } from './models/index.js';
 import { assertOperations } from './validate.js';
 
-/** The same as checkTable, for operations as objects. */
+/** Like checkTable, but takes the operations as objects. */
 export function checkOperations(
   operations: readonly Operation[],
   model: string | AnyModel,
@@ -17,10 +17,10 @@ export function checkOperations(
 }
 
 /**
- * Judges a history against a model, each key on its own (Herlihy & Wing: linearizability is local). A key with unique
- * written values goes to the linear algorithm for registers or to the model's own, any other to the search, the small
- * ones first. Throws FaultlineError (usage) for an unknown model and for operations that the model does not know.
- * `clock` measures the time limit; default: real time.
+ * Checks a history against a model. Linearizability is local (Herlihy & Wing), so each key is checked separately. Keys
+ * with unique written values use the linear register algorithm or the model's own algorithm. The others are searched,
+ * smallest first. Throws FaultlineError (usage) for an unknown model or operation. `clock` measures the time limit and
+ * defaults to real time.
  */
 export function checkTable(
   table: OpTable,
@@ -33,8 +33,8 @@ export function checkTable(
 }
 
 /**
- * The same, with the objects that need a search (by number, the small ones first) given to somebody else, who may come
- * back to `here` for any of them.
+ * Like checkTable, but passes the indexes of the objects that need a search (smallest first) to `search`. That function
+ * can call `here` to search any of them in this thread.
  */
 export async function checkParts(
   table: OpTable,
@@ -46,9 +46,9 @@ export async function checkParts(
   return parts.result(await search(parts.hard, (object) => parts.search(object)));
 }
 
-/** The objects of a table: those that a linear algorithm decides, at once, and the others. */
+/** Splits a table into objects, and immediately decides those that need no search. */
 class Parts {
-  /** Numbers of the objects that need a search, the small ones first. */
+  /** The indexes of the objects that need a search, smallest first. */
   readonly hard: readonly number[];
   readonly #table: OpTable;
   readonly #model: AnyModel;
@@ -90,7 +90,7 @@ class Parts {
   }
 }
 
-/** With the likely cause in whatever says what is wrong. */
+/** Adds a likely type mismatch to the findings and the explanation. */
 function withSlips(judged: Judged, slips: ReturnType<typeof typeSlips>): Judged {
   const anomalies = judged.anomalies?.map(slips);
   if (anomalies?.[0] === undefined) return judged;

@@ -32,13 +32,13 @@ describe('a visited configuration', () => {
     ['none that is free where it owes', bound, free, false],
     ['none of another step', free, { ...bound, step: 1 }, false],
     ['none of another state', free, { ...bound, state: 1 }, false],
-  ])('cuts %s', (_, visited, next, cut) => {
+  ])('prunes %s', (_, visited, next, cut) => {
     const store = new Configurations(1, new Uses([9]));
     expect(store.add(configuration(visited), 0)).toBe(0);
     expect(store.add(configuration(next), 0)).toBe(cut ? -1 : 1);
   });
 
-  it('cuts only what has used no less of every class of indeterminate operations', () => {
+  it('prunes only those that used at least as many of every class of indeterminate operations', () => {
     const uses = new Uses([9, 9]);
     const first = uses.plusOne(uses.none, 0);
     const second = uses.plusOne(uses.none, 1);
@@ -69,7 +69,7 @@ describe.each([
 ] as const)('uses of %s', (_, sizes) => {
   const steps = fc.array(fc.nat({ max: sizes.length - 1 }), { maxLength: 5 });
 
-  it('have one number for equal counts, in whatever order they came about, and others for others', () => {
+  it('have the same ID exactly when their counts are equal, regardless of order', () => {
     const uses = new Uses(sizes);
     const run = (path: readonly number[]): number =>
       path.reduce((vector, index) => uses.plusOne(vector, index), uses.none);

@@ -1,30 +1,32 @@
-/** Fields of a configuration; then `words` words of USED bits and as many of FREE bits. */
+/** The fields of a configuration. They are followed by `words` words of USED bits and as many of FREE bits. */
 export const STEP = 0;
 export const STATE = 1;
 export const USES = 2;
 /**
- * Configuration it came from (-1: none), and the operation that led here, by its number in the history: -1: none; below
- * that, of the first one: -2 - the state it begins with.
+ * PARENT is the previous configuration, or -1. MOVE is the history index of the operation that led here, or -1. In a
+ * starting configuration, MOVE is -2 minus the starting state.
  */
 export const PARENT = 3;
 export const MOVE = 4;
-/** 1: the last move was a blind operation that no observer has seen yet; see Search. */
+/** 1 if the last move was a blind operation that no observer has seen yet. See Search. */
 export const UNSEEN = 5;
 export const MASKS = 6;
 
 const EMPTY = -1;
-/** Configurations there is room for at first. */
+/** The initial capacity, in configurations. */
 const CAPACITY = 64;
 
 /**
- * A configuration: all operations completed before STEP are in order, STATE is the state they led to, and of the open
- * operations (by slot) those with a USED bit have taken effect already; those with a FREE bit have no obligation left:
- * an observer that has seen its result, a write that can stand unseen just before a later one, an operation that need
- * not happen.
+ * Stores all visited configurations.
  *
- * The store of all configurations visited. One that is visited cuts every one that it dominates: same step and state,
- * each open operation as it is there or free here, no more uses of any class of indeterminate operations, and no unseen
- * write that would bar other writes. Whatever the dominated one can go on to do, the dominating one can.
+ * In a configuration, all operations that completed before STEP have been ordered, resulting in STATE. Open operations
+ * are tracked by slot. A USED bit means that the operation has already taken effect. A FREE bit means that it has no
+ * obligation left: it is an observer that has seen its result, a write that can go unseen just before a later write, or
+ * an operation that need not happen.
+ *
+ * A visited configuration A prunes every configuration B that it dominates, because A can do anything that B can. A
+ * dominates B if they have the same step and state, each open operation is free in A or the same in both, A has used no
+ * more of any class of indeterminate operations, and A has an unseen write (which blocks other writes) only if B does.
  */
 export class Configurations {
   readonly stride: number;
@@ -47,14 +49,13 @@ export class Configurations {
   }
 
   /**
-   * Memory in use, bytes: twice what is filled, as a table that grows stands beside its double for a moment, and what
-   * is not filled takes none.
+   * The memory in use, in bytes. Filled space counts twice, because a growing table briefly coexists with its copy.
+   * Unfilled space takes no memory.
    */
   get bytes(): number {
     return 8 * (this.size * (this.stride + 1) + this.#buckets.length);
   }
 
-  /** A field of a configuration. */
   field(id: number, field: number): number {
     return this.#data[id * this.stride + field] ?? 0;
   }
@@ -66,7 +67,7 @@ export class Configurations {
     return [...states];
   }
 
-  /** Stores the configuration unless one that dominates it is there. Returns its number, or -1. */
+  /** Stores a configuration and returns its ID, or returns -1 if a stored one dominates it. */
   add(from: Int32Array, offset: number): number {
     const step = from[offset + STEP] ?? 0;
     const state = from[offset + STATE] ?? 0;
@@ -95,7 +96,7 @@ export class Configurations {
     return this.#uses.atMost(this.#data[at + USES] ?? 0, from[offset + USES] as number);
   }
 
-  /** Where the chain of a step and state starts: open addressing, each used bucket holding the chain's head. */
+  /** Finds the bucket that holds the head of the chain for a step and state, using open addressing. */
   #bucket(step: number, state: number): number {
     const mask = this.#buckets.length - 1;
     let bucket = (Math.imul(step, 0x9e3779b1) ^ Math.imul(state + 1, 0x85ebca6b)) >>> 0;
@@ -123,16 +124,13 @@ export class Configurations {
   }
 }
 
-/** What a vector takes besides its counts, and an entry of a table; bytes. */
+/** The overhead of a vector and the size of a cache entry, in bytes. */
 const VECTOR_BYTES = 250;
 const EDGE_BYTES = 50;
-/** Entries of the table that is only a short cut, before it is begun anew. */
-const MOST_EDGES = 1 << 20;
+/** The transition cache is cleared when it reaches this size. */
+const MAX_EDGES = 1 << 20;
 
-/**
- * How many operations of every class of indeterminate ones a configuration has used: vectors of counts as small
- * integers.
- */
+/** Interns vectors that count how many indeterminate operations of each class a configuration has used. */
 export class Uses {
   readonly none = 0;
   readonly #classes: number;
@@ -140,13 +138,13 @@ export class Uses {
   readonly #ids = new Map<number | string, number>();
   readonly #more: Map<number, number> = new Map();
   /**
-   * The vector as one number, its counts as digits of different bases: what one more of a class adds. Undefined: it
-   * would not fit a double.
+   * The weight of each class when a vector is encoded as one mixed-radix number. Undefined if that number would not fit
+   * in a double.
    */
   readonly #weights: readonly number[] | undefined;
   readonly #codes: number[] = [0];
 
-  /** `sizes`: how many operations each class has. */
+  /** `sizes` holds the number of operations in each class. */
   constructor(sizes: readonly number[]) {
     this.#classes = sizes.length;
     this.#vectors = [new Uint32Array(sizes.length)];
@@ -174,7 +172,7 @@ export class Uses {
     counts[index] = (counts[index] as number) + 1;
     const code = this.#weights === undefined ? 0 : (this.#codes[vector] as number) + (this.#weights[index] as number);
     const id = this.#idOf(this.#weights === undefined ? String(counts) : code, counts, code);
-    if (this.#more.size === MOST_EDGES) this.#more.clear();
+    if (this.#more.size === MAX_EDGES) this.#more.clear();
     this.#more.set(edge, id);
     return id;
   }
@@ -196,7 +194,7 @@ export class Uses {
     return true;
   }
 
-  /** Memory in use, roughly; bytes. */
+  /** The approximate memory in use, in bytes. */
   get bytes(): number {
     return (
       this.#vectors.length * (VECTOR_BYTES + (this.#weights === undefined ? 8 : 4) * this.#classes) +

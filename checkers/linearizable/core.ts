@@ -6,49 +6,50 @@ import { partOf, withSources } from './part.js';
 import { classify, type Classified } from './timeline.js';
 
 /**
- * The heart of a violation: operations whose results cannot all be right whatever came of every other one, even if it
- * took effect long after it had ended, or never, or should have answered something else. So one of these is wrong, and
- * no other operation needs to be.
+ * A set of operations whose results cannot all be right, regardless of what the other operations did. The others may
+ * have taken effect long after they completed, or never, or returned wrong results. So one operation in the core is
+ * wrong, and none outside it needs to be.
  */
 export interface Core {
-  /** Numbers of the operations, in order of invocation. */
+  /** The operation indexes, in order of invocation. */
   readonly operations: readonly number[];
-  /** Whether each of them is needed (one-minimal); false if the effort allowed ran out before that was shown. */
+  /** Whether every operation is needed (one-minimal). False if the budget ran out before this was shown. */
   readonly minimal: boolean;
   /**
-   * Set if they could be right should another operation have taken effect after it had ended: the position from which
-   * none of them did. Where values come back, that leaves few operations instead of all that ever wrote one.
+   * Set if the core could be explained by another operation taking effect after it completed. The core then assumes
+   * that none did so from this position on. When values repeat, this keeps the core from including every writer of a
+   * value.
    */
   readonly onTimeSince?: number;
 }
 
-/** An order of operations (numbers in the history), each with the state after it. */
+/** A sequence of operation indexes, each with the resulting state. */
 export type Order = readonly { readonly op: number; readonly state: string }[];
 
-/** Operations among which a contradiction is looked for first. */
+/** How many operations the first attempt looks at. */
 const FIRST_FEW = 8;
 /** Configurations that one attempt may visit. */
 const PATIENCE = 20_000;
-/** Operations named at most to rule out that others took effect after they had ended. */
-const MOST_LATE = 12;
+/** At most this many operations are added to rule out effects after completion. */
+const MAX_LATE = 12;
 
 /** Part of a history, to be searched. */
 interface Part {
   readonly classified: Classified;
-  /** The operations of the part: their numbers in the history. */
+  /** The history indexes of the part's operations. */
   readonly chosen: readonly number[];
-  /** Those of the part that need not have happened; undefined: none. */
+  /** Marks the operations that need not have happened, if any. */
   readonly released?: Uint8Array;
   /** Whether the part may begin in any state. */
   readonly anywhere?: boolean;
 }
 
-/** What is searched to tell whether some operations are possible, whatever the others may have done. */
+/** Builds the part to search to decide whether the `known` operations are possible, whatever the others did. */
 type Setting = (known: readonly number[]) => Part;
 
 /**
- * Finds a core where no order goes on: among the operations that are open there, as their results may be what is wrong,
- * and those that completed before. Undefined if the effort was too little to find any.
+ * Finds a core at the point where the search is stuck. The candidates are the operations that completed earlier and
+ * those still open, whose results may be the wrong ones. Returns undefined if the budget is too small.
  */
 export function coreBefore(history: ObjectHistory, context: Context, stuck: Stuck, effort: Budget): Core | undefined {
   const begin = context.kinds.isRegister ? (stuck.piece?.begin ?? 0) : 0;
@@ -63,9 +64,9 @@ export function coreBefore(history: ObjectHistory, context: Context, stuck: Stuc
 }
 
 /**
- * Finds a core among some operations that are impossible whatever came before a position; undefined if the effort was
- * too little. Of a register the others are first taken to have been on time: values that come back could otherwise be
- * the late work of any operation that ever wrote them, and to search for that takes long.
+ * Finds a core among operations that are impossible regardless of what preceded `begin`. Returns undefined if the
+ * budget is too small. For a register, the other operations are first assumed to have been on time. Otherwise a
+ * repeated value could be the late effect of any operation that ever wrote it, which is slow to search.
  */
 export function coreAmong(
   history: ObjectHistory,
@@ -84,9 +85,9 @@ export function coreAmong(
 }
 
 /**
- * The last of some operations that are not possible; undefined if all are, or the effort was too little to tell. The
- * fewest last ones that are impossible end, going back, with one without which the others would be possible. Given that
- * one, fewer are impossible, and so on.
+ * Finds a small impossible subset of the suspects, preferring late ones. Returns undefined if the suspects are possible
+ * or the budget is too small. The earliest operation of the shortest impossible suffix is needed, because the rest is
+ * possible without it. With that operation fixed, a shorter suffix is impossible, and the process repeats.
  */
 function fewest(
   { ret }: ObjectHistory,
@@ -123,7 +124,7 @@ function fewest(
   }
 }
 
-/** Some operations with those that must be known to have been on time, as far as these are few. */
+/** Adds the operations that must be known to have been on time, up to a limit. */
 function withLate(
   history: ObjectHistory,
   context: Context,
@@ -132,7 +133,7 @@ function withLate(
   effort: Budget,
 ): readonly number[] {
   const known = new Set(some);
-  while (known.size < some.length + MOST_LATE) {
+  while (known.size < some.length + MAX_LATE) {
     const found = orderIn(setting([...known]), context, effort) ?? [];
     const before = known.size;
     let begun = -1;
@@ -146,8 +147,8 @@ function withLate(
 }
 
 /**
- * An order in which some operations of a core are possible, with those of the others that it needs; undefined if none
- * was found with little effort.
+ * Finds a legal order for part of a core, including any other operations that it needs. Returns undefined if a short
+ * search finds none.
  */
 export function orderOfSome(
   history: ObjectHistory,
@@ -169,9 +170,10 @@ function orderIn(part: Part, context: Context, budget: Budget): Order | undefine
 }
 
 /**
- * Tells which operations can bear on some: those that made what they saw, if the model tells, or else all that began
- * before the last of them ended. Of a register no more of one kind than there are operations to explain: between two of
- * them it need not hold any value twice.
+ * Returns a function that selects the operations that can affect a given set. These are the sources of the observed
+ * values if the model knows them, and otherwise all operations that began before the last of the set ended. For a
+ * register, the number of each kind is bounded by the size of the set, because the register need not hold any value
+ * twice between two operations of the set.
  */
 function bearingOn(history: ObjectHistory, { model, kinds }: Context): (some: readonly number[]) => readonly number[] {
   const sources = model.sources?.(history);
@@ -192,7 +194,7 @@ function bearingOn(history: ObjectHistory, { model, kinds }: Context): (some: re
   };
 }
 
-/** The others may have taken effect at any time after they began, or never, and answered anything. */
+/** Assumes that other operations may take effect at any time after they begin, or never, with any result. */
 function anytime(history: ObjectHistory, context: Context): Setting {
   const background = bearingOn(history, context);
   return (known) => {
@@ -201,7 +203,7 @@ function anytime(history: ObjectHistory, context: Context): Setting {
   };
 }
 
-/** The others may have taken effect while they were open, or never. What came before the position may be anything. */
+/** Assumes that other operations take effect while they are open, or never. Anything may precede `begin`. */
 function onTime(history: ObjectHistory, context: Context, some: readonly number[], begin: number): Setting {
   const { inv, ret } = history;
   const end = some.reduce((last, op) => (ret[op] === PENDING ? last : Math.max(last, ret[op] as number)), -1);
@@ -220,7 +222,7 @@ function onTime(history: ObjectHistory, context: Context, some: readonly number[
   };
 }
 
-/** Whether a part of a history is possible. Undefined: the effort was too little to tell. */
+/** Whether a part of a history is possible. Returns undefined if the budget is too small to decide. */
 function isPossible(part: Part, context: Context, effort: Budget): boolean | undefined {
   const quick = context.model.quick?.(part.classified.history, context.initial);
   if (quick !== undefined && quick.kind !== 'not-applicable') return quick.kind === 'valid';

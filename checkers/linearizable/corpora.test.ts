@@ -55,7 +55,7 @@ describe.skipIf(!corporaPresent)(overCorpora('recorded histories with known verd
     expect(verdictOf(history, 'append-string', 'auto')).toBe(kind === 'ok');
   });
 
-  it('transactions on lists: every record is strictly serializable or not, also where Elle does not see it', () => {
+  it('list transactions: decides strict serializability of every record, even where Elle does not', () => {
     const records = recorded('oracle/list-append.ndjson')
       .trim()
       .split('\n')
@@ -70,7 +70,7 @@ describe.skipIf(!corporaPresent)(overCorpora('recorded histories with known verd
     expect(wrong.map(({ id }) => id)).toEqual([]);
   });
 
-  it('transactions on lists: simulated databases, up to 10,000 transactions, as Elle', () => {
+  it('list transactions: agrees with Elle on simulated databases with up to 10,000 transactions', () => {
     const rows = manifest('history-sim/') as readonly (ManifestEntry & {
       readonly elle_run: { readonly 'strict-serializable': boolean };
     })[];

@@ -7,29 +7,29 @@ import { Search, type Outcome } from './search.js';
 import type { States } from './states.js';
 import { classify, layOut, type Classified, type Piece, type Timeline } from './timeline.js';
 
-/** What a search found, and how far it got. Completions are counted: those of operations that certainly happened. */
+/** The result of a search. Progress is measured in completions of operations that definitely happened. */
 export type Decision = {
   readonly visited: number;
-  /** Completions there are, and how many of them could be put in order at best. */
+  /** The total number of completions. `ordered` is the most that could be ordered. */
   readonly completions: number;
   readonly ordered: number;
 } & (
   | { readonly valid: true }
-  | { readonly valid: false; /** Undefined: it was not wanted. */ readonly stuck: Stuck | undefined }
+  | { readonly valid: false; /** Undefined unless requested. */ readonly stuck: Stuck | undefined }
   | { readonly valid: 'unknown'; readonly limit: Limit }
 );
 
-/** Where every way to order the history ends. */
+/** The point that no order of the history gets past. */
 export interface Stuck {
-  /** The operation whose completion nothing can take. */
+  /** The operation whose completion fits no order. */
   readonly op: number;
   /** The contradiction is complete before this position. */
   readonly end: number;
-  /** Completions before it that were put in order. */
+  /** The number of earlier completions that were ordered. */
   readonly steps: number;
   /** States possible before it, as text, at most `STATES_SHOWN` of them. */
   readonly states: readonly string[];
-  /** One order of the longest linearizable prefix: the last of it, each operation with the state after it. */
+  /** The tail of one order of the longest linearizable prefix, with the state after each operation. */
   readonly order: readonly { readonly op: number; readonly state: string }[];
   /** A piece of the history that is impossible whatever came before it, if one was found. */
   readonly piece: Piece | undefined;
@@ -46,22 +46,22 @@ export interface Context {
 const STATES_SHOWN = 8;
 const ORDER_SHOWN = 40;
 /**
- * Configurations without progress after which a piece of the history is looked at by itself; grows with every vain
- * attempt.
+ * After this many configurations without progress, a piece of the history is searched in isolation. The number grows
+ * with every unsuccessful attempt.
  */
 const FIRST_PATIENCE = 2_000;
 const LATER_PATIENCE = 4;
-/** The same for one piece. */
+/** The corresponding limit for the search of one piece. */
 const PIECE_PATIENCE = 20_000;
-/** Milliseconds spent at most on putting in order what comes before a contradiction. */
+/** The time limit for ordering the operations before a contradiction, in milliseconds. */
 const PREFIX_MS = 5000;
-/** Lengths of such pieces, in events. */
+/** The range of piece lengths, in events. */
 const SHORTEST_PIECE = 32;
 const LONGEST_PIECE = 2048;
 
 /**
- * Decides one object by search, with foresight where the model knows how. When it makes no progress, pieces of the
- * history are tried by themselves, which refutes most invalid histories locally, however long they are.
+ * Decides one object by search, with foresight if the model supports it. When the search stalls, it tries pieces of the
+ * history in isolation. This refutes most invalid histories locally, however long they are.
  */
 export function decide(history: ObjectHistory, context: Context, budget: Budget, explain = true): Decision {
   const classified = classify(history, context.kinds);
@@ -90,9 +90,9 @@ function startOf({ model, initial, states }: Context): number {
 }
 
 /**
- * Looks for a piece of the history around a position that no state before it makes possible. In it, operations that
- * were open at its beginning may have taken effect before it, and those that complete after it have no obligation: if
- * not even so an order exists, the whole history has none, however long it is.
+ * Looks for a piece of the history around a position that is impossible from every starting state. Operations that are
+ * open when the piece begins may have taken effect before it, and those that complete after it have no obligation. If
+ * no order exists even then, the whole history has none, however long it is.
  */
 function impossiblePiece(
   classified: Classified,
@@ -110,21 +110,21 @@ function impossiblePiece(
   return undefined;
 }
 
-/** A search of the whole that found no order. */
+/** A search of the whole history that found no order. */
 interface Vain {
   readonly search: Search;
   readonly line: Timeline;
 }
 
-/** Where an impossible piece becomes impossible, what was possible until then, and the piece up to there. */
+/** Finds where a piece becomes impossible, truncates it there, and reports what was possible up to that point. */
 function stuckAt(classified: Classified, context: Context, piece: Piece, budget: Budget, vain: Vain): Stuck {
   const end = firstImpossibleEnd(classified, context, piece, budget);
   const op = (classified.history.events[end - 1] as number) >> 1;
-  // The vain search often came exactly so far, and need not be done again.
+  // The failed search often stopped exactly here, so it need not be repeated.
   const known = vain.line.op[vain.line.returns[vain.search.deepest] as number] === op;
   const before = known ? vain : searchOf(classified, context, { begin: 0, end: end - 1 });
   const outcome = known ? 'valid' : before?.search.run(atMost(budget, PREFIX_MS), Infinity);
-  // The prefix has a contradiction of its own, which another piece than this shows: go back to that.
+  // The prefix has an earlier contradiction that this piece does not show. Report that one instead.
   if (outcome === 'invalid') return stuckAt(classified, context, { begin: 0, end: end - 1 }, budget, vain);
   const order =
     before === undefined
@@ -144,7 +144,7 @@ function stuckAt(classified: Classified, context: Context, piece: Piece, budget:
   };
 }
 
-/** The smallest end at which a piece is impossible: what is impossible stays so when more is added to it. */
+/** Finds the earliest end at which a piece is impossible. Bisection works because extending it keeps it impossible. */
 function firstImpossibleEnd(classified: Classified, context: Context, { begin, end }: Piece, budget: Budget): number {
   let [possible, impossible] = [begin, end];
   while (impossible - possible > 1 && !expired(budget)) {
@@ -156,10 +156,7 @@ function firstImpossibleEnd(classified: Classified, context: Context, { begin, e
   return impossible;
 }
 
-/**
- * The states that are possible before the last completion of an impossible piece: all that a search without foresight
- * meets there.
- */
+/** Lists the states that a search without foresight reaches just before the last completion of an impossible piece. */
 function statesBefore(classified: Classified, context: Context, piece: Piece, budget: Budget): readonly string[] {
   const made = searchOf(classified, context, piece, false);
   made?.search.run(budget, PIECE_PATIENCE);
@@ -170,7 +167,7 @@ function statesBefore(classified: Classified, context: Context, piece: Piece, bu
     .map((state) => context.states.show(state));
 }
 
-/** Searches a piece by itself. Undefined: its states cannot be listed, as it does not begin the history. */
+/** Searches a piece in isolation. Returns undefined if it starts mid-history and its states cannot be listed. */
 function tryPiece(
   classified: Classified,
   context: Context,
@@ -182,8 +179,8 @@ function tryPiece(
 }
 
 /**
- * The search of a piece, and what it searches. Undefined: its states cannot be listed, as it does not begin the
- * history. `anywhere`: it may begin in any state.
+ * Creates the search and the timeline for a piece. With `anywhere`, the piece may begin in any state, and the result is
+ * undefined if the model cannot list those states.
  */
 export function searchOf(
   classified: Classified,

@@ -24,7 +24,7 @@ const LOADS = [
   { clients: 10, crashes: 0.02 },
 ] as const;
 
-/** Configurations that a search visits for each operation: a measure that does not depend on the machine. */
+/** Counts the configurations visited per operation, a measure that does not depend on the machine. */
 function effort(ops: readonly Op[], name: string): { readonly valid: unknown; readonly visited: number } {
   const model = modelOf(name);
   const table = tableOf(operationsOf(ops));
@@ -41,7 +41,7 @@ function effort(ops: readonly Op[], name: string): { readonly valid: unknown; re
 }
 
 describe.each(SERVICES)('a correct service that many clients use: %s', (_, model, service) => {
-  it.each(LOADS)('is found right at once: $clients clients, crashes $crashes', ({ clients, crashes }) => {
+  it.each(LOADS)('is quickly found valid: $clients clients, crashes $crashes', ({ clients, crashes }) => {
     for (const seed of [1, 2, 3]) {
       const { valid, visited } = effort([...longRun(service, { clients, seed, crashes, calls: CALLS })], model);
       expect(valid).toBe(true);

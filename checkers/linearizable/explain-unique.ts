@@ -6,7 +6,7 @@ import { failedOperations, modelOp, operationOf, type ObjectHistory } from './ob
 import type { BlockEnds as BlockEndNumbers, UniqueFault as FaultNumbers } from './unique-blocks.js';
 import type { UniqueChecker } from './unique.js';
 
-/** What is wrong, in words, and the operations it takes to see it: they alone are impossible. */
+/** A finding and its counterexample: operations that are impossible by themselves. */
 export interface Explanation {
   readonly anomaly: Omit<Finding, 'key'>;
   readonly operations: readonly Operation[];
@@ -16,13 +16,16 @@ export interface Explanation {
 interface Entry {
   readonly operation: Operation;
   readonly op: ModelOp;
-  /** Event of its invocation. */
+  /** The event index of its invocation. */
   readonly inv: number;
-  /** Event of its completion; Infinity if it is indeterminate. a precedes b in real time exactly if a.ret < b.inv. */
+  /**
+   * The event index of its completion, or Infinity if it is indeterminate. Operation a precedes b in real time if and
+   * only if a.ret < b.inv.
+   */
   readonly ret: number;
 }
 
-/** The faults of unique.ts with their operations and values in place of numbers. */
+/** A violation from unique.ts, with its indexes resolved to operations and values. */
 type UniqueFault =
   | { readonly kind: 'never-written'; readonly seen: Entry; readonly value: unknown }
   | {
@@ -44,7 +47,7 @@ interface BlockEnds {
   readonly chain: readonly Entry[];
 }
 
-/** Explains a fault of a register with unique values that `checker` has just found in a history. */
+/** Explains the violation that `checker` has just found in a register with unique values. */
 export function explainUnique(
   fault: FaultNumbers,
   checker: UniqueChecker,
@@ -64,7 +67,7 @@ export function explainUnique(
   const described = tell(resolved(fault, checker, entry), () => failedOperations(history), roles);
   const operations = new Set(described.operations);
   const reasons: string[] = [];
-  // A Set hands out what is added during the iteration too: what proves an operation may need a proof itself.
+  // Iterating a Set also visits items added along the way. The witness of an operation may need a witness itself.
   for (const operation of operations) {
     const by = checker.proofOf(numbers.get(operation) ?? -1);
     if (by === undefined || operations.has(entry(by).operation)) continue;
@@ -84,7 +87,6 @@ export function explainUnique(
   );
 }
 
-/** An operation of a history with all that is known of it. */
 function entryOf(history: ObjectHistory, number: number): Entry {
   const operation = operationOf(history, number);
   const op = modelOp(history, number);
@@ -220,7 +222,7 @@ function tooEarly({ earlier, later, chain }: Extract<UniqueFault, { kind: 'too-e
   return explanation('future-read', early, `${name(later)} built on ${link}, but it ${ended}.`, operations);
 }
 
-/** Two blocks that must each come first: told as the value that comes back. */
+/** Explains two blocks that must each precede the other as an old value coming back. */
 function crossed({ a, b }: Extract<UniqueFault, { kind: 'crossed' }>): Explanation {
   const [old, other] = a.lastBegin.inv > b.lastBegin.inv ? [a, b] : [b, a];
   const late = old.lastBegin;
@@ -297,12 +299,12 @@ function although({ operation }: Entry, clause: string, ...values: readonly unkn
   return brief(operation, `{node} {did}, although ${clause}.`, ...values);
 }
 
-/** The value that a write or cas puts in place. */
+/** The value that a write or cas stores. */
 function made({ op }: Entry): unknown {
   return written(op.f === 'cas' ? 'cas' : 'write', op.argument);
 }
 
-/** Values of one block are not the same value: what ties them together is a run of cas. */
+/** Explains how a chain of cas operations links different values of one block. */
 function runs(blocks: readonly BlockEnds[]): string {
   return blocks
     .filter(({ firstValue, lastValue }) => canonical(firstValue) !== canonical(lastValue))

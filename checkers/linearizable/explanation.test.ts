@@ -19,10 +19,7 @@ function findingOf(ops: readonly Op[], model: string): KeyFinding | undefined {
   return (details?.findings as readonly KeyFinding[])[0];
 }
 
-/**
- * Whether what was invoked up to an event, of which the rest answered later what it did, allows all that had completed
- * until then.
- */
+/** Whether the operations completed by an event are possible, given the later results of those still open. */
 function possibleUntil(operations: readonly Operation[], end: number, model: ReturnType<typeof modelOf>): boolean {
   return bruteForce(
     operations.filter(({ invoke }) => invoke.index <= end),
@@ -33,10 +30,7 @@ function possibleUntil(operations: readonly Operation[], end: number, model: Ret
   );
 }
 
-/**
- * Whether operations are possible whatever came of all others: of these it is not known any more whether and how they
- * ended.
- */
+/** Whether some operations are possible when the outcomes of all others are treated as unknown. */
 function possibleAlone(
   operations: readonly Operation[],
   known: (operation: Operation) => boolean,
@@ -77,7 +71,7 @@ describe.each(MACHINES)('an explanation, %s of %s', (name, _, machine) => {
         if (explained.minimal) seen.minimal++;
         const core = new Set(explained.core);
         expect(bruteForce(operations, model, undefined, ({ invoke }) => core.has(invoke.index), 'judge')).toBe(false);
-        // What makes a value stays with who saw it; a read is there only because without it the rest would be possible.
+        // Writers are kept along with their readers. A read is included only if the rest would be possible without it.
         const isShrunk = algorithm === 'search' || name === 'append-list';
         if (isShrunk) {
           const isCore = ({ invoke }: Operation): boolean => core.has(invoke.index);
@@ -105,7 +99,7 @@ describe.each(MACHINES)('an explanation, %s of %s', (name, _, machine) => {
         if (explained.prefix === undefined) return;
         seen.ends++;
         const end = explained.prefix.end ?? -1;
-        // All that completed before the end is possible, and with the operation that ends there nothing is.
+        // The prefix before `end` is possible, and the completion at `end` makes it impossible.
         expect(possibleUntil(operations, end - 1, model)).toBe(true);
         expect(possibleUntil(operations, end, model)).toBe(false);
       }),
@@ -117,8 +111,8 @@ describe.each(MACHINES)('an explanation, %s of %s', (name, _, machine) => {
   });
 });
 
-describe('where the same values come back all the time', () => {
-  it('an explanation names what is wrong, and none of the many writes that could be late', () => {
+describe('when values repeat constantly', () => {
+  it('an explanation names the wrong result and omits the many writes that could be late', () => {
     const writes = Array.from({ length: 40 }, (_, i) => [`0 write ${i % 2}`, '0 ok null']).flat();
     const { explained } = findingOf(script(...writes, '0 read null', '0 ok 0'), 'register') ?? {};
     expect(explained).toMatchObject({
@@ -143,7 +137,7 @@ describe('where the same values come back all the time', () => {
 });
 
 describe('minimal', () => {
-  it('is said of a read of what was overwritten, with the two writes', () => {
+  it('is true for a stale read together with the two writes', () => {
     const { explained } =
       findingOf(script('0 write 1', '0 ok 1', '1 write 2', '1 ok 2', '2 read null', '2 ok 1'), 'register') ?? {};
     expect(explained).toMatchObject({
@@ -155,7 +149,7 @@ describe('minimal', () => {
   });
 });
 
-describe('what is told of a register', () => {
+describe('the finding for a register', () => {
   it('is the first violation, unless a later one has a shorter proof', () => {
     let invalid = 0;
     fc.assert(
@@ -163,7 +157,7 @@ describe('what is told of a register', () => {
         const [anomaly] = checkOperations(operationsOf(ops), 'cas-register', LIMITS).anomalies;
         const first = firstInvalid(ops, 'cas-register');
         if (anomaly === undefined) expect(first).toBe(-1);
-        // A value that is read before anybody writes it is told with its writer, who comes later, even if he fails.
+        // A value that is read before it is written is reported with its later writer, even if that write fails.
         else if (
           !['future-read', 'aborted-write-seen', 'phantom-value'].includes(anomaly.kind) &&
           !anomaly.ops.includes(first)

@@ -12,27 +12,27 @@ import { classify } from './timeline.js';
 import { UniqueChecker } from './unique.js';
 import type { Explanation } from './explain-unique.js';
 
-/** Why a key is not linearizable, as data to be drawn: for results.json and the interactive view. */
+/** A structured explanation of why a key is not linearizable, for results.json and the interactive view. */
 export interface Explained {
   readonly key?: Key;
   readonly model: string;
   readonly message: string;
   /** The brief of the same finding; absent in runs of older versions. */
   readonly brief?: string;
-  /** What is shown: the operations at fault and those around them, in order of invocation. */
+  /** The conflicting operations and their neighbors, in order of invocation. */
   readonly operations: readonly ExplainedOperation[];
   /** How many operations of the key are not shown. */
   readonly hidden: number;
-  /** Ids of operations that are impossible together; whether each of them is needed for that. */
+  /** The IDs of operations that are impossible together. `minimal` says whether each of them is needed. */
   readonly core: readonly number[];
   readonly minimal: boolean;
   /**
-   * The operation whose result is wrong for certain, or a read of a register whose value was gone. Of any other
-   * violation it is not known which operation is wrong: the one at which every order ends may be right.
+   * The operation whose result is definitely wrong, or a register read whose value was gone. For other violations the
+   * culprit is unknown, because the operation at which every order ends may be correct.
    */
   readonly blocked?: number;
   /**
-   * The end of one order of the longest linearizable prefix, the states possible then, and the event (a completion)
+   * The tail of one order of the longest linearizable prefix, the states possible at that point, and the completion
    * that no order reaches.
    */
   readonly prefix?: {
@@ -42,7 +42,7 @@ export interface Explained {
     readonly order: readonly ExplainedStep[];
     readonly states: readonly string[];
   };
-  /** For operations of the core: an order in which the rest of the core is possible. */
+  /** For operations of the core, an order in which the rest of the core is possible without them. */
   readonly without: readonly { readonly operation: number; readonly order: readonly ExplainedStep[] }[];
 }
 
@@ -53,29 +53,28 @@ export interface ExplainedOperation {
   readonly node?: string;
   /** `read 7`, `write 9`, `cas 7 → 9`. */
   readonly call: string;
-  /** Indices of its events. Without an end it may take effect at any time after its beginning, or never. */
+  /** Its event indexes. Without `end`, it may take effect at any time after it begins, or never. */
   readonly begin: number;
   readonly end?: number;
-  /** Nanoseconds. */
+  /** In nanoseconds. */
   readonly beginTime: number;
   readonly endTime?: number;
-  /** `unknown`: nobody knows whether it took effect; `failed`: it certainly did not. */
+  /** An `unknown` operation may have taken effect. A `failed` one definitely did not. */
   readonly outcome: 'ok' | 'unknown' | 'failed';
 }
 
-/** An operation in its place in an order, and the state after it. */
+/** One operation in an order, and the resulting state. */
 export interface ExplainedStep {
   readonly operation: number;
   readonly state: string;
 }
 
-/** Operations shown before the operation that is blocked, besides the core. */
+/** How many operations are shown before the blocked one, in addition to the core. */
 const SHOWN = 40;
 /** Configurations that the search for an order without one operation may visit. */
 const PATIENCE = 20_000;
-const MOST_WITHOUT = 12;
+const MAX_WITHOUT = 12;
 
-/** What is known of an operation of an explanation. */
 function explainedOperation(operation: Operation): ExplainedOperation {
   const { invoke, completion } = operation;
   const type = completion?.type;
@@ -93,15 +92,15 @@ function explainedOperation(operation: Operation): ExplainedOperation {
   };
 }
 
-/** Where a search found that no order goes on, and how many completions there are in all. */
+/** Where the search got stuck, and the total number of completions. */
 export interface Ending {
   readonly stuck: Stuck;
   readonly completions: number;
 }
 
 /**
- * Data of a violation whose operations are known: they are shown, and if it is known where the order of the whole
- * object ends, what leads there.
+ * Builds the explanation of a violation whose operations are known. If `ending` is given, it includes the order that
+ * leads there.
  */
 export function explainedByOperations(
   object: ObjectHistory,
@@ -121,7 +120,7 @@ export function explainedByOperations(
         : {};
   const operations = shown.list;
   const without =
-    core.length > MOST_WITHOUT
+    core.length > MAX_WITHOUT
       ? []
       : core.flatMap((left) =>
           ordersAlone(
@@ -155,7 +154,7 @@ export function explainedByOperations(
   };
 }
 
-/** Where a register's proof ends, if the order of the whole key ends elsewhere or was not searched. */
+/** Finds where a register's proof ends, for keys that were not searched or whose search got stuck elsewhere. */
 function blockedIn(object: ObjectHistory, core: readonly Operation[], shown: Shown): Pick<Explained, 'blocked'> {
   const blocked = lastToSucceed(core).invoke.index;
   const end = object.ret.find((_, op) => shown.id(op) === blocked) ?? 0;
@@ -164,8 +163,8 @@ function blockedIn(object: ObjectHistory, core: readonly Operation[], shown: Sho
 }
 
 /**
- * Whether the rest is possible without an operation, or makes no sense, as that gave what the rest saw: what is seen
- * stays with who made it.
+ * Whether a proof needs an operation, either because the rest is possible without it or because it wrote a value that
+ * the rest saw.
  */
 function isEssential(
   { invoke, completion }: Operation,
@@ -178,10 +177,10 @@ function isEssential(
   return kind === undefined || (context.model.observes?.(op) !== true && SOURCELESS.test(kind));
 }
 
-/** Kinds of violations that say that nobody made what somebody saw. */
+/** The kinds of violation in which an observed value has no writer. */
 const SOURCELESS = /^(never|phantom|wrong-answer)/;
 
-/** The kind of the violation of operations as a history of their own; undefined if there is none. */
+/** Checks the operations as a separate history and returns the kind of violation, if any. */
 function violationAlone(
   rest: readonly Operation[],
   object: ObjectHistory,
@@ -199,8 +198,8 @@ function violationAlone(
 }
 
 /**
- * An order of a few operations as a history of their own; none if there is none, as is so where the one left out wrote
- * what another one saw.
+ * Orders a few operations as a separate history. Returns an empty list if no order exists, for example because the
+ * omitted operation wrote a value that another saw.
  */
 function ordersAlone(
   rest: readonly Operation[],
@@ -230,7 +229,7 @@ function ordersAlone(
   ];
 }
 
-/** Values that `rest` finds in a register and the proof does not write: a short proof leaves out their origin. */
+/** Lists the values that `rest` sees but the proof does not write. A short proof omits their writers. */
 function writtenElsewhere(rest: readonly Operation[], left: Operation): readonly unknown[] {
   const written = [...rest, left].flatMap(({ invoke: { f, value } }) =>
     f === 'read' ? [] : canonical(f === 'cas' && Array.isArray(value) ? value[1] : value),
@@ -243,7 +242,7 @@ function writtenElsewhere(rest: readonly Operation[], left: Operation): readonly
     .filter((value) => !written.includes(canonical(value)));
 }
 
-/** Data of a violation of which it is known only that some operations cannot all be right. */
+/** Builds the explanation of a violation for which only a core is known. */
 export function explainedByCore(
   history: ObjectHistory,
   context: Context,
@@ -263,7 +262,7 @@ export function explainedByCore(
   if (ending === undefined)
     shown.around(core.operations.reduce((last, op) => Math.max(last, (history.ret[op] as number) + 1), 0));
   const without =
-    core.operations.length > MOST_WITHOUT
+    core.operations.length > MAX_WITHOUT
       ? []
       : core.operations.flatMap((left) => {
           const rest = core.operations.filter((op) => op !== left);
@@ -304,7 +303,7 @@ class Shown {
     return table.invoked[row[op] as number] as number;
   }
 
-  /** The event of a completion. */
+  /** Returns the event index of an operation's completion. */
   end(op: number): number {
     return operationOf(this.#history, op).completion?.index ?? this.id(op);
   }
@@ -318,7 +317,7 @@ class Shown {
     return { operation: this.id(op), state };
   }
 
-  /** The operations invoked last before a position. */
+  /** Shows the last operations invoked before a position. */
   around(end: number): void {
     let found = 0;
     for (let position = end - 1; position >= 0 && found < SHOWN; position--) {
@@ -330,9 +329,7 @@ class Shown {
   }
 }
 
-/**
- * Where the order of the whole object ends. `blames`: whether the operation that completes there is wrong for certain.
- */
+/** Describes where the search got stuck. `blames` says whether the operation completing there is definitely wrong. */
 function endOf({ stuck, completions }: Ending, shown: Shown, blames: boolean): Pick<Explained, 'blocked' | 'prefix'> {
   const order = stuck.order.map((step) => shown.step(step));
   shown.around(stuck.end);
@@ -343,8 +340,8 @@ function endOf({ stuck, completions }: Ending, shown: Shown, blames: boolean): P
 }
 
 /**
- * Says which operations cannot all be right, and how far the history can be put in order. No operation is singled out:
- * the one at which a search ends may have answered rightly, and an earlier one wrongly.
+ * Says which operations cannot all be right, and how much of the history can be ordered. It blames no single operation,
+ * because the one at which the search stops may be right and an earlier one wrong.
  */
 export function explainCore(history: ObjectHistory, core: Core | undefined, ending?: Ending): Explanation {
   const operations = core?.operations.map((op) => operationOf(history, op)) ?? [];

@@ -6,37 +6,34 @@ import { WORD, type Timeline } from './timeline.js';
 const NONE = -1;
 
 /**
- * What a register can still be seen to hold. An operation that must still find a value has no hope if the value is not
- * there and nothing that may take effect before its completion makes it: neither an open operation, nor one invoked in
- * time, nor one in doubt. A configuration with such an operation leads nowhere, and is cut long before the search would
- * run into it.
+ * Prunes the search of a register by looking ahead. An operation that must still find a value cannot succeed if the
+ * register does not hold it and nothing can write it before the operation completes: no open operation, none invoked in
+ * time, and no indeterminate one. Such a configuration is a dead end and is pruned long before the search would get
+ * stuck.
  *
- * A value stays until an operation that must complete has put or found another one. If no operation invoked by then
- * looks for it, nothing will see it: configurations that differ only in such values, or in open writes of them, go on
- * alike, and are made the same.
+ * A value lasts at most until a required operation has written or found another one. If no operation invoked by then
+ * looks for the value, it is never seen. Configurations that differ only in such values, or in open writes of them,
+ * have the same continuations and are merged.
  */
 export class Foresight {
   readonly #line: Timeline;
   readonly #words: number;
   readonly #lost: number;
-  /** By state: the last operation (number) that must find it; all that can find it, and all that make it, in order. */
+  /** For each state: the last operation that must find it, all that can find it, and all that write it, in order. */
   readonly #lastNeed: Int32Array;
   readonly #seekers: readonly (readonly number[] | undefined)[];
   readonly #makers: readonly (readonly number[] | undefined)[];
-  /** By state: classes of indeterminate operations that make it, and that look for it. */
+  /** For each state, the classes of indeterminate operations that write it and that look for it. */
   readonly #makingClasses: readonly (readonly number[] | undefined)[];
   readonly #seekingClasses: readonly (readonly number[] | undefined)[];
-  /** By kind: the state that it needs to find, or makes; -1: none. */
+  /** For each kind, the state that it must find and the state that it writes, or -1. */
   readonly #needs: Int32Array;
   readonly #makes: Int32Array;
-  /**
-   * Of all operations from one on, the first step at which one completes, the state that it stands for, and the first
-   * step for another state.
-   */
+  /** The earliest completions in each suffix of the operations. See Ends. */
   readonly #ends: Ends;
-  /** By blind operation: the last one (number) that can find what it makes. */
+  /** For each blind operation, the last operation that can see its value. */
   readonly #lastSeeker: Int32Array;
-  /** By state: the last look at which an open operation made it, or looked for it. */
+  /** For each state, the last `#look` in which an open operation wrote it or looked for it. */
   readonly #madeAt: Int32Array;
   readonly #soughtAt: Int32Array;
   #look = 0;
@@ -79,8 +76,8 @@ export class Foresight {
   }
 
   /**
-   * Makes the configuration as simple as one that goes on alike. False: it leads nowhere, or no further than another
-   * one. `left`: the state that was left last.
+   * Reduces a configuration to its simplest equivalent. Returns false if it is a dead end or cannot get further than
+   * another configuration. `left` is the previous state.
    */
   simplify(at: Int32Array, open: Int32Array, uses: Uses, left: number): boolean {
     const { kind, opened, step } = this.#line;
@@ -88,7 +85,7 @@ export class Foresight {
     const state = at[STATE] as number;
     const look = ++this.#look;
     const invoked = opened[at[STEP] as number] as number;
-    // The first steps at which an open operation that has not taken effect completes, for two states.
+    // Find the earliest completions, for two distinct states, of open operations that have not taken effect.
     this.#ends.begin();
     for (let slot = 0; slot < open.length; slot++) {
       const op = open[slot] as number;
@@ -114,7 +111,7 @@ export class Foresight {
     if (left !== state && this.#isMissed(left, invoked, at, uses)) return false;
     const seen = state !== this.#lost && this.#isSeen(state, invoked, at, uses);
     if (!seen) {
-      // A write that nothing sees is made only by its completion: until then the others are better off without it.
+      // An unseen write is applied only when it completes. Applying it earlier cannot help any other operation.
       if (at[UNSEEN] === 1 || (state !== this.#lost && this.#isMissed(state, invoked, at, uses))) return false;
       at[STATE] = this.#lost;
     }
@@ -123,8 +120,8 @@ export class Foresight {
   }
 
   /**
-   * Takes open writes that need not be seen, and whose value nothing will look for, as done. In a state that nothing
-   * sees no write needs to be seen.
+   * Marks open writes as done if they need not be seen and nothing will look for their value. If the current state is
+   * never seen, no write needs to be seen.
    */
   #dropWrites(at: Int32Array, open: Int32Array, uses: Uses, invoked: number, lost: boolean): void {
     const kind = this.#line.kind;
@@ -149,7 +146,7 @@ export class Foresight {
     }
   }
 
-  /** Whether an operation can look for the state before it has to give way to another one. */
+  /** Whether any operation can look for the state before it must be replaced. */
   #isSeen(state: number, invoked: number, at: Int32Array, uses: Uses): boolean {
     if (this.#soughtAt[state] === this.#look) return true;
     const end = Math.min(this.#ends.met(state), this.#ends.from(invoked, state));
@@ -160,7 +157,7 @@ export class Foresight {
     );
   }
 
-  /** Whether an operation in doubt, invoked before a step, can look for the state. */
+  /** Whether an indeterminate operation invoked before step `end` can look for the state. */
   #isSoughtInDoubt(state: number, end: number, at: Int32Array, uses: Uses): boolean {
     return (
       this.#seekingClasses[state]?.some(
@@ -176,7 +173,7 @@ export class Foresight {
     return seekers[firstFrom(seekers, opened[end] as number) - 1] ?? NONE;
   }
 
-  /** Whether an operation yet to be invoked must find the state, which is not there, and nothing makes it. */
+  /** Whether a future operation must find a state that is gone and that nothing can write again. */
   #isMissed(state: number, invoked: number, at: Int32Array, uses: Uses): boolean {
     if (
       state >= this.#lastNeed.length ||
@@ -187,7 +184,7 @@ export class Foresight {
     return !this.#comesBack(state, invoked, this.#line.op.length, at, uses);
   }
 
-  /** Whether an operation numbered from `from` up to `to`, or an indeterminate one, makes the state. */
+  /** Whether an operation with an index in [from, to), or an indeterminate one, writes the state. */
   #comesBack(state: number, from: number, to: number, at: Int32Array, uses: Uses): boolean {
     const makers = this.#makers[state] ?? [];
     if ((makers[firstFrom(makers, from)] ?? Infinity) < to) return true;
@@ -198,7 +195,7 @@ export class Foresight {
     );
   }
 
-  /** The state that an operation finds, or else makes: another one cannot outlast it. */
+  /** Returns the state that an operation finds or, failing that, writes. No other state can outlast the operation. */
   #standsFor(op: number): number {
     const of = this.#line.kind[op] as number;
     return this.#needs[of] === NONE ? (this.#makes[of] as number) : (this.#needs[of] as number);
@@ -210,8 +207,8 @@ export class Foresight {
 }
 
 /**
- * By operation: the first step at which one of those from it on completes, with its state, and the first for another
- * state.
+ * For each suffix of the operations, holds the step and state of the earliest completion, and the step of the earliest
+ * completion with a different state.
  */
 class Ends {
   readonly #never: number;
@@ -219,7 +216,7 @@ class Ends {
   readonly #state: Int32Array;
   readonly #other: Int32Array;
 
-  /** The last place is for operations met one by one. */
+  /** The last entry is scratch space for `meet`. */
   constructor(operations: number, never: number) {
     this.#never = never;
     this.#first = new Int32Array(operations + 2).fill(never);
@@ -227,7 +224,7 @@ class Ends {
     this.#other = new Int32Array(operations + 2).fill(never);
   }
 
-  /** The operations have to come from the last to the first. */
+  /** Operations must be added from last to first. */
   add(op: number, step: number, state: number): void {
     this.#first[op] = this.#first[op + 1] as number;
     this.#state[op] = this.#state[op + 1] as number;
@@ -235,7 +232,7 @@ class Ends {
     this.#put(op, step, state);
   }
 
-  /** The first step at which an operation from `op` on completes that stands for another state. */
+  /** Returns the earliest completion step among the operations from `op` on that have a different state. */
   from(op: number, state: number): number {
     return (this.#state[op] === state ? this.#other[op] : this.#first[op]) as number;
   }
@@ -250,7 +247,7 @@ class Ends {
     this.#put(this.#first.length - 1, step, state);
   }
 
-  /** The same as `from`, of the operations met. */
+  /** Like `from`, but for the operations passed to `meet`. */
   met(state: number): number {
     return this.from(this.#first.length - 1, state);
   }
@@ -264,7 +261,7 @@ class Ends {
   }
 }
 
-/** Index of the first number that is not below `from`, in a list that grows. */
+/** Returns the index of the first number that is at least `from` in an ascending list. */
 function firstFrom(list: readonly number[], from: number): number {
   let low = 0;
   let high = list.length;

@@ -12,13 +12,13 @@ export { modelOf, models, opaque, type AnyModel } from './models/index.js';
 export interface LinearizableOptions {
   /** A model's name, or a model. */
   readonly model: string | AnyModel;
-  /** State of a key that was never written; default: the context's, else the model's own. */
+  /** The state of a key that was never written. Defaults to the context's initial value, then the model's. */
   readonly init?: unknown;
 }
 
 /**
- * Judges whether every key is linearizable (Herlihy & Wing, TOPLAS 12(3), 1990): whether each operation can have taken
- * effect at one instant between its invocation and its completion. Throws FaultlineError `unknown-model` (usage).
+ * Checks that every key is linearizable (Herlihy & Wing, TOPLAS 12(3), 1990), meaning that each operation could have
+ * taken effect at one instant between its invocation and its completion. Throws FaultlineError `unknown-model` (usage).
  */
 export function linearizable({ model, init }: LinearizableOptions): Checker {
   const chosen = modelOf(model);

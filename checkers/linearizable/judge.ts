@@ -16,67 +16,63 @@ import { States } from './states.js';
 import type { UniqueFault } from './unique-blocks.js';
 import { UniqueChecker } from './unique.js';
 
-/** Limits and conventions of a check. */
+/** Options for a check. */
 export interface CheckOptions {
-  /** State of an object that nothing was done to; undefined: the model's own. */
+  /** The initial state of each object. Defaults to the model's initial state. */
   readonly initial?: unknown;
   readonly timeLimitMs: number;
   readonly memoryLimitBytes: number;
-  /** `search` leaves out the near-linear algorithms, for comparison. Default: auto. */
+  /** `search` skips the near-linear algorithms, for comparison. Defaults to `auto`. */
   readonly algorithm?: 'auto' | 'search';
   /**
-   * False: only the verdict is wanted, without operations at fault or an explanation; an invalid history takes less
-   * time.
+   * Set to false to get only the verdict, without a counterexample or explanation. This speeds up invalid histories.
    */
   readonly explain?: boolean;
   /**
-   * By default a key has one anomaly, the one with the fewest operations, with `explained` to draw it, which takes
-   * further searches. False: every anomaly found is listed, and none is drawn.
+   * By default, each key reports only the finding with the fewest operations, and further searches build `explained`
+   * for drawing it. Set to false to list every finding and draw none.
    */
   readonly draw?: boolean;
-  /** How the `ok` values of additions and appends are taken; default: found out from the operations. */
+  /** Whether the `ok` values of additions and appends are checked. By default, this is inferred from the history. */
   readonly results?: Results;
 }
 
-/** What was found for one key, as data for results.json. */
+/** The result for one key, as stored in results.json. */
 export interface KeyFinding {
   readonly key?: Key;
   readonly valid: Verdict;
-  /** `unique`: register of unique values, linear; `quick`: the model's own near-linear algorithm. */
+  /** `unique` is the linear algorithm for registers with unique values. `quick` is the model's own algorithm. */
   readonly algorithm: 'unique' | 'quick' | 'search';
   readonly operations: number;
   /** Configurations that a search visited. */
   readonly visited?: number;
-  /** Of an invalid key: operations that are impossible together, as events in order. */
+  /** For an invalid key, operations that are impossible together, in order. */
   readonly counterexample?: readonly Operation[];
-  /** Of a search: completions that could be put in order, of how many, and what was possible then. */
+  /** For a searched key, how many completions could be ordered, their total, and the states possible at that point. */
   readonly prefix?: { readonly completions: number; readonly of: number; readonly states?: readonly string[] };
-  /** Of an invalid key: what can be drawn of it. */
+  /** For an invalid key, the data needed to draw the violation. */
   readonly explained?: Explained;
 }
 
 type BaseFinding = Omit<KeyFinding, 'valid'>;
 
-/** Milliseconds spent at most on making a counterexample of one key small, and for how many keys that is done. */
+/** The time limit for shrinking one key's counterexample, in milliseconds, and how many keys are shrunk. */
 const SHRINK_MS = 4000;
 const SHRUNK_KEYS = 5;
-/**
- * The same for finding where the order of a key ends that a near-linear algorithm found invalid, and operations that it
- * may have.
- */
+/** The time and size limits for finding where a key gets stuck after a near-linear algorithm has rejected it. */
 const ENDING_MS = 1000;
-const MOST_FOR_ENDING = 50_000;
+const MAX_FOR_ENDING = 50_000;
 
-/** What was found for one key, in data and in words. */
+/** The result for one key, with its messages. */
 export interface Judged {
   readonly finding: KeyFinding;
   /** Earliest first. The finding explains the first one. */
   readonly anomalies?: readonly Finding[];
-  /** Why it is unknown. */
+  /** The reason for an unknown verdict. */
   readonly limit?: string;
 }
 
-/** Judges the objects of one table, which share what was learnt of the model. */
+/** Checks the objects of one table. They share a cache of the model's states and transitions. */
 export class Judge {
   readonly #model: AnyModel;
   readonly #budget: Budget;
@@ -121,7 +117,7 @@ export class Judge {
     return this.#judged(object, this.#model.quick?.(object, this.#context.initial));
   }
 
-  /** What an algorithm of the model's own found; undefined: nothing. */
+  /** Converts the result of a model's own algorithm. Returns undefined if it reached no verdict. */
   #judged(object: ObjectHistory, result: Quick | undefined): Judged | undefined {
     if (result === undefined || result.kind === 'not-applicable') return undefined;
     const operations = object.size;
@@ -157,7 +153,7 @@ export class Judge {
     }));
     const first = reported[0] as Violation;
     const core = this.#coreOf(object, first);
-    // The operations that the message names are no counterexample without their premises.
+    // Without their premises, the operations named in the message are not a counterexample.
     if (core === undefined && first.premises !== undefined)
       return { finding: { ...base, valid: false, counterexample: [] }, anomalies };
     return {
@@ -166,11 +162,11 @@ export class Judge {
     };
   }
 
-  /** The proof of a violation with premises: among the operations that it names, if those suffice. */
+  /** Finds a core for a violation with premises, using only the named operations if they suffice. */
   #coreOf(object: ObjectHistory, { operations, premises }: Violation): Core | undefined {
     if (premises === undefined || !this.#draws || this.#shrunk >= SHRUNK_KEYS) return undefined;
     const effort = atMost(this.#budget, SHRINK_MS);
-    // Nearby premises first: distant ones may prove another violation instead.
+    // Try nearby premises first, because distant ones may prove a different violation.
     const last = Math.max(...operations);
     for (let reach = 0; reach < 8 * object.size && !expired(effort); reach = 8 * reach || 1) {
       const near = premises.filter((op) => Math.abs(op - last) <= reach);
@@ -198,15 +194,15 @@ export class Judge {
   }
 
   /**
-   * Where no order of the whole object goes on, which a near-linear algorithm does not tell. Undefined if that would
-   * take long, or is elsewhere: there may be several violations.
+   * Finds the point that no order of the object gets past, which near-linear algorithms do not report. Returns
+   * undefined if that takes too long, or if the point belongs to a different violation.
    */
   #ending(object: ObjectHistory, counterexample: readonly Operation[]): Ending | undefined {
     const last = Math.max(
       ...counterexample.map(({ completion }) => (completion?.type === 'ok' ? completion.index : -1)),
     );
     const mayLead = this.#mayLead(counterexample.length, last);
-    if ((this.#shrunk++ >= SHRUNK_KEYS && !mayLead) || object.size > MOST_FOR_ENDING) return undefined;
+    if ((this.#shrunk++ >= SHRUNK_KEYS && !mayLead) || object.size > MAX_FOR_ENDING) return undefined;
     const decision = decide(object, this.#context, atMost(this.#budget, ENDING_MS));
     if (decision.valid !== false) return undefined;
     const { stuck } = decision;
@@ -216,7 +212,7 @@ export class Judge {
       : undefined;
   }
 
-  /** Whether a proof may become the headline, which deserves a full explanation on whichever key it is. */
+  /** Whether a proof may become the headline, which gets a full explanation regardless of its key. */
   #mayLead(size: number, last: number): boolean {
     const best = this.#simplest;
     if ((size - best.size || last - best.last) >= 0 || best.count === 2 * SHRUNK_KEYS) return false;
@@ -276,7 +272,7 @@ export class Judge {
   }
 }
 
-/** Anomalies by their last event, so in the order in which they could be known. */
+/** Sorts findings by their last event, which is the order in which they became detectable. */
 export function inOrder<A extends Pick<Anomaly, 'ops'>>(anomalies: readonly A[]): readonly A[] {
   return anomalies.toSorted((a, b) => (a.ops.at(-1) ?? 0) - (b.ops.at(-1) ?? 0));
 }

@@ -4,24 +4,24 @@ import type { AnyModel } from './models/index.js';
 import type { States } from './states.js';
 import { modelOp, PENDING, type ObjectHistory } from './object-history.js';
 
-/** No value, or none that counts. */
+/** Marks an absent or irrelevant value. */
 const NONE = -1;
 const FIELDS = 5;
 const EMPTY = -1;
 
 /**
- * Operations that a model cannot tell apart have the same *kind*, a small integer. A history of a million operations on
- * five values has some fifty kinds, so that a model is asked a few hundred times and a table afterwards. One table
- * serves all objects of a history.
+ * Gives operations that a model cannot distinguish the same *kind*, a small integer. A million operations on five
+ * values have about fifty kinds, so the model is called a few hundred times and the rest are table lookups. All objects
+ * of a history share one table.
  */
 export class Kinds {
   readonly ops: ModelOp[] = [];
-  /** By kind: whether it leaves every state as it is; whether it leads from every state to the same one. */
+  /** For each kind, whether it leaves every state unchanged, and whether it maps all states to the same state. */
   readonly observes: number[] = [];
   readonly overwrites: number[] = [];
-  /** By kind: whether it can stand unseen just before one that overwrites. */
+  /** For each kind, whether it can go unseen just before an overwrite. */
   readonly blind: number[] = [];
-  /** By kind, for a register: ids of the value that it needs to find and of the one that it leaves, or -1. */
+  /** For each kind of register operation, the IDs of the value that it must find and the value it writes, or -1. */
   readonly needs: number[] = [];
   readonly makes: number[] = [];
   readonly #model: AnyModel;
@@ -46,12 +46,12 @@ export class Kinds {
     return this.#model.register !== undefined;
   }
 
-  /** Whether every operation only observes or is blind, so that a state that nothing will see need not be known. */
+  /** Whether every operation is an observer or blind, so that states that are never seen can be forgotten. */
   get forgets(): boolean {
     return this.#model.isBlind !== undefined;
   }
 
-  /** The kind of every operation of a history, each of which the model knows. */
+  /** Returns the kind of every operation in a history. The model must support all of them. */
   of(history: ObjectHistory): Int32Array {
     const { size, f, argument, argument2, result, result2, ret } = history;
     const kinds = new Int32Array(size);
@@ -70,19 +70,19 @@ export class Kinds {
     return kinds;
   }
 
-  /** Whether an operation of the kind in doubt may have been seen by one of the observers (kinds). */
+  /** Returns a test for whether any of the observer kinds may have seen an indeterminate operation of a kind. */
   isWitnessed(observers: readonly number[]): (kind: number) => boolean {
     const seen = this.#model.witnesses?.(observers.map((kind) => this.ops[kind] as ModelOp));
     return (kind) => seen?.(this.ops[kind] as ModelOp) !== false;
   }
 
-  /** By kind, for a register: the state that it needs to find, or -1. A register's state is its value. */
+  /** For each kind of register operation, the state that it must find, or -1. A register's state is its value. */
   needsState(states: States): Int32Array {
     if (this.#needsState.length !== this.size) this.#needsState = this.#asStates(this.needs, states);
     return this.#needsState;
   }
 
-  /** By kind, for a register: the state that it leaves, or -1. */
+  /** For each kind of register operation, the state that it writes, or -1. */
   makesState(states: States): Int32Array {
     if (this.#makesState.length !== this.size) this.#makesState = this.#asStates(this.makes, states);
     return this.#makesState;

@@ -33,7 +33,7 @@ describe.each(MACHINES)('linearizable as %s, %s', (model, _kind, machine) => {
   const edited = historyOf(machine as typeof listMachine, { ...SIZE, edited: true });
   const valid = historyOf(machine as typeof listMachine, { maxOps: 40, processes: 8, edited: false, spread: 8 });
 
-  it('gives the verdict of brute force by both algorithms', () => {
+  it('agrees with brute force under both algorithms', () => {
     fc.assert(
       fc.property(edited, (ops) => {
         const operations = operationsOf(ops);
@@ -105,7 +105,7 @@ describe('renaming', () => {
 });
 
 describe('the near-linear algorithm', () => {
-  it('gives an order that replays and that real time allows', () => {
+  it('returns an order that replays and respects real time', () => {
     const model = modelOf('cas-register');
     let applied = 0;
     fc.assert(
@@ -165,7 +165,7 @@ describe('the near-linear algorithm', () => {
 });
 
 describe.each(MACHINES)('the order that a search finds: %s, %s', (model, _kind, machine) => {
-  it('holds every operation once, replays, and keeps to real time', () => {
+  it('contains every operation once, replays, and respects real time', () => {
     const chosen = modelOf(model);
     fc.assert(
       fc.property(
@@ -202,9 +202,9 @@ describe.each(MACHINES)('the order that a search finds: %s, %s', (model, _kind, 
 });
 
 describe('limits', () => {
-  it('end in unknown, with how far it got', () => {
+  it('lead to an unknown verdict that reports the progress made', () => {
     const ops: Op[] = [];
-    // With something subtracted, no total tells by itself that it was passed.
+    // With a subtraction, the search cannot prune totals that are already too high.
     const amounts = Array.from({ length: 40 }, (_, i) => (i === 0 ? -1 : 2 ** i));
     for (const [i, amount] of amounts.entries()) ops.push(event(ops.length, i, 'invoke', 'add', amount));
     for (const i of amounts.keys()) ops.push(event(ops.length, i, 'ok', 'add', null));
@@ -224,7 +224,7 @@ describe('limits', () => {
     ).toMatch(/time limit of 0.001 s|not begun/);
   });
 
-  it('of one key leave the others judged', () => {
+  it('on one key do not stop the check of the others', () => {
     const bad = script('7 write 1', '7 ok 1', '8 read null', '8 ok 2').map((op) => ({ ...op, key: 'bad' }));
     const result = checkOperations(operationsOf(bad), 'register', { timeLimitMs: 0, memoryLimitBytes: 0 });
     expect(result.valid).toBe(false);
@@ -232,8 +232,8 @@ describe('limits', () => {
   });
 });
 
-describe('what cannot be judged', () => {
-  it('is a usage error that names event, model and remedy', () => {
+describe('input that cannot be checked', () => {
+  it('is a usage error that names the event, the model and the fix', () => {
     expect(() => checkOperations(operationsOf(script('0 cas [1,2]', '0 ok null')), 'register', LIMITS)).toThrow(
       /events 0 and 1: .*register.*no operation "cas"/,
     );
@@ -248,8 +248,8 @@ describe('what cannot be judged', () => {
   });
 });
 
-describe('words', () => {
-  it('tell a stale read by its operations', () => {
+describe('messages', () => {
+  it('describe a stale read by its operations', () => {
     const ops = script('1 write 7', '1 ok 7', '1 write 9', '1 ok 9', '3 read null', '3 ok 7');
     const result = checkOperations(operationsOf(ops), 'register', LIMITS);
     expect(result.anomalies[0]).toMatchObject({ kind: 'stale-read', ops: [0, 1, 2, 3, 4, 5] });
@@ -259,7 +259,7 @@ describe('words', () => {
     );
   });
 
-  it('quote the error of a write that was called failed and was seen', () => {
+  it('quote the error of a failed write whose value was seen', () => {
     const ops = script('0 write 5', '0 fail 5', '1 read null', '1 ok 5').map((op) =>
       op.type === 'fail' ? { ...op, error: { code: 'econnreset', message: 'read ECONNRESET' } } : op,
     );
@@ -314,7 +314,7 @@ function event(index: number, process: number, type: Op['type'], f: string, valu
   return { index, time: index, process, type, f, value };
 }
 
-describe('an indeterminate blind write of the value that is there already', () => {
+describe('an indeterminate blind write of the current value', () => {
   // Found by the oracle: append b, put a and put "" are open together, put "" hides put a, and the read sees b.
   it('still hides another one', () => {
     const ops = script(
@@ -333,7 +333,7 @@ describe('an indeterminate blind write of the value that is there already', () =
 });
 
 describe('keys', () => {
-  it('are judged each on its own', () => {
+  it('are checked separately', () => {
     const ops = [
       ...script('0 write 1', '0 ok 1').map((op) => ({ ...op, key: 'a' })),
       ...script('0 read null', '0 ok 1').map((op) => ({ ...op, index: op.index + 2, key: 'b' })),

@@ -13,7 +13,7 @@ const checkList = (ops: readonly Op[], initial?: unknown): ReturnType<typeof app
   append.check(History.from(ops), { ...CONTEXT, initial });
 
 describe('append', () => {
-  it('gives the verdict of brute force', async () => {
+  it('agrees with brute force', async () => {
     let invalid = 0;
     await fc.assert(
       fc.asyncProperty(historyOf(listMachine, { maxOps: 8, processes: 4, edited: true }), async (ops) => {
@@ -26,29 +26,26 @@ describe('append', () => {
     expect(invalid).toBeGreaterThan(200);
   });
 
-  it.each([true, false])(
-    'gives the verdict of the search on longer histories (answers are lengths: %s)',
-    async (lengths) => {
-      let undecided = 0;
-      await fc.assert(
-        fc.asyncProperty(historyOf(listMachine, { maxOps: 30, processes: 6, edited: true }), async (ops) => {
-          const events = lengths
-            ? ops
-            : ops.map((op) => (op.type === 'ok' && op.f === 'append' ? { ...op, value: null } : op));
-          const { valid } = checkOperations(operationsOf(events), 'append-list', {
-            algorithm: 'search',
-            timeLimitMs: 2000,
-            memoryLimitBytes: 2 ** 27,
-          });
-          // Many indeterminate appends: more orders than a search can try.
-          if (valid === 'unknown') undecided++;
-          else expect((await checkList(events)).valid).toBe(valid);
-        }),
-        { numRuns: 600 },
-      );
-      expect(undecided).toBeLessThan(20);
-    },
-  );
+  it.each([true, false])('agrees with the search on longer histories (results are lengths: %s)', async (lengths) => {
+    let undecided = 0;
+    await fc.assert(
+      fc.asyncProperty(historyOf(listMachine, { maxOps: 30, processes: 6, edited: true }), async (ops) => {
+        const events = lengths
+          ? ops
+          : ops.map((op) => (op.type === 'ok' && op.f === 'append' ? { ...op, value: null } : op));
+        const { valid } = checkOperations(operationsOf(events), 'append-list', {
+          algorithm: 'search',
+          timeLimitMs: 2000,
+          memoryLimitBytes: 2 ** 27,
+        });
+        // Many indeterminate appends allow more orders than the search can try.
+        if (valid === 'unknown') undecided++;
+        else expect((await checkList(events)).valid).toBe(valid);
+      }),
+      { numRuns: 600 },
+    );
+    expect(undecided).toBeLessThan(20);
+  });
 
   it.each([
     ['duplicate', ['0 append 5', '0 ok null', '1 read null', '1 ok [5,5]']],
@@ -73,7 +70,7 @@ describe('append', () => {
     );
   });
 
-  it('tells a read that lacks much once, and each element that is lost', async () => {
+  it('reports a very stale read once, and every lost element', async () => {
     const found = async (...last: readonly string[]): Promise<readonly string[]> =>
       (
         await checkList(script('0 append 5', '0 ok null', '0 append 6', '0 ok null', '1 read null', '1 ok []', ...last))
@@ -82,7 +79,7 @@ describe('append', () => {
     expect(await found()).toEqual(['lost-append', 'lost-append']);
   });
 
-  it('says in words what was lost, and where to look', async () => {
+  it('says what was lost and where to look', async () => {
     const result = await checkList(script('0 append 5', '0 ok 1', '0 append 6', '0 ok 2', '1 read null', '1 ok [5]'));
     expect(result.anomalies).toEqual([
       {
@@ -119,7 +116,7 @@ describe('append', () => {
     expect((await checkList(script(...twice, '2 ok [5,5,5]'))).valid).toBe(false);
   });
 
-  it('calls a read that is no list a usage error', async () => {
+  it('rejects a read that returns no list as a usage error', async () => {
     await expect(checkList(script('1 read null', '1 ok 5'))).rejects.toThrow(
       /events 0 and 1: .*a read of a list gives an array/,
     );
@@ -133,7 +130,7 @@ describe.each([
   ['positive amounts', fc.integer({ min: 1, max: 3 })],
   ['amounts of both signs', fc.integer({ min: -2, max: 2 })],
 ])('counter, %s', (_, amounts) => {
-  it('gives the verdict of brute force, and bounds are never wrong', async () => {
+  it('agrees with brute force, and the bounds are never wrong', async () => {
     let byBounds = 0;
     await fc.assert(
       fc.asyncProperty(historyOf(counterMachine(amounts), { maxOps: 7, processes: 4, edited: true }), async (ops) => {
@@ -169,7 +166,7 @@ describe('counter', () => {
     );
   });
 
-  it('accuses no database of how it rounds fractions', async () => {
+  it('tolerates differences in how fractions are rounded', async () => {
     const adds = ['0 add 0.1', '0 ok null', '0 add 0.2', '0 ok null'];
     const read = (total: string): ReturnType<typeof checkCounter> =>
       checkCounter(script(...adds, '1 read null', `1 ok ${total}`));
@@ -198,7 +195,7 @@ describe('counter', () => {
     expect((await read(most)).valid).toBe(false);
   });
 
-  it('does the sums in its words', async () => {
+  it('shows the arithmetic in its message', async () => {
     const result = await checkCounter(script('0 add 2', '0 ok null', '1 add 5', '2 read null', '2 ok 9', '1 ok null'));
     expect(result.anomalies[0]?.message).toBe(
       'read 9 (#3–#4, process 2): too much. 1 addition had been acknowledged before it began, which make 2, ' +
@@ -206,14 +203,14 @@ describe('counter', () => {
     );
   });
 
-  it('takes the answers of additions for totals unless all of them echo', async () => {
+  it('treats the results of additions as totals unless all of them echo', async () => {
     const echoes = script('0 add 1', '0 ok 1', '0 add 1', '0 ok 1', '1 read null', '1 ok 2');
     expect(await checkCounter(echoes)).toMatchObject({ valid: true, details: { totalsJudged: false } });
     const totals = script('0 add 1', '0 ok 1', '0 add 1', '0 ok 2', '0 add 1', '0 ok 2');
     expect(await checkCounter(totals)).toMatchObject({ valid: false, details: { totalsJudged: true } });
   });
 
-  it('says unknown where a search is cut short, but bounds hold', async () => {
+  it('returns unknown if the bounds hold but the search hits a limit', async () => {
     const adds = Array.from({ length: 40 }, (_, i) => [`${i} add ${i === 0 ? -1 : 2 ** i}`]).flat();
     const ends = Array.from({ length: 40 }, (_, i) => `${i} ok null`);
     const result = await counter.check(History.from(script(...adds, '99 read null', '99 ok 0.5', ...ends)), {
@@ -226,7 +223,7 @@ describe('counter', () => {
 });
 
 describe.skipIf(!corporaPresent)(overCorpora("Jepsen's own cases for its counter"), () => {
-  it('are judged the same, or more strictly', async () => {
+  it('get the same verdict or a stricter one', async () => {
     interface Case {
       readonly checker: string;
       readonly expected: { readonly 'valid?': boolean };

@@ -1,6 +1,6 @@
 /**
- * The checkers `append` and `counter`: linearizability by the models `append-list` and `counter`, summarized by kind of
- * anomaly.
+ * The `append` and `counter` checkers. They check linearizability with the `append-list` and `counter` models, and
+ * summarize the findings by kind.
  */
 import {
   mergeVerdicts,
@@ -25,13 +25,13 @@ interface KeyResults {
   readonly keys: readonly CheckResult[];
   /** The summaries of the keys that hit a limit. */
   readonly undecided: readonly string[];
-  /** Whether the lengths or totals that updates return were judged. */
+  /** Whether the lengths or totals that updates return were checked. */
   readonly resultsJudged: boolean;
   /** `3 keys, 120 operations`. */
   readonly size: string;
 }
 
-/** Judges lists with appends and whole-list reads; fastest if the elements are unique. */
+/** Checks lists with appends and whole-list reads. It is fastest if the elements are unique. */
 export const append: Checker = {
   name: 'append',
   description:
@@ -57,7 +57,7 @@ export const append: Checker = {
   },
 };
 
-/** Judges counters. A number that an addition returns is the new total, unless all additions echo their amount. */
+/** Checks counters. A number returned by an addition is the new total, unless all additions echo their amount. */
 export const counter: Checker = {
   name: 'counter',
   description:
@@ -78,7 +78,7 @@ export const counter: Checker = {
   },
 };
 
-/** Checks one key at a time, the small ones first: keys have few states in common, and each gets all the memory. */
+/** Checks one key at a time, smallest first. Keys share few states, and this way each gets all of the memory. */
 function checkKeys(history: History, modelName: string, context: CheckContext): KeyResults {
   const model = modelOf(modelName);
   const operations = history.clientOperations();

@@ -17,7 +17,7 @@ setFlagsFromString('--expose-gc');
 const collect = runInNewContext('gc') as () => void;
 
 function bytesInUse(): number {
-  // Buffers are given back after the collection that found them unused.
+  // Buffers are freed only after the collection that finds them unused.
   collect();
   collect();
   const { heapUsed, arrayBuffers } = process.memoryUsage();
@@ -25,8 +25,7 @@ function bytesInUse(): number {
 }
 
 /**
- * Calls that are all open at once, and a last one whose answer is impossible: without foresight a search goes through
- * every order.
+ * Builds concurrent calls followed by one with an impossible result. Without foresight, the search tries every order.
  */
 function hopeless(f: string, argument: (i: number) => unknown, last: string, answer: unknown): readonly string[] {
   const clients = [...Array(30).keys()];
@@ -47,7 +46,7 @@ describe('the memory limit of a search', () => {
     ['append-list', hopeless('append', (i) => i, 'read', [-1])],
     ['fifo-queue', hopeless('enqueue', (i) => i, 'dequeue', -1)],
     ['set', hopeless('add', (i) => i, 'read', [-1])],
-  ])('is hit when about as much is in use: %s', (name, lines) => {
+  ])('is hit when about that much memory is in use: %s', (name, lines) => {
     const model = modelOf(name);
     const table = tableOf(operationsOf(script(...lines)));
     const [object] = objectsOf(table, 'ignore', [...(model.silent ?? []), ...(model.echoes ?? [])]);
@@ -64,7 +63,7 @@ describe('the memory limit of a search', () => {
     expect(used).toBeLessThan(24 * 2);
   });
 
-  it('counts configurations as what they take', () => {
+  it('accounts for the real size of configurations', () => {
     const before = bytesInUse();
     const store = new Configurations(2, new Uses([]));
     const at = new Int32Array(store.stride);

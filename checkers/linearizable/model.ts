@@ -5,34 +5,35 @@ import type { ObjectHistory, Quick } from './object-history.js';
 export type { ModelOp };
 
 /**
- * What an operation does with a register: a read gives its result, a write puts its argument, a cas with the argument
- * [from, to] puts `to` if it finds `from`.
+ * The role of a register operation. A read returns the value, a write stores its argument, and a cas with the argument
+ * [from, to] stores `to` if it finds `from`.
  */
 export type RegisterRole = 'read' | 'write' | 'cas';
 
-/** A model with what the checkers know of the built-in ones. */
+/** A model, extended with the optimization hooks that built-in models provide. */
 export interface Model<S> extends SequentialModel<S> {
-  /** If the model is a register: what its operations do with it. */
+  /** The role of each operation, if the model is a register. */
   readonly register?: Readonly<Record<string, RegisterRole>>;
   /**
-   * Whether the operation is possible in every state and says nothing of it. If no observer sees what it did, it can
-   * stand just before one that overwrites that.
+   * Whether the operation is possible in every state and reveals nothing about it. If no observer sees its effect, it
+   * can be placed just before an overwrite.
    */
   isBlind?(op: ModelOp): boolean;
   /**
-   * Given all observers of a history, tells whether one of them can have seen that the operation took effect. If none
-   * has, an operation in doubt can be taken out of every order.
+   * Takes all observers of a history and returns a test for whether any of them may have seen an operation's effect. An
+   * indeterminate operation that none has seen can be removed from any order.
    */
   witnesses?(observers: readonly ModelOp[]): (op: ModelOp) => boolean;
-  /** Whether the object only grows, so that `leadsTo` holds, given all operations of a history. Default: it does. */
+  /** Whether the object only grows under these operations, so that `leadsTo` applies. Defaults to true. */
   grows?(ops: readonly ModelOp[]): boolean;
-  /** Algorithms that decide some histories of the model faster than a search. */
+  /** Decides some histories of the model faster than the search does. */
   quick?(history: ObjectHistory, initial: unknown): Quick;
   /**
-   * Of a history: which operations made what an operation saw. One that is in doubt and made nothing that is known to
-   * have been seen can be taken out of every order. Undefined: that is not so, or cannot be told.
+   * Returns a function that lists the operations that wrote the values an operation saw. An indeterminate operation
+   * that is the source of no known result can be removed from any order. Omit this if that does not hold or the sources
+   * cannot be determined.
    */
   sources?(history: ObjectHistory): (op: number) => readonly number[];
-  /** An algorithm for what `quick` does not decide, which may take long: it gives up at the limits of a budget. */
+  /** A slower algorithm for histories that `quick` cannot decide. It gives up when the budget runs out. */
   thorough?(history: ObjectHistory, initial: unknown, budget: Budget): Quick;
 }

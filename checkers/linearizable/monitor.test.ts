@@ -53,13 +53,13 @@ function follow(ops: readonly Op[], model: string | AnyModel, options?: MonitorO
   return monitor;
 }
 
-/** The event that a monitor names, or -1, and how many keys it gave up. */
+/** Returns the event that a monitor reports (or -1) and the number of keys that it gave up on. */
 function reported(ops: readonly Op[], model: string | AnyModel): { readonly at: number; readonly givenUp: number } {
   const { provenAt = -1, unfollowed = '0' } = follow(ops, model);
   return { at: provenAt, givenUp: parseInt(unfollowed) };
 }
 
-/** Nine additions, open at once for the most part. */
+/** Nine mostly concurrent additions. */
 const CROWDED: readonly Op[] = (
   [
     [1, 'invoke', -2],
@@ -81,7 +81,7 @@ const CROWDED: readonly Op[] = (
   ] as const
 ).map(([process, type, value], index) => ({ index, time: index, process, type, f: 'add', value }));
 
-/** Several histories at once, each on a key and with processes of its own. */
+/** Interleaves several histories, each with its own key and processes. */
 function interleaved(histories: readonly (readonly Op[])[], order: readonly number[]): readonly Op[] {
   const next = histories.map(() => 0);
   const ops: Op[] = [];
@@ -151,7 +151,7 @@ describe.each(MACHINES)('watching a %s, %s', (model, _kind, machine) => {
   });
 });
 
-it('judges a list as it was returned, even if the client changes it later', () => {
+it('checks a list as it was returned, even if the client changes it later', () => {
   const monitor = new LinearizabilityMonitor(modelOf('append-list'));
   const list: unknown[] = [];
   for (const op of script('0 read null', '0 ok []', '0 append 5', '0 ok null')) {

@@ -22,11 +22,11 @@ import { checkTable } from './check.js';
 import type { AnyModel } from './models/index.js';
 
 export interface MonitorOptions {
-  /** State of an object that nothing was done to; undefined: the model's own. */
+  /** The initial state of each object. Defaults to the model's initial state. */
   readonly initial?: unknown;
-  /** Configurations that a check may visit, besides CONFIGURATIONS_PER_EVENT, before its key is given up. */
+  /** The monitor gives up on a key after a check visits this many configurations, plus CONFIGURATIONS_PER_EVENT. */
   readonly maxConfigurations?: number;
-  /** Events kept over all keys. Beyond that, the least recently used keys are given up. */
+  /** The maximum number of events kept across all keys. Beyond it, the least recently used keys are dropped. */
   readonly maxEvents?: number;
 }
 
@@ -44,8 +44,8 @@ interface KeyLog {
 }
 
 /**
- * Adds to a checker a monitor for the model that it judges. `init`: the state of a key that was never written; default:
- * the context's, else the model's own.
+ * Adds a monitor for `model` to a checker. `init` is the state of a key that was never written. It defaults to the
+ * context's initial value, then the model's.
  */
 export function withMonitor(checker: Checker, model: AnyModel, init?: unknown): Checker {
   return {
@@ -56,13 +56,13 @@ export function withMonitor(checker: Checker, model: AnyModel, init?: unknown): 
 }
 
 /**
- * Runs the ordinary check on a history while it grows. A prefix without a linearization gets none by going on, so an
- * anomaly is a proof, and bisection finds the first event that proves it.
+ * Runs the ordinary check on a growing history. Later events cannot repair a prefix that is not linearizable, so a
+ * finding is a proof, and bisection finds the first event that proves it.
  *
- * Keys that have changed are checked together, once the history has grown by a tenth of their length. That keeps the
- * total work proportional to the history, and a key that goes quiet is checked like any other. Passing time counts as
- * growth, and a note of the runner (a new phase) triggers a check at once. Nothing depends on a real clock, so a
- * simulated run ends at the same event every time.
+ * Changed keys are checked together once the history has grown by a tenth of their length. This keeps the total work
+ * proportional to the history, and a key that goes quiet is still checked. Elapsed time counts as growth, and a runner
+ * event (a new phase) triggers a check immediately. Nothing depends on a real clock, so a simulated run always ends at
+ * the same event.
  */
 export class LinearizabilityMonitor implements HistoryMonitor {
   provenAt: number | undefined;
@@ -147,8 +147,8 @@ export class LinearizabilityMonitor implements HistoryMonitor {
   }
 
   /**
-   * The first event up to `end` at which a key is invalid. A key that cannot be judged is given up, unless it was
-   * invalid before it became so.
+   * Finds the first event up to `end` at which a key is invalid. Gives up on a key that cannot be checked, unless it
+   * became invalid before that.
    */
   #firstViolation(log: KeyLog, end: number): number | undefined {
     let result = this.#check(log, end);
@@ -165,7 +165,7 @@ export class LinearizabilityMonitor implements HistoryMonitor {
     return undefined;
   }
 
-  /** Judges a key as it was after event `end`. The summary of an unknown verdict is the reason to give the key up. */
+  /** Checks a key as of event `end`. If the verdict is unknown, the summary is the reason for giving up on the key. */
   #check({ events }: KeyLog, end: number, explain = false): CheckResult {
     const { initial, maxConfigurations } = this.#options;
     const builder = new TableBuilder(events.length);
@@ -194,7 +194,7 @@ export class LinearizabilityMonitor implements HistoryMonitor {
   }
 }
 
-/** Lets a finding name nodes, which columns do not hold. */
+/** Attaches the original events so that findings can name nodes, which the columns do not store. */
 function withEvents(table: OpTable, events: readonly Op[]): OpTable {
   const byIndex = new Map(events.map((event) => [event.index, event]));
   return {
@@ -207,7 +207,7 @@ function withEvents(table: OpTable, events: readonly Op[]): OpTable {
   };
 }
 
-/** The event as it is now: a client may go on changing a list or object that it has returned. */
+/** Copies the event's value, because a client may keep modifying a list or object that it has returned. */
 function snapshot(op: Op): Op {
   return typeof op.value === 'object' && op.value !== null ? { ...op, value: parseJson(canonical(op.value)) } : op;
 }

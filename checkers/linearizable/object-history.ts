@@ -3,16 +3,16 @@ import type { Brief } from '../shared/brief.js';
 import type { ModelOp } from './model.js';
 import type { AnyModel } from './models/index.js';
 
-/** Position of a completion that is not known: after everything. */
+/** The position of an unknown completion, which is after all others. */
 export const PENDING = 2 ** 31 - 1;
 
-/** How the `ok` values of the model's `echoes` are taken. */
+/** Whether the `ok` values of the model's `echoes` are checked or ignored. */
 export type Results = 'judge' | 'ignore';
 
 /**
- * The operations on one object as columns, numbered from 0 in order of invocation. Those that failed are not among
- * them: they constrain nothing. Positions are those of the object's own events, dense from 0: operation a precedes b in
- * real time exactly if ret[a] < inv[b].
+ * The operations on one object, stored as columns and numbered from 0 in order of invocation. Failed operations
+ * constrain nothing and are omitted. Positions number the object's own events consecutively from 0. Operation a
+ * precedes b in real time if and only if ret[a] < inv[b].
  */
 export interface ObjectHistory {
   readonly key: Key | undefined;
@@ -20,61 +20,61 @@ export interface ObjectHistory {
   /** Number of positions. */
   readonly positions: number;
   readonly inv: Int32Array;
-  /** PENDING: the operation is indeterminate, it may take effect at any time after its invocation, or never. */
+  /** PENDING marks an indeterminate operation, which may take effect at any time after its invocation, or never. */
   readonly ret: Int32Array;
-  /** By position: twice the operation for an invocation, one more for a completion. */
+  /** The event at each position: 2 * op for an invocation, and 2 * op + 1 for a completion. */
   readonly events: Int32Array;
   /** Index into names. */
   readonly f: Uint8Array;
   readonly names: readonly string[];
-  /** Ids of values; argument2 is not -1 for an array of two. */
+  /** Value IDs. `argument2` is -1 unless the argument is a pair. */
   readonly argument: Int32Array;
   readonly argument2: Int32Array;
-  /** -1: not known, or not to be judged. */
+  /** -1 if the result is unknown or ignored. */
   readonly result: Int32Array;
   readonly result2: Int32Array;
   readonly values: ValueTable;
   /** Row of the operation in the table. */
   readonly row: Int32Array;
   readonly table: OpTable;
-  /** How results of `echoes` were taken. */
+  /** Whether the results of `echoes` are checked. */
   readonly results: Results;
 }
 
-/** What is wrong, in words, and the operations it takes to see it. */
+/** A description of a violation, with the operations that show it. */
 export interface Violation {
   /** Kebab-case and stable. */
   readonly kind: string;
-  /** Plain words; operations as showOperation gives them. */
+  /** Plain English, with operations formatted by showOperation. */
   readonly message: string;
   readonly brief: Brief;
-  /** Operations that are impossible together, as numbers. */
+  /** The indexes of operations that are impossible together. */
   readonly operations: readonly number[];
   /**
-   * Set if `operations` are only those that the message names: further operations that the proof may rest on. The
-   * counterexample is then chosen among both.
+   * Further operations that the proof may depend on. Set if `operations` holds only those named in the message. The
+   * counterexample is then chosen from both lists.
    */
   readonly premises?: readonly number[];
-  /** An operation that failed, and so has no number, but whose effect was seen. */
+  /** A failed operation whose effect was seen. Failed operations have no index. */
   readonly failed?: Operation;
 }
 
-/** Kind of a violation of which it is only known that its operations cannot all be right. */
+/** The generic kind of violation, used when all we know is that some operations cannot all be right. */
 export const TOGETHER = 'not-linearizable';
 
-/** Operations that cannot all be right. The judge reduces them to a few and describes those. */
+/** Operations that cannot all be right. Judge shrinks them to a core and describes that. */
 export interface Suspects {
   readonly kind: typeof TOGETHER;
   readonly operations: readonly number[];
 }
 
-/** What a quick algorithm says: it may not apply, for example as a value was written twice. */
+/** The result of a quick algorithm. It may be inapplicable, for example because a value was written twice. */
 export type Quick =
   | { readonly kind: 'not-applicable'; readonly reason: string }
   | { readonly kind: 'valid' }
   | { readonly kind: 'invalid'; readonly violation: Violation | Suspects; readonly others?: readonly Violation[] };
 
-/** An operation for a model. */
+/** Returns an operation in the form that models take. */
 export function modelOp(history: ObjectHistory, op: number): ModelOp {
   const { values } = history;
   const known = history.ret[op] !== PENDING;
@@ -87,7 +87,7 @@ export function modelOp(history: ObjectHistory, op: number): ModelOp {
   };
 }
 
-/** An operation as it was recorded, for people. */
+/** Returns an operation as it was recorded, for use in messages. */
 export function operationOf(history: ObjectHistory, op: number): Operation {
   return history.table.operation(history.row[op] ?? 0);
 }
@@ -102,7 +102,7 @@ export function failedOperations({ table, key }: ObjectHistory): readonly Operat
   return failed;
 }
 
-/** Splits a table by object. `ignored`: names of operations whose results are not to be judged. */
+/** Splits a table by object. The results of the operations named in `ignored` are dropped. */
 export function objectsOf(table: OpTable, results: Results, ignored: readonly string[]): readonly ObjectHistory[] {
   const { keys, key, outcome, size } = table;
   const sizes = new Int32Array(keys.length);
@@ -116,8 +116,7 @@ export function objectsOf(table: OpTable, results: Results, ignored: readonly st
   const silent = Uint8Array.from(table.names, (name) => (ignored.includes(name) ? 1 : 0));
   const objects = keys.map((name, of) => emptyObject(table, name, sizes[of] ?? 0, positions[of] ?? 0, results));
   fill(table, objects, silent);
-  // Objects of which every operation failed are linearizable, and are counted; a key of which there is no operation at
-  // all is none.
+  // A key whose operations all failed counts as a linearizable object. A key without operations does not count.
   const seen = new Uint8Array(keys.length);
   for (let row = 0; row < size; row++) seen[key[row] as number] = 1;
   return seen.includes(0) ? objects.filter((_object, of) => seen[of] === 1) : objects;
@@ -189,8 +188,9 @@ function fill(table: OpTable, objects: readonly ObjectHistory[], silent: Uint8Ar
 }
 
 /**
- * Whether the answers of the model's `echoes` are results: not if each of them only repeats its argument, as Jepsen's
- * clients do. Decided over a whole history, so that a broken service cannot pass for one that echoes on a single key.
+ * Decides whether to check the results of the model's `echoes`. They are ignored if every one repeats its argument, as
+ * with Jepsen's clients. The decision covers the whole history, so that a broken service cannot pass as an echoing one
+ * on a single key.
  */
 export function resultsOf(table: OpTable, model: AnyModel): Results {
   const echoes = table.names.map((name) => model.echoes?.includes(name) === true);
@@ -202,7 +202,7 @@ export function resultsOf(table: OpTable, model: AnyModel): Results {
   return 'ignore';
 }
 
-/** Names of operations whose results are not to be judged. */
+/** Lists the operations whose results are not checked. */
 export function ignoredResults(model: AnyModel, results: Results): readonly string[] {
   return [...(model.silent ?? []), ...(results === 'ignore' ? (model.echoes ?? []) : [])];
 }

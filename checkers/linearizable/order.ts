@@ -3,30 +3,31 @@ import type { Kinds } from './kinds.js';
 import { IMPOSSIBLE, type States } from './states.js';
 import type { Timeline } from './timeline.js';
 
-/** One way through a search: configurations from the first to the last, each with the operation that led to it. */
+/** A path through the search, as a sequence of configurations and the operations that led to them. */
 export interface Way {
-  /** The state that it begins with. */
+  /** The starting state. */
   readonly start: number;
-  /** Completions passed of every configuration. */
+  /** The number of completions that each configuration has passed. */
   readonly steps: readonly number[];
-  /** The operation (its number in the history) that led there; -1: none was visible. That of the first says nothing. */
+  /** The history index of the operation that led to each configuration, or -1 if none was visible. Ignore the first. */
   readonly moves: readonly number[];
 }
 
-/** An operation in its place in an order, and the state after it. */
+/** One operation in an order, and the resulting state. */
 export interface Placed {
-  /** Its number in the history. */
+  /** Its index in the history. */
   readonly op: number;
   readonly state: number;
 }
 
-/** `at`: how many operations were invoked by then. */
+/** `at` is the number of operations invoked by then. */
 type Place = Placed & { readonly overwrites: boolean; readonly at: number };
 
 /**
- * Makes an order of operations out of a way through a search, which tells only what changed the state in sight. An
- * observer stands where its result was first seen while it was open; a blind operation that nothing saw stands just
- * before the last write that took effect while it was open, or else where it completed: then nothing saw that state.
+ * Reconstructs a full order from a search path, which records only visible state changes. An observer is placed at the
+ * first point where it is open and its result matches. An unseen blind operation is placed just before the last write
+ * that took effect while it was open. If there is none, it is placed at its completion, and nothing saw the resulting
+ * state.
  */
 export function orderOf(way: Way, line: Timeline, kinds: Kinds, states: States, kind: Int32Array): readonly Placed[] {
   const order: Place[] = [];
@@ -75,7 +76,7 @@ export function orderOf(way: Way, line: Timeline, kinds: Kinds, states: States, 
   return order.map(({ op, state }) => ({ op, state }));
 }
 
-/** The way to `final`, the configuration that completes an order; without one, to the last one at step `deepest`. */
+/** Returns the path to `final`, which completes an order, or else to the last configuration at step `deepest`. */
 export function wayTo(visited: Configurations, deepest: number, final: Int32Array | undefined): Way {
   const [steps, moves]: [number[], number[]] = [[], []];
   let id = visited.size - 1;

@@ -18,30 +18,28 @@ import type { CheckOptions, Judged } from './judge.js';
 import { models, type AnyModel } from './models/index.js';
 import { objectsOf, ignoredResults, resultsOf } from './object-history.js';
 
-/**
- * Operations that are left to searches before it pays to start threads: each costs about a tenth of a second to begin.
- */
-const WORTH_IT = 50_000;
+/** Threads pay off once this many operations need a search. Starting one takes about 100 ms. */
+const MIN_OPERATIONS = 50_000;
 
-/** What a thread is started with. */
+/** The input of a worker thread. */
 export interface SearchTask {
   readonly table: SharedTable;
   readonly model: string;
   readonly options: CheckOptions;
-  /** Objects to be searched, the small ones first; and the next of them to take, shared by all threads. */
+  /** The objects to search, smallest first. All threads share the cursor `next`. */
   readonly objects: readonly number[];
   readonly next: Int32Array;
 }
 
-/** What a thread answers: an object that it judged, why it failed, or that nothing is left. */
+/** A message from a worker thread: the result for an object, an error, or notice that no work is left. */
 export type SearchAnswer =
   | { readonly object: number; readonly judged: Judged }
   | { readonly failed: string }
   | { readonly done: true };
 
 /**
- * Judges a history as checkTable does, with the keys that need a search spread over worker threads. Undefined: it would
- * not pay, or the model is not one of ours, which alone a thread can find by name.
+ * Like checkTable, but distributes the keys that need a search over worker threads. Returns undefined if that would not
+ * pay off, or for a custom model, since a worker can only look up built-in models by name.
  */
 export async function checkInParallel(
   table: OpTable,
@@ -49,14 +47,15 @@ export async function checkInParallel(
   options: CheckOptions,
   threads = availableParallelism(),
 ): Promise<CheckResult | undefined> {
-  if (threads < 2 || table.keys.length < 2 || table.size < WORTH_IT || models[model.name] !== model) return undefined;
+  if (threads < 2 || table.keys.length < 2 || table.size < MIN_OPERATIONS || models[model.name] !== model)
+    return undefined;
   const script = workerScript();
   if (script === undefined) return undefined;
   const results = options.results ?? resultsOf(table, model);
   const sizes = objectsOf(table, results, ignoredResults(model, results)).map(({ size }) => size);
   return checkParts(table, model, { ...options, results }, async (hard, here) => {
     const operations = hard.reduce((sum, object) => sum + (sizes[object] ?? 0), 0);
-    if (hard.length < 2 || operations < WORTH_IT) return hard.map(here);
+    if (hard.length < 2 || operations < MIN_OPERATIONS) return hard.map(here);
     return inThreads(
       script,
       {
@@ -98,7 +97,7 @@ async function inThreads(script: string, task: SearchTask, threads: number): Pro
   return task.objects.map((object) => found.get(object) as Judged);
 }
 
-/** The compiled script of the threads: beside this file, or in dist where this file is run uncompiled. */
+/** Finds the compiled worker script, either next to this file or, when running from source, in dist. */
 function workerScript(): string | undefined {
   const here = new URL('./search-worker.js', import.meta.url);
   const compiled = new URL('../../dist/checkers/linearizable/search-worker.js', import.meta.url);
@@ -110,11 +109,11 @@ export interface SharedTable {
   readonly columns: Readonly<Record<Column, SharedArrayBuffer>>;
   readonly names: readonly string[];
   readonly keys: readonly (Key | undefined)[];
-  /** By row: the node that answered. Empty if the history names none. */
+  /** The node that answered each row. Empty if the history names no nodes. */
   readonly nodes: readonly (string | undefined)[];
   /**
-   * Lists, objects and numbers that no double holds as texts in a list of one: a copy would not know the last for what
-   * they are.
+   * Arrays, objects and numbers that do not fit in a double are sent as text wrapped in a one-element array, because
+   * structured cloning would lose the type of such numbers.
    */
   readonly values: readonly (readonly [string] | string | number | boolean | null)[];
 }
@@ -133,7 +132,7 @@ const WORDS = [
 ] as const;
 type Column = (typeof BYTES)[number] | (typeof WORDS)[number];
 
-/** Copies a table to where threads can share it. */
+/** Copies a table into shared memory. */
 function sharedTable(table: OpTable): SharedTable {
   const columns = Object.fromEntries(
     [...BYTES, ...WORDS].map((name) => {
@@ -155,7 +154,7 @@ function sharedTable(table: OpTable): SharedTable {
   return { columns: columns as SharedTable['columns'], names: table.names, keys, nodes, values };
 }
 
-/** The table again, in another thread. */
+/** Rebuilds the table in a worker thread. */
 export function tableOfShared({ columns, names, keys, nodes, values }: SharedTable): OpTable {
   const table = new ValueTable();
   for (const value of values) table.id(Array.isArray(value) ? parseJson(value[0] as string) : value);

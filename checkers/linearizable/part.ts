@@ -2,9 +2,9 @@ import type { AnyModel } from './models/index.js';
 import { PENDING, type ObjectHistory } from './object-history.js';
 
 /**
- * The history of some operations of an object (in order of invocation), as if it were not known of any but the `known`
- * ones what came of them: those may have taken effect at any time after they began, or never, and answered anything.
- * Operation i of it is the i-th chosen.
+ * Builds a history from the chosen operations, which must be in order of invocation. All but the `known` ones become
+ * indeterminate: they may take effect at any time after they begin, or never, with any result. Operation i of the new
+ * history is `chosen[i]`.
  */
 export function partOf(
   history: ObjectHistory,
@@ -46,12 +46,12 @@ export function partOf(
   };
 }
 
-/** Some operations of a history and, if the model tells, those that made what they saw, in order of invocation. */
+/** Returns the operations together with the writers of the values that they saw, in order of invocation. */
 export function withSources(some: readonly number[], sources: (op: number) => readonly number[]): readonly number[] {
   return [...new Set([...some, ...some.flatMap(sources)])].sort((a, b) => a - b);
 }
 
-/** A history without the operations in doubt that can be taken out of every order of it, as far as the model tells. */
+/** Drops the indeterminate operations that, according to the model, can be removed from any order. */
 export function withoutUnseen(history: ObjectHistory, model: AnyModel): ObjectHistory {
   if (model.sources === undefined || !history.ret.includes(PENDING)) return history;
   const known = [...history.ret.keys()].filter((op) => history.ret[op] !== PENDING);
@@ -59,8 +59,8 @@ export function withoutUnseen(history: ObjectHistory, model: AnyModel): ObjectHi
 }
 
 /**
- * The object's history up to a position, that excluded: what began later is not there, and nobody knows yet what became
- * of what ended later.
+ * Returns the history before a position. Operations that begin later are dropped, and those that complete later become
+ * indeterminate.
  */
 export function prefixOf(history: ObjectHistory, positions: number): ObjectHistory {
   let size = 0;
@@ -76,8 +76,8 @@ export function prefixOf(history: ObjectHistory, positions: number): ObjectHisto
 }
 
 /**
- * The least number of positions with which a history that `isInvalid` is so. What has no linearization gets none by
- * going on, so that halving finds it: the first moment at which somebody could have known.
+ * Finds the shortest invalid prefix of an invalid history, which is the first moment at which the violation was
+ * detectable. Bisection works because later events cannot repair an invalid prefix.
  */
 export function firstInvalidPrefix(
   history: ObjectHistory,

@@ -4,24 +4,24 @@ import type { States } from './states.js';
 import { WORD, type Timeline } from './timeline.js';
 
 /**
- * Where objects grow until they are overwritten: an operation that must still take effect with its result has no hope
- * once the state has grown past it and nothing that may take effect before its completion overwrites the state with one
- * that leads to it. Looks at the operations that are open, and at the observer that is invoked next: to look further is
- * not worth its time, as whatever that one sees is past all that the later ones can miss.
+ * Prunes the search of objects that grow until they are overwritten. A required operation cannot succeed once the state
+ * has grown past its result, unless an overwrite before its completion can produce a state that leads to it. Only the
+ * open operations and the next observer to be invoked are examined. Looking further does not pay off, because that
+ * observer's result already covers everything that later ones could miss.
  */
 export class Reach {
   readonly #line: Timeline;
   readonly #kinds: Kinds;
   readonly #states: States;
   readonly #words: number;
-  /** By operation: the first observer from it on that must take effect, or -1. */
+  /** For each operation, the first required observer at or after it, or -1. */
   readonly #nextObserver: Int32Array;
-  /** Operations that overwrite, in order of invocation, and classes of those in doubt. */
+  /** The overwriting operations in order of invocation, and the classes of indeterminate ones. */
   readonly #writes: readonly number[];
   readonly #classes: readonly number[];
-  /** The state that nothing will see; undefined: the model has operations that would tell states apart. */
+  /** The state that is never seen. Undefined if the model's operations would distinguish such states. */
   readonly #lost: number | undefined;
-  /** By operation: from `searched` on, the first of the writes (by index) that leads to it is `found`. */
+  /** A cache per operation. `found` is the index of the first write, from `searched` on, that leads to it. */
   readonly #searched: Int32Array;
   readonly #found: Int32Array;
 
@@ -46,8 +46,8 @@ export class Reach {
   }
 
   /**
-   * Makes the configuration as simple as one that goes on alike. False: it leads nowhere, or no further than another
-   * one.
+   * Reduces a configuration to its simplest equivalent. Returns false if it is a dead end or cannot get further than
+   * another configuration.
    */
   simplify(at: Int32Array, open: Int32Array, uses: Uses): boolean {
     const { kind, opened, step, returns, optional } = this.#line;
@@ -64,14 +64,14 @@ export class Reach {
     }
     if (this.#lost === undefined) return true;
     if (state !== this.#lost && this.#isSeen(state, at, open)) return true;
-    // As for a register: see Foresight.
+    // The same reasoning applies as for a register. See Foresight.
     if (at[UNSEEN] === 1) return false;
     at[STATE] = this.#lost;
     this.#freeBlind(at, open);
     return true;
   }
 
-  /** Whether an operation can see the state, or one that it grows to, before that is overwritten. */
+  /** Whether any operation can see the state, or an extension of it, before it is overwritten. */
   #isSeen(state: number, at: Int32Array, open: Int32Array): boolean {
     const { kind, opened, step, returns } = this.#line;
     let end = returns.length;
@@ -104,7 +104,7 @@ export class Reach {
     }
   }
 
-  /** Whether a write that may take effect before the operation completes makes a state that leads to it. */
+  /** Whether a write that may take effect before the operation completes produces a state that leads to it. */
   #isWritten(op: number, at: Int32Array, open: Int32Array, uses: Uses): boolean {
     if (this.#writes.length === 0 && this.#classes.length === 0) return false;
     const { kind, classes, opened, step } = this.#line;

@@ -6,7 +6,7 @@ import { ignoredResults, objectsOf } from './object-history.js';
 import { modelOf } from './models/index.js';
 import { type SearchAnswer, type SearchTask, tableOfShared } from './parallel.js';
 
-/** A thread of checkInParallel: takes one object after the other until none is left. */
+/** The worker thread of checkInParallel. It searches objects until none are left. */
 function work(
   { table: shared, model: name, options, objects, next }: SearchTask,
   answer: (answer: SearchAnswer) => void,

@@ -7,32 +7,30 @@ import { Reach } from './reach.js';
 import { IMPOSSIBLE, type States } from './states.js';
 import { WORD, type Timeline } from './timeline.js';
 
-/** How far a search came: an order was found, there is none, it stopped deepening, or a limit was hit. */
+/** Why a search stopped: it found an order, proved that there is none, made no progress, or hit a limit. */
 export type Outcome = 'valid' | 'invalid' | 'stalled' | Limit;
 
 /**
- * Tiers of moves: the operation that must come now; what enables it, blind writes after others, indeterminate ones
- * last; the rest in the same order.
+ * Moves are tried in tiers: the operation that completes next, then moves that enable it, then the rest. Within the
+ * last two groups, ordinary operations come first, then overwrites, then indeterminate operations.
  */
 const TIERS = 7;
 
 /**
- * Searches for an order: just-in-time linearization (Lowe, "Testing for linearizability", CCPE 29(4), 2017) depth
- * first. An operation takes effect only when a completion forces it, so that a configuration concerns open operations
- * only and memory follows concurrency, not length. Sound and complete for every model:
- * - An open observer that the state satisfies is satisfied at once: taking effect early cannot hurt, as it changes
- *   nothing.
- * - A blind operation (a write, an append that answers nothing) that is open when a write takes effect may stand unseen
- *   just before that one: it is free from then on, and may still be used visibly.
- * - A blind operation is not followed by a write before an observer saw what it did or a completion was passed: the
- *   write alone leads as far, and leaves the other free.
- * - Of open operations of one kind the one that completes first goes first: two of a kind could be swapped.
- * - An indeterminate operation has no obligation, and counts by class. See Configurations for what is cut.
- * - With foresight, ways in which an operation can no longer find what it needs are left at once. See Foresight and
- *   Reach.
+ * Searches depth-first for an order, using just-in-time linearization (Lowe, "Testing for linearizability", CCPE 29(4),
+ * 2017). An operation takes effect only when a completion forces it, so a configuration tracks only open operations and
+ * its size depends on concurrency, not length. These rules are sound and complete for every model:
+ * - An open observer that matches the state is satisfied immediately. It changes nothing, so going early is safe.
+ * - A blind operation (a write, or an append with no result) that is open when a write takes effect can go unseen just
+ *   before that write. It is free from then on, but may still take effect visibly.
+ * - No write follows a blind operation until an observer has seen its effect or a completion has been passed. The write
+ *   alone gets just as far and leaves the blind operation free.
+ * - Open operations of one kind are interchangeable, so the one that completes first goes first.
+ * - Indeterminate operations have no obligation and are counted by class. See Configurations for the pruning.
+ * - With foresight, a branch ends as soon as an operation can no longer find what it needs. See Foresight and Reach.
  */
 export class Search {
-  /** Completions that could be put in order at best. */
+  /** The most completions ordered so far. */
   deepest = 0;
   readonly #line: Timeline;
   readonly #states: States;
@@ -46,26 +44,26 @@ export class Search {
   readonly #stride: number;
   #stack: Int32Array;
   #depth = 0;
-  /** The configuration at hand, and its number among the visited. */
+  /** The current configuration and its ID in `#visited`. */
   readonly #at: Int32Array;
   #id = -1;
-  /** Operation in each slot (-1: none) as of the step `cursor`. */
+  /** The operation in each slot (or -1) as of step `cursor`. */
   readonly #open: Int32Array;
   #cursor = 0;
   #progressAt = 0;
-  /** By kind, for one expansion: the bound and the free operation that completes first. */
+  /** Scratch space for one expansion: the bound and the free operation of each kind that complete first. */
   readonly #firstBound: Int32Array;
   readonly #firstFree: Int32Array;
   readonly #candidates: Int32Array;
-  // Moves of one expansion: an operation or -1 - class, the state after it, the tier.
+  // The moves of one expansion (an operation, or -1 - class), with their resulting states and tiers.
   readonly #moves: Int32Array;
   readonly #nexts: Int32Array;
   readonly #tiers: Uint8Array;
 
   /**
-   * `starts`: states in which the piece may begin. `foresight`: look ahead, where the model knows how: for values of a
-   * register that cannot come back, for states that have grown past what must still be seen. A search that does so is
-   * as right but leaves ways that lead on for a while, so that it does not tell the longest prefix.
+   * `starts` lists the states in which the piece may begin. `foresight` prunes register values that cannot come back
+   * and states that have grown too far, if the model supports it. The verdict is the same, but doomed branches end
+   * early, so the search no longer finds the longest prefix.
    */
   constructor(line: Timeline, kinds: Kinds, states: States, starts: readonly number[], foresight = false) {
     this.#line = line;
@@ -102,16 +100,13 @@ export class Search {
     return this.#visited.size;
   }
 
-  /**
-   * Goes on until there is an outcome; `stalled` after so many configurations without one that is deeper, to be taken
-   * up by another call.
-   */
+  /** Runs the search. Returns `stalled` after `stallAfter` configurations without progress; call again to resume. */
   run(budget: Budget, stallAfter: number): Outcome {
     this.#progressAt = this.visited;
     while (this.#depth > 0) {
       this.#pop();
       let worthIt: boolean;
-      // What is simplified may discharge the next completion too.
+      // Simplifying may also discharge the next completion.
       do {
         if (!this.#settle()) return 'valid';
         worthIt = this.#foresight?.simplify(this.#at, this.#open, this.#uses, this.#leftState()) !== false;
@@ -140,7 +135,7 @@ export class Search {
     return this.#visited.statesAt(this.deepest);
   }
 
-  /** The way to the order that was found (after `valid`), or to one of the deepest configurations. See orderOf. */
+  /** Returns the path to the order found (after `valid`), or to a deepest configuration. See orderOf. */
   way(): Way {
     return wayTo(this.#visited, this.deepest, this.#at[STEP] === this.#line.returns.length ? this.#at : undefined);
   }
@@ -163,7 +158,7 @@ export class Search {
     }
   }
 
-  /** Goes over completions that are discharged. False: there are no more, an order is found. */
+  /** Skips discharged completions. Returns false if none are left, which means that an order was found. */
   #settle(): boolean {
     const { returns, opened, slot } = this.#line;
     const at = this.#at;
@@ -194,7 +189,7 @@ export class Search {
     return (((this.#at[MASKS + marks + (place >>> 5)] as number) >>> (place & 31)) & 1) === 1;
   }
 
-  /** Gives an operation that has just been invoked its first mark. */
+  /** Marks a newly invoked operation as free if it is optional or an already satisfied observer. */
   #welcome(op: number): void {
     const { optional, slot, kind } = this.#line;
     const of = kind[op] as number;
@@ -223,7 +218,7 @@ export class Search {
       this.#use(this.#push(this.#at[STATE] as number, -1), slot);
   }
 
-  /** Collects what could take effect now, in order of completion. */
+  /** Collects the moves that are possible now, in order of completion. */
   #gather(target: number): number {
     const { kind, classes } = this.#line;
     const states = this.#states;
@@ -250,7 +245,7 @@ export class Search {
       const { kind: effect, from } = classes[i] as Timeline['classes'][number];
       const next = states.step(state, effect);
       if (next === IMPOSSIBLE || (unseen && this.#overwrites[effect] === 1)) continue;
-      // One that changes nothing is of no use, unless open blind writes may stand unseen before it.
+      // A move that changes nothing is useless, unless it can hide open blind writes.
       if (next === state && this.#overwrites[effect] !== 1) continue;
       const used = this.#uses.of(vector, i);
       if (used >= from.length || (from[used] as number) > step) continue;
@@ -262,8 +257,8 @@ export class Search {
   }
 
   /**
-   * Open mutators not used yet, in order of completion; of one kind only the first bound one, and a free one if it
-   * completes before that.
+   * Finds the unused open mutators, in order of completion. For each kind, keeps only the first bound operation, plus
+   * the first free one if it completes earlier.
    */
   #findCandidates(): number {
     const { kind, step } = this.#line;
@@ -292,7 +287,7 @@ export class Search {
         !(this.#firstFree[of] === op && (bound < 0 || (step[op] as number) < (step[bound] as number)))
       )
         continue;
-      // Insertion keeps them sorted: there are few.
+      // There are few candidates, so insertion sort is enough.
       let at = kept++;
       for (; at > 0 && (step[found[at - 1] as number] as number) > (step[op] as number); at--)
         found[at] = found[at - 1] as number;
@@ -321,10 +316,7 @@ export class Search {
     this.#freeOthers(base, kind[move] as number, next, next !== from);
   }
 
-  /**
-   * Frees the blind operations that may now stand unseen before one of the kind, and the observers that a new state
-   * satisfies.
-   */
+  /** Frees the blind operations that the move can hide, and the observers that the new state satisfies. */
   #freeOthers(base: number, moved: number, state: number, changed: boolean): void {
     const overwritten = this.#overwrites[moved] === 1;
     this.#stack[base + UNSEEN] = this.#blind[moved] as number;
@@ -348,7 +340,7 @@ export class Search {
     }
   }
 
-  /** Pushes a copy of the configuration at hand; returns its offset on the stack. */
+  /** Pushes a copy of the current configuration and returns its offset on the stack. */
   #push(state: number, move: number): number {
     const base = this.#depth * this.#stride;
     if (base + this.#stride > this.#stack.length) {
@@ -378,7 +370,7 @@ export class Search {
     this.#stack[word + this.#words] = (this.#stack[word + this.#words] as number) & ~bit;
   }
 
-  /** Brings the table of open operations to a step. */
+  /** Moves the table of open operations forward or backward to a step. */
   #moveTo(step: number): void {
     if (this.#cursor === step) return;
     const { returns, opened, slot } = this.#line;

@@ -3,7 +3,7 @@ import { failedOperations, PENDING, type ObjectHistory } from './object-history.
 import { NONE } from './quick/shared.js';
 import type { BlockEnds, UniqueFault } from './unique-blocks.js';
 
-/** What the operations of a register do, as value ids. NONE: an operation needs or writes no value. */
+/** The IDs of the values that each register operation must find and writes, or NONE. */
 export interface Accesses {
   readonly initial: number;
   readonly needs: Int32Array;
@@ -13,9 +13,9 @@ export interface Accesses {
 type Proof = readonly [operations: number, fault: UniqueFault];
 
 /**
- * The fault with the fewest operations, and of those the earliest, if it has fewer than `limit`. Takes linear time, as
- * every successful operation is compared with a fixed number of others. It looks for values that were never written,
- * seen too early, replaced twice or seen after being overwritten, not for arguments along a run of cas.
+ * Returns the earliest of the smallest violations, if it has fewer than `limit` operations. This takes linear time,
+ * because each successful operation is compared with a fixed number of others. It finds values that were never written,
+ * seen too early, replaced twice or seen after being overwritten, but does not follow cas chains.
  */
 export function shortProof(history: ObjectHistory, accesses: Accesses, limit: number): UniqueFault | undefined {
   const proofs = new Proofs(history, accesses);
@@ -30,11 +30,11 @@ export function shortProof(history: ObjectHistory, accesses: Accesses, limit: nu
 class Proofs {
   readonly #history: ObjectHistory;
   readonly #accesses: Accesses;
-  // By value: its writer, the first operation that saw it, and the first cas that replaced it.
+  // Each value's writer, the first operation that saw it, and the first cas that replaced it.
   readonly #writer = new Map<number, number>();
   readonly #observer = new Map<number, number>();
   readonly #consumer = new Map<number, number>();
-  // By position: of the writes and cas that began there or later, the first to end and the first to be confirmed.
+  // Among the mutators that began at or after each position, the first to end and the first to be confirmed.
   readonly #firstEnded: Int32Array;
   readonly #firstConfirmed: Int32Array;
   #failedValues: ReadonlySet<number> | undefined;
@@ -74,7 +74,7 @@ class Proofs {
     return proofs;
   }
 
-  /** Adds proofs by a write that lies between `op` and `evidence`, which shows that the value of `writer` was there. */
+  /** Adds a proof based on a write between `evidence` and `op`. `evidence` shows that `writer` had taken effect. */
   #addOverwritten(proofs: Proof[], op: number, writer: number, evidence: number): void {
     const since = evidence === NONE ? 0 : this.#end(evidence);
     if (since === PENDING) return;

@@ -4,9 +4,9 @@ import type { RegisterRole } from './model.js';
 import { operationOf, PENDING, type ObjectHistory } from './object-history.js';
 
 /**
- * The reads of a register with unique values that are stale by themselves: some other value was written after the one
- * that they saw, and that had ended before they began. (There may be more that are so only by what others saw.) A value
- * that was never there is not stale. `initial`: the value that the register begins with.
+ * Lists the plainly stale reads of a register with unique values: another value was written after the one they
+ * returned, and that write ended before they began. Reads that are stale only in light of other reads are not listed,
+ * nor are reads of values that were never written. `initial` is the register's initial value.
  */
 export function staleReads(
   history: ObjectHistory,
@@ -19,7 +19,7 @@ export function staleReads(
   const mutators = Array.from({ length: size }, (_, op) => op).filter(
     (op) => role(op) !== 'read' && role(op) !== undefined,
   );
-  // Of what began at a mutator or later: when the first of it had ended. Operations stand in order of invocation.
+  // The earliest completion in each suffix of the mutators, which are in order of invocation.
   const endedBy = new Int32Array(mutators.length + 1).fill(PENDING);
   for (let n = mutators.length - 1; n >= 0; n--)
     endedBy[n] = Math.min(endedBy[n + 1] as number, ret[mutators[n] as number] as number);
@@ -52,7 +52,7 @@ export function staleWords(stale: readonly Operation[], key: Key | undefined): s
   );
 }
 
-/** Place of the first mutator that began after a position. */
+/** Returns the index of the first mutator that began after a position. */
 function firstBeyond(mutators: readonly number[], inv: Int32Array, position: number): number {
   let low = 0;
   let high = mutators.length;

@@ -5,34 +5,28 @@ import type { AnyModel } from './models/index.js';
 export const IMPOSSIBLE = -1;
 
 const UNKNOWN = -2;
-/** Stands for every state that nothing will see, for models whose operations are blind or look for a state. */
+/** Represents all states that are never seen, in models whose operations are either blind or look for a state. */
 const LOST = Symbol('lost');
-/** Transitions are a table of all states by all kinds as long as it has no more entries than this. */
+/** Transitions are stored in a dense states × kinds table up to this many entries. */
 const DENSE_ENTRIES = 1 << 20;
-/** What a state takes with its place in the tables, what an object takes besides, and an entry of a table; bytes. */
+/** The sizes in bytes of an interned state, the overhead of an object, and a cache entry. */
 const STATE_BYTES = 80;
 const OBJECT_BYTES = 300;
 const EDGE_BYTES = 50;
-/** Entries of a table that is only a short cut, before it is begun anew. */
-const MOST_EDGES = 1 << 20;
-/** States there is room for: a Map takes no more than 2^24 entries. */
-const MOST_STATES = 2 ** 24 - 2 ** 20;
+/** A transition cache is cleared when it reaches this size. */
+const MAX_EDGES = 1 << 20;
+/** A Map holds at most 2^24 entries. */
+const MAX_STATES = 2 ** 24 - 2 ** 20;
 
-/**
- * The states of a model as small integers, found as a search meets them, and its steps as a table. Shared by all
- * objects of a history.
- */
+/** Interns a model's states as small integers and caches its transitions. All objects of a history share it. */
 export class States {
   readonly #model: AnyModel;
   readonly #kinds: Kinds;
   readonly #states: unknown[] = [];
   readonly #ids = new Map<string, number>();
-  /**
-   * By state that is a string: whether it has been looked into. Until then it shares the parts that it was put together
-   * from.
-   */
+  /** Whether each string state has been flattened by reading it. Until then, it shares memory with its parts. */
   readonly #whole: boolean[] = [];
-  /** State times width plus kind -> next state; for few states and kinds. */
+  /** The next state at index state * width + kind. Used while there are few states and kinds. */
   #dense = new Int32Array(0);
   #width = 0;
   readonly #sparse = new Map<number, number>();
@@ -45,7 +39,7 @@ export class States {
     this.#kinds = kinds;
   }
 
-  /** The state that stands for all that nothing will see: only what overwrites leads out of it. */
+  /** The state that represents all unseen states. Only an overwrite leads out of it. */
   get lost(): number {
     this.#lost ??= this.#states.push(LOST) - 1;
     return this.#lost;
@@ -55,7 +49,7 @@ export class States {
     return this.#states.length;
   }
 
-  /** The number of a state. */
+  /** Returns the ID of a state, assigning one if necessary. */
   id(state: unknown): number {
     const key = this.#model.key(state);
     const known = this.#ids.get(key);
@@ -75,12 +69,12 @@ export class States {
     return this.#slowly(state, kind);
   }
 
-  /** Whether the model tells where a state can lead, with the operations that there are. */
+  /** Whether the model's `leadsTo` applies to the operations in this history. */
   get grows(): boolean {
     return this.#model.leadsTo !== undefined && this.#model.grows?.(this.#kinds.ops) !== false;
   }
 
-  /** False only if the operation is possible in no state that follows this one. */
+  /** Returns false only if the operation is impossible in every state that follows this one. */
   leadsTo(state: number, kind: number): boolean {
     const edge = state * 2 ** 26 + kind;
     const known = this.#leads.get(edge);
@@ -89,7 +83,7 @@ export class States {
       state === this.#lost
         ? this.#kinds.blind[kind] === 1
         : (this.#model.leadsTo?.(this.#states[state], this.#kinds.ops[kind] as Kinds['ops'][number]) ?? true);
-    if (this.#leads.size === MOST_EDGES) this.#leads.clear();
+    if (this.#leads.size === MAX_EDGES) this.#leads.clear();
     this.#leads.set(edge, leads);
     const value = this.#states[state];
     if (typeof value === 'string' && this.#whole[state] !== true) {
@@ -99,15 +93,15 @@ export class States {
     return leads;
   }
 
-  /** A state for people. */
+  /** Formats a state for display. */
   show(state: number): string {
     const value = this.#states[state];
     return this.#model.show?.(value) ?? this.#model.key(value);
   }
 
-  /** Memory in use, roughly; bytes. Infinity: there is no room for more. */
+  /** The approximate memory in use, in bytes, or Infinity if no more states fit. */
   get bytes(): number {
-    if (this.size > MOST_STATES) return Infinity;
+    if (this.size > MAX_STATES) return Infinity;
     return this.#bytes + EDGE_BYTES * (this.#sparse.size + this.#leads.size) + 4 * this.#dense.length;
   }
 
@@ -124,12 +118,12 @@ export class States {
     const known = this.#sparse.get(edge);
     if (known !== undefined) return known;
     const next = this.#ask(state, kind);
-    if (this.#sparse.size === MOST_EDGES) this.#sparse.clear();
+    if (this.#sparse.size === MAX_EDGES) this.#sparse.clear();
     this.#sparse.set(edge, next);
     return next;
   }
 
-  /** Makes room in the table for a state and all kinds there are. False: that would be too large. */
+  /** Grows the dense table to cover a state and all kinds. Returns false if it would be too large. */
   #widen(state: number): boolean {
     const width = this.#kinds.size;
     const old = this.#width === 0 ? 0 : this.#dense.length / this.#width;
@@ -145,10 +139,7 @@ export class States {
   }
 }
 
-/**
- * What a state adds to the memory in use, roughly; bytes. A model's objects share what they have in common with those
- * that they came from.
- */
+/** Estimates how many bytes a state adds. A model's objects share structure with their predecessors. */
 function sizeOf(state: unknown, key: string): number {
   if (typeof state === 'string') return STATE_BYTES;
   const elementBytes = Array.isArray(state) ? 8 * state.length : 0;

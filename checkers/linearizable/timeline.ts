@@ -5,26 +5,26 @@ import { PENDING, type ObjectHistory } from './object-history.js';
 export const WORD = 32;
 
 /**
- * A history of one object, or a piece of it, laid out for the search. Operations known to have happened are numbered in
- * order of invocation and hold a *slot* while they are open, so that a configuration needs bits for open operations
- * only. Indeterminate operations of equal effect are interchangeable: they form a class, of which only the number used
- * so far counts.
+ * One object's history, or a piece of it, laid out for the search. Operations known to have happened are numbered in
+ * order of invocation and hold a *slot* while they are open, so a configuration needs bits only for open operations.
+ * Indeterminate operations with the same effect are interchangeable. They form a class, and only the number used so far
+ * matters.
  */
 export interface Timeline {
-  /** Operations (numbers) in order of completion: the steps of the search. */
+  /** The operations in order of completion. These are the steps of the search. */
   readonly returns: Int32Array;
   /** Before step t, operations below opened[t] have been invoked. */
   readonly opened: Int32Array;
   /**
-   * By operation: its number in the history, slot, kind, step at which it completes (the number of steps: none), 1 if
-   * it need not happen.
+   * Each operation's history index, slot, kind, completion step (the number of steps if it does not complete), and a
+   * flag that is 1 if it need not happen.
    */
   readonly op: Int32Array;
   readonly slot: Int32Array;
   readonly kind: Int32Array;
   readonly step: Int32Array;
   readonly optional: Uint8Array;
-  /** Slots in use at most: the concurrency. */
+  /** The maximum number of slots in use, which is the concurrency. */
   readonly width: number;
   readonly classes: readonly OptionalClass[];
 }
@@ -32,17 +32,17 @@ export interface Timeline {
 /** Indeterminate operations of one kind. */
 export interface OptionalClass {
   readonly kind: number;
-  /** Numbers in the history, in order of invocation. */
+  /** History indexes, in order of invocation. */
   readonly members: readonly number[];
-  /** For each, the first step before which it has been invoked. */
+  /** The first step at which each member is available. */
   readonly from: Int32Array;
 }
 
-/** What is laid out of a history: completions at positions from `begin` up to, not including, `end`. */
+/** A range of history positions, from `begin` (inclusive) to `end` (exclusive). */
 export interface Piece {
   readonly begin: number;
   readonly end: number;
-  /** By operation: 1 if it need not have happened. That only adds ways to order the rest. */
+  /** 1 for each operation that need not have happened. This can only add ways to order the rest. */
   readonly released?: Uint8Array;
 }
 
@@ -57,9 +57,9 @@ export interface Classified {
 }
 
 /**
- * Classifies a history. Indeterminate observers, and indeterminate mutators of a register whose value no other
- * operation needs, transitively, are left out: they can be taken out of any linearization, as whatever follows them
- * there is a write, which has no precondition.
+ * Classifies a history. Drops indeterminate observers, and indeterminate register mutators whose value no other
+ * operation needs, even transitively. Such a mutator can be removed from any linearization, because only a write can
+ * follow it, and a write has no precondition.
  */
 export function classify(history: ObjectHistory, kinds: Kinds): Classified {
   const kind = kinds.of(history);
@@ -98,7 +98,7 @@ function neededValues({ size, ret }: ObjectHistory, kind: Int32Array, kinds: Kin
       else if (!list.includes(needs)) list.push(needs);
     }
   }
-  // A Set hands out what is added during the iteration too: what makes a needed value has needs of its own.
+  // Iterating a Set also visits items added along the way. The writer of a needed value may need a value itself.
   for (const value of needed) for (const source of sources.get(value) ?? []) needed.add(source);
   return needed;
 }
@@ -107,8 +107,8 @@ function neededValues({ size, ret }: ObjectHistory, kind: Int32Array, kinds: Kin
 const LONG = 4096;
 
 /**
- * Lays out a piece of a history. What was invoked before it is optional in it, and what completes after it has no
- * obligation there.
+ * Lays out a piece of a history. Operations invoked before the piece are optional, and those that complete after it
+ * have no obligation.
  */
 export function layOut(
   { history, kind, kinds, indeterminate, open }: Classified,
@@ -203,13 +203,10 @@ function classesOf(
   }));
 }
 
-/** Positions between two lists of open operations that are kept. */
-const EVERY = 1024;
+/** The number of positions between snapshots of the open operations. */
+const SNAPSHOT_INTERVAL = 1024;
 
-/**
- * Which operations, of those that complete, are open at a position: told without going through the whole history each
- * time.
- */
+/** Finds the successful operations that are open at a position, without scanning the whole history each time. */
 class OpenOperations {
   readonly #history: ObjectHistory;
   #kept: readonly (readonly number[])[] | undefined;
@@ -221,9 +218,9 @@ class OpenOperations {
   /** Operations invoked before the position that complete at it or after it, in order of invocation. */
   at(position: number): readonly number[] {
     this.#kept ??= this.#snapshots();
-    const from = Math.floor(position / EVERY);
+    const from = Math.floor(position / SNAPSHOT_INTERVAL);
     const open = new Set(this.#kept[from]);
-    for (let at = from * EVERY; at < position; at++) this.#advance(open, at);
+    for (let at = from * SNAPSHOT_INTERVAL; at < position; at++) this.#advance(open, at);
     return [...open];
   }
 
@@ -231,13 +228,13 @@ class OpenOperations {
     const kept: (readonly number[])[] = [];
     const open = new Set<number>();
     for (let at = 0; at <= this.#history.positions; at++) {
-      if (at % EVERY === 0) kept.push([...open]);
+      if (at % SNAPSHOT_INTERVAL === 0) kept.push([...open]);
       if (at < this.#history.positions) this.#advance(open, at);
     }
     return kept;
   }
 
-  /** A Set keeps the order in which members were added: that of invocation. */
+  /** A Set preserves insertion order, which here is the order of invocation. */
   #advance(open: Set<number>, position: number): void {
     const event = this.#history.events[position] as number;
     if ((event & 1) === 1) open.delete(event >> 1);

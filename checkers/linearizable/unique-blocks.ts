@@ -1,13 +1,13 @@
-/** The blocks that unique.ts finds in a register's history, and the faults that it reports in terms of them. */
+/** The blocks that unique.ts finds in a register's history, and the violations that it reports. */
 
 /**
- * What makes a history of unique values impossible; operations as numbers, values as ids. An indeterminate operation
- * among them must have happened, as its value was seen.
+ * A violation in a history with unique values, as operation indexes and value IDs. Any indeterminate operation in it
+ * must have happened, because its value was seen.
  */
 export type UniqueFault =
-  /** A value was seen that nobody can have written. */
+  /** A value was seen that no operation can have written. */
   | { readonly kind: 'never-written'; readonly seen: number; readonly value: number }
-  /** Two cas succeeded on one value that was written once, by `writer` (-1: the initial value). */
+  /** Two cas operations replaced a value that `writer` wrote once (-1 for the initial value). */
   | {
       readonly kind: 'consumed-twice';
       readonly first: number;
@@ -15,38 +15,35 @@ export type UniqueFault =
       readonly value: number;
       readonly writer: number;
     }
-  /** Cas that each need the value of another one of them. */
+  /** Cas operations that depend on each other's values in a cycle. */
   | { readonly kind: 'cas-cycle'; readonly cas: readonly number[] }
   /**
-   * `later` builds on a value that can only be there after `earlier`, but had ended before `earlier` began. `chain`
-   * leads from one to the other.
+   * `later` depends on a value that exists only after `earlier`, but ended before `earlier` began. `chain` links the
+   * two.
    */
   | { readonly kind: 'too-early'; readonly earlier: number; readonly later: number; readonly chain: readonly number[] }
-  /** Each of two blocks would have to be wholly before the other. */
+  /** Each of two blocks must entirely precede the other. */
   | { readonly kind: 'crossed'; readonly a: BlockEnds; readonly b: BlockEnds };
 
 /** The operations that decide where a block lies: the one that ended first, and the one that began last. */
 export interface BlockEnds {
-  /** -1: the initial value, there before everything. */
+  /** -1 for the initial value, which precedes everything. */
   readonly firstEnd: number;
   readonly lastBegin: number;
   /** The values that these two saw or wrote. */
   readonly firstValue: number;
   readonly lastValue: number;
-  /**
-   * The mutators that lead from the earlier of the two in the block's order to the later, where the block begins
-   * included.
-   */
+  /** The mutators that link the two in block order, including the writer of the earlier one's value. */
   readonly chain: readonly number[];
 }
 
 /**
- * Blocks as columns: the write they begin with (-1: the initial value), their first end f and last beginning s, and the
- * operations that these are of.
+ * Blocks as columns. Each has a starting write (-1 for the initial value), an earliest completion f, a latest
+ * invocation s, and the operations that f and s belong to.
  */
 export class Blocks {
   size = 0;
-  /** Operations in them. */
+  /** The total number of operations in all blocks. */
   visited = 0;
   head = new Int32Array(64);
   f = new Int32Array(64);

@@ -5,19 +5,23 @@ import type { Accesses } from './short-proof.js';
 import { Blocks, type BlockEnds, type UniqueFault } from './unique-blocks.js';
 
 /**
- * Linearizability of a register whose written values are unique, in linear time however many clients there are and
- * however many operations are indeterminate. Reads and writes: Gibbons & Korach, "Testing Shared Memories", SIAM J.
- * Comput. 26(4), 1997; zones: Golab, Li & Shah, PODC 2011. Extended to compare-and-set.
+ * Decides linearizability of a register with unique written values in linear time, regardless of the number of clients
+ * or indeterminate operations. Based on Gibbons & Korach ("Testing Shared Memories", SIAM J. Comput. 26(4), 1997) for
+ * reads and writes and on Golab, Li & Shah (PODC 2011) for zones, and extended to compare-and-set.
  *
- * Why it is exact. A value is current during one stretch only, so that a write, its reads, the cas that consumes it,
- * the reads of that cas and so on form a *block* which no other mutator can enter, and whose inner order is forced up
- * to the order of reads of one value. A block is possible if none of its layers holds an operation that ended before
- * one of an earlier layer began. Block A must precede block B if some operation of A ended before some operation of B
- * began: if f(A), the first end in A, lies before s(B), the last beginning in B. An order exists if these demands have
- * no cycle. In a cycle take the block M of largest s: every X of the cycle has f(X) < s(Y) <= s(M) for its successor Y,
- * hence must precede M; so does M's own successor, which M must precede: a cycle of two. So it is enough to look for
- * pairs, and a sweep over the zones between f and s finds them. An indeterminate mutator whose value no kept operation
- * needs can be taken out of any linearization: whatever follows it there is a write, which has no precondition.
+ * The algorithm is exact. A value is current for one interval only, so a write, its reads, the cas that replaces it,
+ * the reads of the new value, and so on form a *block*. No other mutator can interrupt a block, and its internal order
+ * is fixed except among reads of one value. A block is possible if no operation ended before one in an earlier layer
+ * began.
+ *
+ * Block A must precede block B if an operation of A ended before one of B began, that is, if f(A) < s(B), where f is a
+ * block's earliest completion and s its latest invocation. An order exists if these constraints are acyclic. In any
+ * cycle, take the block M with the largest s. Every X in the cycle has f(X) < s(Y) <= s(M) for its successor Y, and so
+ * must precede M. This includes M's own successor, which gives a cycle of two. It is therefore enough to look for
+ * pairs, and a sweep over the zones between f and s finds them.
+ *
+ * An indeterminate mutator whose value no kept operation needs can be removed from any linearization, because only a
+ * write can follow it, and a write has no precondition.
  */
 export type UniqueResult =
   | { readonly kind: 'not-applicable'; readonly reason: string }
@@ -30,22 +34,19 @@ const WRITE = 1;
 const CAS = 2;
 const ROLES = { read: READ, write: WRITE, cas: CAS } as const;
 
-/**
- * Decides register histories of unique written values of one table, one after the other. The room it needs is shared
- * among them.
- */
+/** Checks the unique-value registers of one table in turn, reusing its buffers. */
 export class UniqueChecker {
   readonly #values: ValueTable;
   readonly #root: number;
-  /** By index of name. */
+  /** The role of each operation name. */
   readonly #roles: Uint8Array;
-  // By value; what is there counts only if the stamp is that of the history at hand.
+  // Indexed by value. An entry is valid only if its stamp matches the current epoch.
   #stamp = new Int32Array(0);
   #writer = new Int32Array(0);
   #consumer = new Int32Array(0);
   #firstReader = new Int32Array(0);
   #epoch = 0;
-  // By operation.
+  // The columns below are indexed by operation.
   #size = 0;
   #role = new Uint8Array(0);
   #needs = new Int32Array(0);
@@ -53,9 +54,8 @@ export class UniqueChecker {
   #nextReader = new Int32Array(0);
   #kept = new Uint8Array(0);
   #keptCount = 0;
-  /** Indeterminate operation -> the one that shows that it happened. */
+  /** Maps an indeterminate operation to the one that proves it happened. */
   readonly #proof = new Map<number, number>();
-  // Blocks: -1 or the write they begin with, and their ends.
   readonly #blocks = new Blocks();
   #startsAt = new Int32Array(0);
   #inv: Int32Array = new Int32Array(0);
@@ -72,23 +72,23 @@ export class UniqueChecker {
     this.#roles = Uint8Array.from(names, (name) => ROLES[model.register?.[name] ?? 'read']);
   }
 
-  /** The value of an id that a fault names. */
+  /** Resolves a value ID from a violation. */
   value(id: number): unknown {
     return this.#values.value(id);
   }
 
-  /** For an indeterminate operation of a fault: the one that saw its value, so that it must have happened. */
+  /** Returns the operation that saw an indeterminate operation's value, which proves that it happened. */
   proofOf(op: number): number | undefined {
     return this.#proof.get(op);
   }
 
-  /** What each operation of a history needs and writes. Discards the last check, and holds until the next. */
+  /** Returns the values that each operation needs and writes. Discards the last check and is valid until the next. */
   accesses(history: ObjectHistory): Accesses {
     this.#begin(history);
     return { initial: this.#root, needs: this.#needs, makes: this.#makes.subarray(0, history.size) };
   }
 
-  /** Not applicable if a value is written twice or is the initial one. */
+  /** Does not apply if a value is written twice or the initial value is written. */
   check(history: ObjectHistory): UniqueResult {
     this.#begin(history);
     const reason = this.#findWriters();
@@ -97,7 +97,7 @@ export class UniqueChecker {
     return fault === undefined ? { kind: 'valid' } : { kind: 'invalid', fault };
   }
 
-  /** After a valid verdict: the kept operations in a possible order. */
+  /** Returns the kept operations in a legal order. Call this only after a valid verdict. */
   order(): readonly number[] {
     const { f, s, head, size } = this.#blocks;
     const start = (block: number): number => Math.min(f[block] as number, s[block] as number);
@@ -159,7 +159,7 @@ export class UniqueChecker {
     this.#blocks.clear();
   }
 
-  /** Makes the columns of a value those of the history at hand. */
+  /** Resets a value's entries if they belong to an earlier history. */
   #touch(value: number): void {
     if (this.#stamp[value] === this.#epoch) return;
     this.#stamp[value] = this.#epoch;
@@ -182,8 +182,8 @@ export class UniqueChecker {
   }
 
   /**
-   * Keeps what certainly happened and, transitively, the indeterminate operations whose values were needed; notes who
-   * needs which value.
+   * Keeps the successful operations and, transitively, the indeterminate ones whose values they need. Records the
+   * readers and the consumer of each value.
    */
   #link(): UniqueFault | undefined {
     const pending: number[] = [];
@@ -230,8 +230,7 @@ export class UniqueChecker {
   }
 
   /**
-   * Walks every block from its write along the cas that consume it; an operation that comes too early in its block is a
-   * fault.
+   * Walks each block from its write along its cas chain, and reports an operation that ended too early for its layer.
    */
   #walkBlocks(): UniqueFault | undefined {
     const fault = this.#walk(NONE);
@@ -311,8 +310,8 @@ export class UniqueChecker {
     for (let position = 0; position < positions; position++) {
       const block = (startsAt[position] as number) - 1;
       if (block < 0) continue;
-      // In both cases s lies after the f of the owner (zones are visited by their start), so that only f against the
-      // owner's s decides.
+      // Zones are visited by their start, so for either kind of zone, s is after the owner's f. It only remains to
+      // compare f with the owner's s.
       if ((f[block] as number) < end) return { kind: 'crossed', a: this.#ends(owner), b: this.#ends(block) };
       if ((f[block] as number) < (s[block] as number)) {
         owner = block;
@@ -337,7 +336,7 @@ export class UniqueChecker {
     }
   }
 
-  /** The mutators between the two operations at fault, as a chain that shows why their order is forced. */
+  /** Builds the violation, with the chain of mutators that forces the order of the two operations. */
   #tooEarly(head: number, earlier: number, later: number): UniqueFault {
     const members = this.#members(head);
     const between = members.slice(members.indexOf(earlier), members.indexOf(later) + 1);
@@ -345,8 +344,7 @@ export class UniqueChecker {
   }
 
   /**
-   * Every kept operation outside the blocks hangs on a cycle of cas: goes back from one of them until an operation
-   * repeats.
+   * Every kept operation outside the blocks depends on a cas cycle. Walks backward from one until an operation repeats.
    */
   #cycle(): readonly number[] {
     const inBlocks = new Set(

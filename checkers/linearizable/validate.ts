@@ -10,7 +10,7 @@ import { otherTypesOf, typeQuestion } from '../shared/type-slips.js';
 export function assertOperations(history: ObjectHistory, model: AnyModel): void {
   const { size, f, names } = history;
   const { register } = model;
-  // A register's operations are told by their columns alone, which is quicker; whatever looks wrong is asked about.
+  // Register operations are validated from the columns, which is faster. Only suspicious ones go to the model.
   const strange = Uint8Array.from(names, (name) =>
     !Object.hasOwn(model.operations, name) || (register === undefined && model.complaint !== undefined)
       ? 1
@@ -53,7 +53,7 @@ function assertFits(history: ObjectHistory, op: number, asked: ModelOp, model: A
   });
 }
 
-/** An answer of a type that the model does not know, though it would with another: the client may have changed it. */
+/** A result that the model would accept if it had another type. The client may have converted it. */
 class MistypedAnswer extends FaultlineError {
   readonly finding: Finding;
 
@@ -66,7 +66,7 @@ class MistypedAnswer extends FaultlineError {
   }
 }
 
-/** What `check` finds; unknown if it cannot judge an answer because of its type. */
+/** Runs `check`, and turns a result of the wrong type into an unknown verdict. */
 export async function unlessMistyped(check: () => CheckResult | Promise<CheckResult>): Promise<CheckResult> {
   try {
     return await check();
@@ -80,7 +80,7 @@ export async function unlessMistyped(check: () => CheckResult | Promise<CheckRes
   }
 }
 
-/** The question whether the client changed the type of an answer, if one `fits` that has another; else undefined. */
+/** If the result would fit as another type, returns a question asking whether the client converted it. */
 function typeSlipOf(answer: unknown, fits: (answer: unknown) => boolean): string | undefined {
   for (const wasText of [false, true]) {
     let question: string | undefined;

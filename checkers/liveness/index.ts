@@ -19,13 +19,13 @@ import { shorten } from '../shared/brief.js';
 import { count, listOf } from '../shared/words.js';
 
 /**
- * Shares of the bound: how much of it the history must cover (a runner's clock may end the phase a little early), and
- * for how much of it a thing must have been tried.
+ * The fraction of the bound that the history must cover (the runner's clock may end the phase slightly early), and the
+ * fraction during which an operation must have been attempted.
  */
 const WATCHED = 0.95;
 const TRIED = 0.5;
 
-/** Who or what must be served again: a node, or a key. */
+/** Something that must be served again: an operation at a node, a key or a client. */
 interface Need {
   readonly name: string;
   readonly key?: Key;
@@ -37,7 +37,7 @@ interface Finding extends Progress {
   readonly phases: Phases;
 }
 
-/** How far a need was met, and for how long, ms, it was not. */
+/** Whether a need was met, and how long it went unmet, in milliseconds. */
 interface Progress {
   readonly state: 'served' | 'stuck' | 'open';
   readonly lasting: number;
@@ -45,20 +45,20 @@ interface Progress {
 }
 
 interface Phases {
-  /** Times in nanoseconds: when healing was done and the final phase began, and the last event of the history. */
+  /** The start of the final phase, after healing, in nanoseconds. `end` is the time of the last event. */
   readonly final: number;
   readonly finalIndex: number;
   readonly end: number;
-  /** What it begins with, for messages. */
+  /** The event that starts the phase, for messages. */
   readonly what: string;
   /** Whether only a quorum was healthy in this phase. */
   readonly isQuorum?: boolean;
 }
 
 /**
- * Whether the system came back: within the bound after all faults were healed every kind of operation that is tried
- * must have succeeded once at every node, on every key, and every client must have succeeded with something. The final
- * operations are repeated until they succeed. False means "safe but stuck": no wrong answer, but no progress.
+ * Checks that the system recovered. Within the bound after all faults are healed, every kind of operation that is
+ * attempted must succeed at every node, and every key and every client must see a success. The final operations are
+ * retried until they succeed. False means "safe but stuck": there were no wrong results, but also no progress.
  */
 export const liveness: Checker = {
   name: 'liveness',
@@ -116,10 +116,7 @@ function check(history: History, context: CheckContext): CheckResult {
   };
 }
 
-/**
- * What is stuck at some nodes because it never succeeded there in the whole run, before all faults as well, and did at
- * others.
- */
+/** Finds stuck operations that never succeeded at some nodes, even before the faults, but did succeed at others. */
 function partlyServed(operations: readonly Operation[], stuck: readonly Finding[]): readonly ServedInPart[] {
   if (stuck.length === 0) return [];
   const names = new Set(stuck.map(({ need }) => need.name));
@@ -127,8 +124,8 @@ function partlyServed(operations: readonly Operation[], stuck: readonly Finding[
 }
 
 /**
- * What must be served: every function at every node where it was tried after healing, and every key; and a node where
- * nothing new was tried because an operation of before is still open there.
+ * Lists the needs: every kind of operation at every node where it was tried after healing, every key, and every node
+ * where nothing new was tried because an earlier operation is still pending.
  */
 function needsOf(fresh: readonly Operation[], tried: readonly Operation[]): readonly Need[] {
   const nodes = new Set(fresh.map(({ invoke }) => invoke.node));
@@ -151,7 +148,7 @@ function placeName(f: string, node: string | undefined): string {
   return node === undefined ? f : `${f} at ${node}`;
 }
 
-/** Clients of nodes that serve others: one that turned to another node in time may hide that its node serves nobody. */
+/** Lists the clients of nodes that otherwise look healthy, because one client's success can hide a stuck client. */
 function clientsOf(
   fresh: readonly Operation[],
   places: readonly Finding[],
@@ -177,8 +174,9 @@ function keyOf(operations: readonly Operation[]): { readonly key?: Key } {
 }
 
 /**
- * `served` within the bound of its first try; `stuck` if not, although the history goes on to the bound after healing
- * and it was tried for a good part of that time; else `open`: the history ends too early to tell.
+ * A need is `served` if it succeeded within the bound of its first attempt. Otherwise it is `stuck` if the history
+ * covers the bound after healing and it was attempted for much of that time, and `open` if the history ends too early
+ * to tell.
  */
 function progress(need: Need, phases: Phases, boundMs: number): Progress {
   const first = Math.max(phases.final, Math.min(...need.operations.map(({ invoke }) => invoke.time)));
@@ -265,8 +263,8 @@ function phasesOf(history: History): Phases | undefined {
 const corePlan = z.object({ core: z.array(z.string()), ailments: z.record(z.string(), z.string()) });
 
 /**
- * Where a quorum had to make progress by itself, while all that was outside stayed broken: each of its clients must
- * have succeeded within the bound.
+ * Checks the phase in which a quorum must make progress alone while the other nodes stay faulty. Each client of the
+ * quorum must succeed within the bound.
  */
 function aloneIn(
   history: History,
@@ -298,7 +296,7 @@ function aloneIn(
         'in a quorum that was left alone',
   );
   return [...clients].map(([name, tried]) => {
-    // What began in the phase and ended after it shows nothing of it.
+    // An operation that completed after the phase proves nothing about it.
     const within = tried.map((operation) =>
       (operation.completion?.index ?? Infinity) < until ? operation : { invoke: operation.invoke },
     );
@@ -307,9 +305,7 @@ function aloneIn(
   });
 }
 
-/**
- * How much succeeded while faults were in force and while not, and the longest time without any success before healing.
- */
+/** Computes the success rates with and without faults, and the longest gap between successes before healing. */
 function availabilityOf(history: History): Readonly<Record<string, number>> {
   const { faults } = faultsOf(history);
   const heal =

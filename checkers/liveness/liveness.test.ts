@@ -6,7 +6,7 @@ import { liveness } from './index.js';
 type Event = Omit<Op, 'index'>;
 
 const NODES = ['n1', 'n2', 'n3'];
-/** Three clients, one a node; the bound is a second. */
+/** Three clients, one per node, and a bound of one second. */
 const context: CheckContext = { ...CONTEXT, nodes: NODES, concurrency: 3 };
 const LEFT_ALONE = { core: ['n1', 'n2'], ailments: { n3: 'cut' } };
 
@@ -32,7 +32,7 @@ function op(
   return type === 'open' ? [invoke] : [invoke, { ...invoke, time: toMs * 1e6, type }];
 }
 
-/** A history in which n1 and n2 are left alone from 200 to `untilMs`, and all is served afterwards. */
+/** A history in which n1 and n2 are the only healthy nodes from 200 ms to `untilMs`, after which all nodes recover. */
 function alone(events: readonly Event[], untilMs = 1300, plan: unknown = LEFT_ALONE): History {
   const all = [
     runner(0, 'phase', 'load'),
@@ -50,13 +50,13 @@ function alone(events: readonly Event[], untilMs = 1300, plan: unknown = LEFT_AL
 const first = op(210, 0, 'ok');
 
 describe('liveness of a quorum that was left alone', () => {
-  it('is given when each of its clients succeeds within the bound', async () => {
+  it('holds when each of its clients succeeds within the bound', async () => {
     expect(
       await liveness.check(alone([...first, ...op(220, 1, 'info', 600), ...op(610, 4, 'ok', 700)]), context),
     ).toMatchObject({ valid: true });
   });
 
-  it('is broken when one of them never does, though all is served afterwards', async () => {
+  it('is violated when one client never succeeds, even if all recover later', async () => {
     const result = await liveness.check(alone([...first, ...op(220, 1, 'info', 700), ...op(710, 4, 'fail')]), context);
     expect(result).toMatchObject({
       valid: false,
@@ -73,12 +73,12 @@ describe('liveness of a quorum that was left alone', () => {
     expect(result.anomalies[0]?.ops).toContain(3);
   });
 
-  it('is broken by a success that comes too late, or when the others were back', async () => {
+  it('is violated if the success comes too late or after the other nodes are back', async () => {
     expect((await liveness.check(alone([...first, ...op(220, 1, 'ok', 1290)]), context)).valid).toBe(false);
     expect((await liveness.check(alone([...first, ...op(220, 1, 'ok', 1305)]), context)).valid).toBe(false);
   });
 
-  it('is not judged of those who ail', async () => {
+  it('is not required of the faulty nodes', async () => {
     expect(
       (await liveness.check(alone([...first, ...op(220, 1, 'ok'), ...op(230, 2, 'info', 1290)]), context)).valid,
     ).toBe(true);
@@ -88,7 +88,7 @@ describe('liveness of a quorum that was left alone', () => {
     expect((await liveness.check(alone([...first, ...op(220, 1, 'info', 400)], 500), context)).valid).toBe('unknown');
   });
 
-  it('is not asked for without such a phase, or one that nobody can read', async () => {
+  it('is not checked if the phase is missing or malformed', async () => {
     const { ops } = alone([]);
     const without = history(...ops.filter(({ f, value }) => f !== 'core' && value !== 'core'));
     expect((await liveness.check(without, context)).valid).toBe(true);
@@ -118,7 +118,7 @@ describe('liveness of a node that refuses one function', () => {
     );
   }
 
-  it('names what only a primary may take, if it never succeeded there', async () => {
+  it('points out a primary-only operation if it never succeeded at that node', async () => {
     const { summary, anomalies } = await liveness.check(
       pair(() => true),
       context,
@@ -132,7 +132,7 @@ describe('liveness of a node that refuses one function', () => {
     );
   });
 
-  it('says nothing of it if it did before the faults', async () => {
+  it('omits that hint if it succeeded before the faults', async () => {
     const { summary, anomalies } = await liveness.check(
       pair((ms) => ms > 100),
       context,

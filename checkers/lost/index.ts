@@ -13,20 +13,20 @@ import { typeSlips } from '../shared/type-slips.js';
 import { count } from '../shared/words.js';
 import { lossBrief, lossesOf, tellLoss } from './losses.js';
 
-/** An acknowledged addition whose element is gone: none of the last reads has it. */
+/** An acknowledged addition whose element is in none of the final reads. */
 export interface LostElement {
   readonly add: Operation;
   readonly key: Key | undefined;
-  /** One of the last reads, which lacks it. */
+  /** A final read that is missing the element. */
   readonly read: Operation;
-  /** Whether an earlier read had it. */
+  /** Whether an earlier read contained it. */
   readonly wasRead: boolean;
 }
 
 /**
- * What became of acknowledged additions, over all keys: those that are gone for good, and who had acknowledged them
- * when, under which fault. It judges less than linearizability does, and tells more: how much was lost, and how it came
- * to that. Elements must be added once each, and never removed.
+ * Reports acknowledged additions that are permanently lost, across all keys, along with the node that acknowledged
+ * them, the time, and the active fault. It checks less than linearizability does, but explains how much was lost and
+ * how. Each element must be added once and never removed.
  */
 export const lost: Checker = {
   name: 'lost',
@@ -60,7 +60,7 @@ function check(history: History, { nemesisTraits }: CheckContext): CheckResult {
   };
 }
 
-/** In order of their acknowledgement. In time linear in the operations and the sizes of the reads. */
+/** Lists the lost elements in order of acknowledgment. Linear in the number of operations and the size of the reads. */
 function lostElements(history: History): readonly LostElement[] {
   return [...history.byKey()]
     .flatMap(([key, operations]) => lostOf(key, operations))
@@ -69,8 +69,7 @@ function lostElements(history: History): readonly LostElement[] {
 
 function lostOf(key: Key | undefined, operations: readonly Operation[]): readonly LostElement[] {
   const reads = operations.filter(({ invoke, completion }) => invoke.f === 'read' && completion?.type === 'ok');
-  // A read that lacks an element may only be stale. It is gone if it is nowhere in the end: in none of the last reads
-  // of the clients of each node.
+  // A read that misses an element may just be stale. The element is lost only if every node's final read misses it.
   const last = [...new Map(reads.map((read) => [read.invoke.node, read])).values()].map((read) => ({
     read,
     elements: elementsOf(read),

@@ -3,20 +3,20 @@ import { brief, type Brief } from '../shared/brief.js';
 import { count, eventsOf, listOf, showValue } from '../shared/words.js';
 import type { LostElement } from './index.js';
 
-/** Acknowledged elements that were lost in one go: by one node, under the same fault. */
+/** Lost elements that one node acknowledged under the same fault. */
 export interface Loss {
   readonly elements: readonly [LostElement, ...LostElement[]];
-  /** Who acknowledged them, if the history says so. */
+  /** The node that acknowledged them, if recorded. */
   readonly node: string | undefined;
-  /** What was in force when they were acknowledged; else what had been last, or struck next. */
+  /** The fault that was active when they were acknowledged, or else the nearest earlier or later one. */
   readonly fault: RecordedFault | undefined;
-  /** Who led next, as far as the monitor saw, and since when (nanoseconds). */
+  /** The next leader that the monitor saw, and when, in nanoseconds. */
   readonly successor: { readonly node: string; readonly time: number } | undefined;
   /** The events of the first lost addition and of a final read that lacks it. */
   readonly ops: readonly number[];
 }
 
-/** Puts lost elements together, the greatest loss first. */
+/** Groups the lost elements, largest loss first. */
 export function lossesOf(
   elements: readonly LostElement[],
   faults: readonly RecordedFault[],
@@ -35,7 +35,7 @@ export function lossesOf(
     const node = completion?.node ?? invoke.node;
     const time = completion?.time ?? invoke.time;
     const fault = blamed(faults, time, node);
-    // What was acknowledged when the fault was over is told by itself.
+    // Elements acknowledged after the fault ended are reported separately.
     const name = `${node} ${fault?.startIndex} ${time > (fault?.ending ?? 0)}`;
     const group = groups.get(name);
     if (group === undefined) groups.set(name, { node, fault, elements: [element] });
@@ -63,10 +63,7 @@ export function lossBrief({ elements }: Loss): Brief {
   return brief(elements[0].add, `{node} acknowledged ${what} missing from the final reads.`);
 }
 
-/**
- * Some sentences: how many, who acknowledged them, when, cut off from whom, who led next, and whether they had been
- * seen.
- */
+/** Describes a loss: its size, the acknowledging node, the time, the fault, the next leader, and any earlier reads. */
 export function tellLoss({ elements, node, fault, successor }: Loss): string {
   const [first] = elements;
   const times = elements.map(({ add: { invoke, completion } }) => completion?.time ?? invoke.time);
@@ -90,8 +87,8 @@ export function tellLoss({ elements, node, fault, successor }: Loss): string {
 }
 
 /**
- * Of the faults in force at a time, one that cut the node off or was about it. Else the nearest: the one that made the
- * node forget next, or what had been in force last.
+ * Picks the fault to blame. Prefers an active fault that cut off or targeted the node. Otherwise picks the nearer of
+ * the next fault that can lose the node's data and the last active one.
  */
 function blamed(faults: readonly RecordedFault[], time: number, node: string | undefined): RecordedFault | undefined {
   const then = faults.filter(({ from, ending }) => from <= time && time <= ending);
@@ -121,9 +118,7 @@ function sufferedBy(node: string | undefined, fault: RecordedFault, time: number
   );
 }
 
-/**
- * Whom a node could not talk to under a fault, in words; undefined: it is not one that says so, or not about this node.
- */
+/** Describes which peers a fault cut a node off from. Returns undefined if it records no cut for this node. */
 function cutOff(node: string, { grudge = {} }: RecordedFault): string | undefined {
   const unheard = grudge[node] ?? [];
   const deaf = Object.keys(grudge).filter((other) => grudge[other]?.includes(node) === true);

@@ -59,7 +59,7 @@ describe('a loss', () => {
   ];
   const cut = { kind: 'leader', targets: ['n1'], grudge: { n1: ['n2', 'n3'], n2: ['n1'], n3: ['n1'] } };
 
-  it('tells how much is gone, who had acknowledged it when, cut off from whom, and who led next', async () => {
+  it('names its size, the acknowledging node, the time, the partition and the next leader', async () => {
     const events = history(
       ...added(1, 1),
       nemesis('invoke', 'start', null, 2),

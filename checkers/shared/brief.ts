@@ -3,7 +3,7 @@ import { canonical, type Anomaly, type Key, type Operation } from '../../src/ind
 import { nodeOf } from './words.js';
 
 const MAX_LENGTH = 120;
-/** Characters of one name or value, even if the sentence has room for more. */
+/** The maximum length of one name or value, even if the sentence has room for more. */
 const MAX_PART = 40;
 
 declare const fitted: unique symbol;
@@ -81,7 +81,7 @@ function actionOf(operation: Operation): string {
   return isEcho ? `${verb} ${call} {on key}` : `answered ${call} {on key} with {result}`;
 }
 
-/** The reads of a transaction: only they can be wrong. */
+/** Returns the reads of a transaction, which are the only steps that can be wrong. */
 function readsOf({ completion }: Operation): readonly unknown[] {
   const steps: readonly unknown[] = completion?.f === 'txn' && Array.isArray(completion.value) ? completion.value : [];
   return steps.filter((step) => Array.isArray(step) && (step[0] === 'r' || step[0] === 'read'));

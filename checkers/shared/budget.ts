@@ -1,20 +1,20 @@
 import { getHeapStatistics } from 'node:v8';
 import { NS_PER_MS, realClock, type Clock } from '../../src/index.js';
 
-/** What a check may still spend. A limit that is hit makes a verdict unknown, never false. */
+/** The remaining resources of a check. Hitting a limit makes the verdict unknown, never false. */
 export interface Budget {
   readonly clock: Clock;
-  /** Nanoseconds of the clock. */
+  /** A reading of `clock`, in nanoseconds. */
   readonly deadline: number;
   readonly memoryBytes: number;
-  /** The limits in words, for the summary: `30 s`. */
+  /** The original time limit, for the summary. */
   readonly timeMs: number;
 }
 
-/** What ended a search: its time, its memory, or what Node allows for objects. */
+/** The limit that ended a search. `heap` is Node's heap limit. */
 export type Limit = 'time' | 'memory' | 'heap';
 
-/** What Node allows for objects, whatever the memory limit, and how much of it a search may fill. */
+/** Node's heap limit, which applies regardless of the memory limit, and the fraction that a search may use. */
 const HEAP_BYTES = getHeapStatistics().heap_size_limit;
 const HEAP_SHARE = 0.6;
 /** Configurations that a search visits between two calls of limitHit. */
@@ -33,7 +33,7 @@ export function budgetOf(
   };
 }
 
-/** A part of a budget: at most so many milliseconds of what is left of it. */
+/** Returns the same budget with at most `ms` milliseconds left. */
 export function atMost(budget: Budget, ms: number): Budget {
   return { ...budget, deadline: Math.min(budget.deadline, budget.clock.now() + ms * NS_PER_MS) };
 }

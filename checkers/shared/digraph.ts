@@ -1,11 +1,8 @@
-/** Edge visits spent on making a cycle short. */
+/** The maximum number of edge visits spent on shortening a cycle. */
 const CYCLE_EFFORT = 400_000;
 const NONE = -1;
 
-/**
- * A directed graph that only grows. Nodes are numbers from 0; an edge has a label, which is a number that its maker
- * gives a meaning.
- */
+/** An append-only directed graph. Nodes are numbered from 0, and each edge has a caller-defined numeric label. */
 export class Digraph {
   #nodes = 0;
   #edges = 0;
@@ -54,7 +51,7 @@ export class Digraph {
     return this.#label[edge] as number;
   }
 
-  /** Nodes so that edges lead forward; nodes on cycles and those behind them are left out. */
+  /** Returns the nodes in topological order, omitting those on or reachable from a cycle. */
   topological(): Int32Array {
     const out = this.outgoing();
     const waits = new Int32Array(this.#nodes);
@@ -72,9 +69,7 @@ export class Digraph {
     return order.subarray(0, size);
   }
 
-  /**
-   * The edges of a cycle, one after the other, if there is any: a short one where that can be found with little effort.
-   */
+  /** Returns the edges of a cycle in order, if there is one. Prefers a short cycle if that is cheap to find. */
   cycle(): readonly number[] | undefined {
     const order = this.topological();
     if (order.length === this.#nodes) return undefined;
@@ -97,12 +92,12 @@ export class Digraph {
     return best;
   }
 
-  /** The edges of a shortest path of at least one edge, among the edges allowed. */
+  /** Returns a shortest non-empty path that uses only allowed edges. */
   path(from: number, to: number, allowed: (edge: number) => boolean): readonly number[] | undefined {
     return this.#path(from, (edge) => this.to(edge) === to, new Int32Array(this.#nodes).fill(NONE), Infinity, allowed);
   }
 
-  /** Breadth first. `via` holds the edge by which a node was reached, and is given back as it was: all -1. */
+  /** Searches breadth-first. `via` records the edge that reached each node, and is reset to all -1 before returning. */
   #path(
     from: number,
     ends: (edge: number) => boolean,
@@ -141,7 +136,7 @@ export class Digraph {
     return path.reverse();
   }
 
-  /** Every node left has an edge from another one left: goes back along them until a node repeats. */
+  /** Every remaining node has an edge from another remaining node, so walking backward must repeat a node. */
   #someCycle(left: Uint8Array): readonly number[] {
     const into = new Int32Array(this.#nodes).fill(NONE);
     for (let e = this.#edges - 1; e >= 0; e--) if (left[this.from(e)] === 1) into[this.to(e)] = e;
@@ -157,7 +152,7 @@ export class Digraph {
     return path.slice(at.get(node)).reverse();
   }
 
-  /** The edges by the node that they leave: those of node i are `edge[start[i]]` to `edge[start[i + 1] - 1]`. */
+  /** Groups the edges by source. The edges of node i are `edge[start[i]]` to `edge[start[i + 1] - 1]`. */
   outgoing(): Adjacency {
     if (this.#out !== undefined) return this.#out;
     const start = new Int32Array(this.#nodes + 1);

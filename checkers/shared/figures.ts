@@ -1,6 +1,6 @@
 import { commonestError, NS_PER_MS, type Operation } from '../../src/index.js';
 
-/** How operations ended; `open` never completed. */
+/** Counts of operations by outcome. `open` operations never completed. */
 export interface Outcomes {
   readonly ok: number;
   readonly fail: number;
@@ -8,7 +8,7 @@ export interface Outcomes {
   readonly open: number;
 }
 
-/** Latencies of operations that succeeded, milliseconds; undefined if there are none. */
+/** The latencies of successful operations, in milliseconds. */
 export interface Latencies {
   readonly p50: number;
   readonly p95: number;
@@ -26,8 +26,8 @@ export function outcomesOf(operations: readonly Operation[]): Outcomes {
 }
 
 /**
- * What operations ended with most often, in quotation marks: `"disk full"`, or `mostly "disk full"` if others ended
- * otherwise; undefined: none has an error.
+ * Quotes the most common error, as `"disk full"` or, if some operations ended differently, `mostly "disk full"`.
+ * Returns undefined if there are no errors.
  */
 export function reasonOf(operations: readonly Operation[]): string | undefined {
   const error = commonestError(operations.map(({ completion }) => completion));
@@ -47,7 +47,7 @@ export function latenciesOf(operations: readonly Operation[]): Latencies | undef
   return { p50: at(0.5), p95: at(0.95), p99: at(0.99), max: round(max) };
 }
 
-/** Groups by a name, in order of first appearance; what has no name is left out. */
+/** Groups operations by name, in order of first appearance. Operations without a name are omitted. */
 export function groupBy(
   operations: readonly Operation[],
   name: (operation: Operation) => string | undefined,

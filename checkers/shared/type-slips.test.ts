@@ -4,7 +4,7 @@ import { checkerOf, consistency, judge } from '../index.js';
 import { checkLinearizable } from '../library.js';
 import { CONTEXT, script } from '../testing/script.js';
 
-/** What a run is told that is judged by a checker: verdict and all that is said of it. */
+/** Runs a checker and returns its verdict and messages. */
 async function judged(
   checker: string,
   model: string | undefined,
@@ -139,7 +139,7 @@ describe('a client that changes the types of values is suspected:', () => {
     );
   });
 
-  it('and what it read is not called stale', async () => {
+  it('and its read is not called stale', async () => {
     const reads = ['0 read null', '0 ok "2"', '0 read null', '0 ok "2"'];
     expect((await judged('linearizable', 'register', script('0 write 2', '0 ok null', ...reads)))[1]).not.toContain(
       'stale',
@@ -155,7 +155,7 @@ describe('a client that changes the types of values is suspected:', () => {
     ).toContain('2 reads were stale');
   });
 
-  it('where it shows what a key held at first', async () => {
+  it('when it returns the initial value of a key', async () => {
     expect((await judged('linearizable', 'register', script('0 read null', '0 ok "0"'), 0))[1]).toContain(
       '0, a number, was there at first: does the client return numbers as text?',
     );
@@ -168,7 +168,7 @@ describe('a client that changes the types of values is suspected:', () => {
     ['set', ['0 add 3', '0 ok null', '0 contains 3', '0 ok "true"'], 'booleans as text'],
     ['kv', ['0 put "3"', '0 ok null', '0 get null', '0 ok 3'], 'text as numbers'],
     ['multi-register', ['0 txn [["r",1,null]]', '0 ok [["r","1",null]]'], 'numbers as text'],
-  ])('%s, %j: then nothing is decided', async (model, lines, types) => {
+  ])('%s, %j: the verdict is unknown', async (model, lines, types) => {
     const [valid, report] = await judged('linearizable', model, script(...lines));
     expect(valid).toBe('unknown');
     expect(report).toContain(`does the client return ${types}?`);
@@ -194,7 +194,7 @@ describe('a client is not suspected', () => {
     expect(report).not.toContain('does the client');
   });
 
-  it('of an answer that the model would not know in any type', async () => {
+  it('if the model would reject the result in any type', async () => {
     await expect(judged('linearizable', 'counter', script('0 read null', '0 ok "many"'))).rejects.toThrow(
       /not an operation of the model counter/,
     );

@@ -2,7 +2,7 @@ import { canonical, isNumber, OUTCOME, parseJson, valueOf, type OpTable } from '
 import { brief, type Finding } from './brief.js';
 import { showValue } from './words.js';
 
-/** What was done with a value that an operation took, by its name. What it answered only confirms that. */
+/** The past participle for each operation that stores its argument. Their results are only acknowledgments. */
 const DONE: Readonly<Record<string, string>> = {
   write: 'written',
   cas: 'written',
@@ -14,12 +14,13 @@ const DONE: Readonly<Record<string, string>> = {
   insert: 'inserted',
 };
 
-/** What was done with a value that was given to the system; undefined: none such was. */
+/** Says how a value entered the system, such as "written". Returns undefined if it never did. */
 type Origins = (value: unknown) => string | undefined;
 
 /**
- * Adds the likely cause to an anomaly of a history, if there is one besides the system: a client that returns numbers
- * as text makes a right answer look like a value from nowhere. `initial`: the state of a key that was never written.
+ * Returns a function that adds a hint to a finding if the client may have changed a value's type. A client that returns
+ * numbers as text makes a correct result look like a value that was never written. `initial` is the state of a key that
+ * was never written.
  */
 export function typeSlips(table: OpTable, initial: unknown): (anomaly: Finding) => Finding {
   let originOf: Origins | undefined;
@@ -48,7 +49,7 @@ export function typeQuestion(seen: unknown, meant: unknown): string {
   return `does the client return ${typeOf(meant).all} as ${typeOf(seen).all}?`;
 }
 
-/** What a value may have been before a client changed its type: what its text says, or its text. */
+/** Lists what a value may have been before a client converted it, such as a string's parsed form or a value's text. */
 export function otherTypesOf(value: unknown): readonly unknown[] {
   if (typeof value !== 'string')
     return [
@@ -63,7 +64,7 @@ export function otherTypesOf(value: unknown): readonly unknown[] {
   }
 }
 
-/** Into the clause that says that the value came from nowhere, or after all. */
+/** Inserts the hint after the "which was never ..." clause, or else appends it. */
 function withCause(message: string, seen: unknown, meant: unknown, how: string): string {
   const named = (value: unknown): string => (value === null ? 'null' : `${showValue(value)}, ${typeOf(value).one}`);
   const cause =
@@ -82,8 +83,8 @@ function originsIn(table: OpTable, initial: unknown): Origins {
   const { size, names, f, values, argument, argument2 } = table;
   const done = names.map((name) => DONE[name] ?? (name === 'propose' ? 'proposed' : 'written'));
   /**
-   * By value: 1 + the name of an operation that took it. A history may have millions of them, so that only what is made
-   * of parts costs more.
+   * For each value, 1 + the name index of an operation that took it as an argument. A history may have millions of
+   * values, so only compound ones get a more expensive entry.
    */
   const taken = new Uint8Array(values.size);
   const parts = new Map(partsOf(initial).map((value) => [canonical(value), 'there at first']));
@@ -98,15 +99,13 @@ function originsIn(table: OpTable, initial: unknown): Origins {
       taken[id] = name + 1;
       if (typeof values.value(id) === 'object') add(values.value(id), done[name] ?? '');
     }
-    // A list of two is a value, but of a cas it is two of them.
+    // A pair is one value, except in a cas, where it is two.
     if (second >= 0 && names[name] !== 'cas') add(argumentOf(table, row), done[name] ?? '');
   }
   return (value) => parts.get(canonical(value)) ?? done[(taken[values.find(value)] ?? 0) - 1];
 }
 
-/**
- * The operations whose events are given, if their answers tell what the system holds. Rows are in order of invocation.
- */
+/** Finds the rows of these events whose results reveal the stored state. Rows are in order of invocation. */
 function rowsOf(events: readonly number[], { invoked, outcome, names, f }: OpTable): readonly number[] {
   return events.flatMap((event) => {
     let [low, high] = [0, invoked.length];
@@ -125,7 +124,7 @@ function argumentOf({ values, argument, argument2 }: OpTable, row: number): unkn
   return valueOf(values, argument[row] as number, argument2[row] as number);
 }
 
-/** A value and all that it is made of. */
+/** Returns a value and all of its nested parts. */
 function partsOf(value: unknown): readonly unknown[] {
   if (value === undefined) return [null];
   if (value === null || typeof value !== 'object' || isNumber(value)) return [value];

@@ -1,17 +1,17 @@
 import { canonical, type Operation } from '../../src/index.js';
 
-/** Longest text of a value in a sentence, characters. */
+/** The maximum length of a value in a message, in characters. */
 const VALUE_LENGTH = 60;
-/** The same of an error. */
+/** The maximum length of a quoted error. */
 const ERROR_LENGTH = 200;
 
-/** A value for a sentence: JSON, shortened in the middle. */
+/** Formats a value as JSON, shortened in the middle if necessary. */
 export function showValue(value: unknown): string {
   const text = canonical(value);
   return text.length <= VALUE_LENGTH ? text : `${text.slice(0, VALUE_LENGTH / 2)}…${text.slice(-VALUE_LENGTH / 3)}`;
 }
 
-/** What was done and what came of it: `read 7`, `write 9`, `cas 7 → 9`, `add 3 → 17`. */
+/** Formats a call and its result: `read 7`, `write 9`, `cas 7 → 9`, `add 3 → 17`. */
 export function showCall({ invoke, completion }: Operation): string {
   const ok = completion?.type === 'ok';
   const argument: unknown = invoke.value;
@@ -27,7 +27,7 @@ export function nodeOf({ invoke, completion }: Operation): string | undefined {
   return completion?.node ?? invoke.node;
 }
 
-/** Which events and whose: `#80–#95, process 1`; an indeterminate operation has no end. */
+/** Formats an operation's events and process, such as `#80–#95, process 1`, and any outcome other than ok. */
 export function showSpan({ invoke, completion }: Operation): string {
   const node = completion?.node ?? invoke.node;
   const where = node === undefined ? '' : ` at ${node}`;
@@ -42,10 +42,7 @@ export function showOperation(operation: Operation): string {
   return `${showCall(operation)} (${showSpan(operation)})`;
 }
 
-/**
- * What it means that something was seen whose operation failed, to follow that operation:
- * `had failed with "deadlock", which ...`.
- */
+/** Completes a sentence about a failed operation whose effect was seen: `had failed with "deadlock", so ...`. */
 export function showRefusal({ completion }: Operation): string {
   const error = completion?.error;
   const why = error === undefined ? '' : ` with "${(error.message ?? error.code).slice(0, ERROR_LENGTH)}"`;
@@ -55,7 +52,7 @@ export function showRefusal({ completion }: Operation): string {
   );
 }
 
-/** Indices of the events of operations, ascending and each once: what an Anomaly points at. */
+/** Returns the distinct event indexes of the operations in ascending order, for `Anomaly.ops`. */
 export function eventsOf(operations: Iterable<Operation>): readonly number[] {
   const indices = new Set<number>();
   for (const { invoke, completion } of operations) {
@@ -70,12 +67,12 @@ export function count(n: number, noun: string, plural = `${noun}s`): string {
   return `${grouped(n)} ${n === 1 ? noun : plural}`;
 }
 
-/** `1,234,567`. By hand: the first call of toLocaleString takes 25 ms. */
+/** Formats a number as `1,234,567`. Avoids toLocaleString, whose first call takes 25 ms. */
 export function grouped(n: number): string {
   return String(n).replace(/\B(?=(\d{3})+$)/g, ',');
 }
 
-/** `a`, `a and b`, `a, b and c`; past `limit` the rest is only counted. */
+/** Formats a list as `a`, `a and b` or `a, b and c`. Items beyond `limit` are only counted. */
 export function listOf(items: readonly string[], limit = 8): string {
   const shown = items.length > limit ? [...items.slice(0, limit), `${items.length - limit} more`] : items;
   if (shown.length <= 1) return shown.join('');

@@ -4,13 +4,13 @@ import { append, checkerOf, coverage, judge, linearizable, models, stats } from 
 import { CONTEXT, history, script } from '../testing/script.js';
 import { evidenceIn, isAnswered } from './evidence.js';
 
-/** What a history lacks that is judged by a model; undefined: nothing. */
+/** Returns why a history proves nothing under a model, or undefined if it proves something. */
 function missing(model: string, ops: readonly Op[]): string | undefined {
   return evidenceIn(tableOf(History.from(ops).clientOperations()), [models[model] ?? expect.unreachable(model)])
     .missing;
 }
 
-/** `times` operations of process 1 that end alike. */
+/** Builds `times` operations of process 1 with the same outcome. */
 function tried(times: number, call: string, end: string, error?: Op['error']): readonly Op[] {
   const ops = script(
     '0 write 1',
@@ -88,7 +88,7 @@ describe('an operation that was tried five times', () => {
     ...ops.map((op) => ({ ...op, index: op.index + 2, time: op.time + 2 })),
   ];
 
-  it('has to have been answered once, and says what kept it from that', () => {
+  it('must be answered at least once, or else its error is reported', () => {
     expect(missing('cas-register', after(tried(5, 'cas [1,2]', 'info', { code: 'timeout' })))).toBe(
       'cas (5 attempts) never succeeded: "timeout"',
     );
@@ -172,7 +172,7 @@ describe('an operation that was tried five times', () => {
 describe('a run', () => {
   const writes = History.from(script('0 write 1', '0 ok null', '0 write 2', '0 ok null'));
 
-  it('is judged by the same rule, with the models of its checkers', async () => {
+  it('follows the same rule, using the models of its checkers', async () => {
     const judgement = await judge(
       [checkerOf({ checker: 'linearizable', options: { model: 'register' } }), stats],
       writes,
@@ -186,7 +186,7 @@ describe('a run', () => {
     expect((await judge([checkerOf({ checker: 'consistency' }), stats], writes, CONTEXT)).valid).toBe('unknown');
   });
 
-  it('says whose answers are not judged', async () => {
+  it('says which results are not checked', async () => {
     const echoing = History.from(script('0 add 2', '0 ok 2', '0 add 1', '0 ok 1', '0 read null', '0 ok 3'));
     const { outcomes } = await judge([checkerOf({ checker: 'counter' }), stats], echoing, CONTEXT);
     expect(outcomes[1]).toMatchObject({
@@ -194,7 +194,7 @@ describe('a run', () => {
     });
   });
 
-  it('is at work under a fault if locks are refused as they are held', async () => {
+  it('counts refusals of a held lock as service under a fault', async () => {
     const phase = (ms: number, value: string): Omit<Op, 'index'> => ({
       time: ms * 1e6,
       process: 'runner',
@@ -218,7 +218,7 @@ describe('a run', () => {
   });
 });
 
-it('leaves the checkers themselves to judge what they are given', async () => {
+it('does not change the verdicts of the other checkers', async () => {
   const writes = History.from(script('0 append 1', '0 ok null'));
   expect((await append.check(writes, CONTEXT)).valid).toBe(true);
   expect((await linearizable({ model: 'append-list' }).check(writes, CONTEXT)).valid).toBe(true);

@@ -3,9 +3,9 @@ import { ignoredResults, resultsOf } from '../linearizable/object-history.js';
 import { reasonOf } from '../shared/figures.js';
 import { count, listOf } from '../shared/words.js';
 
-/** An operation with fewer attempts may have been unlucky: if it was never answered, that is only noted. */
+/** With fewer attempts, an operation that was never answered may have been unlucky and only causes a warning. */
 const ENOUGH_ATTEMPTS = 5;
-/** At most this many operations are searched for the commonest error. */
+/** At most this many operations are searched for the most common error. */
 const MAX_SEARCHED = 1000;
 
 /**
@@ -37,7 +37,7 @@ const REFUSALS: Readonly<Record<string, RegExp>> = {
 /** Errors of the transport or the server, which may contain words of a refusal: "expected 200, got 503". */
 const FAILURE =
   /timed?.?out|connect|unavailable|protocol|checksum|certificate|leader|\b(200|http|status)\b.*\b5\d\d\b/i;
-/** Codes that leave it to the message to say what happened. */
+/** Generic error codes, for which the message is examined instead. */
 const VAGUE_CODE = /^(err(or)?|exception|fail(ed|ure)?)$/i;
 
 /** The operations of one name, none of which was answered. */
@@ -55,7 +55,7 @@ export interface Evidence {
   readonly missing: string | undefined;
   /** Number of operations that failed. They had no effect, so the checkers leave them out. */
   readonly failed: number;
-  /** Names of operations whose results are not judged, because every result only repeats its argument. */
+  /** The operations whose results are not checked, because every result repeats its argument. */
   readonly echoes: readonly string[];
 }
 
@@ -70,9 +70,9 @@ function isRefusal(f: string, { code, message }: OpError = { code: '' }): boolea
 }
 
 /**
- * Finds out whether a history can prove anything. At least one operation must have succeeded, every operation with
- * enough attempts must have been answered, and at least one result must be of a kind that could have been wrong.
- * `models`: the models that judge the history.
+ * Determines whether a history can prove anything when checked against `models`. At least one operation must have
+ * succeeded, every operation with enough attempts must have been answered, and at least one result must be of a kind
+ * that could have been wrong.
  */
 export function evidenceIn(table: OpTable, models: readonly SequentialModel<unknown>[]): Evidence {
   const { size, names, f, outcome } = table;
@@ -132,12 +132,12 @@ export function unansweredWords(unanswered: readonly Unanswered[]): string {
   return `${listOf(names)} never succeeded${because(unanswered.flatMap(({ operations }) => operations))}`;
 }
 
-/** Says which results are not judged, and why; empty if all are judged. */
+/** Says which results are not checked, and why. Empty if all are checked. */
 export function unjudgedWords(echoes: readonly string[]): readonly string[] {
   return echoes.length === 0 ? [] : [`results of ${listOf(echoes)} are not judged: they only repeat the argument`];
 }
 
-/** The commonest error, as the probable reason: `: mostly "timeout"`. */
+/** Formats the most common error as the likely reason: `: mostly "timeout"`. */
 export function because(operations: readonly Operation[]): string {
   const reason = reasonOf(operations);
   return reason === undefined ? '' : `: ${reason}`;
@@ -151,7 +151,7 @@ function firstRows(table: OpTable, matches: (row: number) => boolean): readonly 
   return found;
 }
 
-/** Whether an operation succeeded whose result is not possible in every state. */
+/** Whether any successful operation has a result that depends on the state. */
 function canBeWrong(table: OpTable, model: SequentialModel<unknown>): boolean {
   if (model.blind === undefined) return true;
   const { size, names, f, outcome, values, argument, argument2, result, result2 } = table;

@@ -84,7 +84,7 @@ function check(history: History, { models = [] }: CheckContext): CheckResult {
   };
 }
 
-/** Enough to look at. */
+/** Returns the first few invocations as examples. */
 function firstOf(operations: readonly Operation[]): readonly number[] {
   return operations.slice(0, 3).map(({ invoke }) => invoke.index);
 }

@@ -6,9 +6,8 @@ import type { AnyModel } from '../linearizable/models/index.js';
 const ONE_IN = 4;
 
 /**
- * The same histories with some answers changed to others that the model takes: the argument, as Jepsen's clients write
- * it down, nothing, yes or no, a number, or what another operation was told. So they also hold answers that no machine
- * gives.
+ * Replaces some results with others that the model accepts: the argument (as Jepsen's clients record it), null, a
+ * boolean, a number, or another operation's result. This covers results that no machine produces.
  */
 export function withAnyAnswers(histories: fc.Arbitrary<readonly Op[]>, model: AnyModel): fc.Arbitrary<readonly Op[]> {
   return histories.chain((ops) =>
@@ -27,7 +26,7 @@ export function withAnyAnswers(histories: fc.Arbitrary<readonly Op[]>, model: An
   );
 }
 
-/** The same histories with every answer that may be an echo, and may say something, changed to the argument. */
+/** Replaces the result of every operation in the model's `echoes` with its argument. */
 export function echoing(histories: fc.Arbitrary<readonly Op[]>, model: AnyModel): fc.Arbitrary<readonly Op[]> {
   return histories.map((ops) =>
     ops.map((op): Op =>

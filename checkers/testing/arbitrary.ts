@@ -9,25 +9,25 @@ export interface Draft {
   readonly outcome: 'ok' | 'fail' | 'info' | 'none';
 }
 
-/** How a history is drawn: which operations, and what an execution does with a state. */
+/** A reference implementation, which generates operations and applies them to a state. */
 export interface Machine<S> {
   readonly init: S;
   readonly draw: (serial: number) => fc.Arbitrary<{ readonly f: string; readonly value: unknown }>;
-  /** The result of a call and the state after it; undefined: the call fails. */
+  /** Returns the result of a call and the new state, or undefined if the call fails. */
   readonly apply: (state: S, f: string, value: unknown) => { readonly result: unknown; readonly state: S } | undefined;
   /** Another result, for an edit that may break the history. */
   readonly edit: (draft: Draft, salt: number) => unknown;
 }
 
 /**
- * Weights of what can become of an operation: it may succeed, be lost after or before taking effect, or never complete.
+ * The weighted fates of an operation. It may succeed, fail, be lost before or after taking effect, or never complete.
  */
 const FATES = fc.constantFrom('ok', 'ok', 'ok', 'ok', 'ok', 'ok', 'applied-info', 'lost-info', 'applied-none', 'fail');
 
 /**
- * Histories of a machine: an execution in which every operation takes effect (or not) at one instant, seen from outside
- * with wide intervals; and, if `edited`, one result changed, or one call that failed made a success. Unedited ones are
- * linearizable by construction.
+ * Generates histories of a machine. Each operation takes effect (or not) at one instant, which is then widened to an
+ * interval, so the history is linearizable by construction. With `edited`, one result is changed or one failed call
+ * becomes a success.
  */
 export function historyOf<S>(
   machine: Machine<S>,
@@ -76,10 +76,7 @@ export function historyOf<S>(
     });
 }
 
-/**
- * Widens the instant i of operation i to an interval and makes events of it; a process that is busy is replaced by a
- * fresh one.
- */
+/** Widens each operation's instant to an interval and emits its events. A busy process is replaced by a new one. */
 function eventsOf(
   drafts: readonly Draft[],
   calls: readonly { readonly process: number; readonly before: number; readonly after: number }[],
@@ -105,7 +102,6 @@ function eventsOf(
   });
 }
 
-/** The client operations of events. */
 export function operationsOf(ops: readonly Op[]): readonly Operation[] {
   return History.from(ops).clientOperations();
 }
@@ -135,7 +131,7 @@ export function registerMachine(values: 'unique' | 'small'): Machine<unknown> {
   };
 }
 
-/** Lists with unique elements; appends answer the new length. */
+/** Lists with unique elements. Appends return the new length. */
 export const listMachine: Machine<readonly number[]> = {
   init: [],
   draw: (serial) =>
@@ -155,7 +151,7 @@ export const listMachine: Machine<readonly number[]> = {
   },
 };
 
-/** Counters; additions answer the new total. */
+/** Counters whose additions return the new total. */
 export function counterMachine(amounts: fc.Arbitrary<number>): Machine<number> {
   return {
     init: 0,

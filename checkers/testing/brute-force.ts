@@ -11,10 +11,9 @@ interface Step {
 }
 
 /**
- * The definition of linearizability, tried out: every subset of the indeterminate operations, every order that real
- * time allows. For histories of up to nine operations or so. Shares nothing with the checkers but the model.
- * Operations that are not `required` may be left out even if they succeeded. `results`: judge them even if all of them
- * are echoes.
+ * Decides linearizability by trying every subset of the indeterminate operations and every order that real time allows.
+ * Practical for up to about nine operations. Shares only the model with the checkers. Operations that are not
+ * `required` may be omitted even if they succeeded. Set `results` to check results even if all are echoes.
  */
 export function bruteForce(
   operations: readonly Operation[],
@@ -51,7 +50,7 @@ function extend(left: readonly Step[], model: AnyModel, state: unknown): boolean
   return left.some((step) => {
     if (left.some((other) => other.ret < step.inv && other.required)) return false;
     const next = model.step(state, step.op);
-    // What ended before this began can only be left out from here on.
+    // Optional operations that ended before this one began can no longer be placed.
     return (
       next !== undefined &&
       extend(
@@ -64,10 +63,9 @@ function extend(left: readonly Step[], model: AnyModel, state: unknown): boolean
 }
 
 /**
- * The definition of linearizability, tried out over the columns of one object: every subset of the indeterminate
- * operations, every order that real time allows. For histories of up to ten operations or so. Shares nothing with the
- * algorithms but the model's `init`, `step` and `key`. Operations that are not `required` may be left out even if they
- * succeeded.
+ * Like bruteForce, but works on the columns of one object and is practical for up to about ten operations. Shares only
+ * the model's `init`, `step` and `key` with the algorithms. Operations that are not `required` may be omitted even if
+ * they succeeded.
  */
 export function bruteObject(
   history: ObjectHistory,
@@ -87,7 +85,7 @@ export function bruteObject(
     const possible = left.some((op) => {
       if (left.some((other) => (ret[other] as number) < (inv[op] as number) && must(other))) return false;
       const next = model.step(state, asked[op] as (typeof asked)[number]);
-      // What ended before this began can only be left out from here on.
+      // Optional operations that ended before this one began can no longer be placed.
       return (
         next !== undefined &&
         extend(

@@ -10,8 +10,8 @@ import {
 } from '../linearizable/object-history.js';
 
 /**
- * The definition of linearizability, tried out: every subset of the indeterminate operations, every order that real
- * time allows; what operations are left in which state is tried once. For up to fifteen operations or so.
+ * Decides linearizability by trying every subset of the indeterminate operations and every order that real time allows.
+ * Each combination of state and remaining operations is tried once. Practical for up to about 15 operations.
  */
 export function linearizable<S>(history: ObjectHistory, model: Model<S>, initial?: unknown): boolean {
   const ops = Array.from({ length: history.size }, (_, op) => ({
@@ -42,8 +42,8 @@ export function linearizable<S>(history: ObjectHistory, model: Model<S>, initial
 }
 
 /**
- * Whether a quick algorithm is right about a history: its verdict is that of brute force, and the operations of a
- * violation are impossible by themselves. Undefined: it has nothing to say.
+ * Whether a quick algorithm agrees with brute force, and any operations that it reports are impossible by themselves.
+ * Returns undefined if the algorithm does not apply.
  */
 export function agrees<S>(
   history: ObjectHistory,

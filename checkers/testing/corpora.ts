@@ -2,15 +2,14 @@ import { existsSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
 /**
- * Folder of recorded histories with known verdicts. It lies beside the repository; where it is absent, tests that need
- * it are skipped and say so.
+ * The folder of recorded histories with known verdicts, next to the repository. If it is missing, the tests that need
+ * it are skipped with a notice.
  */
 const DATA = fileURLToPath(new URL('../../../shared/data/', import.meta.url));
 
-/** Whether the recorded histories are there. */
 export const corporaPresent: boolean = existsSync(DATA);
 
-/** The name of a suite over the corpora: it says why it was skipped. */
+/** Names a suite that needs the corpora, adding the reason if it is skipped. */
 export function overCorpora(name: string): string {
   return corporaPresent ? name : `${name} [SKIPPED: the recorded histories of ../shared/data are not here]`;
 }

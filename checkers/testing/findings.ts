@@ -5,8 +5,8 @@ import { unlessMistyped } from '../linearizable/validate.js';
 import { CONTEXT, script } from './script.js';
 
 /**
- * Events on k1 at n4 from calls that follow one another: `write 1; write 2 fail; write 3 info; read = 1`. A call marked
- * `late` ends after all others. `initial 5` is no call but the initial state.
+ * Builds events on k1 at n4 from sequential calls: `write 1; write 2 fail; write 3 info; read = 1`. A call marked
+ * `late` ends after all others. `initial 5` sets the initial state.
  */
 export function parseCalls(text: string): { readonly ops: readonly Op[]; readonly initial: unknown } {
   const [, initial, calls = ''] = /^(?:initial (\d+); )?(.*)$/.exec(text) ?? [];
@@ -22,7 +22,7 @@ export function parseCalls(text: string): { readonly ops: readonly Op[]; readonl
   return { ops, initial: initial === undefined ? undefined : Number(initial) };
 }
 
-/** The findings by a model, a level of consistency, or one of the checkers `lost` and `append`. */
+/** Returns the findings of a model, a consistency level, or the `lost` or `append` checker. */
 export async function findingsOf(name: string, ops: readonly Op[], initial?: unknown): Promise<readonly Anomaly[]> {
   const ref = LEVELS.some((level) => level === name)
     ? { checker: 'consistency', options: { level: name } }

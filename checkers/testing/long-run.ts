@@ -1,35 +1,35 @@
 import { Random, type Op } from '../../src/index.js';
 
-/** What a client asks for, and what an operation does. */
+/** A simulated service, which generates requests and answers them. */
 export interface Service<S> {
   readonly init: S;
   /** `serial` counts invocations from 1, `state` is what a client may have seen. */
   ask(serial: number, state: S, random: Random): Pick<Op, 'f' | 'value'>;
-  /** The answer and the state after it; undefined: it fails. */
+  /** Returns the result and the new state, or undefined if the call fails. */
   answer(state: S, f: string, value: unknown): { readonly result: unknown; readonly state: S } | undefined;
 }
 
 interface Client {
   process: number;
   call: Pick<Op, 'f' | 'value'> | undefined;
-  /** Once it has taken effect, or failed to. */
+  /** Set once the call has taken effect or failed. */
   done: { readonly type: 'ok' | 'fail'; readonly result: unknown } | undefined;
 }
 
-/** How a long run goes. */
+/** Options for longRun. */
 export interface LongRun {
   readonly clients: number;
   readonly seed: number;
   /** Probability that a client crashes in a step while it has an operation open. */
   readonly crashes?: number;
-  /** Operations invoked; default: no end. */
+  /** The number of operations to invoke. Unlimited by default. */
   readonly calls?: number;
 }
 
 /**
- * The events of a correct service, one by one: of the clients one drawn from the seed goes one step: it invokes, its
- * operation takes effect, it gets the answer, or it crashes and comes back as another process. Ends when all operations
- * have completed, and returns the state of the service.
+ * Yields the events of a correct service. At each step, a randomly chosen client invokes an operation, has it take
+ * effect, receives its result, or crashes and returns as a new process. Returns the final state when all operations
+ * have completed.
  */
 export function* longRun<S>(
   service: Service<S>,
@@ -68,7 +68,7 @@ export function* longRun<S>(
   }
 }
 
-/** A register: reads, writes and compare-and-set of `values` values, or of values that are never used twice. */
+/** A register with read, write and compare-and-set, using either `values` distinct values or unique ones. */
 export function registerService(values: number | 'unique'): Service<unknown> {
   const value = (serial: number, random: Random): number => (values === 'unique' ? serial : random.int(values));
   return {
@@ -89,7 +89,7 @@ export function registerService(values: number | 'unique'): Service<unknown> {
   };
 }
 
-/** A counter; additions answer the new total. */
+/** A counter whose additions return the new total. */
 export const counterService: Service<number> = {
   init: 0,
   ask: (_serial, _state, random) =>
@@ -98,7 +98,7 @@ export const counterService: Service<number> = {
     f === 'read' ? { result: state, state } : { result: state + (value as number), state: state + (value as number) },
 };
 
-/** A list of unique elements; appends answer the new length. */
+/** A list of unique elements. Appends return the new length. */
 export const listService: Service<readonly number[]> = {
   init: [],
   ask: (serial, _state, random) => (random.int(5) < 2 ? { f: 'read', value: null } : { f: 'append', value: serial }),
@@ -106,10 +106,7 @@ export const listService: Service<readonly number[]> = {
     f === 'read' ? { result: state, state } : { result: state.length + 1, state: [...state, value as number] },
 };
 
-/**
- * A string that grows by `letters` different texts, or by texts that are never used twice, and is replaced now and
- * then.
- */
+/** A string that is appended to and occasionally replaced, using either `letters` distinct pieces or unique ones. */
 export function stringService(letters: number | 'unique'): Service<string> {
   return {
     init: '',

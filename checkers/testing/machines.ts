@@ -26,12 +26,12 @@ export function wildHistoryOf<S>(
   );
 }
 
-/** The same machine that uses few values, over and over. */
+/** Makes a machine reuse a few values. */
 export function repeating<S>(machine: Machine<S>): Machine<S> {
   return { ...machine, draw: (serial) => machine.draw((serial % 3) + 1) };
 }
 
-/** Queues: elements are numbers from 1 on, or from a domain of two. */
+/** Queues of numbers that are either unique or drawn from two values. */
 export function queueMachine(elements: 'unique' | 'repeated'): Machine<readonly number[]> {
   return {
     init: [],
@@ -44,7 +44,7 @@ export function queueMachine(elements: 'unique' | 'repeated'): Machine<readonly 
   };
 }
 
-/** Bags of numbers, from which dequeues take one here and one there. */
+/** Bags of numbers whose dequeues take an arbitrary element. */
 export function bagMachine(elements: 'unique' | 'repeated'): Machine<readonly number[]> {
   return {
     ...queueMachine(elements),
@@ -69,10 +69,7 @@ export const consensusMachine: Machine<number | null> = {
   edit: ({ value }, salt) => (salt < 4 ? value : 1 + (salt % 5)),
 };
 
-/**
- * Sets to which numbers are added, some more than once, and which are read as a whole. An addition tells whether the
- * number was new.
- */
+/** Grow-only sets with full reads and some repeated additions. An addition returns whether the number was new. */
 export const readSetMachine: Machine<readonly number[]> = {
   init: [],
   draw: (serial) =>
@@ -95,7 +92,7 @@ export const readSetMachine: Machine<readonly number[]> = {
   },
 };
 
-/** Sets of few numbers that are added, removed and asked for. Changes of odd ones say nothing. */
+/** Small sets with add, remove and contains. Updates of odd numbers return null. */
 export const memberSetMachine: Machine<readonly number[]> = {
   init: [],
   draw: () =>
@@ -121,7 +118,7 @@ export const mutexMachine: Machine<boolean> = {
   edit: ({ result }) => result,
 };
 
-/** Locks that grant tokens; a release names its token, or it may do without. */
+/** Locks that grant tokens. With `either`, a release may omit its token. */
 export function fencedMachine(
   releases: 'named' | 'either',
 ): Machine<{ readonly token: number | null; readonly last: number }> {
@@ -218,7 +215,7 @@ export const listTxnMachine: Machine<Readonly<Record<string, readonly number[]>>
   },
 };
 
-/** Strings that are put, grown and read. Few letters, so that a string can come about in several ways. */
+/** Strings with put, append and get. The alphabet is small, so a string can be built in several ways. */
 export const stringMachine: Machine<string> = {
   init: '',
   draw: () =>

@@ -7,7 +7,6 @@ export function firstInvalid(ops: readonly Op[], model: string): number {
   return ops.findIndex((op, i) => op.type !== 'invoke' && isInvalid(ops.slice(0, i + 1), model));
 }
 
-/** Whether the check finds that events have no linearization. */
 function isInvalid(ops: readonly Op[], model: string): boolean {
   return checkOperations(operationsOf(ops), model, { timeLimitMs: 20_000, memoryLimitBytes: 2 ** 29 }).valid === false;
 }

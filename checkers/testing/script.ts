@@ -22,12 +22,12 @@ export function script(...lines: readonly string[]): readonly Op[] {
   });
 }
 
-/** Puts pieces of a history one after the other, with dense indices. */
+/** Builds a history from events, numbering them consecutively. */
 export function history(...events: readonly (Omit<Op, 'index'> & { readonly index?: number })[]): History {
   return History.from(events.map((event, index) => ({ ...event, index })));
 }
 
-/** A context with limits that tests do not meet. */
+/** A context whose limits are high enough for all tests. */
 export const CONTEXT: CheckContext = {
   timeLimitMs: 20_000,
   memoryLimitBytes: 2 ** 29,

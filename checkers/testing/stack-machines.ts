@@ -3,7 +3,7 @@ import { operationsOf, type Draft, type Machine } from './arbitrary.js';
 import { tableOf, type Op } from '../../src/index.js';
 import { objectsOf, type ObjectHistory } from '../linearizable/object-history.js';
 
-/** Stacks into which every element is pushed once; `pops`: how often a pop is drawn for one push. */
+/** Stacks with unique elements. `pops` is the ratio of pops to pushes. */
 export function stackMachine(pops = 1): Machine<readonly number[]> {
   return {
     init: [],
@@ -55,14 +55,14 @@ export function priorityQueueMachine(elements: 'numbers' | 'pairs', removals = 1
   };
 }
 
-/** Another answer of a removal: nothing, or a small number. */
+/** Returns another result for a removal, either null or a small number. */
 function other({ result }: Draft, salt: number): unknown {
   return salt === 0 ? (result === null ? 1 : null) : salt;
 }
 
 /**
- * Histories that no machine made: intervals at random, and answers that are drawn from the elements, each at most once.
- * They are rarely linearizable by chance if long, but often enough if short, and go through what an edit never reaches.
+ * Generates histories without a machine, with random intervals and results that use each element at most once. Long
+ * ones are rarely linearizable, but short ones often are, and they cover cases that a single edit never reaches.
  */
 export function anyHistory(
   insert: string,
@@ -111,7 +111,7 @@ export function anyHistory(
     });
 }
 
-/** The columns of a history of one object; operations that failed only make an empty one. */
+/** Returns the columns of a single-object history, which are empty if all operations failed. */
 export function historyColumns(ops: readonly Op[], silent: readonly string[] = []): ObjectHistory {
   const [history] = objectsOf(tableOf(operationsOf(ops)), 'judge', silent);
   if (history === undefined) throw new Error('a history without operations');

@@ -1,15 +1,15 @@
 import fc from 'fast-check';
 import type { Op } from '../../../src/index.js';
 
-/** How far the machine is from one copy of the data. */
+/** The ways in which the machine differs from a single copy of the data. */
 export interface Weakness {
-  /** One log of writes for all keys, or one for each. */
+  /** Whether all keys share one log of writes. */
   readonly oneLog: boolean;
   /** Whether a session sees the whole log once it has written. */
   readonly catchesUp: boolean;
   /** Whether a session may fall back to an earlier state. */
   readonly fallsBack: boolean;
-  /** Writes wait in the session, first in first out, and are seen by it alone until they are flushed. */
+  /** Whether writes wait in a FIFO buffer, visible only to their session, until they are flushed. */
   readonly buffers: boolean;
 }
 
@@ -28,14 +28,14 @@ interface Setup {
   readonly maxOps: number;
   readonly processes: number;
   readonly keys: number;
-  /** Written values: each once, or of a small domain. */
+  /** Whether written values are unique or come from a small domain. */
   readonly values: 'unique' | 'small';
   readonly weakness?: Partial<Weakness>;
   /** Whether the result of a read may be changed. */
   readonly edited: boolean;
   /** Whether operations may fail or be of unknown outcome. */
   readonly faults?: boolean;
-  /** Fewest operations; default 1. */
+  /** The minimum number of operations. Defaults to 1. */
   readonly minOps?: number;
 }
 
@@ -99,7 +99,7 @@ function run(weakness: Weakness, calls: readonly Call[], setup: Setup): readonly
     events.push({ ...common, index: events.length, type: 'invoke', value: argument });
     if (fate === 'none') names.set(lane, fresh++);
     else events.push({ ...common, index: events.length, type, value: type === 'ok' && f === 'read' ? seen : argument });
-    // A session of unknown outcome goes on, or another one takes its place.
+    // After an unknown outcome, the session either continues or is replaced.
     if (type === 'info' && flush) names.set(lane, fresh++);
   });
   return events;
@@ -156,7 +156,7 @@ class Machine {
   }
 }
 
-/** Lets a read see another value of its key: mostly one that was written, or the initial one. */
+/** Changes the result of one read, usually to the initial value or another value written to its key. */
 function changed(ops: readonly Op[], at: number, salt: number): readonly Op[] {
   const reads = ops.filter(({ type, f }) => type === 'ok' && f === 'read');
   const chosen = reads[at % Math.max(1, reads.length)];
@@ -170,7 +170,7 @@ function changed(ops: readonly Op[], at: number, salt: number): readonly Op[] {
 }
 
 /**
- * Histories without any machine behind them: every read sees some value of its key, so that contradictions go through
+ * Generates histories without a machine. Every read returns an arbitrary value of its key, so that contradictions span
  * many sessions.
  */
 export function litmusHistories({

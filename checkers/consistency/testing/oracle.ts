@@ -1,7 +1,7 @@
 import { canonical, type Operation } from '../../../src/index.js';
 import type { Guarantee, Level } from '../levels.js';
 
-/** The definitions, tried out: for histories of up to a dozen operations. Shares nothing with the checkers. */
+/** Applies the definitions by brute force, for up to a dozen operations. Shares no code with the checkers. */
 export function oracle(level: Level, operations: readonly Operation[], initial: unknown = null): boolean {
   const counted = operations.filter((op) => op.completion?.type !== 'fail' && (known(op) || op.invoke.f !== 'read'));
   if (level === 'sequential') return possible(counted, initial);
@@ -27,7 +27,7 @@ function inSession(a: Operation, b: Operation): boolean {
   return known(a) && a.invoke.process === b.invoke.process && (a.completion?.index ?? Infinity) < b.invoke.index;
 }
 
-/** Whether there is a legal order that keeps the sessions. The indeterminate may be left out. */
+/** Whether a legal order preserves the sessions. Indeterminate operations may be left out. */
 function possible(operations: readonly Operation[], initial: unknown): boolean {
   const hopeless = new Set<string>();
   const extend = (left: readonly Operation[], state: Readonly<Record<string, string>>): boolean => {

@@ -3,8 +3,8 @@ import type { Model } from '../model.js';
 import { appendListQuick } from '../quick/append-list.js';
 
 /**
- * A list as a node of the tree of all lists that were built from one initial list: an append costs the same for lists
- * of any length, and equal lists of one tree are the same node.
+ * A list, stored as a node in the tree of all lists built from one initial list. Appending takes constant time, and
+ * equal lists in a tree are the same node.
  */
 export interface ListNode {
   readonly id: number;
@@ -16,7 +16,7 @@ export interface ListNode {
   readonly tree: { nodes: number };
 }
 
-/** A list: elements are appended, the whole list is read. A length that an append answers is judged too. */
+/** A list with appends and whole-list reads. If an append returns a length, that is checked too. */
 export const appendList: Model<ListNode> = {
   name: 'append-list',
   description: 'A list: appends of elements, reads of the whole list.',
@@ -49,7 +49,7 @@ export const appendList: Model<ListNode> = {
   quick: appendListQuick,
 };
 
-/** The list with an element more at its end. */
+/** Returns the list with one element appended. */
 export function child(list: ListNode, element: string): ListNode {
   const known = list.children.get(element);
   if (known !== undefined) return known;
@@ -70,7 +70,7 @@ export function emptyList(): ListNode {
   return { id: 0, parent: undefined, element: '', length: 0, children: new Map(), tree: { nodes: 1 } };
 }
 
-/** Whether the result begins with the list: lists only grow, and at their end. */
+/** Whether the list is a prefix of the result. Lists only grow at the end. */
 export function beginsWith(result: readonly unknown[], list: ListNode): boolean {
   if (list.length > result.length) return false;
   for (let node: ListNode | undefined = list; node?.parent !== undefined; node = node.parent)
@@ -78,7 +78,7 @@ export function beginsWith(result: readonly unknown[], list: ListNode): boolean 
   return true;
 }
 
-/** Whether the list has these elements. */
+/** Whether the list consists of exactly these elements. */
 export function holds(list: ListNode, expected: readonly unknown[]): boolean {
   if (list.length !== expected.length) return false;
   for (let node: ListNode | undefined = list, i = expected.length - 1; i >= 0; node = node?.parent, i--) {
@@ -87,7 +87,7 @@ export function holds(list: ListNode, expected: readonly unknown[]): boolean {
   return true;
 }
 
-/** The texts of its elements. */
+/** Returns the canonical text of each element. */
 export function elements(list: ListNode): readonly string[] {
   const out: string[] = [];
   for (let node: ListNode | undefined = list; node?.parent !== undefined; node = node.parent) out.push(node.element);

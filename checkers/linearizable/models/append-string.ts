@@ -1,8 +1,8 @@
 import type { Model, ModelOp } from '../model.js';
 
 /**
- * A string that is replaced, grown at its end and read: a value of the key-value service of MIT's 6.824 labs, as in
- * Porcupine's corpus.
+ * A string that can be replaced, appended to and read. It models one value in the key-value service of MIT's 6.824
+ * labs, as in Porcupine's corpus.
  */
 export const appendString: Model<string> = {
   name: 'append-string',
@@ -39,7 +39,7 @@ function textOf(get: ModelOp): string {
 }
 
 /**
- * Texts of which every other one is a beginning, or nearly: only neighbours are compared, as texts grow in about the
+ * Drops most strings that are prefixes of others. Only neighbors are compared, because the strings grow roughly in the
  * order in which they were read.
  */
 function longestOf(texts: readonly string[]): readonly string[] {
@@ -54,9 +54,8 @@ function longestOf(texts: readonly string[]): readonly string[] {
 }
 
 /**
- * The key-value service of Porcupine's corpus and of MIT's 6.824 labs: get, put and append of strings. Operations name
- * their key as the key of the operation, so that every key is an object of its own, and one object is exactly an
- * `append-string`.
+ * The key-value service of Porcupine's corpus and MIT's 6.824 labs, with get, put and append on strings. The
+ * operation's `key` selects the entry, so each key is a separate `append-string`.
  */
 export const kv: Model<string> = {
   ...appendString,

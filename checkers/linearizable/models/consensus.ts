@@ -5,8 +5,8 @@ import { PENDING, type ObjectHistory, type Quick } from '../object-history.js';
 import { about, argumentId, invalid, NONE, notApplicable, resultId, showOp } from '../quick/shared.js';
 
 /**
- * A consensus object (Herlihy 1991): the first proposal decides it, and every proposal is told what it is. The state is
- * the text of the decision; undecided: empty.
+ * A consensus object (Herlihy 1991). The first proposal decides the value, and every proposal returns it. The state is
+ * the canonical text of the decision, or empty while undecided.
  */
 export const consensus: Model<string> = {
   name: 'consensus',
@@ -29,9 +29,9 @@ export const consensus: Model<string> = {
 };
 
 /**
- * An object that is decided once, exactly, in linear time. Valid if and only if nobody was told two decisions d, and a
- * proposal of d was invoked before any proposal ended: that one can be the first, and all others follow in the order in
- * which they ended. If nobody was told anything, whichever was invoked first may have decided.
+ * Decides a consensus history exactly, in linear time. It is valid if and only if all results are the same value d, and
+ * a proposal of d was invoked before any proposal completed. That proposal can go first, and the others follow in order
+ * of completion. If there are no results, the first proposal invoked may have decided.
  */
 function consensusQuick(history: ObjectHistory, initial: unknown): Quick {
   if (initial !== undefined && initial !== null) return notApplicable('it was decided before');
@@ -72,7 +72,7 @@ function consensusQuick(history: ObjectHistory, initial: unknown): Quick {
       `${showOp(history, first)} gives ${words}, which was never proposed.`,
       [first],
     );
-  // The earliest proposal of it comes first, as operations are numbered in the order of invocation.
+  // Operations are numbered in order of invocation, so `proposer` is the earliest proposal of the value.
   if ((inv[proposer] as number) > (ret[ended] as number))
     return invalid(
       'decided-before',

@@ -2,13 +2,13 @@ import { isNumber, wholeNumber } from '../../../src/index.js';
 import type { Model } from '../model.js';
 import { counterQuick, DIGITS } from '../quick/counter.js';
 
-/** A total: a whole number beyond those that a double holds exactly is a bigint. */
+/** A counter's total. Integers too large for a double to hold exactly are bigints. */
 export type Total = number | bigint;
 
 /**
- * A counter: numbers are added, the total is read. A total that an addition answers is judged too.
- * Sums of whole numbers are exact; sums of fractions are compared by their first 15 digits, as databases that
- * reckon with doubles and those that reckon with decimals answer 0.1 + 0.2 differently.
+ * A counter with additions and reads. If an addition returns a total, that is checked too. Integer sums are exact.
+ * Fractional sums are compared to 15 significant digits, because databases that use doubles and those that use decimals
+ * disagree on 0.1 + 0.2.
  */
 export const counterModel: Model<Total> = {
   name: 'counter',
@@ -39,7 +39,7 @@ export const counterModel: Model<Total> = {
   quick: counterQuick,
 };
 
-/** The total that a number of a history stands for: equal ones are the same. */
+/** Normalizes a number from a history so that equal totals compare equal. */
 function totalOf(number: number): Total {
   return wholeNumber(number) ?? Number(Number(number).toPrecision(DIGITS));
 }
@@ -57,7 +57,7 @@ function isWhole(total: Total): boolean {
   return typeof total === 'bigint' || Number.isInteger(total);
 }
 
-/** A counter that only grows (a G-counter): nothing negative is added, so that totals never go down. */
+/** A grow-only counter (G-counter). Amounts are never negative, so the total never decreases. */
 export const growOnlyCounter: Model<Total> = {
   ...counterModel,
   name: 'grow-only-counter',

@@ -17,7 +17,7 @@ import { stack } from './stack.js';
 /** A model of any kind of state; the search treats states as opaque. */
 export type AnyModel = Model<unknown>;
 
-/** The models by name: what `--model` takes. */
+/** The models, by the names that `--model` accepts. */
 export const models: Readonly<Record<string, AnyModel>> = Object.fromEntries(
   [
     register,
@@ -42,7 +42,7 @@ export const models: Readonly<Record<string, AnyModel>> = Object.fromEntries(
   ].map((model) => [model.name, model]),
 );
 
-/** The model of a name, or a model itself. Throws FaultlineError `unknown-model` (usage) that lists the names. */
+/** Resolves a model or its name. Throws FaultlineError `unknown-model` (usage), which lists the valid names. */
 export function modelOf(model: string | AnyModel): AnyModel {
   if (typeof model !== 'string') return model;
   const found = models[model];
@@ -53,17 +53,17 @@ export function modelOf(model: string | AnyModel): AnyModel {
   });
 }
 
-/** Which models know all operations of a history, given their names, in a sentence. */
+/** Returns a sentence that lists the models that support all of the named operations. */
 export function whoKnows(names: readonly string[]): string {
   const knowing = Object.values(models).filter(({ operations }) => names.every((f) => Object.hasOwn(operations, f)));
   if (knowing.length === 0) return 'No built-in model knows all operations of this history.';
   return `Models that know all operations of this history: ${knowing.map(({ name }) => name).join(', ')}.`;
 }
 
-/** Forgets the type of a model's states: whoever uses it hands back only states that it got from it. */
+/** Erases the type of a model's states. */
 export function opaque<S>(model: Model<S>): AnyModel {
   const show = model.show?.bind(model);
-  // The methods that take a state take only those that they gave.
+  // The casts are safe because callers only pass back states that the model returned.
   return {
     ...model,
     init: (initial) => model.init(initial),

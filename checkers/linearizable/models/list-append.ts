@@ -7,17 +7,14 @@ import { answersWhatWasAsked, isRead, microOpsOf, type MicroOp } from './micro-o
 
 const CHANGES = ['append'];
 
-/** Lists by the text of their key; those that are empty are left out. */
+/** The non-empty lists, indexed by the canonical text of their key. */
 export interface Lists {
   readonly lists: Readonly<Record<string, ListNode>>;
   /** The empty list of every key. */
   readonly roots: Map<string, ListNode>;
 }
 
-/**
- * Many lists, read and appended to by transactions that take effect at once (strict serializability): Elle's
- * list-append workload.
- */
+/** Lists that atomic transactions read and append to (strict serializability). This is Elle's list-append workload. */
 export const listAppend: Model<Lists> = {
   name: 'list-append',
   description: 'Many lists: a transaction reads some of them and appends to some, at once.',

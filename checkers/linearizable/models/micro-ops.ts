@@ -1,17 +1,14 @@
 import { canonical } from '../../../src/index.js';
 
-/** One step of a transaction: read or write, a key, a value. */
+/** One step of a transaction, as [action, key, value]. */
 export type MicroOp = readonly [string, unknown, unknown?];
 
-/** Whether the name of a micro-operation says that it reads. */
+/** Whether a micro-operation with this name is a read. */
 export function isRead(f: unknown): boolean {
   return f === 'read' || f === 'r';
 }
 
-/**
- * The micro-operations of a transaction's value, or undefined if it is not of that shape. `changes`: the names of those
- * that do not read.
- */
+/** Returns a transaction's micro-operations, or undefined if it is malformed. `changes` names the allowed updates. */
 export function microOpsOf(
   value: unknown,
   changes: readonly string[] = ['write', 'w'],
@@ -25,7 +22,7 @@ export function microOpsOf(
   return value.every(fits) ? (value as readonly MicroOp[]) : undefined;
 }
 
-/** Whether a transaction's answer is the list that it was given, but for values read. */
+/** Whether a transaction's result matches its request, apart from the values. */
 export function answersWhatWasAsked(argument: unknown, result: unknown, changes?: readonly string[]): boolean {
   const asked = microOpsOf(argument, changes);
   const answered = microOpsOf(result, changes);

@@ -45,7 +45,7 @@ describe.each(MACHINES)('linearizable as %s (%s)', (name, _, of) => {
   const machine = of as Machine<never>;
   const judged = modelOf(name);
 
-  it('has the verdict of brute force, by search and by whatever is quickest', () => {
+  it('agrees with brute force under both the search and the fastest algorithm', () => {
     let invalid = 0;
     fc.assert(
       fc.property(fc.oneof(historyOf(machine, { ...SIZE, edited: true }), wildHistoryOf(machine, SIZE)), (ops) => {
@@ -62,7 +62,7 @@ describe.each(MACHINES)('linearizable as %s (%s)', (name, _, of) => {
     expect(invalid).toBeGreaterThan(20);
   });
 
-  it('takes what its machine does', () => {
+  it('accepts the histories of its reference machine', () => {
     fc.assert(
       fc.property(historyOf(machine, { maxOps: 30, processes: 6, edited: false, spread: 5 }), (ops) => {
         expect(checkOperations(operationsOf(ops), judged, { ...LIMITS, results: 'judge' }).valid).toBe(true);
@@ -138,7 +138,7 @@ describe('violations', () => {
     expect(result.anomalies.map((anomaly) => anomaly.kind)).toEqual([kind]);
   });
 
-  it('are told in plain words', () => {
+  it('are described in plain words', () => {
     const ops = script('0 enqueue 1', '0 ok 1', '1 enqueue 2', '1 ok 2', '2 dequeue null', '2 ok 2');
     expect(checkOperations(operationsOf(ops), modelOf('fifo-queue'), LIMITS).anomalies[0]?.message).toBe(
       '1 is lost: enqueue 1 (#0–#1, process 0) had ended before enqueue 2 (#2–#3, process 1) began, ' +
@@ -185,7 +185,7 @@ describe('an element that several clients add to a set that is read whole', () =
   });
 });
 
-describe('what a model does not take', () => {
+describe('input that a model rejects', () => {
   it.each([
     ['fifo-queue', ['0 enqueue null']],
     ['grow-only-counter', ['0 add -1']],
@@ -224,7 +224,7 @@ describe('operations that a model does not know', () => {
     ['register', ['0 write 1', '1 cas [1,2]'], 'Models that know all operations of this history: cas-register.'],
     ['register', ['0 Write 3', '0 ok 3'], 'It knows read (null -> the value'],
     ['mutex', ['0 acquire 1', '1 launch 1'], 'No built-in model knows all operations of this history.'],
-  ])('of a %s: %j is answered by naming those that do', (name, lines, hint) => {
+  ])('of a %s: %j produces a list of the models that do', (name, lines, hint) => {
     const errorWithHint = expect.objectContaining({ hint: expect.stringContaining(hint) as string }) as Error;
     expect(() => checkOperations(operationsOf(script(...lines)), name, LIMITS)).toThrow(errorWithHint);
   });
@@ -244,7 +244,7 @@ describe('initial states', () => {
       ['0 txn [["r","x",null],["r",2,null],["r","y",null]]', '0 ok [["r","x",1],["r",2,5],["r","y",null]]'],
     ],
     ['multi-register', 0, ['0 txn [["r","x",null]]', '0 ok [["r","x",0]]']],
-  ])('of a %s count', (name, initial, lines) => {
+  ])('of a %s are respected', (name, initial, lines) => {
     const operations = operationsOf(script(...lines));
     expect(checkOperations(operations, modelOf(name), { ...LIMITS, initial, results: 'judge' }).valid).toBe(true);
     expect(checkOperations(operations, modelOf(name), { ...LIMITS, results: 'judge' }).valid).toBe(
@@ -254,7 +254,7 @@ describe('initial states', () => {
 });
 
 describe.skipIf(!corporaPresent)(overCorpora('recorded histories'), () => {
-  it("are judged as by Jepsen's checkers of queues, sets and identifiers, where those are sure", () => {
+  it("agree with the definite verdicts of Jepsen's queue, set and unique-ID checkers", () => {
     interface Case {
       readonly id: string;
       readonly checker: string;
@@ -283,7 +283,7 @@ describe.skipIf(!corporaPresent)(overCorpora('recorded histories'), () => {
     expect(verdicts).toEqual(cases.map(({ id, expected }) => [id, expected['valid?']]));
   });
 
-  it("have Knossos's multi-register history valid", () => {
+  it("accept Knossos's multi-register history", () => {
     const history = History.from(
       readJepsenEdn(recorded('knossos-old/data/multi-register.edn'), { source: 'multi-register.edn' }),
     );
@@ -292,7 +292,7 @@ describe.skipIf(!corporaPresent)(overCorpora('recorded histories'), () => {
     ).toMatchObject({ valid: true, anomalies: [] });
   });
 
-  it.each(['ok', 'bad'])("have Porcupine's key-value log c10-%s by its name", (kind) => {
+  it.each(['ok', 'bad'])("give Porcupine's key-value log c10-%s the verdict in its name", (kind) => {
     const history = History.from(readJepsenEdn(recorded(`porcupine/kv/c10-${kind}.txt`), { source: kind }));
     expect(checkOperations(history.clientOperations(), modelOf('kv'), LIMITS).valid).toBe(kind === 'ok');
   });

@@ -4,15 +4,15 @@ import { multiRegisterQuick } from '../quick/multi-register.js';
 import { sourcesOf } from '../quick/transactions.js';
 import { answersWhatWasAsked, isRead, microOpsOf, type MicroOp } from './micro-ops.js';
 
-/** Registers by the text of their key; texts of values. Those that hold the value that all begin with are left out. */
+/** Maps keys to values, both as canonical text. Registers that hold the common initial value `first` are omitted. */
 export interface Registers {
   readonly first: string;
   readonly values: Readonly<Record<string, string>>;
 }
 
 /**
- * Many registers, read and written by transactions that take effect at once (strict serializability). Initial state: an
- * object by key, or one value for all.
+ * Registers that atomic transactions read and write (strict serializability). The initial state is either an object
+ * that maps keys to values, or one value for all keys.
  */
 export const multiRegister: Model<Registers> = {
   name: 'multi-register',
@@ -23,7 +23,7 @@ export const multiRegister: Model<Registers> = {
   init: (initial) => {
     const byKey = initial !== null && typeof initial === 'object' && !Array.isArray(initial);
     const first = canonical(byKey ? null : initial);
-    // Fields of objects are strings; a register may be named by a number.
+    // Object keys are strings, but a register's name may be a number.
     const names = (key: string): readonly string[] =>
       canonical(Number(key)) === key ? [canonical(key), key] : [canonical(key)];
     const values = byKey

@@ -6,8 +6,8 @@ import { ownerMutexQuick } from '../quick/owner-mutex.js';
 import { sumOf } from './counter.js';
 
 /**
- * A lock without owners, as Knossos has it: nobody acquires it while it is held, nobody releases it while it is free.
- * Initial state: `true` is held.
+ * A lock without owners, as in Knossos. It cannot be acquired while held or released while free. An initial state of
+ * `true` means held.
  */
 export const mutex: Model<boolean> = {
   name: 'mutex',
@@ -24,10 +24,7 @@ export const mutex: Model<boolean> = {
   quick: mutexQuick,
 };
 
-/**
- * A lock that knows its holder: only the owner that acquired it can release it, and it is not reentrant. Initial state:
- * its holder.
- */
+/** A non-reentrant lock that only its holder can release. The initial state is the holder. */
 export const ownerMutex: Model<string> = {
   name: 'owner-mutex',
   description: 'A lock with owners: only the holder releases it.',
@@ -51,16 +48,16 @@ export const ownerMutex: Model<string> = {
 
 /** A lock that grants fencing tokens. */
 export interface Fenced {
-  /** The holder's token; null: free; undefined: held, by a grant whose token is not known but at least `last`. */
+  /** The holder's token, null if the lock is free, or undefined if the token is unknown but at least `last`. */
   readonly token: number | bigint | null | undefined;
-  /** The greatest token granted, or the least that it can be. */
+  /** The greatest token granted, or a lower bound on it. */
   readonly last: number | bigint;
 }
 
 /**
- * A lock whose grants carry strictly increasing tokens. A grant whose token is not known gets the least one possible:
- * every later demand on it is "greater than", so no other choice allows more, until a release says which it was.
- * Initial state: a token already used.
+ * A lock whose grants carry strictly increasing tokens. A grant with an unknown token is given the smallest possible
+ * one until a release reveals it. Later tokens only have to be greater, so no other choice permits more. The initial
+ * state is a token that has already been used.
  */
 export const fencedMutex: Model<Fenced> = {
   name: 'fenced-mutex',
@@ -99,7 +96,7 @@ function released({ argument }: ModelOp): unknown {
   return Array.isArray(argument) && argument.length === 1 ? (argument[0] as unknown) : argument;
 }
 
-/** The token that a value is, if it is one. */
+/** Parses a token, or returns undefined. */
 function tokenIn(value: unknown): number | bigint | undefined {
   return isNumber(value) ? wholeNumber(value) : undefined;
 }

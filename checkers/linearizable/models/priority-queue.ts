@@ -4,16 +4,15 @@ import { leastFirst } from '../quick/disciplines.js';
 import { replayEqual } from '../quick/equal-elements.js';
 import { priorityOf, quickPriorityQueue } from '../quick/priority-queue.js';
 
-/** The elements that are there, as canonical texts, sorted. */
+/** The canonical texts of the elements in the queue, sorted. */
 type Content = readonly string[];
 
 /**
- * A priority queue: the element with the least number comes first; among equal priorities any may. An element is its
- * own priority, or a pair [priority, value]. `initial`: a list of elements.
+ * A priority queue that returns the smallest priority first and breaks ties arbitrarily. An element is either a number,
+ * which is its own priority, or a pair [priority, value]. The initial state is a list of elements.
  *
- * An extract-min whose answer is not known may take any of the first elements. The state therefore is the list of all
- * contents that are possible, which makes one sequential specification of a choice: an answer is possible if it is
- * possible in one of them.
+ * An extract-min with an unknown result may take any of the tied elements. To keep the specification deterministic, the
+ * state lists all possible contents, and a result is possible if any of them allows it.
  */
 export const priorityQueue: Model<readonly Content[]> = {
   name: 'priority-queue',
@@ -46,7 +45,7 @@ export const priorityQueue: Model<readonly Content[]> = {
     ),
 };
 
-/** The contents after an extraction; `result` undefined: with any answer. */
+/** Returns the possible contents after an extraction. An undefined `result` matches any element. */
 function extract(content: Content, result: unknown): readonly Content[] {
   if (content.length === 0) return result === undefined || result === null ? [content] : [];
   if (result === null) return [];

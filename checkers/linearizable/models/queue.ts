@@ -9,7 +9,7 @@ const OPERATIONS = {
   dequeue: 'null -> the element taken; null: it was empty',
 };
 
-/** A queue: first in, first out; texts of its elements. Initial state: a list. */
+/** A first-in, first-out queue. The state holds the elements as canonical text, and the initial state is a list. */
 export const fifoQueue: Model<readonly string[]> = {
   name: 'fifo-queue',
   description: 'A queue: elements come out in the order in which they went in.',
@@ -32,14 +32,14 @@ export const fifoQueue: Model<readonly string[]> = {
 };
 
 /**
- * A bag: groups of texts, sorted; between one group and the next a dequeue took an element of one of the groups before
- * it, and nobody knows which. Which one is left open until it matters, for only a dequeue that finds nothing ever needs
- * an element to be gone: then each element that is left must be one that such a dequeue after it took. Equal elements
- * in several groups: a dequeue that is known takes the latest, as the earlier ones can be accounted for more easily.
+ * A bag, stored as sorted groups of canonical texts. Each boundary between groups is a dequeue with an unknown result,
+ * which took some element of an earlier group. The choice is deferred, because only an empty dequeue needs elements to
+ * be gone. At that point, each remaining element must be matched with a later unknown dequeue. If several groups hold
+ * equal elements, a known dequeue takes the latest, since earlier ones are easier to match.
  */
 export type Bag = readonly (readonly string[])[];
 
-/** A bag: elements come out in any order. Initial state: a list. */
+/** A bag, whose elements come out in any order. The initial state is a list. */
 export const unorderedQueue: Model<Bag> = {
   name: 'unordered-queue',
   description: 'A bag: every element comes out once, in any order.',
@@ -48,7 +48,7 @@ export const unorderedQueue: Model<Bag> = {
   complaint,
   step: (bag, op) => {
     if (op.f === 'enqueue') return [...bag.slice(0, -1), [...(bag.at(-1) ?? []), canonical(op.argument)].sort()];
-    // A dequeue that took nothing known from nothing leaves nothing to account for.
+    // An unknown dequeue from an empty bag cannot account for any element.
     if (op.result === undefined) return bag.every((group) => group.length === 0) ? bag : [...bag, []];
     if (op.result === null) return allTaken(bag) ? [[]] : undefined;
     return without(bag, canonical(op.result));
@@ -63,8 +63,8 @@ export const unorderedQueue: Model<Bag> = {
 };
 
 /**
- * Whether the dequeues of unknown result can have taken all that is left: from the end, never more elements than
- * dequeues after them.
+ * Whether the unknown dequeues could have taken all remaining elements. Counting from the end, the elements must never
+ * outnumber the dequeues after them.
  */
 function allTaken(bag: Bag): boolean {
   let spare = 0;

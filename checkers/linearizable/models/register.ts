@@ -8,7 +8,7 @@ const OPERATIONS = {
 
 const CAS = { cas: '[from, to] -> anything; ok only if the value was `from`' };
 
-/** A register: the last value written is read. */
+/** A register, whose reads return the last value written. */
 export const register: Model<unknown> = registerModel(
   'register',
   'A register: reads give the last value written.',
@@ -51,7 +51,7 @@ function registerModel(
   };
 }
 
-/** A value that no operation has: every state that none of some operations looks for behaves like it. */
+/** A value that no operation uses. It represents all states that the given operations do not look for. */
 const OTHER = '\0another value';
 
 function needed(op: ModelOp): readonly unknown[] {

@@ -7,8 +7,8 @@ import { readsQuick } from '../quick/set-reads.js';
 import { nameOf, notApplicable, startsFilled } from '../quick/shared.js';
 
 /**
- * A set, as the sorted texts of its elements. Initial state: a list. An answer of add or remove that is not true or
- * false says nothing.
+ * A set, stored as the sorted canonical texts of its elements. The initial state is a list. The result of add or remove
+ * is checked only if it is a boolean.
  */
 export const setModel: Model<readonly string[]> = {
   name: 'set',
@@ -42,7 +42,7 @@ export const setModel: Model<readonly string[]> = {
   thorough: (history, initial, budget) => eachElement(history, initial, setModel, budget),
 };
 
-/** An addition of what was there, a removal of what was not. */
+/** Whether the operation added an element that was present or removed one that was absent. */
 function changesNothing(op: ModelOp): boolean {
   return op.known && op.result === false;
 }
@@ -54,9 +54,9 @@ function sameElements(set: readonly string[], read: readonly unknown[]): boolean
 }
 
 /**
- * Sets, in time linear in the operations and the sizes of whole reads. If there is nothing but additions and whole
- * reads, the reads order everything; without whole reads every element is an object of its own. Anything else is left
- * to a search.
+ * Checks a set in time linear in the number of operations and the size of the full reads. With only additions and full
+ * reads, the reads determine the order. Without full reads, each element is an independent object. Other histories are
+ * left to the search.
  */
 function setQuick(history: ObjectHistory, initial: unknown): Quick {
   if (startsFilled(initial)) return notApplicable('it was filled at the start');

@@ -5,9 +5,8 @@ import { lastInFirstOut } from '../quick/last-in-first-out.js';
 import { quickStack } from '../quick/stack.js';
 
 /**
- * A stack: what was pushed last is popped first. The state is the list of elements, the top at its end. `initial`: such
- * a list. A pop whose answer is not known takes the top, whatever it is. Elements may repeat, but if none does, `quick`
- * decides.
+ * A last-in, first-out stack. The state, including the initial state, is a list with the top at the end. A pop with an
+ * unknown result takes the top element. Elements may repeat, but `quick` applies only if they do not.
  */
 export const stack: Model<readonly unknown[]> = {
   name: 'stack',

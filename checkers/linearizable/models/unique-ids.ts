@@ -4,10 +4,7 @@ import { showValue } from '../../shared/words.js';
 import type { ObjectHistory, Quick } from '../object-history.js';
 import { about, invalid, LocalIds, NONE, notApplicable, resultId, showOp, startsFilled } from '../quick/shared.js';
 
-/**
- * A generator of identifiers, no two alike; the state is those it gave. Initial state: a list of identifiers already
- * given.
- */
+/** A generator of unique IDs. The state, including the initial state, is the list of IDs already issued. */
 export const uniqueIds: Model<readonly string[]> = {
   name: 'unique-ids',
   description: 'A generator of identifiers: no two are alike.',
@@ -19,14 +16,14 @@ export const uniqueIds: Model<readonly string[]> = {
     return issued.includes(id) ? undefined : [...issued, id].sort();
   },
   key: (issued) => issued.join(','),
-  // One of which the answer is not known can always have been given another identifier.
+  // An operation with an unknown result may always have received a fresh ID.
   observes: (op) => !op.known,
   quick: uniqueIdsQuick,
 };
 
 /**
- * Identifiers, exactly, in linear time: valid if and only if no two answers are equal. If they all differ, any order
- * will do; one that is not known may have been another one still.
+ * Decides a history of IDs exactly, in linear time. It is valid if and only if no two results are equal. If all differ,
+ * any order works, and an unknown result may have been yet another ID.
  */
 function uniqueIdsQuick(history: ObjectHistory, initial: unknown): Quick {
   if (startsFilled(initial)) return notApplicable('identifiers had been given before');

@@ -12,7 +12,7 @@ import {
 import { fillSlots } from './counter-slots.js';
 import { about, argumentId, argumentOf, invalidIfAny, notApplicable, showOp, together } from './shared.js';
 
-/** Limits on the violations reported for one list: those of timing or of length, and forks. */
+/** The maximum numbers of timing or length violations, and of forks, reported for one list. */
 const MAX_REPORTED = 20;
 const MAX_FORKS = 3;
 
@@ -24,7 +24,7 @@ interface Read {
 interface Append {
   readonly op: number;
   readonly element: number;
-  /** The length that it returned, if that is judged. */
+  /** The length that it returned, if lengths are checked. */
   readonly length: number | undefined;
 }
 
@@ -45,11 +45,11 @@ interface List {
 type Layered = ({ readonly kind: 'read' } & Read) | ({ readonly kind: 'append' | 'unread' } & Append);
 
 /**
- * Lists of unique elements, exactly, in time near-linear in what was read. If all reads are prefixes of the longest,
- * every linearization has the same layers: the first element's append, the reads of one element, the second element's
- * append ..., and last the acknowledged appends that no read contains. An order exists if and only if no operation
- * ended before one of an earlier layer began (the same argument as for the layers of a block in unique.ts). Returned
- * lengths may leave gaps beyond the longest read: see fillGaps.
+ * Decides a list of unique elements exactly, in time near-linear in the size of the reads. If all reads are prefixes of
+ * the longest, every linearization has the same layers: the first append, the reads of length one, the second append,
+ * and so on, ending with the acknowledged appends that no read contains. An order exists if and only if no operation
+ * ended before one in an earlier layer began (the same argument as for the layers of a block in unique.ts). Returned
+ * lengths may leave gaps beyond the longest read; see fillGaps.
  */
 export function appendListQuick(history: ObjectHistory, initial: unknown): Quick {
   const list = parseList(history, initial);
@@ -72,7 +72,7 @@ export function appendListQuick(history: ObjectHistory, initial: unknown): Quick
   return invalidIfAny(violations.map((violation) => ({ ...violation, premises }))) ?? { kind: 'valid' };
 }
 
-/** Undefined if the elements are not unique. */
+/** Returns undefined if the elements are not unique. */
 function parseList(history: ObjectHistory, initialValue: unknown): List | undefined {
   const idsOf = (list: unknown): number[] => (Array.isArray(list) ? list.map((value) => history.values.id(value)) : []);
   const initial = idsOf(initialValue);
@@ -135,7 +135,7 @@ function duplicates({ history, reads, appends }: List): Iterable<Violation> {
   return found.values();
 }
 
-/** Elements that were read although no append of them can have happened, each reported once. */
+/** Elements that were read although they cannot have been appended, each reported once. */
 function phantoms({ history, reads, appends, initial }: List): readonly Violation[] {
   const possible = new Set([...initial, ...appends.keys()]);
   const readers = new Map<number, number>();
@@ -175,7 +175,7 @@ function* forks({ history, reads, initial, longest }: List): Iterable<Violation>
   }
   for (const read of reads.filter(({ elements }) => firstDifference(elements, longest) >= 0).slice(0, MAX_FORKS)) {
     const at = firstDifference(read.elements, longest);
-    // The first read that disagrees: the longest one may come much later.
+    // Use the first read that disagrees, because the longest one may come much later.
     const rival = reads.find(({ elements }) => elements.length > at && elements[at] !== read.elements[at]);
     if (rival === undefined) continue;
     const show = ({ op, elements }: Read): string =>
@@ -196,7 +196,7 @@ function* forks({ history, reads, initial, longest }: List): Iterable<Violation>
   }
 }
 
-/** -1 if `list` begins with `prefix`. */
+/** Returns -1 if `list` begins with `prefix`. */
 function firstDifference(prefix: readonly number[], list: readonly number[]): number {
   return prefix.findIndex((element, at) => element !== list[at]);
 }
@@ -213,7 +213,7 @@ function layersOf({ reads, appends, longest }: List, placed: readonly Append[], 
   return [...layers, ...placed.map((append) => [unread(append)]), loose.map(unread)];
 }
 
-/** One pass over the layers with the latest invocation so far. A stale read is reported once, however much it lacks. */
+/** Scans the layers, tracking the latest invocation so far. A stale read is reported once, however much it misses. */
 function timingViolations(list: List, layers: readonly Layered[][], hasGaps: boolean): Violation[] {
   const { history } = list;
   const began = (entry: Layered | undefined): number => (entry === undefined ? -1 : (history.inv[entry.op] as number));
@@ -244,7 +244,7 @@ function timingViolations(list: List, layers: readonly Layered[][], hasGaps: boo
 /** `later` follows `earlier` in the list's order, but had ended before `earlier` began. */
 function outOfOrder(list: List, earlier: Layered, later: Layered): Violation {
   const { history, longest } = list;
-  // Only a read, or the lengths that they returned, show the order of two appends.
+  // The order of two appends shows only in a read or in the lengths that they returned.
   const witness =
     earlier.kind === 'append' && later.kind !== 'read' ? firstRead(list, longest.indexOf(earlier.element) + 1) : [];
   const violation = (kind: string, message: string): Violation => ({

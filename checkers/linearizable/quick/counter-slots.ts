@@ -5,40 +5,42 @@ import { about, againstTime, invalid, NONE, OpHeap, showOp } from './shared.js';
 /** A counter's operations as numbers. */
 export interface CounterEvents {
   readonly initial: number;
-  /** By operation: what it adds; 0 for a read. */
+  /** The amount that each operation adds, or 0 for a read. */
   readonly amounts: Float64Array;
-  /** By operation: the total that it saw, at its end; NaN: it saw none. */
+  /** The total that each operation saw after taking effect, or NaN. */
   readonly seen: Float64Array;
 }
 
 /**
- * What is known of the totals that were seen. Step k of the counter is the addition that makes the total
- * `initial + (k + 1) * amount`.
+ * The constraints from the observed totals. Step k is the addition that brings the total to `initial + (k + 1) *
+ * amount`.
  */
 interface Steps {
-  /** How many there are up to the greatest total seen. */
+  /** The number of steps up to the greatest total seen. */
   readonly count: number;
-  /** By step: the addition that answered its total, or NONE. */
+  /** For each step, the addition that returned its total, or NONE. */
   readonly taken: Int32Array;
-  /** By operation: the steps at which an addition can be, from first to last; the count of steps: after all of them. */
+  /** The range of steps that each addition can occupy. The value `count` means after all steps. */
   readonly first: Int32Array;
   readonly last: Int32Array;
 }
 
 /**
- * Additions of one amount, exactly, in O(n log n). The totals seen put reads, and additions that answered their total,
- * into layers: total v, the step to the next total, that total ..., in the same order in every linearization. The other
- * additions are alike but for their times: each step that is not taken gets one of them, and those that are left over,
- * of the acknowledged ones, come after the greatest total seen.
+ * Decides a counter whose additions all have the same amount, exactly and in O(n log n). The observed totals put the
+ * reads, and the additions that returned a total, into layers: total v, the step to the next total, that total, and so
+ * on. The layers have the same order in every linearization. The other additions differ only in their timing. Each
+ * unclaimed step gets one of them, and any acknowledged ones left over come after the greatest total seen.
  *
- * An addition a can be at step k if no layer behind k holds an operation that ended before a began, and no layer before
- * k one that began after a ended. So its steps are an interval; its first step grows with its beginning and its last
- * one with its end. Steps are filled in order, each by that addition which is possible and ends first (indeterminate
- * ones last). If any choice fills all steps and places all acknowledged additions, then so does this one: exchange the
- * first addition that differs with the chosen one, which ends sooner and so fits there, while the other fits where that
- * was. Two additions a and b of which a ended before b began keep their order: wherever b is possible, a is or was, and
- * is preferred. Order within layers is free, so with layers in order (no operation ended before one of an earlier layer
- * began) the operations can be put in one order that real time allows.
+ * An addition a can occupy step k if no later layer holds an operation that ended before a began, and no earlier layer
+ * holds one that began after a ended. Its possible steps thus form an interval, whose lower end increases with a's
+ * invocation and whose upper end increases with its completion. Steps are filled in order, each with the eligible
+ * addition that ends first (indeterminate ones last).
+ *
+ * If any assignment fills all steps and places all acknowledged additions, this greedy one does too. At the first
+ * difference, swap in the greedy choice. It fits there, and since it ends sooner, the other addition fits in its old
+ * place. If a ended before b began, they keep their order, because wherever b is eligible, a is or was eligible and is
+ * preferred. The order within a layer is free. So if the layers respect real time (no operation ended before one in an
+ * earlier layer began), all operations fit into one order that respects real time.
  */
 export function fillSlots(history: ObjectHistory, events: CounterEvents, amount: number): Quick {
   const steps = layOut(history, events, amount);
@@ -65,14 +67,14 @@ export function fillSlots(history: ObjectHistory, events: CounterEvents, amount:
   return { kind: 'valid' };
 }
 
-/** Whether an addition may be at any step: it adds something, and did not answer a total. */
+/** Whether an addition is not tied to a step, because it adds a positive amount and returned no total. */
 function floats({ amounts, seen }: CounterEvents, op: number): boolean {
   return (amounts[op] as number) > 0 && Number.isNaN(seen[op]);
 }
 
 function layOut(history: ObjectHistory, events: CounterEvents, amount: number): Steps | Quick {
   const { seen, amounts, initial } = events;
-  // Layer 2k: total initial + k * amount; layer 2k + 1: step k.
+  // Layer 2k is the total initial + k * amount, and layer 2k + 1 is step k.
   const layer = new Int32Array(history.size).fill(NONE);
   let greatest = 0;
   for (let op = 0; op < history.size; op++) {
@@ -136,18 +138,18 @@ export function goesBack(history: ObjectHistory, ended: number, begun: number): 
 }
 
 /**
- * For every addition its first step, behind the layers that ended before it began, and its last, before the layers that
+ * Computes each addition's range of steps: after the layers that ended before it began, and before the layers that
  * began after it ended.
  */
 function possible(history: ObjectHistory, layer: Int32Array, count: number): Pick<Steps, 'first' | 'last'> {
   const { events, size } = history;
   const first = new Int32Array(size);
-  // An addition of no bound may come after the greatest total.
+  // An addition without an upper bound may come after the greatest total.
   const last = new Int32Array(size).fill(count);
   let greatest = -1;
   for (const event of events) {
     const op = event >> 1;
-    // Behind total k: step k; behind step k: step k + 1.
+    // Step k follows total k, and step k + 1 follows step k.
     if ((event & 1) === 0) first[op] = (greatest + 1) >> 1;
     else greatest = Math.max(greatest, layer[op] as number);
   }
@@ -155,7 +157,7 @@ function possible(history: ObjectHistory, layer: Int32Array, count: number): Pic
   for (let i = events.length - 1; i >= 0; i--) {
     const event = events[i] as number;
     const op = event >> 1;
-    // Before total k, and before step k: step k - 1.
+    // Step k - 1 is the last one before both total k and step k.
     if ((event & 1) === 1) last[op] = (least >> 1) - 1;
     else if ((layer[op] as number) >= 0) least = Math.min(least, layer[op] as number);
   }

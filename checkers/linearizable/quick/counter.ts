@@ -4,16 +4,16 @@ import { PENDING, type ObjectHistory, type Quick, type Violation } from '../obje
 import { fillSlots, goesBack, type CounterEvents } from './counter-slots.js';
 import { about, argumentId, invalidIfAny, nameOf, NONE, notApplicable, resultId, showOp } from './shared.js';
 
-/** Of the 17 digits that tell doubles apart, those that survive some sums. */
+/** How many of a double's 17 significant digits remain reliable after a few additions. */
 export const DIGITS = 15;
-/** Violations reported for one counter: later ones follow from them. */
+/** The maximum number of violations reported for one counter. Later ones are consequences of these. */
 const MAX_REPORTED = 5;
-/** Acknowledged additions that one violation points at. */
+/** The maximum number of acknowledged additions that one violation cites. */
 const MAX_WITNESSES = 20;
 
 /** The totals that an operation may see. */
 interface Bounds {
-  /** How many additions were acknowledged before it began, and the total of those and its own. */
+  /** The number of additions acknowledged before it began. `certain` is the total after those and its own amount. */
   readonly acknowledged: number;
   readonly certain: number;
   readonly low: number;
@@ -21,9 +21,10 @@ interface Bounds {
 }
 
 /**
- * Counters of integers, in O(n log n). Every total must lie between what must have been added by then and what may have
- * been, and if nothing is subtracted, totals must not go down. That is necessary but not sufficient. If all amounts are
- * equal and positive, the verdict is exact: see fillSlots. Additions of 0 can take effect anywhere.
+ * Checks an integer counter in O(n log n). Every total must lie between the sum that must have been added by then and
+ * the sum that may have been. Without subtractions, totals must also never decrease. These conditions are necessary but
+ * not sufficient. If all amounts are equal and positive, fillSlots gives an exact verdict. Additions of 0 can take
+ * effect anywhere.
  */
 export function counterQuick(history: ObjectHistory, initial: unknown): Quick {
   const events = counterEvents(history, isNumber(initial) ? Number(initial) : 0);
@@ -42,7 +43,7 @@ export function counterQuick(history: ObjectHistory, initial: unknown): Quick {
     : notApplicable('additions of different amounts');
 }
 
-/** Undefined unless all sums are safe integers, which do not depend on the order of the additions. */
+/** Returns undefined unless all sums are safe integers, which makes them independent of the order of addition. */
 function counterEvents(history: ObjectHistory, initial: number): CounterEvents | undefined {
   const { size, values, ret } = history;
   const add = nameOf(history, 'add');
@@ -66,15 +67,16 @@ function counterEvents(history: ObjectHistory, initial: number): CounterEvents |
 }
 
 /**
- * An addition counts for certain if it was acknowledged before an operation began, and may count if it was invoked
- * before that operation ended. One pass in order of time, with separate sums of positive and negative amounts.
+ * Finds totals that are out of bounds. An addition must count if it was acknowledged before an operation began, and may
+ * count if it was invoked before that operation ended. Makes one chronological pass, summing positive and negative
+ * amounts separately.
  */
 function outOfBounds(history: ObjectHistory, events: CounterEvents): readonly Violation[] {
   const { seen, amounts, initial } = events;
   const add = nameOf(history, 'add');
   const begun = { plus: 0, minus: 0 };
   const ended = { plus: 0, minus: 0 };
-  // By operation: `ended` at its invocation.
+  // The value of `ended` when each operation was invoked.
   const before = { plus: new Float64Array(history.size), minus: new Float64Array(history.size) };
   const violations: Violation[] = [];
   for (const event of history.events) {
@@ -159,8 +161,8 @@ function witnesses({ inv, ret }: ObjectHistory, amounts: Float64Array, op: numbe
 }
 
 /**
- * Totals below one that had been seen before: one pass in order of time. The total that an addition returns holds after
- * it and, less its amount, before it.
+ * Finds totals that are smaller than one seen earlier, in one chronological pass. An addition that returns a total also
+ * reveals the total before it, which is smaller by its amount.
  */
 function goingDown(history: ObjectHistory, { seen, amounts }: CounterEvents): readonly Violation[] {
   let greatest = NONE;

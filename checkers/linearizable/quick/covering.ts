@@ -1,9 +1,9 @@
-/** Gaps between positions, which become covered one zone after the other; the gap of a position follows it. */
+/** Tracks which gaps between positions are covered as zones are added. Gap i follows position i. */
 export class Covering {
-  /** By gap: itself if it is bare, else a later one, on the way to the next that is bare. */
+  /** An uncovered gap points to itself. A covered gap points toward the next uncovered one. */
   readonly #next: Int32Array;
 
-  /** `gaps`: how many there are, all bare. */
+  /** Creates `gaps` uncovered gaps. */
   constructor(gaps: number) {
     this.#next = Int32Array.from({ length: gaps + 1 }, (_, gap) => gap);
   }
@@ -32,8 +32,8 @@ export class Covering {
 }
 
 /**
- * Of the elements, the least number whose zones (from cameBy to goesFrom) cover everything from one position to
- * another; they do together. In order of time.
+ * Selects the fewest elements whose zones (cameBy to goesFrom) cover the range between two positions, in chronological
+ * order. The given elements must cover that range together.
  */
 export function coverOf(
   { cameBy, goesFrom }: { readonly cameBy: Int32Array; readonly goesFrom: Int32Array },

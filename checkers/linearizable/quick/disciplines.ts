@@ -3,10 +3,9 @@ import { NOTHING, type Contents, type Discipline, type State } from './replay.js
 import { NONE } from './shared.js';
 
 /**
- * First in, first out. An element x is free if all that must have gone before it has: every y with to(y) < from(x).
- * Once it is free it stays so. Of free equal elements the one whose insertion ends first is taken, as it would stand
- * in the way of more than the others. One that is not free, but ends sooner still, may be the better choice if
- * something else makes room for it.
+ * The first-in, first-out discipline. An element x is free once every y with to(y) < from(x) has been removed, and it
+ * then stays free. Among free equal elements, the one whose insertion ends first is taken, because it would block the
+ * most. An element that is not free but ends even sooner may be a better choice if other removals make room for it.
  */
 export function firstInFirstOut(history: ObjectHistory, contents: Contents): Discipline {
   const { from, to, value: values } = contents;
@@ -32,8 +31,9 @@ export function firstInFirstOut(history: ObjectHistory, contents: Contents): Dis
 }
 
 /**
- * The least priority first, and of equal ones any: a bag if all are equal. What is smaller and certainly there must go
- * first. Of equal elements the one whose insertion ends first is taken.
+ * The smallest-priority-first discipline, with ties broken arbitrarily. If all priorities are equal, this is a bag. Any
+ * smaller element that is definitely present must be removed first. Among equal elements, the one whose insertion ends
+ * first is taken.
  */
 export function leastFirst(history: ObjectHistory, contents: Contents): Discipline {
   const { to, value: values, priority, priorities, wants } = contents;
@@ -58,8 +58,8 @@ export function leastFirst(history: ObjectHistory, contents: Contents): Discipli
 }
 
 /**
- * Of equal elements the one that ends first, if it certainly is there and no removal that asks for the same, and ends
- * sooner, is still to begin.
+ * Returns the matching element whose insertion ends first, provided that it is definitely present and that every
+ * removal of the same value that ends sooner has already begun.
  */
 function certain(contents: Contents, rivals: Int32Array, { left }: State, op: number, now: number): number {
   const { to, value: values, wants } = contents;
@@ -68,7 +68,7 @@ function certain(contents: Contents, rivals: Int32Array, { left }: State, op: nu
   return found !== NONE && (to[found] as number) < now ? found : NONE;
 }
 
-/** By removal: when the last of those that ask for the same, and end sooner, begins. */
+/** For each removal, finds the latest invocation among the removals of the same value that end sooner. */
 function lastRivals({ events, inv }: ObjectHistory, { wants }: Contents): Int32Array {
   const last = new Int32Array(inv.length).fill(-1);
   const begun = new Map<number, number>();

@@ -8,13 +8,14 @@ import { partOf } from '../part.js';
 import { States } from '../states.js';
 import { argumentId, nameOf, notApplicable, together } from './shared.js';
 
-/** Reads of the whole, times elements: more are not looked at one by one. */
-const MOST_VIEWS = 100_000;
+/** Elements are checked one by one only if full reads × elements is at most this. */
+const MAX_VIEWS = 100_000;
 
 /**
- * A set without whole reads: a product of its elements, which is linearizable if each of them is (Herlihy & Wing).
- * Each is searched by itself, as it has two states only, where the whole set has as many as it has subsets. With whole
- * reads, of which each element sees whether it was there, only the opposite holds: if one is impossible, all are.
+ * Without full reads, a set is the product of its elements, so it is linearizable if each element is (Herlihy & Wing).
+ * Each element is searched separately, because it has two states while the set has one per subset. A full read is
+ * projected onto each element as a membership test. Only one direction then holds: if any element is impossible, so is
+ * the set.
  */
 export function eachElement(history: ObjectHistory, initial: unknown, set: Model<unknown>, budget: Budget): Quick {
   const read = nameOf(history, 'read');
@@ -27,7 +28,7 @@ export function eachElement(history: ObjectHistory, initial: unknown, set: Model
     else if (ofElement === undefined) elements.set(id, [op]);
     else ofElement.push(op);
   }
-  if (reads.length * elements.size > MOST_VIEWS) return notApplicable('the set is often read as a whole');
+  if (reads.length * elements.size > MAX_VIEWS) return notApplicable('the set is often read as a whole');
   const shown = new Map<unknown, ReadonlySet<string>>();
   const initialIds = new Set(Array.isArray(initial) ? initial.map((element) => history.values.id(element)) : []);
   for (const [id, ofElement] of elements) {
@@ -44,7 +45,7 @@ export function eachElement(history: ObjectHistory, initial: unknown, set: Model
   return reads.length === 0 ? { kind: 'valid' } : notApplicable('the set is read as a whole');
 }
 
-/** A set with one element at most, of which a read of the whole tells whether it is there. `shown`: what reads show. */
+/** Projects the set model onto one element, so that a full read tests membership. `shown` caches the reads as sets. */
 function memberOf(set: Model<unknown>, element: unknown, shown: Map<unknown, ReadonlySet<string>>): Model<unknown> {
   const name = canonical(element);
   const [absent, present] = [set.init([]), set.init([element])].map((state) => set.key(state));

@@ -11,7 +11,7 @@ import { checkOperations } from '../check.js';
 import { modelOf } from '../models/index.js';
 
 const LIMITS = { timeLimitMs: 600_000, memoryLimitBytes: 2 ** 31 };
-/** Histories of each container; for a long run set QUICK_RUNS. */
+/** The number of histories per container. Set QUICK_RUNS for a longer run. */
 const RUNS = Number(process.env.QUICK_RUNS ?? 2500);
 
 /** A model, its operations, and which element is taken next. */
@@ -75,7 +75,7 @@ describe.each(CONTAINERS)('a %s with equal elements', (...container) => {
     expect(checkOperations(operationsOf(ops), model, LIMITS)).toMatchObject({ valid: true, details: { searched: 0 } });
   });
 
-  it('is decided without a search if there are few values, and some operations are in doubt', () => {
+  it('is decided without a search with few values and some indeterminate operations', () => {
     const ops = [
       ...longRun(
         containerOf(container, (serial) => (serial * 7) % 5),
@@ -85,7 +85,7 @@ describe.each(CONTAINERS)('a %s with equal elements', (...container) => {
     expect(checkOperations(operationsOf(ops), model, LIMITS)).toMatchObject({ valid: true, details: { searched: 0 } });
   });
 
-  it('gets the verdict of brute force, whatever the intervals and answers', () => {
+  it('agrees with brute force for arbitrary intervals and results', () => {
     const tested = modelOf(model);
     const seen = { valid: 0, invalid: 0 };
     fc.assert(
@@ -95,7 +95,7 @@ describe.each(CONTAINERS)('a %s with equal elements', (...container) => {
         const first = tested.quick?.(history, undefined);
         const found =
           first?.kind === 'not-applicable' ? tested.thorough?.(history, undefined, budgetOf(LIMITS)) : first;
-        // A stack leaves it to the search if it misses an order.
+        // The stack algorithm falls back to the search if it misses an order.
         const isSearched = model === 'stack' && found?.kind === 'not-applicable';
         if (isSearched) expect(checkOperations(operationsOf(ops), model, LIMITS).valid).toBe(expected === 'valid');
         else expect(found?.kind).toBe(expected);
@@ -106,7 +106,7 @@ describe.each(CONTAINERS)('a %s with equal elements', (...container) => {
     expect(Math.min(seen.valid, seen.invalid)).toBeGreaterThan(RUNS / 20);
   });
 
-  it('gives no element more often than it came', () => {
+  it('never returns an element more often than it was inserted', () => {
     const lines = [
       `0 ${insert} 7`,
       '0 ok 7',

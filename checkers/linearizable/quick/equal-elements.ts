@@ -11,25 +11,25 @@ import { argumentId, LocalIds, NONE, notApplicable, resultId, together } from '.
 
 /** A container whose elements may be equal. */
 export interface Container {
-  /** What its insertions are called. */
+  /** The name of its insert operation. */
   readonly insert: string;
   readonly discipline: (history: ObjectHistory, contents: Contents) => Discipline;
-  /** For a discipline that may miss an order: the model by which the exact search must confirm a violation. */
+  /** If the discipline may miss an order, the exact search confirms each violation with this model. */
   readonly confirmBy?: Model<unknown>;
-  /** Default: all are equal. */
+  /** By default, all priorities are equal. */
   readonly priorityOf?: (element: unknown) => number | bigint;
 }
 
-/** Milliseconds spent at most on finding out which elements a violation takes, and on one value by itself. */
+/** The time limits for shrinking a violation and for checking a single value, in milliseconds. */
 const EXPLAIN_MS = 1000;
 const VALUE_MS = 100;
-/** Values are looked at one by one if that takes no more steps. */
-const MOST_STEPS = 1_000_000;
+/** Values are checked one by one only if that takes at most this many steps. */
+const MAX_STEPS = 1_000_000;
 
 /**
- * Decides a container whose elements may be equal, see Replay. First every value by itself: an order of all operations
- * would still be one without the others, and few operations are refuted where many are too hard. Not applicable: the
- * answer of a removal is not known, or the budget was not enough.
+ * Decides a container whose elements may be equal; see Replay. Each value is first checked alone. A legal order stays
+ * legal when the other values are removed, and a few operations can be refuted where many are too hard. The result is
+ * `not-applicable` if a successful removal has no known result or the budget runs out.
  */
 export function replayEqual(history: ObjectHistory, initial: unknown, container: Container, budget: Budget): Quick {
   const contents = contentsOf(history, initial, container);
@@ -38,7 +38,7 @@ export function replayEqual(history: ObjectHistory, initial: unknown, container:
   // With a single value, every container is a bag.
   const bag = leastFirst(history, contents);
   const values = contents.priorities.length;
-  for (let value = 0; value < values && values * history.positions <= MOST_STEPS; value++) {
+  for (let value = 0; value < values && values * history.positions <= MAX_STEPS; value++) {
     const only = new Set([value]);
     const found = new Replay(history, contents, bag, atMost(budget, VALUE_MS), only).run();
     if (found.kind === 'invalid') return violationAt(history, contents, found.at, only);
@@ -59,8 +59,8 @@ export function replayEqual(history: ObjectHistory, initial: unknown, container:
 }
 
 /**
- * As few values as make the removal at a position impossible. The others can be left out: an order of all would still
- * be one without them.
+ * Finds a small set of values that make the removal at a position impossible. Omitting the other values is sound,
+ * because a legal order stays legal without them.
  */
 function fewestValues(
   history: ObjectHistory,
@@ -81,13 +81,13 @@ function fewestValues(
   return kept;
 }
 
-/** Names the removal that nothing can serve, and the earlier operations on the values that make it impossible. */
+/** Reports the impossible removal and the earlier operations on the values that make it impossible. */
 function violationAt(history: ObjectHistory, contents: Contents, at: number, values: ReadonlySet<number>): Quick {
   const operations = operationsOn(contents, values).filter((op) => (history.inv[op] as number) < at);
   return together(operations);
 }
 
-/** The operations on some values, and the removals that found nothing or are in doubt. */
+/** Lists the operations on some values, plus all empty and indeterminate removals. */
 function operationsOn(contents: Contents, values: ReadonlySet<number>): readonly number[] {
   return Array.from(contents.element.keys()).filter(
     (op) => valueOf(contents, op) < 0 || values.has(valueOf(contents, op)),
@@ -98,7 +98,7 @@ function valueOf({ element, wants, value }: Contents, op: number): number {
   return (element[op] === NONE ? wants[op] : value[element[op] as number]) as number;
 }
 
-/** Reads a history of a container; undefined: a removal succeeded, but it is not known with what. */
+/** Parses a container's history. Returns undefined if a removal succeeded but its result is unknown. */
 function contentsOf(
   history: ObjectHistory,
   initial: unknown,

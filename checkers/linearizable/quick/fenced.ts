@@ -3,22 +3,22 @@ import type { Brief } from '../../shared/brief.js';
 import { PENDING, type ObjectHistory, type Quick } from '../object-history.js';
 import { about, againstTime, argumentId, invalid, nameOf, NONE, notApplicable, resultId, showOp } from './shared.js';
 
-/** A grant whose token is known, and what releases it: operations, NONE if there is none. */
+/** A grant with a known token, and its release. Both are operation indexes, or NONE if absent. */
 interface Grant {
   readonly acquire: number;
   readonly token: number | bigint;
-  /** The release that succeeded; otherwise, of the indeterminate ones that name the token, the one that began first. */
+  /** The successful release or, if there is none, the earliest indeterminate release of the token. */
   release: number;
   released: boolean;
 }
 
 /**
- * A lock with fencing tokens where every grant tells its token and every release names one: exact, in O(n log n).
- * Tokens increase, so every linearization has the grants in the order of their tokens, each but the last followed by
- * its one release: layers of one operation each, and real time allows the order if and only if no operation ended
- * before one of an earlier layer began. Of several indeterminate releases of a token, the one that began first does
- * wherever another does; all indeterminate ones are dropped that are not needed. An indeterminate acquire is dropped:
- * its token would be another one, which no release names, so it could only come last.
+ * Decides a fenced lock exactly, in O(n log n), if every grant returns its token and every release names one. Tokens
+ * increase, so every linearization has the grants in token order, each but the last followed by its single release.
+ * These are layers of one operation each, and real time allows the order if and only if no operation ended before one
+ * in an earlier layer began. Among indeterminate releases of a token, the one that began first fits wherever another
+ * would, and unneeded ones are dropped. Indeterminate acquires are dropped too, because no release names their token,
+ * so they could only come last.
  */
 export function fencedQuick(history: ObjectHistory, initial: unknown): Quick {
   const grants = grantsOf(history, (isNumber(initial) ? wholeNumber(initial) : undefined) ?? -Infinity);
@@ -134,7 +134,7 @@ function addReleases(history: ObjectHistory, grants: readonly Grant[]): Quick | 
   return undefined;
 }
 
-/** Two operations, and those of the grants that they belong to. */
+/** Returns two operations along with the acquires and releases of their grants. */
 function involved(grants: readonly Grant[], pair: readonly number[]): readonly number[] {
   const ofPair = grants.filter(({ acquire, release }) => pair.includes(acquire) || pair.includes(release));
   return [...pair, ...ofPair.flatMap(({ acquire, release }) => [acquire, release])];

@@ -3,16 +3,16 @@ import type { Contents, Discipline, State } from './replay.js';
 import { NONE } from './shared.js';
 
 /**
- * Last in, first out. Moment m lies just before position m. An element that came in at moment p and leaves at moment q
- * closes the moments between to all that are left: they came in before p or after q. So it is said to have come in at
- * the last moment that is open to it. What is certainly there and has no open moment up to p must go first. Where the
- * stack was empty, all moments before are closed.
+ * The last-in, first-out discipline. Moment m lies just before position m. An element pushed at moment p and popped at
+ * moment q closes the moments in between to all remaining elements, which must have been pushed before p or after q. It
+ * is therefore assumed to have been pushed at the last moment open to it. Any element that is definitely present and
+ * has no open moment up to p must be popped first. An empty stack closes all earlier moments.
  *
- * Of equal elements x may be taken rather than y if x came in no earlier, y may have come in as early as x, and as
- * late: then y can take the place of x.
+ * Among equal elements, x can be taken instead of y if x was pushed no earlier and y could have been pushed both as
+ * early and as late as x. Then y can take the place of x.
  *
- * Every order that this finds is real, but it may miss one in which a pop must take effect early to keep a moment open
- * for another push. Its violations therefore need confirmation.
+ * Every order found this way is legal. However, the algorithm may miss an order in which a pop must take effect early
+ * to keep a moment open for another push, so its violations need confirmation.
  */
 export function lastInFirstOut(history: ObjectHistory, contents: Contents): Discipline {
   const { from, to, value: values, wants } = contents;
@@ -71,7 +71,7 @@ export function lastInFirstOut(history: ObjectHistory, contents: Contents): Disc
     urgent: (state, element, op, now) => {
       const begins = first(state, element);
       const isBelow = (other: number): boolean => isThere(other, now) && last(state, other, now) < begins;
-      // What is taken first may lie above, and only the next equal element below.
+      // The first element taken may lie above, with only the next equal element below.
       const value = wants[op] as number;
       return equalTo(state, value).some(isBelow) ? candidates(state, value, now) : [];
     },
@@ -88,7 +88,7 @@ export function lastInFirstOut(history: ObjectHistory, contents: Contents): Disc
   };
 }
 
-/** By removal: when the last insertion of what it found begins, of those that begin before it ends. */
+/** For each removal, finds the last insertion of its value that begins before it ends, and returns that position. */
 function lastInsertions({ events }: ObjectHistory, { element, wants, value: values }: Contents): Int32Array {
   const last = new Int32Array(element.length).fill(-1);
   const begun = new Map<number, number>();

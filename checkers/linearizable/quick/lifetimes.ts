@@ -5,26 +5,26 @@ import type { ValueTable } from '../../../src/index.js';
 import type { Brief } from '../../shared/brief.js';
 
 /**
- * What a history of a container of unique elements says of each: bounds of the instants at which it came and went.
- * Bounds are positions of the history plus `start`: the initial elements came before, one after the other. What nothing
- * is known to have taken goes after the last position.
+ * Bounds on when each unique element entered and left a container. Bounds are history positions plus `start`, which
+ * leaves room for the initial elements to enter first, in order. An element with no known removal leaves after the last
+ * position.
  *
- * In every linearization an element comes before it goes, hence `cameBy` is made at most `goneBy`, and `goesFrom` at
- * least `comesFrom`. An insertion that is indeterminate is left out if no answer gave its element: it may not have
- * happened, and if it did then the same order of operations without it, and without an indeterminate removal that took
- * its element, is as legal, as every answer finds the same elements but this one. It happened before `goneBy` if an
- * answer gave its element.
+ * In every linearization an element enters before it leaves, so `cameBy` is clamped to at most `goneBy`, and `goesFrom`
+ * to at least `comesFrom`. If a removal returned the element of an indeterminate insertion, that insertion happened
+ * before `goneBy`. Otherwise the insertion is omitted. It may not have happened, and if it did, the order stays legal
+ * without it and without any indeterminate removal that took its element, because every other removal finds the same
+ * elements apart from this one.
  */
 export interface Lifetimes {
   readonly count: number;
-  /** The operation that put the element there; -1: it was there from the beginning. */
+  /** The operation that inserted each element, or -1 for an initial element. */
   readonly insert: Int32Array;
-  /** The operation that answered it; -1: none. */
+  /** The operation that returned it, or -1. */
   readonly remove: Int32Array;
-  /** It came after this position, and before `cameBy`. */
+  /** It entered after this position and before `cameBy`. */
   readonly comesFrom: Int32Array;
   readonly cameBy: Int32Array;
-  /** It went after this position, and before `goneBy`. */
+  /** It left after this position and before `goneBy`. */
   readonly goesFrom: Int32Array;
   readonly goneBy: Int32Array;
   readonly start: number;
@@ -44,12 +44,12 @@ export interface Words {
   readonly removed: string;
 }
 
-/** A reason why an algorithm has nothing to say, or a violation. */
+/** A violation, or the reason why an algorithm does not apply. */
 export type Refusal = Exclude<Quick, { kind: 'valid' }>;
 
 /**
- * Reads the lifetimes, unless elements repeat or an element alone is impossible: answered but never inserted, twice, or
- * too early.
+ * Computes the lifetimes. Refuses if elements repeat, or if an element was returned twice, too early, or without ever
+ * being inserted.
  */
 export function lifetimesOf(history: ObjectHistory, initial: unknown, words: Words): Lifetimes | Refusal {
   const initialElements = Array.isArray(initial) ? (initial as readonly unknown[]) : [];
@@ -66,7 +66,7 @@ export function lifetimesOf(history: ObjectHistory, initial: unknown, words: Wor
   return readRemovals(history, words, ids, insert, remove, rest) ?? boundsOf(history, words, insert, remove, rest);
 }
 
-/** The parts of a container's name of kinds and sentences: `never-pushed`. */
+/** Builds a violation. `say` receives the formatted operations, with an empty string for each index of -1. */
 export function violation(
   history: ObjectHistory,
   kind: string,
@@ -110,7 +110,7 @@ interface Rest {
   readonly open: number[];
 }
 
-/** Numbers the elements that are inserted; gives the reason why not. */
+/** Numbers the inserted elements. Returns the reason if that is not possible. */
 function readInsertions(
   { size, names, f, argument, argument2, values }: ObjectHistory,
   words: Words,
@@ -130,7 +130,7 @@ function readInsertions(
   return undefined;
 }
 
-/** Finds which removal answered which element. */
+/** Matches each removal with the element that it returned. */
 function readRemovals(
   history: ObjectHistory,
   words: Words,
@@ -233,7 +233,7 @@ function boundsOf(
   return made;
 }
 
-/** The operations on some elements; and the first removal of unknown outcome, if it may have taken one of them. */
+/** Lists the operations on some elements, plus the first indeterminate removal if it may have taken one of them. */
 export function operationsOf({ insert, remove, open }: Lifetimes, elements: readonly number[]): readonly number[] {
   const known = elements
     .flatMap((element) => [insert[element] as number, remove[element] as number])
@@ -241,17 +241,17 @@ export function operationsOf({ insert, remove, open }: Lifetimes, elements: read
   return elements.some((element) => (remove[element] as number) < 0) ? [...known, ...open.slice(0, 1)] : known;
 }
 
-/** The dense table is taken if it is at most this many times as long as the elements are many, plus a constant. */
+/** The dense table is used if it needs at most `times` × elements + `plus` entries. */
 const DENSE = { times: 8, plus: 1024 };
 
-/** Numbers elements by their value, which is an id of a value or a pair of them. */
+/** Maps a value ID, or a pair of them, to an element index. */
 class ElementIds {
   readonly #values: ValueTable;
-  /** By id: element + 1. */
+  /** The element index + 1 for each value ID. */
   readonly #dense: Int32Array | undefined;
   readonly #many = new Map<number, number>();
 
-  /** `expected`: about how many elements there will be. */
+  /** `expected` is the approximate number of elements. */
   constructor(values: ValueTable, expected: number) {
     this.#values = values;
     if (values.size <= DENSE.times * expected + DENSE.plus) this.#dense = new Int32Array(values.size);
@@ -263,7 +263,7 @@ class ElementIds {
     return this.#many.get(this.#key(first, second)) ?? -1;
   }
 
-  /** Gives a value to an element; false: another element has it. */
+  /** Assigns a value to an element. Returns false if another element has that value. */
   set(first: number, second: number, element: number): boolean {
     if (this.get(first, second) >= 0) return false;
     if (second < 0 && this.#dense !== undefined) this.#dense[first] = element + 1;
@@ -271,7 +271,7 @@ class ElementIds {
     return true;
   }
 
-  /** The same for a value that the history need not contain; if it does not, nothing will ask for the element. */
+  /** Like `set`, but takes a value. If the history does not contain it, nothing will look the element up. */
   setValue(value: unknown, element: number): boolean {
     const pair = Array.isArray(value) && value.length === 2 ? (value as readonly unknown[]) : undefined;
     const first = this.#values.find(pair === undefined ? value : pair[0]);

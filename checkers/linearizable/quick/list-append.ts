@@ -10,7 +10,7 @@ import { timeGraph } from './transactions.js';
 /** An element that a transaction appends. */
 interface Append {
   readonly op: number;
-  /** What the same transaction appends to the same list just before it and just after it. */
+  /** The same transaction's previous and next appends to this list. */
   readonly previous: Append | undefined;
   next: Append | undefined;
 }
@@ -19,19 +19,19 @@ interface Append {
 interface List {
   readonly name: unknown;
   readonly appends: Append[];
-  /** By element: its append; undefined if there are several, so that a read does not tell which one it saw. */
+  /** The append of each element. Undefined if there are several, since a read then does not identify the append. */
   readonly byElement: Map<number, Append | undefined>;
-  /** The longest that was read, who read it, and the appends that made it. */
+  /** The longest list that was read, the transaction that read it, and the appends that built it. */
   longest: readonly unknown[];
   reader: number;
   order: readonly Append[];
-  /** Transactions that found the longest there. */
+  /** The transactions that found the list at that length. */
   readonly readers: Set<number>;
 }
 
 /**
- * What a transaction did with one list so far: how many elements it found there (NONE: it has not read the list), and
- * its own appends.
+ * A transaction's accesses to one list so far: the number of elements that it found (NONE if it has not read the list)
+ * and its own appends.
  */
 interface Dealing {
   found: number;
@@ -40,13 +40,13 @@ interface Dealing {
 }
 
 /**
- * Transactions on lists in which no element was read that was appended twice, in time that grows with the size of the
- * history. A list only grows, so that the longest read of it tells the order in which its elements were appended, and
- * every other read how many of them were there: which append it follows, and which one it precedes. What was never read
- * was appended after all that was. If these demands and those of real time contradict each other, no order exists. If
- * not, each order that meets them is one: every read stands where its list has the length that it saw, and appends that
- * were never read may follow in any order. A transaction in doubt of which nothing was seen can be taken out of every
- * order.
+ * Decides list transactions in time proportional to the history, provided that no observed element was appended twice.
+ * A list only grows, so its longest read gives the order of the appends. The length of every other read says which
+ * append it follows and which it precedes. Elements that were never read were appended after all that were.
+ *
+ * If these constraints and those of real time conflict, no order exists. Otherwise every order that satisfies them is
+ * legal, because each read is placed where its list has the observed length, and unread appends may follow in any
+ * order. An indeterminate transaction with no observed effect can be removed from any order.
  */
 export function listAppendQuick(history: ObjectHistory): Quick {
   return new Lists(history).judge();
@@ -56,9 +56,9 @@ class Lists {
   readonly #history: ObjectHistory;
   readonly #elements = new ValueTable();
   readonly #names = new ValueTable();
-  /** By number of the name. */
+  /** Indexed by the ID of the list's name. */
   readonly #lists: List[] = [];
-  /** By operation: 1 if it certainly happened. */
+  /** 1 for each operation that definitely happened. */
   readonly #happened: Uint8Array;
 
   constructor(history: ObjectHistory) {
@@ -86,7 +86,7 @@ class Lists {
     return together(involved.filter((op) => op < size));
   }
 
-  /** Notes what a transaction appends and reads. */
+  /** Records a transaction's appends and reads. */
   #collect(op: number): void {
     const { result, argument } = modelOp(this.#history, op);
     const last = new Map<List, Append>();
@@ -122,7 +122,7 @@ class Lists {
     });
   }
 
-  /** Finds who appended what the longest read shows; a fault if that cannot be. */
+  /** Finds the append behind each element of the longest read. Returns a violation if that is impossible. */
   #putInOrder(list: List): Quick | undefined {
     const { longest, reader, byElement, name } = list;
     const order: Append[] = [];
@@ -187,8 +187,8 @@ class Lists {
   }
 
   /**
-   * Puts a transaction between the appends that it saw and the next one of each list that it read; a fault if no list
-   * can have looked so.
+   * Orders a transaction between the appends that it saw and the next append to each list that it read. Returns a
+   * violation if a read is impossible.
    */
   #placeReads(op: number, graph: Digraph): Quick | undefined {
     const { result } = modelOp(this.#history, op);
@@ -269,10 +269,7 @@ class Lists {
     return undefined;
   }
 
-  /**
-   * Puts the appends of a list one after the other, and those that were never read behind all of them and their
-   * readers.
-   */
+  /** Chains the observed appends of a list, and orders the unread appends after all of them and their readers. */
   #placeAppends({ order, readers, appends }: List, label: number, graph: Digraph): void {
     for (let i = 1; i < order.length; i++) {
       const [before, after] = [order[i - 1] as Append, order[i] as Append];
@@ -286,7 +283,7 @@ class Lists {
     const earlier = first === undefined ? readers : new Set([...readers, first]);
     const border = graph.node();
     for (const op of unseen) graph.edge(border, op, label);
-    // One that read all and appended more comes before the others that append more. Two such cannot be.
+    // A transaction that read everything and then appended precedes the other unread appends. Two such form a cycle.
     const both = [...earlier].filter((op) => unseen.has(op));
     for (const op of earlier) if (!unseen.has(op)) graph.edge(op, border, label);
     for (const op of both.slice(0, 2)) for (const other of unseen) if (other !== op) graph.edge(op, other, label);

@@ -11,29 +11,26 @@ import { TIME, timeGraph } from './transactions.js';
 
 interface Register {
   readonly name: unknown;
-  /** By value: the transactions that write it, in order of invocation. */
+  /** The transactions that write each value, in order of invocation. */
   readonly writers: Map<number, number[]>;
-  /** By value: what its writer leaves, not what it overwrites itself. */
+  /** The version of each value. Values that their own transaction overwrites have none. */
   readonly versions: Map<number, Version>;
 }
 
-/**
- * What a transaction did with one register: the value that it found there, and the last one that it wrote; NONE: it did
- * not.
- */
+/** The value that a transaction found in a register and the last value that it wrote there. Each may be NONE. */
 interface Dealing {
   found: number;
   left: number;
-  /** What it left, as others can find it. */
+  /** The version that it left for other transactions to see. */
   made: Version | undefined;
 }
 
 /**
- * Transactions on registers. A value that was read and cannot have been written by then, and a transaction that
- * contradicts itself, are invalid for certain. Where values are unique, each is in its register for one stretch of
- * time; which of two comes first follows from real time for most. If that leads to a contradiction there is no order.
- * If not, one is looked for, which is a proof where it is found. Anything else is left to a search (the problem is
- * NP-complete even if each value is written once).
+ * Checks transactions on registers. A history is invalid if a transaction contradicts itself or reads a value that
+ * cannot have been written yet. If values are unique, each occupies its register for one interval, and real time orders
+ * most pairs of them. A contradiction among these constraints means that no order exists. Otherwise the algorithm looks
+ * for an order, which proves validity. All other cases are left to the search. (The problem is NP-complete even if each
+ * value is written once.)
  */
 export function multiRegisterQuick(history: ObjectHistory, initial: unknown): Quick {
   return new Registers(history, initial).judge();
@@ -80,7 +77,7 @@ class Registers {
       }
     }
     const graph = timeGraph(this.#history, happened);
-    /** By register: versions that begin a block, the initial one first. */
+    /** For each register, the versions that start a block, beginning with the initial one. */
     const heads = this.#registers.map(({ versions, name }) => [versions.get(this.#first(name)) as Version]);
     for (const [op, dealings] of transactions) {
       for (const [register, { found, made }] of dealings) {
@@ -115,7 +112,7 @@ class Registers {
     return (result ?? argument) as readonly MicroOp[];
   }
 
-  /** Notes what a transaction writes. */
+  /** Records a transaction's writes. */
   #collect(op: number): void {
     for (const [f, name, written] of this.#microsOf(op)) {
       if (isRead(f)) continue;
@@ -127,7 +124,7 @@ class Registers {
     }
   }
 
-  /** What a transaction found and left, or what is certainly wrong with it. */
+  /** Returns the values that a transaction found and wrote, or a violation. */
   #dealingsOf(op: number): Map<Register, Dealing> | Quick {
     const known = modelOp(this.#history, op).result !== undefined;
     const dealings = new Map<Register, Dealing>();
@@ -146,7 +143,7 @@ class Registers {
     return dealings;
   }
 
-  /** Notes that whatever wrote a value that was read has happened; or that the value does not tell what that was. */
+  /** Marks the writer of an observed value as having happened, and records whether that writer is ambiguous. */
   #findWriter({ writers, name }: Register, value: number, happened: Uint8Array): void {
     const [writer, other] = writers.get(value) ?? [];
     if (other !== undefined || (writer !== undefined && value === this.#first(name))) this.#repeats = true;
@@ -197,10 +194,7 @@ class Registers {
     );
   }
 
-  /**
-   * Puts a transaction among those that found a value. False: the value was never there but within the transaction that
-   * wrote it.
-   */
+  /** Records that a transaction found a value. Returns false if the value never left the transaction that wrote it. */
   #findSource(op: number, { versions }: Register, found: number, made: Version | undefined, graph: Digraph): boolean {
     const version = versions.get(found);
     if (version === undefined) return false;
@@ -210,7 +204,7 @@ class Registers {
     return true;
   }
 
-  /** The brief of a wrong read of a register. `ids`: the value that was read, then any other that `why` names. */
+  /** Builds the brief of a wrong read. `ids` holds the value read, followed by any others that `why` names. */
   #brief(op: number, name: unknown, why: string, ...ids: readonly number[]): Brief {
     const values = ids.map((id) => this.#values.value(id));
     return about(this.#history, op, `{node} returned {1} for register {0} {of key}${why}.`, name, ...values);
@@ -233,7 +227,7 @@ function versionOf(writer: number): Version {
   return { writer, readers: [], replacers: [] };
 }
 
-/** The blocks of a register that begin with some versions, of which the first is the initial one. */
+/** Builds the blocks that start with the given versions. The first must be the initial version. */
 function blocksOf([first, ...others]: readonly Version[], graph: Digraph, label: number): readonly Block[] {
   const blocks = others.map((version) => addBlock(version, graph, label));
   if (first === undefined || first.readers.length + first.replacers.length === 0) return blocks;

@@ -2,23 +2,25 @@ import { PENDING, type ObjectHistory, type Quick } from '../object-history.js';
 import { about, invalid, nameOf, NONE, OpHeap, showOp } from './shared.js';
 
 /**
- * A lock without owners, exactly, for any history, in O(n log n). Nothing takes effect before a completion forces it.
- * If the operation that ends cannot, as the lock is in the wrong state, one operation of the other kind takes effect
- * just before: of the open ones, the one that ends first (indeterminate ones last). If there is none, the history is
- * invalid.
+ * Decides any history of a lock without owners exactly, in O(n log n). The algorithm is greedy: nothing takes effect
+ * until a completion forces it. If the lock is in the wrong state for the completing operation, the open operation of
+ * the other kind that ends first (indeterminate ones last) takes effect just before it. If there is none, the history
+ * is invalid.
  *
- * Why that is exact. If the greedy procedure gets through, it has built a linearization. Otherwise compare it with any
- * linearization, cut off at the same completion x, behind all that had ended by then. Claim: the greedy one has
- * executed at most as many acquires, and at most as many releases, as the other. By induction over forced steps, for a
- * step forced by an acquire x (releases are symmetric): let e be the last moment at which greedy executed an acquire
- * that ends later than x, if there is one. Acquires that greedy executed since e were forced by their own end, and, as
- * x, were invoked after e: had they been open at e, ending sooner, they would have been taken instead. So the other
- * order has, besides as many as greedy had at e, all of these and x: at least one more than greedy had before x.
- * Without such a moment all that greedy executed had ended, and the other order contains it and x. If the lock is free,
- * that is the claim for x. If it is held, the other order needs as many releases between: executed acquires less
- * executed releases are 0 or 1 in both orders, so it has at least one more release than greedy, which proves the claim
- * after greedy takes one. And if greedy finds none, it had executed every release invoked so far, and the other order
- * cannot have one more.
+ * Proof of exactness. If greedy finishes, it has built a linearization. Otherwise, compare it with any linearization L,
+ * cut off at the same completion x, after all operations that had ended by then. Claim: greedy has executed no more
+ * acquires and no more releases than L. The proof is by induction over forced steps. Take a step forced by an acquire x
+ * (releases are symmetric).
+ *
+ * Let e be the last moment, if any, at which greedy executed an acquire that ends after x. The acquires executed since
+ * e were forced by their own completions. Like x, they were invoked after e, because they end sooner and would have
+ * been chosen instead had they been open at e. So L contains as many acquires as greedy had at e, plus all of these and
+ * x, which is at least one more than greedy had before x. If there is no such e, everything that greedy executed has
+ * ended, and L contains all of it plus x.
+ *
+ * If the lock is free, this proves the claim for x. If it is held, L needs matching releases. Acquires minus releases
+ * is 0 or 1 in both orders, so L has at least one more release than greedy, and the claim holds after greedy takes one.
+ * If greedy finds none, it has executed every release invoked so far, so L cannot have one more and does not exist.
  */
 export function mutexQuick(history: ObjectHistory, initial: unknown): Quick {
   const { events, f, ret } = history;

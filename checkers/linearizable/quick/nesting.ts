@@ -1,9 +1,9 @@
 import { coverOf } from './covering.js';
 
-/** More than any position. */
+/** Greater than any position. */
 const NEVER = 2 ** 30 - 1;
 
-/** Bounds of when elements came and went, see Lifetimes. */
+/** Bounds on when elements entered and left. See Lifetimes. */
 export interface Bounds {
   readonly comesFrom: Int32Array;
   readonly cameBy: Int32Array;
@@ -12,31 +12,32 @@ export interface Bounds {
 }
 
 /**
- * Whether the elements can come and go like those of a stack: undefined if so, else elements that cannot together.
+ * Checks whether the elements can enter and leave in stack order. Returns undefined if so, and otherwise a set of
+ * elements that are impossible together.
  *
- * An element that is in the stack from p to q is an interval; a history is linearizable if instants within the bounds
- * can be chosen such that any two intervals are disjoint or one contains the other. Elements are taken out one by one
- * so that the answer stays the same ("decrease and conquer" as in Lee and Mathur, OOPSLA 2025, with a choice of
- * elements of our own). That an element less cannot spoil a linearization is plain; the rest:
+ * An element that is on the stack from p to q is an interval. A history is linearizable if instants can be chosen
+ * within the bounds so that any two intervals are disjoint or nested. Elements are eliminated one by one without
+ * changing the answer ("decrease and conquer" as in Lee and Mathur, OOPSLA 2025, but with our own choice of elements).
+ * Removing an element clearly cannot break a linearization. The converse takes three steps:
  *
- * 1. If goesFrom < cameBy, both p and q can be at one instant between, with nothing between them: such elements can be
- *    taken out. Every other is there for certain in its zone, from cameBy to goesFrom, which is not empty.
- * 2. If no zone covers an instant t, each element can lie on one side: cameBy > t or goesFrom < t. Given a
- *    linearization of those left of t and one of those right of t, moving instants beyond t to t, in the same order,
- *    keeps them within their bounds (on the left goesFrom < t and comesFrom < cameBy < t). So the elements on the two
- *    sides are judged apart, and in the order put together the stack is empty at t, for all such t at once.
- * 3. Let the zones of a piece cover everything from B, its least cameBy, to C, its greatest goesFrom, so the stack is
- *    never empty between. What is at its bottom after B came before B, as the element that has cameBy = B was there at
- *    B already, and stays until after C. So some element has comesFrom < B and goneBy > C; if none has, the piece is
- *    impossible. If one has, it can be taken out: given a linearization of the others, let it come just after its
- *    comesFrom, and what comes earlier than that just after; bounds allow it, as comesFrom < B <= every cameBy, and
- *    goesFrom > B. Likewise at the end.
+ * 1. If goesFrom < cameBy, p and q can be adjacent at one instant between the two, so the element can be eliminated.
+ *    Every other element is definitely present throughout its non-empty zone, from cameBy to goesFrom.
+ * 2. If no zone covers an instant t, each element can lie on one side of it: cameBy > t or goesFrom < t. Take a
+ *    linearization of each side, and move any instants that lie beyond t to t, in the same order. They stay within
+ *    their bounds (on the left, goesFrom < t and comesFrom < cameBy < t). So the two sides can be checked separately,
+ *    and in the combined order the stack is empty at t, for all such t simultaneously.
+ * 3. Suppose the zones of a piece cover everything from B, its least cameBy, to C, its greatest goesFrom, so that the
+ *    stack is never empty in between. The bottom element after B entered before B, because the element with cameBy = B
+ *    was already present at B, and it stays until after C. So some element must have comesFrom < B and goneBy > C, or
+ *    else the piece is impossible. Such an element can be eliminated. Given a linearization of the others, push it just
+ *    after its comesFrom, and move anything earlier to just after that push. The bounds allow this, since comesFrom < B
+ *    <= every cameBy, and goesFrom > B. The other end is symmetric.
  *
- * Taking elements out splits pieces and moves B up and C down, so each element once passes "comesFrom < B" and once
- * "goneBy > C", and goes when it passed both. What is returned is a chain of zones that cover an impossible piece: it
- * is impossible by itself, for the same reason. A tree over the elements by cameBy gives those that pass; another over
- * the gaps between ends of zones, with the number of zones that cover each, gives those that became bare. Each is taken
- * out of its tree once: O(n log n) in all.
+ * Eliminating elements splits pieces, raises B and lowers C. Each element therefore passes "comesFrom < B" once and
+ * "goneBy > C" once, and is eliminated when it has passed both. The result is a chain of zones that covers an
+ * impossible piece, and is impossible by itself for the same reason. A tree over the elements, ordered by cameBy,
+ * yields those that pass. Another tree counts the zones covering each gap between zone ends, and yields the gaps that
+ * become uncovered. Each entry leaves its tree once, so the total time is O(n log n).
  */
 export function impossibleNesting(bounds: Bounds): readonly number[] | undefined {
   const { comesFrom, cameBy, goneBy } = bounds;
@@ -78,9 +79,9 @@ export function impossibleNesting(bounds: Bounds): readonly number[] | undefined
 interface Zones {
   /** Positions at which zones begin or end, ascending. Gap g is between ends g and g + 1. */
   readonly ends: Int32Array;
-  /** By gap: the element whose zone begins with it, or -1. */
+  /** For each gap, the element whose zone begins there, or -1. */
   readonly elementAt: Int32Array;
-  /** By element: the gap after its last one. */
+  /** For each element, the first gap after its zone. */
   readonly gapAfter: Int32Array;
 }
 
@@ -112,7 +113,7 @@ function valuesAt(elementAt: Int32Array, value: (element: number) => number): In
   return elementAt.map((element) => (element < 0 ? NEVER : value(element)));
 }
 
-/** By gap: the number of zones that cover it. */
+/** Counts the zones that cover each gap. */
 function coverage(elementAt: Int32Array, gapAfter: Int32Array): Int32Array {
   const covers = new Int32Array(elementAt.length + 1);
   for (let gap = 0; gap < elementAt.length; gap++) {
@@ -126,7 +127,7 @@ function coverage(elementAt: Int32Array, gapAfter: Int32Array): Int32Array {
   return covers.subarray(0, elementAt.length);
 }
 
-/** Takes the bare gaps from `from` to `to` out, and puts the pieces between them into `pieces`. */
+/** Removes the uncovered gaps in from..to, and adds the ranges between them to `pieces`. */
 function split(covers: MinTree, from: number, to: number, pieces: (readonly [number, number])[]): void {
   const bare: number[] = [];
   covers.takeBelow(1, from, to, bare);
@@ -138,18 +139,15 @@ function split(covers: MinTree, from: number, to: number, pieces: (readonly [num
   if (begin <= to) pieces.push([begin, to]);
 }
 
-/** The value of a key that was taken, and more than any other value may be. */
+/** Marks a removed key. It is greater than any real value. */
 const TAKEN = 2 ** 30;
 
-/**
- * An array of integers below 2^30 of which ranges can be raised, and the small ones taken out: each for a logarithm of
- * its length.
- */
+/** An array of integers below 2^30 that supports adding to a range and removing small values, each in O(log n). */
 class MinTree {
   readonly #leaves: number;
-  /** By node: the least value below it, without what its ancestors add. */
+  /** The minimum of each subtree, excluding the additions pending in its ancestors. */
   readonly #least: Int32Array;
-  /** By node: what it adds to all below it; it is in `least` of the node itself already. */
+  /** The addition pending for each subtree. The node's own `least` already includes it. */
   readonly #plus: Int32Array;
 
   constructor(values: Int32Array) {
@@ -166,7 +164,7 @@ class MinTree {
     this.#add(1, 0, this.#leaves - 1, from, to, delta);
   }
 
-  /** Takes out the keys from `from` to `to` whose values are below the limit, and puts them into `out`, ascending. */
+  /** Removes the keys in from..to whose values are below the limit, and appends them to `out` in ascending order. */
   takeBelow(limit: number, from: number, to: number, out: number[]): void {
     this.#take(1, 0, this.#leaves - 1, from, to, limit, out);
   }
@@ -185,7 +183,7 @@ class MinTree {
     this.#update(node);
   }
 
-  /** `limit`: less what the ancestors add. */
+  /** The ancestors' pending additions have already been subtracted from `limit`. */
   #take(node: number, low: number, high: number, from: number, to: number, limit: number, out: number[]): void {
     if (to < low || high < from || (this.#least[node] as number) >= limit) return;
     if (node >= this.#leaves) {

@@ -11,38 +11,38 @@ import {
 } from './lifetimes.js';
 import { about } from './shared.js';
 
-/** What a container says of the elements that nothing answered. */
+/** A container's rules for elements that no removal returned. */
 export interface Container {
   readonly words: Words;
-  /** Explains what is impossible, if something is; not looking at what is open. */
+  /** Checks the lifetimes, ignoring indeterminate removals. On a violation, returns a function that explains it. */
   readonly judge: (lifetimes: Lifetimes) => (() => Refusal) | undefined;
   /**
-   * For each of the elements, what it must have been gone by if it was there from when it came: an element (by when
-   * that went), a removal that found nothing, as emptyRemoval, or NOTHING. If `sure` this is so in all linearizations,
-   * else it is a guess.
+   * Finds the deadline by which each element must have left, assuming that it was present from its insertion. A
+   * deadline is another element (its removal), an empty removal encoded by emptyRemoval, or NOTHING. With `sure`, the
+   * deadlines hold in every linearization. Otherwise they are guesses.
    */
   readonly before: (elements: readonly number[], sure: boolean) => Int32Array;
 }
 
 export const NOTHING = -1;
 
-/** A removal that found nothing as a number that is not an element. */
+/** Encodes an empty removal as a number that cannot be an element index. */
 function emptyRemoval(op: number): number {
   return -2 - op;
 }
 
 /**
- * Decides a history in which the outcome of removals may not be known. Each may have taken any one element that nothing
- * answered, after it began, or none.
+ * Decides a history that may contain indeterminate removals. Each may have taken nothing or, after it began, any one
+ * element that no removal returned.
  *
- * - If the history is possible without them, it is possible.
- * - If more elements must have been gone by some time than such removals had begun, it is impossible.
- * - If each of the removals is given an element, which may then go after that began, or never, and the history is
- *   possible so, it is possible. Of two removals the one that began first allows more, so it is for the element that
- *   must be gone earlier; what must is not always clear, so two orders are tried.
- * - If it is impossible though all such elements may have gone after the first of the removals began, it is impossible:
- *   in a linearization they did, or stayed until the end.
- * - Else a search decides.
+ * - If the history is valid without them, it is valid.
+ * - If at some point more elements must be gone than such removals have begun, it is invalid.
+ * - Assign each removal an element, which may then leave after the removal begins, or never. If this makes the history
+ *   valid, it is valid. A removal that began earlier permits more, so it gets the element with the earlier deadline.
+ *   Deadlines are not always clear, so two orders are tried.
+ * - If the history is invalid even when all such elements may leave once the first removal has begun, it is invalid. In
+ *   any linearization they either leave after that point or stay until the end.
+ * - Otherwise the search decides.
  */
 export function decide(history: ObjectHistory, lifetimes: Lifetimes, container: Container): Quick {
   const found = container.judge(lifetimes);
@@ -64,7 +64,7 @@ export function decide(history: ObjectHistory, lifetimes: Lifetimes, container: 
   );
 }
 
-/** A table for `before`: puts the removals that found nothing there, by when they began. */
+/** Creates a lookup table for `before` that holds the empty removals, keyed by invocation. */
 export function deadlines({ inv, ret }: ObjectHistory, { start, end, empties }: Lifetimes): SuffixMin {
   const least = new SuffixMin(end + 1);
   for (const op of empties) least.put(start + (inv[op] as number), start + (ret[op] as number), emptyRemoval(op));
@@ -78,8 +78,8 @@ interface TooMany {
 }
 
 /**
- * Gives removals to elements, the first begun to those that must be gone first, of them to the last that came; and says
- * if too many must be gone by some time.
+ * Assigns the earliest removals to the elements with the earliest deadlines, breaking ties by latest insertion. Also
+ * reports if too many elements must be gone by some point.
  */
 function assign(
   history: ObjectHistory,
@@ -160,10 +160,10 @@ function tooMany(
   });
 }
 
-/** Values put at keys, of which the least beyond a key is asked; each for a logarithm of the number of keys. */
+/** Stores values at integer keys and finds the minimum above a key, each in O(log n). */
 class SuffixMin {
   readonly #keys: number;
-  /** By node of a Fenwick tree over the keys, counted from the end: the least value, and who put it. */
+  /** A Fenwick tree over the reversed keys. Each node holds the minimum value and its owner. */
   readonly #value: Int32Array;
   readonly #who: Int32Array;
 
@@ -182,7 +182,7 @@ class SuffixMin {
     }
   }
 
-  /** Who put the least value at a key above `key`; `otherwise` if nobody. */
+  /** Returns the owner of the smallest value at a key above `key`, or `otherwise` if there is none. */
   leastAbove(key: number, otherwise: number): number {
     let value = 2 ** 31 - 1;
     let who = otherwise;

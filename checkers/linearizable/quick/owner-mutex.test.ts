@@ -5,7 +5,7 @@ import { checkOperations } from '../check.js';
 
 const LIMITS = { timeLimitMs: 20_000, memoryLimitBytes: 2 ** 29 };
 
-/** What is said of a history of the lock k1, whose events are a second apart. */
+/** Returns the findings for a history of the lock k1 whose events are one second apart. */
 function anomaliesOf(
   ...lines: readonly string[]
 ): readonly { readonly kind: string; readonly message: string; readonly ops: readonly number[] }[] {
@@ -22,8 +22,8 @@ function anomaliesOf(
   }));
 }
 
-describe('a lock that is held twice is told in the words of locks', () => {
-  it('with who has it, since when, and until when at least', () => {
+describe('a lock that is held twice is described in lock terms', () => {
+  it('with the holder and the time for which it definitely held the lock', () => {
     expect(anomaliesOf('2 acquire 7', '2 ok 7', '6 acquire 8', '6 ok 8', '2 release 7', '2 ok 7')).toEqual([
       {
         kind: 'double-grant',
@@ -35,7 +35,7 @@ describe('a lock that is held twice is told in the words of locks', () => {
     ]);
   });
 
-  it('when both asked at the same time, and when one came and went meanwhile', () => {
+  it('when both asked at the same time, and when one hold lies within the other', () => {
     const [first] = anomaliesOf('2 acquire 7', '6 acquire 8', '6 ok 8', '2 ok 7');
     expect(first?.message).toMatch(
       new RegExp(
@@ -64,7 +64,7 @@ describe('a lock that is held twice is told in the words of locks', () => {
   });
 });
 
-it('what is wrong otherwise is told in general words', () => {
+it('other violations get the generic message', () => {
   expect(anomaliesOf('2 release 7', '2 ok 7')).toMatchObject([{ kind: 'not-linearizable' }]);
 });
 
@@ -86,6 +86,6 @@ it.each<[string, readonly string[]]>([
       '6 ok 8',
     ],
   ],
-])('nobody is accused after %s', (_, lines) => {
+])('there is no false alarm after %s', (_, lines) => {
   expect(anomaliesOf(...lines)).toEqual([]);
 });

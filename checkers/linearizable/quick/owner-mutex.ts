@@ -4,20 +4,19 @@ import { operationOf, PENDING, type ObjectHistory, type Quick } from '../object-
 import { about, argumentId, invalid, nameOf, NONE, notApplicable } from './shared.js';
 
 /**
- * Finds the first time that a lock with owners was held twice at once, in O(n), and says so in the words of locks.
- * Everything else is for a search.
+ * Finds the first time that a lock with owners was held twice, in O(n), and describes it in lock terms. All other cases
+ * are left to the search.
  *
- * From the end of an acquire that succeeded the lock is certainly held by its owner until a release of that owner
- * begins which did not end before the acquire began: nothing else can take it away. Whatever is granted or released by
- * somebody else within such a time took effect while the lock was held, and two such times that overlap have a moment
- * at which it was held twice.
+ * Once a successful acquire has ended, its owner definitely holds the lock until that owner begins a release (ignoring
+ * releases that ended before the acquire began). Nothing else can take the lock away. Another owner's grant or release
+ * within this interval took effect while the lock was held. If two such intervals overlap, the lock was held twice at
+ * some moment.
  */
 export function ownerMutexQuick(history: ObjectHistory): Quick {
   const { events, f, ret } = history;
   const acquire = nameOf(history, 'acquire');
   const ends = certainEnds(history);
-  // By operation: of the acquires that had ended when it began, the one whose owner certainly holds the lock for
-  // longest.
+  // For each operation, the acquire whose definite hold lasts longest among those that ended before it began.
   const before = new Int32Array(history.size).fill(NONE);
   let longest = NONE;
   for (const event of events) {
@@ -36,11 +35,11 @@ export function ownerMutexQuick(history: ObjectHistory): Quick {
   return notApplicable('the lock was not certainly held twice at once');
 }
 
-/** By acquire: the position up to which its owner certainly holds the lock once it has ended; PENDING: for ever. */
+/** For each acquire, finds the position up to which its owner definitely holds the lock. PENDING means forever. */
 function certainEnds(history: ObjectHistory): Int32Array {
   const { size, f, inv, ret } = history;
   const release = nameOf(history, 'release');
-  // By owner, the one that began first at the end.
+  // Each owner's releases, latest first.
   const releases = new Map<number, number[]>();
   for (let op = size - 1; op >= 0; op--) {
     if (f[op] !== release) continue;
@@ -85,9 +84,7 @@ function heldTwice(history: ObjectHistory, holder: number, other: number, end: n
   );
 }
 
-/**
- * That the owner tried to release the lock after all, and was told that it has it no more; nothing if it did not try.
- */
+/** Returns a clause saying that the owner's release was refused as `not-held`, or an empty string. */
 function refusal({ table, key, argument, row }: ObjectHistory, holder: number): string {
   const holderRow = row[holder] as number;
   for (let other = holderRow + 1; other < table.size; other++) {

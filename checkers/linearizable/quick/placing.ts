@@ -2,14 +2,13 @@ import type { Digraph } from '../../shared/digraph.js';
 import type { Block, Bounds } from './register-blocks.js';
 import { NONE } from './shared.js';
 
-/** Nodes that may be looked at for the sake of exchanges before the attempt is given up. */
-const MOST_EFFORT = 20_000_000;
+/** The attempt is abandoned after swaps have visited this many nodes. */
+const MAX_EFFORT = 20_000_000;
 
 /**
- * Whether transactions on registers have an order that meets all demands of a graph and never begins a block of a
- * register while another one is there; undefined if that would take long to tell. First comes what must take effect
- * first. Where that leads nowhere, two blocks of one register are exchanged; where that does either, it was the only
- * way.
+ * Whether register transactions have an order that satisfies the graph and never overlaps two blocks of one register.
+ * Returns undefined if deciding takes too long. The node with the earliest deadline is placed first. At a dead end, two
+ * blocks of one register are swapped. If that fails too, their original order is forced.
  */
 export function hasOrder(
   graph: Digraph,
@@ -24,30 +23,30 @@ interface Owned extends Block {
   readonly register: number;
 }
 
-/** One block that comes before another one of its register. */
+/** Two blocks of one register, in the order chosen for them. */
 interface Pair {
   readonly first: Owned;
   readonly second: Owned;
-  /** Whether that was a guess; otherwise it follows from the pairs before it. */
+  /** Whether the order is a guess, rather than implied by the earlier pairs. */
   readonly guessed: boolean;
 }
 
 class Placing {
-  /** By node: those that come after it and before it; more are added as blocks are put in order. */
+  /** The successors and predecessors of each node. More are added as blocks are ordered. */
   readonly #after: readonly number[][];
   readonly #prior: readonly number[][];
   readonly #deadline: Int32Array;
-  /** By node: nodes before it that are not placed; its place, or NONE. */
+  /** Each node's number of unplaced predecessors, and its position or NONE. */
   readonly #waits: Int32Array;
   readonly #place: Int32Array;
   readonly #placed: number[] = [];
-  /** By node: blocks that it begins; the block that it ends. */
+  /** The blocks that each node begins, and the block that it ends. */
   readonly #begins = new Map<number, Owned[]>();
   readonly #ends = new Map<number, Owned>();
-  /** By register: the block that is there. */
+  /** The open block of each register. */
   readonly #there: (Owned | undefined)[] = [];
   readonly #ready: number[] = [];
-  /** Beginnings of blocks that wait for nothing but their registers. */
+  /** Starts of blocks that wait only for their registers to become free. */
   readonly #open = new Set<number>();
   readonly #pairs: Pair[] = [];
   #effort = 0;
@@ -64,7 +63,7 @@ class Placing {
   }
 
   succeeds(): boolean | undefined {
-    while (this.#effort < MOST_EFFORT) {
+    while (this.#effort < MAX_EFFORT) {
       for (let node = this.#ready.pop(); node !== undefined; node = this.#ready.pop()) this.#put(node);
       if (this.#placed.length === this.#waits.length) return true;
       const next = this.#mostUrgent();
@@ -104,8 +103,9 @@ class Placing {
   }
 
   /**
-   * A block that waits for one of its register and must come before it, as that cannot end without it; or else it is
-   * tried. None: nothing waits for a register, the demands are a cycle.
+   * Picks a waiting block to move ahead of its register's open block. The move is forced if the open block cannot end
+   * without it, and is a guess otherwise. Returns undefined if nothing waits for a register, which means that the
+   * constraints form a cycle.
    */
   #nextPair(): Pair | undefined {
     let guess: Pair | undefined;
@@ -124,10 +124,7 @@ class Placing {
     return guess;
   }
 
-  /**
-   * Takes back what followed from the last guess, which was wrong, so that the opposite is right. None: there was no
-   * guess.
-   */
+  /** Undoes the last guess and its consequences, and returns the opposite order. Undefined if no guess is left. */
   #opposite(): Pair | undefined {
     for (let pair = this.#pairs.pop(); pair !== undefined; pair = this.#pairs.pop()) {
       const { first, second, guessed } = pair;

@@ -39,11 +39,11 @@ const ARBITRARIES = [
   ],
 ] as const;
 
-/** Histories of each kind; set from outside for a long run, which prints what was decided. */
+/** The number of histories of each kind. Set QUICK_RUNS for a longer run, which also prints statistics. */
 const RUNS = Number(process.env['QUICK_RUNS'] ?? 3000);
 
 describe.each(ARBITRARIES)('a priority queue, histories %s', (name, arbitrary) => {
-  it('is decided as brute force does, mostly without a search', () => {
+  it('agrees with brute force, usually without a search', () => {
     const counts = { valid: 0, invalid: 0, 'not-applicable': 0 };
     fc.assert(
       fc.property(
@@ -67,7 +67,7 @@ describe.each(ARBITRARIES)('a priority queue, histories %s', (name, arbitrary) =
 });
 
 describe('a long history of a priority queue', () => {
-  it.each(['numbers', 'pairs'] as const)('is never blamed if it is right: %s', (elements) => {
+  it.each(['numbers', 'pairs'] as const)('is never rejected if it is correct: %s', (elements) => {
     fc.assert(
       fc.property(
         historyOf(priorityQueueMachine(elements), { maxOps: 150, processes: 12, edited: false, spread: 12 }),
@@ -79,7 +79,7 @@ describe('a long history of a priority queue', () => {
     );
   });
 
-  it('is blamed for operations that are impossible by themselves', () => {
+  it('is rejected with operations that are impossible by themselves', () => {
     let few = 0;
     fc.assert(
       fc.property(
@@ -98,7 +98,7 @@ describe('a long history of a priority queue', () => {
   });
 });
 
-describe('what is impossible of a priority queue', () => {
+describe('a violation in a priority queue', () => {
   const [one, two] = ['0 insert [1,"a"]', '0 insert [2,"b"]'];
   it.each([
     ['never-inserted', 1, ['0 extract-min', '0 ok 7']],
@@ -107,7 +107,7 @@ describe('what is impossible of a priority queue', () => {
     ['not-empty', 2, [one, '0 ok', '0 extract-min', '0 ok']],
     ['not-least', 4, [one, '0 ok', two, '0 ok', '0 extract-min', '0 ok [2,"b"]', '0 extract-min', '0 ok [1,"a"]']],
     ['lost-element', 3, [one, '0 ok', two, '0 ok', '0 extract-min', '0 ok [2,"b"]']],
-    // One after the other two smaller elements are there all the time.
+    // At every moment, at least one of two smaller elements is present.
     [
       'not-least',
       6,
@@ -126,7 +126,7 @@ describe('what is impossible of a priority queue', () => {
         '0 ok 2',
       ],
     ],
-  ])('is %s, by %d operations', (kind, size, lines) => {
+  ])('is %s, shown by %d operations', (kind, size, lines) => {
     const quick = quickPriorityQueue(historyColumns(script(...lines)), undefined);
     if (quick.kind !== 'invalid') expect.fail(quick.kind);
     expect([quick.violation.kind, quick.violation.operations.length]).toEqual([kind, size]);
@@ -136,11 +136,11 @@ describe('what is impossible of a priority queue', () => {
   it.each([
     ['an element is inserted twice', ['0 insert 7', '0 ok', '0 insert 7', '0 ok']],
     ['an element has no priority', ['0 insert "x"', '0 ok']],
-  ])('is not said if %s', (_, lines) => {
+  ])('is not reported if %s', (_, lines) => {
     expect(quickPriorityQueue(historyColumns(script(...lines)), undefined).kind).toBe('not-applicable');
   });
 
-  it('is no order of equal priorities', () => {
+  it('is never caused by the order of equal priorities', () => {
     expect(
       quickPriorityQueue(
         historyColumns(

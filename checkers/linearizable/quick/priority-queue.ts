@@ -18,30 +18,33 @@ import { about } from './shared.js';
 
 const WORDS: Words = { insert: 'insert', inserted: 'inserted', remove: 'extract-min', removed: 'extracted' };
 
-/** The priority of an element: itself if it is a number, else the first of a pair; undefined if it has none. */
+/** Returns an element's priority, which is the number itself or the first item of a pair, or else undefined. */
 export function priorityOf(element: unknown): number | bigint | undefined {
   const priority: unknown = Array.isArray(element) && element.length === 2 ? element[0] : element;
   return isNumber(priority) ? (wholeNumber(priority) ?? (Number.isFinite(priority) ? priority : undefined)) : undefined;
 }
 
 /**
- * Decides histories of a priority queue into which no element is inserted twice, in O(n log n), but for some in which
- * the outcome of an extraction is not known (see `decide`). Priorities may be equal.
+ * Decides a priority queue with unique elements in O(n log n), except for some histories with indeterminate extractions
+ * (see `decide`). Priorities may be equal.
  *
- * An element is there for certain in its zone: after cameBy and before goesFrom, if that is later. An extraction of v
- * is at an instant t at which nothing smaller is there; so the zones of the smaller elements leave a gap bare between
- * goesFrom and goneBy of v. If they do for every v, the history is linearizable.
+ * An element is definitely present in its zone, which runs from cameBy to goesFrom if that is later. An element v is
+ * extracted at an instant t when nothing smaller is present, so the zones of the smaller elements must leave a gap
+ * uncovered between v's goesFrom and goneBy. If they do so for every v, the history is linearizable.
  *
- * Proof, by putting the elements into a linearization in order of priority. Let v be greatest, and t in such a gap.
- * Each smaller w has cameBy > t, and goes to the right of t, or else has goesFrom < t, and goes to the left: instants
- * that are on the wrong side are moved to t, in the same order as before, those of the left first; bounds allow it, as
- * comesFrom <= goesFrom < t on the left and t < cameBy <= goneBy on the right. Of elements equal to v nothing is moved.
- * Every extraction stays legal: what is moved to the left comes and goes before t, and beside what comes and goes on
- * the left there is now less; the same on the right, where what is moved from left of t comes later than it did, and
- * goes not before what it went before. Now nothing smaller than v is there at t: v goes there, and came before, just
- * then if need be, as comesFrom <= goesFrom < t. Being greatest it hinders no other extraction.
+ * To prove this, add the elements to a linearization in order of priority. Let v be the greatest, and let t lie in such
+ * a gap. Each smaller w either has cameBy > t and belongs to the right of t, or has goesFrom < t and belongs to the
+ * left. Move the instants on the wrong side to t, preserving their order, with the left side first. The bounds allow
+ * this, since comesFrom <= goesFrom < t on the left and t < cameBy <= goneBy on the right. Elements equal to v do not
+ * move.
  *
- * An extraction that finds nothing is the extraction of an element greater than all, which comes and goes at one
+ * Every extraction stays legal. An element moved to the left enters and leaves before t, and the elements on the left
+ * now coexist with fewer others. The same holds on the right, where an element moved from the left of t enters later
+ * than it did, and the extractions keep their order. Now nothing smaller than v is present at t. So v leaves at t and
+ * enters earlier (just before t if necessary, since comesFrom <= goesFrom < t). As the greatest element, it blocks no
+ * other extraction.
+ *
+ * An empty extraction is treated as extracting an element greater than all others, which enters and leaves at the same
  * instant.
  */
 export function quickPriorityQueue(history: ObjectHistory, initial: unknown): Quick {
@@ -57,7 +60,7 @@ export function quickPriorityQueue(history: ObjectHistory, initial: unknown): Qu
   });
 }
 
-/** By element. */
+/** Returns the priority of each element, or undefined if one has none. */
 function prioritiesOf(
   { argument, argument2, values }: ObjectHistory,
   { count, insert }: Lifetimes,
@@ -66,7 +69,7 @@ function prioritiesOf(
   const priorities = new Array<number | bigint>(count);
   for (let element = 0; element < count; element++) {
     const op = insert[element] as number;
-    // The initial elements are first, and none of them was left out.
+    // The initial elements come first and are never omitted, so their indexes match.
     const priority = priorityOf(
       op < 0 ? initialElements[element] : valueOf(values, argument[op] as number, argument2[op] as number),
     );
@@ -76,7 +79,7 @@ function prioritiesOf(
   return doublesOf(priorities);
 }
 
-/** Numbers in the same order: the given ones, or their ranks if doubles cannot hold them all. */
+/** Converts numbers to doubles that sort the same way, using ranks if any of them is a bigint. */
 function doublesOf(numbers: readonly (number | bigint)[]): Float64Array {
   if (numbers.every((number) => typeof number === 'number')) return Float64Array.from(numbers);
   const distinct = [...new Set(numbers)].sort((a, b) => (a < b ? -1 : 1));
@@ -84,10 +87,7 @@ function doublesOf(numbers: readonly (number | bigint)[]): Float64Array {
   return Float64Array.from(numbers, (number) => ranks.get(number) ?? NaN);
 }
 
-/**
- * The elements by priority. Ranks are looked up in the sorted priorities, which takes half the time of sorting elements
- * by a comparison.
- */
+/** Sorts the elements by priority. Looking up ranks in the sorted priorities is twice as fast as using a comparator. */
 function ascending(priorities: Float64Array): Uint32Array {
   const sorted = Float64Array.from(priorities).sort();
   const used = new Uint32Array(priorities.length);
@@ -136,8 +136,8 @@ function judge(
 }
 
 /**
- * What an element is smaller than and goes after that came; so it is gone by when that is. Of several the one that is
- * gone first counts. If not sure, began to come is enough.
+ * Finds each element's deadline. It must be gone before any greater element that is extracted after it entered, and the
+ * earliest of these counts. Without `sure`, it is enough that its insertion had begun.
  */
 function smaller(
   history: ObjectHistory,

@@ -2,31 +2,27 @@ import { showValue } from '../../shared/words.js';
 import { PENDING, type ObjectHistory, type Quick } from '../object-history.js';
 import { about, argumentId, invalid, LocalIds, nameOf, NONE, notApplicable, resultId, showOp } from './shared.js';
 
-/**
- * The elements of a queue or bag that matter, each enqueued once, with the times between which each went in and came
- * out.
- */
+/** The relevant elements of a queue or bag, each enqueued once, with bounds on when they entered and left. */
 export interface Elements {
-  /** By element: the operations, or NONE: nobody is known to have taken it. */
+  /** The operations on each element. `dequeue` is NONE if no dequeue returned it. */
   readonly enqueue: Int32Array;
   readonly dequeue: Int32Array;
-  /** Positions between which it went in: at most its dequeue's completion. */
+  /** It entered between these positions, and no later than its dequeue's completion. */
   readonly inFrom: Int32Array;
   readonly inTo: Int32Array;
-  /** Positions between which it came out, at least its enqueue's invocation; PENDING: never, as far as is known. */
+  /** It left between these positions, and no earlier than its enqueue's invocation. PENDING if never known to leave. */
   readonly outFrom: Int32Array;
   readonly outTo: Int32Array;
   readonly size: number;
-  /** Dequeues that found nothing, and those of which nothing is known, in order of invocation. */
+  /** The empty dequeues and the indeterminate ones, in order of invocation. */
   readonly empties: readonly number[];
   readonly unknown: readonly number[];
 }
 
 /**
- * Pairs enqueues and dequeues. An enqueue that is indeterminate and whose element nobody is known to have taken is
- * dropped: take it, and the dequeue of unknown result that took the element, out of a linearization, and one is left. A
- * verdict if an element came from nowhere, came out twice, or came out before it went in; not applicable if one was
- * enqueued twice.
+ * Pairs enqueues with dequeues. An indeterminate enqueue whose element was never returned is dropped, because a
+ * linearization stays legal without it and the unknown dequeue that took its element. Returns a violation if an element
+ * was dequeued twice, too early, or without being enqueued. Does not apply if one was enqueued twice.
  */
 export function elementsOf(history: ObjectHistory): Elements | Quick {
   const { size, values, ret, inv, f } = history;

@@ -6,20 +6,20 @@ import { about, argumentId, argumentOf, invalid, NONE, showOp } from './shared.j
 const BEGINS = 0;
 const ENDS = 1;
 
-/** An element that must have been taken before another one's dequeue ended, though nobody is known to have taken it. */
+/** An element that no dequeue returned, but that must have left before another element's dequeue ended. */
 interface Deadline {
   readonly element: number;
-  /** The element enqueued after it that was taken, of those the one whose dequeue ends first. */
+  /** Among the elements enqueued after it, the one whose dequeue ends first. */
   readonly by: number;
 }
 
 /**
- * Two elements whose enqueues and dequeues are in opposite order for certain: inTo(a) < inFrom(b), but outTo(b) <
- * outFrom(a), where a was taken too. One pass in order of time.
+ * Finds two dequeued elements that definitely left in the wrong order: inTo(a) < inFrom(b), but outTo(b) < outFrom(a).
+ * Makes one chronological pass.
  */
 export function outOfOrder(history: ObjectHistory, elements: Elements): Quick | undefined {
   const { inTo, outFrom, outTo, enqueue, dequeue } = elements;
-  // Of the elements that went in for certain so far: the one that comes out last.
+  // The element that leaves last among those that have definitely entered.
   let latest = NONE;
   for (const entry of byTime(history, elements)) {
     const element = entry >> 1;
@@ -54,9 +54,7 @@ export function outOfOrder(history: ObjectHistory, elements: Elements): Quick | 
   return undefined;
 }
 
-/**
- * Elements that nobody is known to have taken and that were enqueued before one that was taken. One pass against time.
- */
+/** Finds the elements that were never returned although a later one was, in one backward pass. */
 function deadlines(history: ObjectHistory, elements: Elements): Deadline[] {
   const { outTo } = elements;
   const found: Deadline[] = [];
@@ -71,10 +69,7 @@ function deadlines(history: ObjectHistory, elements: Elements): Deadline[] {
   return found;
 }
 
-/**
- * More elements that must have gone by some time than there are dequeues of unknown result that can have taken them by
- * then.
- */
+/** Detects when more elements must have left than the indeterminate dequeues can have taken by then. */
 export function tooManyGone(history: ObjectHistory, elements: Elements): Quick | undefined {
   const { outTo, enqueue, dequeue, unknown } = elements;
   const sorted = deadlines(history, elements).sort((a, b) => (outTo[a.by] as number) - (outTo[b.by] as number));
@@ -113,10 +108,7 @@ export function tooManyGone(history: ObjectHistory, elements: Elements): Quick |
   );
 }
 
-/**
- * Beginnings (inFrom) and certain ends (inTo) of going in, in order of time: twice the element, and one more for an
- * end.
- */
+/** Lists the enqueue bounds chronologically, as 2 * element for inFrom and 2 * element + 1 for inTo. */
 function byTime({ positions }: ObjectHistory, { inFrom, inTo, size }: Elements): Int32Array {
   const at = new Int32Array(positions).fill(NONE);
   for (let element = 0; element < size; element++) {

@@ -5,41 +5,44 @@ import { argumentId, argumentOf, foundNothing, invalid, NONE, notApplicable, sho
 import { listOf, showValue } from '../../shared/words.js';
 
 /**
- * A first-in-first-out queue whose elements are enqueued once each, in O(n log n): the bad patterns of Henzinger,
- * Sezgin & Vafeiadis (CONCUR 2013), with operations of unknown outcome. Element x goes in within [inFrom, inTo] and
- * comes out within [outFrom, outTo], where a known dequeue bounds its enqueue and the enqueue its dequeue.
+ * Decides a FIFO queue with unique elements in O(n log n). It uses the bad patterns of Henzinger, Sezgin & Vafeiadis
+ * (CONCUR 2013), extended to operations with unknown outcomes. An element enters within [inFrom, inTo] and leaves
+ * within [outFrom, outTo]. Its enqueue and its dequeue, if known, tighten each other's bounds.
  *
- * *Order.* a <in b if inTo(a) < inFrom(b), and a <out b if outTo(a) < outFrom(b): a linearization puts elements in an
- * order that extends both. Such an order suffices where nobody found the queue empty: along it, enqueue at the latest
- * inFrom so far and dequeue at the latest outFrom so far; neither is behind the operation's own end, since then an
- * earlier element would have to be a later one; and as inFrom <= outFrom, in comes before out. It exists if no a <in b
- * has b <out a. For take a shortest cycle of both relations: each is transitive, so they alternate in it; if a <in b
- * <out c <in d are different steps of it, then, as <in is an interval order, a <in d, which is shorter, or c <in b,
- * which closes a cycle of two with b <out c.
+ * *Order.* Write a <in b if inTo(a) < inFrom(b), and a <out b if outTo(a) < outFrom(b). A linearization orders the
+ * elements in a way that extends both relations. Without empty dequeues, such an order is sufficient. Follow it,
+ * enqueuing at the latest inFrom so far and dequeuing at the latest outFrom so far. Neither instant is past the
+ * operation's own end, or else an earlier element would have to come later. Since inFrom <= outFrom, each element
+ * enters before it leaves.
  *
- * *Dequeues of unknown result* may have taken an element that nobody is known to have taken, or never have happened.
- * One that is left after an element b that was enqueued later had been taken must have gone before b's dequeue ended:
- * that is its deadline. Each such element needs a dequeue of its own, begun by then. Sorted deadlines are matched with
- * sorted beginnings: if any matching exists, so does this one. It bounds outFrom of these elements by the beginning of
- * their dequeue, so that all pairs are in order.
+ * Such an order exists unless some pair has a <in b and b <out a. To see this, take a shortest cycle in the two
+ * relations. Both are transitive, so they alternate along it. Suppose a <in b <out c <in d are distinct steps. Because
+ * <in is an interval order, either a <in d, which shortens the cycle, or c <in b, which forms a cycle of two with b
+ * <out c.
  *
- * *Empty.* Each moment at which the queue is to have been empty is one more deadline, for all that went in before it:
- * see emptyWhileFilled. A deadline of order lies behind a moment g for elements that went in behind g, as b went in
- * behind them. So those with a deadline up to g are those that went in before g, and those with one up to a deadline of
- * order d are, in the order in which they went in, the longer of two prefixes: those of order, and those of the last
- * moment before d. By Hall's theorem a matching of all exists if each deadline alone leaves enough dequeues. Between
- * two moments stand the elements with inTo between them; cutting intervals off there adds nothing to <in or <out among
- * them, and no element of an earlier stretch must be behind one of a later one. So all these conditions, one by one
- * necessary, together suffice.
+ * *Indeterminate dequeues.* Each may have taken an element that no dequeue returned, or may never have happened. If
+ * such an element was enqueued before a dequeued element b, it must have left before b's dequeue ended. That is its
+ * deadline, and it needs its own dequeue that began by then. The sorted deadlines are matched with the sorted
+ * invocations, which succeeds if any matching does. This bounds each element's outFrom by the invocation of its
+ * dequeue, so all pairs are in order.
+ *
+ * *Empty dequeues.* Each moment at which the queue must be empty is another deadline for all elements that entered
+ * before it (see emptyWhileFilled). An element that entered after a moment g has its order deadline after g, because b
+ * entered later still. So the elements due by g are those that entered before g. The elements due by an order deadline
+ * d form, in order of entry, the longer of two prefixes: those due by order, and those due by the last empty moment
+ * before d. By Hall's theorem, a complete matching exists if each deadline by itself leaves enough dequeues. Between
+ * two empty moments lie the elements whose inTo is between them. Clipping their intervals there adds nothing to <in or
+ * <out among them, and no element of an earlier stretch has to follow one of a later stretch. These conditions are
+ * therefore individually necessary and jointly sufficient.
  */
 export function fifoQuick(history: ObjectHistory, initial: unknown): Quick {
   return judge(history, initial, true);
 }
 
 /**
- * A bag whose elements are enqueued once each, in linear time: as fifoQuick, without the conditions on order. Every
- * element's enqueue and dequeue are put on the same side of each place where the bag can have been empty; nothing else
- * relates two elements.
+ * Decides a bag with unique elements in linear time, like fifoQuick but without the order conditions. Each element's
+ * enqueue and dequeue go on the same side of every point at which the bag may have been empty. Nothing else relates two
+ * elements.
  */
 export function bagQuick(history: ObjectHistory, initial: unknown): Quick {
   return judge(history, initial, false);
@@ -54,27 +57,25 @@ function judge(history: ObjectHistory, initial: unknown, fifo: boolean): Quick {
 }
 
 /**
- * Finds a dequeue that answered "empty" though at no moment between its ends everything can have been out. At a moment
- * g
+ * Finds a dequeue that returned "empty" although the queue cannot have been empty at any time during it. The queue can
+ * be empty at a moment g only if both of these hold:
  *
- *   - no element that somebody is known to have taken may be in for certain: inTo < g < outFrom;
- *   - of the others, those with inTo < g must have been taken by dequeues of unknown result that began before g: there
- *     must be as many of these.
+ * - No element with a known dequeue is definitely present (inTo < g < outFrom).
+ * - At least as many indeterminate dequeues began before g as there are other elements with inTo < g.
  *
- * That suffices, for any number of such moments at once. Put each element with inTo < g wholly before g (its outFrom is
- * before g as well, if its dequeue is one that began before g) and all others wholly behind. It agrees with any order
- * demanded of elements: if a is put behind g and b before, inFrom(b) <= inTo(b) < g < inTo(a) <= outTo(a) and
- * outFrom(b) < g < outTo(a), so that a need not go in first, nor come out first. As elements are split by one number,
- * inTo, splits at several moments agree. And at each moment as many dequeues as elements are enough, since those who
- * must be gone by an earlier moment are among those who must be gone by a later one, and the same holds of the dequeues
- * that can have taken them (Hall).
+ * This is also sufficient, for any number of such moments at once. Put each element with inTo < g entirely before g
+ * (its outFrom is also before g if its dequeue began before g), and all others entirely after. This respects any
+ * required order of elements. If a goes after g and b before, then inFrom(b) <= inTo(b) < g < inTo(a) <= outTo(a) and
+ * outFrom(b) < g < outTo(a), so a need neither enter nor leave first. The splits at different moments agree, because
+ * all depend only on inTo. Finally, counting dequeues at each moment is enough by Hall's theorem, because the elements
+ * due by an earlier moment are a subset of those due by a later one, and so are the dequeues that can take them.
  */
 function emptyWhileFilled(history: ObjectHistory, elements: Elements): Quick | undefined {
   if (elements.empties.length === 0) return undefined;
   const { positions, inv, ret } = history;
   const { inTo, outFrom, outTo, size, unknown } = elements;
-  // Moment m lies between positions m and m + 1. Changes of how many are in for certain, and of how many need a dequeue
-  // of unknown result.
+  // Moment m lies between positions m and m + 1. These arrays hold the changes in how many elements are definitely
+  // present, and in how many still need an indeterminate dequeue.
   const inside = new Int32Array(positions + 1);
   const owed = new Int32Array(positions + 1);
   for (let element = 0; element < size; element++) {
@@ -97,8 +98,8 @@ function emptyWhileFilled(history: ObjectHistory, elements: Elements): Quick | u
 }
 
 /**
- * Names few elements that keep it filled for the whole of an operation: at each moment one that is in for certain and
- * stays longest, or more than can have been taken.
+ * Picks a few elements that keep the queue non-empty throughout an operation. For each moment, it picks either the
+ * definitely present element that stays longest, or more elements than can have been taken.
  */
 function explain(history: ObjectHistory, elements: Elements, empty: number): Quick {
   const { inTo, outFrom, outTo, enqueue, dequeue, unknown } = elements;
@@ -108,7 +109,7 @@ function explain(history: ObjectHistory, elements: Elements, empty: number): Qui
   const taken = byStart.filter((element) => outTo[element] !== PENDING);
   const left = byStart.filter((element) => outTo[element] === PENDING);
   const chosen: number[] = [];
-  // Of those left, how many are chosen: the first ones; of the dequeues that can have taken them, how many had begun.
+  // The first `stays` elements of `left` are chosen. `begun` counts the indeterminate dequeues invoked so far.
   let [stays, begun] = [0, 0];
   let [next, best, covered] = [0, NONE, NONE];
   for (let moment = history.inv[empty] as number; moment < (history.ret[empty] as number); moment++) {

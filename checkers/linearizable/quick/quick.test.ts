@@ -27,16 +27,16 @@ import { stack } from '../models/stack.js';
 import { objectsOf, type ObjectHistory, type Quick } from '../object-history.js';
 
 const SIZE = { maxOps: 9, processes: 4, edited: true };
-/** Histories for each algorithm; for a long run set QUICK_RUNS. */
+/** The number of histories per algorithm. Set QUICK_RUNS for a longer run. */
 const RUNS = Number(process.env.QUICK_RUNS ?? 2500);
 
 interface Case {
   readonly name: string;
   readonly model: Model<unknown>;
   readonly machine: Machine<never>;
-  /** Operations whose answers are not judged, besides the model's. */
+  /** Operations whose results are ignored, in addition to those that the model ignores. */
   readonly silent?: readonly string[];
-  /** How many of 100 histories it must decide at least. */
+  /** The minimum percentage of histories that it must decide. */
   readonly decides: number;
   /** Whether the operations of a violation are impossible whatever the others did. */
   readonly core: boolean;
@@ -175,7 +175,7 @@ describe.each(CASES)('the quick algorithm for a $name', ({ model, machine, silen
     expect(invalid).toBeGreaterThan(RUNS / 50);
   });
 
-  it('never blames a correct system, nor a prefix of what it did', () => {
+  it('never rejects a correct history or a prefix of one', () => {
     fc.assert(
       fc.property(valid, fc.nat(), (ops, cut) => {
         for (const part of [ops, ops.slice(0, cut % (ops.length + 1))]) {

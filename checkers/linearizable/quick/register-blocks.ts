@@ -2,11 +2,11 @@ import type { Digraph } from '../../shared/digraph.js';
 import type { ObjectHistory } from '../object-history.js';
 import { NONE } from './shared.js';
 
-/** A value of a register, which is there for one stretch of time, as it is written once. */
+/** A value that is written once, and so occupies its register for a single interval. */
 export interface Version {
-  /** The transaction that writes it; NONE: the register began with it. */
+  /** The transaction that writes it, or NONE for the initial value. */
   readonly writer: number;
-  /** Transactions that found it and left it there; those that found it and made another one of it. */
+  /** The transactions that only read it, and those that read it and replaced it. */
   readonly readers: number[];
   readonly replacers: Replacer[];
 }
@@ -17,9 +17,8 @@ interface Replacer {
 }
 
 /**
- * A version that was written by a transaction which did not look, its readers, the transaction that replaced it
- * knowingly, the readers of what that wrote, and so on: nothing else can write the register in between. `end`: a node
- * after all of it.
+ * A blindly written version, its readers, the transaction that read and replaced it, the readers of the new version,
+ * and so on. Nothing else can write the register in between. The node `end` follows the whole block.
  */
 export interface Block {
   readonly head: number;
@@ -27,7 +26,7 @@ export interface Block {
   readonly end: number;
 }
 
-/** Adds what a block demands to a graph: each version comes after the one that it replaced and the readers of that. */
+/** Adds a block's constraints to a graph. Each version follows the one it replaced and that version's readers. */
 export function addBlock(first: Version, graph: Digraph, label: number): Block {
   const members: number[] = [];
   const end = graph.node();
@@ -40,7 +39,7 @@ export function addBlock(first: Version, graph: Digraph, label: number): Block {
     for (const reader of readers) if (writer !== NONE) graph.edge(writer, reader, label);
     members.push(...readers);
     if (rival !== undefined) {
-      // Only one of them can have found it.
+      // Only one of them can have found the value, so add a cycle.
       graph.edge(next, rival.op, label);
       graph.edge(rival.op, next, label);
     }
@@ -49,19 +48,16 @@ export function addBlock(first: Version, graph: Digraph, label: number): Block {
   return { head: first.writer, members, end };
 }
 
-/**
- * By node of a graph: the last event that certainly comes before it takes effect, and the first one that certainly
- * comes after it.
- */
+/** For each graph node, the last event known to precede its effect and the first event known to follow it. */
 export interface Bounds {
   readonly after: Int32Array;
   readonly before: Int32Array;
 }
 
 /**
- * Puts blocks of one register in order where real time demands it, until nothing more follows or there is a cycle
- * (undefined): if anything of one certainly took effect before anything of the other, all of it did. `blocks`: those of
- * each register.
+ * Orders the blocks of each register as real time requires, until a fixed point is reached. If any part of one block
+ * definitely took effect before any part of another, all of it did. Returns undefined on a cycle. `registers` holds the
+ * blocks of each register.
  */
 export function orderBlocks(
   history: ObjectHistory,
@@ -98,7 +94,7 @@ function boundsOf({ size, inv, ret, positions }: ObjectHistory, graph: Digraph, 
   return { after, before };
 }
 
-/** Adds an edge for each two blocks that are in order and have no third one between them. */
+/** Adds an edge for each ordered pair of blocks with no third block between them. */
 function putInOrder(
   blocks: readonly Block[],
   { after, before }: Bounds,
@@ -112,7 +108,7 @@ function putInOrder(
   const last = blocks.map(({ members }) => members.reduce((most, op) => Math.max(most, after[op] as number), -1));
   const byFirst = [...blocks.keys()].sort((a, b) => (first[a] as number) - (first[b] as number));
   const sorted = byFirst.map((block) => first[block] as number);
-  // Among the blocks up to a place: the one of the latest beginning, and the latest of the others.
+  // For each prefix of `byFirst`, the blocks with the latest and the second-latest beginning.
   const latest: number[] = [];
   const second: number[] = [];
   let [most, more] = [NONE, NONE];
@@ -138,7 +134,7 @@ function putInOrder(
   }
 }
 
-/** How many of some ascending numbers are less than one. */
+/** Counts the numbers below `value` in an ascending list. */
 function placeOf(sorted: readonly number[], value: number): number {
   let [low, high] = [0, sorted.length];
   while (low < high) {

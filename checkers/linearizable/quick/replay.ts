@@ -2,105 +2,92 @@ import { expired, type Budget } from '../../shared/budget.js';
 import type { ObjectHistory } from '../object-history.js';
 import { NONE } from './shared.js';
 
-/** What a removal found besides values by number: nothing, or it is not known. */
+/** Special results of a removal. NOTHING means that the container was empty, and ANYTHING means unknown. */
 export const NOTHING = -1;
 export const ANYTHING = -2;
-/** Steps between two looks at the limits; what is kept may take this share of the memory limit. */
+/** The number of steps between checks of the limits. Stored states may use 1 / MEMORY_SHARE of the memory limit. */
 const CHECK_EVERY = 1024;
 const MEMORY_SHARE = 4;
 
-/**
- * A container of which some elements are equal, as columns. Positions are those of the history; initial elements have
- * negative ones.
- */
+/** A container with possibly equal elements, as columns. Initial elements have negative history positions. */
 export interface Contents {
-  /**
-   * By element, in the order in which insertions began: its value as a local number, between which positions it came
-   * in, and its priority.
-   */
+  /** Each element's local value ID, insertion interval and priority, in order of invocation. */
   readonly value: readonly number[];
   readonly from: readonly number[];
   readonly to: readonly number[];
   readonly priority: readonly (number | bigint)[];
-  /**
-   * By operation: the element that it inserts, or NONE; and of a removal the value that it found, NOTHING or ANYTHING.
-   */
+  /** For each operation, the element that it inserts (or NONE) and the value it removes (or NOTHING or ANYTHING). */
   readonly element: Int32Array;
   readonly wants: Int32Array;
-  /** By value: its priority. */
+  /** The priority of each value. */
   readonly priorities: readonly (number | bigint)[];
 }
 
-/** One way to go on: all before position `at` has happened. */
+/** One branch of the search. All events before position `at` have been processed. */
 export interface State {
   at: number;
-  /** Elements whose insertion has begun and that were not taken. */
+  /** The elements whose insertion has begun and that have not been removed. */
   left: number[];
-  /** Removals that are open and took nothing yet, in order of completion. */
+  /** The open removals that have not taken effect, in order of completion. */
   waiting: number[];
-  /** Removals of unknown outcome that took something. */
+  /** The number of indeterminate removals used so far. */
   spent: number;
-  /** The removal for which this way was taken, or NONE. */
+  /** The removal that caused this branch, or NONE. */
   serves: number;
-  /** Of a stack: when nothing that is left can have come in. */
+  /** For a stack, the intervals in which no remaining element can have been pushed. */
   closed: readonly number[];
 }
 
-/** The order in which elements leave a container. `now` is the position that is next. */
+/** The order in which elements leave a container. `now` is the next position to process. */
 export interface Discipline {
-  /**
-   * Equal elements of which a removal may take one now, the most promising first: those that are left out can be
-   * exchanged for one of them.
-   */
+  /** Lists the equal elements that a removal may take now, best first. Any other can be swapped for one of these. */
   candidates(state: State, value: number, now: number): readonly number[];
   /**
-   * What must go before a removal takes an element (NONE: finds nothing): of several that which itself waits for none;
-   * or NONE.
+   * Returns an element that must leave before a removal can take `element` (or find nothing, if that is NONE). If there
+   * are several, returns one that is not blocked itself. Returns NONE if there is none.
    */
   blocker(state: State, op: number, element: number, now: number): number;
-  /** The element that a removal may take as soon as nothing must go before, as that never does harm; or NONE. */
+  /** Returns an element that the removal can safely take as soon as nothing blocks it, or NONE. */
   atOnce(state: State, op: number, now: number): number;
-  /** Of the candidates for a removal those for which an element stands in the way once it has certainly come in. */
+  /** Lists the candidates of a removal that `element` will block once it has definitely entered. */
   urgent(state: State, element: number, op: number, now: number): readonly number[];
-  /** Notes that an element was taken, or that nothing was there (NONE). */
+  /** Records that an element was taken, or that the container was empty (NONE). */
   taken?(state: State, element: number, now: number): void;
 }
 
-/** Whether there is an order; if not, the position of the first completion that none can take. */
+/** Whether an order exists and, if not, the position of the first completion that fits no order. */
 export type Replayed =
   | { readonly kind: 'valid' }
   | { readonly kind: 'limit' }
   | { readonly kind: 'invalid'; readonly at: number };
 
 /**
- * Decides a container where elements may be equal. It goes through the history in order of time and leaves open when
- * an element came in: it may have, from the beginning of its insertion, and certainly has from its end. What must go
- * before a removal can take an element, or find nothing, and which element that is, depends on the order in which
- * elements leave: see Discipline.
+ * Decides a container whose elements may be equal. It replays the history chronologically without fixing when an
+ * element entered: the element may be present once its insertion begins, and definitely is once it ends. The Discipline
+ * determines which element a removal takes, and what must leave before it can take one or find nothing.
  *
- * Nearly everything is decided without a choice, as one way allows all that another does (exchange the two equal
- * elements, or the two removals, from there on):
- * - A removal may as well wait until it ends, unless something is about to come in that would stand in its way.
- * - Of removals that found equal elements the one is served first that ends first.
- * - What must go first is taken by an open removal that asks for it, or else by one of unknown outcome, of which the
- *   one that began first serves.
+ * Most decisions need no branching, because one option permits everything that the other does (swap the two equal
+ * elements, or the two removals, from that point on):
+ * - A removal can wait until it ends, unless an element that would block it is about to enter.
+ * - Among removals of equal elements, the one that ends first is served first.
+ * - A blocking element is taken by an open removal of that value, or else by the earliest unused indeterminate removal.
  *
- * What is left is tried, depth first: which of some equal elements is taken, and whether a removal takes effect just
- * before an element comes in that would stand in its way.
+ * Two choices remain and are searched depth-first: which of several equal elements to take, and whether a removal takes
+ * effect just before a blocking element enters.
  */
 export class Replay {
   readonly #history: ObjectHistory;
   readonly #contents: Contents;
   readonly #discipline: Discipline;
   readonly #budget: Budget;
-  /** Values that count; undefined: all. */
+  /** The values to consider. Undefined means all. */
   readonly #only: ReadonlySet<number> | undefined;
   readonly #unknown: readonly number[];
   readonly #tried = new Set<string>();
-  /** Ways not tried yet: those that branched off on the way at hand, and others. */
+  /** The untried branches off the current path, and those that were set aside. */
   readonly #stack: State[] = [];
   readonly #aside: State[] = [];
-  /** What no removal could take when there was no way. */
+  /** The blocking element that no removal could take at the last dead end. */
   #inTheWay = NONE;
   #bytes = 0;
   #now = 0;
@@ -122,7 +109,7 @@ export class Replay {
     this.#unknown = unknown.map((op) => history.inv[op] as number);
   }
 
-  /** Goes through the history up to a position. */
+  /** Replays the history up to a position. */
   run(end = this.#history.positions): Replayed {
     const { from, value } = this.#contents;
     const isInitial = (element: number): boolean =>
@@ -146,9 +133,8 @@ export class Replay {
   }
 
   /**
-   * The way that is tried next. The last one is seldom of use: better is the last that serves the removal sooner for
-   * which there was no way at its end, or else one that takes what stood in its way. Ways that branched off behind
-   * that one are put aside until there are no others.
+   * Picks the next branch. The most recent one rarely helps, so prefer the last branch that serves the failed removal
+   * earlier, or else one that takes its blocker. Branches created after that one are set aside until no others remain.
    */
   #next(failed: number): State | undefined {
     const { wants, value } = this.#contents;
@@ -162,7 +148,7 @@ export class Replay {
     return next;
   }
 
-  /** Keeps a way to be tried later. */
+  /** Saves a branch for later. */
   #keep(state: State): void {
     this.#stack.push(state);
     this.#bytes += bytesOf(state);
@@ -184,7 +170,7 @@ export class Replay {
     return true;
   }
 
-  /** Takes a state over one event; false: there is no way. */
+  /** Advances a state by one event. Returns false at a dead end. */
   #step(state: State): boolean {
     const event = this.#history.events[state.at] as number;
     const op = event >> 1;
@@ -221,29 +207,23 @@ export class Replay {
     waiting.splice(at < 0 ? waiting.length : at, 0, op);
   }
 
-  /**
-   * An element is about to be there for certain: removals that it would stand in the way of may take effect before,
-   * which other states try.
-   */
+  /** Just before an element definitely enters, adds branches in which the removals that it would block go first. */
   #beforeComing(state: State, element: number): void {
     const { wants } = this.#contents;
     for (const [i, op] of state.waiting.entries()) {
       if (state.waiting.findIndex((other) => wants[other] === wants[op]) !== i) continue;
       const urgent = wants[op] === NOTHING ? [NONE] : this.#discipline.urgent(state, element, op, this.#now);
-      // The event is still to come, so that others can take effect before it too.
+      // The branch stays at this event, so other removals can also take effect before it.
       for (const way of this.#waysFor(state, op, urgent)) this.#keep(way);
     }
   }
 
-  /**
-   * The states after a removal that takes effect now, with one of some elements (NONE: it finds nothing), in the same
-   * order.
-   */
+  /** Returns the possible states after a removal takes one of `elements` now (NONE for empty), in the same order. */
   #waysFor(state: State, op: number, elements: readonly number[]): State[] {
     return elements.flatMap((element) => {
       const way = { ...copyOf(state), serves: op };
       if (!this.#clear(way, op, element)) return [];
-      // What made room may have served the removal as well, with an element that is as good.
+      // Clearing the blockers may already have served the removal with an equivalent element.
       if (way.waiting.includes(op)) {
         if (element === NONE || !way.left.includes(element)) return [];
         this.#take(way, op, element);
@@ -253,10 +233,7 @@ export class Replay {
     });
   }
 
-  /**
-   * Has open removals take what stands in the way of one, those of unknown outcome last; false: there are not enough
-   * of them.
-   */
+  /** Lets open removals, and then indeterminate ones, take a removal's blockers. Returns false if there are too few. */
   #clear(state: State, op: number, element: number): boolean {
     for (;;) {
       const blocker = this.#discipline.blocker(state, op, element, this.#now);
@@ -275,7 +252,7 @@ export class Replay {
     }
   }
 
-  /** Lets every removal take effect that can at no cost. */
+  /** Applies every removal that can safely take effect now. */
   #settle(state: State): void {
     for (let i = 0; i < state.waiting.length; i++) {
       const op = state.waiting[i] as number;
@@ -299,7 +276,7 @@ export class Replay {
   }
 }
 
-/** What a state takes, roughly. */
+/** Estimates the size of a state in bytes. */
 function bytesOf({ left, waiting, closed }: State): number {
   return 256 + 8 * (left.length + waiting.length + closed.length);
 }

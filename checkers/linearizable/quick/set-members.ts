@@ -3,37 +3,38 @@ import { showValue } from '../../shared/words.js';
 import { operationOf, PENDING, type ObjectHistory, type Quick } from '../object-history.js';
 import { about, argumentId, invalid, LocalIds, nameOf, NONE, notApplicable, resultId, showOp } from './shared.js';
 
-/** What is known of one element; operations or NONE. */
+/** The operations on one element. Missing ones are NONE. */
 interface Member {
   readonly value: number;
   adds: number;
   removes: number;
   add: number;
   remove: number;
-  /** Of the questions that found it: the one that ended first and the one that began last. */
+  /** Among the lookups that found it, the first to end and the last to begin. */
   firstFound: number;
   lastFound: number;
-  /** The questions that did not. */
+  /** The lookups that missed it. */
   readonly missed: number[];
 }
 
 /**
- * A set without whole reads is a product of its elements, each with its own operations, so it is linearizable if each
- * element is (Herlihy & Wing). An element that is added and removed at most once each is decided exactly, in linear
- * time. It starts absent, so with A its addition, R its removal, and questions that found it (F) or missed it (M), an
- * order is one of
+ * Without full reads, a set is the product of its elements, so it is linearizable if each element is (Herlihy & Wing).
+ * An element that is added and removed at most once each is decided exactly, in linear time. Let A be its addition, R
+ * its removal, F the lookups that found it, and M those that missed it. The element starts absent, so every order has
+ * one of three forms:
  *
- *   1. no A: nothing found it, and R did not;
- *   2. A, but no R behind it: M and R in any order, then A, then F;
- *   3. A before R: some of M, A, F, R, the rest of M.
+ * 1. There is no A. Neither a lookup nor R found the element.
+ * 2. No R follows A. The order is M and R in any order, then A, then F.
+ * 3. A precedes R. The order is some of M, then A, F, R, and the rest of M.
  *
- * Within the parts of one line any order will do, and order of parts agrees with real time if no operation ended before
- * one of an earlier part began. In 3, put an m of M in front if nothing of A, F, R ended before it began, else behind.
- * A pair of M at odds with that, m2 behind and ended before m1 in front began, cannot be: m1 began before anything of
- * A, F, R had ended, so m2 did too and would be in front. What is indeterminate ends never, and may be left out: A in
- * 1, R in 2. An addition answers true in 2 and 3, as it was absent; R answers true in 3 only, false in 1 and 2 only. An
- * element with more additions or removals is left to a search; but any element for which there is no order makes the
- * set invalid.
+ * Any order works within a part, and the order of the parts respects real time if no operation ended before one in an
+ * earlier part began. In case 3, a miss goes in front if none of A, F and R ended before it began, and at the back
+ * otherwise. A miss m2 at the back cannot have ended before a miss m1 in front began: m1 began before any of A, F and R
+ * ended, so m2 would have too and would be in front.
+ *
+ * An indeterminate operation never ends and may be omitted (A in case 1, R in case 2). A returns true in cases 2 and 3,
+ * since the element was absent. R returns true only in case 3, and false only in cases 1 and 2. Elements with more
+ * additions or removals are left to the search, but any element without an order makes the set invalid.
  */
 export function membersQuick(history: ObjectHistory): Quick {
   let skipped: string | undefined;
@@ -93,7 +94,7 @@ function possible(history: ObjectHistory, member: Member): boolean {
   );
 }
 
-/** Line 2: misses and the removal, unless it may be left out, then the addition, then the finds. */
+/** Case 2: the misses and the removal (unless it can be omitted), then the addition, then the finds. */
 function staysIn(
   { inv, ret }: ObjectHistory,
   { add, remove, firstFound, missed }: Member,
@@ -104,7 +105,7 @@ function staysIn(
   return lastMissed < Math.min(ret[add] as number, firstFoundEnd) && (inv[add] as number) < firstFoundEnd;
 }
 
-/** Line 3: some misses, the addition, the finds, the removal, the other misses. */
+/** Case 3: some misses, the addition, the finds, the removal, and the other misses. */
 function comesAndGoes({ inv, ret }: ObjectHistory, { add, remove, firstFound, lastFound, missed }: Member): boolean {
   const firstFoundEnd = ret[firstFound] ?? PENDING;
   const lastFoundBegin = inv[lastFound] ?? -1;
@@ -115,17 +116,14 @@ function comesAndGoes({ inv, ret }: ObjectHistory, { add, remove, firstFound, la
   return missed.every((op) => (inv[op] as number) < firstEnd || (ret[op] as number) > lastBegin);
 }
 
-/** What an operation answered, if it is to be judged. */
+/** Returns an operation's result if it is a boolean that must be checked. */
 function answer(history: ObjectHistory, op: number): unknown {
   const result = op === NONE ? NONE : resultId(history, op);
   const value = result === NONE ? undefined : history.values.value(result);
   return typeof value === 'boolean' ? value : undefined;
 }
 
-/**
- * Names the fewest operations of the element that are impossible, trying them in turn; questions that missed it are
- * tried one by one and in pairs.
- */
+/** Reports a small impossible set of the element's operations. Misses are tried singly and then in pairs. */
 function explain(history: ObjectHistory, member: Member): Quick {
   const { add, remove, firstFound, lastFound, missed } = member;
   const name = showValue(history.values.value(member.value));
@@ -170,8 +168,8 @@ function briefOf(history: ObjectHistory, member: Member, operations: readonly nu
 }
 
 /**
- * Of the questions that missed the element, at most two that are impossible with the rest: the one that began last, one
- * that must be in the middle, and so on.
+ * Looks for at most two misses that are impossible together with the other operations: a single one, or one paired with
+ * the miss that began last. Falls back to all of them.
  */
 function fewestMissed(history: ObjectHistory, member: Member): readonly number[] {
   const impossible = (missed: number[]): boolean => !possible(history, { ...member, missed });

@@ -14,33 +14,33 @@ import {
   showOp,
 } from './shared.js';
 
-/** A read of the whole set; elements as local numbers. */
+/** A read of the whole set, with its elements as local IDs. */
 interface WholeRead {
   readonly op: number;
   readonly elements: Int32Array;
 }
 
-/** What is added. */
 interface Additions {
   readonly ids: LocalIds;
-  /** By element: the addition that put it there. */
+  /** The addition that first inserted each element. */
   readonly ops: readonly number[];
-  /** By operation: 1 for an addition of what was there already. */
+  /** 1 for each addition of an element that was already present. */
   readonly again: Uint8Array;
 }
 
 /**
- * A set that only grows, read as a whole: exact, in time linear in the operations and the sizes of the reads. In every
- * linearization what is read is ordered by inclusion, so the reads must be a chain, and the layers are the same: the
- * elements of the smallest read, the reads of it, the elements that the next greater read has more, its reads ..., and
- * last the additions that no read has. An indeterminate one of these may as well happen: it never ends, and nobody
- * looks behind it. Within a layer any order will do. So an order that real time allows exists if and only if no
- * operation ended before one of an earlier layer began: one pass over the layers with the latest beginning so far.
+ * Decides a grow-only set with full reads exactly, in time linear in the number of operations and the size of the
+ * reads. In every linearization the reads are ordered by inclusion, so they must form a chain, and the layers are
+ * always the same: the additions in the smallest read, the reads of that set, the extra additions in the next larger
+ * read, its reads, and so on, ending with the additions that no read contains. An indeterminate addition in that last
+ * layer can be assumed to happen, because it never ends and no read follows it. Any order works within a layer. So an
+ * order that respects real time exists if and only if no operation ended before one in an earlier layer began. One pass
+ * decides this.
  *
- * Of several additions of an element the first is the one that answered true; if none did, the one that began first of
- * those that did not answer false, as all of them must end after the earlier layers began, and nothing else bounds it
- * from below. The others must not end before the first began, and are in its layer or any later one: the layer of what
- * ended before them, if that is later, which adds no bound.
+ * If an element is added several times, the first addition is the one that returned true. If none did, it is the
+ * earliest invoked of those that did not return false, because all of them must end after the earlier layers began, and
+ * there is no other lower bound. The other additions must not end before the first began. Each goes into the first
+ * one's layer or, if that is later, the layer of an operation that ended before it, which adds no constraint.
  */
 export function readsQuick(history: ObjectHistory): Quick {
   const additions = additionsOf(history);
@@ -60,8 +60,8 @@ export function readsQuick(history: ObjectHistory): Quick {
 }
 
 /**
- * The first read that lacks an acknowledged element: a proof of two operations. Linear, since every read before it is
- * at least as long as the list of additions that it is compared with.
+ * Finds the first read that misses an acknowledged element, which is a proof of two operations. This takes linear time,
+ * since every earlier read is at least as long as the list of additions that it is compared with.
  */
 function firstMiss(history: ObjectHistory, { ids, ops }: Additions, reads: readonly WholeRead[]): Quick | undefined {
   const elementOf = (op: number): number => ids.find(argumentId(history, op));
@@ -159,10 +159,10 @@ function readOf(history: ObjectHistory, op: number, ids: LocalIds): WholeRead | 
   );
 }
 
-/** Gives every operation its layer, and sees to it that reads are a chain of sets. */
+/** Assigns each operation a layer, and checks that the reads form a chain under inclusion. */
 function inLayers(history: ObjectHistory, additions: Additions, reads: readonly WholeRead[]): Quick {
   const { ops, ids, again } = additions;
-  // By element: the last read, in order of size, that has it.
+  // For each element, the last read (in order of size) that contains it.
   const lastIn = new Int32Array(ops.length).fill(NONE);
   const layer = new Int32Array(history.size).fill(NONE);
   let top = 0;
@@ -221,7 +221,7 @@ function noChain(history: ObjectHistory, ops: readonly number[], a: WholeRead, b
   );
 }
 
-/** `ended` is in a layer behind that of `begun`, but had ended before that began. */
+/** `ended` is in a later layer than `begun`, but ended before `begun` began. */
 function explain(
   history: ObjectHistory,
   { ids }: Additions,

@@ -10,7 +10,7 @@ export function argumentId(history: ObjectHistory, op: number): number {
   return pairId(history, history.argument[op] as number, history.argument2[op] as number);
 }
 
-/** The id of an operation's result as one value; NONE if it is not known or not to be judged. */
+/** The ID of an operation's result as one value, or NONE if it is unknown or ignored. */
 export function resultId(history: ObjectHistory, op: number): number {
   return pairId(history, history.result[op] as number, history.result2[op] as number);
 }
@@ -19,12 +19,12 @@ function pairId({ values }: ObjectHistory, first: number, second: number): numbe
   return second < 0 ? first : values.id([values.value(first), values.value(second)]);
 }
 
-/** The index of a name of an operation in the history's columns; NONE if there is none of that name. */
+/** Returns the index of an operation name in the history's columns, or NONE. */
 export function nameOf(history: ObjectHistory, f: string): number {
   return history.names.indexOf(f);
 }
 
-/** An operation in a sentence. */
+/** Formats an operation for a message. */
 export function showOp(history: ObjectHistory, op: number): string {
   return showOperation(operationOf(history, op));
 }
@@ -34,7 +34,7 @@ export function about(history: ObjectHistory, op: number, template: string, ...v
   return brief(operationOf(history, op), template, ...values);
 }
 
-/** The brief of a removal that found nothing, although one of `count` elements was there at every moment of it. */
+/** The brief of a removal that found nothing, although at least one of `count` elements was always present. */
 export function foundNothing(
   history: ObjectHistory,
   removal: number,
@@ -50,12 +50,12 @@ export function argumentOf(history: ObjectHistory, op: number): unknown {
   return operationOf(history, op).invoke.value;
 }
 
-/** A verdict of invalid with no more to say than that these operations cannot all be right. */
+/** An invalid verdict that says only that these operations cannot all be right. */
 export function together(operations: readonly number[]): Quick {
   return { kind: 'invalid', violation: { kind: TOGETHER, operations: operations.filter((op) => op >= 0) } };
 }
 
-/** A verdict of invalid. Operations that are NONE are left out. */
+/** An invalid verdict. Operations that are NONE are omitted. */
 export function invalid(kind: string, brief: Brief, message: string, operations: readonly number[]): Quick {
   return {
     kind: 'invalid',
@@ -63,12 +63,11 @@ export function invalid(kind: string, brief: Brief, message: string, operations:
   };
 }
 
-/** A verdict of invalid with all of these violations; undefined if there are none. */
+/** An invalid verdict with all of these violations, or undefined if there are none. */
 export function invalidIfAny([violation, ...others]: readonly Violation[]): Quick | undefined {
   return violation === undefined ? undefined : { kind: 'invalid', violation, others };
 }
 
-/** That the algorithm does not apply, and why not. */
 export function notApplicable(reason: string): Quick {
   return { kind: 'not-applicable', reason };
 }
@@ -78,7 +77,7 @@ export function startsFilled(initial: unknown): boolean {
   return Array.isArray(initial) && initial.length > 0;
 }
 
-/** A binary heap of operations; the first out is the one of the smallest rank. */
+/** A binary min-heap of operations, ordered by rank. */
 export class OpHeap {
   readonly #heap: number[] = [];
   readonly #rank: Int32Array;
@@ -87,7 +86,7 @@ export class OpHeap {
     this.#rank = rank;
   }
 
-  /** The first one, or NONE. */
+  /** The operation with the smallest rank, or NONE. */
   get first(): number {
     return this.#heap[0] ?? NONE;
   }
@@ -108,7 +107,7 @@ export class OpHeap {
     heap[at] = op;
   }
 
-  /** Takes the first one out; NONE if there is none. */
+  /** Removes and returns the first operation, or returns NONE. */
   pop(): number {
     const [heap, rank] = [this.#heap, this.#rank];
     const top = this.first;
@@ -131,8 +130,8 @@ export class OpHeap {
 }
 
 /**
- * Small numbers for the values of one object, counted from 0; `values` of one history serve many objects, so that an
- * array by value would cost too much for a small one.
+ * Assigns dense IDs from 0 to the values of one object. All objects of a history share `values`, so an array indexed by
+ * value would be too large for a small object.
  */
 export class LocalIds {
   readonly #dense: Int32Array | undefined;
@@ -149,13 +148,13 @@ export class LocalIds {
     return this.#size;
   }
 
-  /** The number of a value, or NONE if it has none yet. */
+  /** Returns the local ID of a value, or NONE if it has none yet. */
   find(value: number): number {
     if (value < 0) return NONE;
     return (this.#dense?.[value] ?? this.#sparse.get(value) ?? 0) - 1;
   }
 
-  /** The number of a value; a new one if it has none yet. */
+  /** Returns the local ID of a value, assigning one if necessary. */
   of(value: number): number {
     const known = this.find(value);
     if (known !== NONE) return known;
@@ -167,10 +166,10 @@ export class LocalIds {
 }
 
 /**
- * Operations in layers (NONE: in none) whose order is forced, while any order will do within one: a linear order that
- * real time allows exists if and only if no operation ended before one of an earlier layer began. Gives such a pair,
- * first the one that ended. One pass in order of time: the last layer of what has ended. By operation, `later` is 1 if
- * it may as well be in a later layer than its own.
+ * Checks layered operations against real time in one pass. The order of the layers is fixed, and any order works within
+ * a layer. A total order that respects real time then exists if and only if no operation ended before one in an earlier
+ * layer began. Returns such a pair, if there is one. Operations in layer NONE are skipped, and those marked 1 in
+ * `later` may move to a later layer.
  */
 export function againstTime(
   history: ObjectHistory,

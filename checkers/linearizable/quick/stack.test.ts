@@ -16,11 +16,11 @@ const ARBITRARIES = [
   ['drawn without a stack, with unknown outcomes', anyHistory('push', 'pop', ELEMENTS, { maxOps: 10, open: true })],
 ] as const;
 
-/** Histories of each kind; set from outside for a long run, which prints what was decided. */
+/** The number of histories of each kind. Set QUICK_RUNS for a longer run, which also prints statistics. */
 const RUNS = Number(process.env['QUICK_RUNS'] ?? 3000);
 
 describe.each(ARBITRARIES)('a stack, histories %s', (name, arbitrary) => {
-  it('is decided as brute force does, mostly without a search', () => {
+  it('agrees with brute force, usually without a search', () => {
     const counts = { valid: 0, invalid: 0, 'not-applicable': 0 };
     fc.assert(
       fc.property(
@@ -47,7 +47,7 @@ describe('a long history of a stack', () => {
   it.each([
     ['push', 1],
     ['push and pop twice as often', 2],
-  ])('is never blamed if it is right, and decided: %s', (_, pops) => {
+  ])('is found valid if it is correct: %s', (_, pops) => {
     fc.assert(
       fc.property(historyOf(stackMachine(pops), { maxOps: 150, processes: 12, edited: false, spread: 12 }), (ops) => {
         expect(quickStack(historyColumns(ops), undefined).kind).not.toBe('invalid');
@@ -56,7 +56,7 @@ describe('a long history of a stack', () => {
     );
   });
 
-  it('is blamed for operations that are impossible by themselves', () => {
+  it('is rejected with operations that are impossible by themselves', () => {
     let few = 0;
     fc.assert(
       fc.property(historyOf(stackMachine(), { maxOps: 60, processes: 6, edited: true, spread: 4 }), (ops) => {
@@ -72,7 +72,7 @@ describe('a long history of a stack', () => {
   });
 });
 
-describe('what is impossible of a stack', () => {
+describe('a violation in a stack', () => {
   it.each([
     ['never-pushed', 1, ['0 pop', '0 ok 7']],
     ['popped-too-early', 2, ['0 pop', '0 ok 7', '0 push 7', '0 ok 7']],
@@ -99,7 +99,7 @@ describe('what is impossible of a stack', () => {
     ['lost-element', 3, ['0 push 1', '0 ok', '0 push 2', '0 ok', '0 pop', '0 ok 1']],
     // One pop of unknown outcome may have taken one of them.
     ['lost-element', 5, ['0 push 1', '0 ok', '0 push 2', '0 ok', '1 pop', '0 push 3', '0 ok', '0 pop', '0 ok 1']],
-    // Three of which any two are possible: 1 and 3 are both below 2, and 1 is below 3, but is popped first.
+    // Any two of these three are possible. Both 1 and 3 are below 2, and 1 is below 3 but is popped first.
     [
       'out-of-order',
       6,
@@ -118,7 +118,7 @@ describe('what is impossible of a stack', () => {
         '3 ok 3',
       ],
     ],
-  ])('is %s, by %d operations', (kind, size, lines) => {
+  ])('is %s, shown by %d operations', (kind, size, lines) => {
     const quick = quickStack(historyColumns(script(...lines)), undefined);
     if (quick.kind !== 'invalid') expect.fail(quick.kind);
     expect([quick.violation.kind, quick.violation.operations.length]).toEqual([kind, size]);
@@ -128,11 +128,11 @@ describe('what is impossible of a stack', () => {
   it.each([
     ['an element is pushed twice', ['0 push 7', '0 ok', '0 push 7', '0 ok']],
     ['null is pushed', ['0 push null', '0 ok']],
-  ])('is not said if %s', (_, lines) => {
+  ])('is not reported if %s', (_, lines) => {
     expect(quickStack(historyColumns(script(...lines)), undefined).kind).toBe('not-applicable');
   });
 
-  it('does not count what may not have happened', () => {
+  it('does not rely on operations that may not have happened', () => {
     expect(
       quickStack(
         historyColumns(script('0 push 1', '0 info', '1 pop', '1 ok', '2 push 2', '2 ok', '3 pop', '1 pop', '1 ok')),

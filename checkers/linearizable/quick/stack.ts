@@ -18,14 +18,11 @@ import { about, argumentOf } from './shared.js';
 const WORDS: Words = { insert: 'push', inserted: 'pushed', remove: 'pop', removed: 'popped' };
 
 /**
- * Decides histories of a stack into which no element is pushed twice, in O(n log n), but for some in which the outcome
- * of a pop is not known.
+ * Decides a stack with unique elements in O(n log n), except for some histories with indeterminate pops (see `decide`).
  *
- * A pop that answers null needs an instant at which no zone (from the end of a push to the beginning of its pop) covers
- * a gap of its interval. By 2. in `impossibleNesting` that is enough, and for all of them at once: where no zone is,
- * the stack can be empty, and nothing else changes.
- *
- * Pops of unknown outcome: see `decide`.
+ * A pop that returns null needs a gap in its interval that no zone covers. (A zone runs from the end of a push to the
+ * start of its pop.) By step 2 of `impossibleNesting`, this is sufficient for all such pops at once: the stack can be
+ * empty wherever there is no zone, and nothing else changes.
  */
 export function quickStack(history: ObjectHistory, initial: unknown): Quick {
   const lifetimes = lifetimesOf(history, initial, WORDS);
@@ -55,12 +52,13 @@ function judge(history: ObjectHistory, lifetimes: Lifetimes): (() => Refusal) | 
 }
 
 /**
- * What an element is above: one that came before it began to come, and goes after it came. It is gone before that is;
- * of several the one that must be gone first counts. If not sure, before it came is enough.
+ * Finds each element's deadline. An element x lies above any element that entered before x's push began and leaves
+ * after x entered. So x must leave first, and the earliest such deadline counts. Without `sure`, it is enough that the
+ * other element entered before x's push ended.
  */
 function below(history: ObjectHistory, lifetimes: Lifetimes, elements: readonly number[], sure: boolean): Int32Array {
   const { count, remove, comesFrom, cameBy, goesFrom, goneBy, end } = lifetimes;
-  // By position: the element that came by then, and the one of `elements` that is asked for then; + 1.
+  // For each position, the element that has entered by then and the index into `elements` to query, both plus 1.
   const came = new Int32Array(end + 1);
   const asked = new Int32Array(end + 1);
   for (let element = 0; element < count; element++)
@@ -119,8 +117,8 @@ function outOfOrder(history: ObjectHistory, lifetimes: Lifetimes, elements: read
 }
 
 /**
- * Of two elements the one that certainly lay below the other when it was popped: push below, pop below, push above and
- * pop above (-1: none). Undefined: there is more to it.
+ * If one of two elements was definitely popped from below the other, returns [lower push, lower pop, upper push, upper
+ * pop or -1]. Returns undefined for more complex cases.
  */
 function fromBelow(
   { insert, remove, comesFrom, cameBy, goesFrom, goneBy, open }: Lifetimes,
@@ -153,13 +151,13 @@ function fromBelow(
   return undefined;
 }
 
-/** Most attempts to leave something out, and most elements they may judge in all. */
+/** Limits on the number of shrinking attempts, and on the total number of elements that they check. */
 const LIMITS = { attempts: 500, elements: 1_000_000 };
 
 /**
- * Some of the elements that are impossible together already: ever smaller parts are left out as long as the rest stays
- * impossible. With the limits not reached, none of the result can be left out. `impossible` gives elements that are
- * impossible by themselves, if there are any.
+ * Shrinks an impossible set of elements by dropping ever smaller chunks while the rest stays impossible. Unless a limit
+ * is reached, no element of the result can be dropped. `impossible` returns a subset that is impossible by itself, if
+ * there is one.
  */
 export function shrink(
   bounds: Bounds,
@@ -180,7 +178,7 @@ export function shrink(
   return kept;
 }
 
-/** The bounds of some elements, with ranks for positions. */
+/** Returns the bounds of some elements, with positions replaced by their ranks. */
 function compact({ comesFrom, cameBy, goesFrom, goneBy }: Bounds, elements: readonly number[]): Bounds {
   const columns = [comesFrom, cameBy, goesFrom, goneBy].map((column) =>
     elements.map((element) => column[element] as number),

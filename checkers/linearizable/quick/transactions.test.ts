@@ -10,14 +10,14 @@ import type { KeyFinding } from '../judge.js';
 import { modelOf } from '../models/index.js';
 import { objectsOf } from '../object-history.js';
 
-/** Histories of each kind; for a long run set QUICK_RUNS. */
+/** The number of histories of each kind. Set QUICK_RUNS for a longer run. */
 const RUNS = Number(process.env.QUICK_RUNS ?? 1500);
 const LIMITS = { timeLimitMs: 60_000, memoryLimitBytes: 2 ** 29 };
 
 type Micro = readonly [f: string, key: string, value: unknown];
 type Store = Readonly<Record<string, unknown>>;
 
-/** What a transaction reads and leaves. */
+/** Executes a transaction and returns its result and the new state. */
 function carryOut(store: Store, value: unknown): { readonly result: readonly Micro[]; readonly state: Store } {
   const state = { ...store };
   const result = (value as readonly Micro[]).map(([f, key, argument]): Micro => {
@@ -29,10 +29,7 @@ function carryOut(store: Store, value: unknown): { readonly result: readonly Mic
   return { result, state };
 }
 
-/**
- * Transactions of up to three steps on two keys, which may come more than once in one of them. Values are unique, or
- * repeat often.
- */
+/** Transactions of up to three steps on two keys, which may repeat. Values are either unique or often repeated. */
 function machineOf(change: 'append' | 'w', values: 'unique' | 'repeated'): Machine<Store> {
   const micro = fc.record({ reads: fc.boolean(), key: fc.constantFrom('x', 'y') });
   const fresh = (serial: number, i: number): number | null =>
@@ -79,7 +76,7 @@ describe.each(CASES)('transactions of %s (%s %s values)', (name, change, values)
   const machine = machineOf(change, values);
   const size = { maxOps: 8, processes: 5 };
 
-  it('get the verdict of brute force, those of unique values without a search', () => {
+  it('agree with brute force, without a search if the values are unique', () => {
     const seen = { valid: 0, invalid: 0, undecided: 0 };
     fc.assert(
       fc.property(fc.oneof(historyOf(machine, { ...size, edited: true }), wildHistoryOf(machine, size)), (ops) => {
@@ -122,7 +119,7 @@ describe.each([
     ...longRun(serviceOf(change), { clients, seed: clients, crashes: 0.05, calls }),
   ];
 
-  it('with many transactions in doubt are decided without a search', () => {
+  it('with many indeterminate transactions are decided without a search', () => {
     for (const ops of [runOf(8, 1000), runOf(20, 2000)]) {
       expect(ops.filter(({ type }) => type === 'info').length).toBeGreaterThan(50);
       expect(checkOperations(operationsOf(ops), name, LIMITS)).toMatchObject({
@@ -138,7 +135,7 @@ describe.each([
         ({ type, value }, i) => i > ops.length / 2 && type === 'ok' && (value as readonly Micro[])[0]?.[0] === 'r',
       );
       const [, key] = ((ops[wrong] as Op).value as readonly Micro[])[0] as Micro;
-      // What was there long ago.
+      // A value from much earlier in the history.
       const old = ops
         .flatMap(({ type, value }) => (type === 'ok' ? (value as readonly Micro[]) : []))
         .find(([f, other, read]) => f === 'r' && other === key && read !== null);

@@ -4,13 +4,13 @@ import { NONE } from './shared.js';
 import { ValueTable } from '../../../src/index.js';
 import { isRead, type MicroOp } from '../models/micro-ops.js';
 
-/** Label of an edge that real time demands. */
+/** The label of a real-time edge. */
 export const TIME = 0;
 
 /**
- * A graph whose first nodes are the operations, by number, in which paths lead from each that ended to each that began
- * afterwards. They lead over a node for every moment at which something began after something else had ended, so that
- * there are fewer than four edges for an operation. `counts`: by operation, 0 for those to leave out.
+ * Builds the real-time order as a graph whose first nodes are the operations. A path leads from each operation to every
+ * operation that began after it ended. Paths go through a helper node for each invocation that follows a completion, so
+ * there are fewer than four edges per operation. Operations with 0 in `counts` are left out.
  */
 export function timeGraph({ size, events }: ObjectHistory, counts: Uint8Array): Digraph {
   const graph = new Digraph(size);
@@ -35,9 +35,9 @@ export function timeGraph({ size, events }: ObjectHistory, counts: Uint8Array): 
 }
 
 /**
- * Tells of a transaction which ones wrote what it read. `values`: the values that a read shows. What is in doubt and
- * wrote nothing that was read can be taken out of every order: after it, until the next write of each key that it
- * wrote, nothing known was read there, as that would show it.
+ * Returns a function that lists the writers of the values that a transaction read. `values` extracts the values from a
+ * read. An indeterminate transaction whose writes were never read can be removed from any order. No known read lies
+ * between it and the next write of a key that it wrote, because that read would have seen it.
  */
 export function sourcesOf(
   history: ObjectHistory,
