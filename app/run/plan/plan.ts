@@ -144,6 +144,13 @@ function configure(system: System, options: Options) {
   if (parsed.success) return { option, systemOptions, promise: promiseOf(system, parsed.data) };
   const names = Object.keys((system.options as { readonly shape?: object }).shape ?? {});
   const issue = parsed.error.issues[0];
+  if (issue?.code === 'invalid_value' && issue.path.length === 1) {
+    const name = String(issue.path[0]);
+    const [value, allowed] = [String(option[name]), issue.values.map(String)];
+    const problem =
+      name in option ? `"${value}" is not an allowed value.${guess(value, allowed)}` : 'a value is required';
+    throw usageError(`-o ${name}: ${problem}`, `Use one of: ${allowed.join(', ')}.`);
+  }
   const unknown = issue?.code === 'unrecognized_keys' ? issue.keys[0] : undefined;
   const problem =
     unknown === undefined
