@@ -53,7 +53,7 @@ describe('faultline init', () => {
   });
 
   it.each([
-    ['', 'results/\n'],
+    ['', 'node_modules/\nresults/\n'],
     ['test-results/', 'test-results/\nresults/\n'],
     ['a\r\nb', 'a\r\nb\r\nresults/\r\n'],
     ['/results\r\n', '/results\r\n'],
@@ -75,6 +75,10 @@ describe('faultline init', () => {
     put('package.json', JSON.stringify({ devDependencies: { faultline } }));
     for (const file of ['package-lock.json', '.git']) put(file, '');
     expect(/warning.*/.exec((await run(['init', 'github'])).err)?.[0] ?? '').toMatch(warning);
+  });
+
+  it.each(['github', 'gitlab'])('names every file that the %s job needs', async (service) => {
+    expect((await run(['init', service])).err).toMatch(/Commit.*adapter.*package-lock.json.*faultline-\*.tgz/);
   });
 
   it('warns without a lock file, and below the top of the repository', async () => {

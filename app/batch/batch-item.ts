@@ -4,6 +4,7 @@ import type { Expectation } from '../../src/options/suite-schema.js';
 import type { Shard, TestOptions } from '../../src/options/test-options.js';
 import { clusters } from '../registry/built-ins.js';
 import { verdictOf, type ReportedRun } from '../report/batch.js';
+import { foundText } from '../report/console/summary.js';
 import { exitCodeOf } from '../run/judge/judge.js';
 import { planRun } from '../run/plan/plan.js';
 import { shortPath, type FinishedRun } from '../run/report.js';
@@ -27,7 +28,7 @@ export interface BatchItem {
 /** What came of an item, with the exit code that it would give on its own. */
 export interface ItemResult extends Pick<
   ReportedRun,
-  'verdict' | 'headline' | 'cause' | 'advice' | 'seed' | 'dir' | 'logsOnly' | 'command'
+  'verdict' | 'headline' | 'found' | 'cause' | 'advice' | 'seed' | 'dir' | 'logsOnly' | 'command'
 > {
   readonly code: number;
 }
@@ -94,7 +95,15 @@ export function resultOf({ folder, plan: { seed, command }, results }: FinishedR
   const code = exitCodeOf(results);
   const verdict = code === EXIT.crash ? 'crashed' : verdictOf(results);
   const { headline, cause, advice } = results;
-  return { verdict, headline, ...defined({ cause, advice }), seed, dir: shortPath(folder.dir), command, code };
+  return {
+    verdict,
+    headline,
+    ...defined({ found: foundText(results), cause, advice }),
+    seed,
+    dir: shortPath(folder.dir),
+    command,
+    code,
+  };
 }
 
 /** With --json, prints one document about an item. */

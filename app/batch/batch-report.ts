@@ -9,7 +9,7 @@ import { plural } from '../shared/text.js';
 import type { BatchRecord } from '../store/batch-record.js';
 import { flakyEntries } from '../store/flaky.js';
 import type { RunRow } from '../store/run-row.js';
-import { sinceText } from '../store/since.js';
+import { sinceMatching, sinceText } from '../store/since.js';
 
 /** The results folder that a report refers to, with the rows of its index. */
 export interface ReportSource {
@@ -73,8 +73,7 @@ function problemsOf(record: BatchRecord): readonly BatchProblem[] {
 
 /** The last change of an entry's verdict is shown only beside runs that agree with it, and not for a known bug. */
 function sinceFor({ verdict, outcome }: ReportedRun, text: string | undefined): string | undefined {
-  const isFinding = (verdict === 'invalid' || verdict === 'stuck') && outcome === 'failed';
-  return (text?.startsWith('valid ') === true ? isFinding : verdict === 'valid') ? text : undefined;
+  return outcome === 'passed' && verdict !== 'valid' ? undefined : sinceMatching(verdict, text);
 }
 
 /** The folder that all runs lie in; runs of several workloads lie in several. */

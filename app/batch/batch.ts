@@ -13,6 +13,7 @@ import { notice, type CliContext } from '../shared/context.js';
 import { defined } from '../shared/defined.js';
 import { reportFailure } from '../shared/failure.js';
 import type { BatchRecord } from '../store/batch-record.js';
+import { batchId } from '../store/latest-night.js';
 import { indexRows } from '../store/run-index.js';
 import type { RunRow } from '../store/run-row.js';
 import { addTurn, longestWaitingFirst } from '../store/turns.js';
@@ -95,11 +96,9 @@ export async function runBatch(batch: Batch, context: CliContext): Promise<numbe
 function newRecord({ name, options, items, seed, command }: Batch, context: CliContext): BatchRecord {
   const started = wallClock();
   const { revision = revisionIn(context), shard } = options;
-  // Shards in containers may have the same process id.
-  const id = [started.getTime(), process.pid, shard?.part ?? []].flat().map((number) => number.toString(36));
   return {
     format: 1,
-    id: `batch-${id.join('-')}`,
+    id: batchId(started, process.pid, shard?.part),
     suite: name,
     ...defined({ revision }),
     ...pipelineIn(context),

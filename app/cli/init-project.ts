@@ -5,7 +5,11 @@ import { messageOf } from '../../src/errors.js';
 /** Adds results/ to .gitignore unless it has a rule for that folder. Returns messages for the user. */
 export function ignoreResults(): readonly string[] {
   try {
-    const text = existsSync('.gitignore') ? readFileSync('.gitignore', 'utf8') : '';
+    if (!existsSync('.gitignore')) {
+      appendFileSync('.gitignore', 'node_modules/\nresults/\n');
+      return ['Added node_modules/ and results/ to .gitignore.'];
+    }
+    const text = readFileSync('.gitignore', 'utf8');
     if (/^\uFEFF?!?(\/|\*\*\/)?results(\/\*{0,2})? *$/m.test(text)) return [];
     const newline = text.includes('\r\n') ? '\r\n' : '\n';
     appendFileSync('.gitignore', `${text === '' || text.endsWith('\n') ? '' : newline}results/${newline}`);

@@ -11,6 +11,10 @@ import { packageFolder } from '../shared/package-folder.js';
 import { ignoreResults, projectWarnings } from './init-project.js';
 import { INIT_OPTIONS, starterSuite } from './init-suite.js';
 
+const NEEDED_IN_CI =
+  'faultline.suite.yaml, your adapter, package.json, package-lock.json and, ' +
+  'if you installed from a packed file, faultline-*.tgz';
+
 /** Where each file is written, and what to do next. */
 const FILES = {
   suite: {
@@ -22,14 +26,16 @@ const FILES = {
   github: {
     to: '.github/workflows/faultline.yml',
     next:
-      'Commit it to the default branch with faultline.suite.yaml. It runs every night, and on demand under Actions. ' +
+      `Commit it to the default branch with ${NEEDED_IN_CI}. ` +
+      'It runs every night, and on demand under Actions. ' +
       'In a public repository, GitHub disables the schedule after 60 days without activity.',
   },
   gitlab: {
     to: '.gitlab/faultline.yml',
     next:
-      "Add `include: '.gitlab/faultline.yml'` to .gitlab-ci.yml, commit both with faultline.suite.yaml, " +
-      'and add a schedule under Build > Pipeline schedules.',
+      "Add `include: '.gitlab/faultline.yml'` to .gitlab-ci.yml. " +
+      `Commit both with ${NEEDED_IN_CI}. ` +
+      'Then add a schedule under Build > Pipeline schedules.',
   },
 } as const;
 

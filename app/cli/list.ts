@@ -8,7 +8,8 @@ import { verdictWord, type RunRow } from '../store/run-row.js';
 import { notice, type CliContext } from '../shared/context.js';
 import { commandWith } from './options.js';
 import { columns } from '../shared/columns.js';
-import { clip, printable, shellWord } from '../shared/text.js';
+import { clip, plural, printable, shellWord } from '../shared/text.js';
+import { groupBy } from '../report/group-by.js';
 
 const OPTIONS = {
   results: {
@@ -33,10 +34,21 @@ export function listCommand(context: CliContext, done: (code: number) => void): 
       for (const row of rows) context.out(`${JSON.stringify({ ...row, verdict: verdictWord(row), dir: path(row) })}\n`);
     else if (rows.length === 0) context.out('No stored runs.\n');
     else context.out(`${tableOf(rows, root, options.verbose === true ? undefined : context.columns).join('\n')}\n`);
-    if (options.json !== true && rows.some(({ verdict }) => verdict === 'unfinished'))
+    if (options.json !== true) for (const line of crashLines(rows)) notice(context, line);
+    if (options.json !== true && rows.some((row) => verdictWord(row) === 'unfinished'))
       notice(context, 'faultline check FOLDER judges an unfinished run and writes its report.');
     done(EXIT.valid);
   });
+}
+
+const MAX_CAUSES = 5;
+
+/** The most recent causes of crashes, one line for each. */
+function crashLines(rows: readonly RunRow[]): readonly string[] {
+  const crashes = rows.filter(({ crashed }) => crashed).reverse();
+  return [...groupBy(crashes, ({ headline }) => headline)]
+    .slice(0, MAX_CAUSES)
+    .map(([cause, { length }]) => `${plural(length, 'run')} crashed: ${printable(cause)}`);
 }
 
 const GAP = 2;

@@ -17,6 +17,8 @@ export interface ReportedRun {
   readonly outcome: 'passed' | 'failed' | 'unknown' | 'crashed' | 'interrupted';
   /** One sentence on what was found. */
   readonly headline: string;
+  /** The kinds of violation, such as "stale read: 4 keys". */
+  readonly found?: string;
   /** For a stuck or unknown run: the likely cause, and what to do about it. */
   readonly cause?: string;
   readonly advice?: string;

@@ -14,10 +14,11 @@ import { notice, type CliContext } from '../shared/context.js';
 import { defined } from '../shared/defined.js';
 import { shellWord } from '../shared/text.js';
 import { version } from '../shared/version.js';
+import { CRASH_MARK } from '../store/crash.js';
 import { readLogs } from '../store/node-logs.js';
 import { FILES, RunFolder } from '../store/run-folder.js';
 import { addToIndex } from '../store/run-index.js';
-import { runRow, type RunRow } from '../store/run-row.js';
+import { crashedRow, runRow, type RunRow } from '../store/run-row.js';
 import type { StoredPlan, StoredResults, StoredRun } from '../store/schema.js';
 import { judgeRun } from './judge/judge.js';
 import { partsOf } from './plan/plan.js';
@@ -67,31 +68,31 @@ export interface MemoryRun {
 
 /** Records, judges and reports a run in a new folder. Throws what made it impossible; the folder keeps what exists. */
 export async function runAndStore(draft: StoredPlan, options: StoreOptions, context: CliContext): Promise<FinishedRun> {
-  const { root = 'results', quietIf, silent = false, verbose } = options;
+  const { quietIf, silent = false, verbose } = options;
   const parts = partsOf(draft);
   const clock = realClock();
-  const { folder, plan, run } = createRun(draft, parts, options);
+  const { folder, plan, run, log, finish, crash } = createRun(draft, parts, options);
   const runId = run.id;
   if (!silent) notice(context, headerText(plan, folder));
 
   const trace: TraceEvent[] = [];
   const checkers = plan.failFast === true ? promisedCheckers(parts.workload, plan.promise) : [];
   const monitors = checkers.flatMap((checker) => checker.monitor?.({}) ?? []);
-  const outcome = await withFolderSinks(folder, progressOf(plan, context), (sinks) =>
-    recordRun(plan, { ...parts, monitors }, { ...sinks, runId, trace: (event) => trace.push(event) }, context.signal),
-  );
-
-  const { ops } = await readHistory(folder.path(FILES.history));
-  const results = await judgeRun(plan, ops, {
-    ...outcome,
-    runId,
-    durationMs: clock.now() / NS_PER_MS,
-    readLogs: () => readLogs(folder),
-  });
-  folder.writeJson(FILES.results, results);
-  const row = runRow(relative(resolve(root), folder.dir), plan, run, results);
-  addToIndex(root, row);
-  options.onRow?.(row);
+  let ops: readonly Op[];
+  let results: StoredResults;
+  try {
+    const outcome = await withFolderSinks(folder, log, progressOf(plan, context), (sinks) =>
+      recordRun(plan, { ...parts, monitors }, { ...sinks, runId, trace: (event) => trace.push(event) }, context.signal),
+    );
+    ({ ops } = await readHistory(folder.path(FILES.history)));
+    const durationMs = clock.now() / NS_PER_MS;
+    results = await judgeRun(plan, ops, { ...outcome, runId, durationMs, readLogs: () => readLogs(folder) });
+    finish(results);
+  } catch (error) {
+    if (context.signal.aborted) log(`interrupted: ${messageOf(error)}`);
+    else crash(messageOf(error));
+    throw error;
+  }
 
   await reportRun(folder, { plan, run, results, ops, trace }, context);
   if (!silent && verdictOf(results) !== quietIf)
@@ -102,8 +103,8 @@ export async function runAndStore(draft: StoredPlan, options: StoreOptions, cont
 
 /** Stores the plan and the error of a run that crashed in a search. Repeating it here could crash the command. */
 export function storeCrash(draft: StoredPlan, message: string, options: StoreOptions): Omit<FinishedRun, 'results'> {
-  const { folder, plan } = createRun(draft, partsOf(draft), options);
-  folder.write(FILES.log, `failed: ${message}\n`);
+  const { folder, plan, crash } = createRun(draft, partsOf(draft), options);
+  crash(message);
   return { folder, plan };
 }
 
@@ -111,7 +112,7 @@ export function replayCommand(dir: string): string {
   return `faultline replay ${shellWord(shortPath(dir))}`;
 }
 
-/** Creates the folder of a run with its run.json and plan.json. */
+/** Creates the folder of a run with its run.json and plan.json. `finish` or `crash` records how the run ended. */
 function createRun(draft: StoredPlan, parts: RunParts, options: StoreOptions) {
   const { root = 'results', argv, batch, revision, entry, expected } = options;
   const started = wallClock();
@@ -124,7 +125,28 @@ function createRun(draft: StoredPlan, parts: RunParts, options: StoreOptions) {
   const run: StoredRun = { format: 1, id: runIdOf(plan, parts), ...controller, argv: [...argv], ...labels };
   folder.writeJson(FILES.run, run);
   folder.writeJson(FILES.plan, plan);
-  return { folder, plan, run };
+
+  const dir = relative(resolve(root), folder.dir);
+  const clock = realClock();
+  const log = (message: string): void =>
+    appendFileSync(folder.path(FILES.log), `${(clock.now() / 1e9).toFixed(3).padStart(9)} ${message}\n`);
+  const index = (row: RunRow): void => {
+    addToIndex(root, row);
+    options.onRow?.(row);
+  };
+  const finish = (results: StoredResults): void => {
+    folder.writeJson(FILES.results, results);
+    index(runRow(dir, plan, run, results));
+  };
+  const crash = (message: string): void => {
+    index(crashedRow(runRow(dir, plan, run, undefined), message));
+    try {
+      log(CRASH_MARK + message);
+    } catch {
+      // The disk may be full. The caller reports the original error.
+    }
+  };
+  return { folder, plan, run, log, finish, crash };
 }
 
 /** Records and judges a run, for searches and shrinking. Throws what made it impossible. */
@@ -164,13 +186,11 @@ function runIdOf({ seed }: StoredPlan, { provider }: RunParts): string {
 /** Calls `record` with sinks that write the history and the logs to the folder and update the progress line. */
 async function withFolderSinks(
   folder: RunFolder,
+  log: (message: string) => void,
   progress: Progress,
   record: (sinks: Omit<RunSinks, 'runId'>) => Promise<RunOutcome>,
 ): Promise<RunOutcome> {
   using journal = new JournalWriter(folder.path(FILES.history));
-  const clock = realClock();
-  const log = (message: string): void =>
-    appendFileSync(folder.path(FILES.log), `${(clock.now() / 1e9).toFixed(3).padStart(9)} ${message}\n`);
   try {
     return await record({
       runDir: folder.dir,
@@ -185,9 +205,6 @@ async function withFolderSinks(
       log,
       nodeLog: (node, text) => folder.appendNodeLog(node, text),
     });
-  } catch (error) {
-    log(`failed: ${messageOf(error)}`);
-    throw error;
   } finally {
     progress.end();
   }

@@ -1,6 +1,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { uptime } from 'node:os';
-import { RunFolder } from '../store/run-folder.js';
+import { join } from 'node:path';
+import { FILES, RunFolder } from '../store/run-folder.js';
 import { wallClock } from '../../src/time/clock.js';
 
 /** A history that grew so lately is still being written, wherever its controller is: milliseconds. */
@@ -9,18 +10,23 @@ const GROWING_MS = 10_000;
 const TICKS_PER_SECOND = 100;
 /** Clocks are read one after the other, and rounded: milliseconds. */
 const SLACK_MS = 5_000;
+/** How far the clock of a file server may be ahead of this machine's. */
+const MAX_SKEW_MS = 60_000;
 
 /** Which process carries a run out, and since when (ISO 8601). */
 export interface Controller {
   readonly pid: number;
   readonly started: string;
+  /** How long after the start run.json was created. Only a copy of the folder has a long delay. */
+  readonly fileDelayMs: number;
 }
 
 /** Who carries out a run, as its folder says; undefined if that cannot be read. */
 export function controllerOf(dir: string): Controller | undefined {
   try {
     const { controllerPid, started } = RunFolder.open(dir).run();
-    return { pid: controllerPid, started };
+    const { birthtimeMs, ctimeMs } = statSync(join(dir, FILES.run));
+    return { pid: controllerPid, started, fileDelayMs: (birthtimeMs || ctimeMs) - Date.parse(started) };
   } catch {
     return undefined;
   }
@@ -31,7 +37,12 @@ export function controllerOf(dir: string): Controller | undefined {
  * controller elsewhere, a shared folder).
  */
 export function goesOn(controller: Controller | undefined, historyPath: string): boolean {
-  return (controller !== undefined && isController(controller)) || grewLately(historyPath);
+  if (controller === undefined) return grewLately(historyPath);
+  // In a copy, the history looks freshly written and the process id may be from another machine.
+  const { fileDelayMs } = controller;
+  return (
+    (fileDelayMs < MAX_SKEW_MS && isController(controller)) || (fileDelayMs < GROWING_MS && grewLately(historyPath))
+  );
 }
 
 /** Whether the process lives and is no later one with the same id: the controller was there before its run. */

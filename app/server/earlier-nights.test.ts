@@ -5,6 +5,8 @@ import { syntheticRun } from '../report/testing/synthetic-run.js';
 import { addToIndex, INDEX_FILE } from '../store/run-index.js';
 import { runRow, type RunRow } from '../store/run-row.js';
 import { TestResults } from './testing/results-folder.js';
+import { batchId } from '../store/latest-night.js';
+import { writeRecord } from '../store/batch-record.js';
 
 /** Three nights in the index, of which only the last has its folder, as in a downloaded artifact. */
 function artifact(folder: TestResults, changes: Partial<RunRow> = {}) {
@@ -21,7 +23,7 @@ function artifact(folder: TestResults, changes: Partial<RunRow> = {}) {
 it('shows earlier nights from the index, until the index is removed', async () => {
   using folder = new TestResults();
   const text = artifact(folder);
-  expect(await text('/')).toMatch(/1 of 1 run failed.*valid until rev1, invalid since rev2.*remembers 2 more runs/);
+  expect(await text('/')).toMatch(/1 of 1 run failed.* \(valid until rev1, invalid since rev2.*remembers 2 more runs/);
   const trends = await text('/trends');
   expect(trends).toMatch(/3 runs: 2 valid, 1 invalid.*Broken valid until rev1, invalid since rev2/);
   expect(trends).not.toMatch(/Compare the two|leave out/);
@@ -35,4 +37,39 @@ it('does not call it a failure if a run found the bug that it was expected to fi
   const text = artifact(folder, { expected: 'invalid' });
   expect(await text('/')).toContain('1 of 1 run passed');
   expect(await text('/trends')).toMatch(/This test passed.*Fixed/);
+});
+
+it.each<[string, Partial<RunRow>, number, string]>([
+  ['invalid', { verdict: 'invalid' }, 1, 'failed'],
+  ['invalid', { verdict: 'invalid' }, 2, 'failed'],
+  ['crashed', { verdict: 'unfinished', crashed: true }, 2, 'crashed'],
+  ['killed', { verdict: 'unfinished' }, 2, 'did not finish'],
+  ['interrupted', { interrupted: true }, 2, 'did not finish'],
+])('does not let a valid run hide one of the same night that was %s (%#)', async (_, first, shard, words) => {
+  using folder = new TestResults();
+  const { plan, run, results } = syntheticRun({ seed: 1, operations: 10 });
+  const row = { ...runRow('s/1', plan, run, results), entry: 'e' };
+  const trends = async () => await (await folder.app().request('/trends')).text();
+  addToIndex(folder.root, { ...row, ...first, batch: batchId(new Date(0), 1, 1) });
+  addToIndex(folder.root, { ...row, dir: 's/2', batch: batchId(new Date(0), 1, shard) });
+  expect(await trends()).toContain(`This test ${words}`);
+  addToIndex(folder.root, { ...row, dir: 's/3', batch: batchId(new Date(1), 1, 1) });
+  expect(await trends()).toContain('This test passed');
+
+  const killed = { id: 'killed', suite: row.suite, started: row.started, durationMs: 0, seed: 1, command: '' };
+  writeRecord(folder.root, { ...killed, format: 1, shard: { part: 1, of: 1 }, planned: ['e'], runs: [] });
+  expect(await trends()).toContain('has not finished');
+});
+
+it('shows the copy of a killed run as unfinished, and finds it as the latest without a link', async () => {
+  using folder = new TestResults();
+  const { plan, run } = syntheticRun({ seed: 1, operations: 10 });
+  folder.write('s/1/plan.json', plan);
+  folder.write('s/1/run.json', { ...run, controllerPid: 1, started: new Date(Date.now() - 90_000).toISOString() });
+  folder.write('s/1/history.ndjson', '');
+  const app = folder.app();
+  for (const path of ['/', '/trends']) expect(await (await app.request(path)).text()).toContain('did not finish');
+  for (const path of ['/runs/latest', '/runs/s/latest'])
+    expect((await app.request(path)).headers.get('location')).toBe('/runs/s/1');
+  expect((await app.request('/runs/other/latest')).status).toBe(404);
 });

@@ -5,7 +5,7 @@ import { verdictWord, type RunRow } from '../store/run-row.js';
  * How a stored run stands: its verdict (`stuck`: safe, but it made no progress), `running`, or `unfinished` if it was
  * cut short.
  */
-export const RUN_STATES = ['invalid', 'stuck', 'unknown', 'valid', 'running', 'unfinished'] as const;
+export const RUN_STATES = ['invalid', 'stuck', 'crashed', 'unknown', 'valid', 'running', 'unfinished'] as const;
 export type RunState = (typeof RUN_STATES)[number];
 
 /** A stored run as the pages list it. */
@@ -17,6 +17,7 @@ export interface ListedRun extends RunRow {
 
 /** Whether a run found a violation that was not expected, or missed one that was. */
 export function hasFailed({ state, verdict, expected, interrupted }: ListedRun): boolean {
+  if (state === 'crashed') return true;
   if (expected === undefined) return verdict === 'invalid';
   return state !== expected && verdict !== 'unfinished' && interrupted !== true;
 }
@@ -26,13 +27,14 @@ const SHAPES: Readonly<Record<RunState, string>> = {
   valid: 'M2 6.5 5 9.5 10 3',
   invalid: 'M2.5 2.5 9.5 9.5M9.5 2.5 2.5 9.5',
   stuck: 'M4 2.5v7M8 2.5v7',
+  crashed: 'M6 2v5M6 9.6v.5',
   unknown: 'M4 4.3a2 2 0 1 1 3 1.7c-.7.4-1 .8-1 1.5M6 9.6v.5',
   running: 'M4 2.5 9.5 6 4 9.5z',
   unfinished: 'M6 2a4 4 0 1 0 4 4',
 };
 
 /** The state of a row; whether an unfinished run still goes on is for others to say. */
-export function stateOf(row: Pick<RunRow, 'verdict' | 'kind'>, running = false): RunState {
+export function stateOf(row: Pick<RunRow, 'verdict' | 'kind' | 'crashed'>, running = false): RunState {
   const word = verdictWord(row);
   return word === 'unfinished' && running ? 'running' : (RUN_STATES.find((state) => state === word) ?? 'unknown');
 }

@@ -13,6 +13,7 @@ const recordedRunSchema = z.object({
   expected: z.enum(['valid', 'invalid', 'stuck']),
   outcome: z.enum(['passed', 'failed', 'unknown', 'crashed', 'interrupted']),
   headline: z.string(),
+  found: z.string().exactOptional(),
   cause: z.string().exactOptional(),
   advice: z.string().exactOptional(),
   seed: z.number(),

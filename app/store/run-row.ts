@@ -2,6 +2,7 @@ import { basename, relative } from 'node:path';
 import { z } from 'zod';
 import { FILES, type RunFolder } from './run-folder.js';
 import type { StoredPlan, StoredResults, StoredRun } from './schema.js';
+import { crashHeadline, readCrash } from './crash.js';
 
 /** What a list of runs shows of one: a line of the index. */
 export const runRowSchema = z.object({
@@ -15,6 +16,8 @@ export const runRowSchema = z.object({
   kind: z.enum(['safety', 'liveness', 'coverage']).exactOptional(),
   /** The run was interrupted: its verdict says little. */
   interrupted: z.boolean().exactOptional(),
+  /** An error ended the run; the headline names it. The verdict is `unfinished`, which older versions can read. */
+  crashed: z.boolean().exactOptional(),
   headline: z.string(),
   seed: z.number(),
   system: z.string(),
@@ -43,19 +46,23 @@ export const runRowSchema = z.object({
 export type RunRow = z.infer<typeof runRowSchema>;
 
 /** The verdict in a word: `stuck` for a run that was safe but made no progress. */
-export function verdictWord({ verdict, kind }: Pick<RunRow, 'verdict' | 'kind'>): string {
+export function verdictWord({ verdict, kind, crashed }: Pick<RunRow, 'verdict' | 'kind' | 'crashed'>): string {
+  if (crashed === true) return 'crashed';
   return verdict === 'invalid' && kind === 'liveness' ? 'stuck' : verdict;
 }
 
 /** The row of a stored run, read from its files. Throws FaultlineError `stored-file` if they are damaged. */
 export function rowOf(folder: RunFolder, root: string): RunRow {
   const run = folder.has(FILES.run) ? folder.run() : undefined;
-  return runRow(
-    relative(root, folder.dir),
-    folder.plan(),
-    run,
-    folder.has(FILES.results) ? folder.results() : undefined,
-  );
+  const results = folder.has(FILES.results) ? folder.results() : undefined;
+  const row = runRow(relative(root, folder.dir), folder.plan(), run, results);
+  const crash = results === undefined ? readCrash(folder) : undefined;
+  return crash === undefined ? row : crashedRow(row, crash);
+}
+
+/** Marks the row of an unfinished run as crashed with this error. */
+export function crashedRow(row: RunRow, message: string): RunRow {
+  return { ...row, crashed: true, headline: crashHeadline(message) };
 }
 
 /** The row of a run of which everything is known already. */

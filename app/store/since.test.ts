@@ -7,6 +7,7 @@ const VERDICTS: Record<string, Partial<RunRow>> = {
   '-': { verdict: 'invalid' },
   '=': { verdict: 'invalid', kind: 'liveness' },
   '?': { verdict: 'unknown' },
+  x: { verdict: 'unfinished', crashed: true },
   '!': { verdict: 'valid', interrupted: true },
 };
 
@@ -16,6 +17,10 @@ it.each([
   ['a+ b? c= d!', 'valid until a, stuck since c'],
   ['a- b+', 'invalid until a, valid since b'],
   ['a+ b- a+', 'invalid until b, valid since a'],
+  ['a+ bx cx', 'valid until a, crashed since b'],
+  ['a- bx', 'invalid until a, crashed since b'],
+  ['a+ bx c- cx', 'valid until a, invalid since c'],
+  ['a+ bx b+', undefined],
   ['a- b+ c+', undefined],
   ['a+ a-', undefined],
   ['a- b-', undefined],

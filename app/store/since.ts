@@ -16,14 +16,17 @@ export interface Turn<Row extends RunRow> {
 export function lastTurn<Row extends RunRow>(runs: readonly Row[]): Turn<Row> | undefined {
   const byRevision = new Map<string, Row>();
   for (const run of runs) {
-    if (run.verdict !== 'invalid' && (run.verdict !== 'valid' || run.interrupted === true)) continue;
+    const hasVerdict = run.verdict === 'invalid' || (run.verdict === 'valid' && run.interrupted !== true);
+    if (!hasVerdict && run.crashed !== true) continue;
     const key = run.revision ?? run.batch ?? run.dir;
     const known = byRevision.get(key);
     // A revision that is tested again, as after a rollback, becomes the latest.
     byRevision.delete(key);
-    byRevision.set(key, known?.verdict === 'invalid' ? known : run);
+    byRevision.set(key, known !== undefined && (known.verdict === 'invalid' || !hasVerdict) ? known : run);
   }
-  const revisions = [...byRevision.values()];
+  const all = [...byRevision.values()];
+  // A revision whose runs all crashed matters only until a later one has a verdict.
+  const revisions = all.at(-1)?.crashed === true ? all : all.filter(({ crashed }) => crashed !== true);
   const at = revisions.findLastIndex(({ verdict }) => verdict !== revisions.at(-1)?.verdict);
   const [before, after] = [revisions[at], revisions[at + 1]];
   return before && after && { before, after, isNew: at + 2 === revisions.length };
@@ -39,6 +42,12 @@ export function sinceText(rows: Iterable<RunRow>, suite: string, entry: string |
   if (turn === undefined || (turn.after.verdict === 'valid' && !turn.isNew)) return undefined;
   const { before, after } = turn;
   return `${verdictWord(before)} until ${revisionOf(before)}, ${verdictWord(after)} since ${revisionOf(after)}`;
+}
+
+/** Returns a text of `sinceText` only if it ends in this verdict. Invalid and stuck count as the same. */
+export function sinceMatching(verdict: string, text: string | undefined): string | undefined {
+  const words = verdict === 'invalid' || verdict === 'stuck' ? ['invalid', 'stuck'] : [verdict];
+  return words.some((word) => text?.includes(`, ${word} since `)) ? text : undefined;
 }
 
 /** The revision, with a commit hash shortened; without one, the time of the run. */

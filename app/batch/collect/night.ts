@@ -2,6 +2,7 @@ import type { BatchProblem } from '../../report/batch.js';
 import { groupBy } from '../../report/group-by.js';
 import { plural } from '../../shared/text.js';
 import type { BatchRecord } from '../../store/batch-record.js';
+import { MAX_GAP_MS } from '../../store/latest-night.js';
 import { batchName } from '../batch-report.js';
 import { newestFirst, type Part } from './parts.js';
 
@@ -16,9 +17,6 @@ export interface Night {
   readonly shards: readonly Found[];
   readonly problems: readonly BatchProblem[];
 }
-
-/** Without a pipeline number, a shard that ended this long before the last one started is from an earlier night. */
-const MAX_GAP_MS = 12 * 3600 * 1000;
 
 /** Picks the records of one night from the parts. `pipeline` is the one that this command runs in, if any. */
 export function nightOf(parts: readonly Part[], pipeline: string | undefined): Night {

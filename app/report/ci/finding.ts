@@ -34,6 +34,7 @@ export function findingOf(run: ReportedRun, { root = '.', artifact, flaky = [] }
   const history = flakinessOf(run, { flaky });
   const needsFolder = isPacked && run.command.startsWith('faultline replay ');
   const notes = Object.entries({
+    found: run.found,
     cause: run.cause,
     next: run.advice && runnable(run.advice),
     history: run.since,
@@ -52,6 +53,23 @@ export function findingOf(run: ReportedRun, { root = '.', artifact, flaky = [] }
     place: dir === undefined ? undefined : place,
     command: commandText(run),
   };
+}
+
+/** The findings of several runs. A quote that they share is shown once, and later findings refer to it. */
+export function findingsOf(
+  runs: readonly ReportedRun[],
+  batch: Surroundings,
+): readonly (readonly [ReportedRun, Finding])[] {
+  const firstWith = new Map<string, string>();
+  return runs.map((run) => {
+    const finding = findingOf(run, batch);
+    // Paths in a stack trace may lead through the run's own folder.
+    const key = finding.quote.join('\n').replaceAll(basename(run.dir ?? ''), '');
+    const first = firstWith.get(key);
+    if (first === undefined && key !== '') firstWith.set(key, printable(run.name));
+    if (first === undefined) return [run, finding];
+    return [run, { ...finding, sentence: `${finding.sentence} (same as for "${first}" above)`, quote: [] }];
+  });
 }
 
 /** Replaces the runner's path of a run with one that the reader has. `collect` may have moved the run since. */

@@ -2,7 +2,7 @@ import { flakyWords } from '../../store/flaky.js';
 import { flakinessOf, type ReportedBatch, type ReportedRun } from '../batch.js';
 import { countsOf, historyLines, notPassed } from '../console/batch-summary.js';
 import { clip, printable, printableLines, showCount, showMs } from '../../shared/text.js';
-import { commandText, findingOf, fitting, leftOutText, verdictText } from './finding.js';
+import { commandText, findingsOf, fitting, leftOutText, verdictText, type Finding } from './finding.js';
 
 const MARKS: Readonly<Record<ReportedRun['outcome'], string>> = {
   passed: '✅',
@@ -23,15 +23,17 @@ export function stepSummary(batch: ReportedBatch): string {
   const { name, shard, runs, revision, artifact, problems = [] } = batch;
   const leftOut = leftOutText(batch);
   const incomplete = problems.map((problem) => `❌ **${inline(problem.name)}**: ${prose(problem.message)}\n`);
-  const findings = notPassed(runs).map((run) => finding(run, batch));
+  const findings = findingsOf(notPassed(runs), batch).map(([run, found]) => finding(run, found));
   const history = historyLines(batch).map((line) => `- ✅ ${inline(line)}`);
   const flaky = batch.flaky.map((entry) => `- **${inline(entry.entry)}**: ${inline(flakyWords(entry))}`);
   const rows = runs.map((run) => row(run, batch));
   const commands = (batch.shards ?? [batch]).map((part) => fenced(commandText(part), 'sh'));
+  const serve = code(commandText({ command: 'faultline serve --results FOLDER' }));
+  const browse = `To browse them and see the trends, unpack it and run ${serve}.`;
   const facts = [
     ...(revision === undefined ? [] : [`Revision ${code(revision)}.`]),
     `Took ${showMs(batch.durationMs)}.`,
-    ...(artifact === undefined ? [] : [`Reports and logs are in the artifact ${code(artifact)}.`]),
+    ...(artifact === undefined ? [] : [`Reports and logs are in the artifact ${code(artifact)}.`, browse]),
   ];
   return [
     `## ${inline(name)}${shard === undefined ? '' : `, shard ${shard}`}: ${countsOf(batch)}\n`,
@@ -66,8 +68,7 @@ function row(run: ReportedRun, batch: ReportedBatch): string {
   return `| ${MARKS[outcome]} | ${inline(name)} | ${verdict} | ${seed} | ${showMs(durationMs)} |`;
 }
 
-function finding(run: ReportedRun, batch: ReportedBatch): string {
-  const { sentence, quote, notes, place, command } = findingOf(run, batch);
+function finding(run: ReportedRun, { sentence, quote, notes, place, command }: Finding): string {
   const within = place?.artifact === undefined ? '' : ` in the artifact ${code(place.artifact)}`;
   return [
     `### ${MARKS[run.outcome]} ${inline(run.name)}\n`,

@@ -2,7 +2,7 @@ import { flakyWords } from '../../store/flaky.js';
 import { flakinessOf, type ReportedBatch, type ReportedRun } from '../batch.js';
 import { hangCommand, inert, plural, printable, showMs, wrap, wrapLines } from '../../shared/text.js';
 import { painter, type Paint, type Style } from '../../shared/style.js';
-import { findingOf, leftOutText, verdictText } from '../ci/finding.js';
+import { findingsOf, leftOutText, verdictText, type Finding } from '../ci/finding.js';
 import { table } from './table.js';
 
 const STYLES: Readonly<Record<ReportedRun['outcome'], Style>> = {
@@ -39,7 +39,7 @@ export function batchSummaryText(
   const width = Math.max(40, columns) - 1;
   const sections = [
     runTable(batch, paint),
-    ...notPassed(batch.runs).map((run) => findingLines(run, width, paint)),
+    ...findingsOf(notPassed(batch.runs), {}).map(([run, finding]) => findingLines(run, finding, width, paint)),
     historyLines(batch).flatMap((line) => wrap(printable(line), width)),
     flaky(batch, width, paint),
     wrap(leftOutText(batch) ?? '', width),
@@ -87,8 +87,8 @@ export function historyLines({ name, runs }: ReportedBatch): readonly string[] {
   return [...new Set(passed.flatMap(({ entry = name, since }) => (since === undefined ? [] : `${entry}: ${since}`)))];
 }
 
-function findingLines(run: ReportedRun, width: number, paint: Paint): readonly string[] {
-  const { sentence, quote, notes, place, command } = findingOf(run, {});
+function findingLines(run: ReportedRun, finding: Finding, width: number, paint: Paint): readonly string[] {
+  const { sentence, quote, notes, place, command } = finding;
   const head = (label: string): string => `  ${label}`.padEnd(11);
   return [
     paint('bold', printable(run.name)),

@@ -23,6 +23,12 @@ export function summaryText(results: StoredResults, steps: readonly NextStep[], 
   return `\n${inert(before)}${before === '' ? '' : '\n\n'}${answerText(answerOf(results), steps, options)}`;
 }
 
+/** The kinds of safety violation in a run, such as "stale read: 4 keys". Undefined if there are none. */
+export function foundText(results: StoredResults): string | undefined {
+  const groups = results.kind === 'safety' ? groupFindings(decisiveFindings(results)) : [];
+  return groups.length === 0 ? undefined : groups.map(({ label }) => label).join(' · ');
+}
+
 function notesText(results: StoredResults, { columns, color }: Layout): string {
   const paint = painter(color);
   const row = (label: string, text: string): string => {
@@ -34,13 +40,13 @@ function notesText(results: StoredResults, { columns, color }: Layout): string {
   };
   const warnings = warningsOf(results);
   const more = warnings.length - MAX_WARNINGS;
-  const groups = results.kind === 'safety' ? groupFindings(decisiveFindings(results)) : [];
+  const found = foundText(results);
   const { endedEarly } = results;
   return [
     ...warnings.slice(0, MAX_WARNINGS).map((warning) => row('warning', warning)),
     ...(more > 0 ? [row('warning', `${more} more: see the report, or add --verbose`)] : []),
     ...(endedEarly === undefined ? [] : [row('note', `Ended early by --fail-fast, at event #${endedEarly.event}.`)]),
-    ...(groups.length === 0 ? [] : [row('found', groups.map(({ label }) => label).join(' · '))]),
+    ...(found === undefined ? [] : [row('found', found)]),
   ].join('\n');
 }
 

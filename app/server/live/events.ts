@@ -58,8 +58,7 @@ async function* viewsOf(
     shown = view;
     if (progress.kind === 'ended') resultsSince ??= clock.now();
     const waited = resultsSince !== undefined && clock.now() - resultsSince > REPORT_MS * 1e6;
-    if (!live.behind && (progress.kind === 'cut-short' || (progress.kind === 'ended' && (progress.report || waited))))
-      break;
+    if (!live.behind && (progress.kind === 'ended' ? progress.report || waited : progress.kind !== 'running')) break;
     if (!live.behind) await clock.sleep(LOOK_MS, signal);
   }
   yield event('end', '');

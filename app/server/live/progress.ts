@@ -4,6 +4,7 @@ import { FILES, RunFolder } from '../../store/run-folder.js';
 import type { StoredResults } from '../../store/schema.js';
 import { wallClock } from '../../../src/time/clock.js';
 import { controllerOf, goesOn, type Controller } from '../controller.js';
+import { readCrash } from '../../store/crash.js';
 
 /** How far a run has come that had no results when somebody began to look. */
 export type Progress =
@@ -15,6 +16,7 @@ export type Progress =
       readonly results: Pick<StoredResults, 'verdict' | 'kind' | 'headline'>;
       readonly report: boolean;
     }
+  | { readonly kind: 'crashed'; readonly message: string }
   /** Its controller is gone, and nobody will judge it. */
   | { readonly kind: 'cut-short' };
 
@@ -23,8 +25,11 @@ export function progressOf(dir: string): Progress {
   const controller = controllerOf(dir);
   const alive = goesOn(controller, join(dir, FILES.history));
   // Asked in this order: a controller that ends in between has written its results before.
-  if (!existsSync(join(dir, FILES.results)))
+  if (!existsSync(join(dir, FILES.results))) {
+    const message = readCrash({ path: (name) => join(dir, name) });
+    if (message !== undefined) return { kind: 'crashed', message };
     return alive ? { kind: 'running', elapsedMs: sinceStart(controller) } : { kind: 'cut-short' };
+  }
   return { kind: 'ended', results: resultsOf(dir), report: existsSync(join(dir, FILES.report)) };
 }
 

@@ -29,6 +29,7 @@ const PHASE_WORDS: Readonly<Record<string, string>> = {
 export function liveView(place: RunPlace, live: LiveRun, progress: Progress): Markup {
   const { tracker } = live;
   const { tally } = tracker;
+  if (progress.kind === 'crashed' && tally.invoked === 0) return headOf(place, live, progress);
   const running = progress.kind === 'running';
   const facts = factTiles([
     [showCount(tally.ok), 'ok'],
@@ -46,6 +47,10 @@ export function liveView(place: RunPlace, live: LiveRun, progress: Progress): Ma
 
 function headOf({ dir, path }: RunPlace, live: LiveRun, progress: Progress): Markup {
   if (progress.kind === 'running') return runningCard(live, progress.elapsedMs);
+  if (progress.kind === 'crashed') {
+    return html`<div class="card crashed"><h2>${stateMark('crashed')}</h2>
+      <p>An error ended the run before it reached a verdict:</p><pre>${progress.message}</pre></div>`;
+  }
   if (progress.kind === 'cut-short') {
     return html`<div class="card"><h2>Cut short</h2>
       <p>The run's process ended before it reached a verdict. To judge what it recorded, run:</p>

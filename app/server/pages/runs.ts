@@ -4,7 +4,7 @@ import type { Listing } from '../catalog.js';
 import { RUN_COLUMNS, showStarted, type RunColumn } from '../run-columns.js';
 import { CHOICE_NAMES, CHOICES, queryUrl, select, type Choice, type RunQuery } from '../run-query.js';
 import { countStates } from '../series.js';
-import { sinceText } from '../../store/since.js';
+import { sinceMatching, sinceText } from '../../store/since.js';
 import { hasFailed, type ListedRun } from '../state.js';
 import { fileUrl, runUrl } from '../urls.js';
 import { action, pageHtml } from './layout.js';
@@ -44,13 +44,15 @@ function summary(found: readonly ListedRun[], total: number): Markup {
   const failed = found.filter(hasFailed);
   const running = found.filter(({ state }) => state === 'running');
   const valid = found.filter(({ state, expected = 'valid' }) => state === expected).length;
+  const unfinished = found.filter(({ state }) => state === 'unfinished').length;
+  const rest = unfinished > 0 ? `, and ${showCount(unfinished)} did not finish` : ', and none failed';
   const runs = plural(found.length, found.length < total ? 'matching run' : 'run');
   const sentence =
     failed.length > 0
-      ? `${showCount(failed.length)} of ${runs} failed`
+      ? `${showCount(failed.length)} of ${runs} ${failed.every(({ crashed }) => crashed) ? 'crashed' : 'failed'}`
       : running.length === found.length
         ? `${runs} in progress`
-        : `${showCount(valid)} of ${runs} passed${valid < found.length ? ', and none failed' : ''}`;
+        : `${showCount(valid)} of ${runs} passed${valid < found.length ? rest : ''}`;
   const latest = (among: readonly ListedRun[]): string =>
     runUrl(among.reduce((a, b) => (b.started > a.started ? b : a)).dir);
   return html`<h1>${sentence}</h1><p class="actions">
@@ -116,10 +118,11 @@ function heading({ id, title, numeric }: RunColumn, query: RunQuery): Markup {
 /** A run in a line, and under what is not valid the reason. */
 function row(run: ListedRun, history: readonly ListedRun[]): Markup {
   const untilThen = hasFailed(run) ? history.filter(({ started }) => started <= run.started) : [];
-  const note = run.expected === undefined ? sinceText(untilThen, run.suite, run.entry) : `expected: ${run.expected}`;
+  const since = sinceMatching(run.state, sinceText(untilThen, run.suite, run.entry));
+  const note = run.expected === undefined ? since : `expected: ${run.expected}`;
   const why = html`<tr class="why"><td></td>
     <td colspan="${RUN_COLUMNS.length}" title="${run.headline}">${clip(run.headline, MOST_WHY)}
-      ${note !== undefined && `(${note})`}</td></tr>`;
+      ${note !== undefined && ` (${note})`}</td></tr>`;
   const cellOf = ({ id, title, value, cell, numeric, wraps }: RunColumn): Markup =>
     html`<td class="${numeric ? 'n' : wraps && 'wraps'}${value(run) === null && ' blank'}" data-column="${id}"
       data-title="${title}">${cell(run)}</td>`;

@@ -1,6 +1,7 @@
 import { html, type Markup } from '../../report/html/escape.js';
 import { MAX_SENTENCE } from '../../shared/findings.js';
 import { clip, plural } from '../../shared/text.js';
+import { latestNight } from '../../store/latest-night.js';
 import { lastTurn, revisionOf } from '../../store/since.js';
 import { showStarted } from '../run-columns.js';
 import { countStates, flakyOf, type Flaky, type Series } from '../series.js';
@@ -28,38 +29,43 @@ export interface TrendsQuery {
 /** What can be wrong with a series, the most urgent first. Each completes "2 of 5 tests ...". */
 const CONCERNS = {
   failed: 'failed in the latest run',
+  crashed: 'crashed in the latest run',
+  unfinished: 'did not finish the latest run',
   unknown: 'ended as unknown in the latest run',
   slow: 'performed worse than usual in the latest run',
   flaky: 'gave different verdicts for the latest revision',
 } as const;
+const URGENCY = [...Object.values<string>(CONCERNS), undefined];
 
 /** A series as the page shows it. */
 interface ShownSeries extends Series {
   readonly drawn: readonly ListedRun[];
   readonly groups: readonly TrendGroup[];
-  /** The latest run with a verdict. */
+  /** The worst run of the latest night, apart from runs in progress. */
   readonly latest: ListedRun | undefined;
   readonly concern: string | undefined;
 }
 
 /** How each series of a suite went over time. The default suite is the one with the latest run. */
-export function trendsPage(all: readonly Series[], query: TrendsQuery, lengthOf: LengthOf): string {
+export function trendsPage(
+  all: readonly Series[],
+  query: TrendsQuery,
+  lengthOf: LengthOf,
+  isIncomplete: (suite: string) => boolean,
+): string {
   const latestFirst = [...all].sort((a, b) => (lastStart(a) > lastStart(b) ? -1 : 1));
   const suite = query.suite ?? latestFirst[0]?.suite;
   const alone = query.series !== undefined;
   const matching = latestFirst.filter((series) => series.suite === suite && (!alone || series.name === query.series));
-  const urgency = [...Object.values<string>(CONCERNS), undefined];
-  const shown = matching
-    .slice(0, MOST_SERIES)
-    .map((series) => assess(series, alone ? MOST_ALONE : MOST_RUNS, lengthOf))
-    .sort((a, b) => urgency.indexOf(a.concern) - urgency.indexOf(b.concern));
+  const assessed = matching.map((series) => assess(series, alone ? MOST_ALONE : MOST_RUNS, lengthOf)).sort(byUrgency);
+  const shown = assessed.slice(0, MOST_SERIES);
   const suites = [...new Set(all.map((series) => series.suite))];
   const title = suite === undefined ? 'Trends' : `Trends of ${suite}`;
   const suiteLink = (name: string): Markup =>
     html`<a href="${trendsUrl(name)}"${name === suite && !alone && html` aria-current="true"`}>${name}</a>`;
   const unlisted = matching.length - shown.length;
-  const body = html`${summary(shown)}
-    ${unlisted > 0 && html`<p class="meta">Not counted or shown: ${plural(unlisted, 'older test')}.</p>`}
+  const body = html`${summary(assessed, suite !== undefined && isIncomplete(suite))}
+    ${unlisted > 0 && html`<p class="meta">Not shown: ${plural(unlisted, 'more test')}.</p>`}
     ${suites.length > 0 && html`<nav class="actions" aria-label="Suites">Suite: ${suites.map(suiteLink)}</nav>`}
     ${shown.map(seriesSection)}`;
   return pageHtml({ title, tab: 'Trends', body });
@@ -72,24 +78,35 @@ function lastStart({ runs }: Series): string {
 function assess(series: Series, most: number, lengthOf: LengthOf): ShownSeries {
   const drawn = series.runs.slice(-most);
   const groups = trendGroups(drawn, lengthOf);
-  const latest = series.runs.findLast(({ verdict }) => verdict !== 'unfinished');
-  return { ...series, drawn, groups, latest, concern: latest && concernOf(series, latest, groups) };
+  const [worst] = latestNight(series.runs.filter(({ state }) => state !== 'running'))
+    .map((run) => ({ run, concern: concernOf(series, run, groups) }))
+    .reverse()
+    .sort(byUrgency);
+  return { ...series, drawn, groups, latest: worst?.run, concern: worst?.concern };
+}
+
+function byUrgency(a: Pick<ShownSeries, 'concern'>, b: Pick<ShownSeries, 'concern'>): number {
+  return URGENCY.indexOf(a.concern) - URGENCY.indexOf(b.concern);
 }
 
 function concernOf(series: Series, latest: ListedRun, groups: readonly TrendGroup[]): string | undefined {
-  if (hasFailed(latest)) return CONCERNS.failed;
+  if (hasFailed(latest)) return latest.state === 'crashed' ? CONCERNS.crashed : CONCERNS.failed;
+  if (latest.state === 'unfinished' || latest.interrupted === true) return CONCERNS.unfinished;
   if (latest.verdict === 'unknown') return CONCERNS.unknown;
-  const trends = groups.find(({ runs }) => runs.includes(latest))?.trends ?? [];
+  const trends = groups.find(({ runs }) => runs.at(-1) === latest)?.trends ?? [];
   if (trends.some(({ outliers }) => outliers.at(-1) === 'worse')) return CONCERNS.slow;
   return flakyOf(series).some(({ revision }) => revision === latest.revision) ? CONCERNS.flaky : undefined;
 }
 
 /** The most urgent concern in a sentence, and a link to the run that shows it. */
-function summary(shown: readonly ShownSeries[]): Markup {
+function summary(shown: readonly ShownSeries[], isIncomplete: boolean): Markup {
   const judged = shown.filter(({ latest }) => latest !== undefined);
   const [first] = judged;
   if (first?.latest === undefined)
     return html`<h1>No finished runs yet</h1><p>Trends appear once <code>faultline test</code> has stored runs.</p>`;
+  if (isIncomplete && first.concern === undefined)
+    return html`<h1>The latest run of the suite has not finished</h1>
+      <p>It was stopped or is still running, so some verdicts below may be from earlier nights.</p>`;
   const count = judged.filter(({ concern }) => concern === first.concern).length;
   const subject = shown.length === 1 ? 'This test' : `${count} of ${plural(shown.length, 'test')}`;
   return html`<h1>${subject} ${first.concern ?? 'passed in the latest run'}</h1>

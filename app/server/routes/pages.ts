@@ -13,6 +13,7 @@ import { readLoadProfile, type LoadProfile } from '../load-profile.js';
 import { findInside, findRun, runAt, type RunPlace } from '../inside.js';
 import { parseQuery } from '../run-query.js';
 import { seriesOf } from '../series.js';
+import { isNightIncomplete } from '../../store/latest-night.js';
 
 /** Nobody follows a run for longer without asking again, milliseconds. */
 const FOLLOW_MS = 60 * 60_000;
@@ -30,7 +31,14 @@ export function addPages(app: Hono, sources: PageSources): void {
   const { root, catalog, live, clock, signal } = sources;
   app.get('/', (c) => c.html(runsPage(catalog.list(), parseQuery(new URL(c.req.url).searchParams))));
   app.get('/trends', (c) =>
-    c.html(trendsPage(seriesOf(catalog.list().history), c.req.query(), (run) => catalog.lengthOf(run))),
+    c.html(
+      trendsPage(
+        seriesOf(catalog.list().history),
+        c.req.query(),
+        (run) => catalog.lengthOf(run),
+        (suite) => isNightIncomplete(root, suite),
+      ),
+    ),
   );
   app.get('/compare', async (c) => {
     const chosen = c.req.queries('run') ?? [];

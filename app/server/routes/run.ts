@@ -21,6 +21,13 @@ export function addRunPages(app: Hono, sources: PageSources): void {
     const depth = findRun(root, names.slice(0, 1)) === undefined ? 2 : 1;
     const place = findRun(root, names.slice(0, depth));
     if (place === undefined) {
+      // An artifact has no symbolic links.
+      const at = names.slice(0, 2).indexOf('latest');
+      const latest = catalog
+        .list()
+        .runs.findLast(({ dir }) => at === 0 || (at === 1 && dir.split('/')[0] === names[0]));
+      if (latest !== undefined && !latest.dir.split('/').includes('latest'))
+        return c.redirect(runUrl([latest.dir, ...names.slice(at + 1)].join('/')));
       const remembered = catalog.list().history.find(({ dir, isGone }) => isGone === true && dir === names.join('/'));
       return remembered === undefined ? c.notFound() : c.html(rememberedRunPage(remembered));
     }
