@@ -19,7 +19,7 @@ describe('the example suite', () => {
 
 describe('docs/schema', () => {
   it.each(Object.keys(SCHEMAS) as (keyof typeof SCHEMAS)[])(
-    '%s.schema.json is as the code has it (faultline schema NAME > docs/schema/NAME.schema.json)',
+    '%s.schema.json is up to date (faultline schema NAME > docs/schema/NAME.schema.json)',
     (name) => {
       expect(readFileSync(new URL(`../docs/schema/${name}.schema.json`, import.meta.url), 'utf8')).toBe(
         schemaText(name),

@@ -74,7 +74,7 @@ function annotations({ logs }: Morning): readonly string[] {
   );
 }
 
-/** What people read first: GitHub's summary of the last job, or else its log. */
+/** The text that users read first: GitHub's summary of the last job, or else its log. */
 function page({ summaries, logs }: Morning): string {
   return ((summaries ?? logs).at(-1) ?? '').replace(/\s+/g, ' ');
 }
@@ -124,7 +124,7 @@ describe.concurrent.each(SERVICES)('the nightly job on $name', { timeout: 180_00
     expect(readIndex(fixed.results).size).toBe(6);
   });
 
-  it('says what it had no time for, and starts with that on the next night', async () => {
+  it('names the runs it had no time for, and starts with them the next night', async () => {
     const { edit, night } = project(row, [1]);
     edit(row.file, '--budget 45m', '--budget 1s');
     const first = await night('aaaaaaa', 0);

@@ -80,7 +80,7 @@ describe('faultline test --suite', () => {
     closing = documents.at(-1) as unknown as Closing;
   }, 100_000);
 
-  it('carries out every run and finds the bug that has to be found', () => {
+  it('executes every run and finds the expected bug', () => {
     expect(closing, ran.stderr).toMatchObject({ suite: 'nightly', exitCode: 0, leftOut: [] });
     expect(closing.runs.map(({ name, verdict, outcome }) => [name, verdict, outcome])).toEqual([
       ['fine #1', 'valid', 'passed'],
@@ -90,11 +90,11 @@ describe('faultline test --suite', () => {
     expect(ran.exitCode).toBe(0);
   });
 
-  it('gives one document a run, and a last one for the suite', () => {
+  it('prints one document per run and a final one for the suite', () => {
     expect(documents.map(({ entry }) => entry)).toEqual(['fine', 'fine', 'known', undefined]);
   });
 
-  it('stores with each run what it belongs to', () => {
+  it('stores each run with its origin', () => {
     const runs = documents
       .slice(0, 3)
       .map(
@@ -108,18 +108,18 @@ describe('faultline test --suite', () => {
     expect(new Set(runs.map(({ batch }) => batch)).size).toBe(1);
   });
 
-  it('calls an entry flaky that came to something else at the same revision before', () => {
+  it('marks an entry as flaky if it had another verdict at the same revision', () => {
     expect(closing.flaky).toEqual([{ entry: 'fine', revision: 'abc', verdicts: ['invalid', 'valid', 'valid'] }]);
     expect(ran.stderr).toMatch(/✓ valid, flaky/);
   });
 
-  it('tells GitHub, and writes JUnit XML', () => {
+  it('reports to GitHub and writes JUnit XML', () => {
     expect(ran.stderr.match(/^::group::/gm)).toHaveLength(3);
     expect(read('summary.md')).toMatch(/^before\n## nightly: 3 runs: 3 passed\n/);
     expect(read('out/junit.xml')).toContain('<testsuite name="nightly" tests="3" failures="0" errors="0" skipped="0"');
   });
 
-  it('fails when a bug is not found that has to be found, and begins nothing once the budget is spent', async () => {
+  it('fails if an expected bug is missed, and starts no run once the budget is spent', async () => {
     write(
       'missed.yaml',
       'name: missed\ndefaults: { cluster: sim, time: 1m }\nentries:\n  - { name: known, seeds: [1], expect: ' +
@@ -135,11 +135,11 @@ describe('faultline test --suite', () => {
       '1s',
     ]);
     expect(stderr).toMatch(/Expected invalid, but was valid/);
-    expect(stderr).toMatch(/Left out, as the budget of 1 s was used up: late/);
+    expect(stderr).toMatch(/Left out because the budget of 1 s was used up: late/);
     expect(exitCode).toBe(1);
   }, 100_000);
 
-  it('makes one search of many runs in virtual time, and remembers one that finds nothing', async () => {
+  it('combines simulated runs into one search, and indexes it if it finds nothing', async () => {
     write(
       'search.yaml',
       `name: searching\n${QUICK}entries:\n  - { name: search, runs: 6 }\n  - { name: find, runs: 100, bug: ` +
@@ -167,7 +167,7 @@ describe('faultline test --suite', () => {
     expect(read('r/index.ndjson')).toMatch(/"suite":"searching".*"verdict":"valid".*"entry":"search"/);
   }, 100_000);
 
-  it('tells all mistakes at once, those of names and values too, and runs nothing', async () => {
+  it('reports all mistakes at once, including names and values, and runs nothing', async () => {
     write(
       'wrong.yaml',
       [
@@ -194,15 +194,15 @@ describe('faultline test --suite', () => {
       '  wrong.yaml:5: entry "a": nemesis: unknown nemesis "meteor".',
       '  wrong.yaml:7: entry "b": time: "soon" is not a duration',
       '  wrong.yaml:8: entry "b": name: there is another entry "b"',
-      '  wrong.yaml:9: entry "b": workload: 2 workloads take turns, and there is one run',
+      '  wrong.yaml:9: entry "b": workload: 2 workloads take turns, but there is only one run',
       expect.stringMatching(
         /^ {2}wrong\.yaml:11: entry "c": option: -o q3: paxos has no such option\. Did you mean q[12]\?$/,
       ),
-      '  wrong.yaml:12: entry "c": budget: only for a search',
+      '  wrong.yaml:12: entry "c": budget: applies only to a search',
     ]);
   });
 
-  it('lets options at the call count for all entries, and divides the runs among machines', async () => {
+  it('applies command-line options to all entries, and divides the runs among shards', async () => {
     write(
       'matrix.yaml',
       'name: m\nentries:\n  - { name: a, matrix: { workload: [register, append], nodes: [3, 5] }, time: 60s }\n' +

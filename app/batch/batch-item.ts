@@ -12,7 +12,7 @@ import type { CliContext } from '../shared/context.js';
 import { defined } from '../shared/defined.js';
 import type { StoredPlan } from '../store/schema.js';
 
-/** A run, or a search of many in virtual time, that one command carries out among others. */
+/** One item of a batch: a single run, or a search over many simulated runs. */
 export interface BatchItem {
   /** Unique in the batch, and the same from night to night. */
   readonly name: string;
@@ -21,11 +21,11 @@ export interface BatchItem {
   readonly options: TestOptions;
   readonly expected: Expectation;
   readonly searches: boolean;
-  /** The plan of its n-th run, from 0. Only a search has more than one. */
+  /** Returns the plan of the n-th run, counting from 0. Only a search has more than one. */
   readonly planned: (number: number) => StoredPlan;
 }
 
-/** What came of an item, with the exit code that it would give on its own. */
+/** The result of an item, with the exit code that it would have on its own. */
 export interface ItemResult extends Pick<
   ReportedRun,
   'verdict' | 'headline' | 'found' | 'cause' | 'advice' | 'seed' | 'dir' | 'logsOnly' | 'command'
@@ -33,16 +33,15 @@ export interface ItemResult extends Pick<
   readonly code: number;
 }
 
-/** What the runs of some options have in common. */
+/** The settings shared by the items that one set of options creates. */
 export interface ItemsRequest extends Pick<BatchItem, 'name' | 'entry' | 'options' | 'expected'> {
-  /** `--runs` runs begin at each of them, each run with the next seed. */
+  /** Starting seeds. Each starts `--runs` runs with consecutive seeds. */
   readonly seeds: readonly number[];
   readonly host?: HostReport;
 }
 
 /**
- * The runs that options ask for, one by one; those in virtual time together, as one search. Workloads take turns over
- * all of them.
+ * Expands options into one item per run. Simulated runs are combined into a search. Workloads rotate across all runs.
  */
 export function itemsOf({ name, entry, options, seeds, expected, host }: ItemsRequest): readonly BatchItem[] {
   const runs = options.runs ?? 1;
@@ -53,7 +52,7 @@ export function itemsOf({ name, entry, options, seeds, expected, host }: ItemsRe
     : seeds.flatMap((seed, start) =>
         Array.from({ length: runs }, (_, run) => () => nth(options, seed + run, start * runs + run, host)),
       );
-  // Runs of several workloads are each called by their own, unless a name was given.
+  // With several workloads, each run is named after its own, unless the user chose a name.
   const differ =
     entry === undefined &&
     options.name === undefined &&
@@ -77,20 +76,20 @@ export function isSearch(options: Pick<TestOptions, 'cluster' | 'runs'>): boolea
   return (options.runs ?? 1) > 1 && clusters[options.cluster ?? 'local']?.virtual !== undefined;
 }
 
-/** The n-th run, with a certain seed. */
+/** Plans the n-th run so that it gets exactly this seed. */
 function nth(options: TestOptions, seed: number, number: number, host: HostReport | undefined): StoredPlan {
   return planRun(options, (seed - number + 2 ** 32) % 2 ** 32, number, host);
 }
 
 /**
- * The part of a list that one of several machines takes: every n-th item. The parts are disjoint, together they are the
- * list, and their lengths differ by one at most.
+ * Returns a shard's share of a list: every n-th item. Shards are disjoint, cover the whole list, and differ in length
+ * by at most one.
  */
 export function shardOf<T>(items: readonly T[], shard: Shard | undefined): readonly T[] {
   return shard === undefined ? items : items.filter((_, index) => index % shard.of === shard.part - 1);
 }
 
-/** The result of a stored run. Its folder is relative to the working directory if it lies below it. */
+/** The result of a stored run. A folder inside the working directory is given as a relative path. */
 export function resultOf({ folder, plan: { seed, command }, results }: FinishedRun): ItemResult {
   const code = exitCodeOf(results);
   const verdict = code === EXIT.crash ? 'crashed' : verdictOf(results);

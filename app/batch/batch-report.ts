@@ -76,7 +76,7 @@ function sinceFor({ verdict, outcome }: ReportedRun, text: string | undefined): 
   return outcome === 'passed' && verdict !== 'valid' ? undefined : sinceMatching(verdict, text);
 }
 
-/** The folder that all runs lie in; runs of several workloads lie in several. */
+/** The common parent folder of the runs, or `root` if there is none, as with several workloads. */
 function folderOf(runs: readonly ReportedRun[], root: string): string {
   const folders = new Set(runs.flatMap(({ dir }) => (dir === undefined ? [] : [dirname(dir)])));
   return folders.size === 1 ? ([...folders][0] ?? root) : root;

@@ -23,7 +23,7 @@ import { ciLog, isGithub, pipelineIn, revisionIn } from './ci-environment.js';
 import { ReportFiles } from './report-files.js';
 import { searchAndStore } from './search-runs.js';
 
-/** What one command carries out. */
+/** The runs of one command. */
 export interface Batch {
   /** The name of the suite, or of the folder of its runs. */
   readonly name: string;
@@ -32,15 +32,15 @@ export interface Batch {
   /** The options of the command itself. */
   readonly options: TestOptions;
   readonly argv: readonly string[];
-  /** The seed that open seeds come from, and the command that does everything again. */
+  /** The base for seeds that the user did not set. `command` repeats the whole batch. */
   readonly seed: number;
   readonly command: string;
 }
 
-/** By outcome, for an item that is expected to find a bug. */
+/** The exit code for each outcome of an item that is expected to find a bug. */
 const EXIT_CODES = { passed: EXIT.valid, failed: EXIT.invalid, unknown: EXIT.invalid, interrupted: EXIT.interrupted };
 
-/** Runs the items one after the other, reports to people and CI services, and returns the worst exit code. */
+/** Runs the items in sequence, reports to the console and the CI service, and returns the worst exit code. */
 export async function runBatch(batch: Batch, context: CliContext): Promise<number> {
   const { options, items, argv, isSuite } = batch;
   const { results: root = 'results', budget = Infinity, artifact, shard } = options;
@@ -61,7 +61,7 @@ export async function runBatch(batch: Batch, context: CliContext): Promise<numbe
   const log = ciLog(context, record.id);
   const annotate = isGithub(context) ? githubAnnotator() : undefined;
   const codes: number[] = [];
-  if (items.length === 0) notice(context, 'This shard has no run: there are more shards than runs.');
+  if (items.length === 0) notice(context, 'This shard has no runs, because there are more shards than runs.');
   const takesTurns = isSuite && (shard !== undefined || options.budget !== undefined);
   for (const [number, item] of (takesTurns ? longestWaitingFirst(items, root, batch.name) : items).entries()) {
     if (context.signal.aborted) break;
@@ -147,8 +147,8 @@ async function attempt(
 
 function reasonToStop({ isSuite, options }: Batch, code: number): string | undefined {
   // Runs with the same options all have the same mistake, but the next entry of a suite may be fine.
-  if (code === EXIT.usage && !isSuite) return 'the run before could not be carried out';
-  if (options.failFast === true && code !== EXIT.valid) return 'a run before was not as it had to be (--fail-fast)';
+  if (code === EXIT.usage && !isSuite) return 'the previous run could not be started';
+  if (options.failFast === true && code !== EXIT.valid) return 'an earlier run did not end as expected (--fail-fast)';
   return undefined;
 }
 

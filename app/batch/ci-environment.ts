@@ -15,7 +15,7 @@ export function ciLog(context: CliContext, id: string): CiLog {
     : plainLog;
 }
 
-/** Where CI services name the commit that they build. */
+/** The variables in which CI services name the commit being built. */
 const REVISION_VARIABLES = [
   'GITHUB_SHA',
   'CI_COMMIT_SHA',
@@ -32,7 +32,7 @@ const REVISION_VARIABLES = [
 /** Where GitHub, GitLab and Jenkins put the number that all jobs of one night share. */
 const PIPELINE_VARIABLES = ['GITHUB_RUN_ID', 'CI_PIPELINE_ID', 'BUILD_NUMBER'] as const;
 
-/** What is being tested, as the CI service names it; undefined outside of one. */
+/** The revision under test according to the CI service. Undefined outside CI. */
 export function revisionIn(context: CliContext): string | undefined {
   return firstSet(REVISION_VARIABLES, context);
 }

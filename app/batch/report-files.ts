@@ -8,12 +8,12 @@ import { writeRecord, type BatchRecord } from '../store/batch-record.js';
 import { replaceFile } from '../store/replace-file.js';
 import { isGithub } from './ci-environment.js';
 
-/** Keeps the files about a batch up to date. One that cannot be written gives one warning and changes no verdict. */
+/** Keeps a batch's report files up to date. An unwritable file causes one warning and does not change the verdict. */
 export class ReportFiles {
   readonly #junit: string | undefined;
   readonly #context: CliContext;
   readonly #warned = new Set<string>();
-  /** What this command last wrote into GitHub's summary, which the other commands of the step share. */
+  /** The text that this command last wrote to GitHub's summary, which it shares with other commands of the step. */
   #section = '';
 
   constructor(junit: string | undefined, context: CliContext) {
@@ -43,7 +43,7 @@ export class ReportFiles {
     const at = text.lastIndexOf(this.#section);
     const [before, after] = at < 0 ? [text, ''] : [text.slice(0, at), text.slice(at + this.#section.length)];
     replaceFile(path, `${before}${before === '' || before.endsWith('\n') ? '' : '\n'}${section}${after}`);
-    // As it will be read back: encoding replaces half of a surrogate pair.
+    // Keep the text as it will be read back: encoding replaces lone surrogates.
     this.#section = Buffer.from(section).toString();
   }
 

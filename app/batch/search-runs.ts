@@ -23,10 +23,7 @@ import { itemCommand, printJson, resultOf, type BatchItem, type ItemResult } fro
 /** The maximum number of failing runs that are repeated and stored. */
 const STORED = 10;
 
-/**
- * Many runs in virtual time on all cores (`--cluster sim --runs N`). What fails is repeated, and stored as any other
- * run.
- */
+/** Simulates many runs on all cores (`--cluster sim --runs N`). Failing runs are repeated and stored. */
 export async function searchAndStore(
   item: BatchItem,
   store: StoreOptions,
@@ -49,7 +46,7 @@ export async function searchAndStore(
     found.length > 0 ? 'crashed' : context.signal.aborted ? 'interrupted' : showsNothing ? 'unknown' : 'valid';
   if (verdict === 'valid' || verdict === 'unknown')
     addSearchToIndex(item.planned(0), store, { verdict, operations: figures.operations, faults: figures.faults });
-  const headline = found[0]?.headline ?? `${runs} runs in virtual time found nothing.`;
+  const headline = found[0]?.headline ?? `${runs} simulated runs found nothing.`;
   return { verdict, headline, seed: item.planned(0).seed, command: itemCommand(item), code };
 }
 
@@ -60,7 +57,7 @@ async function searchWithProgress(item: BatchItem, isSpent: () => boolean, conte
   const totals = new Totals();
   const runs = options.runs ?? 1;
   const jobs = options.jobs ?? availableParallelism();
-  const header = `seed ${first.seed}: ${runs} runs in virtual time on ${plural(jobs, 'thread')}`;
+  const header = `seed ${first.seed}: ${runs} simulated runs on ${plural(jobs, 'thread')}`;
   notice(context, [`${header} (${first.system}${bugsText(first)})`, ...replacedParts(), ''].join('\n'));
   const line = new SearchProgressLine({
     write: (text) => context.err(text),
@@ -100,7 +97,7 @@ async function searchWithProgress(item: BatchItem, isSpent: () => boolean, conte
   return { ...result, figures };
 }
 
-/** A search for a known bug ends at that one; any other ends at whatever fails. */
+/** A search for a known bug stops at a failure of the expected kind. Other searches stop at any failure. */
 function findsOf({ expected }: BatchItem): (summary: RunSummary) => boolean {
   if (expected === 'valid') return isFailure;
   const kind = expected === 'stuck' ? 'liveness' : 'safety';
@@ -112,8 +109,8 @@ function briefly({ plan, verdict, kind, checker, anomaly, headline }: RunSummary
 }
 
 /**
- * Repeats what failed, which gives the same history, and stores it with its report; also when the search was
- * interrupted: that takes seconds, and a mutated plan could not be found again.
+ * Repeats the failing runs, which reproduces their histories, and stores them with their reports. This happens even
+ * after an interrupt, because it takes only seconds and a mutated plan could not be found again.
  */
 async function storeFailures(found: readonly RunSummary[], store: StoreOptions, context: CliContext) {
   const interrupted = context.signal.aborted;
@@ -124,7 +121,7 @@ async function storeFailures(found: readonly RunSummary[], store: StoreOptions, 
   for (const { plan, verdict, headline } of found.slice(0, STORED)) {
     if (context.signal.aborted && !interrupted) break;
     if (verdict === 'failed') {
-      notice(context, `faultline: seed ${plan.seed} could not be carried out: ${headline}\n`);
+      notice(context, `faultline: seed ${plan.seed} crashed: ${headline}\n`);
       codes.push(EXIT.crash);
       const stored = storeCrash(plan, headline, store);
       const place = { dir: shortPath(stored.folder.dir), logsOnly: true, command: stored.plan.command };
@@ -136,15 +133,15 @@ async function storeFailures(found: readonly RunSummary[], store: StoreOptions, 
     if (!isFailure(run.results))
       notice(
         context,
-        `faultline: seed ${plan.seed} failed in the search and not when it was repeated: ` +
-          'the simulation is not deterministic there; please report this\n',
+        `faultline: seed ${plan.seed} failed in the search but not when it was repeated. ` +
+          'The simulation should be deterministic, so please report this as a bug.\n',
       );
     codes.push(isFailure(run.results) ? exitCodeOf(run.results) : EXIT.crash);
   }
-  if (finds.length > 1) notice(context, `${finds.length} failing runs are stored: faultline list shows them`);
+  if (finds.length > 1) notice(context, `${finds.length} failing runs are stored. To see them, run: faultline list`);
   const seeds = found.slice(STORED).map(({ plan }) => plan.seed);
   const listed = `${seeds.slice(0, 20).join(', ')}${seeds.length > 20 ? ' ...' : ''}`;
-  if (seeds.length > 0) notice(context, `${seeds.length} more runs failed, and are not stored: ${listed}\n`);
+  if (seeds.length > 0) notice(context, `${seeds.length} more runs failed but were not stored: ${listed}\n`);
   return { codes, finds, crash };
 }
 

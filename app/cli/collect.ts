@@ -12,13 +12,13 @@ import { commandLineLayers, layeredOptions } from '../shared/load-options.js';
 import { commandWith } from './options.js';
 
 const OPTIONS = {
-  results: { ...TEST_OPTIONS.results, help: 'folder that the parts are merged into' },
+  results: { ...TEST_OPTIONS.results, help: 'merge the parts into this folder' },
   junit: TEST_OPTIONS.junit,
   artifact: TEST_OPTIONS.artifact,
-  json: { ...TEST_OPTIONS.json, help: 'one JSON document on standard output' },
+  json: { ...TEST_OPTIONS.json, help: 'print one JSON document to standard output' },
 } as const;
 
-/** `faultline collect`: merges the results of shards, and reports on them as on one suite. */
+/** `faultline collect`: merges the results of shards and reports them as one suite. */
 export function collectCommand(context: CliContext, done: (code: number) => void): Command {
   return commandWith('collect', OPTIONS)
     .argument('<part...>', "a shard's results folder, or a folder that contains it")

@@ -2,7 +2,7 @@ import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { dirname, isAbsolute, join, normalize } from 'node:path';
 import { messageOf } from '../../src/errors.js';
 
-/** Adds results/ to .gitignore unless it has a rule for that folder. Returns messages for the user. */
+/** Makes .gitignore cover results/. A new file also gets node_modules/. Returns messages for the user. */
 export function ignoreResults(): readonly string[] {
   try {
     if (!existsSync('.gitignore')) {

@@ -43,7 +43,7 @@ const FILES = {
 export function initCommand(context: CliContext, done: (code: number) => void): Command {
   return commandWith('init', INIT_OPTIONS)
     .argument('[what]', `${Object.keys(FILES).join(', ')}, adapter`, 'suite')
-    .argument('[name]', 'with adapter: the name of your database')
+    .argument('[name]', 'name of your database (for init adapter)')
     .action(async (what: string, name: string | undefined, flags: Readonly<Record<string, unknown>>) => {
       if (what !== 'suite' && Object.keys(flags).length > 0)
         throw usageError(`init ${what} takes no options`, 'They describe the suite: pass them to faultline init.');
@@ -77,7 +77,10 @@ function writeNew(path: string, text: string): void {
     writeFileSync(path, text, { flag: 'wx' });
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'EEXIST')
-      throw usageError(`${path} is there already, and is left as it is`, 'Move it away to have a new one.');
-    throw usageError(`${path} cannot be written: ${messageOf(error)}`, 'Run this in a folder that can be written.');
+      throw usageError(
+        `${path} already exists and was not changed`,
+        'To generate a new file, move or delete it first.',
+      );
+    throw usageError(`${path} cannot be written: ${messageOf(error)}`, 'Run this command in a writable folder.');
   }
 }

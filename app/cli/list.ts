@@ -18,8 +18,12 @@ const OPTIONS = {
     defaultText: 'results',
     parse: text,
   } satisfies OptionSpec<string>,
-  verbose: { flag: '--verbose', help: 'every column in full, and the faults', parse: flag },
-  json: { flag: '--json', help: 'one JSON object a run on standard output', parse: flag } satisfies OptionSpec<boolean>,
+  verbose: { flag: '--verbose', help: 'show all columns in full, including the faults', parse: flag },
+  json: {
+    flag: '--json',
+    help: 'print one JSON object per run to standard output',
+    parse: flag,
+  } satisfies OptionSpec<boolean>,
 } as const;
 
 /** `faultline list`: the stored runs, oldest first. */
@@ -36,7 +40,7 @@ export function listCommand(context: CliContext, done: (code: number) => void): 
     else context.out(`${tableOf(rows, root, options.verbose === true ? undefined : context.columns).join('\n')}\n`);
     if (options.json !== true) for (const line of crashLines(rows)) notice(context, line);
     if (options.json !== true && rows.some((row) => verdictWord(row) === 'unfinished'))
-      notice(context, 'faultline check FOLDER judges an unfinished run and writes its report.');
+      notice(context, 'To check an unfinished run and write its report, run: faultline check FOLDER');
     done(EXIT.valid);
   });
 }

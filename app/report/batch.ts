@@ -1,21 +1,21 @@
 import type { FlakyEntry } from '../store/flaky.js';
 import type { StoredResults } from '../store/schema.js';
 
-/** What a run came to: its verdict, `stuck` for safe but without progress, or why there is none. */
+/** The verdict of a run, or the reason it has none. `stuck` means safe but without progress. */
 export type RunVerdict = 'valid' | 'invalid' | 'stuck' | 'unknown' | 'crashed' | 'interrupted';
 
-/** A run, or a search of many runs in virtual time, as the reports on several of them tell it. */
+/** A run or a search as it appears in the report of a batch. */
 export interface ReportedRun {
   /** Unique in the batch, and the same from night to night. */
   readonly name: string;
   /** The entry of a suite that it belongs to. */
   readonly entry?: string;
   readonly verdict: RunVerdict;
-  /** What it had to come to: something else than `valid` for a bug that has to be found. */
+  /** The expected verdict. It differs from `valid` if the run must find a known bug. */
   readonly expected: 'valid' | 'invalid' | 'stuck';
-  /** What that makes of it. */
+  /** The result of comparing the verdict with the expected one. */
   readonly outcome: 'passed' | 'failed' | 'unknown' | 'crashed' | 'interrupted';
-  /** One sentence on what was found. */
+  /** The result in one sentence. */
   readonly headline: string;
   /** The kinds of violation, such as "stale read: 4 keys". */
   readonly found?: string;
@@ -24,7 +24,7 @@ export interface ReportedRun {
   readonly advice?: string;
   readonly seed: number;
   readonly durationMs: number;
-  /** The folder of the run; of a search that of its first find. Absent: nothing is stored. */
+  /** The folder of the run, or of a search's first failing run. Absent if nothing was stored. */
   readonly dir?: string;
   /** The folder has logs but no report.html, as when a node did not start. */
   readonly logsOnly?: boolean;
@@ -36,13 +36,13 @@ export interface ReportedRun {
 
 /** Why the results of a batch are incomplete: it did not finish, or one of its parts is missing or does not fit. */
 export interface BatchProblem {
-  /** What it concerns: the suite, "shard 2/3" or the path of a part. */
+  /** The subject: the suite, "shard 2/3" or the path of a part. */
   readonly name: string;
   /** Whole sentences. */
   readonly message: string;
 }
 
-/** What one command has carried out. */
+/** The results of one command. */
 export interface ReportedBatch {
   /** The name of the suite, or of the folder below results/. */
   readonly name: string;
@@ -61,16 +61,16 @@ export interface ReportedBatch {
   readonly started: Date;
   readonly durationMs: number;
   readonly runs: readonly ReportedRun[];
-  /** Names of the runs that were not begun, and why. */
+  /** The names of the runs that were not started. `leftOutWhy` has the reason. */
   readonly leftOut: readonly string[];
   readonly leftOutWhy: string;
   readonly flaky: readonly FlakyEntry[];
-  /** The seed that all others come from, and the command that does everything again. */
+  /** The base for all other seeds. `command` repeats the whole batch. */
   readonly seed: number;
   readonly command: string;
 }
 
-/** What the nights before say of a run's entry, if it is flaky. */
+/** Returns the verdict history of a run's entry if the entry is flaky. */
 export function flakinessOf(
   { entry }: Pick<ReportedRun, 'entry'>,
   { flaky }: Pick<ReportedBatch, 'flaky'>,
@@ -78,14 +78,14 @@ export function flakinessOf(
   return flaky.find((known) => known.entry === entry);
 }
 
-/** What a verdict makes of a run of which another one may have been expected. */
+/** Compares a verdict with the expected one. */
 export function outcomeOf(verdict: RunVerdict, expected: ReportedRun['expected']): ReportedRun['outcome'] {
   if (verdict === 'crashed' || verdict === 'interrupted') return verdict;
   if (verdict === expected) return 'passed';
   return verdict === 'unknown' && expected === 'valid' ? 'unknown' : 'failed';
 }
 
-/** The verdict of results in a word. */
+/** Returns the verdict as one word. */
 export function verdictOf({
   verdict,
   kind,

@@ -36,13 +36,13 @@ import {
 } from './report.js';
 
 /*
- * A run is planned (`planRun`), recorded (`recordRun`), judged (`judgeRun`) and reported (`reportRun`). The functions
- * here start from a plan, because a batch checks all its plans first, and `replay` and `shrink` take stored ones.
+ * A run is planned (`planRun`), recorded (`recordRun`), checked (`judgeRun`) and reported (`reportRun`). The functions
+ * here start from a plan, because a batch validates all its plans first, and `replay` and `shrink` use stored ones.
  */
 
 /** Where a run is stored, and what run.json says about its origin. */
 export interface StoreOptions extends Pick<StoredRun, 'revision' | 'batch' | 'entry' | 'expected'> {
-  /** The results folder; undefined: `results`. */
+  /** The results folder. Defaults to `results`. */
   readonly root: string | undefined;
   readonly argv: readonly string[];
   /** No summary is printed for this verdict: a batch prints one line instead. */
@@ -56,17 +56,17 @@ export interface StoreOptions extends Pick<StoredRun, 'revision' | 'batch' | 'en
   readonly onRow?: (row: RunRow) => void;
 }
 
-/** A run that left nothing on the disk. */
+/** A run that is not stored on disk. */
 export interface MemoryRun {
   readonly ops: readonly Op[];
   readonly results: StoredResults;
-  /** What happened inside a simulation; empty unless it was asked for. */
+  /** The internal events of a simulation. Empty unless requested. */
   readonly trace: readonly TraceEvent[];
-  /** Abstract states of the cluster that were seen, as hashes. */
+  /** Hashes of the abstract cluster states that the run reached. */
   readonly states: readonly number[];
 }
 
-/** Records, judges and reports a run in a new folder. Throws what made it impossible; the folder keeps what exists. */
+/** Records, checks and reports a run in a new folder. An error before the verdict is stored and then rethrown. */
 export async function runAndStore(draft: StoredPlan, options: StoreOptions, context: CliContext): Promise<FinishedRun> {
   const { quietIf, silent = false, verbose } = options;
   const parts = partsOf(draft);
@@ -118,7 +118,7 @@ function createRun(draft: StoredPlan, parts: RunParts, options: StoreOptions) {
   const started = wallClock();
   const folder = RunFolder.create({ root, suite: draft.suite, seed: draft.seed, started });
   options.onFolder?.(folder.dir);
-  // No options of `test` yield a mutated or scripted plan: it is repeated from its folder.
+  // The options of `test` cannot express a mutated or scripted plan, so it is replayed from its folder.
   const plan = { ...draft, command: draft.command || replayCommand(folder.dir) };
   const controller = { version: version(), started: started.toISOString(), controllerPid: process.pid };
   const labels = defined({ batch, revision, entry, expected });
@@ -149,7 +149,7 @@ function createRun(draft: StoredPlan, parts: RunParts, options: StoreOptions) {
   return { folder, plan, run, log, finish, crash };
 }
 
-/** Records and judges a run, for searches and shrinking. Throws what made it impossible. */
+/** Records and checks a run for a search or for shrinking. Throws if the run cannot be completed. */
 export async function runInMemory(
   plan: StoredPlan,
   signal: AbortSignal,
@@ -177,7 +177,7 @@ export async function runInMemory(
   }
 }
 
-/** Unique on real nodes. In virtual time it is the same whenever the run is repeated. */
+/** The id is unique on real nodes. In simulation, it is the same every time the run is repeated. */
 function runIdOf({ seed }: StoredPlan, { provider }: RunParts): string {
   if (provider.virtual !== undefined) return `sim-${seed.toString(36)}`;
   return `fl-${wallClock().getTime().toString(36)}-${process.pid.toString(36)}-${seed.toString(36)}`;

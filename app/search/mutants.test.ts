@@ -18,7 +18,7 @@ const MUTANT: Mutant = {
   planOf: (seed, number) => basePlan(seed + number),
 };
 
-/** How a search goes in which run after run, each of 100 ms, ends so. */
+/** Scores a search whose runs take 100 ms each and have these outcomes. */
 function scored(
   outcomes: readonly Outcome[],
   mutant: Mutant = MUTANT,
@@ -53,7 +53,7 @@ function scored(
 }
 
 describe('the score of a mutant', () => {
-  it('is the runs and the time until a run failed as the bug must', async () => {
+  it('counts runs and time until the expected kind of failure', async () => {
     expect(await scored([VALID, UNKNOWN, STALE])).toMatchObject({
       found: true,
       kind: 'safety',
@@ -66,7 +66,7 @@ describe('the score of a mutant', () => {
     });
   });
 
-  it('goes on after a failure of another kind, which counts if nothing better comes', async () => {
+  it('continues after another kind of failure, and falls back on it', async () => {
     expect(await scored([VALID, STUCK, VALID, STALE])).toMatchObject({ found: true, kind: 'safety', runs: 4 });
     expect(await scored([VALID, STUCK])).toMatchObject({
       found: true,
@@ -77,12 +77,12 @@ describe('the score of a mutant', () => {
     });
   });
 
-  it('ends with its budget', async () => {
+  it('stops when the budget is spent', async () => {
     expect(await scored([], MUTANT, { budgetMs: 450 })).toMatchObject({ found: false, runs: 5, checker: null });
     expect(await scored([VALID, VALID, VALID, STALE], MUTANT, { runs: 3 })).toMatchObject({ found: false, runs: 3 });
   });
 
-  it('that was not found is looked for once more, by one who is told what it is about', async () => {
+  it('includes a second, hinted search if the first finds nothing', async () => {
     const hinted: Mutant = { ...MUTANT, hintedPlanOf: (seed, number) => basePlan(seed + number) };
     const limits = { budgetMs: 150, hintedMs: 1e6 };
     expect(await scored([VALID, VALID, VALID, STALE], hinted, limits)).toMatchObject({
@@ -105,7 +105,7 @@ describe('the score of a mutant', () => {
     });
   });
 
-  it('of a control counts any failure, which is a false alarm', async () => {
+  it('counts any failure of a control as a false alarm', async () => {
     expect(await scored([VALID, STUCK], { ...MUTANT, survives: 'it only costs' })).toMatchObject({
       found: true,
       expected: 'survives',
@@ -114,7 +114,7 @@ describe('the score of a mutant', () => {
     });
   });
 
-  it('takes the median of several seeds, those without a find with what they spent', () => {
+  it('is the median over all seeds, including unsuccessful ones', () => {
     const attempt = (runs: number, found: boolean): Parameters<typeof scoreOf>[1][number] => ({
       hit: found ? STALE : undefined,
       runs,

@@ -7,15 +7,15 @@ import { search } from './search.js';
 import { shrinkRun } from './shrink/shrink.js';
 import { failureOf, type Failure, type RunSummary } from './summary.js';
 
-/** A bug that the tester is tried on. */
+/** A deliberate bug, used to measure the tester. */
 export interface Mutant {
   readonly system: string;
   readonly bug: Pick<BugInfo, 'name' | 'kind' | 'part'>;
-  /** Why it cannot be seen from outside; undefined: it is to be found. */
+  /** Why the bug cannot be observed from outside. Undefined if the tester should find it. */
   readonly survives: string | undefined;
   /** The plan of the n-th run of a seed. */
   readonly planOf: (seed: number, number: number) => StoredPlan;
-  /** The same in runs about the bug's own matter; left out: it has none. */
+  /** Like `planOf`, for runs that focus on the bug's theme. Absent if it has no theme. */
   readonly hintedPlanOf?: (seed: number, number: number) => StoredPlan;
 }
 
@@ -31,32 +31,29 @@ export interface MutantScore {
   readonly checker: string | null;
   readonly kind: 'safety' | 'liveness' | null;
   readonly anomaly: string | null;
-  /**
-   * Runs until it was found, the median over the seeds with which it was looked for; of one that was not found those
-   * that were made.
-   */
+  /** The number of runs until the bug was found or the search gave up, as the median over all seeds. */
   readonly runs: number;
-  /** Processor time of these runs, seconds. */
+  /** The CPU time of these runs in seconds. */
   readonly seconds: number;
-  /** With how many of the seeds it was found. */
+  /** The number of seeds that found the bug. */
   readonly foundWith: number;
-  /** With how many of these in runs about anything; with the others only when it was told what the bug is about. */
+  /** The number of seeds that found the bug without a hint about its theme. */
   readonly foundBlind: number;
   readonly seeds: number;
-  /** What is left of the first find when it was made smaller; null: that was not asked for, or it was not found. */
+  /** The size of the first failing run after shrinking. Null if shrinking was off or the bug was not found. */
   readonly shrunk: { readonly operations: number; readonly faults: number; readonly nodes: number } | null;
 }
 
 export interface ScoreOptions {
   readonly pool: Pool;
   readonly seeds: readonly number[];
-  /** For one seed at most. */
+  /** The maximum number of runs per seed. */
   readonly runs: number;
-  /** Processor time for one seed at most, milliseconds. */
+  /** The maximum CPU time per seed, in milliseconds. */
   readonly budgetMs: number;
-  /** The same for another search, in runs about the bug's own matter, if it was not found; 0: there is none. */
+  /** The budget of a second search, focused on the bug's theme, if the first finds nothing. 0 disables it. */
   readonly hintedMs: number;
-  /** Time for making the first find smaller, milliseconds; 0: that is not done. */
+  /** The time for shrinking the first failing run, in milliseconds. 0 disables shrinking. */
   readonly shrinkMs: number;
   readonly signal: AbortSignal;
   readonly nowMs: () => number;
@@ -64,11 +61,11 @@ export interface ScoreOptions {
 
 /** One search for a mutant. */
 export interface Attempt<Hit extends Failure = Failure> {
-  /** What decided the run that found it; undefined: none did. */
+  /** The failure that revealed the bug. Undefined if no run failed. */
   readonly hit: Hit | undefined;
   readonly runs: number;
   readonly ms: number;
-  /** The tester was told what the bug is about. */
+  /** The search focused on the bug's theme. */
   readonly hinted?: true;
 }
 
@@ -83,10 +80,7 @@ export async function score(mutant: Mutant, options: ScoreOptions): Promise<Muta
   };
 }
 
-/**
- * The row of a mutant. Where it was found with some seeds and not with others, the others count with what was spent on
- * them.
- */
+/** Builds a mutant's row. Seeds that missed the bug count with the runs and time that they used. */
 export function scoreOf({ system, bug: { name, part }, survives }: Mutant, attempts: readonly Attempt[]): MutantScore {
   const hits = attempts.flatMap(({ hit }) => hit ?? []);
   const { kind, checker = null, anomaly = null } = hits[0] ?? {};
@@ -109,7 +103,7 @@ export function scoreOf({ system, bug: { name, part }, survives }: Mutant, attem
   };
 }
 
-/** First in runs about anything; then, if that was in vain, in runs about the bug's own matter. */
+/** Searches without a hint first. If that misses the bug, searches again with runs that focus on its theme. */
 async function lookTwice(mutant: Mutant, seed: number, options: ScoreOptions): Promise<Attempt<RunSummary>> {
   const { spent, ...blind } = await look(mutant, seed, options);
   const { hintedPlanOf } = mutant;
@@ -129,9 +123,9 @@ async function lookTwice(mutant: Mutant, seed: number, options: ScoreOptions): P
 }
 
 /**
- * An undecided run is no find, and no reason to stop. A failure of another kind than the bug's own (safe but stuck,
- * where it breaks a promise) counts only if nothing better comes before the budget is spent. A control is a setting,
- * which no mutation may leave.
+ * Searches with one seed, ignoring undecided runs. A failure of the wrong kind (such as a stuck run for a safety bug)
+ * counts only if the budget runs out before a better one. The plans of a control are not mutated, because a mutation
+ * could change the setting under test.
  */
 async function look(
   { planOf, survives, bug }: Mutant,
@@ -171,13 +165,13 @@ async function smaller(
   return shrunk?.after ?? null;
 }
 
-/** The middle one; of an even number the lower. */
+/** Returns the median. For an even count, returns the lower of the two middle values. */
 export function median(values: readonly number[]): number {
   const sorted = [...values].sort((a, b) => a - b);
   return sorted[Math.floor((sorted.length - 1) / 2)] ?? 0;
 }
 
-/** Looks for a mutant on real nodes, run after run. The seconds are those of the clock. */
+/** Searches for a mutant on real nodes, one run at a time. The reported seconds are wall-clock time. */
 export async function liveScore(
   mutant: Mutant,
   { seeds, runs, signal, nowMs }: Pick<ScoreOptions, 'seeds' | 'runs' | 'signal' | 'nowMs'>,

@@ -6,7 +6,7 @@ import { basePlan, shortPlan } from './testing/plans.js';
 
 const never = new AbortController().signal;
 
-/** A thread that does what the plan's suite says: `echo` answers with the number of plans that this thread has had. */
+/** A thread controlled by the plan's suite name. `echo` replies with the number of plans that it has received. */
 const THREAD = new URL(
   `data:text/javascript,${encodeURIComponent(`
   import { parentPort } from 'node:worker_threads';
@@ -26,7 +26,7 @@ function plan(suite: string, seed = 1): StoredPlan {
 }
 
 describe('a pool of threads', () => {
-  it('gives each plan its own summary, on as many threads as it has', async () => {
+  it('returns the right summary for each plan, using all threads', async () => {
     await using pool = new Pool(3, THREAD);
     const summaries = await Promise.all(Array.from({ length: 20 }, (_, seed) => pool.run(plan('echo', seed), never)));
     expect(summaries.map((summary) => summary.plan.seed)).toEqual(Array.from({ length: 20 }, (_, seed) => seed));
@@ -34,8 +34,8 @@ describe('a pool of threads', () => {
   });
 
   it.each([
-    ['ends', 'the thread of a run of seed 5 has ended'],
-    ['throws', 'a run of seed 5 broke its thread: broken inside'],
+    ['ends', 'the thread running seed 5 exited'],
+    ['throws', 'the run with seed 5 crashed its thread: broken inside'],
   ])('names the run of a thread that %s, and replaces it', async (suite, message) => {
     await using pool = new Pool(1, THREAD);
     await pool.run(plan('echo'), never);
@@ -47,22 +47,22 @@ describe('a pool of threads', () => {
     expect(next).toMatchObject({ status: 'fulfilled', value: { plan: { seed: 6 }, operations: 1 } });
   });
 
-  it('replaces a thread that ends while it has nothing to do', async () => {
+  it('replaces a thread that exits while idle', async () => {
     await using pool = new Pool(1, THREAD);
     expect(await pool.run(plan('ends afterwards'), never)).toMatchObject({ operations: 1 });
-    // Asked at once it is the same thread, which does not live to answer; in the end it is another one.
+    // An immediate request reaches the same thread, which exits before replying. A later one gets a new thread.
     let last = await pool.run(plan('echo'), never).catch(() => undefined);
     while (last === undefined || last.operations > 1) last = await pool.run(plan('echo'), never).catch(() => undefined);
     expect(last).toMatchObject({ operations: 1 });
   });
 
-  it('says so when no thread can be started, of every run', async () => {
+  it('rejects every run if no thread can start', async () => {
     await using pool = new Pool(2, new URL('data:text/javascript,throw new Error("no such program")'));
     const runs = await Promise.allSettled(Array.from({ length: 5 }, (_, seed) => pool.run(plan('echo', seed), never)));
     for (const each of runs) expect(each).toMatchObject({ status: 'rejected', reason: { code: 'search-worker' } });
   });
 
-  it('leaves a run that is aborted, whether it is under way or waits, and is ready for others', async () => {
+  it('abandons an aborted run, whether started or queued, and accepts new ones', async () => {
     await using pool = new Pool(1, THREAD);
     const stop = new AbortController();
     const runs = [
@@ -78,7 +78,7 @@ describe('a pool of threads', () => {
     await expect(pool.run(plan('echo'), stop.signal)).rejects.toThrow('enough');
   });
 
-  it('carries out plans as this thread would', async () => {
+  it('produces the same results as the main thread', async () => {
     await using pool = new Pool(1);
     const { cpuMs: _, ...there } = await pool.run(shortPlan(3), never);
     const { cpuMs: _cpuMs, ...here } = await summarize(shortPlan(3), never);
@@ -88,7 +88,7 @@ describe('a pool of threads', () => {
 });
 
 describe('a summary', () => {
-  it('of what cannot be carried out says why', async () => {
+  it('includes the error of a crashed run', async () => {
     expect(await summarize({ ...shortPlan(1), system: 'paxis' }, never)).toMatchObject({
       verdict: 'failed',
       headline: expect.stringContaining('paxis') as unknown,
@@ -100,7 +100,7 @@ describe('a summary', () => {
     });
   });
 
-  it('is not made of an aborted run', async () => {
+  it('is not created for an aborted run', async () => {
     await expect(summarize(shortPlan(1), AbortSignal.abort(new Error('enough')))).rejects.toThrow('enough');
   });
 });

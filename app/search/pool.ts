@@ -5,10 +5,10 @@ import { pluginsInUse } from '../registry/registered.js';
 import type { StoredPlan } from '../store/schema.js';
 import type { RunSummary } from './summary.js';
 
-/** A worker that says nothing for so long hangs, milliseconds: no simulated run takes that long. */
+/** A worker that is silent for this many milliseconds is considered hung. No simulated run takes that long. */
 const SILENCE_MS = 300_000;
 
-/** Runs plans in virtual time on worker threads, each of which does one at a time. */
+/** Simulates plans on worker threads, one plan per thread at a time. */
 export class Pool implements AsyncDisposable {
   readonly #idle: Worker[] = [];
   readonly #workers = new Set<Worker>();
@@ -16,7 +16,7 @@ export class Pool implements AsyncDisposable {
   #waiting: ((worker: Worker) => void)[] = [];
   #over = false;
 
-  /** Starts so many workers, which run a program that answers each plan with its summary. */
+  /** Starts `size` workers. Their program must reply to each plan with its summary. */
   constructor(
     readonly size: number,
     program = script(),
@@ -25,10 +25,7 @@ export class Pool implements AsyncDisposable {
     for (let i = 0; i < size; i++) this.#start();
   }
 
-  /**
-   * Carries out a plan as soon as a worker is free. Rejects only when the signal is aborted, or with what killed the
-   * worker.
-   */
+  /** Runs a plan as soon as a worker is free. Rejects only if the signal is aborted or the worker fails. */
   async run(plan: StoredPlan, signal: AbortSignal): Promise<RunSummary> {
     signal.throwIfAborted();
     if (this.#idle.length === 0 && this.#workers.size < this.size) this.#start();
@@ -39,7 +36,7 @@ export class Pool implements AsyncDisposable {
     try {
       summary = await ask(worker, plan, signal);
     } catch (error) {
-      // What it was doing it may be doing still.
+      // The worker may still be busy with this plan.
       void worker.terminate();
       throw error;
     }
@@ -61,7 +58,7 @@ export class Pool implements AsyncDisposable {
     this.#free(worker);
   }
 
-  /** Another one takes its place when there is something to do. */
+  /** Removes a worker that exited. It is replaced when there is work to do. */
   #gone(worker: Worker): void {
     this.#workers.delete(worker);
     const at = this.#idle.indexOf(worker);
@@ -76,7 +73,7 @@ export class Pool implements AsyncDisposable {
   }
 }
 
-/** Compiled beside this file; to tests, which are run from the sources, what the last build left. */
+/** Locates the compiled worker next to this file. Tests run from source, so they use the last build. */
 function script(): URL {
   const here = new URL('./run-worker.js', import.meta.url);
   return existsSync(here) ? here : new URL('../../dist/app/search/run-worker.js', import.meta.url);
@@ -101,15 +98,14 @@ function ask(worker: Worker, plan: StoredPlan, signal: AbortSignal): Promise<Run
     };
     const failed = (error: Error): void =>
       fail(
-        new FaultlineError('search-worker', `a run of seed ${plan.seed} broke its thread: ${error.message}`, {
+        new FaultlineError('search-worker', `the run with seed ${plan.seed} crashed its thread: ${error.message}`, {
           cause: error,
         }),
       );
-    const ended = (): void =>
-      fail(new FaultlineError('search-worker', `the thread of a run of seed ${plan.seed} has ended`));
+    const ended = (): void => fail(new FaultlineError('search-worker', `the thread running seed ${plan.seed} exited`));
     const aborted = (): void => fail(signal.reason as Error);
     const timer = setTimeout(
-      () => fail(new FaultlineError('search-worker', `the run of seed ${plan.seed} does not come to an end`)),
+      () => fail(new FaultlineError('search-worker', `the run with seed ${plan.seed} did not finish in time`)),
       SILENCE_MS,
     );
     worker.on('message', answered);

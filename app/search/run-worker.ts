@@ -1,4 +1,4 @@
-/** A thread of a search: gets plans, and answers each with what came of it. */
+/** The worker thread of a search. It replies to each plan with the summary of its run. */
 import { parentPort, workerData } from 'node:worker_threads';
 import { usePlugins } from '../registry/registered.js';
 import type { StoredPlan } from '../store/schema.js';

@@ -10,13 +10,13 @@ import { swarm } from '../run/plan/swarm.js';
 const never = new AbortController().signal;
 
 interface Searched {
-  /** In the order in which they were begun. */
+  /** In starting order. */
   readonly begun: readonly StoredPlan[];
   readonly progress: readonly SearchProgress[];
   readonly found: readonly RunSummary[];
 }
 
-/** A search on so many threads that are as quick as `turns` says, and give what `outcome` says. */
+/** Runs a search on fake threads. `turns` sets their speed and `outcome` their results. */
 async function searched(
   outcome: (plan: StoredPlan, number: number) => RunSummary,
   over: Partial<SearchOptions> = {},
@@ -46,7 +46,7 @@ async function searched(
   return { begun, progress, found };
 }
 
-/** Every plan sees a state of its own, and one that all see. */
+/** Every plan reaches one unique state and one shared state. */
 function newStates(plan: StoredPlan): RunSummary {
   return valid(plan, [plan.seed, 7]);
 }
@@ -56,11 +56,11 @@ function failing(plan: StoredPlan): RunSummary {
 }
 
 describe('a search', () => {
-  it('runs as many as it is told', async () => {
+  it('performs the requested number of runs', async () => {
     for (const runs of [1, 31, 100]) expect((await searched(newStates, { runs })).begun.length).toBe(runs);
   });
 
-  it.each([1, 2, 5, 64])('searches the same way on %i threads, however quick each is', async (threads) => {
+  it.each([1, 2, 5, 64])('searches the same way on %i threads, regardless of their speed', async (threads) => {
     const usual = await searched(newStates);
     const other = await searched(newStates, {}, threads, (number) => (number * 7) % 50);
     const byText = ({ begun }: Searched): readonly string[] => begun.map((plan) => JSON.stringify(plan)).sort();
@@ -68,13 +68,13 @@ describe('a search', () => {
     expect(other.progress.at(-1)).toEqual(usual.progress.at(-1));
   });
 
-  it('searches another way with other random numbers', async () => {
+  it('searches differently with other random numbers', async () => {
     expect((await searched(newStates, { random: Random.fromSeed(2) })).begun).not.toEqual(
       (await searched(newStates)).begun,
     );
   });
 
-  it('begins no run after one has failed, unless it is to go on', async () => {
+  it('stops after a failure, unless asked to continue', async () => {
     const third = (plan: StoredPlan, number: number): RunSummary => (number === 2 ? failing(plan) : valid(plan));
     const stopped = await searched(third);
     expect(stopped.begun.length).toBeLessThanOrEqual(4);
@@ -94,12 +94,12 @@ describe('a search', () => {
     ['a checker that came to no end', { verdict: 'unknown', kind: 'safety' }, true],
     ['a run that shows too little', { verdict: 'unknown', kind: 'coverage' }, false],
     ['a valid run', { verdict: 'valid' }, false],
-  ] as const)('takes for a failure or not: %s', async (_, what, failure) => {
+  ] as const)('decides whether this is a failure: %s', async (_, what, failure) => {
     const { found } = await searched((plan) => ({ ...valid(plan), ...what }), { runs: 3, goesOn: true });
     expect(found.length).toBe(failure ? 3 : 0);
   });
 
-  it('begins no run when the time is up', async () => {
+  it('starts no run after the time is up', async () => {
     let begun = 0;
     const { begun: plans } = await searched(
       (plan) => {
@@ -111,7 +111,7 @@ describe('a search', () => {
     expect(plans.length).toBeLessThanOrEqual(11);
   });
 
-  it('ends with what it has when it is aborted', async () => {
+  it('returns partial results when aborted', async () => {
     const stop = new AbortController();
     const { begun, found } = await searched(
       (plan, number) => {
@@ -127,7 +127,7 @@ describe('a search', () => {
     expect(found.length).toBeGreaterThanOrEqual(5);
   });
 
-  it('fails with what broke a thread', async () => {
+  it('rejects with the error of a failed thread', async () => {
     await expect(
       searched(() => {
         throw new Error('broken');
@@ -135,7 +135,7 @@ describe('a search', () => {
     ).rejects.toThrow('broken');
   });
 
-  it('goes on from what saw something new, and from nothing else', async () => {
+  it('mutates only plans that reached new states', async () => {
     const mutants = ({ begun }: Searched): readonly StoredPlan[] =>
       begun.filter(
         (plan, i) =>
@@ -188,7 +188,7 @@ function changed(mutant: StoredPlan): readonly string[] {
 describe('a mutation', () => {
   const mutants = Array.from({ length: 300 }, (_, i) => mutate(plan, Random.fromSeed(i)));
 
-  it('differs in one thing, or in nothing, and in each thing some time', () => {
+  it('changes at most one property, and eventually each of them', () => {
     for (const mutant of mutants)
       expect(changed(mutant).filter((name) => name !== 'command').length).toBeLessThanOrEqual(1);
     expect(new Set(mutants.flatMap(changed))).toEqual(new Set(['seed', 'world', 'paces', 'rate']));
@@ -198,7 +198,7 @@ describe('a mutation', () => {
     expect(mutate(plan, Random.fromSeed(5))).toEqual(mutants[5]);
   });
 
-  it('can be carried out', () => {
+  it('yields a runnable plan', () => {
     for (const mutant of mutants) {
       expect(partsOf(mutant).provider.virtual?.setting.safeParse(mutant.world)).toMatchObject({ success: true });
       for (const { quiet, length } of Object.values(mutant.paces ?? {})) {
@@ -209,7 +209,7 @@ describe('a mutation', () => {
     }
   });
 
-  it('leaves other fates to the same world, or another world', () => {
+  it('reseeds the world or draws a new one', () => {
     const network = ({ world }: StoredPlan): Readonly<Record<string, unknown>> =>
       (world as { readonly network: Readonly<Record<string, unknown>> }).network;
     const { seed: _, ...before } = network(plan);
@@ -219,7 +219,7 @@ describe('a mutation', () => {
     expect(worlds.length - same.length).toBeGreaterThan(20);
   });
 
-  it('is possible without any nemesis', () => {
+  it('works without a nemesis', () => {
     const calm = { ...plan, nemeses: [], paces: {} };
     for (let i = 0; i < 50; i++) expect(mutate(calm, Random.fromSeed(i)).nemeses).toEqual([]);
   });

@@ -5,32 +5,32 @@ import { isFailure, type RunSummary } from './summary.js';
 import { clusters } from '../registry/built-ins.js';
 
 export interface SearchOptions {
-  /** The plan of the n-th seed, from 0. */
+  /** Returns the plan for the n-th seed, counting from 0. */
   readonly planOf: (number: number) => StoredPlan;
   readonly runs: number;
-  /** Goes on after a find. */
+  /** Whether to continue after a matching failure. */
   readonly goesOn: boolean;
-  /** What counts as a find; any failure, if left out. */
+  /** Selects the runs to search for. Defaults to any failure. */
   readonly isFind?: (summary: RunSummary) => boolean;
-  /** How plans that saw something new are varied; null: they are not, and every run has a fresh seed. */
+  /** Mutates a plan that reached new states. Null disables mutation, so that every run has a fresh seed. */
   readonly mutate?: ((plan: StoredPlan, random: Random) => StoredPlan) | null;
   readonly pool: Pick<Pool, 'run' | 'size'>;
   /** Decides what is mutated, and how. */
   readonly random: Random;
   readonly signal: AbortSignal;
-  /** No run begins when this says so: the time is up. */
+  /** Returns true when the time is up. No run starts after that. */
   readonly enough?: () => boolean;
-  /** Told of every run when it is over. */
+  /** Called after each run. */
   readonly onRun?: (summary: RunSummary, progress: SearchProgress) => void;
 }
 
-/** How far a search is. */
+/** The progress of a search. */
 export interface SearchProgress {
   readonly runs: number;
   readonly failures: number;
-  /** Different abstract states of the cluster that were seen. */
+  /** The number of distinct abstract cluster states reached. */
   readonly states: number;
-  /** Plans kept for having seen something new. */
+  /** The number of plans kept because they reached new states. */
   readonly corpus: number;
 }
 
@@ -39,16 +39,16 @@ export interface SearchResult extends SearchProgress {
 }
 
 /**
- * So many runs are planned together: what they find decides what the next are made of, in the order of the plans, so
- * that the same seed searches the same way however quick the threads are.
+ * The number of runs that are planned together. Their results shape the next generation and are applied in plan order,
+ * so a seed gives the same search regardless of thread speed.
  */
 const GENERATION = 32;
-/** The part of a generation that is made of earlier plans which saw something new. */
+/** The share of each generation that is mutated from plans that reached new states. */
 const MUTATED = 0.2;
-/** So many such plans are kept; the oldest goes. */
+/** The maximum number of plans kept for mutation. The oldest is dropped first. */
 const CORPUS = 256;
 
-/** Runs plan after plan: fresh seeds, and mutations of what had seen states that nothing before it had. */
+/** Runs a mix of fresh seeds and mutations of plans that reached new states. */
 export async function search(options: SearchOptions): Promise<SearchResult> {
   const { isFind = isFailure, mutate: vary = mutate } = options;
   const found: RunSummary[] = [];
@@ -68,7 +68,7 @@ export async function search(options: SearchOptions): Promise<SearchResult> {
     });
     const summaries: (RunSummary | undefined)[] = [];
     let next = 0;
-    // A plan is begun when a thread is free for it, and not when there is reason to stop by then.
+    // Start each plan when a thread is free, unless the search has stopped by then.
     const work = async (): Promise<void> => {
       for (let plan = plans[next]; plan !== undefined && !stop(); plan = plans[next]) {
         const place = next++;
@@ -98,8 +98,8 @@ function learn({ plan, states: seen }: RunSummary, states: Set<number>, corpus: 
 }
 
 /**
- * A plan that differs from another in one thing: its seed, its world, the fate of its messages, the pace of one
- * nemesis, or the rate (unless that is pinned). No command but `faultline replay` repeats it.
+ * Changes one property of a plan: its seed, its world, the random fate of its messages, the pace of one nemesis, or its
+ * rate (unless pinned). Only `faultline replay` can repeat the result.
  */
 export function mutate(plan: StoredPlan, random: Random, pinned: { readonly rate?: boolean } = {}): StoredPlan {
   const virtual = clusters[plan.cluster]?.virtual;
@@ -113,7 +113,7 @@ export function mutate(plan: StoredPlan, random: Random, pinned: { readonly rate
   return { ...random.pick(choices)(), command: '' };
 }
 
-/** One of its nemeses is quicker or slower, or its faults are longer or shorter. */
+/** Changes the frequency and length of one nemesis's faults. */
 function repaced(plan: StoredPlan, random: Random): StoredPlan {
   if (plan.nemeses.length === 0) return plan;
   const name = random.pick(plan.nemeses);

@@ -3,7 +3,7 @@ import { failureOf, Totals } from './summary.js';
 import { basePlan, valid } from './testing/plans.js';
 
 describe('the totals of a search', () => {
-  it('add up what its runs did, and count verdicts as they are told', () => {
+  it('add up its runs and count verdicts by their displayed names', () => {
     const totals = new Totals();
     const run = valid(basePlan(1));
     totals.add({ ...run, exercised: { elections: 3, snapshots: 0 } });
@@ -25,7 +25,7 @@ describe('the totals of a search', () => {
     });
   });
 
-  it('are nothing at first', () => {
+  it('start at zero', () => {
     expect(new Totals().figures()).toEqual({
       operations: 0,
       faults: 0,
@@ -37,7 +37,7 @@ describe('the totals of a search', () => {
   });
 });
 
-describe('what decided a verdict', () => {
+describe('the reason for a verdict', () => {
   const checker = (name: string, judges: 'safety' | 'liveness', valid: boolean, kinds: readonly string[] = []) => ({
     name,
     judges,
@@ -46,7 +46,7 @@ describe('what decided a verdict', () => {
     anomalies: kinds.map((kind) => ({ kind, message: '', ops: [] })),
   });
 
-  it('is the first checker of that sort that objects, and its first anomaly', () => {
+  it('is the first failing checker of that kind, with its first anomaly', () => {
     const checkers = [
       checker('liveness', 'liveness', false, ['stuck']),
       checker('session', 'safety', true),

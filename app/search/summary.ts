@@ -6,45 +6,36 @@ import type { StoredPlan, StoredResults } from '../store/schema.js';
 
 /** Why a run is not valid. */
 export interface Failure {
-  /** What decided it. */
+  /** The kind of check that decided the verdict. */
   readonly kind?: 'safety' | 'liveness' | 'coverage';
-  /** Of the first anomaly: the checker that found it, and its kind. */
+  /** The checker that found the first anomaly. `anomaly` is its kind. */
   readonly checker?: string;
   readonly anomaly?: string;
   readonly key?: Key;
 }
 
-/**
- * What is kept of a run in a search: enough to tell what it found and what it reached. Plain data, so that it crosses
- * threads.
- */
+/** The findings and coverage of one run in a search. It is plain data, so it can be passed between threads. */
 export interface RunSummary extends Failure {
   readonly plan: StoredPlan;
   readonly verdict: 'valid' | 'invalid' | 'unknown' | 'failed';
   readonly headline: string;
   readonly operations: number;
-  /** Simulated time, milliseconds. */
+  /** The simulated time in milliseconds. */
   readonly virtualMs: number;
-  /** Processor time that the run and its judgement took, milliseconds. */
+  /** The CPU time for running and checking, in milliseconds. */
   readonly cpuMs: number;
   readonly exercised: Readonly<Record<string, number>>;
   readonly faults: number;
-  /** Abstract states of the cluster that were seen, as hashes. */
+  /** Hashes of the abstract cluster states that the run reached. */
   readonly states: readonly number[];
 }
 
-/**
- * Whether a run found something: a broken promise or no progress, or it could not even be carried out. What shows too
- * little is no failure.
- */
+/** Whether a run was invalid, stuck, undecided or crashed. A run that merely tested too little is not a failure. */
 export function isFailure({ verdict, kind }: Pick<RunSummary, 'verdict' | 'kind'>): boolean {
   return verdict === 'failed' || verdict === 'invalid' || (verdict === 'unknown' && kind !== 'coverage');
 }
 
-/**
- * Carries out a plan in virtual time and keeps what a search needs. Never rejects but at the signal: a run that cannot
- * be carried out is a finding too.
- */
+/** Simulates a plan and summarizes it. Rejects only if the signal is aborted, because a crash is a finding too. */
 export async function summarize(plan: StoredPlan, signal: AbortSignal): Promise<RunSummary> {
   const before = process.cpuUsage();
   const cpuMs = (): number => {
@@ -76,22 +67,22 @@ function summaryOf(plan: StoredPlan, { ops, results, states }: MemoryRun): Omit<
   };
 }
 
-/** The checker that decided the verdict, and the kind of its first anomaly, and its key. */
+/** Returns the checker that decided the verdict, with the kind and key of its first anomaly. */
 export function failureOf({ checkers, kind }: Pick<StoredResults, 'checkers' | 'kind'>): Failure {
   const decisive = checkers.find(({ judges, valid }) => judges === kind && valid !== true);
   const anomaly = decisive?.anomalies[0];
   return defined({ kind, checker: decisive?.name, anomaly: anomaly?.kind, key: anomaly?.key });
 }
 
-/** What a search as a whole has done. */
+/** The totals of a search. */
 export interface SearchFigures {
   readonly operations: number;
   readonly faults: number;
   readonly virtualMs: number;
   readonly cpuMs: number;
-  /** By verdict; `unknown` are those that showed too little. */
+  /** The number of runs by verdict. `unknown` runs tested too little. */
   readonly verdicts: Readonly<Record<string, number>>;
-  /** By counter: in how many runs it was above 0, and its sum. */
+  /** For each counter, its sum and the number of runs in which it was above 0. */
   readonly exercised: Readonly<Record<string, { readonly runs: number; readonly sum: number }>>;
 }
 

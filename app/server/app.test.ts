@@ -41,7 +41,7 @@ describe('pages', () => {
     [`/runs/${RUN}/files`, `/zip/${RUN}.zip`],
     ['/trends', 'Trends of register'],
     [`/compare?run=${RUN}&run=${RUN}`, 'Both runs are invalid'],
-    ['/compare?run=x', 'tick two'],
+    ['/compare?run=x', 'select two'],
     [`/files/${RUN}/nodes/`, 'n1/'],
   ])('%s', async (url, text) => {
     const response = await folder.app().request(url);
@@ -59,7 +59,7 @@ describe('pages', () => {
     '/events/none',
     `/compare?run=${RUN}&run=none`,
     `/files/${RUN}/none`,
-  ])('say that there is no %s', async (url) => {
+  ])('report that %s is not found', async (url) => {
     expect((await folder.app().request(url)).status).toBe(404);
   });
 
@@ -101,11 +101,11 @@ describe('pages', () => {
     expect(list).toContain('2 folders could not be read');
     expect(list).toContain(runUrl(RUN));
     const page = await app.request('/runs/nightly/half');
-    expect([page.status, (await page.text()).includes('Not everything could be read')]).toEqual([200, true]);
+    expect([page.status, (await page.text()).includes('Some files could not be read')]).toEqual([200, true]);
     expect((await app.request(`/compare?run=nightly/half&run=${RUN}`)).status).toBe(200);
   });
 
-  it('escape whatever comes from outside', async () => {
+  it('escape untrusted text', async () => {
     const hostile = `"'><script>alert(1)</script><img src=x onerror=alert(2)>`;
     const bad = syntheticRun({ seed: 2, operations: 10, verdict: 'invalid', hostile });
     const dir = `nightly/'"><img src=x onerror=alert(3)>`;
@@ -143,7 +143,7 @@ describe('stored files', () => {
     ['results.json', 'text/plain; charset=utf-8', 'sandbox;'],
     ['nodes/n1/log/program.log', 'text/plain; charset=utf-8', 'sandbox;'],
     ['nodes/n1/data/wal', 'application/octet-stream', 'sandbox;'],
-  ])('%s comes as %s, and can do nothing to this server', async (name, type, policy) => {
+  ])('%s is served as %s and cannot access this server', async (name, type, policy) => {
     const response = await folder.app().request(`/files/${RUN}/${name}`);
     expect([
       response.status,
@@ -155,7 +155,7 @@ describe('stored files', () => {
     expect((await response.arrayBuffer()).byteLength).toBe(Number(response.headers.get('content-length')));
   });
 
-  it('are pages only in the folder of a run itself: what a node wrote is text', async () => {
+  it('are pages only at the top of a run folder, so node output stays text', async () => {
     folder.write(`${RUN}/nodes/n1/data/report.html`, '<script>alert(1)</script>');
     folder.write(`${RUN}/other.html`, '<script>alert(1)</script>');
     for (const name of ['nodes/n1/data/report.html', 'other.html'])
@@ -183,17 +183,17 @@ describe('stored files', () => {
     `/files/${RUN}/nodes/out/..%2f..%2fetc/passwd`,
     '/runs/%2e%2e/x',
     '/zip/..%2f..%2fx.zip',
-  ])('are not left by %s', async (url) => {
+  ])('do not expose other files through %s', async (url) => {
     const response = await folder.app().request(url);
     expect([400, 404]).toContain(response.status);
     expect(await response.text()).not.toContain('a secret');
   });
 
-  it('come by way of a link that stays inside', async () => {
+  it('are served through links that stay inside the folder', async () => {
     expect(await (await folder.app().request('/files/latest/report.html')).text()).toContain('Report');
   });
 
-  it('come together in a zip, without what links lead to', async () => {
+  it('are zipped without following links', async () => {
     const response = await folder.app().request(`/zip/${RUN}.zip`);
     const files = unzip(Buffer.from(await response.arrayBuffer()));
     const name = RUN.split('/')[1] ?? '';
@@ -212,7 +212,7 @@ describe('stored files', () => {
     expect(JSON.parse(files.get(`${name}/plan.json`)?.toString() ?? '')).toEqual(plan);
   });
 
-  it('end with the server, in the middle of a zip too', async () => {
+  it('stop streaming when the server stops, even in a zip', async () => {
     folder.write(
       `${RUN}/history.ndjson`,
       new Uint8Array(8_000_000).map((_, i) => (i * 7919) >> 3),
@@ -224,7 +224,7 @@ describe('stored files', () => {
 });
 
 describe('every response', () => {
-  it('forbids scripts, styles and frames from elsewhere', async () => {
+  it('forbids scripts, styles and frames from other origins', async () => {
     storeRuns(folder.root, { count: 4 });
     for (const url of ['/', '/none', '/trends', `/files/${RUN}/plan.json`]) {
       const { headers } = await folder.app().request(url);
@@ -259,11 +259,11 @@ describe('every response', () => {
     ['localhost.evil.example:8420', 403],
     ['127.0.0.1.evil.example', 403],
     ['', 403],
-  ])('on loopback answers to the name %j with %i', async (host, status) => {
+  ])('on loopback answers the host name %j with %i', async (host, status) => {
     expect((await folder.app().request('/', { headers: { host } })).status).toBe(status);
   });
 
-  it('answers to any name when others are to reach it', async () => {
+  it('accepts any host name when not bound to loopback', async () => {
     expect((await folder.app({ local: false }).request('/', { headers: { host: 'build.example' } })).status).toBe(200);
   });
 });

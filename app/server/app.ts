@@ -15,15 +15,15 @@ export interface BrowserOptions {
   /** Whether only this machine can reach the server. */
   readonly local: boolean;
   readonly clock: Clock;
-  /** Ends what is still being sent. */
+  /** Aborts responses that are still being sent. */
   readonly signal: AbortSignal;
 }
 
-/** The results browser as a function of requests. It reads the results folder and changes nothing. */
+/** Creates the request handler of the results browser. It only reads the results folder. */
 export function browserApp({ root, local, clock, signal }: BrowserOptions): Hono {
   const app = new Hono();
   const catalog = new RunCatalog(root);
-  // The long way, where there is no index, is gone before anybody waits for a page.
+  // Without an index the first listing is slow, so do it before the first request.
   catalog.list();
   app.use('*', guard(local));
   const sources = { root, catalog, live: new LiveRuns(), clock, signal };
@@ -33,7 +33,7 @@ export function browserApp({ root, local, clock, signal }: BrowserOptions): Hono
   addAsset(app, 'results.css', 'text/css');
   addAsset(app, 'results.js', 'text/javascript');
   app.notFound((c) => c.html(messagePage('Not found', 'This page does not exist, or its run was deleted.'), 404));
-  app.onError((error, c) => c.html(messagePage('That did not work', error.message), 500));
+  app.onError((error, c) => c.html(messagePage('Something went wrong', error.message), 500));
   return app;
 }
 

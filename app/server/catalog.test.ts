@@ -9,7 +9,7 @@ import { TestResults } from './testing/results-folder.js';
 
 const { plan, run, results } = syntheticRun({ seed: 1, operations: 10 });
 
-it('lists alike with and without an index, the first time and again', () => {
+it('returns the same list with and without an index, and when repeated', () => {
   using folder = new TestResults();
   storeRuns(folder.root, { count: 20 });
   const catalog = new RunCatalog(folder.root);
@@ -20,7 +20,7 @@ it('lists alike with and without an index, the first time and again', () => {
   expect(new RunCatalog(folder.root).list()).toEqual(first);
 });
 
-it('sees runs come, end, and be removed', () => {
+it('notices new, finished and removed runs', () => {
   using folder = new TestResults();
   const catalog = new RunCatalog(folder.root);
   const states = (): readonly string[] => catalog.list().runs.map(({ state }) => state);
@@ -34,7 +34,7 @@ it('sees runs come, end, and be removed', () => {
   expect(states()).toEqual([]);
 });
 
-it('takes in what the index has gained, also when a line comes in two parts', () => {
+it('reads new index lines, even if one arrives in two parts', () => {
   using folder = new TestResults();
   const catalog = new RunCatalog(folder.root);
   const [dir = ''] = storeRuns(folder.root, { count: 1, index: false });
@@ -50,7 +50,7 @@ it('takes in what the index has gained, also when a line comes in two parts', ()
   expect(catalog.list().runs).toHaveLength(2);
 });
 
-it('tells a run that goes on from one that was cut short', () => {
+it('distinguishes a running run from a killed one', () => {
   using folder = new TestResults();
   const now = new Date().toISOString();
   for (const [name, controllerPid, started] of [

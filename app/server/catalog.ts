@@ -10,14 +10,14 @@ import { stateOf, type ListedRun } from './state.js';
 export interface Listing {
   /** Oldest first. */
   readonly runs: readonly ListedRun[];
-  /** The same, together with the runs of suites that only the index remembers. */
+  /** `runs` plus the suite runs that exist only in the index. */
   readonly history: readonly ListedRun[];
   readonly damaged: readonly DamagedRun[];
 }
 
 /**
- * The runs of a results folder, kept in memory. Asked again, it reads what the index has gained, and the files of those
- * runs only that are new or had no results. A finished run never changes.
+ * Caches the runs of a results folder. Each listing reads only new index lines and the files of runs that are new or
+ * had no results. A finished run never changes.
  */
 export class RunCatalog {
   readonly root: string;
@@ -69,7 +69,7 @@ export class RunCatalog {
     return goesOn(this.#controllers.get(dir), join(this.root, dir, FILES.history));
   }
 
-  /** Takes in what was appended since. An index that was replaced is read from its start. */
+  /** Reads the lines appended since the last call. A replaced index is read from the start. */
   #readIndex(): void {
     const path = join(this.root, INDEX_FILE);
     const { size = 0, ino = 0 } = statSync(path, { throwIfNoEntry: false }) ?? {};
@@ -80,7 +80,7 @@ export class RunCatalog {
     if (size === this.#indexed) return;
     try {
       const text = readFrom(path, this.#indexed, size);
-      // What follows the last newline is not whole yet.
+      // Text after the last newline is still incomplete.
       const end = text.lastIndexOf(0x0a) + 1;
       for (const row of parseRows(text.toString('utf8', 0, end))) {
         this.#rows.set(row.dir, row);
@@ -88,7 +88,7 @@ export class RunCatalog {
       }
       this.#indexed += end;
     } catch {
-      // It only saves time: the runs' own files tell the same.
+      // Fall back on the runs' own files, which are only slower to read.
     }
   }
 }

@@ -13,7 +13,7 @@ import { outcomeDifference, settingsDifference } from './difference.js';
 const { plan, run, results } = syntheticRun({ seed: 1, operations: 100 });
 const files = { plan, run, results, troubles: [] };
 
-it('marks nothing between a run and itself', () => {
+it('finds no difference between a run and itself', () => {
   const rows = [
     ...comparePlans(files, files),
     ...compareFigures(results, results),
@@ -26,7 +26,7 @@ it('marks nothing between a run and itself', () => {
   expect(rows.filter(({ differs, change }) => differs || change !== undefined)).toEqual([]);
 });
 
-it('names what was planned otherwise, however deep it lies', () => {
+it('lists differing settings, including nested ones', () => {
   const other = { ...plan, seed: 2, systemOptions: { leases: { ms: 5 } }, command: 'another', keys: 3 };
   expect(comparePlans(files, { ...files, plan: other }).filter(({ differs }) => differs)).toEqual([
     { name: 'seed', values: ['1', '2'], differs: true },
@@ -35,13 +35,13 @@ it('names what was planned otherwise, however deep it lies', () => {
   ]);
 });
 
-it('tells by how much a figure changed', () => {
+it('reports how much a figure changed', () => {
   const changed = compareFigures({ ...results, leaderChanges: 4 }, { ...results, leaderChanges: 3 }).filter(
     ({ differs }) => differs,
   );
-  expect(changed).toEqual([{ name: 'changes of leader', values: ['4', '3'], differs: true, change: '−25%' }]);
+  expect(changed).toEqual([{ name: 'leader changes', values: ['4', '3'], differs: true, change: '−25%' }]);
   expect(
-    compareFigures(results, { ...results, leaderChanges: 21 }).find(({ name }) => name === 'changes of leader')?.change,
+    compareFigures(results, { ...results, leaderChanges: 21 }).find(({ name }) => name === 'leader changes')?.change,
   ).toBe('×21');
 });
 

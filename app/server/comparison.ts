@@ -5,12 +5,12 @@ import { showLength } from './axis.js';
 import { showRate } from './run-columns.js';
 import type { RunFiles } from './run-files.js';
 
-/** A line of a comparison: what is compared, and how it is in each run. */
+/** A row of a comparison: a property and its value in each run. */
 export interface ComparedRow {
   readonly name: string;
   readonly values: readonly [string, string];
   readonly differs: boolean;
-  /** How the second figure stands to the first: `+12%`, `×21`. */
+  /** The change from the first figure to the second, such as `+12%` or `×21`. */
   readonly change?: string;
 }
 
@@ -18,11 +18,11 @@ export interface ComparedRow {
 type Results = StoredResults | undefined;
 type Figure = number | null | undefined;
 
-/** What was not there, or not measured. */
+/** Shown for a missing or unmeasured value. */
 const NONE = '–';
-/** From here on a percentage says less than a factor. */
+/** From this ratio on, a change is shown as a factor instead of a percentage. */
 const MANY_TIMES = 5;
-/** They differ in every pair of runs, or say the same as others. */
+/** These fields differ between any two runs, or duplicate other fields. */
 const NOT_COMPARED = ['format', 'command', 'origin', 'nemesisTraits', 'systemOptions.bugs'];
 /** The fields that say what was tested come first, whatever their order in the plan. */
 const LEADING_FIELDS = ['seed', 'suite', 'system', 'systemOptions', 'bugs', 'cluster', 'nodes', 'workload', 'faults'];
@@ -44,17 +44,17 @@ export function compareFigures(first: Results, second: Results): readonly Compar
     figure('ok per second', showRate, ({ figures }) => figures?.okPerSecond),
     figure('median latency', showMs, ({ figures }) => figures?.p50Ms),
     figure('p99 latency', showMs, ({ figures }) => figures?.p99Ms),
-    figure('ok while faults were in force', share, ({ figures }) => figures?.okDuringFaults),
+    figure('ok during faults', share, ({ figures }) => figures?.okDuringFaults),
     figure('ok otherwise', share, ({ figures }) => figures?.okOtherwise),
     figure('recovery time', showMs, ({ figures }) => figures?.recoveryMs),
-    figure('changes of leader', showCount, ({ leaderChanges }) => leaderChanges),
+    figure('leader changes', showCount, ({ leaderChanges }) => leaderChanges),
     figure('events', showCount, ({ events }) => events),
     figure('duration', showMs, ({ durationMs }) => durationMs),
-    figure('time to judge', showMs, ({ checkMs }) => checkMs),
+    figure('time to check', showMs, ({ checkMs }) => checkMs),
   ];
 }
 
-/** Operations by function: how many ended how. */
+/** Compares the number of operations by function and outcome. */
 export function compareOperations(first: Results, second: Results): readonly ComparedRow[] {
   const counts = (results: Results): ReadonlyMap<string, number> =>
     new Map(
@@ -67,7 +67,7 @@ export function compareOperations(first: Results, second: Results): readonly Com
   return compareCounts(counts(first), counts(second));
 }
 
-/** Faults by nemesis and kind: how many of them, and how many had an effect that was seen. */
+/** Compares how many faults were injected and how many took effect, by nemesis and kind. */
 export function compareFaults(first: Results, second: Results): readonly ComparedRow[] {
   const [one, other] = [faultsOf(first), faultsOf(second)];
   return [...new Set([...one.keys(), ...other.keys()])]
@@ -75,7 +75,7 @@ export function compareFaults(first: Results, second: Results): readonly Compare
     .map((name) => row(name, one.get(name) ?? NONE, other.get(name) ?? NONE));
 }
 
-/** What the nodes counted. */
+/** Compares the nodes' counters. */
 export function compareExercised(first: Results, second: Results): readonly ComparedRow[] {
   return compareCounts(
     new Map(Object.entries(first?.exercised ?? {})),
@@ -83,7 +83,7 @@ export function compareExercised(first: Results, second: Results): readonly Comp
   );
 }
 
-/** What each checker said. */
+/** Compares the result of each checker. */
 export function compareCheckers({ results: first }: RunFiles, { results: second }: RunFiles): readonly ComparedRow[] {
   const words = (results: Results, name: string): string => {
     const found = results?.checkers.find((checker) => checker.name === name);
@@ -141,7 +141,7 @@ function settingsOf({ plan, run }: RunFiles): ReadonlyMap<string, string> {
   });
 }
 
-/** Everything that a plan says, also what lies deeper in it: `systemOptions.reads`. */
+/** Flattens a plan into settings with dotted names, such as `systemOptions.reads`. */
 function plannedOf(plan: object, above = ''): ReadonlyMap<string, string> {
   const entries = Object.entries(plan).filter(([name]) => !NOT_COMPARED.includes(above + name));
   return new Map(

@@ -4,16 +4,16 @@ import { join } from 'node:path';
 import { FILES, RunFolder } from '../store/run-folder.js';
 import { wallClock } from '../../src/time/clock.js';
 
-/** A history that grew so lately is still being written, wherever its controller is: milliseconds. */
+/** A history modified within this many milliseconds counts as still being written, wherever its controller runs. */
 const GROWING_MS = 10_000;
-/** Ticks a second in which Linux gives the start of a process. */
+/** The unit in which Linux reports the start time of a process. */
 const TICKS_PER_SECOND = 100;
-/** Clocks are read one after the other, and rounded: milliseconds. */
+/** The tolerance, in milliseconds, for clocks that are rounded and read at different moments. */
 const SLACK_MS = 5_000;
 /** How far the clock of a file server may be ahead of this machine's. */
 const MAX_SKEW_MS = 60_000;
 
-/** Which process carries a run out, and since when (ISO 8601). */
+/** The process that executes a run, and the run's start time (ISO 8601). */
 export interface Controller {
   readonly pid: number;
   readonly started: string;
@@ -21,7 +21,7 @@ export interface Controller {
   readonly fileDelayMs: number;
 }
 
-/** Who carries out a run, as its folder says; undefined if that cannot be read. */
+/** Reads the controller from a run's folder. Returns undefined if it cannot be read. */
 export function controllerOf(dir: string): Controller | undefined {
   try {
     const { controllerPid, started } = RunFolder.open(dir).run();
@@ -33,8 +33,8 @@ export function controllerOf(dir: string): Controller | undefined {
 }
 
 /**
- * Whether a run without results still goes on: its controller lives on this machine, or its history has just grown (a
- * controller elsewhere, a shared folder).
+ * Whether a run without results is still running: either its controller is alive on this machine, or its history grew
+ * recently, as when another machine writes to a shared folder.
  */
 export function goesOn(controller: Controller | undefined, historyPath: string): boolean {
   if (controller === undefined) return grewLately(historyPath);
@@ -45,7 +45,7 @@ export function goesOn(controller: Controller | undefined, historyPath: string):
   );
 }
 
-/** Whether the process lives and is no later one with the same id: the controller was there before its run. */
+/** Whether the process is alive and started before the run. A later one has merely reused the id. */
 function isController({ pid, started }: Controller): boolean {
   try {
     process.kill(pid, 0);
@@ -56,7 +56,7 @@ function isController({ pid, started }: Controller): boolean {
   return since === undefined || since <= Date.parse(started) + SLACK_MS;
 }
 
-/** When a process began, milliseconds since 1970; undefined where the system does not tell. */
+/** Returns the start time of a process in milliseconds since 1970, or undefined if it is unavailable. */
 function startOf(pid: number): number | undefined {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');

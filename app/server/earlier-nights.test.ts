@@ -23,11 +23,11 @@ function artifact(folder: TestResults, changes: Partial<RunRow> = {}) {
 it('shows earlier nights from the index, until the index is removed', async () => {
   using folder = new TestResults();
   const text = artifact(folder);
-  expect(await text('/')).toMatch(/1 of 1 run failed.* \(valid until rev1, invalid since rev2.*remembers 2 more runs/);
+  expect(await text('/')).toMatch(/1 of 1 run failed.* \(valid until rev1, invalid since rev2.*lists 2 more runs/);
   const trends = await text('/trends');
   expect(trends).toMatch(/3 runs: 2 valid, 1 invalid.*Broken valid until rev1, invalid since rev2/);
   expect(trends).not.toMatch(/Compare the two|leave out/);
-  expect(await text('/runs/nightly/1')).toMatch(/Revision rev1.*Only the index remembers/);
+  expect(await text('/runs/nightly/1')).toMatch(/Revision rev1.*only in the index/);
   rmSync(join(folder.root, INDEX_FILE));
   expect(await text('/trends')).toContain('1 run: 1 invalid');
 });

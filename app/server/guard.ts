@@ -1,11 +1,11 @@
 import type { MiddlewareHandler } from 'hono';
 
-/** Scripts, styles and pictures come from this server alone, and nobody may put its pages into a frame. */
+/** Allows scripts, styles and images only from this server, and forbids framing its pages. */
 const POLICY =
   "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; connect-src 'self'; " +
   "form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
 
-/** On every response, unless it has its own. */
+/** Default headers for every response. */
 const HEADERS: Readonly<Record<string, string>> = {
   'Content-Security-Policy': POLICY,
   'X-Content-Type-Options': 'nosniff',
@@ -17,14 +17,17 @@ const HEADERS: Readonly<Record<string, string>> = {
 };
 
 /**
- * Lets reading through and nothing else. `local`: the server is bound to loopback, and answers only to names of this
- * machine: a page from elsewhere may have its own name lead here (DNS rebinding), but cannot have it called localhost.
+ * Allows only GET and HEAD. If the server is bound to loopback (`local`), it also accepts only loopback host names.
+ * This prevents DNS rebinding: a remote page can point its own name here, but cannot call itself localhost.
  */
 export function guard(local: boolean): MiddlewareHandler {
   return async (context, next) => {
     const { method } = context.req.raw;
     if (method !== 'GET' && method !== 'HEAD')
-      context.res = new Response('Only GET and HEAD.\n', { status: 405, headers: { Allow: 'GET, HEAD' } });
+      context.res = new Response('Only GET and HEAD requests are allowed.\n', {
+        status: 405,
+        headers: { Allow: 'GET, HEAD' },
+      });
     else if (local && !isLocalName(context.req.header('host') ?? new URL(context.req.url).host))
       context.res = new Response(
         'This server answers only to localhost. To reach it by another name, start it with --host.\n',
@@ -36,7 +39,7 @@ export function guard(local: boolean): MiddlewareHandler {
   };
 }
 
-/** Whether an address is this machine's own, which nobody else can reach. */
+/** Whether an address is reachable only from this machine. */
 export function isLoopback(host: string): boolean {
   return /^(localhost|127(\.\d{1,3}){3}|::1|\[::1\])$/i.test(host);
 }

@@ -2,18 +2,18 @@ import { realpathSync, statSync, type Stats, existsSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 import { FILES } from '../store/run-folder.js';
 
-/** Something in the results folder that may be shown. */
+/** A file or folder inside the results folder, which may therefore be served. */
 export interface Inside {
-  /** Where it really is, links followed. */
+  /** The real path, with links resolved. */
   readonly path: string;
-  /** Names from the results folder down to it, links followed: `nightly`, `20261218T…`, `report.html`. */
+  /** The segments of the real path below the results folder: `nightly`, `20261218T…`, `report.html`. */
   readonly names: readonly string[];
   readonly stats: Stats;
 }
 
 /**
- * The names of a URL's path below a prefix, decoded. Undefined if one of them could mean anything but an entry of a
- * folder: `..`, a slash or a backslash in whatever encoding, a NUL, or an encoding that is none.
+ * Returns the decoded segments of a URL path after a prefix. Returns undefined if one is not a plain file name: `..`, a
+ * name with a slash, backslash or NUL in any encoding, or an invalid encoding.
  */
 export function namesOf(pathname: string, prefix: string): readonly string[] | undefined {
   if (!pathname.startsWith(prefix)) return undefined;
@@ -72,7 +72,7 @@ export function runAt(root: string, url: string, prefix: string, suffix = ''): R
   return names === undefined ? undefined : findRun(root, names);
 }
 
-/** The run of these names, also by way of `latest`. Undefined if there is none. */
+/** Finds the run at these path segments, following `latest` links. Returns undefined if there is none. */
 export function findRun(root: string, names: readonly string[]): RunPlace | undefined {
   const found = findInside(root, names);
   if (found === undefined || found.names.length !== 2 || !found.stats.isDirectory()) return undefined;

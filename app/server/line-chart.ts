@@ -3,7 +3,7 @@ import type { Axis } from './axis.js';
 
 export interface Point {
   readonly x: number;
-  /** Null: nothing was measured, which leaves a gap in the line. */
+  /** Null if nothing was measured, which leaves a gap in the line. */
   readonly y: number | null;
   /** The tooltip. A point that has one is drawn as a dot. */
   readonly label?: string;
@@ -22,7 +22,7 @@ interface Line {
   readonly points: readonly Point[];
   /** A CSS class. */
   readonly look?: string;
-  /** When faults were in force. They are shaded; with several lines, each gets a strip above the chart instead. */
+  /** The periods with active faults. They are shaded; with several lines, each gets a strip above the chart. */
   readonly faults?: readonly Range[];
 }
 

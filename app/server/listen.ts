@@ -9,18 +9,17 @@ export interface ListenOptions {
   /** The results folder. */
   readonly root: string;
   readonly host: string;
-  /** 0: one that is free. */
+  /** 0 picks a free port. */
   readonly port: number;
-  /** Ends the server, and what it is still sending. */
+  /** Stops the server and aborts open responses. */
   readonly signal: AbortSignal;
 }
 
 export interface Listening {
-  /** Where it is reached. */
   readonly url: string;
   /** Whether only this machine can reach it. */
   readonly local: boolean;
-  /** Resolves when the server has ended. */
+  /** Resolves when the server has stopped. */
   readonly ended: Promise<void>;
 }
 
@@ -51,13 +50,13 @@ function listenError(error: NodeJS.ErrnoException, host: string, port: number): 
   if (error.code === 'EADDRINUSE')
     return new FaultlineError('port-in-use', `port ${port} of ${host} is in use`, {
       kind: 'usage',
-      hint: 'Is faultline serve running already? Otherwise give --port another one; --port 0 takes one that is free.',
+      hint: 'faultline serve may already be running. Choose another port with --port, or use --port 0 for a free one.',
       cause: error,
     });
   const hint =
     error.code === 'EACCES'
-      ? 'Ports below 1024 are for root: give --port another one.'
-      : 'Give --host an address of this machine.';
+      ? 'Ports below 1024 require root. Choose another one with --port.'
+      : 'Set --host to an address of this machine.';
   return new FaultlineError('listen', `cannot listen on ${host}, port ${port}: ${messageOf(error)}`, {
     kind: 'usage',
     hint,

@@ -8,7 +8,7 @@ import { quantile } from './statistics.js';
 
 /** The operations that completed in one interval. */
 export interface Interval {
-  /** Its middle. */
+  /** The midpoint of the interval. */
   readonly seconds: number;
   readonly okPerSecond: number;
   readonly notOkPerSecond: number;
@@ -23,7 +23,7 @@ export interface LoadProfile {
   readonly faults: readonly Range[];
 }
 
-/** Intervals in the planned length of a run. Operations that are still open then prolong it. */
+/** The number of intervals in a run's planned length. Operations still open at its end can add more. */
 const INTERVALS = 60;
 const MAX_INTERVALS = 100 * INTERVALS;
 const MIN_INTERVAL_S = 0.1;

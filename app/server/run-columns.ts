@@ -10,10 +10,10 @@ export interface RunColumn {
   /** Its name in URLs. */
   readonly id: string;
   readonly title: string;
-  /** What runs are sorted by; null: this run has none, and comes last. */
+  /** The sort key. Runs with null come last. */
   readonly value: Field<string | number | null>;
   readonly cell: Field<Markup | string>;
-  /** Whether it is a figure. */
+  /** Whether the column holds numbers. */
   readonly numeric?: boolean;
   /** Whether long texts may take several lines. */
   readonly wraps?: boolean;
@@ -68,7 +68,7 @@ export function showStarted(started: string): string {
   return started === '' ? 'unknown' : started.slice(0, 16).replace('T', ' ');
 }
 
-/** Operations a second. Null: a dash. */
+/** Formats operations per second, or a dash for null. */
 export function showRate(rate: number | null): string {
   return rate === null ? '–' : rate < 10 ? rate.toFixed(1) : showCount(rate);
 }

@@ -5,7 +5,7 @@ import { FILES, RunFolder } from '../store/run-folder.js';
 import type { StoredPlan, StoredResults, StoredRun } from '../store/schema.js';
 import { filesBelow } from './stored-file.js';
 
-/** What a run's own files say; what could not be read is missing, and `troubles` tells why. */
+/** The parsed files of a run. Unreadable files are omitted, and `troubles` has the reasons. */
 export interface RunFiles {
   readonly plan?: StoredPlan;
   readonly run?: StoredRun;
@@ -14,12 +14,12 @@ export interface RunFiles {
 }
 
 export interface FileEntry {
-  /** In the run's folder, with slashes. */
+  /** The path relative to the run's folder, with forward slashes. */
   readonly name: string;
   readonly bytes: number;
 }
 
-/** Reads plan, run and results; a run that has not ended has no results, and that is no trouble. */
+/** Reads plan.json, run.json and results.json. An unfinished run has no results, which is not an error. */
 export function readRunFiles(path: string): RunFiles {
   const troubles: string[] = [];
   const read = <T>(get: (folder: RunFolder) => T): T | undefined => {
@@ -46,7 +46,7 @@ export async function fileEntries(path: string): Promise<readonly FileEntry[]> {
   return withSizes(path, await filesBelow(path));
 }
 
-/** The files that lie in a folder itself, in order, with their sizes. */
+/** The files directly in a folder, sorted by name, with their sizes. */
 export function topLevelFiles(path: string): readonly FileEntry[] {
   return withSizes(
     path,

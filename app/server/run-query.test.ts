@@ -42,7 +42,7 @@ const query: fc.Arbitrary<RunQuery> = fc.record({
 });
 
 describe('a query of runs', () => {
-  it('survives its URL', () => {
+  it('round-trips through its URL', () => {
     fc.assert(
       fc.property(query, (asked) => {
         expect(parseQuery(new URL(queryUrl(asked), 'http://localhost').searchParams)).toEqual(asked);
@@ -50,11 +50,11 @@ describe('a query of runs', () => {
     );
   });
 
-  it.each(['?sort=nonsense&page=-3', '?page=x&sort=', '?verdict=&q=+'])('takes %s for none', (search) => {
+  it.each(['?sort=nonsense&page=-3', '?page=x&sort=', '?verdict=&q=+'])('treats %s as the default query', (search) => {
     expect(queryUrl(parseQuery(new URLSearchParams(search)))).toBe('/');
   });
 
-  it('finds just the runs that are as chosen, each once', () => {
+  it('finds exactly the matching runs, each once', () => {
     fc.assert(
       fc.property(runs, query, (all, asked) => {
         const found = select(all, { ...asked, text: '' });
@@ -70,7 +70,7 @@ describe('a query of runs', () => {
     );
   });
 
-  it('sorts by any column, and puts what has no value last in either order', () => {
+  it('sorts by any column, with missing values last in either order', () => {
     fc.assert(
       fc.property(runs, query, (all, asked) => {
         const column = RUN_COLUMNS.find(({ id }) => id === asked.sort);
@@ -85,7 +85,7 @@ describe('a query of runs', () => {
     );
   });
 
-  it('finds every word, in whatever case and place', () => {
+  it('matches every word in any field, ignoring case', () => {
     const [run] =
       fc.sample(
         runs.filter(({ length }) => length > 0),

@@ -1,7 +1,7 @@
 import { RUN_COLUMNS } from './run-columns.js';
 import type { ListedRun } from './state.js';
 
-/** Filters that are chosen from what there is: by name, the values of a run. */
+/** The filter menus. Each function returns a run's values for that filter. */
 export const CHOICES = {
   verdict: ({ state }: ListedRun) => [state],
   suite: ({ suite }: ListedRun) => [suite],
@@ -14,22 +14,22 @@ export const CHOICES = {
 export type Choice = keyof typeof CHOICES;
 export const CHOICE_NAMES = Object.keys(CHOICES) as readonly Choice[];
 
-/** Which runs are shown, and in which order: all of it stands in the URL. */
+/** The filters and order of the list. The URL records all of them. */
 export interface RunQuery {
-  /** Words that all have to occur in what is known of a run. */
+  /** Search words, all of which must occur in the run's fields. */
   readonly text: string;
   readonly chosen: Readonly<Partial<Record<Choice, string>>>;
-  /** Id of a column. */
+  /** The id of a column. */
   readonly sort: string;
   readonly descending: boolean;
-  /** From 1. */
+  /** Starts at 1. */
   readonly page: number;
 }
 
 /** Newest first. */
 const DEFAULT_SORT = '-started';
 
-/** Reads a query; what it does not know is passed over. */
+/** Parses a query and ignores unknown parameters. */
 export function parseQuery(parameters: URLSearchParams): RunQuery {
   const sort = parameters.get('sort') ?? DEFAULT_SORT;
   const descending = sort.startsWith('-');
@@ -47,7 +47,7 @@ export function parseQuery(parameters: URLSearchParams): RunQuery {
   };
 }
 
-/** The URL of a query, without what goes without saying. */
+/** Returns the URL of a query, omitting default values. */
 export function queryUrl({ text, chosen, sort, descending, page }: RunQuery): string {
   const parameters = new URLSearchParams();
   if (text !== '') parameters.set('q', text);
@@ -58,7 +58,7 @@ export function queryUrl({ text, chosen, sort, descending, page }: RunQuery): st
   return parameters.size === 0 ? '/' : `/?${parameters.toString()}`;
 }
 
-/** The runs that a query asks for, in its order, on all pages together. */
+/** Filters and sorts the runs, without paging. */
 export function select(
   runs: readonly ListedRun[],
   { text, chosen, sort, descending }: Omit<RunQuery, 'page'>,
@@ -93,7 +93,7 @@ function hasWords(run: ListedRun, words: readonly string[]): boolean {
   return words.every((word) => known.includes(word));
 }
 
-/** What has no value comes last in either order. */
+/** Missing values come last in either order. */
 function compare(a: string | number | null, b: string | number | null, descending: boolean): number {
   if (a === null || b === null) return a === b ? 0 : a === null ? 1 : -1;
   return a === b ? 0 : a < b === descending ? 1 : -1;

@@ -29,7 +29,7 @@ function run(number: number, overrides: Partial<ListedRun> = {}): ListedRun {
   return { ...row, state: stateOf(row) };
 }
 
-it('puts runs of one entry together, and those without an entry by their setting', () => {
+it('groups runs by entry, or by settings if they have none', () => {
   const runs = [
     run(1, { entry: 'a' }),
     run(2),
@@ -52,7 +52,7 @@ it('finds the runs before and after in the same series', () => {
   expect(neighbours(runs, run(2))).toEqual({});
 });
 
-it('calls a revision flaky whose finished runs ended differently, safe but stuck included', () => {
+it('marks a revision as flaky if its verdicts differ, including stuck', () => {
   const runs = [
     run(1, { revision: 'steady' }),
     run(2, { revision: 'steady' }),

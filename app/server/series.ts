@@ -2,10 +2,7 @@ import type { ListedRun, RunState } from './state.js';
 import { showCount } from '../shared/text.js';
 import { groupBy } from '../report/group-by.js';
 
-/**
- * Runs that test the same thing again and again: those of a suite's entry, or, where there is none, of the same
- * setting.
- */
+/** Repeated runs of one test. They share a suite entry or, if they have none, their settings. */
 export interface Series {
   readonly suite: string;
   /** Unique in its suite. */
@@ -14,13 +11,13 @@ export interface Series {
   readonly runs: readonly ListedRun[];
 }
 
-/** Runs of one revision that did not all end alike. */
+/** Runs of one revision with differing verdicts. */
 export interface Flaky {
   readonly revision: string;
   readonly runs: readonly ListedRun[];
 }
 
-/** What a run's series is called: its entry, or its setting in words. */
+/** The name of a run's series: its entry, or a description of its settings. */
 export function seriesName({ entry, system, cluster, workload, nemeses, bugs }: ListedRun): string {
   return (
     entry ??
@@ -59,7 +56,7 @@ export function flakyOf({ runs }: Pick<Series, 'runs'>): readonly Flaky[] {
     .filter((group) => new Set(group.runs.map(({ state }) => state)).size > 1);
 }
 
-/** How many runs ended how: `38 valid, 1 stuck`. */
+/** Counts runs by state, such as `38 valid, 1 stuck`. */
 export function countStates(runs: readonly ListedRun[]): string {
   const counts = new Map<RunState, number>();
   for (const { state } of runs) counts.set(state, (counts.get(state) ?? 0) + 1);

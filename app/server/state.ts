@@ -2,8 +2,8 @@ import { html, type Markup } from '../report/html/escape.js';
 import { verdictWord, type RunRow } from '../store/run-row.js';
 
 /**
- * How a stored run stands: its verdict (`stuck`: safe, but it made no progress), `running`, or `unfinished` if it was
- * cut short.
+ * The states of a stored run. `stuck` means safe but without progress. A run without a verdict is `running`, `crashed`
+ * if an error ended it, or `unfinished` if it was killed.
  */
 export const RUN_STATES = ['invalid', 'stuck', 'crashed', 'unknown', 'valid', 'running', 'unfinished'] as const;
 export type RunState = (typeof RUN_STATES)[number];
@@ -15,14 +15,14 @@ export interface ListedRun extends RunRow {
   readonly isGone?: boolean;
 }
 
-/** Whether a run found a violation that was not expected, or missed one that was. */
+/** Whether a run crashed, found an unexpected violation, or missed an expected one. */
 export function hasFailed({ state, verdict, expected, interrupted }: ListedRun): boolean {
   if (state === 'crashed') return true;
   if (expected === undefined) return verdict === 'invalid';
   return state !== expected && verdict !== 'unfinished' && interrupted !== true;
 }
 
-/** Each state has a shape of its own, so that color is never needed: a path in a box of 12 by 12. */
+/** An SVG path in a 12 by 12 box for each state, so that states can be distinguished without color. */
 const SHAPES: Readonly<Record<RunState, string>> = {
   valid: 'M2 6.5 5 9.5 10 3',
   invalid: 'M2.5 2.5 9.5 9.5M9.5 2.5 2.5 9.5',
@@ -33,18 +33,18 @@ const SHAPES: Readonly<Record<RunState, string>> = {
   unfinished: 'M6 2a4 4 0 1 0 4 4',
 };
 
-/** The state of a row; whether an unfinished run still goes on is for others to say. */
+/** Returns the state of a row. The caller determines whether an unfinished run is still running. */
 export function stateOf(row: Pick<RunRow, 'verdict' | 'kind' | 'crashed'>, running = false): RunState {
   const word = verdictWord(row);
   return word === 'unfinished' && running ? 'running' : (RUN_STATES.find((state) => state === word) ?? 'unknown');
 }
 
-/** Shape and word. */
+/** The icon and name of a state. */
 export function stateMark(state: RunState): Markup {
   return html`<span class="state ${state}">${stateShape(state)}${state}</span>`;
 }
 
-/** The shape alone, for where the word stands in an accessible name. */
+/** The icon alone, for elements whose accessible name includes the state. */
 export function stateShape(state: RunState): Markup {
   return html`<svg viewBox="0 0 12 12" width="12" height="12" aria-hidden="true"><path d="${SHAPES[state]}"/></svg>`;
 }

@@ -1,6 +1,6 @@
 import type { Range } from './line-chart.js';
 
-/** Fewer values say nothing about what is usual. */
+/** The minimum number of values for estimating the usual range. */
 const MIN_VALUES = 5;
 /** Three standard deviations of a normal distribution, in median absolute deviations. */
 const DEVIATIONS = 3 * 1.4826;

@@ -6,20 +6,20 @@ import { findInside, type Inside } from './inside.js';
 import { addAbortSignal, type Readable } from 'node:stream';
 import { join } from 'node:path';
 
-/** Nobody takes longer to fetch a file, milliseconds. */
+/** The timeout for downloading a file, in milliseconds. */
 const DEADLINE_MS = 30 * 60_000;
-/** Nobody takes longer to fetch a run, milliseconds. */
+/** The timeout for downloading a whole run, in milliseconds. */
 const ARCHIVE_DEADLINE_MS = 60 * 60_000;
-/** A run has fewer files. */
-const MOST_FILES = 100_000;
-/** So much of a file tells whether it is text. */
-const LOOK_BYTES = 4096;
-/** Neither follows a link that has replaced the file, nor waits for a pipe. */
+/** Listing stops beyond this number of files, which no run should reach. */
+const MAX_FILES = 100_000;
+/** The number of bytes examined to decide whether a file is text. */
+const SNIFF_BYTES = 4096;
+/** Do not follow a link that has replaced the file, and do not block on a pipe. */
 const READ_FLAGS = constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK;
 
 /**
- * Pages that faultline stores with a run. They bring their own policy, by hashes; this one puts them into an origin of
- * their own, in which they can ask nothing of this server.
+ * The pages that faultline stores with a run. They carry their own hash-based policy. `PAGE_POLICY` also isolates them
+ * in a separate origin, from which they cannot send requests to this server.
  */
 const PAGES = ['report.html', 'explain.html', 'messages.html'];
 const PAGE_POLICY =
@@ -27,12 +27,12 @@ const PAGE_POLICY =
   "base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 /** The headers of every response that contains a stored page. */
 export const PAGE_HEADERS = { 'Content-Type': 'text/html; charset=utf-8', 'Content-Security-Policy': PAGE_POLICY };
-/** Everything else runs no script, whatever it holds. */
-const STILL_POLICY = "sandbox; default-src 'none'; style-src 'unsafe-inline'; frame-ancestors 'none'";
+/** The policy for all other files, which must never run scripts. */
+const NO_SCRIPT_POLICY = "sandbox; default-src 'none'; style-src 'unsafe-inline'; frame-ancestors 'none'";
 
 /**
- * The response with a stored file. Of what lies in a run's folder itself, the reports are pages and the charts
- * pictures; all else is plain text, or a download if it is none.
+ * Serves a stored file. Reports and charts directly in a run's folder are served as HTML and SVG. Other files are
+ * served as plain text, or as downloads if they are binary.
  */
 export async function fileResponse({ path, names }: Inside, request: Request, signal: AbortSignal): Promise<Response> {
   const file = await open(path, READ_FLAGS);
@@ -41,7 +41,7 @@ export async function fileResponse({ path, names }: Inside, request: Request, si
     if (!stats.isFile()) return await closed(file, new Response('Not a file.\n', { status: 404 }));
     const headers = { ...(await typeOf(names, file)), 'Content-Length': String(stats.size) };
     if (request.method === 'HEAD' || stats.size === 0) return await closed(file, new Response(null, { headers }));
-    // A history may grow meanwhile: no more than was promised.
+    // A history may still grow, so send no more than Content-Length.
     return new Response(
       bodyOf(createReadStream(path, { fd: file, start: 0, end: stats.size - 1 }), within(DEADLINE_MS, signal)),
       { headers },
@@ -74,18 +74,18 @@ async function typeOf(names: readonly string[], file: FileHandle): Promise<Reado
   const ofRun = names.length === 3;
   if (isPage(names)) return PAGE_HEADERS;
   if (ofRun && name.endsWith('.svg'))
-    return { 'Content-Type': 'image/svg+xml', 'Content-Security-Policy': STILL_POLICY };
-  const { buffer, bytesRead } = await file.read(Buffer.alloc(LOOK_BYTES), 0, LOOK_BYTES, 0);
+    return { 'Content-Type': 'image/svg+xml', 'Content-Security-Policy': NO_SCRIPT_POLICY };
+  const { buffer, bytesRead } = await file.read(Buffer.alloc(SNIFF_BYTES), 0, SNIFF_BYTES, 0);
   const isText = !buffer.subarray(0, bytesRead).includes(0);
   return {
-    'Content-Security-Policy': STILL_POLICY,
+    'Content-Security-Policy': NO_SCRIPT_POLICY,
     ...(isText
       ? { 'Content-Type': 'text/plain; charset=utf-8' }
       : { 'Content-Type': 'application/octet-stream', 'Content-Disposition': 'attachment' }),
   };
 }
 
-/** A stream as the body of a response. It ends with the signal, and when the reader goes away. */
+/** Wraps a stream as a response body. It ends when the signal is aborted or the client disconnects. */
 function bodyOf(source: Readable, signal: AbortSignal): ReadableStream<Uint8Array> {
   addAbortSignal(signal, source);
   const chunks = source[Symbol.asyncIterator]() as AsyncIterator<Uint8Array>;
@@ -101,10 +101,7 @@ function bodyOf(source: Readable, signal: AbortSignal): ReadableStream<Uint8Arra
   });
 }
 
-/**
- * A run's folder as a zip that is made while it is sent. Only files and folders that lie in it: links are left out, and
- * so is what is neither.
- */
+/** Streams a run's folder as a zip archive. Links and special files are omitted. */
 export async function archiveOf(dir: string, name: string, signal: AbortSignal): Promise<ReadableStream<Uint8Array>> {
   const files = await filesBelow(dir);
   const zip = new yazl.ZipFile();
@@ -127,7 +124,7 @@ export async function archiveOf(dir: string, name: string, signal: AbortSignal):
   return bodyOf(output, within(ARCHIVE_DEADLINE_MS, signal));
 }
 
-/** Paths of the files below a folder, with slashes, in order. */
+/** Lists the files below a folder recursively, sorted, with forward slashes. */
 export async function filesBelow(dir: string, below = ''): Promise<readonly string[]> {
   const files: string[] = [];
   for (const entry of (await readdir(join(dir, below), { withFileTypes: true })).sort((a, b) =>
@@ -136,7 +133,7 @@ export async function filesBelow(dir: string, below = ''): Promise<readonly stri
     const path = below === '' ? entry.name : `${below}/${entry.name}`;
     if (entry.isFile()) files.push(path);
     else if (entry.isDirectory()) files.push(...(await filesBelow(dir, path)));
-    if (files.length > MOST_FILES) break;
+    if (files.length > MAX_FILES) break;
   }
   return files;
 }

@@ -13,7 +13,7 @@ export function archiveUrl(dir: string): string {
   return `/zip/${pathOf(dir)}.zip`;
 }
 
-/** What goes on in a run, as server-sent events. */
+/** The server-sent events of a run in progress. */
 export function eventsUrl(dir: string): string {
   return `/events/${pathOf(dir)}`;
 }

@@ -24,14 +24,14 @@ const recordedRunSchema = z.object({
   command: z.string(),
 });
 
-/** `batches/<id>.json`: how far a suite or a shard has come. It is rewritten after each run. */
+/** `batches/<id>.json`: the progress of a suite or shard. It is rewritten after each run. */
 export const batchRecordSchema = z.object({
   format: z.literal(1),
   /** The `batch` of its runs. */
   id: z.string().regex(/^[\w-]+$/),
   suite: z.string(),
   revision: z.string().exactOptional(),
-  /** The CI service's number for the run of all jobs, and which attempt at it this is. */
+  /** The CI service's pipeline number, and the number of this attempt. */
   pipeline: z.string().exactOptional(),
   attempt: z.number().exactOptional(),
   shard: z.object({ part: z.int().min(1), of: z.int().min(1) }).refine(({ part, of }) => part <= of),
@@ -44,9 +44,9 @@ export const batchRecordSchema = z.object({
   runs: z.array(recordedRunSchema),
   /** The run in progress. */
   current: z.string().exactOptional(),
-  /** Why it started no further run. */
+  /** Why the remaining runs were not started. */
   stopped: z.string().exactOptional(),
-  /** Absent until the command ends, and so for ever if it was killed. */
+  /** Absent until the command ends. A killed command never sets it. */
   exitCode: z.literal<number[]>(Object.values(EXIT)).exactOptional(),
 });
 export type BatchRecord = z.infer<typeof batchRecordSchema>;

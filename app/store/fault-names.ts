@@ -1,14 +1,12 @@
 import type { StoredPlan } from './schema.js';
 
-/**
- * The faults of a plan as `--nemesis` takes them: `kill`, or `partition/leader` where only some kinds were asked for.
- */
+/** The faults of a plan in `--nemesis` syntax: `kill`, or `partition/leader` if only some kinds were requested. */
 export function faultNames({
   nemeses,
   paces = {},
   world,
 }: Pick<StoredPlan, 'nemeses' | 'paces' | 'world'>): readonly string[] {
-  // In virtual time kinds are drawn from the seed, too many to be listed.
+  // A simulation draws the kinds from its seed, and there are too many to list.
   return nemeses.flatMap(
     (name) => (world === undefined ? paces[name]?.kinds?.map((kind) => `${name}/${kind}`) : undefined) ?? [name],
   );

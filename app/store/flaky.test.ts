@@ -31,7 +31,7 @@ function row(day: number, changes: Partial<RunRow> = {}): RunRow {
 }
 
 describe('flaky entries', () => {
-  it('are those with other verdicts at one revision, told in the order of time', () => {
+  it('have differing verdicts at one revision, listed oldest first', () => {
     const rows = [
       row(3, { verdict: 'invalid', kind: 'liveness' }),
       row(1),
@@ -41,7 +41,7 @@ describe('flaky entries', () => {
     ];
     const found = flakyEntries(rows, 'nightly', 'abc');
     expect(found).toEqual([{ entry: 'registers', revision: 'abc', verdicts: ['valid', 'valid', 'stuck'] }]);
-    expect(found.map(flakyWords)).toEqual(['2 valid, 1 stuck of 3 runs; the last: stuck']);
+    expect(found.map(flakyWords)).toEqual(['2 valid, 1 stuck of 3 runs; latest: stuck']);
   });
 
   it.each([
@@ -49,7 +49,7 @@ describe('flaky entries', () => {
     ['another suite', { suite: 'weekly' }],
     ['a run that still goes on', { verdict: 'unfinished' as const }],
     ['a run that was interrupted', { interrupted: true }],
-  ])('are not made by %s', (_, changes) => {
+  ])('are not caused by %s', (_, changes) => {
     expect(flakyEntries([row(1), row(2, { verdict: 'invalid', ...changes })], 'nightly', 'abc')).toEqual([]);
   });
 });

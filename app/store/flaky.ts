@@ -1,14 +1,14 @@
 import { verdictWord, type RunRow } from './run-row.js';
 
-/** An entry of a suite whose runs came to different verdicts although the same revision was tested. */
+/** A suite entry whose runs had different verdicts at the same revision. */
 export interface FlakyEntry {
   readonly entry: string;
   readonly revision: string;
-  /** Of all its runs at that revision, oldest first. */
+  /** The verdicts of all its runs at that revision, oldest first. */
   readonly verdicts: readonly string[];
 }
 
-/** The flaky entries of a suite at a revision. Runs that did not come to an end say nothing. */
+/** Returns the flaky entries of a suite at a revision. Unfinished and interrupted runs are ignored. */
 export function flakyEntries(rows: Iterable<RunRow>, suite: string, revision: string): readonly FlakyEntry[] {
   const seen = new Map<string, RunRow[]>();
   for (const row of rows) {
@@ -30,12 +30,12 @@ export function flakyEntries(rows: Iterable<RunRow>, suite: string, revision: st
   });
 }
 
-/** `5 valid, 2 invalid of 7 runs; the last: valid` */
+/** `5 valid, 2 invalid of 7 runs; latest: valid` */
 export function flakyWords({ verdicts }: FlakyEntry): string {
   const counts = new Map<string, number>();
   for (const verdict of verdicts) counts.set(verdict, (counts.get(verdict) ?? 0) + 1);
   return (
     `${[...counts].map(([verdict, count]) => `${count} ${verdict}`).join(', ')} of ${verdicts.length} runs; ` +
-    `the last: ${verdicts.at(-1) ?? 'none'}`
+    `latest: ${verdicts.at(-1) ?? 'none'}`
   );
 }

@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { FILES } from './run-folder.js';
 import { appendLines, indexLines, runFolders, type IndexLine } from './run-index.js';
 
-/** Merges results folders into one. It only adds: what is there already is neither changed nor added again. */
+/** Merges results folders into one. Existing runs and index lines are never changed or duplicated. */
 export class ResultsMerger {
   readonly #root: string;
   /** The lines of the merged index by their keys, and the key of the row that names each folder. */

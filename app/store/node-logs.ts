@@ -3,22 +3,22 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { FILES, type RunFolder } from './run-folder.js';
 
-/** Of a file so many lines are kept: the first, which tell how it began, and the last. */
+/** The number of lines kept from the start and from the end of each file. */
 const FIRST = 2000;
 const LAST = 6000;
 
 /** A file that a node or the runner has logged to. */
 export interface LogFile {
-  /** The node, with the file's name if it has several; `runner`. */
+  /** `runner` or the node's name, followed by the file name if the node has several logs. */
   readonly source: string;
-  /** The node, if it is one's. */
+  /** Absent for the runner's log. */
   readonly node?: string;
   readonly lines: readonly string[];
-  /** Lines between the first and the last that were not kept. */
+  /** The number of lines dropped from the middle. */
   readonly omitted: number;
 }
 
-/** Reads what the nodes and the runner logged. Files that cannot be read are passed over. */
+/** Reads the logs of the nodes and the runner, skipping unreadable files. */
 export async function readLogs(folder: RunFolder): Promise<readonly LogFile[]> {
   const nodes = folder.path('nodes');
   const files = (existsSync(nodes) ? readdirSync(nodes).sort() : []).flatMap((node) => {

@@ -37,7 +37,7 @@ export interface NewRun {
   readonly started: Date;
 }
 
-/** The folder of one stored run. Files are made once and never replaced. */
+/** The folder of one stored run. Files are created once and never replaced. */
 export class RunFolder {
   readonly dir: string;
 
@@ -46,7 +46,7 @@ export class RunFolder {
   }
 
   /**
-   * Makes `<root>/<suite>/<time>-<seed>/`, with a suffix if it is there already, and points `latest` at it. Throws
+   * Creates `<root>/<suite>/<time>-<seed>/`, with a suffix if that exists, and points `latest` at it. Throws
    * FaultlineError `results-folder`.
    */
   static create({ root, suite, seed, started }: NewRun): RunFolder {
@@ -61,21 +61,21 @@ export class RunFolder {
       pointLatest(join(root, suite), dir);
       return new RunFolder(dir);
     } catch (error) {
-      throw new FaultlineError(
-        'results-folder',
-        `cannot make a folder for the run below ${root}: ${messageOf(error)}`,
-        { kind: 'usage', hint: 'Give --results a folder that can be written.', cause: error },
-      );
+      throw new FaultlineError('results-folder', `cannot create a folder for the run in ${root}: ${messageOf(error)}`, {
+        kind: 'usage',
+        hint: 'Set --results to a writable folder.',
+        cause: error,
+      });
     }
   }
 
-  /** Opens the folder of a stored run; `results/latest` will do. Throws FaultlineError (usage) if it is none. */
+  /** Opens a run's folder, such as `results/latest`. Throws FaultlineError (usage) if it is not a stored run. */
   static open(path: string): RunFolder {
     const dir = resolve(path);
     if (!existsSync(join(dir, FILES.plan))) {
       throw new FaultlineError('no-run', `${path} is not the folder of a stored run: it has no ${FILES.plan}`, {
         kind: 'usage',
-        hint: 'Give a folder below results/, or results/latest.',
+        hint: 'Pass the folder of a run, such as results/latest.',
       });
     }
     return new RunFolder(dir);
@@ -89,10 +89,10 @@ export class RunFolder {
     return existsSync(this.path(name));
   }
 
-  /** Writes a file that does not exist yet, whole or not at all. Throws FaultlineError `file-exists`, `store-write`. */
+  /** Writes a new file atomically. Throws FaultlineError `file-exists` or `store-write`. */
   write(name: string, text: string): void {
     const path = this.path(name);
-    if (existsSync(path)) throw new FaultlineError('file-exists', `${path} exists already and is never overwritten`);
+    if (existsSync(path)) throw new FaultlineError('file-exists', `${path} already exists and is never overwritten`);
     const temporary = `${path}.tmp`;
     try {
       writeFileSync(temporary, text);
@@ -103,7 +103,7 @@ export class RunFolder {
     } catch (error) {
       throw new FaultlineError('store-write', `cannot write ${path}: ${messageOf(error)}`, {
         cause: error,
-        hint: 'Is the disk full?',
+        hint: 'Check whether the disk is full.',
       });
     }
   }
@@ -147,7 +147,7 @@ export class RunFolder {
       throw new FaultlineError('stored-file', `${path} cannot be read: ${messageOf(error)}`, {
         kind: 'usage',
         cause: error,
-        hint: 'The run may have been cut short; its history can still be checked with --model.',
+        hint: 'The run may have been killed. You can still check its history with --model.',
       });
     }
     const parsed = schema.safeParse(json);
@@ -156,7 +156,7 @@ export class RunFolder {
     throw new FaultlineError(
       'stored-file',
       `${path}: ${issue?.path.join('.') ?? ''}: ${issue?.message ?? 'not understood'}`,
-      { kind: 'usage', hint: 'Was it written by another version of faultline, or edited?' },
+      { kind: 'usage', hint: 'The file may have been edited, or written by another version of faultline.' },
     );
   }
 }
@@ -173,10 +173,7 @@ function makeFresh(path: string): string {
   }
 }
 
-/**
- * Switches a symbolic link in one step, so that a reader finds the old run or the new one. Something else of that name
- * is left alone.
- */
+/** Updates the `latest` link atomically. A file or folder with that name is left alone. */
 function pointLatest(folder: string, dir: string): void {
   const link = join(folder, 'latest');
   if (existsSync(link) && !lstatSync(link).isSymbolicLink()) return;

@@ -76,7 +76,7 @@ function store(second: number, results?: StoredResults): RunFolder {
 }
 
 describe('the index of stored runs', () => {
-  it('lists runs with and without a row in it alike, oldest first', () => {
+  it('lists indexed and unindexed runs alike, oldest first', () => {
     const later = store(2, RESULTS);
     const earlier = store(1);
     const without = storedRuns(root);
@@ -89,7 +89,7 @@ describe('the index of stored runs', () => {
     expect(earlier.has(FILES.results)).toBe(false);
   });
 
-  it('takes the row in place of the files, and passes over torn lines', () => {
+  it('prefers the row to the files, and skips torn lines', () => {
     const folder = store(1, RESULTS);
     addToIndex(root, rowOf(folder, root));
     writeFileSync(folder.path(FILES.results), 'damaged');
@@ -97,7 +97,7 @@ describe('the index of stored runs', () => {
     expect(storedRuns(root).rows).toHaveLength(1);
   });
 
-  it('names damaged runs, and forgets those whose folder was removed', () => {
+  it('reports damaged runs, and omits those whose folder was removed', () => {
     const folder = store(1, RESULTS);
     addToIndex(root, rowOf(folder, root));
     rmSync(folder.dir, { recursive: true });

@@ -14,8 +14,8 @@ import { FILES, RunFolder } from './run-folder.js';
 import { rowOf, runRowSchema, type RunRow } from './run-row.js';
 
 /**
- * The index of a results folder has a row for each finished run, and remembers runs whose folders are gone. A run that
- * it lacks is read from its files.
+ * The index of a results folder has a row for each finished or crashed run, even if the run's folder is gone. A run
+ * that is not in the index is read from its files.
  */
 export const INDEX_FILE = 'index.ndjson';
 
@@ -28,7 +28,7 @@ export interface IndexLine {
   readonly dir?: unknown;
 }
 
-/** Adds a finished run. */
+/** Adds a finished or crashed run. */
 export function addToIndex(root: string, row: RunRow): void {
   addLine(root, { format: INDEX_FORMAT, ...row });
 }
@@ -70,8 +70,8 @@ export interface StoredRuns {
 }
 
 /**
- * All stored runs below a results folder: by the index, and those that are not in it (unfinished, or written by an
- * older version) by their files.
+ * Returns all runs stored in a results folder. Runs that are missing from the index, because they are unfinished or
+ * from an older version, are read from their files.
  */
 export function storedRuns(root: string, known: ReadonlyMap<string, RunRow> = readIndex(root)): StoredRuns {
   const damaged: DamagedRun[] = [];
@@ -91,7 +91,7 @@ export function storedRuns(root: string, known: ReadonlyMap<string, RunRow> = re
   };
 }
 
-/** The rows of the index by folder; lines that are torn or of another version are passed over. */
+/** Returns the rows of the index by folder. Torn lines and other formats are skipped. */
 export function readIndex(root: string): ReadonlyMap<string, RunRow> {
   return new Map(rowsOf(indexLines(root)).map((row) => [row.dir, row]));
 }
@@ -106,7 +106,7 @@ export function indexLines(root: string): readonly IndexLine[] {
   return existsSync(path) ? parseLines(readFileSync(path, 'utf8')) : [];
 }
 
-/** The rows of an index's text, or of a part of it that begins with a line. */
+/** Parses index text, which must start at the beginning of a line. */
 export function parseRows(text: string): readonly RunRow[] {
   return rowsOf(parseLines(text));
 }
@@ -127,7 +127,7 @@ function parseLines(text: string): readonly IndexLine[] {
   });
 }
 
-/** `<suite>/<run>` of every folder two levels down; links (`latest`) are passed over. */
+/** Returns `<suite>/<run>` for every folder two levels down, skipping links such as `latest`. */
 export function runFolders(root: string): readonly string[] {
   const folders = (path: string): readonly string[] =>
     existsSync(path)

@@ -4,17 +4,17 @@ import { FILES, type RunFolder } from './run-folder.js';
 import type { StoredPlan, StoredResults, StoredRun } from './schema.js';
 import { crashHeadline, readCrash } from './crash.js';
 
-/** What a list of runs shows of one: a line of the index. */
+/** A row of the index: the summary of a run that lists show. */
 export const runRowSchema = z.object({
   /** Its folder, relative to the results folder, with slashes. */
   dir: z.string(),
   suite: z.string(),
-  /** Wall clock, ISO 8601; empty if the run did not come to it. */
+  /** The wall-clock time in ISO 8601. Empty if unknown. */
   started: z.string(),
-  /** `unfinished`: there are no results, since it still goes on or was cut short. */
+  /** `unfinished` means that there are no results: the run is still running, crashed or was killed. */
   verdict: z.enum(['valid', 'invalid', 'unknown', 'unfinished']),
   kind: z.enum(['safety', 'liveness', 'coverage']).exactOptional(),
-  /** The run was interrupted: its verdict says little. */
+  /** The run was interrupted, so its verdict carries little weight. */
   interrupted: z.boolean().exactOptional(),
   /** An error ended the run; the headline names it. The verdict is `unfinished`, which older versions can read. */
   crashed: z.boolean().exactOptional(),
@@ -26,13 +26,13 @@ export const runRowSchema = z.object({
   workload: z.string(),
   nemeses: z.array(z.string()),
   bugs: z.array(z.string()),
-  /** Client operations. */
+  /** The number of client operations. */
   operations: z.number(),
-  /** Faults that were injected, and those of them whose effect was seen. */
+  /** The number of injected faults. `bit` is the number that took effect. */
   faults: z.number(),
   bit: z.number(),
   durationMs: z.number(),
-  /** The length of the load phase, if the run went on for its planned time. */
+  /** The length of the load phase, if it lasted for its planned time. */
   loadMs: z.number().exactOptional(),
   okPerSecond: z.number().nullable(),
   p50Ms: z.number().nullable(),
@@ -65,7 +65,7 @@ export function crashedRow(row: RunRow, message: string): RunRow {
   return { ...row, crashed: true, headline: crashHeadline(message) };
 }
 
-/** The row of a run of which everything is known already. */
+/** Builds the row of a run from data that is already in memory. */
 export function runRow(
   dir: string,
   plan: StoredPlan,
@@ -104,7 +104,7 @@ export function runRow(
   };
 }
 
-/** The folder's name begins with the time at which it was made: `20261218T004039.123Z-7`. */
+/** A folder's name starts with its creation time: `20261218T004039.123Z-7`. */
 function startedOf(dir: string): string {
   const [, date, hours, minutes, seconds] = /^(\d{8})T(\d\d)(\d\d)(\d\d\.\d+)Z/.exec(basename(dir)) ?? [];
   return date === undefined

@@ -2,9 +2,9 @@ import { z } from 'zod';
 import { PLAN_FIELDS } from '../../src/options/test-options.js';
 
 /**
- * How a nemesis departs from its usual pace: factors of the quiet between faults and of their length, the kinds of
- * fault that it keeps to, and what part of its faults waits for a message, to begin or to end (where the cluster can
- * tell).
+ * Adjusts the pace of a nemesis. `quiet` and `length` scale the time between faults and their duration. `kinds`
+ * restricts the kinds of fault. `aimed` is the share of faults that wait for a message before they start or end, if the
+ * cluster can observe messages.
  */
 const paceSchema = z.object({
   quiet: z.number().positive(),
@@ -26,16 +26,16 @@ const timedOpSchema = z.object({
 const timedFaultSchema = z.object({ nemesis: z.string(), atMs: z.number(), untilMs: z.number(), value: z.unknown() });
 
 /**
- * What is done when, in place of what the workload and the nemeses would choose: for repeating a run, and for making
- * one smaller. Times in milliseconds from the beginning of the phase; who is not free then does it as soon as it is.
- * What is left out is chosen as ever.
+ * A fixed schedule that replaces the choices of the workload and the nemeses, for replaying and shrinking. Times are in
+ * milliseconds from the start of the phase. A busy client or nemesis acts as soon as it is free. Omitted parts are
+ * chosen as usual.
  */
 const scriptSchema = z.object({
   /** Client operations of the load phase. */
   load: z.array(timedOpSchema).exactOptional(),
   /** Faults, from their start to their stop. */
   faults: z.array(timedFaultSchema).exactOptional(),
-  /** A quorum that is left alone, what ails the others, and what its clients do; null: there is no such phase. */
+  /** The healthy quorum, the faults of the other nodes, and the client operations. Null skips this phase. */
   core: z
     .object({ core: z.array(z.string()), ailments: z.record(z.string(), z.string()), ops: z.array(timedOpSchema) })
     .nullable()
@@ -55,16 +55,16 @@ export const planSchema = z.object({
   systemOptions: z.record(z.string(), z.unknown()),
   workload: z.string(),
   nemeses: z.array(z.string()),
-  /** By nemesis: what it needs and how reports name its faults. Absent in runs of older versions. */
+  /** The capabilities that each nemesis needs, and how reports name its faults. Absent in runs of older versions. */
   nemesisTraits: z.record(z.string(), traitsSchema).exactOptional(),
   concurrency: z.int().min(1),
-  /** So many operations begin at the same moment, so that clients get in each other's way. Absent: one. */
+  /** The number of operations that start simultaneously, to create contention. Defaults to 1. */
   together: z.int().min(1).exactOptional(),
-  /** Keys in use at a time. Absent: as many as the workload likes. */
+  /** The number of keys in use at a time. By default, the workload decides. */
   keys: z.int().min(1).exactOptional(),
   /**
-   * The machines that are its nodes, and how they are reached: names and paths, no secrets. Absent: the cluster makes
-   * its own.
+   * The hosts to use as nodes and how to reach them. Contains names and paths, but no secrets. If absent, the cluster
+   * creates its own nodes.
    */
   access: z
     .object({
@@ -74,25 +74,25 @@ export const planSchema = z.object({
       knownHosts: z.string().exactOptional(),
     })
     .exactOptional(),
-  /** Whether, after the load, a random quorum has to make progress while everything else stays broken. Absent: no. */
+  /** Whether a random quorum must make progress after the load while the rest stays broken. Defaults to false. */
   core: z.boolean().exactOptional(),
-  /** What is done when, if that is not left to the workload and the nemeses. */
+  /** A fixed schedule. If absent, the workload and the nemeses choose. */
   script: scriptSchema.exactOptional(),
-  /** The run that this one repeats, or was made from by making it smaller: its folder. */
+  /** The folder of the run that this one replays or was shrunk from. */
   origin: z.string().exactOptional(),
-  /** In virtual time: what the simulated world is like, as the cluster describes it. */
+  /** The parameters of the simulated world, in the cluster's own format. */
   world: z.unknown().exactOptional(),
-  /** By nemesis: how it departs from its usual pace. */
+  /** Adjustments to the pace of each nemesis. */
   paces: z.record(z.string(), paceSchema).exactOptional(),
-  /** What the system promises in this setting, where that is less than linearizability. */
+  /** The system's consistency guarantee with these settings, if it is weaker than linearizability. */
   promise: z.string().exactOptional(),
-  /** Whether it must serve again once all faults are healed. Absent: yes. */
+  /** Whether the system must recover once all faults are healed. Defaults to true. */
   progress: z.boolean().exactOptional(),
   /** The command that repeats the run. */
   command: z.string(),
 });
 
-/** run.json: which process carried the run out. */
+/** run.json: the process that executed the run. */
 export const runSchema = z.object({
   format: z.literal(1),
   id: z.string(),
@@ -102,12 +102,9 @@ export const runSchema = z.object({
   started: z.string(),
   controllerPid: z.int(),
   argv: z.array(z.string()),
-  /**
-   * What was tested, as the tested project names it: a commit, a release. Runs of the same revision whose verdicts
-   * differ show what is flaky.
-   */
+  /** The revision under test, such as a commit or release. Differing verdicts at one revision mark a flaky entry. */
   revision: z.string().exactOptional(),
-  /** Shared by all runs that one command carried out. */
+  /** An id shared by all runs of one command. */
   batch: z.string().exactOptional(),
   /** The entry of the suite file that the run belongs to. */
   entry: z.string().exactOptional(),
@@ -128,27 +125,27 @@ const anomalySchema = z.object({
 const checkerSchema = z.object({
   name: z.string(),
   judges: z.enum(['safety', 'liveness', 'coverage']),
-  /** `crash`: the checker itself failed, which is no verdict. */
+  /** `crash` means that the checker itself failed and gave no verdict. */
   valid: z.union([z.boolean(), z.literal('unknown'), z.literal('crash')]),
   summary: z.string(),
   anomalies: z.array(anomalySchema),
   details: z.record(z.string(), z.unknown()).exactOptional(),
 });
 
-/** results.json: the verdict and how it came about. */
+/** results.json: the verdict and its evidence. */
 export const resultsSchema = z.object({
   format: z.literal(1),
   runId: z.string(),
   verdict: z.enum(['valid', 'invalid', 'unknown']),
-  /** What made it so, if it is not valid: a broken promise, "safe but stuck", or a test that showed too little. */
+  /** Why the run is not valid: it broke a guarantee, was safe but stuck, or tested too little. */
   kind: z.enum(['safety', 'liveness', 'coverage']).exactOptional(),
-  /** One sentence for people. */
+  /** The result in one sentence. */
   headline: z.string(),
   /** For a stuck or unknown run: the likely cause, and what to do about it. */
   cause: z.string().exactOptional(),
   advice: z.string().exactOptional(),
   checkers: z.array(checkerSchema),
-  /** Client operations by function and outcome; `open` never completed. Latencies of ok operations, milliseconds. */
+  /** Client operations by function and outcome, with the latencies of ok operations in milliseconds. */
   operations: z.array(
     z.object({
       f: z.string(),
@@ -160,17 +157,17 @@ export const resultsSchema = z.object({
       maxMs: z.number().nullable(),
     }),
   ),
-  /** The run in a few numbers, for comparing runs. Null: there was nothing to measure. */
+  /** Key figures for comparing runs. A figure is null if there was nothing to measure. */
   figures: z
     .object({
-      /** Successful operations a second in the load phase, and how long they took. */
+      /** The rate and latency of successful operations in the load phase. */
       okPerSecond: z.number().nullable(),
       p50Ms: z.number().nullable(),
       p99Ms: z.number().nullable(),
-      /** Share of the operations that succeeded while faults were in force, and while not. */
+      /** The share of operations that succeeded with and without active faults. */
       okDuringFaults: z.number().nullable(),
       okOtherwise: z.number().nullable(),
-      /** After healing, until everything was served again. */
+      /** The time from healing until all clients and nodes succeeded again. */
       recoveryMs: z.number().nullable(),
     })
     .exactOptional(),
@@ -181,12 +178,12 @@ export const resultsSchema = z.object({
       nemesis: z.string(),
       kind: z.string(),
       targets: z.array(z.string()),
-      /** When it was in force, milliseconds of the run; null: never ended. */
+      /** When the fault was active, in milliseconds since the run started. `toMs` is null if it never ended. */
       fromMs: z.number(),
       toMs: z.number().nullable(),
-      /** The means, as the cluster names it: nftables, strace ... */
+      /** The mechanism that the cluster used, such as nftables or strace. */
       by: z.string().exactOptional(),
-      /** Between these moments the links changed, milliseconds of the run. */
+      /** The interval in which the links changed, in milliseconds since the run started. */
       appliedMs: z.tuple([z.number(), z.number()]).readonly().exactOptional(),
       effect: z.object({ observed: z.boolean(), evidence: z.string() }).exactOptional(),
       healed: z.object({ observed: z.boolean(), evidence: z.string() }).exactOptional(),
@@ -196,25 +193,22 @@ export const resultsSchema = z.object({
   nodes: z.array(
     z.object({
       name: z.string(),
-      /** The last status it gave: role, term, counters ... */
+      /** The node's last reported status, such as its role, term and counters. */
       status: z.record(z.string(), z.unknown()).exactOptional(),
-      /** Ends of its program that no nemesis asked for, in words. */
+      /** Descriptions of the process exits that no nemesis caused. */
       unexpectedExits: z.array(z.string()),
     }),
   ),
-  /**
-   * What the nodes counted of what happened in them, summed over all nodes and their lives, as far as it was seen: what
-   * the run has exercised.
-   */
+  /** The observed values of the nodes' counters, summed over all nodes and incarnations. */
   exercised: z.record(z.string(), z.number()).exactOptional(),
-  /** What went wrong around the run without ending it. */
+  /** Problems that did not end the run. */
   troubles: z.array(z.string()),
   interrupted: z.boolean(),
-  /** What the controller's wall clock showed when the run's time was zero, milliseconds since 1970. */
+  /** The controller's wall-clock time at the run's time zero, in milliseconds since 1970. */
   zeroWallMs: z.number().exactOptional(),
-  /** The run ended before its time, as a violation was proven at this event. */
+  /** Set if the run ended early because this event proved a violation. */
   endedEarly: z.object({ event: z.int(), message: z.string() }).exactOptional(),
-  /** Wall time of the whole run and of judging it, milliseconds. */
+  /** The wall-clock duration of the whole run and of its check, in milliseconds. */
   durationMs: z.number(),
   checkMs: z.number(),
 });

@@ -24,7 +24,7 @@ it.each([
   ['a- b+ c+', undefined],
   ['a+ a-', undefined],
   ['a- b-', undefined],
-])('of the revisions and verdicts %s says: %s', (runs, text) => {
+])('describes the revisions and verdicts %s as: %s', (runs, text) => {
   const rows = runs
     .split(' ')
     .map(

@@ -10,8 +10,9 @@ export interface Turn<Row extends RunRow> {
 }
 
 /**
- * The last change between valid and invalid in the runs of one test, oldest first. A revision is invalid if any of its
- * runs is: a later valid run does not undo a proof. Without revisions, the runs of one command count together.
+ * Finds the last change between valid, invalid and crashed in the runs of one test, given oldest first. A revision is
+ * invalid if any of its runs is, because a later valid run does not undo a proof. Without revisions, the runs of one
+ * command count together.
  */
 export function lastTurn<Row extends RunRow>(runs: readonly Row[]): Turn<Row> | undefined {
   const byRevision = new Map<string, Row>();

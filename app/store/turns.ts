@@ -2,8 +2,8 @@ import { z } from 'zod';
 import { addLine, indexLines } from './run-index.js';
 
 /**
- * A line of the index that says when a run of a suite last had its turn. The rows of runs cannot tell: a crashed or
- * killed run has none. Readers of rows skip this format.
+ * An index line that records when a run of a suite last had its turn. Rows are not enough, because a killed run has
+ * none. Readers of rows skip this format.
  */
 const turnSchema = z.object({
   format: z.literal(2),

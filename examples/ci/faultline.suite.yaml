@@ -11,18 +11,18 @@ defaults: # options of `faultline test`; an entry can override them
   time: 60s
 
 entries:
-  # Real processes on this machine: partitions, kills, pauses ... whatever it can do.
+  # Real processes on this machine, with every fault it supports, such as partitions, kills and pauses.
   - name: everything at once
     seeds: 2 # two runs, each with a fresh seed
 
-  # A run of every combination: here four.
+  # One run for each of the four combinations.
   - name: one fault
     matrix:
       workload: [register, append]
       nemesis: [partition, kill]
 
-  # Short runs in virtual time on all cores, a thousand of them or as many as five minutes allow.
-  # The first failure ends the search, and its seed repeats it to the byte.
+  # Up to 1,000 short simulated runs on all cores, for at most five minutes.
+  # The first failure ends the search, and its seed reproduces it exactly.
   - name: simulated
     cluster: sim
     time: 10s

@@ -16,7 +16,7 @@ export interface Night {
   readonly signals?: readonly NodeJS.Signals[];
 }
 
-/** What a service shows in the morning. */
+/** The results that a CI service shows after a night. */
 export interface Morning {
   /** The exit code of each job. */
   readonly codes: readonly number[];

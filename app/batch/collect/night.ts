@@ -58,7 +58,7 @@ export function nightOf(parts: readonly Part[], pipeline: string | undefined): N
   };
 }
 
-/** The newest record of the origin that most records have. */
+/** Returns the newest record with the most common origin. */
 function mostCommon(records: readonly BatchRecord[]): BatchRecord | undefined {
   return [...groupBy(records.toSorted(newestFirst), originOf).values()].sort((a, b) => b.length - a.length)[0]?.[0];
 }
@@ -69,7 +69,7 @@ function isSameNight(record: BatchRecord, model: BatchRecord): boolean {
   return model.pipeline !== undefined || gap < MAX_GAP_MS;
 }
 
-/** What the shards of one night have in common. */
+/** Describes the properties that all shards of one night share. */
 function originOf({ suite, shard, revision, pipeline }: BatchRecord): string {
   return [
     `suite "${suite}" in ${plural(shard.of, 'shard')}`,
@@ -89,7 +89,7 @@ function foreign({ part, record }: Found, night: string): BatchProblem {
   };
 }
 
-/** An earlier attempt of a job that was run again is no duplicate. */
+/** An earlier attempt of a retried job is not a duplicate. */
 function duplicate({ part, record }: Found, used: Found | undefined): readonly BatchProblem[] {
   if (used === undefined || (record.attempt ?? 1) < (used.record.attempt ?? 1)) return [];
   const message = `This part is a duplicate: ${batchName(record)} is also in ${used.part.root}, which is used.`;

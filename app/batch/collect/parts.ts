@@ -14,7 +14,7 @@ export interface Part {
 
 const NO_RESULTS = 'This part has no results of a suite or shard. Its job may have failed before the first run.';
 
-/** The results folders at the paths or one level below them, and what is wrong with the paths. */
+/** Finds the results folders at these paths or one level below them, and reports unusable paths. */
 export function readParts(paths: readonly string[]): { parts: readonly Part[]; problems: readonly BatchProblem[] } {
   const parts: Part[] = [];
   const problems: BatchProblem[] = [];

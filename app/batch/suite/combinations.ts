@@ -5,22 +5,21 @@ type Values = Readonly<Record<string, unknown>>;
 
 /** One combination of the values of a matrix. */
 export interface Combination {
-  /**
-   * `registers (append, kill)`: the entry's name and the values, numbers and switches with the name of their option.
-   */
+  /** The entry's name and values, such as `registers (append, kill)`. Numbers and booleans include the option name. */
   readonly name: string;
   readonly values: Values;
 }
 
 export interface Combinations {
   readonly chosen: readonly Combination[];
-  /** Positions of the items of `exclude` that fit no combination. */
+  /** The indices of the `exclude` items that match no combination. */
   readonly idle: readonly number[];
 }
 
 /**
- * Every combination of an entry's matrix but the excluded ones, the last option varying first; without a matrix the
- * entry itself. What is given at the call (`overrides`) takes the place of a whole list, so that nothing runs twice.
+ * Returns the combinations of an entry's matrix, minus the excluded ones. The last option varies fastest. An entry
+ * without a matrix has one combination. A command-line value (`overrides`) replaces a whole list, so nothing runs
+ * twice.
  */
 export function combinationsOf(
   { name, matrix = {}, exclude = [] }: Pick<SuiteEntry, 'name' | 'matrix' | 'exclude'>,

@@ -13,14 +13,11 @@ import { place, type Mistake } from './mistakes.js';
 import type { SuiteSource } from './read-file.js';
 import type { Suite, SuiteEntry } from '../../../src/options/suite-schema.js';
 
-/**
- * These say something else of a suite as a whole than of an entry: where open seeds come from, and when no run begins
- * any more.
- */
-const OF_THE_SUITE: readonly string[] = ['seed', 'budget'];
+/** On the command line, these options apply to the whole suite instead of overriding each entry. */
+const SUITE_WIDE_OPTIONS: readonly string[] = ['seed', 'budget'];
 
 export interface SuiteSources extends OptionSources {
-  /** Where seeds come from that the file leaves open. */
+  /** The base for seeds that the file does not set. */
   readonly seed: number;
 }
 
@@ -29,43 +26,40 @@ export interface Draft {
   readonly name: string;
   readonly entry: SuiteEntry;
   readonly options: TestOptions;
-  /** Where its runs begin: `runs` of them at each. */
+  /** Starting seeds. Each starts `runs` runs. */
   readonly seeds: readonly number[];
-  /** Options that were given at the call, and so say nothing of the file. */
+  /** The options that the command line overrides. */
   readonly overridden: readonly string[];
   /** The file and line of a key of the entry. */
   readonly at: (key: string) => string;
-  /** The place at which an option was given, in words; undefined: nowhere. */
+  /** Describes where an option was set. Returns undefined if it was not set. */
   readonly whence: (key: string) => string | undefined;
 }
 
-/** What was read, and what was wrong with it. */
+/** The drafts of an entry and the mistakes found in it. */
 export interface Drafts {
   readonly drafts: readonly Draft[];
   readonly mistakes: readonly Mistake[];
 }
 
-/**
- * Reads the options of an entry: what is given at the call over what the entry says, over the suite's defaults, over
- * faultline.json.
- */
+/** Reads an entry's options. The order of precedence is command line, entry, suite defaults, faultline.json. */
 export function draftsOf(source: SuiteSource, suite: Suite, entry: SuiteEntry, sources: SuiteSources): Drafts {
   const path = ['entries', suite.entries.indexOf(entry)];
   const callLayers = commandLineLayers(sources).map(
     (layer): OptionLayer =>
       (spec) =>
-        OF_THE_SUITE.includes(optionKey(spec)) ? undefined : layer(spec),
+        SUITE_WIDE_OPTIONS.includes(optionKey(spec)) ? undefined : layer(spec),
   );
   const overriding = valuesOf(callLayers);
   const { chosen, idle } = combinationsOf(entry, overriding);
   const mistakes: Mistake[] = idle.map((item) => ({
     message: `${place(source, [...path, 'exclude', item])}: no combination of the matrix has all these values`,
-    hint: 'Write the values as they stand in the matrix.',
+    hint: 'Write the values exactly as they appear in the matrix.',
   }));
   if (chosen.length === 0)
     mistakes.push({
-      message: `${place(source, [...path, 'exclude'])}: every combination of the matrix is left out`,
-      hint: 'Leave fewer of them out.',
+      message: `${place(source, [...path, 'exclude'])}: every combination of the matrix is excluded`,
+      hint: 'Remove an item from exclude.',
     });
   const drafts = chosen.map(({ name, values }): Draft => {
     const layers = [
@@ -91,7 +85,7 @@ export function draftsOf(source: SuiteSource, suite: Suite, entry: SuiteEntry, s
   return { drafts, mistakes };
 }
 
-/** A usage error as a mistake of the file. Anything else is thrown again. */
+/** Converts a FaultlineError to a mistake in the file. Rethrows any other error. */
 export function mistakeOf(error: unknown): Mistake {
   if (error instanceof FaultlineError) return { message: messageOf(error), hint: error.hint };
   throw error;
@@ -108,7 +102,7 @@ function valuesOf(layers: readonly OptionLayer[]): Readonly<Record<string, unkno
   );
 }
 
-/** What an object of a suite file says of options. Its other keys (matrix, seeds ...) are none; nor is the name. */
+/** The options set by an object in a suite file. Keys such as `name`, `matrix` and `seeds` are not options. */
 function layerOf(values: Readonly<Record<string, unknown>>, at: (key: string) => string): OptionLayer {
   return (spec) => {
     const key = optionKey(spec);
@@ -122,7 +116,7 @@ function whence(layers: readonly OptionLayer[], key: string): string | undefined
   return spec === undefined ? undefined : layers.flatMap((layer) => layer(spec) ?? [])[0]?.source;
 }
 
-/** One by one, so that each mistake is found. */
+/** Reads each option separately, so that every mistake is reported. */
 function readOptions(layers: readonly OptionLayer[]): {
   readonly options: TestOptions;
   readonly mistakes: readonly Mistake[];

@@ -6,16 +6,16 @@ import { guess } from '../../shared/suggest.js';
 import { clip } from '../../shared/text.js';
 import type { SuiteSource } from './read-file.js';
 
-/** Something wrong in a suite file, with its place, and what to do about it. */
+/** A mistake in a suite file. The message includes its location, and the hint says how to fix it. */
 export interface Mistake {
   readonly message: string;
   readonly hint?: string | undefined;
 }
 
-/** The suite that a file holds. Throws FaultlineError (usage) that tells all mistakes in its shape. */
+/** Validates the structure of a suite. Throws a FaultlineError (usage) that lists all mistakes. */
 export function parseSuite(source: SuiteSource): Suite {
   const parsed = suiteSchema.safeParse(source.value);
-  // As it was read, since that is in the order of the file: the schema changes nothing else.
+  // Return the original value to keep the file's key order. The schema changes nothing else.
   if (parsed.success) return source.value as Suite;
   throw mistaken(
     source.file,
@@ -37,7 +37,7 @@ export function mistaken(file: string, mistakes: readonly Mistake[]): FaultlineE
       kind: 'usage',
       ...(only.hint === undefined ? {} : { hint: only.hint }),
     });
-  // Who is told which name was meant needs no list of all the others.
+  // A suggested name makes the list of all names unnecessary.
   const lines = distinct.flatMap(({ message, hint }) => [
     `  ${message}`,
     ...(hint === undefined || message.includes('Did you mean') ? [] : [`   ${hint}`]),
@@ -75,7 +75,7 @@ function mistakesOf(issue: z.core.$ZodIssue, source: SuiteSource): readonly Mist
   const found = valueAt(source.value, path);
   const what =
     found === undefined ? 'is missing' : found === null ? 'is empty' : `is ${clip(JSON.stringify(found), 60)}`;
-  return [{ message: `${place(source, path)} ${what}, and has to be ${issue.message}` }];
+  return [{ message: `${place(source, path)} ${what}, but must be ${issue.message}` }];
 }
 
 function unknownKey(source: SuiteSource, around: readonly PropertyKey[], key: string): Mistake {
@@ -86,15 +86,15 @@ function unknownKey(source: SuiteSource, around: readonly PropertyKey[], key: st
   if (ofCommand !== undefined && ofCommand.suiteType === undefined)
     return {
       message: `${at}: this is an option of the command, not of a run`,
-      hint: `Give it to faultline test: ${ofCommand.flag}`,
+      hint: `Pass it to faultline test: ${ofCommand.flag}`,
     };
   const known = knownAt(around);
   const suggestion = guess(key, known);
   const message = `${at}: there is no such key.${suggestion}`;
-  return suggestion === '' ? { message, hint: `Known are: ${known.join(', ')}.` } : { message };
+  return suggestion === '' ? { message, hint: `Valid keys: ${known.join(', ')}.` } : { message };
 }
 
-/** The keys that may stand in the object at a path. */
+/** The keys allowed in the object at a path. */
 function knownAt(path: readonly PropertyKey[]): readonly string[] {
   if (path.length === 0) return Object.keys(suiteSchema.shape).filter((key) => key !== '$schema');
   if (path[0] === 'defaults') return ['plugin', ...SUITE_OPTION_KEYS];
@@ -103,7 +103,7 @@ function knownAt(path: readonly PropertyKey[]): readonly string[] {
     : SUITE_OPTION_KEYS;
 }
 
-/** What only an entry has comes before the options. */
+/** Sorts keys that are specific to entries before the options. */
 function optionsLast(a: string, b: string): number {
   const isOption = (key: string): number => (['plugin', ...SUITE_OPTION_KEYS].includes(key) ? 1 : 0);
   return isOption(a) - isOption(b);

@@ -9,15 +9,15 @@ import { planRun } from '../../run/plan/plan.js';
 import { draftsOf, mistakeOf, type Draft, type SuiteSources } from './draft.js';
 import { systems } from '../../registry/built-ins.js';
 
-/** A suite with all its choices made. */
+/** A suite whose runs have all been planned. */
 export interface PlannedSuite {
   readonly name: string;
   readonly items: readonly BatchItem[];
 }
 
 /**
- * Reads a suite file and plans every run of it; `examine` tells what the host of the nodes can do. Throws
- * FaultlineError (usage) that tells all mistakes at once.
+ * Reads a suite file and plans all its runs. `examine` returns the capabilities of the nodes' host. Throws a
+ * FaultlineError (usage) that lists all mistakes.
  */
 export async function planSuite(
   file: string,
@@ -82,7 +82,7 @@ function planMistakes({ options, seeds, whence, at }: Draft, host?: HostReport):
   }
 }
 
-/** The key of the option that a refused plan complains of, if it begins with one. */
+/** Returns the key of the option that an error message starts with, if any. */
 function optionNamed(message: string): string | undefined {
   const [, flag, noun] = /^(?:--([a-z-]+)|unknown (\w+))/.exec(message) ?? [];
   return flag === undefined
@@ -103,26 +103,31 @@ function missingSystem({ options, at }: Draft, adapters: readonly string[]): rea
   ];
 }
 
-/** Reports, and the history of verdicts, tell entries by their names. */
+/** Names must be unique, because reports and the verdict history identify entries by name. */
 function twins(drafts: readonly Draft[]): readonly Mistake[] {
   return drafts.flatMap(({ name, at }, index) =>
     drafts.findIndex((other) => other.name === name) < index
-      ? [{ message: `${at('name')}: there is another entry "${name}"`, hint: 'Give each entry a name of its own.' }]
+      ? [{ message: `${at('name')}: there is another entry "${name}"`, hint: 'Give each entry a unique name.' }]
       : [],
   );
 }
 
-/** These say something only of a search. */
-const OF_A_SEARCH = ['jobs', 'keepGoing', 'budget'] as const;
+/** Options that apply only to a search. */
+const SEARCH_OPTIONS = ['jobs', 'keepGoing', 'budget'] as const;
 
-/** What can be read, and is not what anybody means. */
+/** Finds settings that are well-formed but cannot be intended. */
 export function senseless(draft: Draft): readonly Mistake[] {
   return [...badSeeds(draft), ...(isSearch(draft.options) ? [] : [...searchOptions(draft), ...neverTheirTurn(draft)])];
 }
 
 function badSeeds({ entry, options, seeds, at, whence }: Draft): readonly Mistake[] {
   if (seeds.length === 0)
-    return [{ message: `${at('seeds')}: that makes no run`, hint: 'Write a number from 1 up, or a list of seeds.' }];
+    return [
+      {
+        message: `${at('seeds')}: the entry would have no runs`,
+        hint: 'Use a count of at least 1, or a list of seeds.',
+      },
+    ];
   const wrong = seeds.find((seed) => seed < 0 || seed >= 2 ** 32);
   if (wrong !== undefined)
     return [
@@ -131,8 +136,8 @@ function badSeeds({ entry, options, seeds, at, whence }: Draft): readonly Mistak
   return Array.isArray(entry.seeds) && options.seed !== undefined
     ? [
         {
-          message: `${at('seeds')}: a seed is given besides (${whence('seed') ?? ''})`,
-          hint: 'Leave one of the two out.',
+          message: `${at('seeds')}: cannot be combined with seed (${whence('seed') ?? ''})`,
+          hint: 'Remove one of them.',
         },
       ]
     : [];
@@ -140,17 +145,17 @@ function badSeeds({ entry, options, seeds, at, whence }: Draft): readonly Mistak
 
 function searchOptions({ entry, overridden, at }: Draft): readonly Mistake[] {
   if (overridden.includes('cluster') || overridden.includes('runs')) return [];
-  return OF_A_SEARCH.filter((key) => entry[key] !== undefined).map((key) => ({
-    message: `${at(key)}: only for a search`,
+  return SEARCH_OPTIONS.filter((key) => entry[key] !== undefined).map((key) => ({
+    message: `${at(key)}: applies only to a search`,
     hint:
       key === 'budget'
-        ? 'Add cluster: sim and runs: 1000, or leave it out: ' +
+        ? 'Add cluster: sim and runs: 1000, or remove this key. ' +
           'faultline test --budget limits the time of the whole suite.'
-        : 'Add cluster: sim and runs: 1000, or leave it out.',
+        : 'Add cluster: sim and runs: 1000, or remove this key.',
   }));
 }
 
-/** Several workloads take turns over the runs: with fewer runs some would silently never come. */
+/** Workloads rotate across the runs, so too few runs would silently skip some of them. */
 function neverTheirTurn({ options, seeds, at, whence }: Draft): readonly Mistake[] {
   const names = options.workload ?? [];
   const workloads = names.join() === 'all' ? (systems[options.system ?? 'paxos']?.workloads.length ?? 1) : names.length;
@@ -160,8 +165,8 @@ function neverTheirTurn({ options, seeds, at, whence }: Draft): readonly Mistake
     {
       message:
         `${whence('workload') ?? at('workload')}: ${workloads} workloads take turns, ` +
-        `and there ${runs === 1 ? 'is one run' : `are ${runs} runs`}`,
-      hint: `Write matrix: { workload: [...] } for a run of each, or seeds: ${workloads}.`,
+        `but there ${runs === 1 ? 'is only one run' : `are only ${runs} runs`}`,
+      hint: `Write matrix: { workload: [...] } to run each of them, or seeds: ${workloads}.`,
     },
   ];
 }

@@ -4,15 +4,12 @@ import { isMap, isPair, isScalar, isSeq, LineCounter, parseDocument, type Docume
 import { FaultlineError, messageOf } from '../../../src/errors.js';
 import { importModule } from '../../registry/import-module.js';
 
-/** What a suite file holds, before anybody has looked whether it is a suite. */
+/** The contents of a suite file before validation. */
 export interface SuiteSource {
-  /** As the user gave it. */
+  /** The path as the user typed it. */
   readonly file: string;
   readonly value: unknown;
-  /**
-   * The line, from 1, of what lies at a path, or of the nearest thing around it; undefined for a module, which has
-   * none.
-   */
+  /** Returns the 1-based line of the value at a path, or of its nearest ancestor. Undefined for a module. */
   readonly line: (path: readonly PropertyKey[]) => number | undefined;
 }
 
@@ -28,7 +25,7 @@ export async function readSuiteFile(file: string): Promise<SuiteSource> {
     : fromText(file, textOf(file));
 }
 
-/** JSON is read as YAML too, which it is: so its lines are known. */
+/** JSON is valid YAML, and parsing it as YAML provides line numbers. */
 function fromText(file: string, text: string): SuiteSource {
   const lines = new LineCounter();
   const document = parseDocument(text, { lineCounter: lines, merge: true });
@@ -38,8 +35,8 @@ function fromText(file: string, text: string): SuiteSource {
     throw badSuite(
       `${file}:${error.linePos?.[0].line ?? 1}: ${what}`,
       extname(file) === '.json'
-        ? 'The file is not JSON there.'
-        : 'The file is not YAML there: look at the indentation, and at quotes and brackets that are not closed.',
+        ? 'Fix the JSON syntax at that line.'
+        : 'This is not valid YAML. Check the indentation, and look for unclosed quotes or brackets.',
     );
   }
   return { file, value: document.toJS(), line: (path) => lineOf(document, lines, path) };
@@ -69,7 +66,7 @@ function textOf(file: string): string {
     const { code } = error as NodeJS.ErrnoException;
     throw badSuite(
       `--suite ${file}: ${code === 'ENOENT' ? 'there is no such file' : messageOf(error)}`,
-      'Give the path of a suite file; faultline init writes one. (The folder below results/ is named by --name.)',
+      'Pass the path of a suite file; faultline init writes one. To name the folder in results/, use --name.',
     );
   }
 }
@@ -82,7 +79,7 @@ async function defaultExport(file: string): Promise<unknown> {
   } catch (error) {
     throw badSuite(
       `${file} cannot be loaded: ${messageOf(error)}`,
-      'It has to be a module that Node can import, with the suite as its default export.',
+      'It must be a module that Node can import, with the suite as its default export.',
     );
   }
   if (module.default === undefined)

@@ -21,7 +21,7 @@ async function parse(name: string, text: string): Promise<unknown> {
   return parseSuite(await readSuiteFile(file));
 }
 
-/** The message, with the folder left out. */
+/** Returns the error message without the folder. */
 async function complaint(name: string, text: string): Promise<string> {
   const error = await parse(name, text).then(
     () => new Error('no error'),
@@ -40,7 +40,7 @@ describe('a suite file', () => {
     entries: [{ name: 'a', matrix: { nemesis: ['kill', ['kill', 'pause']] }, option: { q1: 4 } }],
   };
 
-  it('says the same as YAML, as JSON and as a module', async () => {
+  it('means the same as YAML, as JSON and as a module', async () => {
     const yaml =
       'name: nightly\ndefaults: { time: 60s }\nentries:\n  - name: a\n    matrix: { nemesis: ' +
       '[kill, [kill, pause]] }\n    option: { q1: 4 }\n';
@@ -49,7 +49,7 @@ describe('a suite file', () => {
     expect(await parse('a.mjs', `export default ${JSON.stringify(suite)};`)).toEqual(suite);
   });
 
-  it('may share parts by anchors', async () => {
+  it('can share parts through anchors', async () => {
     expect(
       await parse('anchors.yaml', 'name: n\nentries:\n  - &one { name: a, nodes: 3 }\n  - { <<: *one, name: b }\n'),
     ).toMatchObject({ entries: [{ nodes: 3 }, { name: 'b', nodes: 3 }] });
@@ -62,29 +62,29 @@ describe('a suite file', () => {
     ],
     [
       'name: n\nentries:\n  - name: a\n    nodes: five\n',
-      /^x\.yaml:4: entry "a": nodes is "five", and has to be a whole number$/,
+      /^x\.yaml:4: entry "a": nodes is "five", but must be a whole number$/,
     ],
     [
       'name: n\nentries:\n  - name: a\n    expect: wrong\n',
-      /^x\.yaml:4: entry "a": expect is "wrong", and has to be one of valid, invalid, stuck$/,
+      /^x\.yaml:4: entry "a": expect is "wrong", but must be one of valid, invalid, stuck$/,
     ],
     [
       'name: n\ndefaults:\n  results: here\nentries: [{ name: a }]\n',
       /^x\.yaml:3: defaults\.results: this is an option of the command.*\n.*--results <dir>/,
     ],
     ['name: n\nentries:\n  - nodes: 3\n', /^x\.yaml:3: entry 1: name is missing/],
-    ['name: n\ndefaults:\nentries: [{ name: a }]\n', /^x\.yaml:2: defaults is empty, and has to be a list of options$/],
+    ['name: n\ndefaults:\nentries: [{ name: a }]\n', /^x\.yaml:2: defaults is empty, but must be a list of options$/],
     ['name: n\n', /^x\.yaml:1: entries is missing/],
     ['name: a b\nentries: [{ name: a }]\n', /^x\.yaml:1: name is "a b"/],
     ['name: n\nentries:\n  - name: a\n   nodes: 3\n', /^x\.yaml:\d: /],
     ['name: n\nname: m\nentries: [{ name: a }]\n', /^x\.yaml:2: Map keys must be unique/],
     ['', /^x\.yaml is empty/],
-    ['- a\n', /^x\.yaml:1 is \["a"\], and has to be a suite/],
-  ])('with %j is refused by file, line and key', async (text, message) => {
+    ['- a\n', /^x\.yaml:1 is \["a"\], but must be a suite/],
+  ])('with %j is rejected with file, line and key', async (text, message) => {
     expect(await complaint('x.yaml', text)).toMatch(message);
   });
 
-  it('is told all its mistakes at once, in the order of its lines', async () => {
+  it('has all its mistakes reported at once, in line order', async () => {
     const text = await complaint(
       'many.yaml',
       'name: n\ntitle: x\nentries:\n  - name: a\n    nodes: five\n    seeds: some\n',
@@ -98,13 +98,13 @@ describe('a suite file', () => {
     ]);
   });
 
-  it('that is missing, or a module without a default export, is told with the remedy', async () => {
+  it('gets a hint if it is missing or has no default export', async () => {
     await expect(readSuiteFile(join(folder, 'none.yaml'))).rejects.toThrow(/none\.yaml: there is no such file/);
     await expect(readSuiteFile(join(folder, 'none.mjs'))).rejects.toThrow(/none\.mjs: there is no such file/);
     expect(await complaint('b.mjs', 'export const suite = {};')).toMatch(/no default export\nWrite: export default/);
   });
 
-  it('may set every option that says what a run is', () => {
+  it('can set every option of a run', () => {
     const ofTheCommand = [
       'plugin',
       'results',
@@ -135,7 +135,7 @@ describe('a matrix', () => {
   const names = (...args: Parameters<typeof combinationsOf>): readonly string[] =>
     combinationsOf(...args).chosen.map(({ name }) => name);
 
-  it('gives every combination but the excluded ones', () => {
+  it('yields every combination except the excluded ones', () => {
     const matrix = { workload: ['register', 'append'], nemesis: ['kill', ['kill', 'pause']], nodes: [3] };
     expect(names({ name: 'e', matrix, exclude: [{ workload: 'append', nemesis: 'kill' }] })).toEqual([
       'e (register, kill, nodes 3)',
@@ -145,7 +145,7 @@ describe('a matrix', () => {
     expect(names({ name: 'e' })).toEqual(['e']);
   });
 
-  it('runs nothing twice when an option is given at the call', () => {
+  it('runs nothing twice when the command line sets an option', () => {
     expect(
       names(
         { name: 'e', matrix: { workload: ['register', 'append'], nemesis: ['kill', 'pause'] } },
@@ -154,7 +154,7 @@ describe('a matrix', () => {
     ).toEqual(['e (counter, kill)', 'e (counter, pause)']);
   });
 
-  it('tells which exclusions fit nothing', () => {
+  it('reports exclusions that match nothing', () => {
     expect(
       combinationsOf({
         name: 'e',
@@ -166,7 +166,7 @@ describe('a matrix', () => {
 });
 
 describe('shards', () => {
-  it('are disjoint, are everything together, and are as long as each other but for one', () => {
+  it('are disjoint, cover the list, and differ in length by at most one', () => {
     fc.assert(
       fc.property(fc.array(fc.nat()), fc.integer({ min: 1, max: 12 }), (numbers, of) => {
         const items = numbers.map((number, index) => ({ number, index }));
@@ -178,7 +178,7 @@ describe('shards', () => {
     );
   });
 
-  it('are everything if there is only one', () => {
+  it('cover the whole list if there is only one', () => {
     expect(shardOf([1, 2], undefined)).toEqual([1, 2]);
   });
 });

@@ -49,7 +49,7 @@ const BATCH: ReportedBatch = {
 
 const githubAnnotation = (run: ReportedRun): string => githubAnnotator().run(run, {});
 
-/** What a real XML parser makes of documents: the name of the first test case, or the parser's complaint. */
+/** Runs a real XML parser on each document. Returns the name of the first test case, or the parser's error. */
 function parsed(documents: readonly string[]): readonly string[] {
   const script =
     'import json,sys\nimport xml.etree.ElementTree as t\ndef f(d):\n' +
@@ -65,7 +65,7 @@ function parsed(documents: readonly string[]): readonly string[] {
 const hasPython = spawnSync('python3', ['-c', 'import xml.etree.ElementTree']).status === 0;
 
 describe('JUnit XML', () => {
-  it('counts invalid as a failure, a crash as an error, unknown and what was left out as skipped', () => {
+  it('counts invalid as a failure, a crash as an error, and unknown or unstarted runs as skipped', () => {
     const xml = junitXml(BATCH);
     expect(xml).toContain(
       '<testsuite name="nightly" tests="6" failures="2" errors="1" skipped="2" time="90.000" ' +
@@ -82,7 +82,7 @@ describe('JUnit XML', () => {
       'A stale read.\nreport: results/nightly/x/report.html\nrepeat: faultline test --seed 7</failure>',
     );
     expect(xml).toContain('Expected invalid, but was valid');
-    expect(xml).toContain('<property name="flaky" value="2 valid, 1 invalid of 3 runs; the last: valid"/>');
+    expect(xml).toContain('<property name="flaky" value="2 valid, 1 invalid of 3 runs; latest: valid"/>');
   });
 
   it.skipIf(!hasPython)(
@@ -126,7 +126,7 @@ describe('JUnit XML', () => {
 });
 
 describe('GitHub', () => {
-  it('is told of what did not pass, in one line whatever it says', () => {
+  it('gets a single-line annotation for each run that did not pass', () => {
     expect(githubAnnotation(RUN)).toBe('');
     expect(githubAnnotation({ ...STALE, name: 'a: b, 100%' })).toBe(
       '::error title=a%3A b%2C 100%25%3A invalid::A stale read.%0Areport: results/nightly/x/report.html' +
@@ -140,21 +140,21 @@ describe('GitHub', () => {
     );
   });
 
-  it('obeys no command within the output of a run', () => {
+  it('ignores workflow commands in the output of a run', () => {
     const log = githubLog('secret');
     expect(log.begin('run 1', 0)).toBe('::group::run 1\n::stop-commands::secret\n');
     expect(log.end(0)).toBe('::secret::\n::endgroup::\n');
   });
 
-  it('shows verdicts, findings with their commands, what is flaky and what was left out', () => {
+  it('shows verdicts, findings with commands, flaky entries and runs left out', () => {
     const text = stepSummary({ ...BATCH, runs: [RUN, { ...STALE, name: 'a | <b>', headline: 'x `y` [z](q)' }] });
     expect(text).toContain('## nightly: 2 runs: 1 failed, 1 passed; 1 left out');
     expect(text).toContain('| ❌ | a \\| \\<b\\> | invalid | 7 | 1.50 s |');
     expect(text).toContain('### ❌ a \\| \\<b\\>\n\n**invalid**: x \\`y\\` \\[z\\](q)\n');
     expect(text).toContain('```sh\nfaultline test --seed 7\n```');
     expect(text.indexOf('### ❌')).toBeLessThan(text.indexOf('| entry |'));
-    expect(text).toContain('- **registers**: 2 valid, 1 invalid of 3 runs; the last: valid');
-    expect(text).toContain('Left out, as the budget was used up: late.');
+    expect(text).toContain('- **registers**: 2 valid, 1 invalid of 3 runs; latest: valid');
+    expect(text).toContain('Left out because the budget was used up: late.');
   });
 });
 
@@ -183,7 +183,7 @@ describe('a red night', () => {
   const annotated = (batch: ReportedBatch): string => decodeURIComponent(annotations(batch));
 
   describe.each(Object.entries({ stepSummary, junitXml, annotated, closing }))('in %s', (_, render) => {
-    it('quotes both ends of a long log in lines, and says where all of it is', () => {
+    it('quotes both ends of a long log and points to the full log', () => {
       const text = render(crash(`    \u001b[31mfirst\r\n${'    middle\n'.repeat(5000)}    last`));
       expect(text).toMatch(/\n *first\n *middle\n.*middle\n *last\n/s);
       expect(text).toMatch(/Its log is in (results\/)?nightly\/x\/nodes\/n1\/log/);
@@ -214,7 +214,7 @@ describe('a red night', () => {
     const text = annotations({ ...BATCH, runs });
     expect(text.match(/(?<=^::error title=)[^:]*/gm)?.slice(9)).toEqual([last]);
     expect(text.match(/^::warning/gm)).toHaveLength(10);
-    expect(text).toContain('::warning title=1 run left out::Left out, as the budget was used up: late.\n');
+    expect(text).toContain('::warning title=1 run left out::Left out because the budget was used up: late.\n');
   });
 
   it('leaves a URL of a file in the run whole', () => {
@@ -251,7 +251,7 @@ describe('the end of a batch on the console', () => {
     ]);
   });
 
-  it('tells what is wrong with the command that repeats it, and last how to do everything again', () => {
+  it('shows each finding with its command, then the command for the whole batch', () => {
     expect(lines.slice(lines.indexOf('stale'), lines.indexOf('stale') + 4)).toEqual([
       'stale',
       '  A stale read.',

@@ -35,7 +35,7 @@ export function reportFailureToCi({ name, error, started, junit }: FailedCommand
     write(GITHUB_STEP_SUMMARY, (file) => appendFileSync(file, failureSummary(title, message)));
   }
   write(junit, (file) => {
-    // Verdicts that this command has already written stay; those of an earlier one must go.
+    // Keep verdicts that this command has already written, but replace those of an earlier command.
     if ((statSync(file, { throwIfNoEntry: false })?.ctimeMs ?? 0) > started.getTime() + 1) return;
     mkdirSync(dirname(file), { recursive: true });
     writeFileSync(file, failureXml({ name: title, message }, started));

@@ -5,7 +5,7 @@ import { clip, plural, printable, printableLines } from '../../shared/text.js';
 import { flakyWords } from '../../store/flaky.js';
 import { flakinessOf, type ReportedBatch, type ReportedRun } from '../batch.js';
 
-/** What the console and every CI service say about a run. All of it is printable. */
+/** The description of a run that the console and all CI services share. It contains only printable characters. */
 export interface Finding {
   readonly sentence: string;
   /** The lines after the sentence, usually the end of a node's log. */
@@ -16,10 +16,10 @@ export interface Finding {
   readonly command: string;
 }
 
-/** What a finding needs to know about its batch. */
+/** The properties of a batch that a finding needs. */
 export type Surroundings = Partial<Pick<ReportedBatch, 'root' | 'artifact' | 'flaky'>>;
 
-/** Characters of a sentence or a quoted line, and of a whole quote. */
+/** The maximum length of a sentence or quoted line, and of a whole quote. */
 const MAX_LINE = 600;
 const MAX_QUOTE = 3000;
 const MAX_NAMES = 50;
@@ -81,7 +81,7 @@ function relocate(text: string, dir: string, folder: string): string {
   });
 }
 
-/** Drops lines from the middle until about `room` characters are left: an error may stand at either end. */
+/** Drops lines from the middle until about `room` characters remain, because the error may be at either end. */
 function shortQuote(quote: readonly string[], room: number): readonly string[] {
   const lines = quote.map((line) => clip(line, MAX_LINE));
   if (lines.join('\n').length <= room) return lines;
@@ -118,7 +118,7 @@ export function commandText({ command }: { readonly command: string }): string {
 
 /** Names the runs that were not started; undefined if there are none. */
 export function leftOutText({ leftOut, leftOutWhy }: ReportedBatch): string | undefined {
-  return leftOut.length === 0 ? undefined : printable(`Left out, as ${leftOutWhy}: ${nameList(leftOut)}.`);
+  return leftOut.length === 0 ? undefined : printable(`Left out because ${leftOutWhy}: ${nameList(leftOut)}.`);
 }
 
 /** Names separated by commas; a long list ends with the number of the others. */

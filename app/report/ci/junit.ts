@@ -27,7 +27,9 @@ export function junitXml(batch: ReportedBatch): string {
     ...properties({ ...repeat, ...defined({ revision }) }, '    '),
     ...problems.map((problem) => caseWithoutRun(name, 'error', problem)),
     ...runs.flatMap((run) => testCase(run, batch)),
-    ...leftOut.map((left) => caseWithoutRun(name, 'skipped', { name: left, message: `left out, as ${leftOutWhy}` })),
+    ...leftOut.map((left) =>
+      caseWithoutRun(name, 'skipped', { name: left, message: `left out because ${leftOutWhy}` }),
+    ),
     '  </testsuite>',
     '</testsuites>',
     '',
@@ -81,10 +83,7 @@ function attributes(values: Readonly<Record<string, string | number>>): string {
     .join('');
 }
 
-/**
- * What no XML 1.0 document may hold, not even escaped, becomes visible codes: control characters, halves of surrogate
- * pairs.
- */
+/** Escapes text. Characters that XML 1.0 forbids (control characters, lone surrogates) become visible codes. */
 function xmlText(text: string): string {
   return text
     .replace(

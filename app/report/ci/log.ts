@@ -2,22 +2,20 @@ import type { ReportedBatch, ReportedRun } from '../batch.js';
 import { clip, plural, printable, printableLines } from '../../shared/text.js';
 import { findingOf, findingText, leftOutText, nameList, verdictText, type Surroundings } from './finding.js';
 
-/** How a CI service folds the output of one run in its log. Both give whole lines. */
+/** Folds the output of each run in a CI service's log. Both methods return whole lines. */
 export interface CiLog {
-  /** Opens a section; `number` tells it from the others of this log. */
+  /** Opens a section. `number` must be unique within the log. */
   begin(title: string, number: number): string;
   end(number: number): string;
 }
 
-/** No CI service: a line on top of each run. */
+/** Outside CI, each run just gets a title line. */
 export const plainLog: CiLog = {
   begin: (title) => `\n${printable(title)}\n`,
   end: () => '',
 };
 
-/**
- * Workflow commands of GitHub Actions (docs.github.com, "Workflow commands"): a line of output that begins with `::`.
- */
+/** Formats a workflow command of GitHub Actions (docs.github.com, "Workflow commands"). */
 function command(name: string, properties: Readonly<Record<string, string>>, message: string): string {
   const pairs = Object.entries(properties)
     .map(([key, value]) => `${key}=${escapeData(value).replaceAll(':', '%3A').replaceAll(',', '%2C')}`)
@@ -30,8 +28,8 @@ function escapeData(text: string): string {
 }
 
 /**
- * Runs in groups that can be folded. Within one no line is a command: what a tested system answers is printed there,
- * and must not be obeyed. `token` is something that it cannot know.
+ * Puts each run in a collapsible group. Workflow commands are disabled inside it, because it contains output of the
+ * system under test. That system must not be able to guess `token`.
  */
 export function githubLog(token: string): CiLog {
   return {
@@ -44,7 +42,7 @@ export function githubLog(token: string): CiLog {
 const MAX_ANNOTATIONS = 10;
 const MAX_MESSAGE = 4096;
 
-/** The last two places of a level wait for the end: for what concerns the whole batch, and to say there is more. */
+/** The last two annotations of each level are reserved for problems of the whole batch and the overflow notice. */
 const ANNOTATED_AT_ONCE = MAX_ANNOTATIONS - 2;
 
 type Level = 'error' | 'warning';
@@ -70,9 +68,9 @@ export function annotationLines(level: Level, all: readonly Annotation[], room =
 
 /** The annotations of one step. Both functions return whole lines, or nothing. */
 export interface Annotator {
-  /** For a run that has just ended, so that its annotation survives a killed job. */
+  /** Annotates a run as soon as it ends, so that the annotation survives a killed job. */
   run(run: ReportedRun, batch: Surroundings): string;
-  /** What is incomplete, what was left out, and the runs that had to wait. */
+  /** Annotates the batch's problems, the runs left out, and the runs whose annotations were held back. */
   end(batch: ReportedBatch): string;
 }
 
@@ -102,8 +100,8 @@ export function githubAnnotator(): Annotator {
 const CLEAR = '\u001b[0K';
 
 /**
- * Runs in collapsed sections of a GitLab job's log (docs.gitlab.com, "Custom collapsible sections"). `now` gives
- * seconds since 1970.
+ * Puts each run in a collapsed section of a GitLab job's log (docs.gitlab.com, "Custom collapsible sections"). `now`
+ * returns seconds since 1970.
  */
 export function gitlabLog(now: () => number): CiLog {
   return {

@@ -54,7 +54,7 @@ export function failureSummary(title: string, message: string): string {
   return `## ❌ ${inline(title)}\n\n${fenced(clip(message, ROOM.list))}\n`;
 }
 
-/** As many items as fit below their head; nothing if there are none. */
+/** Returns the heading and as many items as fit, or nothing if there are no items. */
 function section(head: readonly string[], items: readonly string[], room = ROOM.list): readonly string[] {
   if (items.length === 0) return [];
   const shown = fitting(items, room);
@@ -88,12 +88,12 @@ function prose(text: string): string {
   return inline(first) + (quote.length === 0 ? '' : `\n\n${block.trimEnd()}`);
 }
 
-/** Text from outside, in a line of Markdown or a cell of a table: nothing in it is markup. */
+/** Escapes untrusted text for a line of Markdown or a table cell. */
 function inline(text: string): string {
   return printable(text).replace(/[\\`*_[\]<>|~&#$]/g, (char) => `\\${char}`);
 }
 
-/** A code span, which ends at no backtick within. */
+/** Formats a code span that may contain backticks. */
 function code(text: string): string {
   const fence = '`'.repeat(longestTicks(text) + 1);
   return `${fence}${fence.length > 1 ? ' ' : ''}${printable(text)}${fence.length > 1 ? ' ' : ''}${fence}`;

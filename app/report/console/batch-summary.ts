@@ -21,15 +21,15 @@ const MARKS: Readonly<Record<ReportedRun['outcome'], string>> = {
   interrupted: '-',
 };
 
-/** One line on a run of a batch when it is over. Ends in a newline. */
+/** The line printed when a run of a batch ends, including the newline. */
 export function runLine({ outcome, name, verdict, expected, seed, durationMs }: ReportedRun, color: boolean): string {
   const mark = painter(color)(STYLES[outcome], `${MARKS[outcome]} ${verdictText({ verdict, expected })}`);
   return `${mark}  ${inert(printable(name))}, seed ${seed}, ${showMs(durationMs)}\n`;
 }
 
 /**
- * The end of a batch for people: a table of all runs, what is wrong with those that are, each with the command that
- * repeats it, and last how to go on. Paths and commands are never cut.
+ * The console summary of a batch: a table of all runs, each finding with the command that repeats it, and the totals.
+ * Paths and commands are never truncated.
  */
 export function batchSummaryText(
   batch: ReportedBatch,
@@ -52,7 +52,7 @@ export function batchSummaryText(
     .join('\n\n')}\n`;
 }
 
-/** The folders come last and whole, however wide the terminal: they are there to be copied. */
+/** The folders come last and are never truncated, so that they can be copied. */
 function runTable(batch: ReportedBatch, paint: Paint): readonly string[] {
   const { runs } = batch;
   if (runs.length === 0) return [];

@@ -34,7 +34,7 @@ describe('summaryText', () => {
     expect(text).toMatch(/warning {2}4\d more: see the report/);
   });
 
-  it.each([false, true])('keeps to the width (verbose: %s)', (verbose) => {
+  it.each([false, true])('fits the width (verbose: %s)', (verbose) => {
     for (const columns of [40, 60, 80])
       for (const line of summaryText(results, STEPS, { ...OPTIONS, columns, verbose }).split('\n'))
         expect(line.length, line).toBeLessThan(columns);
@@ -45,7 +45,7 @@ describe('summaryText', () => {
     expect(lines.find((line) => line.startsWith('read '))).toMatch(/100 .* 3 .* 4 .*3\.21 ms .*45\.6 ms 1\.23 s$/);
   });
 
-  it('says the same with color and without', () => {
+  it('prints the same text with and without color', () => {
     const plain = summaryText(results, STEPS, OPTIONS);
     const colored = summaryText(results, STEPS, { ...OPTIONS, color: true });
     expect(plain).not.toContain(ESCAPE);
@@ -53,7 +53,7 @@ describe('summaryText', () => {
     expect(colored.replaceAll(new RegExp(`${ESCAPE}\\[\\d+m`, 'g'), '')).toBe(plain);
   });
 
-  it('obeys no control character from outside', () => {
+  it('escapes control characters in untrusted text', () => {
     const hostile = syntheticRun({ seed: 1, operations: 50, verdict: 'invalid', hostile: `${ESCAPE}[2J\u202e` });
     const text = summaryText(hostile.results, STEPS, OPTIONS);
     expect(text).not.toContain(ESCAPE);
@@ -91,7 +91,7 @@ describe('Progress', () => {
     return { made, written, pass };
   }
 
-  it('off a terminal writes a plain line after 10 s', () => {
+  it('writes a plain line to a log after 10 s', () => {
     const { made, written, pass } = progress(false);
     made.phase('provision');
     made.phase('load');
@@ -108,7 +108,7 @@ describe('Progress', () => {
     expect(written.join('')).not.toContain(ESCAPE);
   });
 
-  it('off a terminal writes fewer and fewer lines the longer a run takes', () => {
+  it('writes to a log less often as the run gets longer', () => {
     const { made, written, pass } = progress(false);
     made.phase('load');
     const linesIn = (minutes: number): number => {
@@ -123,7 +123,7 @@ describe('Progress', () => {
     made.end();
   });
 
-  it('on a terminal redraws one block in place, no line as wide as the terminal, and removes it', () => {
+  it('redraws one block on a terminal, avoids the last column, and erases the block', () => {
     const { made, written, pass } = progress(true, 44);
     made.phase('load');
     for (const op of syntheticRun({ seed: 1, operations: 100, hostile: `${ESCAPE}[31m` }).ops) made.event(op);
@@ -151,7 +151,7 @@ describe('Progress', () => {
     made.end();
   });
 
-  it('counts what is open', () => {
+  it('counts open operations', () => {
     const { made, written, pass } = progress(false);
     made.event({ index: 0, time: 1, process: 0, type: 'invoke', f: 'read', value: null });
     made.event({ index: 1, time: 2, process: 1, type: 'invoke', f: 'read', value: null });
@@ -177,7 +177,7 @@ describe('color', () => {
     expect(wantsColor(environment, terminal)).toBe(color);
   });
 
-  it('does not make a log a terminal', () => {
+  it('does not treat a log as a terminal', () => {
     expect([isLive({ FORCE_COLOR: '1' }, false), isLive({ TERM: 'dumb' }, true), isLive({}, true)]).toEqual([
       false,
       false,

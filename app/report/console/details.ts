@@ -7,15 +7,15 @@ import { painter, type Paint, type Style } from '../../shared/style.js';
 import { table } from './table.js';
 import { groupBy } from '../group-by.js';
 
-/** Findings listed for each checker; the report has them all. */
-const MOST_LISTED = 3;
+/** The maximum number of findings listed per checker. The report has them all. */
+const MAX_LISTED = 3;
 
 interface Page {
   readonly width: number;
   readonly paint: Paint;
 }
 
-/** What --verbose adds to the summary of a run: each checker's result, the tables and all warnings. */
+/** The --verbose part of a run's summary: each checker's result, the tables and all warnings. */
 export function detailsText(results: StoredResults, { columns, color }: Layout): string {
   const page: Page = { width: textWidth(columns), paint: painter(color) };
   const exits = results.nodes.flatMap(({ name, unexpectedExits }) => unexpectedExits.map((exit) => `${name}: ${exit}`));
@@ -23,9 +23,9 @@ export function detailsText(results: StoredResults, { columns, color }: Layout):
     findings(results, page),
     operations(results, page),
     faults(results, page),
-    warnings('Programs that ended by themselves', exits, page),
+    warnings('Unexpected process exits', exits, page),
     exercised(results, page),
-    warnings('Trouble around the run', troublesOf(results), page),
+    warnings('Problems during the run', troublesOf(results), page),
     results.endedEarly === undefined ? [] : [`Ended early by --fail-fast, at event #${results.endedEarly.event}.`],
     [`Took ${showMs(results.durationMs)}, and ${showMs(results.checkMs)} to check.`],
   ];
@@ -35,7 +35,7 @@ export function detailsText(results: StoredResults, { columns, color }: Layout):
     .join('\n\n');
 }
 
-/** What never happened in the nodes, and so was not tested. */
+/** Lists the node counters that stayed at zero. They point to untested behavior. */
 function exercised({ exercised: counts = {} }: StoredResults, { width, paint }: Page): readonly string[] {
   const never = Object.entries(counts).flatMap(([name, count]) => (count === 0 ? [name] : []));
   if (never.length === 0) return [];
@@ -62,14 +62,14 @@ function checkerLine({ name, valid, summary }: StoredChecker, { width, paint }: 
 function anomaliesOf({ valid, anomalies }: StoredChecker, { width, paint }: Page): readonly string[] {
   if (valid !== false) return [];
   const listed = simplestFirst(anomalies)
-    .slice(0, MOST_LISTED)
+    .slice(0, MAX_LISTED)
     .flatMap((anomaly) => {
       return [
         ...wrapLines(`${anomalyName(anomaly)}: ${anomaly.message}`, width - 10),
         ...wrap(eventsOf(anomaly), width - 10),
       ].map((line) => `${' '.repeat(10)}${line}`);
     });
-  const more = anomalies.length - MOST_LISTED;
+  const more = anomalies.length - MAX_LISTED;
   const rest = `and ${plural(more, 'more finding')}: see the report`;
   return more > 0 ? [...listed, paint('dim', ' '.repeat(10) + rest)] : listed;
 }

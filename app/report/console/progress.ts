@@ -9,18 +9,18 @@ export type ProgressPhase = 'provision' | 'load' | 'heal' | 'core' | 'final' | '
 
 /** Where progress is written, and how. */
 export interface ProgressOptions {
-  /** Takes text as it is to appear, newlines included. */
+  /** Writes text verbatim, including newlines. */
   write(text: string): void;
-  /** Whether it is a terminal, on which a block of lines can be drawn again and again. */
+  /** Whether the output is a terminal, where lines can be redrawn. */
   readonly terminal: boolean;
-  /** Its width in characters, which may change. */
+  /** Returns the current width in characters. */
   readonly columns: () => number;
-  /** The width to which lines in a log are wrapped. Default: none. */
+  /** The width at which log lines wrap. By default they do not wrap. */
   readonly logWidth?: number;
   readonly color: boolean;
-  /** Length of the load phase, milliseconds. */
+  /** The length of the load phase in milliseconds. */
   readonly totalMs: number;
-  /** Default: real time. */
+  /** Defaults to the real clock. */
   readonly clock?: Clock;
 }
 
@@ -28,13 +28,13 @@ const REDRAW_MS = 200;
 /** The pause between lines in a log. Some CI services end a job that is silent for ten minutes. */
 const MIN_PAUSE_NS = 10 * NS_PER_S;
 const MAX_PAUSE_NS = 540 * NS_PER_S;
-/** The rate shown is that of about the last second. */
+/** The window over which the displayed rate is measured. */
 const RATE_NS = NS_PER_S;
 const LABELS: Readonly<Record<ProgressPhase, string>> = {
   provision: 'starting the cluster',
   load: 'load',
   heal: 'healing all faults',
-  core: 'a quorum alone',
+  core: 'testing a quorum',
   final: 'final operations',
   done: 'done',
 };
@@ -44,7 +44,7 @@ export function isLineDue(started: number, lastPrinted: number, now: number): bo
   return now - lastPrinted >= Math.min(MAX_PAUSE_NS, Math.max(MIN_PAUSE_NS, 2 * (lastPrinted - started)));
 }
 
-/** Live progress of a run: on a terminal one block that is redrawn, elsewhere a line now and then. */
+/** Shows the progress of a run, as a redrawn block on a terminal or as occasional lines in a log. */
 export class Progress {
   readonly #options: ProgressOptions;
   readonly #clock: Clock;
@@ -77,12 +77,12 @@ export class Progress {
     this.#tick();
   }
 
-  /** Takes an event. Draws nothing: that is the timer's. */
+  /** Counts an event. The timer does the drawing. */
   event(op: Op): void {
     this.#tally.add(op);
   }
 
-  /** Stops; the block is removed, so that the summary takes its place. Idempotent. */
+  /** Stops and erases the block to make room for the summary. Idempotent. */
   end(): void {
     if (this.#ended) return;
     this.#ended = true;
@@ -129,7 +129,7 @@ export class Progress {
     return seconds(elapsed) + (elapsed < this.#limitMs ? ` of at most ${seconds(this.#limitMs)}` : '');
   }
 
-  /** For logs: everything on one line, however long. */
+  /** Formats the progress as a single line for logs. */
   #line(phase: ProgressPhase): string {
     const { leader, faults } = this.#tally;
     const time =
@@ -156,12 +156,12 @@ export class Progress {
       ...this.#rows('phase', [this.#bar(phase)]),
       ...this.#rows('ops', [this.#counts().join('  ')]),
       ...this.#rows('leader', [leader]),
-      ...this.#rows('faults', faults.length === 0 ? ['none in force'] : faults),
+      ...this.#rows('faults', faults.length === 0 ? ['none active'] : faults),
       ...this.#rows('events', events.length === 0 ? ['none yet'] : events),
     ];
   }
 
-  /** A label and what belongs to it. One character is left free: a terminal may wrap at its last column. */
+  /** Formats labeled rows. The last column stays empty, because a terminal may wrap there. */
   #rows(label: string, texts: readonly string[]): readonly string[] {
     const room = Math.max(8, this.#options.columns() - 1) - 8;
     return texts.map(

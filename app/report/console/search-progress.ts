@@ -2,7 +2,7 @@ import { NS_PER_S, realClock, type Clock } from '../../../src/time/clock.js';
 import { clip, plural, showCount } from '../../shared/text.js';
 import { isLineDue } from './progress.js';
 
-/** How far a search in virtual time is. */
+/** The progress of a search. */
 export interface SearchState {
   readonly runs: number;
   readonly failures: number;
@@ -14,15 +14,15 @@ export interface SearchProgressOptions {
   write(text: string): void;
   readonly terminal: boolean;
   readonly columns: number;
-  /** How many runs there will be. */
+  /** The number of planned runs. */
   readonly runs: number;
-  /** Default: real time. */
+  /** Defaults to the real clock. */
   readonly clock?: Clock;
 }
 
 const TERMINAL_NS = 0.2 * NS_PER_S;
 
-/** One line on how far a search is: redrawn on a terminal, a new one now and then elsewhere. */
+/** Shows the progress of a search in one line, which is redrawn on a terminal and repeated occasionally in a log. */
 export class SearchProgressLine {
   readonly #options: SearchProgressOptions;
   readonly #clock: Clock;
@@ -44,7 +44,7 @@ export class SearchProgressLine {
     this.#options.write(terminal ? `\r\u001b[2K${clip(text, columns - 1)}` : `${text}\n`);
   }
 
-  /** Leaves the line. */
+  /** Erases the line on a terminal. */
   end(): void {
     if (this.#options.terminal) this.#options.write('\r\u001b[2K');
   }

@@ -25,7 +25,7 @@ export interface SearchOutcome {
 /** The maximum number of runs that are named by their seed. */
 export const MAX_NAMED = 3;
 
-/** The figures of a search. If it found nothing they end with the answer; otherwise the first failing run gives it. */
+/** Summarizes a search. The verdict is included only if nothing failed; otherwise the first failing run prints it. */
 export function searchSummaryText(outcome: SearchOutcome, options: SummaryOptions): string {
   const { runs, seconds, verdicts, found, inconclusive } = outcome;
   const width = textWidth(options.columns);

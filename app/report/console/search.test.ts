@@ -25,7 +25,7 @@ const OUTCOME = {
   ],
 };
 
-describe('the line on how far a search is', () => {
+describe('the progress line of a search', () => {
   function line(
     terminal: boolean,
     columns = 400,
@@ -43,7 +43,7 @@ describe('the line on how far a search is', () => {
     return { made, written, pass: (seconds) => void (now += seconds * 1e9) };
   }
 
-  it('off a terminal is written after 10 and 30 seconds, and nothing at the end', () => {
+  it('is written to a log after 10 and 30 seconds, but not at the end', () => {
     const { made, written, pass } = line(false);
     for (let i = 0; i < 34; i++) {
       pass(1);
@@ -54,7 +54,7 @@ describe('the line on how far a search is', () => {
     expect(written[0]).toBe('1,234 of 20,000 runs · no failure · 98,765 operations · 60 simulated minutes\n');
   });
 
-  it('on a terminal is drawn five times a second, over the last, within its width, and wiped at the end', () => {
+  it('is redrawn five times a second on a terminal, fits its width, and is erased', () => {
     const { made, written, pass } = line(true, 40);
     for (let i = 0; i < 20; i++) {
       pass(0.1);
@@ -105,13 +105,13 @@ describe('the summary of a search', () => {
     expect(summary({ found }).match(/seed \d: broken$/gm)).toHaveLength(3);
   });
 
-  it('keeps to the width', () => {
+  it('fits the width', () => {
     for (const columns of [40, 60, 200])
       for (const text of summary({ found: [] }, true, columns).split('\n'))
         expect(text.length).toBeLessThanOrEqual(Math.min(columns, 110));
   });
 
-  it.each([{}, { unknown: 5 }])('is no pass without a valid run: %j', (verdicts) => {
+  it.each([{}, { unknown: 5 }])('does not pass without a valid run: %j', (verdicts) => {
     expect(summary({ verdicts, found: [] })).toContain('? UNKNOWN');
   });
 });

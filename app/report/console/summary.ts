@@ -50,9 +50,7 @@ function notesText(results: StoredResults, { columns, color }: Layout): string {
   ].join('\n');
 }
 
-/**
- * What the verdict does not say. The latest trouble comes first, because failures of faultline itself are added last.
- */
+/** Problems that the verdict does not mention. The latest comes first, because faultline's own are added last. */
 function warningsOf(results: StoredResults): readonly string[] {
   const crashed = results.nodes.filter(({ unexpectedExits }) => unexpectedExits.length > 0).map(({ name }) => name);
   const alsoStuck = results.kind === 'safety' ? decisiveFindings({ ...results, kind: 'liveness' }).slice(0, 1) : [];

@@ -1,11 +1,11 @@
 import { clip } from '../../shared/text.js';
 
-/** The first column is clipped to no less than this, characters. */
-const FIRST_LEAST = 6;
+/** The minimum width of a clipped first column, in characters. */
+const MIN_FIRST_WIDTH = 6;
 
 /**
- * Aligned rows of plain text. The first row is the head; columns named in `right` (by index) are right-aligned. What is
- * wider than `width` gets narrower gaps, then a clipped first column; figures are cut last.
+ * Aligns rows of plain text. The first row is the header, and `right` lists the indices of right-aligned columns. To
+ * fit `width`, the gaps shrink first, then the first column is clipped, and only then the numbers.
  */
 export function table(
   rows: readonly (readonly string[])[],
@@ -15,7 +15,7 @@ export function table(
   const sum = widths.reduce((total, width) => total + width, 0);
   const gap = sum + 2 * (widths.length - 1) <= options.width ? 2 : 1;
   const excess = Math.max(0, sum + gap * (widths.length - 1) - options.width);
-  if (widths[0] !== undefined) widths[0] = Math.max(Math.min(FIRST_LEAST, widths[0]), widths[0] - excess);
+  if (widths[0] !== undefined) widths[0] = Math.max(Math.min(MIN_FIRST_WIDTH, widths[0]), widths[0] - excess);
   return rows.map((row) => {
     const cells = row.map((cell, column) => {
       const width = widths[column] ?? 0;

@@ -2,31 +2,28 @@ import type { Op } from '../../../src/history/op.js';
 import { faultWords, leaderNote, leadingNote, nemesisOf, type LeaderNote } from '../notes.js';
 import { faultNote } from '../../../src/history/faults.js';
 
-/** Something worth a line while a run goes on. `time` in nanoseconds of the run. */
+/** A notable event in a run. `time` is in nanoseconds since the run started. */
 export interface Happening {
   readonly time: number;
   readonly words: string;
 }
 
-/** So many happenings are remembered. */
-const REMEMBERED = 8;
+/** The number of recent events to keep. */
+const MAX_RECENT = 8;
 
-/**
- * Counts events as they come: a few additions for a client's event, more only for the rare ones of nemeses and the
- * monitor.
- */
+/** Counts events as they arrive. Client events are cheap; only the rare nemesis and monitor events need more work. */
 export class Tally {
   invoked = 0;
   ok = 0;
   fail = 0;
   info = 0;
-  /** The time of the newest event, nanoseconds of the run. */
+  /** The time of the newest event, in nanoseconds since the run started. */
   time = 0;
   /** Undefined while no node leads. */
   leader: LeaderNote | undefined;
-  /** Leaders seen, the first one included. */
+  /** The number of leaders seen, including the first. */
   leaders = 0;
-  /** Faults in force, by nemesis. */
+  /** The active faults, by nemesis. */
   readonly faults = new Map<string, Happening>();
   faultsStarted = 0;
   readonly #recent: Happening[] = [];
@@ -35,7 +32,7 @@ export class Tally {
     return this.invoked - this.ok - this.fail - this.info;
   }
 
-  /** The newest happenings, newest first. */
+  /** Returns the most recent notable events, newest first. */
   recent(count: number): readonly Happening[] {
     return this.#recent.slice(-count).reverse();
   }
@@ -100,12 +97,12 @@ export class Tally {
       time: op.time,
       words:
         `ends: ${words}${note.effect?.observed === false ? ', without effect' : ''}` +
-        `${note.healed?.observed === false ? ', not seen healed' : ''}`,
+        `${note.healed?.observed === false ? ', healing not confirmed' : ''}`,
     });
   }
 
   #remember(happening: Happening): void {
     this.#recent.push(happening);
-    if (this.#recent.length > REMEMBERED) this.#recent.shift();
+    if (this.#recent.length > MAX_RECENT) this.#recent.shift();
   }
 }

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { ddmin } from './ddmin.js';
 
-it('keeps what is needed, and of that everything', async () => {
+it('keeps exactly the required items', async () => {
   await fc.assert(
     fc.asyncProperty(
       fc.integer({ min: 1, max: 60 }),
@@ -19,7 +19,7 @@ it('keeps what is needed, and of that everything', async () => {
   );
 });
 
-it('leaves out no single thing more where things only do together', async () => {
+it('leaves no removable item when items depend on each other', async () => {
   const items = Array.from({ length: 20 }, (_, i) => i);
   const holds = (candidate: readonly number[]): boolean =>
     candidate.includes(3) && (candidate.includes(7) || candidate.includes(15));

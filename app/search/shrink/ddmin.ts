@@ -1,8 +1,7 @@
 /**
- * Leaves out as much of a list as can be left out while the test still holds of what remains: parts first, ever smaller
- * ones, then single items (delta debugging, Zeller and Hildebrandt, TSE 2002). `first` gives the index of the first of
- * several candidates for which the test holds, or -1: so that they can be tried side by side. The list itself must
- * hold.
+ * Removes as many items as possible while a test still holds: first in ever smaller chunks, then one by one (delta
+ * debugging, Zeller and Hildebrandt, TSE 2002). `first` returns the index of the first candidate that satisfies the
+ * test, or -1, so it can try candidates in parallel. The full list must satisfy the test.
  */
 export async function ddmin<T>(
   items: readonly T[],

@@ -6,12 +6,9 @@ import { ddmin } from './ddmin.js';
 import { fitted, onFewerNodes, placedOps, squeezed, withFaults, withOps, type ScriptedPlan } from './script-edit.js';
 import type { Trials } from './trials.js';
 
-/**
- * A way to make a failing plan smaller. It gives a plan that fails in the same way: the given one, if nothing can be
- * left out.
- */
+/** One way to shrink a failing plan. It returns a plan that fails in the same way, possibly the original. */
 export interface Pass {
-  /** As the object of a sentence: `faults`. */
+  /** A noun phrase for the part being reduced, such as `faults`. */
   readonly name: string;
   shrink(plan: ScriptedPlan, tools: ShrinkTools): Promise<ScriptedPlan>;
 }
@@ -23,12 +20,10 @@ export interface ShrinkTools {
   readonly key: Key | undefined;
 }
 
-/** A candidate that leaves much out is tried with so many other fates of the messages too. */
+/** A candidate that removes a lot is also tried with this many other seeds for the fate of its messages. */
 const RESEEDS = 4;
 
-/**
- * Keeps the first of these that fails in the same way, as it stands or, failing that, with other fates of its messages.
- */
+/** Returns the first candidate that fails in the same way. If none does, tries them again with reseeded worlds. */
 async function firstOf(
   plan: ScriptedPlan,
   candidates: readonly ScriptedPlan[],
@@ -81,9 +76,9 @@ const phases: Pass = {
   },
 };
 
-/** What comes late in the load: half of it, a quarter of what is left ... */
+/** Tries to cut off the end of the load phase: half of it, then a quarter of the rest, then a tenth. */
 const lateThings: Pass = {
-  name: 'what comes after',
+  name: 'end of the load',
   shrink: async (plan, tools) => {
     let kept = plan;
     for (const part of [0.5, 0.75, 0.9]) {
@@ -136,9 +131,9 @@ const operations: Pass = {
     ),
 };
 
-/** A quieter world: all of it at once, or one trouble after the other. */
+/** Removes the simulated world's disturbances, all at once or else one at a time. */
 const world: Pass = {
-  name: 'trouble of the world',
+  name: 'background faults',
   shrink: async (plan, tools) => {
     const virtual = clusters[plan.cluster]?.virtual;
     if (virtual === undefined) return plan;
@@ -153,12 +148,12 @@ const world: Pass = {
   },
 };
 
-/** How often the time in which messages fare badly is halved, at most. */
+/** The maximum number of times that the period of message disturbances is halved. */
 const HALVINGS = 6;
 
-/** As few links as can be on which messages fare otherwise than quickly and in order, and for as short a time. */
+/** Confines message disturbances to as few links and as short a period as possible. */
 const messages: Pass = {
-  name: 'trouble of links',
+  name: 'message faults',
   shrink: async (plan, { trials }) => {
     const virtual = clusters[plan.cluster]?.virtual;
     if (virtual === undefined) return plan;
@@ -185,7 +180,7 @@ const messages: Pass = {
 };
 
 const options: Pass = {
-  name: 'options of the system',
+  name: 'system options',
   shrink: async (plan, tools) => {
     let kept = plan;
     for (const name of Object.keys(plan.systemOptions).filter((each) => each !== 'bugs')) {
@@ -241,7 +236,7 @@ const lengths: Pass = {
   },
 };
 
-/** What is tried once, in order: what leaves most out comes first. */
+/** The passes that run once, starting with those that remove the most. */
 export const FIRST_PASSES: readonly Pass[] = [
   phases,
   lateThings,
@@ -255,7 +250,7 @@ export const FIRST_PASSES: readonly Pass[] = [
   messages,
   gaps,
 ];
-/** What is tried again until nothing gets smaller. */
+/** The passes that repeat until the plan stops shrinking. */
 export const LATER_PASSES: readonly Pass[] = [
   phases,
   faults,

@@ -1,6 +1,6 @@
 import type { StoredPlan, StoredScript, StoredTimedFault, StoredTimedOp } from '../../store/schema.js';
 
-/** An operation of a script with the phase it stands in. */
+/** A scripted operation and its phase. */
 export interface PlacedOp {
   readonly phase: 'load' | 'core' | 'final';
   readonly op: StoredTimedOp;
@@ -15,7 +15,7 @@ export function placedOps({ script }: ScriptedPlan): readonly PlacedOp[] {
   return [...placed('load', script.load), ...placed('core', script.core?.ops), ...placed('final', script.final)];
 }
 
-/** The plan with these operations and no others. */
+/** Replaces the plan's operations. */
 export function withOps(plan: ScriptedPlan, placed: readonly PlacedOp[]): ScriptedPlan {
   const of = (phase: PlacedOp['phase']): StoredTimedOp[] =>
     placed.filter((each) => each.phase === phase).map(({ op }) => op);
@@ -31,7 +31,7 @@ export function withOps(plan: ScriptedPlan, placed: readonly PlacedOp[]): Script
   });
 }
 
-/** The plan with these faults and no others; nemeses that have none take no part. */
+/** Replaces the plan's faults, and drops nemeses that have none left. */
 export function withFaults(plan: ScriptedPlan, faults: readonly StoredTimedFault[]): ScriptedPlan {
   return fitted({
     ...plan,
@@ -40,17 +40,17 @@ export function withFaults(plan: ScriptedPlan, faults: readonly StoredTimedFault
   });
 }
 
-/** So long the load lasts after the last thing that happens in it. */
+/** How long the load phase continues after its last scheduled event. */
 const TAIL_MS = 100;
 
-/** The load lasts as long as something happens in it. */
+/** Fits the length of the load phase to its last scheduled event. */
 export function fitted(plan: ScriptedPlan): ScriptedPlan {
   const { load = [], faults = [] } = plan.script;
   const last = Math.max(0, ...load.map(({ atMs }) => atMs), ...faults.map(({ untilMs }) => untilMs));
   return { ...plan, timeMs: Math.ceil(last) + TAIL_MS };
 }
 
-/** Every gap in which nothing is scheduled becomes at most so long, milliseconds. */
+/** Shortens every idle gap to at most `gapMs` milliseconds. */
 export function squeezed(plan: ScriptedPlan, gapMs: number): ScriptedPlan {
   const { load = [], faults = [], final = [], core } = plan.script;
   const inLoad = compressor(
@@ -90,13 +90,13 @@ function compressor(moments: readonly number[], gapMs: number): (ms: number) => 
   return (ms) => mapped.get(ms) ?? ms;
 }
 
-/** The nodes that clients of the script work at, or that its faults name. */
+/** The nodes that the script's clients connect to. */
 function nodesIn(plan: ScriptedPlan): readonly string[] {
   const ofThreads = placedOps(plan).map(({ op }) => `n${(op.thread % plan.nodes) + 1}`);
   return [...new Set(ofThreads)].sort();
 }
 
-/** The plan on fewer nodes: these, renamed in order; undefined if the script cannot do without the others. */
+/** Moves the plan to fewer nodes and renumbers them. Returns undefined if the script needs more nodes. */
 export function onFewerNodes(plan: ScriptedPlan, nodes: number): ScriptedPlan | undefined {
   const used = nodesIn(plan);
   if (used.length > nodes || plan.nodes <= nodes) return undefined;
@@ -136,7 +136,7 @@ export function onFewerNodes(plan: ScriptedPlan, nodes: number): ScriptedPlan | 
   };
 }
 
-/** Node names in data: renamed, and taken out of lists if they are gone. */
+/** Renames the nodes in a value's lists, and drops those that were removed. */
 function renamed(value: unknown, names: ReadonlyMap<string, string>): unknown {
   if (Array.isArray(value))
     return value.flatMap((item: unknown) =>

@@ -11,7 +11,7 @@ import { FIRST_PASSES, LATER_PASSES, type Pass } from './passes.js';
 import { fitted, placedOps, type ScriptedPlan } from './script-edit.js';
 import { failsLike, Trials, type TrialOptions } from './trials.js';
 
-/** How big a plan is, as far as people have to read it. */
+/** The size of a plan, in terms of what a reader must follow. */
 export interface PlanSize {
   readonly operations: number;
   readonly faults: number;
@@ -27,13 +27,11 @@ export interface ShrinkOptions {
   readonly trials: Trials;
   readonly random: Random;
   readonly key: Key | undefined;
-  /** Told when a pass has made the plan smaller, or not. */
+  /** Called after each pass, whether or not the plan shrank. */
   readonly onPass?: (pass: string, size: PlanSize) => void;
 }
 
-/**
- * Makes a plan that fails as small as it gets in the time, pass after pass until none finds anything more to leave out.
- */
+/** Shrinks a failing plan until no pass can remove anything or the time is up. */
 export async function shrink(
   plan: ScriptedPlan,
   { trials, random, key, onPass }: ShrinkOptions,
@@ -54,7 +52,7 @@ export async function shrink(
   return kept;
 }
 
-/** A failed run that is to be made smaller. */
+/** A failing run to shrink. */
 export interface ShrinkTask extends Pick<TrialOptions, 'enough' | 'signal' | 'onTrial'> {
   readonly plan: StoredPlan;
   readonly ops: readonly Op[];
@@ -62,7 +60,7 @@ export interface ShrinkTask extends Pick<TrialOptions, 'enough' | 'signal' | 'on
   readonly onPass?: (pass: string, size: PlanSize) => void;
 }
 
-/** What came of it. */
+/** The result of shrinking. */
 export interface Shrunk {
   readonly plan: ScriptedPlan;
   readonly before: PlanSize;
@@ -71,9 +69,8 @@ export interface Shrunk {
 }
 
 /**
- * Makes a failing run in virtual time smaller: what was done in it becomes a script, of which as much is left out as
- * can be while a run of it fails in the same way (the same checker, the same kind of anomaly). Undefined: the script
- * alone does not fail so.
+ * Shrinks a failing simulated run. The run becomes a script, which is reduced for as long as the same checker finds the
+ * same kind of anomaly. Returns undefined if the full script does not reproduce the failure.
  */
 export async function shrinkRun(task: ShrinkTask, pool: Pool): Promise<Shrunk | undefined> {
   const { plan, ops, failure, signal, onPass } = task;
@@ -91,7 +88,7 @@ export async function shrinkRun(task: ShrinkTask, pool: Pool): Promise<Shrunk | 
   return { plan: smaller, before, after: sizeOf(smaller), trials: trials.count };
 }
 
-/** The plan with a script in place of what it would choose itself. */
+/** Replaces the plan's random choices with a script. */
 function scriptedPlan(plan: StoredPlan, script: StoredScript): ScriptedPlan {
   const copy: StoredPlan = { ...plan, core: false, command: '' };
   delete copy.paces;
@@ -100,13 +97,12 @@ function scriptedPlan(plan: StoredPlan, script: StoredScript): ScriptedPlan {
 }
 
 /**
- * Makes the schedule of faults of a run on real nodes smaller, by repetition: clients go on as the workload says, and
- * the run must fail as it did with fewer faults and in less time. Undefined: the whole schedule does not make it fail
- * again.
+ * Shrinks the fault schedule of a run on real nodes by repeating it with fewer faults and less time. The workload still
+ * chooses the client operations. Returns undefined if the full schedule does not reproduce the failure.
  */
 export async function shrinkFaults(task: ShrinkTask, tries: number): Promise<Shrunk | undefined> {
   const { plan, ops, failure, signal, onPass } = task;
-  // Only the kind of failure must match: it shows in other operations every time.
+  // Only the kind of failure must match, because different operations reveal it each time.
   const fails = async (each: StoredPlan): Promise<boolean> => {
     const { results } = await runInMemory(each, signal);
     return results.verdict === 'invalid' && results.kind === failure.kind;

@@ -7,19 +7,19 @@ export function failsLike({ kind, checker, anomaly }: Failure, run: RunSummary):
 }
 
 export interface TrialOptions {
-  /** Runs a plan once: does it fail like the original? */
+  /** Runs a plan once and returns whether it fails like the original. */
   readonly fails: (plan: StoredPlan) => Promise<boolean>;
   /** Number of plans that are tried at a time. */
   readonly jobs: number;
-  /** How often a plan is run before it counts as passing. Default: once, which is enough in virtual time. */
+  /** How often a plan runs before it counts as passing. Defaults to 1, which is enough in simulation. */
   readonly tries?: number;
-  /** No trial begins when this says so, or after the signal. */
+  /** No trial starts once this returns true or the signal is aborted. */
   readonly enough: () => boolean;
   readonly signal: AbortSignal;
   readonly onTrial?: (trials: number) => void;
 }
 
-/** Tries plans: whether they fail in the same way. */
+/** Tests whether candidate plans fail like the original. */
 export class Trials {
   readonly #options: TrialOptions;
   #count = 0;
@@ -37,7 +37,7 @@ export class Trials {
     return this.#options.enough() || this.#options.signal.aborted;
   }
 
-  /** The index of the first plan, in their order, that fails in the same way; -1 if none does, or the time is up. */
+  /** Returns the index of the first plan that fails in the same way, or -1 if none does or the time is up. */
   async first(plans: readonly StoredPlan[]): Promise<number> {
     const { jobs } = this.#options;
     for (let from = 0; from < plans.length && !this.over; from += jobs) {

@@ -1,7 +1,7 @@
 import { simProvider } from '../../../clusters/sim/index.js';
 import type { StoredPlan } from '../../store/schema.js';
 
-/** A short run of five nodes in a quiet world, in which nobody makes trouble unless the changes say so. */
+/** A short five-node run in a quiet world. It has no faults unless `changes` adds them. */
 export function calmPlan(
   what: Pick<StoredPlan, 'system' | 'workload' | 'seed'>,
   changes: Partial<StoredPlan> = {},

@@ -2,7 +2,7 @@ import { nemeses } from '../../registry/built-ins.js';
 import type { StoredPlan } from '../../store/schema.js';
 import type { RunSummary } from '../summary.js';
 
-/** A plan before anything of it is drawn. */
+/** A plan before any random choices are made. */
 export function basePlan(seed: number): StoredPlan {
   return {
     format: 1,
@@ -25,12 +25,12 @@ export function basePlan(seed: number): StoredPlan {
   };
 }
 
-/** A short run with little in it. */
+/** A short, small run. */
 export function shortPlan(seed: number): StoredPlan {
   return { ...basePlan(seed), nodes: 3, concurrency: 3, nemeses: [], timeMs: 500 };
 }
 
-/** What came of a plan, if nothing was found. */
+/** The summary of a run that found nothing. */
 export function valid(plan: StoredPlan, states: readonly number[] = []): RunSummary {
   return {
     plan,

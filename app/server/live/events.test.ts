@@ -23,7 +23,7 @@ async function* eventsOf(response: Response): AsyncGenerator<{ readonly name: st
   }
 }
 
-/** Reads on until an event has the text. */
+/** Reads until an event contains the text. */
 async function until(
   events: AsyncGenerator<{ readonly name: string; readonly data: string }>,
   expected: string,
@@ -51,7 +51,7 @@ it('follows a run from its first event to its report', async () => {
   using folder = new TestResults();
   const append = store(folder, process.pid);
   const events = eventsOf(await folder.app().request(`/events/${RUN}`));
-  await until(events, 'not begun');
+  await until(events, 'not started');
   append({ process: 'runner', type: 'info', f: 'phase', value: 'load' }, {}, {});
   expect(await until(events, '0 s of 30 s')).toContain('<b>2</b><span>ok</span>');
   append({
@@ -65,7 +65,7 @@ it('follows a run from its first event to its report', async () => {
   append({ type: 'info', error: { code: 'timeout' }, time: 8 * NS_PER_S });
   await until(events, '<b>1</b><span>unknown</span>');
   folder.write(`${RUN}/results.json`, results);
-  await until(events, 'The report is being drawn');
+  await until(events, 'The report is being generated');
   folder.write(`${RUN}/report.html`, '');
   expect(await until(events, 'Open the report')).toContain(`/runs/${RUN}`);
   await until(events, 'end');
@@ -82,11 +82,11 @@ it('names a leader only while it leads', async () => {
   expect(await until(events, '<b>1</b><span>ok')).toContain('<b>none known</b>');
 });
 
-it('says of a run whose controller is gone how to judge it', async () => {
+it('explains how to check a run whose controller is gone', async () => {
   using folder = new TestResults();
   store(folder, 2 ** 22 + 1);
   const events = eventsOf(await folder.app().request(`/events/${RUN}`));
-  expect(await until(events, 'Cut short')).toContain(`faultline check ${join(folder.root, RUN)}`);
+  expect(await until(events, 'Unfinished')).toContain(`faultline check ${join(folder.root, RUN)}`);
   await until(events, 'end');
 });
 
@@ -99,7 +99,7 @@ it('ends with the server', async () => {
   while ((await events.next()).done !== true);
 });
 
-it('reads a line that comes in parts once, when it is whole', async () => {
+it('returns a line that arrives in parts once, when it is complete', async () => {
   using folder = new TestResults();
   const path = join(folder.root, 'history.ndjson');
   const tail = new Tail(path);

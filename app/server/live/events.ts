@@ -4,9 +4,9 @@ import type { RunPlace } from '../inside.js';
 import type { LiveRun } from './live-run.js';
 import { progressOf } from './progress.js';
 
-/** Between two looks, milliseconds. */
-const LOOK_MS = 500;
-/** So long after the results the report may still be drawn, milliseconds. */
+/** The polling interval in milliseconds. */
+const POLL_MS = 500;
+/** How long to wait for the report after the results appear, in milliseconds. */
 const REPORT_MS = 20_000;
 
 export interface LiveEventsOptions {
@@ -15,8 +15,8 @@ export interface LiveEventsOptions {
 }
 
 /**
- * A run in progress as server-sent events: `state` whenever there is something new to show (the view's HTML as JSON
- * text), and `end` when nothing more will come. Nothing is read for a reader who does not take it.
+ * Streams a run as server-sent events: `state` (the view's HTML as a JSON string) whenever the view changes, and
+ * finally `end`. The history is read only as fast as the client consumes events.
  */
 export function liveEvents(
   place: RunPlace,
@@ -59,7 +59,7 @@ async function* viewsOf(
     if (progress.kind === 'ended') resultsSince ??= clock.now();
     const waited = resultsSince !== undefined && clock.now() - resultsSince > REPORT_MS * 1e6;
     if (!live.behind && (progress.kind === 'ended' ? progress.report || waited : progress.kind !== 'running')) break;
-    if (!live.behind) await clock.sleep(LOOK_MS, signal);
+    if (!live.behind) await clock.sleep(POLL_MS, signal);
   }
   yield event('end', '');
   return undefined;

@@ -4,12 +4,12 @@ import { readRunFiles } from '../run-files.js';
 import { RunTracker, parseEvent } from './run-tracker.js';
 import { Tail } from './tail.js';
 
-/** The rate shown is that of so many seconds. */
+/** The window over which the displayed rate is averaged. */
 const RECENT_SECONDS = 5;
-/** So many seconds are drawn. */
+/** The time span of the chart. */
 export const DRAWN_SECONDS = 120;
 
-/** What a run in progress has done so far, from its history. */
+/** Follows the history of a run in progress. */
 export class LiveRun {
   readonly tracker = new RunTracker();
   /** The planned length of the load phase; undefined if the plan cannot be read. */
@@ -21,26 +21,26 @@ export class LiveRun {
   readonly #ok = new Map<number, number>();
   #reading: Promise<void> | undefined;
 
-  /** Takes the run's folder. */
+  /** `dir` is the run's folder. */
   constructor(dir: string) {
     this.#tail = new Tail(join(dir, FILES.history));
     this.plannedMs = readRunFiles(dir).plan?.timeMs;
   }
 
-  /** Reads on. Whoever asks meanwhile waits for the same. */
+  /** Reads new events. Concurrent callers share one read. */
   async update(): Promise<void> {
     this.#reading ??= this.#read().finally(() => (this.#reading = undefined));
     await this.#reading;
   }
 
-  /** Successful operations in each of the last seconds that are over, oldest first. */
+  /** The number of successful operations in each recent full second, oldest first. */
   rates(): readonly number[] {
     const now = Math.floor(this.tracker.seconds);
     const count = Math.min(now, DRAWN_SECONDS);
     return Array.from({ length: count }, (_, i) => this.#ok.get(now - count + i) ?? 0);
   }
 
-  /** Successful operations a second of late; null: not long enough to tell. */
+  /** The recent rate of successful operations. Null before the first full second. */
   okPerSecond(): number | null {
     const recent = this.rates().slice(-RECENT_SECONDS);
     return recent.length === 0 ? null : recent.reduce((sum, rate) => sum + rate, 0) / recent.length;
@@ -64,20 +64,20 @@ export class LiveRun {
   }
 }
 
-/** So many runs are remembered. */
-const MOST = 16;
+/** The maximum number of cached runs. */
+const MAX_RUNS = 16;
 
-/** Runs in progress that somebody looked at: everybody who follows a run shares one reader of its history. */
+/** Caches recently viewed runs, so that all viewers of a run share one reader of its history. */
 export class LiveRuns {
   readonly #runs = new Map<string, LiveRun>();
 
-  /** Takes the run's folder. */
+  /** `dir` is the run's folder. */
   of(dir: string): LiveRun {
     const run = this.#runs.get(dir) ?? new LiveRun(dir);
     this.#runs.delete(dir);
     this.#runs.set(dir, run);
     const oldest = this.#runs.keys().next();
-    if (this.#runs.size > MOST && oldest.done !== true) this.#runs.delete(oldest.value);
+    if (this.#runs.size > MAX_RUNS && oldest.done !== true) this.#runs.delete(oldest.value);
     return run;
   }
 }

@@ -6,25 +6,25 @@ import { wallClock } from '../../../src/time/clock.js';
 import { controllerOf, goesOn, type Controller } from '../controller.js';
 import { readCrash } from '../../store/crash.js';
 
-/** How far a run has come that had no results when somebody began to look. */
+/** The state of a run that had no results when its page was opened. */
 export type Progress =
-  /** `elapsedMs`: since its beginning, also while nothing is recorded. */
+  /** `elapsedMs` counts from the start of the run, even while nothing is recorded. */
   | { readonly kind: 'running'; readonly elapsedMs: number }
-  /** There are results; `report`: and the page with all of it. */
+  /** The results exist. `report` is true once report.html does too. */
   | {
       readonly kind: 'ended';
       readonly results: Pick<StoredResults, 'verdict' | 'kind' | 'headline'>;
       readonly report: boolean;
     }
   | { readonly kind: 'crashed'; readonly message: string }
-  /** Its controller is gone, and nobody will judge it. */
+  /** The controller is gone, so the run will not get a verdict. */
   | { readonly kind: 'cut-short' };
 
-/** Looks at a run's folder. Results that cannot be read are told as unknown. */
+/** Reads the state of a run from its folder. Unreadable results are reported as unknown. */
 export function progressOf(dir: string): Progress {
   const controller = controllerOf(dir);
   const alive = goesOn(controller, join(dir, FILES.history));
-  // Asked in this order: a controller that ends in between has written its results before.
+  // The order matters: a controller that exits between the two checks has already written its results.
   if (!existsSync(join(dir, FILES.results))) {
     const message = readCrash({ path: (name) => join(dir, name) });
     if (message !== undefined) return { kind: 'crashed', message };

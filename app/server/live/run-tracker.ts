@@ -28,7 +28,7 @@ export class RunTracker {
     return Math.max(0, time - (this.#loadStart ?? time)) / NS_PER_S;
   }
 
-  /** All faults so far. Those still in force reach up to the latest event. */
+  /** All faults so far. Active faults extend to the latest event. */
   faults(): readonly Range[] {
     return [...this.#endedFaults, ...[...this.tally.faults.values()].map((fault) => this.#untilNow(fault))];
   }
@@ -47,7 +47,7 @@ export class RunTracker {
   }
 }
 
-/** A line of a history. Malformed lines are skipped, since the events are only displayed, never judged. */
+/** Parses a line of a history. Malformed lines are skipped, because these events are only displayed, not checked. */
 export function parseEvent(line: string): Op | undefined {
   try {
     const { index = 0, time = 0, key, node, error, ...event } = parseOpLine(line, { file: FILES.history, line: 0 });

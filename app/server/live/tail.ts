@@ -1,13 +1,9 @@
 import { open } from 'node:fs/promises';
 
-/** So much is read at a time. */
 const BLOCK_BYTES = 4 * 1024 * 1024;
 const NEWLINE = 0x0a;
 
-/**
- * The lines of a file that grows, each given once: every call reads on from where the last one ended, and what has no
- * newline yet is kept for the next.
- */
+/** Reads a growing file line by line. Each call continues after the last one and holds back an incomplete line. */
 export class Tail {
   readonly #path: string;
   #offset = 0;
@@ -18,8 +14,8 @@ export class Tail {
   }
 
   /**
-   * Whole lines that have come since, at most those of one block. None: nothing new, or no file yet. `more`: there is
-   * more to read at once.
+   * Returns the new complete lines, at most one block of them, or none if the file does not exist yet. `more` is true
+   * if another call may return further lines immediately.
    */
   async read(): Promise<{ readonly lines: readonly string[]; readonly more: boolean }> {
     const block = await this.#block();

@@ -31,7 +31,7 @@ export interface ComparedRun {
   readonly profile: LoadProfile | undefined;
 }
 
-/** Runs that are offered for comparison with a chosen one. */
+/** The maximum number of runs offered for comparison. */
 const MAX_OFFERED = 20;
 
 /** How run B differs from run A: in a sentence, in charts, then in tables whose equal rows are folded away. */
@@ -68,7 +68,7 @@ export function chooseTwoPage(chosen: readonly string[], runs: readonly ListedRu
     : [];
   const title = offers.length > 0 ? 'Choose a run to compare with' : 'A comparison needs two runs';
   const body = html`<h1>${title}</h1><ul class="plain">${listItems(offers.toReversed())}</ul>
-    <p>To compare any runs, tick two in the <a href="/">list of runs</a>.</p>`;
+    <p>To compare any runs, select two in the <a href="/">list of runs</a>.</p>`;
   return pageHtml({ title, body });
 }
 
@@ -97,7 +97,7 @@ function folded(noun: string, rows: readonly ComparedRow[]): Markup | undefined 
 
 function table(label: string, rows: readonly ComparedRow[]): Markup {
   const changes = rows.some(({ change }) => change !== undefined);
-  const head = html`<tr><th scope="col"><span class="unseen">What</span></th>
+  const head = html`<tr><th scope="col"><span class="unseen">Property</span></th>
     <th scope="col">A</th><th scope="col">B</th>${changes && html`<th scope="col">change</th>`}</tr>`;
   const row = ({ name, values, change }: ComparedRow): Markup => html`<tr>
     <th scope="row">${name.split(/(?<=\.)|(?=[A-Z])/).map((part) => html`${part}<wbr>`)}</th>

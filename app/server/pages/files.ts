@@ -5,10 +5,10 @@ import { fileUrl } from '../urls.js';
 import { pageHtml } from './layout.js';
 import { link } from '../../report/html/parts.js';
 
-/** So many files of one kind are listed; the zip has all. */
-const MOST_LISTED = 100;
+/** The maximum number of files per table. The zip has them all. */
+const MAX_LISTED = 100;
 
-/** The files of a run: logs of its nodes first, since they are what people look for. */
+/** Lists the files of a run. Node logs get their own table, because they are needed most often. */
 export function filesSection(dir: string, entries: readonly FileEntry[]): Markup {
   const logs = entries.filter(({ name }) => /^nodes\/[^/]+\/log\//.test(name));
   const topLevel = entries.filter(({ name }) => !name.includes('/'));
@@ -16,11 +16,11 @@ export function filesSection(dir: string, entries: readonly FileEntry[]): Markup
   const more = link(`${fileUrl(`${dir}/nodes`)}/`, plural(others, 'more file'));
   return html`<section class="pair">
     <div><h2>Files</h2>${table(dir, topLevel)}${others > 0 && html`<p class="meta">${more} below nodes/.</p>`}</div>
-    <div><h2>Logs of the nodes</h2>${logs.length === 0 ? html`<p class="meta">None.</p>` : table(dir, logs)}</div>
+    <div><h2>Node logs</h2>${logs.length === 0 ? html`<p class="meta">None.</p>` : table(dir, logs)}</div>
   </section>`;
 }
 
-/** A folder's entries, for links that lead to a folder. Takes its names below the results folder. */
+/** Lists a folder. `names` are its path segments below the results folder. */
 export function folderPage(names: readonly string[], folders: readonly string[], files: readonly FileEntry[]): string {
   const path = names.join('/');
   const title = path === '' ? 'Results' : path;
@@ -32,12 +32,12 @@ export function folderPage(names: readonly string[], folders: readonly string[],
 }
 
 function table(dir: string, entries: readonly FileEntry[]): Markup {
-  const unlisted = entries.length - MOST_LISTED;
+  const unlisted = entries.length - MAX_LISTED;
   const row = ({ name, bytes }: FileEntry): Markup => html`<tr>
     <td>${link(fileUrl(dir === '' ? name : `${dir}/${name}`), name)}</td><td class="n">${showBytes(bytes)}</td></tr>`;
   return html`<table class="file-list">
     <thead><tr><th scope="col">File</th><th scope="col" class="n">Size</th></tr></thead>
-    <tbody>${entries.slice(0, MOST_LISTED).map(row)}</tbody></table>
+    <tbody>${entries.slice(0, MAX_LISTED).map(row)}</tbody></table>
     ${unlisted > 0 && html`<p class="meta">${plural(unlisted, 'more file')} in the zip.</p>`}`;
 }
 

@@ -11,7 +11,7 @@ export interface Page {
   /** The run that the page is about. */
   readonly run?: RunContext;
   readonly body: Markup;
-  /** For the page's head: only for what a script would do otherwise. */
+  /** Extra content for `<head>`, used only as a fallback when scripts are disabled. */
   readonly head?: Markup | undefined;
 }
 
@@ -39,7 +39,7 @@ export function command(text: string): Markup {
   return html`<div class="command"><pre><code>${runnableCommand(text)}</code></pre>${COPY_BUTTON}</div>`;
 }
 
-/** A page that only says something. */
+/** A page with just a message. */
 export function messagePage(title: string, message: string): string {
   return pageHtml({ title, body: html`<h1>${title}</h1><p>${message}</p><p><a href="/">All runs</a></p>` });
 }

@@ -11,8 +11,8 @@ import type { RunPlace } from '../inside.js';
 import { action, command } from './layout.js';
 import { factTiles, listItems } from '../../report/html/parts.js';
 
-/** So many of the last happenings are shown. */
-const HAPPENINGS = 8;
+/** The number of recent events shown. */
+const MAX_EVENTS = 8;
 /** The phases of a run in words. */
 const PHASE_WORDS: Readonly<Record<string, string>> = {
   provision: 'starting the cluster',
@@ -20,12 +20,10 @@ const PHASE_WORDS: Readonly<Record<string, string>> = {
   heal: 'healing all faults',
   core: 'testing whether a quorum alone makes progress',
   final: 'final operations',
-  done: 'judging the history',
+  done: 'checking the history',
 };
 
-/**
- * What goes on in a run without results, or how it ended: the part of its page that is sent again whenever it changes.
- */
+/** The live part of a run's page, which shows its progress or how it ended. It is sent again whenever it changes. */
 export function liveView(place: RunPlace, live: LiveRun, progress: Progress): Markup {
   const { tracker } = live;
   const { tally } = tracker;
@@ -39,9 +37,9 @@ export function liveView(place: RunPlace, live: LiveRun, progress: Progress): Ma
   ]);
   const faults = [...tally.faults.values()].map(({ words }) => words);
   const when = (seconds: number): string => (seconds > 0 ? `${seconds.toFixed(1)} s` : 'at the start');
-  const events = tally.recent(HAPPENINGS).map(({ time, words }) => `${when(tracker.secondsAt(time))}: ${words}`);
+  const events = tally.recent(MAX_EVENTS).map(({ time, words }) => `${when(tracker.secondsAt(time))}: ${words}`);
   return html`${headOf(place, live, progress)}${facts}${chartOf(live)}<div class="pair">
-    <section><h2>Faults in force${!running && ' at the end'}</h2>${listOf(faults, 'None.')}</section>
+    <section><h2>Active faults${!running && ' at the end'}</h2>${listOf(faults, 'None.')}</section>
     <section><h2>Latest events</h2>${listOf(events, 'None yet.')}</section></div>`;
 }
 
@@ -52,20 +50,20 @@ function headOf({ dir, path }: RunPlace, live: LiveRun, progress: Progress): Mar
       <p>An error ended the run before it reached a verdict:</p><pre>${progress.message}</pre></div>`;
   }
   if (progress.kind === 'cut-short') {
-    return html`<div class="card"><h2>Cut short</h2>
-      <p>The run's process ended before it reached a verdict. To judge what it recorded, run:</p>
+    return html`<div class="card"><h2>Unfinished</h2>
+      <p>The run's process ended before it reached a verdict. To check the recorded history, run:</p>
       ${command(`faultline check ${shellWord(path)}`)}</div>`;
   }
   const { results, report } = progress;
   const state = stateOf(results);
   return html`<div class="card ${state}"><h2>The run has ended: ${stateMark(state)}</h2><p>${results.headline}</p>
     <p class="actions">${action(runUrl(dir), report ? 'Open the report' : 'Open the results')}
-      ${!report && 'The report is being drawn.'}</p></div>`;
+      ${!report && 'The report is being generated.'}</p></div>`;
 }
 
 function runningCard({ tracker: { phase, seconds, loadEnded }, plannedMs }: LiveRun, elapsedMs: number): Markup {
   const doneMs = Math.min(Math.floor(seconds) * 1000, plannedMs ?? 0);
-  const activity = phase === undefined ? 'not begun' : (PHASE_WORDS[phase] ?? phase);
+  const activity = phase === undefined ? 'not started' : (PHASE_WORDS[phase] ?? phase);
   const time = phase === 'load' && plannedMs !== undefined && `${doneMs / 1000} s of ${showLength(plannedMs)}`;
   return html`<div class="card running"><h2>${stateMark('running')} · ${time || activity}</h2>
     <progress aria-label="Load phase" max="${plannedMs}" value="${loadEnded ? plannedMs : doneMs}"></progress>
@@ -79,7 +77,7 @@ function chartOf(live: LiveRun): Markup {
   const points = rates.map((y, i) => ({ x: from + i + 0.5, y }));
   return lineChart({
     title: 'Ok per second',
-    hint: 'shaded: a fault in force',
+    hint: 'shaded: active faults',
     summary: rates.length > 0 && `last 5 s: ${showRate(live.okPerSecond())}`,
     x: timeAxis(from, Math.max(1, tracker.seconds, Math.min(plannedMs / 1000, DRAWN_SECONDS))),
     y: linearAxis(rates, rateLabel),

@@ -4,7 +4,7 @@ import { seriesName } from '../series.js';
 import type { ListedRun } from '../state.js';
 import { compareUrl, runFilesUrl, runUrl, trendsUrl } from '../urls.js';
 
-/** A run and its neighbours in its series. */
+/** A run and its neighbors in its series. */
 export interface RunContext {
   readonly dir: string;
   /** Its row in the list; undefined if it is damaged. */

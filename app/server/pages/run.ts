@@ -14,7 +14,7 @@ import { filesSection } from './files.js';
 import { command, pageHtml } from './layout.js';
 import type { RunContext } from './navigation.js';
 
-/** All that is known about a run. */
+/** The data for a run's page. */
 export interface RunPage {
   readonly place: RunPlace;
   readonly context: RunContext;
@@ -38,13 +38,13 @@ export function runPage(page: RunPage, live?: Markup): string {
   return pageHtml({ title, tab: 'Report', run: context, body, head });
 }
 
-/** The page of a run that only the index remembers. */
+/** The page of a run that exists only in the index. */
 export function rememberedRunPage({ suite, entry, seed, started, revision, state, headline }: ListedRun): string {
   const title = `${entry ?? suite}, seed ${seed}`;
   const body = html`<h1>${title}</h1>
     <p class="meta">Started ${showStarted(started)} UTC.${revision !== undefined && ` Revision ${revision}.`}</p>
     <div class="card ${state}"><h2>${stateMark(state)}</h2><p>${headline}</p></div>
-    <p>Only the index remembers this run. If it has a report, that is in the artifact of its night.</p>
+    <p>This run exists only in the index. Its report, if any, is in the artifact of that night.</p>
     <p>${link(trendsUrl(suite, entry), 'Back to the trend')}</p>`;
   return pageHtml({ title, tab: 'Trends', body });
 }
@@ -65,7 +65,7 @@ function headOf(page: RunPage): Markup {
   const { plan, run, troubles } = page.files;
   const started = run && `Started ${showStarted(run.started)} UTC.`;
   const revision = run?.revision !== undefined && ` Revision ${run.revision}.`;
-  const unread = html`<div class="card"><h2>Not everything could be read</h2><ul>${listItems(troubles)}</ul></div>`;
+  const unread = html`<div class="card"><h2>Some files could not be read</h2><ul>${listItems(troubles)}</ul></div>`;
   return html`<h1>${runName(page)}</h1>${plan && html`<p class="meta">${planSentence(plan)} ${started}${revision}</p>`}
     ${troubles.length > 0 && unread}`;
 }

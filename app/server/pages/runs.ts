@@ -10,18 +10,18 @@ import { fileUrl, runUrl } from '../urls.js';
 import { action, pageHtml } from './layout.js';
 import { link, scrolling } from '../../report/html/parts.js';
 
-/** Runs on a page. */
+/** The number of runs per page. */
 const PAGE_ROWS = 50;
-/** So many characters of a headline. */
-const MOST_WHY = 180;
-/** So many values of one kind can be chosen from: the last ones, where there are more. */
-const MOST_CHOICES = 500;
+/** The maximum length of a headline, in characters. */
+const MAX_HEADLINE = 180;
+/** The maximum number of values in a filter menu. */
+const MAX_CHOICES = 500;
 
 const NO_RUNS = html`<h1>No runs yet</h1>
   <p>Start one with <code>faultline test</code>. It is listed here as soon as it begins.</p>`;
 const NO_MATCH = html`<h1>No run matches these filters</h1><p class="actions">${action('/', 'Show all runs')}</p>`;
 
-/** The table of runs, as the query wants it. */
+/** The table of runs, filtered and sorted by the query. */
 export function runsPage({ runs, history, damaged }: Listing, query: RunQuery): string {
   const found = select(runs, query);
   const pages = Math.max(1, Math.ceil(found.length / PAGE_ROWS));
@@ -30,10 +30,10 @@ export function runsPage({ runs, history, damaged }: Listing, query: RunQuery): 
   const list = html`${filters(runs, query)}
     <div id="list">${found.length > 0 && table(rows, query, history)}${paging({ ...query, page }, pages)}</div>
     <form id="compare" action="/compare" method="get" class="choice">
-      <span class="meta" role="status">Tick two runs to compare them.</span> <button>Compare</button></form>`;
+      <span class="meta" role="status">Select two runs to compare them.</span> <button>Compare</button></form>`;
   const gone = history.length - runs.length;
   const body = html`<div id="summary" role="status">${summary(found, runs.length)}</div>${runs.length > 0 && list}
-    ${gone > 0 && html`<p>The index remembers ${plural(gone, 'more run')}: see ${link('/trends', 'the trends')}.</p>`}
+    ${gone > 0 && html`<p>The index lists ${plural(gone, 'more run')}: see ${link('/trends', 'the trends')}.</p>`}
     ${damagedRuns(damaged)}`;
   return pageHtml({ title: 'Runs', tab: 'Runs', body });
 }
@@ -81,7 +81,7 @@ function sortChoice({ sort, descending }: RunQuery): Markup {
     ${RUN_COLUMNS.map((column) => [option(column, true), option(column, false)])}</select></label>`;
 }
 
-/** Nothing to choose from: no choice. */
+/** Renders a filter menu, unless it would be empty. */
 function choice(name: Choice, values: readonly string[], chosen: string | undefined): Markup | undefined {
   if (values.length === 0 && chosen === undefined) return undefined;
   const all = chosen === undefined || values.includes(chosen) ? values : [chosen, ...values];
@@ -91,11 +91,11 @@ function choice(name: Choice, values: readonly string[], chosen: string | undefi
     ${all.map((value) => html`<option${value === chosen && ' selected'}>${value}</option>`)}</select></label>`;
 }
 
-/** Revisions stand in order of time, the newest first; everything else by name. */
+/** Revisions are sorted newest first, and other values by name. */
 function valuesOf(name: Choice, runs: readonly ListedRun[]): readonly string[] {
   const values = new Set<string>();
   for (const run of runs) for (const value of CHOICES[name](run)) values.add(value);
-  return (name === 'revision' ? [...values].reverse() : [...values].sort()).slice(0, MOST_CHOICES);
+  return (name === 'revision' ? [...values].reverse() : [...values].sort()).slice(0, MAX_CHOICES);
 }
 
 function table(rows: readonly ListedRun[], query: RunQuery, history: readonly ListedRun[]): Markup {
@@ -107,7 +107,7 @@ function table(rows: readonly ListedRun[], query: RunQuery, history: readonly Li
 
 function heading({ id, title, numeric }: RunColumn, query: RunQuery): Markup {
   const sorted = query.sort === id;
-  // Figures and times are asked for with the largest first, words from A on.
+  // Numbers and times sort in descending order first, and text in ascending order.
   const descending = sorted ? !query.descending : numeric === true || id === 'started';
   const arrow = sorted ? html`<span aria-hidden="true">${query.descending ? ' ↓' : ' ↑'}</span>` : undefined;
   const order = sorted && html` aria-sort="${query.descending ? 'descending' : 'ascending'}"`;
@@ -115,13 +115,13 @@ function heading({ id, title, numeric }: RunColumn, query: RunQuery): Markup {
     ${link(queryUrl({ ...query, sort: id, descending, page: 1 }), [title, arrow])}</th>`;
 }
 
-/** A run in a line, and under what is not valid the reason. */
+/** The row of a run. If the run is not valid, a second row gives the reason. */
 function row(run: ListedRun, history: readonly ListedRun[]): Markup {
   const untilThen = hasFailed(run) ? history.filter(({ started }) => started <= run.started) : [];
   const since = sinceMatching(run.state, sinceText(untilThen, run.suite, run.entry));
   const note = run.expected === undefined ? since : `expected: ${run.expected}`;
   const why = html`<tr class="why"><td></td>
-    <td colspan="${RUN_COLUMNS.length}" title="${run.headline}">${clip(run.headline, MOST_WHY)}
+    <td colspan="${RUN_COLUMNS.length}" title="${run.headline}">${clip(run.headline, MAX_HEADLINE)}
       ${note !== undefined && ` (${note})`}</td></tr>`;
   const cellOf = ({ id, title, value, cell, numeric, wraps }: RunColumn): Markup =>
     html`<td class="${numeric ? 'n' : wraps && 'wraps'}${value(run) === null && ' blank'}" data-column="${id}"
@@ -141,7 +141,7 @@ function paging(query: RunQuery, pages: number): Markup | undefined {
 
 function damagedRuns(damaged: Listing['damaged']): Markup | undefined {
   if (damaged.length === 0) return undefined;
-  const listed = damaged.slice(0, MOST_CHOICES);
+  const listed = damaged.slice(0, MAX_CHOICES);
   return html`<details class="damaged"><summary>${plural(damaged.length, 'folder')} could not be read as a run</summary>
     <ul>${listed.map(({ dir, message }) => html`<li>${link(`${fileUrl(dir)}/`, dir)}: ${message}</li>`)}</ul>
   </details>`;

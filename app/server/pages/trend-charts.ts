@@ -34,7 +34,7 @@ function chart({ figure, usual, outliers }: Trend, runs: readonly ListedRun[]): 
   return lineChart({ title, hint: `${better} is better`, summary, x: runAxis(runs), y, lines, usual });
 }
 
-/** Runs are evenly spaced and labelled with their date, or with their time if all are from one day. */
+/** Runs are evenly spaced and labeled with their date, or with their time if all are from one day. */
 function runAxis(runs: readonly ListedRun[]): Axis {
   const last = runs.length - 1;
   const oneDay = new Set(runs.map(({ started }) => started.slice(0, 10))).size === 1;

@@ -13,20 +13,20 @@ import { action, pageHtml } from './layout.js';
 import { link } from '../../report/html/parts.js';
 import { groupBy } from '../../report/group-by.js';
 
-/** So many of a series' last runs are drawn: four weeks of nights among others, more on its own page. */
-const MOST_RUNS = 28;
-const MOST_ALONE = 120;
-/** So many series stand on a page, those with the latest runs. */
-const MOST_SERIES = 40;
-/** So many flaky revisions of a series are told, the latest first. */
-const MOST_FLAKY = 5;
+/** The number of recent runs drawn per series: four weeks of nights in the overview, and more on its own page. */
+const MAX_RUNS = 28;
+const MAX_ALONE = 120;
+/** The maximum number of series on a page. The most urgent come first, then the most recent. */
+const MAX_SERIES = 40;
+/** The maximum number of flaky revisions shown per series, latest first. */
+const MAX_FLAKY = 5;
 
 export interface TrendsQuery {
   readonly suite?: string | undefined;
   readonly series?: string | undefined;
 }
 
-/** What can be wrong with a series, the most urgent first. Each completes "2 of 5 tests ...". */
+/** The possible problems of a series, most urgent first. Each completes "2 of 5 tests ...". */
 const CONCERNS = {
   failed: 'failed in the latest run',
   crashed: 'crashed in the latest run',
@@ -57,8 +57,8 @@ export function trendsPage(
   const suite = query.suite ?? latestFirst[0]?.suite;
   const alone = query.series !== undefined;
   const matching = latestFirst.filter((series) => series.suite === suite && (!alone || series.name === query.series));
-  const assessed = matching.map((series) => assess(series, alone ? MOST_ALONE : MOST_RUNS, lengthOf)).sort(byUrgency);
-  const shown = assessed.slice(0, MOST_SERIES);
+  const assessed = matching.map((series) => assess(series, alone ? MAX_ALONE : MAX_RUNS, lengthOf)).sort(byUrgency);
+  const shown = assessed.slice(0, MAX_SERIES);
   const suites = [...new Set(all.map((series) => series.suite))];
   const title = suite === undefined ? 'Trends' : `Trends of ${suite}`;
   const suiteLink = (name: string): Markup =>
@@ -140,14 +140,14 @@ function turnNote({ runs }: Series): Markup | undefined {
   return hasFailed(after) ? html`<p class="broken"><b>Broken</b> ${change}</p>` : html`<p><b>Fixed:</b> ${change}</p>`;
 }
 
-/** The same revision, different verdicts: with links to the runs. */
+/** Lists the revisions with differing verdicts, and links to their runs. */
 function flakyNote(flaky: readonly Flaky[]): Markup | undefined {
   if (flaky.length === 0) return undefined;
-  const more = flaky.length > MOST_FLAKY ? html` and ${flaky.length - MOST_FLAKY} more` : undefined;
+  const more = flaky.length > MAX_FLAKY ? html` and ${flaky.length - MAX_FLAKY} more` : undefined;
   const verdicts = ({ revision, runs }: Flaky): Markup =>
-    html`<span class="revision"><code>${revision}</code> ${runs.slice(-MOST_RUNS).map(mark)}</span> `;
+    html`<span class="revision"><code>${revision}</code> ${runs.slice(-MAX_RUNS).map(mark)}</span> `;
   return html`<p class="flaky"><b>Flaky</b> Different verdicts for the same revision:
-    ${flaky.slice(0, MOST_FLAKY).map(verdicts)}${more}</p>`;
+    ${flaky.slice(0, MAX_FLAKY).map(verdicts)}${more}</p>`;
 }
 
 /** A mark for every run, by night (the day, in UTC, on which it began). */

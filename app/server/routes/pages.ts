@@ -15,7 +15,7 @@ import { parseQuery } from '../run-query.js';
 import { seriesOf } from '../series.js';
 import { isNightIncomplete } from '../../store/latest-night.js';
 
-/** Nobody follows a run for longer without asking again, milliseconds. */
+/** The maximum lifetime of an event stream, in milliseconds. The client must reconnect after that. */
 const FOLLOW_MS = 60 * 60_000;
 
 export interface PageSources {

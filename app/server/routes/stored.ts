@@ -10,7 +10,7 @@ export interface StoredSources {
   readonly signal: AbortSignal;
 }
 
-/** What is stored, as it is: files one by one, folders as lists, runs as a zip. */
+/** Serves stored files unchanged, folders as listings, and runs as zip archives. */
 export function addStored(app: Hono, { root, signal }: StoredSources): void {
   app.get('/files/*', async (c) => {
     const names = namesOf(new URL(c.req.url).pathname, '/files/');

@@ -5,9 +5,9 @@ import type { Hono } from 'hono';
 import { realClock } from '../../../src/time/clock.js';
 import { browserApp } from '../app.js';
 
-/** A results folder of a test, and its browser. */
+/** A temporary results folder and its results browser. */
 export class TestResults implements Disposable {
-  /** A folder of its own around it, for what must not be reached. */
+  /** A private parent folder, for files that the server must not expose. */
   readonly around = realpathSync(mkdtempSync(join(tmpdir(), 'faultline-serve-')));
   readonly root = join(this.around, 'results');
   readonly #end = new AbortController();
@@ -16,7 +16,7 @@ export class TestResults implements Disposable {
     mkdirSync(this.root);
   }
 
-  /** Writes a file below the folder; an object as JSON. */
+  /** Writes a file in the results folder. Objects are written as JSON. */
   write(path: string, content: string | Uint8Array | object): void {
     mkdirSync(dirname(join(this.root, path)), { recursive: true });
     writeFileSync(
@@ -25,7 +25,7 @@ export class TestResults implements Disposable {
     );
   }
 
-  /** The browser of what is there. Its clock sleeps no longer than a millisecond. */
+  /** Creates the results browser. Its clock sleeps for at most a millisecond. */
   app(options: { readonly local?: boolean } = {}): Hono {
     const clock = realClock();
     return browserApp({
@@ -36,7 +36,7 @@ export class TestResults implements Disposable {
     });
   }
 
-  /** Ends what is being sent, as the end of the server does. */
+  /** Aborts open responses, as stopping the server does. */
   end(): void {
     this.#end.abort(new Error('the server ends'));
   }

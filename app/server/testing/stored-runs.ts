@@ -9,11 +9,11 @@ import type { StoredPlan, StoredResults, StoredRun } from '../../store/schema.js
 export interface StoredRunsOptions {
   readonly count: number;
   readonly seed?: number;
-  /** Whether the index has them, too. Default: yes. */
+  /** Whether to add the runs to the index. Defaults to true. */
   readonly index?: boolean;
 }
 
-/** A suite as a nightly build runs it: each entry once a night, each night another revision, but every fifth. */
+/** The entries of a nightly suite. Each runs once a night. */
 const ENTRIES = [
   { entry: 'register under partitions', workload: 'register', nemeses: ['partition'] },
   { entry: 'append under crashes', workload: 'append', nemeses: ['kill', 'pause'] },
@@ -24,8 +24,8 @@ const FIRST_NIGHT = Date.UTC(2026, 0, 5, 1, 30);
 const DAY_MS = 24 * 3_600_000;
 
 /**
- * Writes runs of many nights, from a seed, and gives their folders: for tests and measurements of lists, with figures
- * that look like real ones and no histories.
+ * Generates the runs of many nights from a seed and returns their folders. They have realistic figures but no
+ * histories, and are meant for testing and benchmarking lists.
  */
 export function storeRuns(root: string, { count, seed = 1, index = true }: StoredRunsOptions): readonly string[] {
   const random = Random.fromSeed(seed).fork('stored runs');
@@ -60,7 +60,7 @@ export function storeRuns(root: string, { count, seed = 1, index = true }: Store
   return dirs;
 }
 
-/** Every fifth night tests what the one before did. */
+/** Every fifth night repeats the previous revision. */
 function revisionOf(night: number): string {
   return (0x5eed00 + (night % 5 === 4 ? night - 1 : night) * 7919).toString(16);
 }
@@ -100,7 +100,7 @@ function resultsOf(runId: string, random: Random, night: number): StoredResults 
           ? (['unknown', 'coverage'] as const)
           : (['valid', undefined] as const);
   const ok = 2400 + random.int(500);
-  // A slow night now and then, and a drift.
+  // Simulate a gradual drift and an occasional slow night.
   const p50Ms = 3 + night / 60 + random.float() * (random.int(12) === 0 ? 6 : 0.8);
   const summary =
     verdict === 'valid'

@@ -3,7 +3,7 @@ import { inflateRawSync } from 'node:zlib';
 const END_OF_DIRECTORY = 0x06054b50;
 const STORED = 0;
 
-/** The files of a small zip, by name, read as its central directory says. */
+/** Extracts the files of a small zip archive by name, using its central directory. */
 export function unzip(zip: Buffer): ReadonlyMap<string, Buffer> {
   const end = zip.length - 22;
   if (zip.readUInt32LE(end) !== END_OF_DIRECTORY) throw new Error('no end of a central directory where it should be');
