@@ -5,8 +5,8 @@ import { packageFolder } from '../shared/package-folder.js';
 import { hangCommand } from '../shared/text.js';
 
 /**
- * Returns the files of a new adapter project by relative path, and the next step for the user. Throws FaultlineError
- * (usage) if the name is invalid or the folder exists.
+ * Returns the files of a new adapter project by relative path, and the next step for the user. Throws a usage error if
+ * the name is invalid or the folder exists.
  */
 export function adapterProject(
   name: string | undefined,
@@ -16,14 +16,14 @@ export function adapterProject(
   readonly next: string;
 } {
   if (name === undefined)
-    throw usageError('init adapter: the name of the system is missing', 'For example: faultline init adapter mydb');
+    throw usageError('init adapter needs the name of the system', 'For example: faultline init adapter mydb');
   if (!/^[a-z][a-z0-9-]{0,39}$/.test(name))
     throw usageError(
       `init adapter: "${name}" is not a valid system name`,
-      'Use at most 40 lowercase letters, digits and hyphens, starting with a letter.',
+      'Use at most 40 lowercase letters, digits and dashes, starting with a letter.',
     );
   if (existsSync(name))
-    throw usageError(`${name} already exists and was not changed`, 'Choose another name, or move the folder.');
+    throw usageError(`${name} already exists and was not changed`, 'Choose another name, or move it out of the way.');
   const example = (path: string): string => readFileSync(join(packageFolder(), 'examples/adapter', path), 'utf8');
   const template = (path: string): string => example(`project/${path}`).replaceAll('NAME', name);
   const adapter = example('kv.mjs')
