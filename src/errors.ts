@@ -2,13 +2,12 @@
 export const EXIT = { valid: 0, invalid: 1, unknown: 2, usage: 254, crash: 255, interrupted: 130 } as const;
 
 /**
- * An error that a person can do something about: shown as one message with its remedy, without a stack trace.
- * `usage` is a mistake in options, configuration or input files (exit 254); `crash` is anything else that ended the run
- * (255).
+ * An error that the user can act on. It is shown as a message and a hint, without a stack trace. Its kind is `usage`
+ * for a mistake in options, configuration or input files (exit code 254), or `crash` for anything else (255).
  */
 export class FaultlineError extends Error {
   readonly code: string;
-  /** What to do about it. */
+  /** Advice on how to fix the problem. */
   readonly hint: string | undefined;
   readonly exitCode: number;
 
@@ -25,7 +24,7 @@ export class FaultlineError extends Error {
   }
 }
 
-/** The message of anything thrown. */
+/** Returns the message of any thrown value. */
 export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }

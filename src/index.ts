@@ -29,7 +29,7 @@ export * from './control/machine.js';
 export * from './control/links.js';
 export * from './control/grudges.js';
 export * from './generator/types.js';
-/** The combinators: `gen.mix`, `gen.stagger` ... The essay is at the head of generator/index.ts. */
+/** Generator combinators, such as `gen.mix` and `gen.stagger`. See the introduction in generator/index.ts. */
 export * as gen from './generator/index.js';
 export * from './plugin/client.js';
 export * from './plugin/run-context.js';

@@ -4,13 +4,13 @@ import { NO_PARENT, type StateTable } from './state-table.js';
 
 /** One step of a counterexample. */
 export interface ExploreStep {
-  /** What happens. */
+  /** A description of the step. */
   readonly label: string;
-  /** What it changes, a line each. */
+  /** The changes to the state, one per line. */
   readonly changes: readonly string[];
 }
 
-/** A way from a state to begin with to one in which an invariant does not hold. */
+/** A path from an initial state to a state that violates an invariant. */
 export interface Counterexample {
   /** The invariant, in one sentence. */
   readonly violated: string;
@@ -18,9 +18,9 @@ export interface Counterexample {
 }
 
 /**
- * Finds the steps to a state again, since only fingerprints were kept: from a state to begin with, always on to the
- * successor whose fingerprint is the next one on the way. Under symmetry the states found may differ from those that
- * were explored, by names that do not matter.
+ * Reconstructs the path to a state, since only fingerprints were stored. From an initial state, it repeatedly follows
+ * the successor with the next fingerprint on the path. With symmetry reduction, these states may be renamed versions of
+ * the ones that were explored.
  */
 export function counterexample<S>(model: Model<S>, table: StateTable, state: number, violated: string): Counterexample {
   const way: number[] = [];
@@ -42,7 +42,7 @@ export function counterexample<S>(model: Model<S>, table: StateTable, state: num
       });
     if (before === undefined || step === undefined)
       throw new Error(
-        'the model gives other successors than before: its steps depend on something that is not in its states',
+        'the model returned different successors for the same state; its steps must depend only on the state',
       );
     steps.push({ label: step.label, changes: model.changes(before, step.next) });
     current = step.next;

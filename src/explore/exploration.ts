@@ -1,42 +1,42 @@
 import type { ExploreLimits, ExploreProgress, ExploreResult, Surroundings } from './explore.js';
 
-/** A number that bounds what is explored. */
+/** A numeric bound on an exploration. */
 export interface ScopeNumber {
-  /** What it is, for the command's help. */
+  /** The description for the command's help. */
   readonly help: string;
   readonly min: number;
   readonly max: number;
-  /** In words, or the number. */
+  /** The default, as a number or a description. */
   readonly defaultText: string;
 }
 
-/** What is to be explored, by the names that an Exploration declares; what is absent has its default. */
+/** Values for the settings that an Exploration declares. Omitted settings use their defaults. */
 export interface ExploreSettings {
   readonly numbers: Readonly<Record<string, number>>;
   readonly switches: ReadonlySet<string>;
   readonly bug?: string;
 }
 
-/** A model that can be explored, by its name in the registry. */
+/** A model that can be explored, registered under its name. */
 export interface Exploration {
   readonly name: string;
-  /** What it is a model of, and what is checked; a sentence or two. */
+  /** One or two sentences about the model and the properties that are checked. */
   readonly description: string;
-  /** By name in camelCase. */
+  /** The numeric bounds, by camelCase name. */
   readonly numbers: Readonly<Record<string, ScopeNumber>>;
-  /** By name in camelCase: what is different when it is on. */
+  /** A description of each switch, by camelCase name. */
   readonly switches: Readonly<Record<string, string>>;
   readonly bugs: readonly { readonly name: string; readonly meaning: string }[];
   /**
-   * Begins. Throws FaultlineError (usage) for numbers that do not fit each other; `settings` has only declared names,
-   * within their bounds.
+   * Prepares an exploration. `settings` contains only declared names with values in range. Throws FaultlineError
+   * (usage) if the numbers are inconsistent with each other.
    */
   begin(settings: ExploreSettings): ExplorationRun;
 }
 
-/** An exploration with everything decided. */
+/** A fully configured exploration. */
 export interface ExplorationRun {
-  /** Everything that bounds it, given or by default, and the switches that are on. */
+  /** All bounds, including defaults, and the switches that are on. */
   readonly scope: Readonly<Record<string, number | boolean>>;
   run(limits: ExploreLimits, surroundings: Surroundings): Generator<ExploreProgress, ExploreResult>;
 }

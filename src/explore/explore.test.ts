@@ -7,7 +7,7 @@ import { StateTable } from './state-table.js';
 
 const IDLE = { now: () => 0, memoryBytes: () => 0 };
 
-/** Moves on a grid from the origin, right or up; `wrong` says what must not be reached. */
+/** A model that moves right or up on a grid. `wrong` identifies the positions that violate the invariant. */
 function grid(size: number, wrong: (x: number, y: number) => boolean): Model<readonly [number, number]> {
   return {
     initial: () => [[0, 0]],
@@ -41,7 +41,7 @@ describe('exploration', () => {
     expect(result.counterexample).toBeUndefined();
   });
 
-  it('gives a shortest counterexample, step by step', () => {
+  it('returns a shortest counterexample, step by step', () => {
     const { outcome, counterexample } = run(grid(100, (x, y) => (x === 2 && y === 1) || x === 50));
     expect(outcome).toBe('violated');
     expect(counterexample).toEqual({
@@ -54,11 +54,11 @@ describe('exploration', () => {
     });
   });
 
-  it('finds a violation in a state to begin with', () => {
+  it('finds a violation in an initial state', () => {
     expect(run(grid(3, (x, y) => x + y === 0)).counterexample).toEqual({ violated: 'at 0,0', steps: [] });
   });
 
-  it('takes states for one that the model has one representative for, and still finds the steps', () => {
+  it('merges symmetric states and still reconstructs the steps', () => {
     const folded = {
       ...grid(100, (x, y) => x === 3 && y === 3),
       canonical: ([x, y]: readonly [number, number]) => [Math.min(x, y), Math.max(x, y)] as const,
@@ -80,13 +80,13 @@ describe('exploration', () => {
     });
   });
 
-  it('is complete if there are just as many states as the limit', () => {
+  it('is complete if the number of states equals the limit', () => {
     expect(run(grid(1, never), { maxStates: 4 })).toMatchObject({ outcome: 'complete', distinct: 4 });
   });
 });
 
 describe('the table of fingerprints', () => {
-  it('knows what was added, like a set', () => {
+  it('behaves like a set', () => {
     const small = fc.tuple(fc.integer({ min: 0, max: 40 }), fc.constantFrom(0, 1, 0xffffffff));
     fc.assert(
       fc.property(fc.array(small, { maxLength: 300 }), (keys) => {
@@ -117,7 +117,7 @@ describe('the table of fingerprints', () => {
 });
 
 describe('fingerprints', () => {
-  it('tell words, their order and their number apart', () => {
+  it('depend on the words, their order and their number', () => {
     const of = (...words: readonly number[]): string => {
       const hash = new Fingerprint();
       hash.begin();
@@ -129,7 +129,7 @@ describe('fingerprints', () => {
     expect(of(5, 6)).toBe(of(5, 6));
   });
 
-  it('spread neighbouring states over both lanes without a collision', () => {
+  it('spread neighboring states over both lanes without a collision', () => {
     const lows = new Set<number>();
     const highs = new Set<number>();
     const hash = new Fingerprint();
@@ -140,11 +140,11 @@ describe('fingerprints', () => {
       lows.add(hash.low);
       highs.add(hash.high);
     }
-    // By chance one pair in 32 such runs.
+    // About one such run in 32 has a chance collision.
     expect(Math.min(lows.size, highs.size)).toBeGreaterThanOrEqual((1 << 14) - 2);
   });
 
-  it('the odds of a collision are those that TLC gives', () => {
+  it('the collision odds match those of TLC', () => {
     expect(collisionOdds(3921, 23_563)).toBeCloseTo(4.175e-12, 15);
     expect(collisionOdds(10, 5)).toBe(0);
   });

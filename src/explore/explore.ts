@@ -3,56 +3,56 @@ import { collisionOdds, Fingerprint } from './fingerprint.js';
 import type { Model } from './model.js';
 import { StateTable } from './state-table.js';
 
-/** When to stop although there is more to see. What is not given does not limit. */
+/** Limits that stop an exploration early. There are none by default. */
 export interface ExploreLimits {
-  /** Distinct states: it stops when there are more. */
+  /** The maximum number of distinct states. */
   readonly maxStates?: number;
   readonly timeMs?: number;
-  /** Of the process as a whole, as `Surroundings.memoryBytes` tells. */
+  /** The maximum memory of the whole process, as reported by `Surroundings.memoryBytes`. */
   readonly memoryBytes?: number;
 }
 
-/** What an exploration may look at besides the model: it draws no conclusions from it but when to stop. */
+/** Measures time and memory. An exploration uses these values only to decide when to stop. */
 export interface Surroundings {
-  /** A monotonic clock, ms. */
+  /** A monotonic clock, in milliseconds. */
   now(): number;
-  /** Memory that the process takes. */
+  /** Returns the memory usage of the process. */
   memoryBytes(): number;
 }
 
-/** How far it is. */
+/** The progress of an exploration. */
 export interface ExploreProgress {
   readonly distinct: number;
-  /** All steps taken, and the states to begin with. */
+  /** The number of steps taken plus the number of initial states. */
   readonly generated: number;
-  /** States on the longest of the shortest ways, as TLC counts depth: 1 for the states to begin with. */
+  /** The number of states on the longest shortest path. As in TLC, initial states have depth 1. */
   readonly depth: number;
-  /** Seen, and their steps not taken yet. */
+  /** The number of states that were found but not yet expanded. */
   readonly queue: number;
   readonly elapsedMs: number;
 }
 
 /**
- * `complete`: every state within the scope was seen and is right. `violated`: the counterexample is a shortest one.
- * `limited`: a limit came first.
+ * The result of an exploration. `complete` means that every state in scope satisfies the invariants, `violated` comes
+ * with a shortest counterexample, and `limited` means that a limit was reached first.
  */
 export interface ExploreResult extends ExploreProgress {
   readonly outcome: 'complete' | 'violated' | 'limited';
   readonly limit?: keyof ExploreLimits;
   readonly counterexample?: Counterexample;
-  /** That two states were taken for one. */
+  /** The probability that two different states had the same fingerprint. */
   readonly collisionOdds: number;
-  /** Of the table of fingerprints. */
+  /** The size of the fingerprint table. */
   readonly tableBytes: number;
 }
 
-/** States whose steps are taken between two looks at the limits. */
+/** The number of states expanded between checks of the limits. */
 const LOOK_EVERY = 2048;
 
 /**
- * Explores a model breadth-first, so that the first violation is one that takes the fewest steps. Yields how far it is
- * every few thousand states, so that whoever runs it can show that or stop; returns the result. Memory: the table of
- * fingerprints, and the states of two levels.
+ * Explores a model breadth-first, so the first violation found has the fewest steps. Yields its progress every few
+ * thousand states, so that the caller can display it or stop. Only the fingerprint table and two levels of states are
+ * kept in memory.
  */
 export function* explore<S>(
   model: Model<S>,
@@ -75,7 +75,7 @@ export function* explore<S>(
   return ended(search, at());
 }
 
-/** Runs an exploration to its end without showing how far it is. */
+/** Runs an exploration to completion, ignoring its progress. */
 export function exploreToEnd(exploration: Generator<ExploreProgress, ExploreResult>): ExploreResult {
   for (;;) {
     const turn = exploration.next();
@@ -97,10 +97,7 @@ function ended<S>(search: Search<S>, progress: ExploreProgress, limit?: keyof Ex
   };
 }
 
-/**
- * States are numbered as they are found, and their steps are taken in that order: so the n-th state of a level has the
- * level's first number plus n.
- */
+/** States are numbered and expanded in the order they are found, so the states of a level have consecutive numbers. */
 class Search<S> {
   readonly table = new StateTable();
   violated: { readonly state: number; readonly invariant: string } | undefined;
@@ -108,7 +105,7 @@ class Search<S> {
   #level: S[] = [];
   #next: S[] = [];
   #position = 0;
-  /** Number of the state whose steps are taken; -1 is NO_PARENT as the table stores it. */
+  /** The number of the state being expanded. The table stores -1 as NO_PARENT. */
   #parent = -1;
   #generated = 0;
   #depth = 1;
@@ -133,7 +130,7 @@ class Search<S> {
     [this.#level, this.#next] = [this.#next, []];
   }
 
-  /** Takes all steps of the state that has waited longest. */
+  /** Expands the oldest state in the queue. */
   expandNext(): void {
     if (this.#position === this.#level.length) {
       [this.#level, this.#next] = [this.#next, []];

@@ -1,13 +1,12 @@
 /**
- * A 64-bit fingerprint of a state, in two lanes of 32 bits: every word goes through the finalizer of MurmurHash3
- * (Appleby) in both, with constants of their own. Different states are taken for the same one if both lanes agree;
- * `collisionOdds` says how likely that was.
+ * A 64-bit fingerprint of a state, in two 32-bit lanes. Each lane passes every word through the MurmurHash3 finalizer
+ * (Appleby) with its own constants. States count as equal if both lanes match; `collisionOdds` estimates the risk.
  */
 export class Fingerprint {
   #low = 0;
   #high = 0;
 
-  /** The lower 32 bits of what was added since `begin`, as an unsigned integer. */
+  /** The lower 32 bits, as an unsigned integer. */
   get low(): number {
     return this.#low >>> 0;
   }
@@ -17,7 +16,7 @@ export class Fingerprint {
     return this.#high >>> 0;
   }
 
-  /** Forgets what was added. */
+  /** Resets the fingerprint. */
   begin(): void {
     this.#low = 0x243f6a88;
     this.#high = 0x13198a2e;
@@ -35,7 +34,7 @@ export class Fingerprint {
     this.#high = Math.imul(high ^ (high >>> 15), 9) + 0x38ed;
   }
 
-  /** Adds a text: its length and its UTF-16 units. */
+  /** Adds a string's length and its UTF-16 code units. */
   addText(text: string): void {
     this.add(text.length);
     for (let i = 0; i < text.length; i++) this.add(text.charCodeAt(i));
@@ -43,9 +42,8 @@ export class Fingerprint {
 }
 
 /**
- * How likely it is that two different states had one fingerprint, so that a part of the graph was not seen: the product
- * of new and repeated sightings over 2^64, as TLC estimates it (Lamport, Specifying Systems, 14.4), taking fingerprints
- * to be random.
+ * Estimates the probability that a fingerprint collision hid part of the state graph, assuming random fingerprints.
+ * Like TLC, it multiplies the new and the repeated states and divides by 2^64 (Lamport, Specifying Systems, 14.4).
  */
 export function collisionOdds(distinct: number, generated: number): number {
   return Math.min(1, (distinct * Math.max(0, generated - distinct)) / 2 ** 64);

@@ -1,30 +1,31 @@
 import type { Fingerprint } from './fingerprint.js';
 
 /**
- * A system as states and steps, to be explored exhaustively. States are values: nothing changes them once they are
- * given. How two states are told apart is up to `fingerprint`, so it has to take in everything that a later step or an
- * invariant depends on.
+ * A state machine to explore exhaustively. States are immutable. They are compared only by `fingerprint`, so it must
+ * cover everything that a later step or an invariant depends on.
  */
 export interface Model<S> {
-  /** The states to begin with, in any order. */
+  /** Returns the initial states, in any order. */
   initial(): Iterable<S>;
   /**
-   * Calls `emit` for every step that is possible, with the state after it and what happens, in words. Steps that lead
-   * back to the same state, or the same way twice, count as generated.
+   * Calls `emit` with the next state and a label for every possible step. Self-loops and duplicate steps count as
+   * generated states.
    */
   successors(state: S, emit: Emit<S>): void;
-  /** Adds what tells this state from others. */
+  /** Adds everything that distinguishes this state to the fingerprint. */
   fingerprint(state: S, into: Fingerprint): void;
   /**
-   * The representative of all states that differ from this one only by names that do not matter (acceptors that are
-   * alike). Without it every state stands for itself.
+   * Returns one representative for all states that differ only by renaming, for example of interchangeable acceptors.
+   * By default, every state represents itself.
    */
   canonical?(state: S): S;
-  /** The invariant that does not hold in this state, in one sentence; undefined: all hold. */
+  /** Describes the invariant that this state violates in one sentence, or returns undefined if all hold. */
   violation(state: S): string | undefined;
-  /** What a step has changed, a line each, for a person who follows a counterexample. */
+  /** Describes the changes of a step, one per line, for counterexamples. */
   changes(before: S, after: S): readonly string[];
 }
 
-/** Takes a successor and the label of the step to it. Labels of big models should be made once, not for every call. */
+/**
+ * Receives a successor state and the step's label. Large models should reuse labels instead of building them per call.
+ */
 export type Emit<S> = (next: S, label: string) => void;

@@ -1,31 +1,30 @@
 const FIRST_CAPACITY = 1 << 12;
 const STRIDE = 3;
-/** The parent of a state to begin with. */
+/** The parent of an initial state. */
 export const NO_PARENT = 0xffffffff;
 
 /**
- * The fingerprints of all states seen, numbered in the order in which they were first seen, and the state that each was
- * first reached from. Open addressing with linear probing over typed arrays: 20 to 40 bytes a state, whatever the
- * states themselves take.
+ * Stores the fingerprint and parent of every state, numbered in order of discovery. It uses open addressing with linear
+ * probing over typed arrays, and takes 20 to 40 bytes per state regardless of the state's size.
  */
 export class StateTable {
-  /** By number: low, high, parent. */
+  /** Three words per state: low, high and parent. */
   #records = new Uint32Array(FIRST_CAPACITY * STRIDE);
-  /** Numbers of states, plus one; 0: free. Twice as many as there are records at least. */
+  /** Hash slots that hold a state number plus one, or 0 if free. There are at least two slots per record. */
   #places = new Uint32Array(FIRST_CAPACITY * 2);
   #size = 0;
 
-  /** States seen. */
+  /** The number of states. */
   get size(): number {
     return this.#size;
   }
 
-  /** Bytes taken. */
+  /** The table's memory usage. */
   get bytes(): number {
     return this.#records.byteLength + this.#places.byteLength;
   }
 
-  /** Notes a state; false if it was seen before. A new one gets the next number, from 0. */
+  /** Adds a state under the next number, starting at 0. Returns false if it is already present. */
   add(low: number, high: number, parent: number): boolean {
     const records = this.#records;
     const places = this.#places;
@@ -47,12 +46,12 @@ export class StateTable {
     return true;
   }
 
-  /** Whether the state of a number has this fingerprint. */
+  /** Returns whether the given state has this fingerprint. */
   is(number: number, low: number, high: number): boolean {
     return this.#records[number * STRIDE] === low && this.#records[number * STRIDE + 1] === high;
   }
 
-  /** The number of the state that it was first reached from, or NO_PARENT. */
+  /** Returns the state from which this one was first reached, or NO_PARENT. */
   parentOf(number: number): number {
     return this.#records[number * STRIDE + 2] ?? NO_PARENT;
   }

@@ -4,8 +4,8 @@ import { lift, type Source } from './source.js';
 import type { Generator, GeneratorContext, Next } from './types.js';
 
 /**
- * Whichever source has an operation soonest, until all are done; a draw decides between several that have one now. This
- * is how clients and nemeses run side by side.
+ * Takes each operation from whichever source is ready first, breaking ties randomly, until all are done. Use it to run
+ * clients and nemeses side by side.
  */
 export function any(...sources: readonly Source[]): Generator {
   return new AnyOf(sources.map(lift), 0);
@@ -13,7 +13,7 @@ export function any(...sources: readonly Source[]): Generator {
 
 class AnyOf implements Generator {
   constructor(
-    /** Undefined: finished. */
+    /** Finished children are undefined. */
     private readonly children: readonly (Generator | undefined)[],
     private readonly draws: number,
   ) {}

@@ -1,25 +1,25 @@
 import type { Key, Op } from '../history/op.js';
 import type { Generator, GeneratorContext, Next, OpDraft, ThreadId } from './types.js';
 
-/** The answer that has nothing to say. */
+/** The result of an exhausted generator. */
 export const DONE: Next = { kind: 'done' };
 
 export const NS_PER_MS = 1e6;
 
-/** Nothing now, `until` (ns) optional. */
+/** Creates a pending result. `until` is the latest time to poll again, in nanoseconds. */
 export function pending(rest: Generator, until?: number): Next {
   return until === undefined ? { kind: 'pending', rest } : { kind: 'pending', rest, until };
 }
 
-/** The earlier of two times that may be missing. */
+/** Returns the earlier of two optional times. */
 export function earlier(a: number | undefined, b: number | undefined): number | undefined {
   if (a === undefined) return b;
   return b === undefined || a <= b ? a : b;
 }
 
 /**
- * Asks a generator. An operation that is not due yet comes back as pending, so that combinators only see what can start
- * now.
+ * Polls a generator. An operation that is not due yet is returned as pending, so combinators see only operations that
+ * can start now.
  */
 export function ask(generator: Generator, context: GeneratorContext): Next {
   const next = generator.next(context);
@@ -27,14 +27,14 @@ export function ask(generator: Generator, context: GeneratorContext): Next {
   return { kind: 'pending', rest: generator, until: next.op.time };
 }
 
-/** Tells a generator of an event; the same object comes back if it does not care. */
+/** Passes an event to a generator. Returns the same object if the generator ignores it. */
 export function tell(generator: Generator, context: GeneratorContext, event: Op): Generator {
   return generator.update === undefined ? generator : generator.update(context, event);
 }
 
 /**
- * Tells child `i` of each, under `context.at(i)`; the same array comes back if none changed. Undefined children are
- * finished ones.
+ * Passes an event to each child `i` with `context.at(i)`, skipping finished (undefined) children. Returns the same
+ * array if no child changed.
  */
 export function tellAll<T extends Generator | undefined>(
   children: readonly T[],
@@ -53,10 +53,10 @@ export function tellAll<T extends Generator | undefined>(
   return updatedChildren ?? children;
 }
 
-/** An operation whose thread is fixed. */
+/** An operation that has been assigned to a thread. */
 export type AssignedDraft = OpDraft & { readonly thread: ThreadId };
 
-/** Fixes the thread of an operation that may go anywhere, by draw `k` of the context; undefined if none is free. */
+/** Assigns an unassigned operation to a free thread, using draw `k`. Returns undefined if no thread is free. */
 export function assign(op: OpDraft, context: GeneratorContext, k: number): AssignedDraft | undefined {
   if (op.thread !== undefined) return op as AssignedDraft;
   const { free } = context;
@@ -64,32 +64,32 @@ export function assign(op: OpDraft, context: GeneratorContext, k: number): Assig
   return thread === undefined ? undefined : withThread(op, thread);
 }
 
-// The two below are called for every operation, and a literal is several times quicker than a spread.
+// The next two functions run for every operation, and an object literal is several times faster than a spread.
 
-/** The operation on a thread. */
+/** Returns a copy of the operation with the given thread. */
 export function withThread(op: OpDraft, thread: ThreadId): AssignedDraft {
   const { f, value, key, time } = op;
   if (time !== undefined) return { ...op, thread };
   return key === undefined ? { f, value, thread } : { f, value, key, thread };
 }
 
-/** The operation on a key. */
+/** Returns a copy of the operation with the given key. */
 export function withKey(op: OpDraft, key: Key): OpDraft {
   const { f, value, thread, time } = op;
   if (time !== undefined) return { ...op, key };
   return thread === undefined ? { f, value, key } : { f, value, key, thread };
 }
 
-/** One of several generators that are asked side by side. */
+/** One of several generators that are polled side by side. */
 export interface Branch {
-  /** Undefined: finished. */
+  /** Undefined once it has finished. */
   readonly generator: Generator | undefined;
   readonly context: GeneratorContext;
-  /** Its share when several have something to do at once. */
+  /** Its relative chance of being chosen when several branches are ready. */
   readonly weight: number;
 }
 
-/** What came of asking branches; `rests` are their generators from now on, undefined for finished ones. */
+/** The result of polling branches. `rests` holds their next generators, with undefined for finished ones. */
 export type Soonest =
   | {
       readonly kind: 'op';
@@ -100,7 +100,7 @@ export type Soonest =
   | { readonly kind: 'pending'; readonly until: number | undefined; readonly rests: readonly (Generator | undefined)[] }
   | { readonly kind: 'done' };
 
-/** Asks all branches; of those that have an operation now, one is chosen by weight and the number drawn in [0, 1). */
+/** Polls all branches and picks a ready one by weight. `drawn` returns a random number in [0, 1). */
 export function soonest(branches: readonly Branch[], drawn: () => number): Soonest {
   const rests: (Generator | undefined)[] = [];
   const ready: { readonly index: number; readonly op: OpDraft; readonly rest: Generator }[] = [];
@@ -133,7 +133,7 @@ export function soonest(branches: readonly Branch[], drawn: () => number): Soone
   return { kind: 'op', op: chosen.op, index: chosen.index, rests };
 }
 
-/** Index of a weight, in proportion; `drawn` in [0, 1). -1 if all are zero. */
+/** Picks an index in proportion to its weight, using `drawn` in [0, 1). Returns -1 if all weights are zero. */
 export function weighted(weights: readonly number[], drawn: number): number {
   let total = 0;
   for (const weight of weights) total += weight;
@@ -142,6 +142,6 @@ export function weighted(weights: readonly number[], drawn: number): number {
     left -= weights[i] ?? 0;
     if (left < 0) return i;
   }
-  // Rounding may leave a last crumb.
+  // Rounding may leave a small remainder.
   return weights.findLastIndex((weight) => weight > 0);
 }

@@ -25,7 +25,7 @@ import {
 import { ops, MS, r, drawn, invocations, fs, times } from './testing/run.js';
 
 describe('sources', () => {
-  it('are one operation, or a function with draws of its own for each call', () => {
+  it('can be one operation, or a function that gets fresh draws on each call', () => {
     expect(invocations(r)).toEqual([expect.objectContaining({ f: 'r', value: null })]);
     const values = invocations(limit(50, drawn)).map((op) => op.value);
     expect(new Set(values).size).toBe(50);
@@ -33,7 +33,7 @@ describe('sources', () => {
     expect(invocations(limit(50, drawn), { seed: 2 }).map((op) => op.value)).not.toEqual(values);
   });
 
-  it('may be iterated without end, and are taken once', () => {
+  it('can be infinite iterables, which are consumed only once', () => {
     let taken = 0;
     const endless = (function* (): Iterable<OpSpec> {
       for (;;) yield { f: `${taken++}` };
@@ -46,7 +46,7 @@ describe('sources', () => {
 });
 
 describe('order', () => {
-  it('concat keeps it, and does not wait for completions', () => {
+  it('concat preserves order and does not wait for completions', () => {
     expect(fs(concat(...ops('a', 'b', 'c')))).toEqual(['a', 'b', 'c']);
     expect(times(concat(...ops('a', 'b', 'c')))).toEqual([0, 0, 0]);
   });
@@ -64,7 +64,7 @@ describe('order', () => {
     expect(times(any(busy, twice), { model })).toEqual([0, 0, 1]);
   });
 
-  it('cycle repeats the whole, repeat the first, and both draw anew', () => {
+  it('cycle repeats the source and repeat its first operation, with fresh draws', () => {
     expect(fs(cycle(concat(...ops('a', 'b')), 2))).toEqual(['a', 'b', 'a', 'b']);
     expect(fs(repeat(concat(...ops('a', 'b')), 3))).toEqual(['a', 'a', 'a']);
     expect(new Set(invocations(repeat(drawn, 20)).map((op) => op.value)).size).toBe(20);
@@ -72,11 +72,11 @@ describe('order', () => {
     expect(fs(cycle(concat()))).toEqual([]);
   });
 
-  it('flipFlop takes turns until one has no more', () => {
+  it('flipFlop alternates until one source is exhausted', () => {
     expect(fs(flipFlop(repeat({ f: 'a' }), repeat({ f: 'b' }, 2)))).toEqual(['a', 'b', 'a', 'b', 'a']);
   });
 
-  it('limit gives exactly as many as there are, or as it says', () => {
+  it('limit stops at its count or at the end of the source', () => {
     expect(fs(limit(5, repeat(r)))).toHaveLength(5);
     expect(fs(limit(5, repeat(r, 3)))).toHaveLength(3);
     expect(() => limit(-1, r)).toThrow(expect.objectContaining({ code: 'generator-argument' }) as Error);
@@ -91,7 +91,7 @@ describe('choice', () => {
     expect(share).toBeLessThan(0.8);
   });
 
-  it('mix goes on with the others while one is pending, and gives everything in the end', () => {
+  it('mix skips pending sources and eventually emits everything', () => {
     const made = invocations(mix([concat(sleep(50), { f: 'late' }), repeat({ f: 'now' }, 10)]));
     expect(made.map((op) => op.f)).toEqual([...Array<string>(10).fill('now'), 'late']);
     expect(made.at(-1)?.time).toBe(50 * MS);
@@ -113,7 +113,7 @@ describe('choice', () => {
     ]);
   });
 
-  it('any is fair where several could go', () => {
+  it('any is fair when several sources are ready', () => {
     const made = fs(limit(1000, any(repeat({ f: 'a' }), repeat({ f: 'b' }))));
     expect(made.filter((f) => f === 'a').length).toBeGreaterThan(400);
     expect(made.filter((f) => f === 'b').length).toBeGreaterThan(400);
@@ -131,13 +131,13 @@ describe('time', () => {
     expect(at.length).toBeGreaterThan(1850);
     expect(at.length).toBeLessThan(2150);
     const gaps = at.slice(1).map((time, i) => time - (at[i] ?? 0));
-    // Of an exponential distribution, 1 - 1/e are shorter than the mean.
+    // In an exponential distribution, a fraction 1 - 1/e of the gaps is shorter than the mean.
     const short = gaps.filter((gap) => gap < 10).length / gaps.length;
     expect(short).toBeGreaterThan(0.59);
     expect(short).toBeLessThan(0.67);
   });
 
-  it('stagger lets several begin together, as many in all', () => {
+  it('stagger can start operations in groups at the same overall rate', () => {
     const at = times(timeLimit(20_000, clients(stagger(10, repeat(r), 4))), { threads: 50, maxOperations: 5000 });
     expect(at.length).toBeGreaterThan(1750);
     expect(at.length).toBeLessThan(2250);
@@ -156,7 +156,7 @@ describe('time', () => {
     expect(at.filter((time) => time >= 1000).length).toBeGreaterThan(70);
   });
 
-  it('delay is even, and makes up for what was late', () => {
+  it('delay spaces operations evenly and catches up when late', () => {
     expect(times(limit(4, delay(10, repeat(r))))).toEqual([0, 10, 20, 30]);
     const model = ({ time }: SimulatedCall): SimulatedOutcome => ({ type: 'ok', latencyMs: time === 0 ? 15 : 0 });
     expect(
@@ -170,7 +170,7 @@ describe('time', () => {
     ).toEqual([0, 15, 20, 30]);
   });
 
-  it('sleep counts from when it is first asked, however often', () => {
+  it('sleep counts from the first poll', () => {
     expect(times(any(concat(r, sleep(7), r), delay(1, repeat(r, 5)))).at(-1)).toBe(7);
     expect(times(cycle(concat(sleep(3), r), 3))).toEqual([3, 6, 9]);
   });

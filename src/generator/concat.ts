@@ -4,25 +4,24 @@ import { ask, DONE, pending, tell } from './ask.js';
 import { lift, type Source, lazily } from './source.js';
 import type { Generator, GeneratorContext, Next } from './types.js';
 
-/** So many empty sources in a row count as an endless search. */
+/** This many empty sources in a row count as an infinite loop. */
 const MAX_EMPTY = 100_000;
 
 /**
- * One source after the other; the next begins as soon as the one before has nothing more to give, though its operations
- * may still be open.
+ * Runs sources in sequence. Each starts once the previous one is exhausted, even if operations are still in progress.
  */
 export function concat(...sources: readonly Source[]): Generator {
   return fromIterable(sources);
 }
 
-/** Like concat, over an array. */
+/** Like `concat`, but takes an array. */
 export function fromArray(sources: readonly Source[]): Generator {
   return fromIterable(sources);
 }
 
 /**
- * Like concat, over anything iterable, endless ones too; items are taken when they are needed, and once.
- * Asking throws FaultlineError `generator-empty` after 100,000 sources in a row that gave nothing.
+ * Like `concat`, but takes any iterable, even an infinite one. Items are consumed lazily and only once. Polling throws
+ * FaultlineError `generator-empty` after 100,000 empty sources in a row.
  */
 export function fromIterable(sources: Iterable<Source>): Generator {
   return new Concat(lazily(sources, lift), 0, undefined);
@@ -32,7 +31,7 @@ class Concat implements Generator {
   constructor(
     private readonly item: (index: number) => Generator | undefined,
     private readonly index: number,
-    /** The item at index, if it was begun. */
+    /** The item at `index`, once it has started. */
     private readonly current: Generator | undefined,
   ) {}
 
@@ -43,7 +42,7 @@ class Concat implements Generator {
       if (next.kind === 'op') return { kind: 'op', op: next.op, rest: new Concat(this.item, index, next.rest) };
       if (next.kind === 'pending') return pending(new Concat(this.item, index, next.rest), next.until);
       if (index - this.index >= MAX_EMPTY)
-        throw new FaultlineError('generator-empty', `concat: ${MAX_EMPTY} sources in a row gave nothing`);
+        throw new FaultlineError('generator-empty', `concat: ${MAX_EMPTY} sources in a row were empty`);
     }
     return DONE;
   }
@@ -55,19 +54,19 @@ class Concat implements Generator {
   }
 }
 
-/** Waits until all threads that it may use are free, then is the source. */
+/** Waits until all of its threads are free, then runs the source. */
 export function synchronize(source: Source): Generator {
   return new Synchronize(lift(source));
 }
 
-/** One source after the other, each when everything before has completed. */
+/** Runs sources in sequence. Each starts once all earlier operations have completed. */
 export function phases(...sources: readonly Source[]): Generator {
   return concat(...sources.map(synchronize));
 }
 
 /**
- * The first, and when all its operations have completed the second. (Not `then`: a module with that export could not be
- * awaited.)
+ * Runs `first`, waits for its operations to complete, then runs `second`. It is not named `then` because a module with
+ * that export could not be awaited.
  */
 export function andThen(first: Source, second: Source): Generator {
   return concat(first, synchronize(second));

@@ -5,7 +5,7 @@ describe('contexts', () => {
   const scope = new Scope([0, 1, 2, 'nemesis/a']);
   const context = rootContext(5, { free: [1, 2], processes: [0, 4, 2] }, scope, 17);
 
-  it('know threads and processes', () => {
+  it('map between threads and processes', () => {
     expect([context.threads, context.free]).toEqual([
       [0, 1, 2, 'nemesis/a'],
       [1, 2],
@@ -18,7 +18,7 @@ describe('contexts', () => {
     ]);
   });
 
-  it('are narrowed, again and again', () => {
+  it('can be narrowed repeatedly', () => {
     const low = (thread: unknown): boolean => typeof thread === 'number' && thread < 2;
     const narrow = context.on(low);
     expect([narrow.threads, narrow.free, narrow.at(3).free]).toEqual([[0, 1], [1], [1]]);
@@ -26,7 +26,7 @@ describe('contexts', () => {
     expect(narrow.on((thread) => thread === 2)).toMatchObject({ threads: [], free: [] });
   });
 
-  it('draw by place and number alone, uniformly', () => {
+  it('draw uniform numbers that depend only on path and index', () => {
     const numbers = Array.from({ length: 20_000 }, (_, k) => context.draw(k));
     expect(
       context

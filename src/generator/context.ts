@@ -2,7 +2,7 @@ import { childPath, drawAt } from '../random/draw.js';
 import type { ProcessId } from '../history/op.js';
 import type { GeneratorContext, ThreadId, ThreadPredicate } from './types.js';
 
-/** The state of all threads at one moment; replaced, never changed. */
+/** An immutable snapshot of all threads. */
 export interface World {
   /** All free threads, in the order of `Scope.threads`. */
   readonly free: readonly ThreadId[];
@@ -10,12 +10,12 @@ export interface World {
   readonly processes: readonly number[];
 }
 
-/** A set of threads that remembers its subsets, so that narrowing costs a look-up. */
+/** A set of threads that caches its subsets, so that narrowing is a single lookup. */
 export class Scope {
   readonly threads: readonly ThreadId[];
   readonly #members: ReadonlySet<ThreadId>;
   readonly #subsets = new WeakMap<ThreadPredicate, Scope>();
-  /** What was asked of it last: many places of a tree ask the same. */
+  /** Caches the latest call to `of`, because many generators in a tree make the same one. */
   #latest: { readonly threads: readonly ThreadId[]; readonly own: readonly ThreadId[] } | undefined;
 
   constructor(threads: readonly ThreadId[]) {
@@ -32,7 +32,7 @@ export class Scope {
     return subset;
   }
 
-  /** Those of `threads` that belong to it. */
+  /** Returns the given threads that are in this scope. */
   of(threads: readonly ThreadId[]): readonly ThreadId[] {
     if (this.#latest?.threads !== threads)
       this.#latest = { threads, own: threads.filter((thread) => this.#members.has(thread)) };
@@ -40,7 +40,7 @@ export class Scope {
   }
 }
 
-/** The context of a moment for the whole tree of generators. */
+/** Creates the context for the root of the generator tree. */
 export function rootContext(time: number, world: World, scope: Scope, path: number): GeneratorContext {
   return new Context(time, world, scope, path, world.free);
 }
@@ -50,7 +50,7 @@ class Context implements GeneratorContext {
   readonly path: number;
   private readonly world: World;
   private readonly scope: Scope;
-  /** Worked out when first asked for. */
+  /** The free threads, computed lazily. */
   private known: readonly ThreadId[] | undefined;
 
   constructor(time: number, world: World, scope: Scope, path: number, free: readonly ThreadId[] | undefined) {

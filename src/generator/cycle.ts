@@ -4,13 +4,13 @@ import { limit } from './limit.js';
 import { lift, sameOp, type Source } from './source.js';
 import type { Generator, GeneratorContext, Next } from './types.js';
 
-/** The whole source again and again, `times` times; every round draws anew. A round that is empty at once ends it. */
+/** Repeats the whole source `times` times, with fresh random draws each round. Stops early if a round is empty. */
 export function cycle(source: Source, times = Infinity): Generator {
   const generator = lift(source);
   return new Cycle(generator, generator, 0, times, false);
 }
 
-/** The first operation of the source again and again, `times` times; every one draws anew. */
+/** Repeats the source's first operation `times` times, with fresh random draws each time. */
 export function repeat(source: Source, times = Infinity): Generator {
   if (typeof source === 'object' && !('next' in source)) return sameOp(source, times);
   return cycle(limit(1, source), times);
@@ -22,7 +22,7 @@ class Cycle implements Generator {
     private readonly current: Generator,
     private readonly round: number,
     private readonly times: number,
-    /** Whether this round gave anything: an operation, or something to wait for. */
+    /** Whether this round has emitted an operation or been pending. */
     private readonly lively: boolean,
   ) {}
 

@@ -4,14 +4,14 @@ import { assign, DONE, pending, soonest, tell, type Branch } from './ask.js';
 import { lift, type Source } from './source.js';
 import type { Generator, GeneratorContext, Next, ThreadId, ThreadPredicate } from './types.js';
 
-/** A copy of the source for every thread, each on its thread alone; done when all copies are. */
+/** Runs a separate copy of the source on every thread, until all copies are done. */
 export function eachThread(source: Source): Generator {
   return new Each({ original: lift(source), owner: (_, thread) => thread, alone: singles() }, new Map(), 0);
 }
 
 /**
- * A copy of the source for every process: a thread whose process was retired begins afresh. Done when the copies of all
- * present processes are.
+ * Runs a separate copy of the source for every process, so a thread starts over when its process is retired. It is done
+ * when the copies of all current processes are done.
  */
 export function eachProcess(source: Source): Generator {
   return new Each(
@@ -23,13 +23,13 @@ export function eachProcess(source: Source): Generator {
 
 interface Template {
   readonly original: Generator;
-  /** Whose copy a thread works on. */
+  /** Returns the owner of the copy that a thread uses. */
   readonly owner: (context: GeneratorContext, thread: ThreadId) => ProcessId;
-  /** The predicate of one thread, the same object every time. */
+  /** Returns a cached predicate that matches one thread. */
   readonly alone: (thread: ThreadId) => ThreadPredicate;
 }
 
-/** The copies that were begun, by owner. Undefined: finished. */
+/** The copies that have started, by owner. Finished ones are undefined. */
 type Copies = ReadonlyMap<ProcessId, Generator | undefined>;
 
 class Each implements Generator {
@@ -83,7 +83,7 @@ function isFinished(copies: Copies, id: ProcessId): boolean {
   return copies.has(id) && copies.get(id) === undefined;
 }
 
-/** Where the copy of an owner stands in the tree. */
+/** Returns the position of an owner's copy in the generator tree. */
 function place(id: ProcessId): number {
   return typeof id === 'number' ? id : hashString(id);
 }

@@ -4,12 +4,12 @@ import { ask, DONE, pending, tell } from './ask.js';
 import { lift, type Source } from './source.js';
 import type { Generator, GeneratorContext, Next, OpDraft } from './types.js';
 
-/** So many operations in a row may be thrown away before it counts as an endless search. */
+/** This many rejected operations in a row count as an infinite loop. */
 const MAX_SKIPPED = 100_000;
 
 /**
- * Those operations of the source that the predicate accepts. Asking throws FaultlineError `generator-filter` after
- * 100,000 refusals in a row: the source will hardly ever give one.
+ * Keeps the operations that the predicate accepts. Polling throws FaultlineError `generator-filter` after 100,000
+ * rejections in a row.
  */
 export function filter(accepts: (op: OpDraft) => boolean, source: Source): Generator {
   return new Filter(accepts, lift(source));

@@ -58,7 +58,7 @@ describe('every generator', () => {
     fc.nat(),
   );
 
-  it('is pure: asking twice gives the same answer, and so does running it twice', () => {
+  it('is pure, so polling or running it twice gives the same result', () => {
     const asksTwice = (generator: Generator): Generator => ({
       next: (context) => {
         const [first, second] = [generator.next(context), generator.next(context)];
@@ -89,7 +89,7 @@ describe('every generator', () => {
     );
   });
 
-  it('gives no operation after its time limit, and at most as many as its limit', () => {
+  it('respects its time limit and its operation limit', () => {
     fc.assert(
       fc.property(
         source,
@@ -105,7 +105,7 @@ describe('every generator', () => {
     );
   });
 
-  it('ends at its time limit even if it waits for ever', () => {
+  it('ends at its time limit even if it is pending forever', () => {
     const forever: Generator = { next: () => ({ kind: 'pending', rest: forever }) };
     expect(run(timeLimit(50, any(forever, limit(2, delay(5, r)))))).toMatchObject({ end: 'done', time: 50 * MS });
   });

@@ -1,61 +1,60 @@
 /**
  * # Generators
  *
- * A generator says what is to be done next: which operation, on which thread, when. It is a value. Asking it
- * (`next(context)`) changes nothing and gives the same answer for the same context; the answer carries the generator
- * from then on. Because nothing is hidden, a plan can be shown before it runs, simulated in a test, and repeated from a
- * seed.
+ * A generator decides which operation runs next, on which thread, and when. It is an immutable value. Polling it with
+ * `next(context)` has no side effects and always returns the same result for the same context. The result includes
+ * `rest`, the generator to use from then on. Because there is no hidden state, a plan can be previewed, simulated in a
+ * test, and repeated from a seed.
  *
- * The smallest is one operation, written as it is. It is done once:
+ * The simplest generator is an operation literal, which runs once:
  *
  *     { f: 'read' }                                      read
  *     concat({ f: 'read' }, { f: 'write', value: 1 })    read, write 1
  *     repeat({ f: 'read' }, 3)                           read, read, read
- *     limit(100, repeat({ f: 'read' }))                  a hundred reads
+ *     limit(100, repeat({ f: 'read' }))                  100 reads
  *
- * A function makes operations until it gives undefined. It must be pure, so chance comes from the context: `draw(k)` is
- * a number in [0, 1) that the seed, the place in the tree of generators and k decide, and every call has a place of its
- * own:
+ * A function produces operations until it returns undefined. It must be pure, so it takes its randomness from the
+ * context. `draw(k)` returns a number in [0, 1) that depends on the seed, k, and the position in the generator tree.
+ * Every call of the function has its own position:
  *
  *     const write = (context) => ({ f: 'write', value: Math.floor(context.draw(0) * 5) });
- *     mix([repeat({ f: 'read' }), write], [2, 1])        reads and writes, two to one, in random order
+ *     mix([repeat({ f: 'read' }), write], [2, 1])        two reads per write, in random order
  *
- * Time enters by combinators that wait. Times are milliseconds, counted from when a generator is first asked:
+ * Some combinators control timing. Times are in milliseconds, counted from the generator's first poll:
  *
- *     stagger(10, ops)                                   a hundred a second on average, at random moments
- *     timeLimit(30_000, stagger(10, ops))                ... for half a minute
- *     concat({ f: 'start' }, sleep(5000), { f: 'stop' }) five seconds between
+ *     stagger(10, ops)                                   100 per second on average, at random times
+ *     timeLimit(30_000, stagger(10, ops))                the same, for 30 seconds
+ *     concat({ f: 'start' }, sleep(5000), { f: 'stop' }) five seconds apart
  *
- * Operations are done by threads: clients 0, 1, 2 ... and a thread for each nemesis. A thread does one operation at a
- * time. Nobody needs to say which: any free thread will do, drawn at random. To say it, route:
+ * Operations run on threads. Client threads are numbered from 0, and each nemesis has a thread too. A thread runs one
+ * operation at a time. By default an operation goes to a random free thread, but you can route it:
  *
  *     any(clients(ops), onNemesis('partition', faults))  side by side, each on its own threads
  *     reserve([[2, writes], [1, cas]], reads)            two threads write, one does cas, all others read
  *     eachThread({ f: 'read' })                          every thread reads once
- *     concurrentKeys(3, keys, (key) => limit(50, ops))   groups of three threads, fifty operations a key
+ *     concurrentKeys(3, keys, (key) => limit(50, ops))   groups of three threads, 50 operations per key
  *
- * "After" has two meanings. `concat(a, b)` begins b when a has nothing more to give, while a's last operations may
- * still be open; `phases(a, b)` waits until they have completed:
+ * There are two ways to sequence generators. `concat(a, b)` starts b as soon as a is exhausted, while a's last
+ * operations may still be in progress. `phases(a, b)` waits for them to complete:
  *
- *     phases(load, clients(eachThread({ f: 'read' })))   final reads, when all is quiet
+ *     phases(load, clients(eachThread({ f: 'read' })))   final reads, after the load has finished
  *
- * A generator can listen. The interpreter tells it every invocation and completion of the threads it is responsible
- * for:
+ * A generator can react to events. The interpreter passes it every invocation and completion on its threads:
  *
  *     untilOk(repeat({ f: 'read' }))                     reads until one succeeds
- *     withState(0, (n, event) => ..., (n) => ...)        operations made from a state that events change
+ *     withState(0, (n, event) => ..., (n) => ...)        operations based on a state that events update
  *
- * It hears of an invocation when that happens: a client that has yet to connect begins later than it was told to. What
- * was decided on before that is known only to `rest`.
+ * An invocation is reported when it actually happens, which is late if the client has to connect first. Until then,
+ * only `rest` knows that the operation was emitted.
  *
- * To write a combinator: keep its state in readonly fields and return a new one as `rest`. Ask children by `ask`, which
- * hides operations that are not due, and keep the `rest` of a pending child, for it may remember since when it waits.
- * Pass events on by `tell`. If it draws or has several children, give child i `context.at(i)` and count its own draws:
- * then what one part draws never depends on what another part does, and the faults of a seed are the same whatever the
+ * To write a combinator, keep its state in fields and return a new instance as `rest`. Poll children with `ask`, which
+ * hides operations that are not due yet. Keep the `rest` of a pending child, because it may record when the wait began.
+ * Forward events with `tell`. If the combinator draws random numbers or has several children, pass `context.at(i)` to
+ * child i and count your own draws. This keeps the parts independent, so a seed produces the same faults whatever the
  * clients do.
  *
- * The idea of generators as pure values with `op` and `update` is Jepsen's (jepsen.generator); Hughes's and Claessen's
- * QuickCheck generators are the ancestors of both.
+ * Generators as pure values with `op` and `update` come from Jepsen (jepsen.generator). Both designs descend from the
+ * generators of Claessen and Hughes's QuickCheck.
  */
 export type { Generator, GeneratorContext, Next, OpDraft, ThreadId, ThreadPredicate } from './types.js';
 export { fromFunction, lift, op, type OpFunction, type OpSpec, type Source } from './source.js';

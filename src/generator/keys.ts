@@ -7,21 +7,25 @@ import { map } from './map.js';
 import { isClientThread } from './route.js';
 import type { Generator, GeneratorContext, Next, ThreadId, ThreadPredicate } from './types.js';
 
-/** One key after the other, all threads on one: every operation of `source(key)` gets the key. Keys may be endless. */
+/**
+ * Runs `source(key)` for one key at a time on all threads, and adds the key to each operation. `keys` may be infinite.
+ */
 export function sequentialKeys(keys: Iterable<Key>, source: (key: Key) => Source): Generator {
   return fromIterable(mapped(keys, (key) => keyed(key, source(key))));
 }
 
 /**
- * Several keys at a time: the client threads are divided into groups of `threadsPerKey` (what is left over is spread
- * over the groups), and each group works on a key of its own until the source of that key is done, then takes the next.
- * A source hears only of its own key. Keys may be endless.
- * Throws FaultlineError `generator-argument`; asking throws `generator-no-thread` if there are too few client threads
- * for one group.
+ * Works on several keys at once. Client threads are divided into groups of `threadsPerKey`, with leftover threads
+ * spread across the groups. Each group runs the source for one key, then takes the next key. A source receives only the
+ * events for its key. `keys` may be infinite. Throws FaultlineError `generator-argument` for an invalid group size.
+ * Polling throws `generator-no-thread` if there are too few client threads for one group.
  */
 export function concurrentKeys(threadsPerKey: number, keys: Iterable<Key>, source: (key: Key) => Source): Generator {
   if (!Number.isInteger(threadsPerKey) || threadsPerKey < 1) {
-    throw new FaultlineError('generator-argument', `concurrentKeys: ${threadsPerKey} is not a number of threads`);
+    throw new FaultlineError(
+      'generator-argument',
+      `concurrentKeys: threadsPerKey must be a positive integer, not ${threadsPerKey}`,
+    );
   }
   const known = new WeakMap<readonly ThreadId[], readonly ThreadPredicate[]>();
   const groupsOf = (threads: readonly ThreadId[]): readonly ThreadPredicate[] => {
@@ -47,7 +51,7 @@ function divide(threadsPerKey: number, threads: readonly ThreadId[]): readonly T
   if (count === 0) {
     throw new FaultlineError(
       'generator-no-thread',
-      `concurrentKeys: ${threadsPerKey} threads a key are asked for, ${available.length} client threads are there`,
+      `concurrentKeys: needs ${threadsPerKey} client threads per key, but has only ${available.length}`,
       {
         hint: 'Raise the concurrency.',
       },
@@ -64,18 +68,18 @@ interface Plan {
   readonly keyAt: (index: number) => { readonly key: Key; readonly generator: Generator } | undefined;
 }
 
-/** What a group works on. */
+/** The current work of one group. */
 interface Assignment {
-  /** Number of its key in the order of keys: also its place in the tree. */
+  /** The index of the key, which is also its position in the generator tree. */
   readonly index: number;
-  /** Undefined: there are no more keys for this group. */
+  /** Undefined if no keys are left for this group. */
   readonly generator: Generator | undefined;
 }
 
 class ConcurrentKeys implements Generator {
   constructor(
     private readonly plan: Plan,
-    /** By group; undefined: not asked yet. */
+    /** One assignment per group. Undefined until the first poll. */
     private readonly assignments: readonly Assignment[] | undefined,
     private readonly nextKey: number,
     private readonly draws: number,
@@ -99,7 +103,7 @@ class ConcurrentKeys implements Generator {
       generator: result.kind === 'done' ? undefined : result.rests[i],
     }));
     const fresh = this.replaceFinished(assignments, rests);
-    // A group took another key: what that key has to give now competes with the others' operations.
+    // A group moved to a new key. Poll again so that its operations compete with the others.
     if (fresh !== undefined) return fresh.next(context);
     if (result.kind === 'done') return DONE;
     if (result.kind === 'pending') return pending(this.with(rests, this.draws), result.until);
@@ -129,7 +133,7 @@ class ConcurrentKeys implements Generator {
     return new ConcurrentKeys(this.plan, assignments, groups, this.draws);
   }
 
-  /** Gives every group whose key has just finished the next key; undefined if none has, or no key is left. */
+  /** Assigns the next key to each group that has just finished. Returns undefined if none has. */
   private replaceFinished(before: readonly Assignment[], after: readonly Assignment[]): ConcurrentKeys | undefined {
     let nextKey = this.nextKey;
     const assignments = before.map((assignment, i): Assignment => {

@@ -5,19 +5,18 @@ import { lift, type Source } from './source.js';
 import type { Generator, GeneratorContext, Next } from './types.js';
 
 /**
- * At most `count` operations of the source. Throws FaultlineError `generator-argument` if it is not a whole number from
- * 0 up.
+ * Emits at most `count` operations. Throws FaultlineError `generator-argument` if `count` is negative or fractional.
  */
 export function limit(count: number, source: Source): Generator {
   if (!(count >= 0) || (Number.isFinite(count) && !Number.isInteger(count))) {
-    throw new FaultlineError('generator-argument', `limit: ${count} is not a number of operations`);
+    throw new FaultlineError('generator-argument', `limit: the count must be a non-negative integer, not ${count}`);
   }
   return new Limit(count, lift(source));
 }
 
 /**
- * Operations by at most `count` different processes. Once so many have been used, only those go on; when all of them
- * are retired, it ends. Bounds how many clients can be left in doubt.
+ * Uses at most `count` distinct processes, and ends once all of them are retired. This bounds the number of operations
+ * with an unknown outcome.
  */
 export function processLimit(count: number, source: Source): Generator {
   return new ProcessLimit(count, new Set(), 0, lift(source));
@@ -80,8 +79,8 @@ class ProcessLimit implements Generator {
 }
 
 /**
- * The source for `ms` milliseconds from when it is first asked. Then it ends, even while the source is pending; an
- * operation that would start at the end or later is not given. Operations in flight are their callers' matter.
+ * Runs the source for `ms` milliseconds from the first poll, then ends even if the source is pending. No operation
+ * starts at or after the deadline. Operations in progress are not canceled.
  */
 export function timeLimit(ms: number, source: Source): Generator {
   return new TimeLimit(ms * NS_PER_MS, undefined, lift(source));
@@ -90,7 +89,7 @@ export function timeLimit(ms: number, source: Source): Generator {
 class TimeLimit implements Generator {
   constructor(
     private readonly durationNs: number,
-    /** Undefined: not asked yet. */
+    /** Undefined until the first poll. */
     private readonly end: number | undefined,
     private readonly child: Generator,
   ) {}

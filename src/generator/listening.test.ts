@@ -19,8 +19,8 @@ import {
 } from './index.js';
 import { MS, r, run, invocations, fs, failure, times } from './testing/run.js';
 
-describe('listening', () => {
-  it('untilOk stops at the first success of its own', () => {
+describe('reacting to events', () => {
+  it('untilOk stops at its first success', () => {
     const model = ({ time, thread }: SimulatedCall): SimulatedOutcome => ({
       type: typeof thread === 'number' && time < 5 * MS ? 'fail' : 'ok',
       latencyMs: 1,
@@ -30,7 +30,7 @@ describe('listening', () => {
     expect(made.filter((op) => op.f === 'n')).toHaveLength(20);
   });
 
-  it('untilOk is not content with the success of another', () => {
+  it('untilOk ignores the successes of other generators', () => {
     const model = ({ f }: SimulatedCall): SimulatedOutcome => ({ type: f === 'try' ? 'fail' : 'ok', latencyMs: 1 });
     const made = fs(any(untilOk(delay(1, repeat({ f: 'try' }, 9))), delay(1, repeat({ f: 'other' }, 9))), { model });
     expect(made.filter((f) => f === 'try')).toHaveLength(9);
@@ -40,11 +40,11 @@ describe('listening', () => {
     expect(times(concat(untilOk(r), r))).toEqual([0, 1]);
   });
 
-  it('untilOk gives up with its source', () => {
+  it('untilOk ends when its source does', () => {
     expect(fs(untilOk(repeat(r, 4)), { model: () => ({ type: 'fail', latencyMs: 1 }) })).toHaveLength(4);
   });
 
-  it('withState sees what happened, and may wait for it', () => {
+  it('withState receives events and can wait for them', () => {
     const counter = withState<number>(
       0,
       (n, event) => (event.type === 'ok' ? n + 1 : n),
@@ -70,7 +70,7 @@ describe('listening', () => {
 });
 
 describe('debugging', () => {
-  it('trace shows what was asked and told', () => {
+  it('trace logs polls and events', () => {
     const kinds: string[] = [];
     expect(
       fs(
@@ -82,7 +82,7 @@ describe('debugging', () => {
   });
 
   it.each<[string, unknown, RegExp]>([
-    ['no answer', undefined, /next gave undefined instead of an answer/],
+    ['no answer', undefined, /next returned undefined instead of a result/],
     ['an unknown kind', { kind: 'maybe' }, /neither op, pending nor done/],
     ['no rest', { kind: 'op', op: { f: 'r', value: 1 } }, /without a rest/],
     ['no f', { kind: 'op', op: { value: 1 }, rest: concat() }, /without f/],
@@ -93,7 +93,7 @@ describe('debugging', () => {
       /thread 99, which is not free/,
     ],
     ['no time', { kind: 'pending', rest: concat(), until: NaN }, /not a time/],
-  ])('validate names who gave %s', (_, answer, message) => {
+  ])('validate names the generator that returned %s', (_, answer, message) => {
     const broken = { next: () => answer } as unknown as Generator;
     const error = failure(() => run(limit(3, validate('workload "mine"', broken))));
     expect(error).toMatchObject({
@@ -103,7 +103,7 @@ describe('debugging', () => {
     expect(String(error)).toMatch(message);
   });
 
-  it('validate names who threw, and keeps the cause', () => {
+  it('validate names the generator that threw, and keeps the cause', () => {
     const cause = new Error('boom');
     const error = failure(() =>
       run(
@@ -117,7 +117,7 @@ describe('debugging', () => {
     expect(error).toMatchObject({ message: 'the generator of mine threw: boom', cause });
   });
 
-  it('says so when nothing can ever happen again', () => {
+  it('reports a generator that can never continue', () => {
     expect(
       failure(() =>
         run(

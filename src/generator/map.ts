@@ -3,7 +3,7 @@ import { ask, DONE, pending, tell } from './ask.js';
 import { lift, type Source } from './source.js';
 import type { Generator, GeneratorContext, Next, OpDraft } from './types.js';
 
-/** The source's operations, each changed by a pure function. */
+/** Transforms each operation with a pure function. */
 export function map(change: (op: OpDraft) => OpDraft, source: Source): Generator {
   return new Mapped(change, lift(source));
 }

@@ -5,15 +5,14 @@ import { lift, type Source } from './source.js';
 import type { Generator, GeneratorContext, Next } from './types.js';
 
 /**
- * A random source for every operation, evenly or by weight, until all are done. One that is pending never holds up the
- * others: another is drawn in its place.
- * Throws FaultlineError `generator-argument` for weights that do not fit.
+ * Picks a random source for each operation, uniformly or by weight, until all are done. If the chosen source is
+ * pending, another is picked. Throws FaultlineError `generator-argument` unless each source has a positive weight.
  */
 export function mix(sources: readonly Source[], weights: readonly number[] = sources.map(() => 1)): Generator {
   if (weights.length !== sources.length || weights.some((weight) => !(weight > 0) || !Number.isFinite(weight))) {
     throw new FaultlineError(
       'generator-argument',
-      `mix: ${sources.length} sources need as many positive weights, not [${weights.join(', ')}]`,
+      `mix: ${sources.length} sources need one positive weight each, not [${weights.join(', ')}]`,
     );
   }
   return new Mix(sources.map(lift), weights, 0);
@@ -21,7 +20,7 @@ export function mix(sources: readonly Source[], weights: readonly number[] = sou
 
 class Mix implements Generator {
   constructor(
-    /** Undefined: finished. */
+    /** Finished children are undefined. */
     private readonly children: readonly (Generator | undefined)[],
     private readonly weights: readonly number[],
     private readonly draws: number,
@@ -53,7 +52,7 @@ class Mix implements Generator {
   }
 }
 
-/** One operation of each source in turn, a, b, a, b ...; ends when the one whose turn it is has no more. */
+/** Takes one operation from each source in turn, and ends when it reaches an exhausted source. */
 export function flipFlop(...sources: readonly Source[]): Generator {
   return new FlipFlop(sources.map(lift), 0);
 }

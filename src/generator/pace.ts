@@ -4,19 +4,16 @@ import { ask, DONE, NS_PER_MS, pending, tell } from './ask.js';
 import { lift, type Source } from './source.js';
 import type { Generator, GeneratorContext, Next } from './types.js';
 
-/**
- * How much delay is made up for afterwards, at least: enough for coarse timers, too little for a burst after a
- * standstill.
- */
+/** The smallest catch-up window. It covers coarse timers, but is too short to cause a burst after a stall. */
 const MIN_CATCH_UP_NS = 20 * NS_PER_MS;
 
-/** What begins together is so far apart: whoever does it again by the times knows the order. */
+/** The gap between operations that start together, so that a replay can recover their order from their times. */
 const APART_NS = 1000;
 
 /**
- * The source's operations at random moments, `meanGapMs` milliseconds apart on average over all threads, the first
- * after a gap too: a Poisson process, so exponential gaps. Short delays are made up for, so that the mean rate is kept.
- * `together`: so many at each of these moments, which are as much rarer.
+ * Spaces operations randomly, on average `meanGapMs` milliseconds apart across all threads. The gaps are exponential (a
+ * Poisson process), and one precedes the first operation. It catches up after short delays to keep the mean rate. With
+ * `together`, operations start in groups of that size at the same overall rate.
  */
 export function stagger(meanGapMs: number, source: Source, together = 1): Generator {
   const mean = positive('stagger', meanGapMs) * NS_PER_MS * together;
@@ -25,7 +22,7 @@ export function stagger(meanGapMs: number, source: Source, together = 1): Genera
   return new Paced({ gap, first: gap, catchUpNs: Math.max(MIN_CATCH_UP_NS, mean) }, undefined, 0, lift(source));
 }
 
-/** The source's operations `gapMs` milliseconds apart, the first at once. Short delays are made up for. */
+/** Spaces operations `gapMs` milliseconds apart, starting immediately. It catches up after short delays. */
 export function delay(gapMs: number, source: Source): Generator {
   const gap = positive('delay', gapMs) * NS_PER_MS;
   return new Paced(
@@ -38,12 +35,12 @@ export function delay(gapMs: number, source: Source): Generator {
 
 function positive(name: string, ms: number): number {
   if (!(ms >= 0) || !Number.isFinite(ms))
-    throw new FaultlineError('generator-argument', `${name}: ${ms} is not a number of milliseconds`);
+    throw new FaultlineError('generator-argument', `${name}: the gap must be a non-negative number, not ${ms}`);
   return ms;
 }
 
 interface Pace {
-  /** Nanoseconds between an operation and the k-th after the first. */
+  /** Returns the gap before operation `k`, in nanoseconds. */
   readonly gap: (context: GeneratorContext, k: number) => number;
   readonly first: (context: GeneratorContext, k: number) => number;
   readonly catchUpNs: number;
@@ -52,7 +49,7 @@ interface Pace {
 class Paced implements Generator {
   constructor(
     private readonly pace: Pace,
-    /** When the next operation may start; undefined: not asked yet. */
+    /** When the next operation may start. Undefined until the first poll. */
     private readonly due: number | undefined,
     private readonly draws: number,
     private readonly child: Generator,
@@ -83,7 +80,7 @@ class Paced implements Generator {
   }
 }
 
-/** Nothing for `ms` milliseconds from when it is first asked, then done. Occupies no thread. */
+/** Waits for `ms` milliseconds from the first poll, without occupying a thread. */
 export function sleep(ms: number): Generator {
   return new Sleep(ms * NS_PER_MS, undefined);
 }
@@ -91,7 +88,7 @@ export function sleep(ms: number): Generator {
 class Sleep implements Generator {
   constructor(
     private readonly durationNs: number,
-    /** Undefined: not asked yet. */
+    /** Undefined until the first poll. */
     private readonly end: number | undefined,
   ) {}
 

@@ -7,10 +7,9 @@ import { lift, type Source } from './source.js';
 import type { Generator, GeneratorContext, Next, OpDraft, ThreadId, ThreadPredicate } from './types.js';
 
 /**
- * Divides the client threads it may use, in order: the first `count` to the first source, the next to the second ...,
- * and all others (nemeses too) to `others`. It counts within its own threads, so it nests:
- * `reserve([[4, reserve([[2, a]], b)]], c)`. Asking throws FaultlineError `generator-no-thread` if there are fewer
- * client threads than it divides.
+ * Gives each source `count` client threads, in order. All remaining threads, including nemeses, go to `others`. It
+ * divides only its own threads, so calls can be nested: `reserve([[4, reserve([[2, a]], b)]], c)`. Polling throws
+ * FaultlineError `generator-no-thread` if there are too few client threads.
  */
 export function reserve(
   ranges: readonly (readonly [count: number, source: Source])[],
@@ -20,10 +19,10 @@ export function reserve(
   return new Reserve(split, [...ranges.map(([, source]) => source), others].map(lift), 0);
 }
 
-/** The predicates of the parts of a list of threads, the last part being the others. */
+/** Returns one predicate per range of threads, followed by one for the remaining threads. */
 type Split = (threads: readonly ThreadId[]) => readonly ThreadPredicate[];
 
-/** Remembers what it made: a list of threads is the same object as long as it is the same list. */
+/** Caches splits by array identity, which works because an unchanged thread list is always the same object. */
 function splitter(counts: readonly number[]): Split {
   const known = new WeakMap<readonly ThreadId[], readonly ThreadPredicate[]>();
   return (threads) => {
@@ -39,7 +38,7 @@ function split(counts: readonly number[], threads: readonly ThreadId[]): readonl
   if (needed > available.length) {
     throw new FaultlineError(
       'generator-no-thread',
-      `reserve: ${needed} client threads are asked for, ${available.length} are there`,
+      `reserve: needs ${needed} client threads, but has only ${available.length}`,
       { hint: 'Raise the concurrency.' },
     );
   }
@@ -66,7 +65,7 @@ class Reserve implements Generator {
         weight: partContext.threads.length,
       };
     });
-    // Two draws each: which part, and which of its threads.
+    // Each operation uses two draws, one for the range and one for the thread.
     const result = soonest(branches, () => context.draw(2 * this.draws));
     if (result.kind === 'done') return DONE;
     if (result.kind === 'pending') return pending(new Reserve(this.split, result.rests, this.draws), result.until);

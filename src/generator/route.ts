@@ -4,44 +4,41 @@ import { ask, assign, DONE, pending, tell } from './ask.js';
 import { lift, type Source } from './source.js';
 import type { Generator, GeneratorContext, Next, ThreadId, ThreadPredicate } from './types.js';
 
-/**
- * The source on the threads that the predicate accepts: it sees no others, and hears of no others. Done if there are
- * none.
- */
+/** Restricts the source to the matching threads and their events. It is done immediately if no thread matches. */
 export function onThreads(threads: ThreadPredicate, source: Source): Generator {
   return new OnThreads({ threads, missing: () => DONE }, lift(source), 0);
 }
 
-/** The source on the threads whose process, at present, the predicate accepts. */
+/** Restricts the source to threads whose current process matches the predicate. */
 export function onProcesses(processes: (process: ProcessId) => boolean, source: Source): Generator {
   return new OnProcesses(processes, lift(source), 0);
 }
 
-/** The source on client threads only. */
+/** Restricts the source to client threads. */
 export function clients(source: Source): Generator {
   return onThreads(isClientThread, source);
 }
 
-/** The source on nemesis threads only. */
+/** Restricts the source to nemesis threads. */
 export function nemeses(source: Source): Generator {
   return onThreads(isNemesisThread, source);
 }
 
 /**
- * The source on the thread of one nemesis, by its name (`partition`).
- * Asking throws FaultlineError `generator-no-thread` if the run has no such nemesis.
+ * Restricts the source to the thread of the named nemesis, such as `partition`. Polling throws FaultlineError
+ * `generator-no-thread` if the run has no such nemesis.
  */
 export function onNemesis(name: string, source: Source): Generator {
   const threadId = nemesisThread(name);
   const missing = (): Next => {
     throw new FaultlineError('generator-no-thread', `onNemesis: this run has no nemesis "${name}"`, {
-      hint: 'Give it to the interpreter, or leave its generator out.',
+      hint: 'Add the nemesis to the run, or remove its generator.',
     });
   };
   return new OnThreads({ threads: (thread) => thread === threadId, missing }, lift(source), 0);
 }
 
-/** The thread of a nemesis: `nemesis/partition`. */
+/** Returns the thread ID of a nemesis, such as `nemesis/partition`. */
 export function nemesisThread(name: string): string {
   return `nemesis/${name}`;
 }
@@ -56,7 +53,7 @@ export function isNemesisThread(thread: ThreadId): thread is string {
 
 interface Route {
   readonly threads: ThreadPredicate;
-  /** The answer if no thread of the context fits. */
+  /** Returns the result to use if no thread matches. */
   readonly missing: () => Next;
 }
 

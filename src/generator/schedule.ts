@@ -10,30 +10,28 @@ import { validate } from './validate.js';
 
 export interface ScheduleOptions {
   readonly generator: Source;
-  /** Number of client threads. */
+  /** The number of client threads. */
   readonly threads: number;
-  /** Names of the nemeses, each a thread `nemesis/<name>`. */
+  /** The names of the nemeses. Each gets the thread `nemesis/<name>`. */
   readonly nemeses?: readonly string[];
   readonly seed: number | string;
-  /**
-   * The process that each client thread starts as; by default its own number. Congruent to the thread modulo `threads`.
-   */
+  /** The initial process of each client thread, congruent to the thread modulo `threads`. Defaults to the thread. */
   readonly processes?: readonly number[];
 }
 
 export type Decision =
-  /** Invoke this now; its thread is busy from now on. */
+  /** Invoke this operation now. Its thread is marked busy. */
   | { readonly kind: 'invoke'; readonly op: AssignedDraft; readonly process: ProcessId }
-  /** Nothing before an event, or before `until` (ns). */
+  /** Wait for the next event or for the time `until`, in nanoseconds. */
   | { readonly kind: 'wait'; readonly until: number | undefined }
   | { readonly kind: 'done' };
 
-/** So many answers in a row that wait for a moment already past count as an endless search. */
+/** This many consecutive waits for a time in the past count as an infinite loop. */
 const MAX_STALE_ANSWERS = 1000;
 
 /**
- * Where a generator stands in a run: the generator, which threads are free, which process each is. The interpreter and
- * the simulation drive the same one, so that both see the same plan. No clock, no I/O.
+ * Tracks a generator during a run, along with the free threads and their processes. The interpreter and the simulator
+ * share this class, so they follow the same plan. It uses no clock and does no I/O.
  */
 export class Schedule {
   readonly #scope: Scope;
@@ -44,7 +42,7 @@ export class Schedule {
   #generator: Generator;
   #draws = 0;
 
-  /** Throws FaultlineError `generator-argument` for numbers that do not fit. */
+  /** Throws FaultlineError `generator-argument` if `threads` is invalid or `processes` does not match it. */
   constructor(options: ScheduleOptions) {
     const { threads, seed } = options;
     const processes = options.processes ?? Array.from({ length: threads }, (_, thread) => thread);
@@ -68,12 +66,12 @@ export class Schedule {
     this.#generator = validate('the run', options.generator);
   }
 
-  /** The process of each client thread at present. */
+  /** The current process of each client thread. */
   get processes(): readonly number[] {
     return this.#world.processes;
   }
 
-  /** Whether no operation is open and no thread is resting. */
+  /** Whether all threads are free. */
   get idle(): boolean {
     return this.#world.free.length === this.#scope.threads.length;
   }
@@ -83,8 +81,8 @@ export class Schedule {
   }
 
   /**
-   * What to do at `now` (ns). Throws FaultlineError `generator-stuck` if nothing can ever happen again although the
-   * generator is not done, and `generator-invalid` for an answer that is none.
+   * Decides what to do at `now`, in nanoseconds. Throws FaultlineError `generator-stuck` if the generator is unfinished
+   * but can never continue, or `generator-invalid` if it returns an invalid result.
    */
   decide(now: number): Decision {
     const context = this.#context(now);
@@ -98,23 +96,20 @@ export class Schedule {
       if (until === undefined && this.idle)
         throw new FaultlineError(
           'generator-stuck',
-          'the generator waits for an event, but nothing is open and so none can come',
+          'the generator is waiting for an event, but no operation is in progress',
         );
       if (until === undefined || until > now) return { kind: 'wait', until };
     }
-    throw new FaultlineError('generator-stuck', 'the generator keeps waiting for a moment that is past');
+    throw new FaultlineError('generator-stuck', 'the generator keeps waiting for a time in the past');
   }
 
-  /** An invocation or completion happened. */
+  /** Passes an invocation or completion to the generator. */
   tell(event: Op): void {
     if (this.#generator.update === undefined) return;
     this.#generator = tell(this.#generator, this.#context(event.time).at(0), event);
   }
 
-  /**
-   * A busy thread is free again; `retired`: as a new process, because nobody knows what became of the old one's
-   * operation.
-   */
+  /** Marks a thread as free. Set `retired` after an unknown outcome, so that it continues as a new process. */
   release(thread: ThreadId, retired = false): void {
     const { free, processes } = this.#world;
     const rank = this.#rank.get(thread) ?? 0;
@@ -132,7 +127,7 @@ export class Schedule {
   #begin(op: OpDraft, rest: Generator, context: GeneratorContext): Decision {
     const assigned = assign(op, context, this.#draws);
     if (assigned === undefined)
-      throw new FaultlineError('generator-invalid', `the generator gave ${op.f} though no thread is free`);
+      throw new FaultlineError('generator-invalid', `the generator returned ${op.f} although no thread is free`);
     if (op.thread === undefined) this.#draws++;
     const { thread } = assigned;
     this.#generator = rest;

@@ -4,23 +4,20 @@ import { NS_PER_MS, type AssignedDraft } from './ask.js';
 import { Schedule, type ScheduleOptions } from './schedule.js';
 import type { OpDraft, ThreadId } from './types.js';
 
-/** A call as the imagined client or nemesis gets it. */
+/** A call to a simulated client or nemesis. */
 export interface SimulatedCall {
   readonly f: string;
   readonly value: unknown;
   readonly key?: Key;
   readonly process: ProcessId;
   readonly thread: ThreadId;
-  /** Nanoseconds. */
+  /** The time of the call, in nanoseconds. */
   readonly time: number;
-  /** Uniform in [0, 1), the i-th of this call; the same for the same seed and the same number of calls before. */
+  /** Returns this call's i-th random number in [0, 1). It depends only on the seed and the number of earlier calls. */
   readonly draw: (i: number) => number;
 }
 
-/**
- * How it ends, and after how long. `ok`: the result, by default the argument. A nemesis always ends `info`, with
- * `value`.
- */
+/** The outcome and latency of a call. `value` defaults to the argument. A nemesis call always completes as `info`. */
 export interface SimulatedOutcome {
   readonly type: 'ok' | 'fail' | 'info';
   readonly value?: unknown;
@@ -29,19 +26,19 @@ export interface SimulatedOutcome {
 }
 
 export interface SimulationOptions extends Omit<ScheduleOptions, 'generator'> {
-  /** The imagined system. By default everything is ok after 1 ms. */
+  /** The simulated system. By default, every call succeeds after 1 ms. */
   readonly model?: (call: SimulatedCall) => SimulatedOutcome;
-  /** Stops before the invocation after so many. */
+  /** The maximum number of invocations. */
   readonly maxOperations?: number;
-  /** Stops before the first moment later than this, milliseconds of the run. */
+  /** The maximum simulated time, in milliseconds. */
   readonly maxMs?: number;
 }
 
 export interface Simulation {
   readonly ops: readonly Op[];
-  /** Why it ended: the generator was done, or a limit was reached. */
+  /** Whether the generator finished or a limit was reached. */
   readonly end: 'done' | 'max-operations' | 'max-time';
-  /** Nanoseconds of the run at the end. */
+  /** The simulated time at the end, in nanoseconds. */
   readonly time: number;
 }
 
@@ -49,8 +46,8 @@ const DEFAULT_MAX_OPERATIONS = 100_000;
 const DEFAULT_LATENCY_MS = 1;
 
 /**
- * What a generator would do, in virtual time, without I/O: for tests and for showing a plan. The same arguments give
- * the same history. Throws what Schedule throws.
+ * Runs a generator in virtual time without I/O, for tests and plan previews. The same arguments always produce the same
+ * history. Throws the same errors as Schedule.
  */
 export function simulate(generator: ScheduleOptions['generator'], options: SimulationOptions): Simulation {
   return new Simulator(generator, options).run();
@@ -68,7 +65,7 @@ class Simulator {
   readonly #model: (call: SimulatedCall) => SimulatedOutcome;
   readonly #options: SimulationOptions;
   readonly #ops: Op[] = [];
-  /** In order of completion. */
+  /** The operations in progress, sorted by completion time. */
   readonly #open: Open[] = [];
   #now = 0;
   #calls = 0;

@@ -2,7 +2,7 @@ import type { Key } from '../history/op.js';
 import { DONE, pending } from './ask.js';
 import type { Generator, GeneratorContext, Next, OpDraft, ThreadId } from './types.js';
 
-/** An operation as one writes it down. A missing value is null. */
+/** An operation literal. `value` defaults to null. */
 export interface OpSpec {
   readonly f: string;
   readonly value?: unknown;
@@ -12,30 +12,27 @@ export interface OpSpec {
 }
 
 /**
- * Makes the next operation from the context alone; undefined: there are no more. Each call has draws of its own:
- * `draw(0)` is a new number every time.
+ * A pure function that returns the next operation, or undefined when there are no more. Each call gets fresh random
+ * draws, so `draw(0)` is a new number every time.
  */
 export type OpFunction = (context: GeneratorContext) => OpSpec | undefined;
 
-/**
- * What every combinator takes: a generator, one operation, or a function that makes operations until it gives
- * undefined.
- */
+/** The input of every combinator: a generator, a single operation, or a function that produces operations. */
 export type Source = Generator | OpSpec | OpFunction;
 
-/** The generator of a source. */
+/** Converts a source to a generator. */
 export function lift(source: Source): Generator {
   if (typeof source === 'function') return fromFunction(source);
   return 'next' in source ? source : op(source);
 }
 
-/** One operation, once. */
+/** Emits a single operation. */
 export function op(spec: OpSpec): Generator {
   const draft = draftOf(spec);
   return new Made(() => draft, 0, 1);
 }
 
-/** As many operations as the function makes. It must be pure: chance comes from the context's draws. */
+/** Emits operations until `make` returns undefined. It must be pure, and use `context.draw` for randomness. */
 export function fromFunction(make: OpFunction): Generator {
   return new Made(
     (context) => {
@@ -47,13 +44,13 @@ export function fromFunction(make: OpFunction): Generator {
   );
 }
 
-/** One operation over and over: the quick path of repeat. */
+/** Emits the same operation repeatedly. This is the fast path of `repeat`. */
 export function sameOp(spec: OpSpec, times: number): Generator {
   const draft = draftOf(spec);
   return new Made(() => draft, 0, times);
 }
 
-/** The draft of a spec: a missing value becomes null. */
+/** Converts a spec to a draft, replacing a missing value with null. */
 export function draftOf(spec: OpSpec): OpDraft {
   const { f, value, key, thread, time } = spec;
   if (value !== undefined) return spec as OpDraft;
@@ -61,7 +58,7 @@ export function draftOf(spec: OpSpec): OpDraft {
   return { ...spec, value: null };
 }
 
-/** Operations made one by one; the n-th by the n-th child context. */
+/** Emits operations from a function, passing it child context n for operation n. */
 class Made implements Generator {
   constructor(
     private readonly make: (context: GeneratorContext) => OpDraft | undefined,
@@ -79,10 +76,7 @@ class Made implements Generator {
   }
 }
 
-/**
- * Indexed access to an iterable, whose items are taken in order, when first needed, and kept: a pure view of an
- * iterator.
- */
+/** Provides pure, indexed access to an iterable by consuming it lazily and caching its items. */
 export function lazily<T, U>(
   items: Iterable<T>,
   make: (item: T, index: number) => U,

@@ -4,14 +4,13 @@ import { draftOf, lift, type OpSpec, type Source } from './source.js';
 import type { Generator, GeneratorContext, Next } from './types.js';
 
 /**
- * Operations made from a state of your own that events change: `make` gives the next operation, `'pending'` if the
- * state has to change first, or undefined when there are no more. Both functions must be pure; states are never changed
- * in place. Each `make` has draws of its own.
+ * Emits operations based on a state that events update. `make` returns the next operation, `'pending'` to wait for the
+ * state to change, or undefined when it is done. Each call gets fresh random draws. Both functions must be pure and
+ * must not modify the state.
  *
- * Events come when something happens, not when it is decided on: an operation that was made may still wait for its
- * client to connect while the next ones are made, and the state does not know of it yet. What must be different for
- * every operation, such as a name, is therefore made from `serial`: how many operations were made before, 0 and up, the
- * same for no two.
+ * The state can lag behind, because an operation's invocation is not reported until its client has connected, and
+ * `make` may be called again before that. So derive unique values from `serial`, the number of operations emitted so
+ * far, and not from the state.
  */
 export function withState<S>(
   initial: S,
@@ -21,7 +20,7 @@ export function withState<S>(
   return new Stateful({ update, make }, initial, 0);
 }
 
-/** The source, replaced by what `react` gives for every event; give `generator` back to leave it as it is. */
+/** Replaces the generator with the result of `react` after every event. Return `generator` to keep it unchanged. */
 export function onUpdate(source: Source, react: (generator: Generator, event: Op) => Generator): Generator {
   return new OnUpdate(react, lift(source));
 }

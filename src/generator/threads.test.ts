@@ -24,7 +24,7 @@ import {
 import { ops, r, drawn, run, invocations } from './testing/run.js';
 
 describe('threads', () => {
-  it('clients and nemeses go to their kind, and onNemesis to one', () => {
+  it('clients, nemeses and onNemesis route to the matching threads', () => {
     const made = invocations(
       any(
         clients(limit(20, repeat({ f: 'c' }))),
@@ -38,16 +38,16 @@ describe('threads', () => {
     expect(() => run(onNemesis('c', r))).toThrow(/no nemesis "c"/);
   });
 
-  it('route updates too: a source hears of its own threads only', () => {
+  it('a source receives only the events of its own threads', () => {
     const heard: Op[] = [];
     const listener = (): Generator => onUpdate(repeat(r, 5), (generator, event) => (heard.push(event), generator));
     run(any(clients(listener()), nemeses(repeat({ f: 'n' }, 5))));
-    // The two last completions come when the source is done.
+    // The last two completions arrive after the source is done.
     expect(heard).toHaveLength(8);
     expect(heard.every((op) => typeof op.process === 'number')).toBe(true);
   });
 
-  it('reserve divides them, the others get the rest', () => {
+  it('reserve divides the threads and gives the rest to others', () => {
     const made = invocations(
       limit(
         300,
@@ -66,10 +66,10 @@ describe('threads', () => {
     expect(byF('a')).toEqual([0, 1]);
     expect(byF('b')).toEqual([2, 3, 4]);
     expect(byF('c')).toEqual([5, 6, 7, 'nemesis/a', 'nemesis/b']);
-    expect(() => run(reserve([[4, r]]))).toThrow(/4 client threads are asked for, 3 are there/);
+    expect(() => run(reserve([[4, r]]))).toThrow(/needs 4 client threads, but has only 3/);
   });
 
-  it('reserve nests, and counts within', () => {
+  it('reserve can be nested', () => {
     const inner = reserve([[1, repeat({ f: 'a' })]], repeat({ f: 'b' }));
     const made = invocations(
       limit(
@@ -102,7 +102,7 @@ describe('threads', () => {
     expect(new Set(values).size).toBe(5);
   });
 
-  it('eachThread goes on where it was after a crash, eachProcess begins afresh', () => {
+  it('after a crash, eachThread continues and eachProcess starts over', () => {
     const model = ({ time }: SimulatedCall): SimulatedOutcome => ({ type: time === 0 ? 'info' : 'ok', latencyMs: 1 });
     const twice = concat(...ops('a', 'b'));
     expect(invocations(clients(eachThread(twice)), { model, threads: 1 }).map((op) => [op.process, op.f])).toEqual([
@@ -135,7 +135,7 @@ describe('threads', () => {
 });
 
 describe('keys', () => {
-  it('sequentialKeys works on one after the other', () => {
+  it('sequentialKeys works on one key at a time', () => {
     const made = invocations(sequentialKeys(['x', 'y'], (key) => concat({ f: `a-${key}` }, { f: 'b' })));
     expect(made.map((op) => [op.key, op.f])).toEqual([
       ['x', 'a-x'],
@@ -145,7 +145,7 @@ describe('keys', () => {
     ]);
   });
 
-  it('concurrentKeys gives every key fixed threads of its own, and all keys their turn', () => {
+  it('concurrentKeys gives each key a fixed group of threads, and covers all keys', () => {
     fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 4 }),
@@ -177,7 +177,7 @@ describe('keys', () => {
     );
   });
 
-  it('concurrentKeys tells a source only of its own key', () => {
+  it('concurrentKeys passes a source only the events for its key', () => {
     const heard: [unknown, unknown][] = [];
     const source = clients(
       concurrentKeys(1, ['u', 'v', 'w', 'x', 'y', 'z'], (key) =>
@@ -187,6 +187,6 @@ describe('keys', () => {
     run(source);
     expect(heard.length).toBeGreaterThan(6);
     expect(heard.every(([listenerKey, other]) => listenerKey === other)).toBe(true);
-    expect(() => run(clients(concurrentKeys(4, ['x'], () => r)))).toThrow(/4 threads a key/);
+    expect(() => run(clients(concurrentKeys(4, ['x'], () => r)))).toThrow(/4 client threads per key/);
   });
 });

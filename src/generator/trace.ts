@@ -3,12 +3,12 @@ import { ask, pending, tell } from './ask.js';
 import { lift, type Source } from './source.js';
 import type { Generator, GeneratorContext, Next } from './types.js';
 
-/** What a traced generator said or heard. */
+/** A poll or an event of a traced generator. */
 export type TraceEntry =
   | { readonly kind: 'asked'; readonly time: number; readonly free: GeneratorContext['free']; readonly answer: Next }
   | { readonly kind: 'told'; readonly time: number; readonly event: Op };
 
-/** The source, with every question and every event shown to `log`: for debugging. A discarded answer is shown too. */
+/** Passes every poll and event of the source to `log` for debugging, including results that are later discarded. */
 export function trace(log: (entry: TraceEntry) => void, source: Source): Generator {
   return new Trace(log, lift(source));
 }

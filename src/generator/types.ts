@@ -1,69 +1,64 @@
 import type { Key, Op, ProcessId } from '../history/op.js';
 
-/** What a generator asks to be done: an operation before it has an index, a time and an outcome. */
+/** An operation that a generator has requested. It has no index, start time or outcome yet. */
 export interface OpDraft {
   readonly f: string;
   readonly value: unknown;
   readonly key?: Key;
-  /** Fixed by the combinators that route; otherwise any free thread that the generator may use. */
+  /** The thread, as set by a routing combinator. Defaults to any of the generator's free threads. */
   readonly thread?: ThreadId;
   /**
-   * Earliest time to start it, nanoseconds of the run's clock; undefined: at once. Until then the generator counts as
-   * pending and is asked again.
+   * The earliest start time, in nanoseconds on the run's clock. Until then the generator counts as pending and is
+   * polled again. Defaults to now.
    */
   readonly time?: number;
 }
 
 /**
- * A worker: client threads are 0 .. concurrency-1, every nemesis is one (`nemesis/partition`). A thread keeps its
- * number when its process is retired.
+ * Identifies a worker. Client threads are numbered from 0 to concurrency - 1, and each nemesis has a named thread such
+ * as `nemesis/partition`. A thread keeps its number when its process is retired.
  */
 export type ThreadId = number | string;
 
-/** Chooses threads. Must be pure: what it said of a thread once is remembered. */
+/** Selects threads. It must be pure, because its results are cached. */
 export type ThreadPredicate = (thread: ThreadId) => boolean;
 
-/** What a generator sees. Immutable: the same context gives the same answer. */
+/** The immutable input of a generator. The same context always produces the same result. */
 export interface GeneratorContext {
-  /** Nanoseconds of the run's clock. */
+  /** The current time, in nanoseconds on the run's clock. */
   readonly time: number;
-  /** Threads this generator may use (combinators narrow it), in ascending order, nemeses last. */
+  /** The threads that this generator may use, in ascending order with nemeses last. Combinators narrow this list. */
   readonly threads: readonly ThreadId[];
-  /** Those of them that are free now. */
+  /** The subset of `threads` that is currently free. */
   readonly free: readonly ThreadId[];
-  /** The process that a thread is at present. */
+  /** Returns a thread's current process. */
   processOf(thread: ThreadId): ProcessId;
-  /** The thread that a process belongs to, or undefined for one long retired. */
+  /** Returns the thread of a process, or undefined if the process has been retired. */
   threadOf(process: ProcessId): ThreadId | undefined;
-  /** Names this position in the tree of generators; with the number of the draw it decides every random choice. */
+  /** Identifies this position in the generator tree. The path and a draw's index determine each random number. */
   readonly path: number;
-  /**
-   * This context for child `i`: another path. A combinator that draws, or that has several children, hands on `at(i)`.
-   */
+  /** Returns the context for child `i`, with its own path. Use it in combinators that draw or have several children. */
   at(i: number): GeneratorContext;
-  /** The k-th random number in [0, 1) of this position: a pure function of seed, path and k. */
+  /** Returns this position's k-th random number in [0, 1), as a pure function of the seed, the path and k. */
   draw(k: number): number;
-  /** This context with fewer threads. */
+  /** Returns this context restricted to the matching threads. */
   on(threads: ThreadPredicate): GeneratorContext;
 }
 
 export type Next =
-  /** Do this; `rest` is the generator afterwards. */
+  /** Run `op`, then continue with `rest`. */
   | { readonly kind: 'op'; readonly op: OpDraft; readonly rest: Generator }
   /**
-   * Nothing now. Ask `rest` when a completion came in or, at the latest, at `until` (nanoseconds). Whoever gets this
-   * keeps `rest`: it may remember since when it waits.
+   * Nothing is ready. Poll `rest` after the next completion, or at `until` (in nanoseconds) at the latest. The caller
+   * must keep `rest`, because it may record when the wait began.
    */
   | { readonly kind: 'pending'; readonly rest: Generator; readonly until?: number }
-  /** Nothing any more. */
+  /** The generator is exhausted. */
   | { readonly kind: 'done' };
 
-/** A schedule of operations as a pure value. The essay is at the head of generator/index.ts. */
+/** An immutable schedule of operations. See the introduction in generator/index.ts. */
 export interface Generator {
   next(context: GeneratorContext): Next;
-  /**
-   * Tells the generator of an invocation or a completion that happened; returns the generator from now on. Absent: it
-   * does not care.
-   */
+  /** Receives an invocation or completion and returns the updated generator. If absent, events are ignored. */
   update?(context: GeneratorContext, event: Op): Generator;
 }

@@ -4,8 +4,7 @@ import { lift, type Source } from './source.js';
 import type { Generator, GeneratorContext, Next } from './types.js';
 
 /**
- * The source until one of its operations, whichever it was, has completed with `ok`. `untilOk(repeat({ f: 'read' }))`
- * tries until it works.
+ * Runs the source until any of its operations succeeds. `untilOk(repeat({ f: 'read' }))` retries a read until it does.
  */
 export function untilOk(source: Source): Generator {
   return new UntilOk({ child: lift(source), open: new Set(), succeeded: false, draws: 0 });
@@ -13,7 +12,7 @@ export function untilOk(source: Source): Generator {
 
 interface State {
   readonly child: Generator;
-  /** Processes with an open operation of the source. */
+  /** The processes that are running an operation from the source. */
   readonly open: ReadonlySet<ProcessId>;
   readonly succeeded: boolean;
   readonly draws: number;

@@ -6,9 +6,8 @@ import type { Generator, GeneratorContext, Next } from './types.js';
 import { isRecord } from '../history/is-record.js';
 
 /**
- * The source, checked: at the boundary to a plug-in, under the plug-in's name. Asking and telling throw FaultlineError
- * `generator-invalid` that names it and says what it did: threw, gave something that is no answer, or used a thread
- * that is not free.
+ * Wraps a plug-in's generator with validation. If the generator throws, returns an invalid result or uses a busy
+ * thread, the wrapper throws FaultlineError `generator-invalid` with `name` and the problem.
  */
 export function validate(name: string, source: Source): Generator {
   return new Validated(name, lift(source));
@@ -33,7 +32,7 @@ class Validated implements Generator {
     const update = this.child.update?.bind(this.child);
     if (update === undefined) return this;
     const child = guarded(this.name, () => update(context, event));
-    if (!isGenerator(child)) throw invalid(this.name, `update gave ${shown(child)} instead of a generator`);
+    if (!isGenerator(child)) throw invalid(this.name, `update returned ${shown(child)} instead of a generator`);
     return child === this.child ? this : new Validated(this.name, child);
   }
 }
@@ -53,21 +52,21 @@ function invalid(name: string, complaint: string): FaultlineError {
   return new FaultlineError('generator-invalid', `the generator of ${name}: ${complaint}`);
 }
 
-/** What is wrong with an answer, or undefined. The types promise it all; plug-ins may not be typed. */
+/** Returns the problem with a result, if any. The types rule these out, but a plug-in may be plain JavaScript. */
 function complaintAbout(next: unknown, context: GeneratorContext): string | undefined {
-  if (!isRecord(next)) return `next gave ${shown(next)} instead of an answer`;
+  if (!isRecord(next)) return `next returned ${shown(next)} instead of a result`;
   switch (next.kind) {
     case 'done':
       return undefined;
     case 'pending':
-      if (!isGenerator(next.rest)) return `a pending answer without a rest: ${shown(next)}`;
-      return isTime(next.until) ? undefined : `a pending answer until ${shown(next.until)}, which is not a time`;
+      if (!isGenerator(next.rest)) return `a pending result without a rest: ${shown(next)}`;
+      return isTime(next.until) ? undefined : `a pending result until ${shown(next.until)}, which is not a time`;
     case 'op':
       return isGenerator(next.rest)
         ? complaintAboutOp(next.op, context)
         : `an operation without a rest: ${shown(next.op)}`;
     default:
-      return `next gave ${shown(next)}, whose kind is neither op, pending nor done`;
+      return `next returned ${shown(next)}, whose kind is neither op, pending nor done`;
   }
 }
 
@@ -75,16 +74,16 @@ function complaintAboutOp(op: unknown, context: GeneratorContext): string | unde
   if (!isRecord(op) || typeof op.f !== 'string' || op.f === '') return `an operation without f: ${shown(op)}`;
   if (op.value === undefined) return `an operation without a value (null for none): ${shown(op)}`;
   if (op.key !== undefined && typeof op.key !== 'string' && typeof op.key !== 'number')
-    return `a key is a text or a number: ${shown(op)}`;
+    return `a key must be a string or a number: ${shown(op)}`;
   if (!isTime(op.time)) return `an operation at ${shown(op.time)}, which is not a time`;
   if (op.thread === undefined)
-    return context.free.length > 0 ? undefined : `an operation though no thread is free: ${shown(op)}`;
+    return context.free.length > 0 ? undefined : `an operation although no thread is free: ${shown(op)}`;
   const fits = (op.time !== undefined && Number(op.time) > context.time ? context.threads : context.free).some(
     (thread) => thread === op.thread,
   );
   return fits
     ? undefined
-    : `an operation on thread ${shown(op.thread)}, which is not free or not its own: ${shown(op)}`;
+    : `an operation on thread ${shown(op.thread)}, which is not free or belongs to another generator: ${shown(op)}`;
 }
 
 function isTime(time: unknown): boolean {

@@ -1,8 +1,8 @@
 import { exactNumber, ExactNumber } from './exact-number.js';
 
 /**
- * Canonical JSON: equal texts exactly for deeply equal values (keys of objects are sorted; undefined reads as null, -0
- * as 0).
+ * Returns canonical JSON, which is the same for two values if and only if they are deeply equal. Object keys are
+ * sorted, undefined becomes null, and -0 becomes 0.
  */
 export function canonical(value: unknown): string {
   if (value === undefined || value === null) return 'null';

@@ -12,8 +12,8 @@ const ended = (error?: OpError): Op => ({
   ...(error === undefined ? {} : { error }),
 });
 
-describe('the commonest error', () => {
-  it('is one code, whatever value its message names', () => {
+describe('the most common error', () => {
+  it('is grouped by code, even if the messages differ', () => {
     const refused = [1, 2].map((value) => ended({ code: '22p02', message: `invalid input: "v${value}"` }));
     expect(commonestError([ended({ code: 'timeout' }), ...refused, ended(), undefined])).toEqual({
       text: 'invalid input: "v1"',
@@ -21,7 +21,7 @@ describe('the commonest error', () => {
     });
   });
 
-  it('is told by its words where the code says nothing, and by its code where there are no words', () => {
+  it('is grouped by message if the code is generic, and shown by code if it has no message', () => {
     const thrown = ['a', 'b', 'b'].map((message) => ended({ code: 'exception', message }));
     expect(commonestError(thrown)).toEqual({ text: 'b', count: 2 });
     expect(commonestError([ended({ code: 'lost' })])).toEqual({ text: 'lost', count: 1 });

@@ -1,26 +1,26 @@
 import type { Op } from './op.js';
 
-/** Longest quotation of an error, characters. */
-const QUOTED = 200;
+/** The maximum number of characters quoted from an error. */
+const MAX_QUOTED_LENGTH = 200;
 
-/** What operations ended with most often. */
+/** The most common error among some operations. */
 export interface CommonestError {
-  /** In the words of whoever gave it; its code if it had none. */
+  /** The error's message, or its code if it has none. */
   readonly text: string;
-  /** How many ended with it. */
+  /** The number of operations with this error. */
   readonly count: number;
 }
 
 /**
- * The error that most completions have; undefined: none has one. Errors are told apart by their codes, as a message may
- * name a value; and by their words where the code says nothing.
+ * Returns the most common error, or undefined if there are none. Errors are grouped by code, because messages may
+ * contain values. Errors with the generic code `exception` are grouped by message.
  */
 export function commonestError(completions: Iterable<Op | undefined>): CommonestError | undefined {
   const found = new Map<string, { text: string; count: number }>();
   for (const completion of completions) {
     const error = completion?.error;
     if (error === undefined) continue;
-    const text = (error.message ?? error.code).slice(0, QUOTED);
+    const text = (error.message ?? error.code).slice(0, MAX_QUOTED_LENGTH);
     const kind = error.code === 'exception' ? text : error.code;
     const known = found.get(kind);
     if (known === undefined) found.set(kind, { text, count: 1 });

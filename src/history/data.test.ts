@@ -6,7 +6,7 @@ import { parseJson } from './json.js';
 const exact = parseJson('{"a":[9007199254740993,5,"9007199254740993"],"b":null}');
 
 describe('bigints', () => {
-  it('are data, equal to the number that they are', () => {
+  it('count as data, and equal the corresponding number', () => {
     const original = { a: [9007199254740993n, 5n, '9007199254740993'], b: null };
     expect(notData(original)).toBeUndefined();
     expect(withoutBigints(original)).toEqual(exact);
@@ -14,11 +14,11 @@ describe('bigints', () => {
     expect(canonical(10n ** 21n)).toBe(canonical(1e21));
   });
 
-  it('are what a program in JavaScript gets for a whole number that a double cannot hold', () => {
+  it('are passed to JavaScript code for integers that a double cannot hold', () => {
     expect(withBigints(exact)).toEqual({ a: [9007199254740993n, 5, '9007199254740993'], b: null });
   });
 
-  it('leave what has none, or is no data, as it is', () => {
+  it('conversion leaves other values unchanged', () => {
     const ring: unknown[] = [1n];
     ring.push(ring);
     for (const value of [[1, { a: 2 }], new Date(0), ring]) expect(withoutBigints(value)).toBe(value);

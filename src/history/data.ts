@@ -1,12 +1,11 @@
 import { exactNumber, isNumber, wholeNumber } from './exact-number.js';
 
-/** Deepest nesting of a value. */
+/** The maximum nesting depth of a value. */
 const MAX_DEPTH = 100;
 
 /**
- * What keeps a value from being data of a history, in words; undefined: nothing does. Values are compared by their
- * contents as data, so that two different Maps, which have none, would pass for equal ones. undefined counts as null,
- * and a bigint as the number that it is.
+ * Returns the reason why a value cannot be stored in a history, or undefined if it can. Values are compared as JSON, so
+ * any two Maps, for example, would wrongly appear equal. undefined counts as null, and a bigint as a number.
  */
 export function notData(value: unknown, depth = 0): string | undefined {
   if (value === null || value === undefined || typeof value === 'string' || typeof value === 'boolean')
@@ -30,17 +29,17 @@ function firstOf(values: readonly unknown[], depth: number): string | undefined 
   return undefined;
 }
 
-/** A value as a history holds it: every bigint is the number that it is, with all its digits. */
+/** Converts a value for a history by replacing each bigint with an exact number. */
 export function withoutBigints(value: unknown): unknown {
   return mapLeaves(value, (leaf) => (typeof leaf === 'bigint' ? exactNumber(String(leaf)) : leaf));
 }
 
-/** A value as a program in JavaScript takes it: a whole number that a double cannot hold is a bigint. */
+/** Converts a value for JavaScript code by replacing each integer that a double cannot hold with a bigint. */
 export function withBigints(value: unknown): unknown {
   return mapLeaves(value, (leaf) => (typeof leaf !== 'number' && isNumber(leaf) ? (wholeNumber(leaf) ?? leaf) : leaf));
 }
 
-/** The same data with other leaves; the value itself if none is another one, or if it is not data. */
+/** Applies `change` to every leaf. Returns the original value if nothing changes or if it is not JSON data. */
 function mapLeaves(value: unknown, change: (leaf: unknown) => unknown): unknown {
   if (value === null || typeof value !== 'object' || isNumber(value)) return change(value);
   return notData(value) === undefined ? mapped(value, change) : value;

@@ -4,7 +4,7 @@ import { canonical } from './canonical.js';
 import { exactNumber, ExactNumber } from './exact-number.js';
 import { jsonOf, parseJson } from './json.js';
 
-/** A decimal with as many digits as it takes: digits × 10^power. */
+/** An arbitrary-precision decimal, digits × 10^power. */
 const decimal = fc.tuple(fc.boolean(), fc.bigInt({ min: 0n, max: 10n ** 25n }), fc.integer({ min: -30, max: 30 }));
 
 /** The same number written in another way. */
@@ -23,7 +23,7 @@ describe('exactNumber', () => {
     '1e21',
     '1.7976931348623157e+308',
     '5e-324',
-  ])('takes %s for the double that it is', (text) => {
+  ])('parses %s as a double', (text) => {
     expect(exactNumber(text)).toBe(Number(text));
   });
 
@@ -44,7 +44,7 @@ describe('exactNumber', () => {
     expect(JSON.parse(JSON.stringify({ number }))).toEqual({ number: expected });
   });
 
-  it('makes equal what is equal, and nothing else', () => {
+  it('compares equal if and only if the numbers are equal', () => {
     fc.assert(
       fc.property(
         decimal,
@@ -66,7 +66,7 @@ describe('exactNumber', () => {
 });
 
 describe('parseJson', () => {
-  it('gives what JSON.parse gives where a double holds every number', () => {
+  it('matches JSON.parse if every number fits in a double', () => {
     fc.assert(
       fc.property(fc.json(), fc.double({ noNaN: true, noDefaultInfinity: true }), (json, double) => {
         const text = `{"json":${json},"double":${JSON.stringify(double)},"__proto__":[1234567890123456789e3]}`;
@@ -76,13 +76,13 @@ describe('parseJson', () => {
     );
   });
 
-  it('refuses what is nested too deep for those who go through it', () => {
+  it('rejects values that are nested too deeply', () => {
     const nested = (depth: number): string => `${'['.repeat(depth)}${']'.repeat(depth)}`;
     expect(canonical(parseJson(nested(500)))).toBe(nested(500));
     expect(() => parseJson(nested(20_000))).toThrow('nesting of at most 500 levels');
   });
 
-  it('keeps numbers exact in every place, and strings of the same digits apart from them', () => {
+  it('keeps numbers exact everywhere, and distinct from strings with the same digits', () => {
     const text = '{"9007199254740993":[9007199254740993,"9007199254740993",{"a\\n":[-12345678901234567890]}]}';
     expect(jsonOf(parseJson(text))).toBe(text);
     expect(canonical(parseJson('9007199254740993'))).not.toBe(canonical('9007199254740993'));

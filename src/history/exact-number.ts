@@ -1,14 +1,14 @@
 const DECIMAL = /^([+-]?)(\d+)\.?(\d*)(?:[eE]([+-]?\d+))?$/;
 /** A number is written without an exponent if its point is at most this many places from its digits. */
-const MOST_PLACES = 400;
+const MAX_PLACES = 400;
 
 /**
- * A number that no double can tell from its neighbours, such as 9007199254740993: a history may hold it as a value, a
- * key or a time. It is data like a number of JavaScript, and equal to another by its digits (see `canonical`); in
- * arithmetic it is the nearest double, and JSON.stringify gives it as a text, so that a reader does not round it.
+ * A number that a double cannot represent, such as 9007199254740993. A history may use one as a value, key or time. It
+ * is compared by its digits (see `canonical`). Arithmetic uses the nearest double, and JSON.stringify writes it as a
+ * string so that readers do not round it.
  */
 export class ExactNumber {
-  /** As JSON writes it, the same for all ways to write the number. */
+  /** The number in normalized JSON notation. */
   readonly text: string;
 
   constructor(text: string) {
@@ -29,9 +29,8 @@ export class ExactNumber {
 }
 
 /**
- * The number of a decimal text, such as 3, -0.5 or 1e20: a double if that is the number and nothing else, else an
- * ExactNumber. It is typed as a number because it stands wherever one may. What a double is printed as is always read
- * as that double.
+ * Parses a decimal such as 3, -0.5 or 1e20. Returns a double if no digits are lost, and an ExactNumber otherwise. The
+ * result is typed as a number because it can be used wherever one can. A printed double always parses to that double.
  */
 export function exactNumber(text: string): number {
   const number = Number(text);
@@ -45,19 +44,21 @@ export function exactNumber(text: string): number {
   return new ExactNumber(textOf(read)) as unknown as number;
 }
 
-/** Whether a value is a number, a double or not. */
+/** Returns whether a value is a double or an ExactNumber. */
 export function isNumber(value: unknown): value is number {
   return typeof value === 'number' || value instanceof ExactNumber;
 }
 
-/** A whole number for sums and comparisons: a bigint if a double may not hold it. Undefined: it has a fraction. */
+/**
+ * Returns an integer for exact arithmetic, as a bigint if it is outside the safe range, or undefined for a fraction.
+ */
 export function wholeNumber(number: number): number | bigint | undefined {
   if (Number.isSafeInteger(number)) return number;
   const text = textOf(decimalOf(String(number)));
   return /^-?\d+$/.test(text) ? BigInt(text) : undefined;
 }
 
-/** digits × 10^power, the digits without zeros at either end. */
+/** The number digits × 10^power, where `digits` has no leading or trailing zeros. */
 interface Decimal {
   readonly sign: string;
   readonly digits: string;
@@ -76,7 +77,7 @@ function decimalOf(text: string): Decimal {
 
 function textOf({ sign, digits, power }: Decimal): string {
   const point = BigInt(digits.length) + power;
-  if ((point > MOST_PLACES && power > 0n) || point < -MOST_PLACES) return `${sign}${digits}e${power}`;
+  if ((point > MAX_PLACES && power > 0n) || point < -MAX_PLACES) return `${sign}${digits}e${power}`;
   if (power >= 0n) return `${sign}${digits}${'0'.repeat(Number(power))}`;
   const places = Number(point);
   return places > 0

@@ -20,7 +20,7 @@ function operation(
 
 const end = (observed: boolean): unknown => ({ kind: 'a', effect: { observed: true }, healed: { observed } });
 
-it('joins each start to the stop that ends it, and knows what has no end', () => {
+it('pairs each start with its stop, and detects faults that never end', () => {
   const [first, stop, second] = [
     operation('start', { kind: 'a' }),
     operation('stop', end(true)),
@@ -34,7 +34,7 @@ it('joins each start to the stop that ends it, and knows what has no end', () =>
   ]);
 });
 
-it('takes a later end of what was not seen to be gone, and of nothing else', () => {
+it('accepts a later stop only for a fault that was not confirmed healed', () => {
   const start = operation('start', { kind: 'a' });
   const [gone, left, nothing] = [operation('stop', end(true)), operation('stop', end(false)), operation('stop', null)];
   expect(pairFaults([start, left, gone]).faults).toEqual([{ nemesis: 'members', start, stop: gone }]);
@@ -43,7 +43,7 @@ it('takes a later end of what was not seen to be gone, and of nothing else', () 
   expect(pairFaults([gone]).faults).toEqual([]);
 });
 
-it('keeps what threw apart: it neither begins nor ends a fault', () => {
+it('lists calls that threw separately, without starting or ending a fault', () => {
   const start = operation('start', { kind: 'a' });
   const threw = operation('start', { kind: 'a' }, { error: { code: 'not-over' } });
   const [left, gone] = [operation('stop', end(false)), operation('stop', end(true))];
@@ -53,7 +53,7 @@ it('keeps what threw apart: it neither begins nor ends a fault', () => {
   });
 });
 
-it('tells the first attempt to end a fault from the one that ended it', () => {
+it('distinguishes the first attempt to heal a fault from the successful one', () => {
   const [start, left, gone] = [
     operation('start', { kind: 'a' }),
     operation('stop', end(false)),

@@ -3,22 +3,22 @@ import type { History } from './history.js';
 import { isRecord } from './is-record.js';
 import type { Operation } from './op.js';
 
-/** Whether something was seen to happen, with the evidence for people. */
+/** Whether something was observed, with a description of the evidence. */
 export interface Observation {
   readonly observed: boolean;
   readonly evidence: string;
 }
 
-/** What the value of a start or stop says about a fault. A detail of the wrong type counts as missing. */
+/** The parsed value of a start or stop. A field of the wrong type counts as missing. */
 export interface FaultNote {
-  /** The kind that it counts as: see `kindHit`. */
+  /** The effective kind. See `kindHit`. */
   readonly kind: string;
-  /** If it was aimed at the leader and missed: whether the leader was known, and why it was not hit. */
+  /** Set if the fault targeted the leader but missed. It says whether the leader was known, and why it was not hit. */
   readonly astray: { readonly known: boolean; readonly why: string } | undefined;
   readonly targets: readonly string[];
-  /** By node: whom it did not hear, if links were cut and stayed so. */
+  /** For a static partition, the senders that each node could not hear. */
   readonly grudge: Readonly<Record<string, readonly string[]>> | undefined;
-  /** The nodes whose programs it ended, if the nemesis lists them apart from its targets. */
+  /** The nodes that it stopped, if the nemesis lists them separately from its targets. */
   readonly down: readonly string[] | undefined;
   readonly effect: Observation | undefined;
   readonly healed: Observation | undefined;
@@ -26,17 +26,17 @@ export interface FaultNote {
   readonly details: Readonly<Record<string, unknown>>;
 }
 
-/** A fault in a history. Times are nanoseconds of the run; Infinity means that it never happened. */
+/** A fault in a history. Times are in nanoseconds on the run's clock, or Infinity for an event that never happened. */
 export interface RecordedFault extends FaultNote {
   readonly nemesis: string;
   readonly harm: Harm;
   /** Indices of the invocation of its start and of the completion of its stop. */
   readonly startIndex: number;
   readonly endIndex: number | undefined;
-  /** It was in force from the completion of its start to the completion of its stop. */
+  /** The fault was active from the completion of its start to the completion of its stop. */
   readonly from: number;
   readonly to: number;
-  /** When that stop was invoked: from then on the fault may be gone already. */
+  /** When that stop was invoked. From then on, the fault may already be healed. */
   readonly ending: number;
   /** When the nemesis began to undo it. Earlier than `ending` if the stop had to be repeated or never succeeded. */
   readonly undoing: number;
@@ -49,16 +49,16 @@ export interface FailedFault {
   readonly message: string;
 }
 
-/** A fault as its nemesis began and ended it. */
+/** The start and stop operations of one fault. */
 export interface FaultPair {
   readonly nemesis: string;
   readonly start: Operation;
-  /** The latest end: what was not seen to be gone is ended again. Undefined: none was recorded. */
+  /** The last stop, since unconfirmed healing is retried. Undefined if no stop was recorded. */
   readonly stop: Operation | undefined;
 }
 
 export interface FaultPairs {
-  /** In order of their starts. */
+  /** The faults, in start order. */
   readonly faults: readonly FaultPair[];
   /** Starts and stops that threw. */
   readonly failed: readonly Operation[];
@@ -69,17 +69,17 @@ export function nemesisOf({ invoke: { process } }: Operation): string | undefine
   return typeof process === 'string' && process.startsWith('nemesis/') ? process.slice('nemesis/'.length) : undefined;
 }
 
-/** What the record of a fault says of its aim. */
+/** The fields of a fault's record that describe its targets. */
 export interface FaultAim {
   readonly kind: string;
   readonly targets?: readonly string[] | undefined;
-  /** The node that led when it began; null: none was known. Left out: it did not matter. */
+  /** The leader when the fault began, or null if none was known. Absent if the fault did not target the leader. */
   readonly leader?: string | null | undefined;
 }
 
 /**
- * The kind that a fault counts as. One that was to hit the leader and hit another node, because the leader was not
- * known or was down already, is a fault at any node: `leader-deaf` becomes `node-deaf`.
+ * Returns the effective kind of a fault. If it targeted the leader but hit another node, because the leader was unknown
+ * or already down, it counts as an ordinary node fault. For example, `leader-deaf` becomes `node-deaf`.
  */
 export function kindHit({ kind, targets, leader }: FaultAim): string {
   const isHit = leader !== null && (leader === undefined || targets?.includes(leader) !== false);
@@ -87,16 +87,16 @@ export function kindHit({ kind, targets, leader }: FaultAim): string {
 }
 
 /**
- * Joins the starts and stops of nemeses to faults. A nemesis has one fault in force at a time; its next start or stop
- * ends it. A stop when none is in force belongs to the latest, if that was not seen to be gone and this one says what
- * became of it.
+ * Pairs the starts and stops of nemeses into faults. A nemesis has one active fault at a time, which its next start or
+ * stop ends. An extra stop belongs to the latest fault if that fault was not confirmed healed and the stop reports on
+ * its healing.
  */
 export function pairFaults(operations: readonly Operation[]): FaultPairs {
   const { faults, failed } = trackFaults(operations);
   return { faults: faults.map(({ nemesis, start, stop }) => ({ nemesis, start, stop })), failed };
 }
 
-/** The faults of a history in order of their starts, and the failed attempts. `traits`: those of its run. */
+/** Returns the faults of a history in start order, and the failed attempts. `traits` comes from the run's plan. */
 export function faultsOf(
   history: History,
   traits?: TraitsByNemesis,
@@ -105,7 +105,7 @@ export function faultsOf(
   return { faults: faults.flatMap((fault) => recordedFault(fault, traits) ?? []), failed: failed.map(failedFault) };
 }
 
-/** Whether any of the faults was in force at a time (nanoseconds). */
+/** Returns whether any of the faults was active at the given time, in nanoseconds. */
 export function anyInForce(faults: readonly RecordedFault[], time: number): boolean {
   return faults.some(({ from, to }) => from <= time && time <= to);
 }
@@ -119,7 +119,11 @@ export function faultNote(value: unknown): FaultNote | undefined {
   const known = typeof leader === 'string';
   const kind = kindHit({ kind: aimedKind, targets, leader: known || leader === null ? leader : undefined });
   const why =
-    typeof note === 'string' ? note : `${known ? leader : 'nobody'} led, and was down or had by another fault`;
+    typeof note === 'string'
+      ? note
+      : known
+        ? `the leader ${leader} was down or held by another fault`
+        : 'no leader was known';
   const down = [killed, ended, unpowered, starved].filter(isNames);
   return {
     kind,
@@ -184,7 +188,7 @@ function failedFault(operation: Operation): FailedFault {
   return { nemesis: nemesisOf(operation) ?? '', index, message: error?.message ?? error?.code ?? '' };
 }
 
-/** Whether a stop says that the fault was seen to be gone, with or without evidence. */
+/** Returns whether a stop confirms healing, with or without evidence. */
 function wasHealed(stop: Operation | undefined): boolean | undefined {
   const observed = field(field(stop?.completion?.value, 'healed'), 'observed');
   return typeof observed === 'boolean' ? observed : undefined;

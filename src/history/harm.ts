@@ -1,22 +1,22 @@
-/** What a nemesis declares about itself. `plan.json` stores it, so that a run can be read without its plug-ins. */
+/** The declared properties of a nemesis. `plan.json` stores them, so that a run can be read without its plug-ins. */
 export interface NemesisTraits {
   /** The capabilities that all its faults need. */
   readonly needs: readonly string[];
-  /** What reports call a node under one of its faults: "without power". */
+  /** How reports label an affected node, such as "without power". */
   readonly stateLabel?: string;
 }
 
 /** The traits of a run's nemeses, by name. */
 export type TraitsByNemesis = Readonly<Record<string, NemesisTraits>>;
 
-/** What the faults of a nemesis do to their targets. */
+/** How the faults of a nemesis affect their targets. */
 export interface Harm {
-  /** The part of the cluster that suffers, if it is one of these. */
+  /** The affected part of the cluster, if it is one of these. */
   readonly part?: 'programs' | 'links' | 'clocks';
   readonly state: 'killed' | 'paused' | 'partly cut' | 'disturbed';
-  /** What reports say instead of `state`. */
+  /** A label that reports use instead of `state`. */
   readonly stateLabel?: string;
-  /** A target loses what it had not saved. */
+  /** Set if a target loses its unsaved data. */
   readonly losesData?: true;
 }
 
@@ -51,13 +51,13 @@ export const TRAITS_OF_OLD_RUNS: TraitsByNemesis = {
   transfer: { needs: ['transfer'], stateLabel: 'asked to hand over' },
 };
 
-/** What a nemesis harms, derived from what it needs. */
+/** Derives the harm of a nemesis from the capabilities it needs. */
 export function harmOf({ needs = [], stateLabel }: Partial<NemesisTraits> = {}): Harm {
   const row = HARMS.find(([capabilities]) => capabilities.some((capability) => needs.includes(capability)));
   return { state: 'disturbed', ...row?.[1], ...(stateLabel === undefined ? {} : { stateLabel }) };
 }
 
-/** What the nemesis of this name harms in a run with these traits. */
+/** Returns the harm of the named nemesis, given the traits of its run. */
 export function harmByName(nemesis: string, traits = TRAITS_OF_OLD_RUNS): Harm {
   return harmOf(traits[nemesis]);
 }

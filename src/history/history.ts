@@ -4,7 +4,7 @@ import { isClientOp, type Key, type Op, type Operation, type ProcessId } from '.
 /** A recorded history with its invocations paired to their completions. */
 export class History {
   readonly ops: readonly Op[];
-  /** All operations in order of invocation: clients', nemeses', the runner's. */
+  /** All operations of the clients, the nemeses and the runner, in order of invocation. */
   readonly operations: readonly Operation[];
   #clients: readonly Operation[] | undefined;
 
@@ -14,8 +14,8 @@ export class History {
   }
 
   /**
-   * Pairs events. Throws FaultlineError `history-pairing` (usage) for a completion without invocation or two open
-   * invocations of one process.
+   * Pairs invocations with completions. Throws FaultlineError `history-pairing` (usage) if a completion has no
+   * invocation, or if a process has two open operations.
    */
   static from(ops: readonly Op[]): History {
     const open = new Map<ProcessId, number>();
@@ -34,7 +34,7 @@ export class History {
         continue;
       }
       if (at === undefined) {
-        // Notes of non-clients (a monitor's observation, a phase) are single `info` events.
+        // Notes such as a monitor's observation or a phase change are single `info` events.
         if (!isClientOp(op)) {
           operations.push({ invoke: op, completion: op });
           continue;
@@ -68,6 +68,6 @@ export class History {
 function pairingError(op: Op, message: string): FaultlineError {
   return new FaultlineError('history-pairing', `event ${op.index}: ${message}`, {
     kind: 'usage',
-    hint: 'A completion follows the invocation of the same process; a process has one open operation at a time.',
+    hint: 'Each process must alternate between invocations and completions, starting with an invocation.',
   });
 }

@@ -1,4 +1,4 @@
-/** Whether a value is an object with names: neither null nor a list. */
+/** Returns whether a value is an object other than null or an array. */
 export function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

@@ -1,9 +1,9 @@
 import { exactNumber, ExactNumber } from './exact-number.js';
 
-/** Nesting deeper than this is refused: a reader must not run out of stack. */
+/** Deeper nesting is rejected to avoid a stack overflow. */
 const MAX_DEPTH = 500;
 
-/** Where a number may stand that a double cannot hold: one of 16 digits or more, or far from 1. */
+/** Matches numbers that a double might not hold, because they have 16 or more digits or a large exponent. */
 const PERHAPS_INEXACT = /\d[\d.]{15}|\d[eE][+-]?\d{3}/;
 const NUMBER = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y;
 const PLAIN_STRING = /"[^"\\\p{Cc}]*"/uy;
@@ -13,8 +13,8 @@ const SPACE = /[ \t\r\n]*/y;
 const WORD = /true|false|null/y;
 
 /**
- * The same as JSON.parse, but numbers that a double cannot hold stay exact (see ExactNumber), and nesting has a limit.
- * Throws an error, of any kind, if the text is not JSON.
+ * Like JSON.parse, but keeps all numbers exact (see ExactNumber) and limits nesting. Throws an error of unspecified
+ * type if the text is not JSON.
  */
 export function parseJson(text: string): unknown {
   return PERHAPS_INEXACT.test(text) || isPerhapsDeep(text) ? new JsonReader(text).all() : (JSON.parse(text) as unknown);
@@ -24,7 +24,7 @@ function isPerhapsDeep(text: string): boolean {
   return text.length > 2 * MAX_DEPTH && (text.match(/[[{]/g)?.length ?? 0) > MAX_DEPTH;
 }
 
-/** The same as JSON.stringify, but every number is exact, and what is no data is null. Throws what that throws. */
+/** Like JSON.stringify, including its errors, but writes numbers exactly and returns "null" instead of undefined. */
 export function jsonOf(value: unknown): string {
   const text = JSON.stringify(value) ?? 'null';
   return PERHAPS_INEXACT.test(text) ? exactJsonOf(value) : text;
@@ -38,10 +38,10 @@ function exactJsonOf(value: unknown): string {
   return `{${fields.map(([name, field]) => `${JSON.stringify(name)}:${exactJsonOf(field)}`).join(',')}}`;
 }
 
-/** Where a text stops being JSON. */
+/** A JSON syntax error and its position. */
 export class JsonStop extends Error {
   constructor(
-    /** In UTF-16 units, from 0. */
+    /** The zero-based offset in UTF-16 code units. */
     readonly offset: number,
     readonly expected: string,
   ) {
@@ -49,7 +49,7 @@ export class JsonStop extends Error {
   }
 }
 
-/** Reads a text of JSON. Grammar: RFC 8259. */
+/** A JSON parser that follows RFC 8259. */
 export class JsonReader {
   #at = 0;
   readonly #text: string;
@@ -58,7 +58,7 @@ export class JsonReader {
     this.#text = text;
   }
 
-  /** The value of the whole text. Throws JsonStop. */
+  /** Parses the whole text. Throws JsonStop. */
   all(): unknown {
     const value = this.#value(0);
     this.#skip(SPACE);
@@ -71,7 +71,7 @@ export class JsonReader {
     if (depth > MAX_DEPTH) this.#fail(`nesting of at most ${MAX_DEPTH} levels`);
     switch (this.#text[this.#at]) {
       case '{':
-        // As JSON.parse does it: of two fields of one name the last counts, and none of them is a prototype.
+        // As in JSON.parse, the last duplicate key wins, and `__proto__` is an ordinary key.
         return Object.fromEntries(this.#items('}', () => this.#member(depth)));
       case '[':
         return this.#items(']', () => this.#value(depth + 1));
@@ -86,7 +86,7 @@ export class JsonReader {
     }
   }
 
-  /** What stands between brackets. */
+  /** Parses comma-separated items up to the closing bracket. */
   #items<T>(close: string, item: () => T): T[] {
     const items: T[] = [];
     this.#at++;
@@ -131,7 +131,7 @@ export class JsonReader {
     return true;
   }
 
-  /** What the pattern matches here, undefined if nothing. */
+  /** Consumes and returns a match at the current position, if there is one. */
   #skip(pattern: RegExp): string | undefined {
     pattern.lastIndex = this.#at;
     const found = pattern.exec(this.#text)?.[0];

@@ -1,20 +1,23 @@
 /**
- * Who performed an operation: an integer is a client process; a string (`nemesis/partition`, `monitor`, `runner`) is
- * not a client.
+ * The process that performed an operation. Clients are integers. Other processes have names, such as
+ * `nemesis/partition`, `monitor` or `runner`.
  */
 export type ProcessId = number | string;
 
-/** `invoke` opens an operation; `ok` it took effect; `fail` it certainly did not; `info` nobody knows. */
+/**
+ * `invoke` starts an operation. `ok` means that it took effect, `fail` that it definitely did not, and `info` that its
+ * outcome is unknown.
+ */
 export type OpType = 'invoke' | 'ok' | 'fail' | 'info';
 
 /** The part of the system an operation works on; operations on different keys are independent. */
 export type Key = string | number;
 
-/** Why an operation ended in `fail` or `info`, as data. */
+/** The reason why an operation ended in `fail` or `info`. */
 export interface OpError {
-  /** Short and stable, kebab-case: `timeout`, `connection-refused`, `cas-mismatch` ... */
+  /** A short, stable, kebab-case code, such as `timeout`, `connection-refused` or `cas-mismatch`. */
   readonly code: string;
-  /** For people. */
+  /** A human-readable description. */
   readonly message?: string;
 }
 
@@ -23,37 +26,39 @@ export interface OpError {
  * a completion belongs to the open invocation of the same process.
  */
 export interface Op {
-  /** Position in the history, from 0, dense. */
+  /** The position in the history, counted from 0 without gaps. */
   readonly index: number;
-  /** Nanoseconds since the start of the run, on the controller's one monotonic clock. */
+  /** Nanoseconds since the start of the run, on the controller's monotonic clock. */
   readonly time: number;
   readonly process: ProcessId;
   readonly type: OpType;
-  /** What was asked for: `read`, `write`, `cas`, `append`, `add`; a nemesis says `start` and `stop`. */
+  /** The operation's name, such as `read`, `write`, `cas`, `append` or `add`. Nemeses use `start` and `stop`. */
   readonly f: string;
-  /** Invocation: the argument (`null` for a read). `ok`: the result. `fail`, `info`: the argument again. */
+  /** The result for `ok`, and the argument for all other types. The argument of a read is null. */
   readonly value: unknown;
   readonly key?: Key;
-  /** The node the process talks to; of a completion: the one that answered. */
+  /** The node that the process talks to. For a completion, it is the node that responded. */
   readonly node?: string;
   readonly error?: OpError;
 }
 
-/** Whether an event belongs to a client (and so is judged) rather than to a nemesis, the monitor or the runner. */
+/** Returns whether an event belongs to a client. Events of nemeses, the monitor and the runner are not checked. */
 export function isClientOp(op: Pick<Op, 'process'>): boolean {
   return typeof op.process === 'number';
 }
 
-/** An invocation with its completion, if it has one. Neither: an operation without completion is indeterminate. */
+/** An invocation and its completion. If there is no completion, the outcome is unknown. */
 export interface Operation {
   readonly invoke: Op;
   readonly completion?: Op;
 }
 
-/** Verdicts: theorems about a recorded history, or the honest admission that a stated limit was hit. */
+/**
+ * The result of a check. `true` and `false` are proven for the recorded history; `unknown` means that a limit was hit.
+ */
 export type Verdict = true | false | 'unknown';
 
-/** Merges verdicts: false over unknown over true. Of none: true. */
+/** Combines verdicts. False takes precedence over unknown, and unknown over true. An empty list yields true. */
 export function mergeVerdicts(verdicts: Iterable<Verdict>): Verdict {
   let merged: Verdict = true;
   for (const verdict of verdicts) {

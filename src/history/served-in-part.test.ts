@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Op, Operation } from './op.js';
 import { partWords, servedInPart } from './served-in-part.js';
 
-/** Operations, each `function node outcome`. */
+/** Builds operations from lines of the form `name node outcome`. */
 function operations(...lines: readonly string[]): readonly Operation[] {
   return lines.map((line, index) => {
     const [f = '', node = '', type = 'ok'] = line.split(' ');
@@ -11,8 +11,8 @@ function operations(...lines: readonly string[]): readonly Operation[] {
   });
 }
 
-describe('a function that only some nodes carry out', () => {
-  it('is found where the others do something else', () => {
+describe('an operation that only some nodes serve', () => {
+  it('is detected if the other nodes serve other operations', () => {
     const found = servedInPart(
       operations('write n1', 'read n1', 'write n2 fail', 'read n2', 'write n3 info', 'read n3', 'write n2 fail'),
     );
@@ -25,7 +25,7 @@ describe('a function that only some nodes carry out', () => {
     ['succeeded nowhere', ['write n1 fail', 'write n2 fail', 'read n1', 'read n2']],
     ['failed at a node that does nothing at all', ['write n1', 'write n2 fail', 'read n2 fail']],
     ['was not tried elsewhere', ['write n1', 'read n2']],
-  ])('is none that %s', (_, lines) => {
+  ])('is not one that %s', (_, lines) => {
     expect(servedInPart(operations(...lines))).toEqual([]);
   });
 });

@@ -1,16 +1,16 @@
 import type { Operation } from './op.js';
 
-/** A function that only some nodes carry out. */
+/** An operation that only some nodes serve. */
 export interface ServedInPart {
   readonly f: string;
-  /** Nodes whose clients it succeeded for, and those whose clients it never did. */
+  /** The nodes whose clients succeeded with it. `never` lists the nodes whose clients never did. */
   readonly at: readonly string[];
   readonly never: readonly string[];
 }
 
 /**
- * Functions that some nodes carried out, and others never, although these did other things: so it looks where only a
- * primary takes writes, and each client sends them to its own node.
+ * Finds operations that succeeded on some nodes but never on others that were otherwise working. This typically means
+ * that only a primary accepts writes, while each client sends them to its own node.
  */
 export function servedInPart(operations: readonly Operation[]): readonly ServedInPart[] {
   const nodesOf = (of: readonly Operation[]): readonly string[] =>
@@ -26,11 +26,11 @@ export function servedInPart(operations: readonly Operation[]): readonly ServedI
   });
 }
 
-/** The same in a sentence, with what may have to be done about it. */
+/** Describes a result of `servedInPart` and suggests a fix. */
 export function partWords({ f, at, never }: ServedInPart): string {
   return (
     `${f} succeeded at ${at.join(', ')} and never at ${never.join(', ')}, where other operations did. ` +
-    'If only a primary takes it, the client has to send it there, whichever node it is given: ' +
-    'docs/use/your-own-system.md shows how, under "Where only a primary takes writes".'
+    'If only the primary accepts it, every client must send it there, whichever node it is pinned to. ' +
+    'See "Where only a primary takes writes" in docs/use/adapters.md.'
   );
 }

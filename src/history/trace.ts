@@ -1,38 +1,35 @@
-/**
- * What happened inside a run, as only a simulation can tell: for diagrams of who sent what to whom. Times are
- * nanoseconds of the history's clock.
- */
+/** An internal event of a simulated run, for message diagrams. Times are in nanoseconds on the history's clock. */
 export type TraceEvent = TracedMessage | TracedState | TracedNote;
 
-/** A message from one lane to another: a node by its name, a client by its process as text (`3`). */
+/** A message between two lanes. A lane is a node's name, or a client's process number as a string. */
 export interface TracedMessage {
   readonly kind: 'message';
   readonly from: string;
   readonly to: string;
   readonly sentNs: number;
-  /** Undefined: it never arrived. */
+  /** Undefined if the message never arrived. */
   readonly arrivedNs?: number;
-  /** Why it never arrived: `cut`, `lost`, `down` ... */
+  /** Why it never arrived, such as `cut`, `lost` or `down`. */
   readonly lost?: string;
-  /** What sort it is, in the system's words: `prepare`, `accept`, `request` ... */
+  /** The system's name for the message type, such as `prepare`, `accept` or `request`. */
   readonly sort: string;
-  /** More of it, short: `3.1 slot 4 = write x 7`. */
+  /** A short summary of the content, such as `3.1 slot 4 = write x 7`. */
   readonly detail?: string;
-  /** Says nothing new, like a heartbeat between friends: left out of a diagram that would be too full. */
+  /** Set for messages with no new information, such as regular heartbeats. Crowded diagrams omit them. */
   readonly routine?: true;
 }
 
-/** A state of a node that lasts: from then on until the next event of the same node and aspect. */
+/** A node's state, which lasts until the next event with the same node and aspect. */
 export interface TracedState {
   readonly kind: 'state';
   readonly node: string;
   readonly atNs: number;
-  /** `process`: running, paused, stopped. `role`: leader, candidate, follower, in the system's words. */
+  /** For `process`, the value is running, paused or stopped. For `role`, it is the system's term, such as leader. */
   readonly aspect: 'process' | 'role';
   readonly value: string;
 }
 
-/** Something that happened at a node at one moment: `promised 3.1`, `applied slot 4: write x 7`. */
+/** A single event on a node, such as `promised 3.1` or `applied slot 4: write x 7`. */
 export interface TracedNote {
   readonly kind: 'note';
   readonly node: string;

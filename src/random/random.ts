@@ -1,6 +1,6 @@
 /**
- * Seeded random numbers. One seed decides every choice of a run; `fork(label)` gives an independent stream for a part,
- * so that one part drawing more or fewer numbers does not change what another part draws.
+ * A seeded random number generator. One seed determines every choice in a run. Give each component its own stream with
+ * `fork(label)`, so that its draws do not affect the others.
  */
 export class Random {
   readonly #key: number;
@@ -23,7 +23,7 @@ export class Random {
     return new Random(hashString(String(seed)));
   }
 
-  /** An independent stream, the same for the same label however much this one was used. */
+  /** Returns an independent stream. The same label yields the same stream, however much this one has been used. */
   fork(label: string | number): Random {
     return new Random(mix32(this.#key ^ mix32(hashString(String(label)))));
   }
@@ -37,18 +37,18 @@ export class Random {
     return t >>> 0;
   }
 
-  /** Uniform in [0, 1). */
+  /** Returns a uniform number in [0, 1). */
   float(): number {
     return (this.uint32() * 0x200000 + (this.uint32() >>> 11)) / 2 ** 53;
   }
 
-  /** Uniform integer in [0, bound). */
+  /** Returns a uniform integer in [0, bound). */
   int(bound: number): number {
-    if (!(bound >= 1)) throw new RangeError(`Random.int: bound must be at least 1, is ${bound}`);
+    if (!(bound >= 1)) throw new RangeError(`Random.int: bound must be at least 1, not ${bound}`);
     return Math.floor(this.float() * bound);
   }
 
-  /** Exponentially distributed with the given mean. */
+  /** Returns an exponentially distributed number with the given mean. */
   exponential(mean: number): number {
     return -Math.log(1 - this.float()) * mean;
   }
@@ -58,7 +58,7 @@ export class Random {
     return items[this.int(items.length)] as T;
   }
 
-  /** A new array in random order. */
+  /** Returns a shuffled copy. */
   shuffle<T>(items: readonly T[]): T[] {
     const out = [...items];
     for (let i = out.length - 1; i > 0; i--) {

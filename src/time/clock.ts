@@ -1,26 +1,29 @@
 import { setTimeout as timer } from 'node:timers/promises';
 import { within } from './within.js';
 
-/** The time of a run: everything that waits, waits by it. Real, or the virtual time of a simulation. */
+/** The clock of a run, in real or simulated time. All delays and timeouts must use it. */
 export interface Clock {
-  /** Nanoseconds since the clock was made; never goes back. */
+  /** Returns the nanoseconds since the clock was created. The value never decreases. */
   now(): number;
   /**
-   * What the controller's wall clock shows, milliseconds since 1970: what the clocks of nodes are compared with. Never
-   * for the times of a history.
+   * Returns the controller's wall clock, in milliseconds since 1970, for comparison with the nodes' clocks. Never use
+   * it for times in a history.
    */
   wallMs(): number;
   /** Resolves after `ms` milliseconds; rejects with the signal's reason if it is aborted first. */
   sleep(ms: number, signal?: AbortSignal): Promise<void>;
-  /** Calls back once, after `ms` milliseconds. Gives what cancels it. Nothing is kept alive by it. */
+  /**
+   * Calls `run` once after `ms` milliseconds, and returns a function that cancels the timer. The timer does not keep
+   * the process alive.
+   */
   after(ms: number, run: () => void): () => void;
-  /** A signal that is aborted as soon as one of these is, or when so many milliseconds have passed. */
+  /** Returns a signal that aborts after `ms` milliseconds, or as soon as one of `signals` does. */
   within(ms: number, ...signals: readonly AbortSignal[]): AbortSignal;
-  /** Resolves when everybody else has had a turn; undefined: nobody waits for one while code runs. */
+  /** Yields to other pending work. Returns undefined if this clock has no need to yield. */
   turn(): Promise<void> | undefined;
 }
 
-/** Real time: the machine's monotonic clock. */
+/** Creates a real-time clock based on the machine's monotonic clock. */
 export function realClock(): Clock {
   const origin = process.hrtime.bigint();
   return {

@@ -2,8 +2,8 @@ import { FaultlineError } from '../errors.js';
 import type { Clock } from './clock.js';
 
 /**
- * Polls until `condition` gives something other than undefined or false, or the deadline passes.
- * Throws FaultlineError `wait-timeout` that names what was waited for.
+ * Polls `condition` until it returns something other than undefined or false, and returns that value. On timeout,
+ * throws FaultlineError `wait-timeout` with `what` in the message.
  */
 export async function waitUntil<T>(
   what: string,
@@ -20,7 +20,7 @@ export async function waitUntil<T>(
     const result = await condition();
     if (result !== undefined && result !== false) return result;
     if (options.clock.now() >= deadline)
-      throw new FaultlineError('wait-timeout', `${what}: not within ${options.timeoutMs} ms`);
+      throw new FaultlineError('wait-timeout', `${what}: gave up waiting after ${options.timeoutMs} ms`);
     await options.clock.sleep(options.intervalMs ?? 20, options.signal);
   }
 }

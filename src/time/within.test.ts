@@ -9,7 +9,7 @@ setFlagsFromString('--expose-gc');
 const collectGarbage = runInNewContext('gc') as () => void;
 
 describe('a deadline', () => {
-  it('comes, whatever the garbage collector does', async () => {
+  it('fires even after garbage collection', async () => {
     const outer = new AbortController();
     const signals = Array.from({ length: 50 }, () => within(50, outer.signal));
     for (let i = 0; i < 10; i++) {
@@ -20,7 +20,7 @@ describe('a deadline', () => {
     expect((signals[0]?.reason as Error).name).toBe('TimeoutError');
   });
 
-  it('may be a part of another', async () => {
+  it('can be nested in another', async () => {
     const outer = new AbortController();
     const signals = Array.from({ length: 50 }, () => within(60_000, within(50, outer.signal)));
     for (let i = 0; i < 10; i++) {
@@ -30,13 +30,13 @@ describe('a deadline', () => {
     await expect.poll(() => signals.every(({ aborted }) => aborted), { timeout: 5000 }).toBe(true);
   });
 
-  it('leaves no listeners behind at a signal that lives for long', () => {
+  it('leaves no listeners on a long-lived signal', () => {
     const outer = new AbortController();
     Array.from({ length: 50 }, () => within(60_000, outer.signal));
     expect(getEventListeners(outer.signal, 'abort')).toEqual([]);
   });
 
-  it('ends with any of its signals, also with one that had ended before', () => {
+  it('aborts with any of its signals, even one that is already aborted', () => {
     const [first, second] = [new AbortController(), new AbortController()];
     const signal = within(60_000, first.signal, second.signal);
     expect(signal.aborted).toBe(false);

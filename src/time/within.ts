@@ -1,8 +1,9 @@
 /**
- * A signal that is aborted as soon as one of these is, or when so many milliseconds have passed. Not AbortSignal.any
- * with AbortSignal.timeout: nothing holds on to a timeout signal that was given to `any` (Node 20), so that the garbage
- * collector takes it away, and the deadline with it. Here the timer holds on to what it is to abort; the signals are
- * given to `any`, which leaves no listeners behind at those that live for long.
+ * Returns a signal that aborts after `timeoutMs`, or as soon as one of `signals` does.
+ *
+ * This avoids AbortSignal.timeout because in Node 20 a timeout signal passed to AbortSignal.any can be garbage
+ * collected and never fire. Here the timer keeps its controller alive. AbortSignal.any is still used, because it leaves
+ * no listeners on long-lived signals.
  */
 export function within(timeoutMs: number, ...signals: readonly AbortSignal[]): AbortSignal {
   const deadline = new AbortController();
@@ -15,7 +16,7 @@ export function within(timeoutMs: number, ...signals: readonly AbortSignal[]): A
   return AbortSignal.any([...signals, deadline.signal]);
 }
 
-/** The work, or a failure as soon as the signal says so: work that does not heed its signal holds nothing up. */
+/** Waits for `work`, but rejects as soon as the signal aborts, even if the work ignores the signal. */
 export async function heeding<T>(signal: AbortSignal, work: Promise<T>): Promise<T> {
   work.catch(() => undefined);
   signal.throwIfAborted();

@@ -29,7 +29,7 @@ import {
 } from '../index.js';
 import { r, drawn } from './run.js';
 
-/** Random generators that end by themselves or wait for the clock: every combinator, nested. */
+/** Random nestings of all combinators. Each either ends by itself or waits for the clock. */
 export const { tree: terminating } = fc.letrec<{ tree: Source }>((tie) => {
   const sub = tie('tree');
   const subs = fc.array(sub, { minLength: 1, maxLength: 3 });

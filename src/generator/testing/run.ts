@@ -17,12 +17,12 @@ export function ops(...names: readonly string[]): readonly OpSpec[] {
   return names.map((f) => ({ f }));
 }
 
-/** Writes what it draws. */
+/** Writes a random number. */
 export function drawn(context: GeneratorContext): OpSpec {
   return { f: 'w', value: context.draw(0) };
 }
 
-/** Three clients and two nemeses, bounded. */
+/** Runs a bounded simulation with three clients and two nemeses. */
 export function run(source: Source, options: Partial<SimulationOptions> = {}): Simulation {
   return simulate(source, {
     threads: 3,
@@ -38,23 +38,23 @@ export function invocations(source: Source, options?: Partial<SimulationOptions>
   return run(source, options).ops.filter((op) => op.type === 'invoke');
 }
 
-/** What was invoked. */
+/** Returns the names of the invoked operations. */
 export function fs(source: Source, options?: Partial<SimulationOptions>): readonly string[] {
   return invocations(source, options).map((op) => op.f);
 }
 
-/** When, in milliseconds. */
+/** Returns the invocation times in milliseconds. */
 export function times(source: Source, options?: Partial<SimulationOptions>): readonly number[] {
   return invocations(source, options).map((op) => op.time / MS);
 }
 
-/** A system whose every call is decided by its draws. */
+/** A system with random outcomes and latencies. */
 export function chance(call: SimulatedCall): SimulatedOutcome {
   const type = (['ok', 'ok', 'fail', 'info'] as const)[Math.floor(call.draw(0) * 4)] ?? 'ok';
   return { type, latencyMs: call.draw(1) * 10 };
 }
 
-/** What an action throws. */
+/** Returns the error that an action throws. */
 export function failure(action: () => unknown): unknown {
   try {
     action();

@@ -4,9 +4,9 @@ import { OUTCOME, valueOf, type OpTable } from './op-table.js';
 import { NamedClients, type IsOperation } from './named-clients.js';
 import { identity, ValueTable } from './values.js';
 
-/** Most names of operations that a history may have. */
+/** The maximum number of distinct operation names in a history. */
 const MAX_NAMES = 255;
-/** Processes below this find their open operation in an array. */
+/** The open operations of processes below this number are kept in an array. */
 const DENSE_PROCESSES = 1 << 20;
 
 const OUTCOMES: Readonly<Record<Exclude<OpType, 'invoke'>, number>> = {
@@ -15,7 +15,7 @@ const OUTCOMES: Readonly<Record<Exclude<OpType, 'invoke'>, number>> = {
   info: OUTCOME.info,
 };
 
-/** Makes columns of events as they come, and pairs completions with invocations on the way. */
+/** Builds an OpTable from a stream of events, pairing completions with invocations. */
 export class TableBuilder {
   readonly values = new ValueTable();
   readonly names: string[] = [];
@@ -23,7 +23,7 @@ export class TableBuilder {
   readonly #nameIds = new Map<string, number>();
   readonly #keyIds = new Map<unknown, number>();
   readonly #openMany = new Map<number, number>();
-  /** Process -> its open row + 1. */
+  /** For each process, its open row plus one. */
   #open = new Int32Array(256);
   #rows: number;
   #size = 0;
@@ -43,8 +43,8 @@ export class TableBuilder {
   readonly #named: NamedClients;
 
   /**
-   * `expected`: a guess of how many operations there will be. `isOperation` tells clients among processes that have
-   * names; without it there are none.
+   * `expected` is an estimate of the number of operations. `isOperation` identifies which named processes are clients;
+   * by default, none are.
    */
   constructor(expected = 1024, isOperation: IsOperation = () => false) {
     this.#named = new NamedClients(isOperation);
@@ -66,14 +66,14 @@ export class TableBuilder {
     return this.#size;
   }
 
-  /** The number of a name of an operation. Throws FaultlineError `history-names` (usage) past 255 of them. */
+  /** Returns the ID of an operation name. Throws FaultlineError `history-names` (usage) if there are more than 255. */
   nameId(f: string): number {
     const known = this.#nameIds.get(f);
     if (known !== undefined) return known;
     if (this.names.length === MAX_NAMES)
-      throw new FaultlineError('history-names', `more than ${MAX_NAMES} names of operations, the last is "${f}"`, {
+      throw new FaultlineError('history-names', `more than ${MAX_NAMES} operation names; the last is "${f}"`, {
         kind: 'usage',
-        hint: 'The name (f) says what was done, such as "read"; what it was done with belongs into value.',
+        hint: 'Use f only for the name of the operation, such as "read", and put its arguments in value.',
       });
     this.#nameIds.set(f, this.names.length);
     return this.names.push(f) - 1;
@@ -87,10 +87,7 @@ export class TableBuilder {
     return this.keys.push(key) - 1;
   }
 
-  /**
-   * Adds an event, as one of its own process or of another; those of non-clients are passed over. Throws FaultlineError
-   * `history-pairing` (usage).
-   */
+  /** Adds an event for process `of`, ignoring non-clients. Throws FaultlineError `history-pairing` (usage). */
   add(op: Op, of: ProcessId = op.process): void {
     const { type, error } = op;
     const process = typeof of === 'number' ? of : this.#named.numberOf(of, op);
@@ -131,10 +128,7 @@ export class TableBuilder {
     this.#events[this.#eventCount++] = 2 * row;
   }
 
-  /**
-   * `first` and `second` are the result of an `ok`; of any other outcome code and message of the error, -1 if there is
-   * none.
-   */
+  /** For `ok`, `first` and `second` hold the result. Otherwise they hold the error's code and message, or -1. */
   complete(index: number, process: number, outcome: number, first: number, second: number): void {
     const row = this.#openRow(process);
     if (row < 0)
@@ -147,7 +141,7 @@ export class TableBuilder {
     this.#events[this.#eventCount++] = 2 * row + 1;
   }
 
-  /** The columns, cut to size. The builder is done then. */
+  /** Returns the table with its columns trimmed. Do not use the builder afterward. */
   build(): OpTable {
     const size = this.#size;
     const { values, names, keys } = this;
@@ -217,12 +211,12 @@ export class TableBuilder {
   }
 }
 
-/** A table of columns: its operations are what these know of them. */
+/** Creates a table whose operations are reconstructed from its columns. */
 export function tableFrom(columns: Omit<OpTable, 'operation'>): OpTable {
   return { ...columns, operation: (row) => rowAsOperation(columns, row) };
 }
 
-/** What columns know of an operation; its times are the indices of its events. */
+/** Reconstructs an operation from a row, using event indices as times. */
 function rowAsOperation(
   table: Omit<OpTable, 'operation'>,
   row: number,
@@ -258,18 +252,15 @@ function rowAsOperation(
 function pairingError(index: number, message: string): FaultlineError {
   return new FaultlineError('history-pairing', `event ${index}: ${message}`, {
     kind: 'usage',
-    hint: 'A completion follows the invocation of the same process; a process has one open operation at a time.',
+    hint: 'Each process must alternate between invocations and completions, starting with an invocation.',
   });
 }
 
-/**
- * Columns of paired operations, in order of invocation; the rows lead back to them. Those of non-clients are left out.
- */
+/** Builds a table from the client operations, in order of invocation. Its rows map back to the original objects. */
 export function tableOf(operations: readonly Operation[]): OpTable {
   const clients = operations.filter(({ invoke }) => isClientOp(invoke));
   const builder = new TableBuilder(clients.length);
-  // An operation without completion, or one by whose process another one is open (a part of a history), gets a process
-  // of its own.
+  // Give each operation its own process, because in a partial history one process may have several open operations.
   const ends = clients.flatMap(({ completion }, row) => (completion === undefined ? [] : [{ row, completion }]));
   ends.sort((a, b) => a.completion.index - b.completion.index);
   let [row, end] = [0, 0];

@@ -1,22 +1,25 @@
 import type { Op, OpType } from '../op.js';
 
-/** Whether clients do something of that name. A nemesis does other things. */
+/** Returns whether `f` names a client operation, as opposed to an action of a nemesis. */
 export type IsOperation = (f: string) => boolean;
 
-/** Events that are not judged: their process began with an unknown operation, or is a nemesis that acts as a client. */
+/**
+ * Events that are not checked, because their process began with an unknown operation or is a nemesis acting as a
+ * client.
+ */
 export interface PassedOver {
   readonly process: string;
   readonly f: string;
   readonly events: number;
-  /** It is a client all the same. */
+  /** Whether the process is nevertheless a client. */
   readonly isClient: boolean;
 }
 
-const GREATEST = 2 ** 31 - 1;
+const MAX_PROCESS = 2 ** 31 - 1;
 
 /**
- * Whether an event of a process with a name is a client's. `isOpen`: the process has an open operation; what stands
- * alone is a note.
+ * Returns whether an event of a named process belongs to a client. `isOpen` says whether the process has an open
+ * operation; without one, an `info` event is only a note.
  */
 export function isNamedClient(
   process: string,
@@ -27,10 +30,10 @@ export function isNamedClient(
   return !process.startsWith('nemesis') && isOperation(f) && (type !== 'info' || isOpen);
 }
 
-/** Gives numbers to clients that have names, or numbers too great for a column. */
+/** Assigns numbers to clients that have names, or numbers too large for a column. */
 export class NamedClients {
   readonly #isOperation: IsOperation;
-  /** Below 0 until all numbers of others are known. */
+  /** Provisional numbers, which are negative until the numbers of all other clients are known. */
   readonly #numbers = new Map<string, number>();
   readonly #passedOver = new Map<string, { readonly f: string; events: number }>();
 
@@ -38,7 +41,7 @@ export class NamedClients {
     this.#isOperation = isOperation;
   }
 
-  /** The number of the client that an event is of; undefined: it is no client's. */
+  /** Returns the number of an event's client, or undefined if the event is not from a client. */
   numberOf(process: string, event: Pick<Op, 'type' | 'f'>): number | undefined {
     const known = this.#numbers.get(process);
     if (known !== undefined) return known;
@@ -50,14 +53,14 @@ export class NamedClients {
     return undefined;
   }
 
-  /** The number of a client. */
+  /** Returns a client's number, assigning one if necessary. */
   numberFor(name: string): number {
     const number = this.#numbers.get(name) ?? -1 - this.#numbers.size;
     this.#numbers.set(name, number);
     return number;
   }
 
-  /** What a client is called, given its number. */
+  /** Returns the name of the client with this number. */
   nameOf(number: number): string {
     return number >= 0 ? String(number) : ([...this.#numbers.keys()][-1 - number] ?? '');
   }
@@ -71,7 +74,7 @@ export class NamedClients {
     }));
   }
 
-  /** Puts numbers from 0 up into a column of processes. Gives them by name. */
+  /** Replaces the provisional numbers in a process column with final ones, and returns those by name. */
   settle(column: Int32Array): ReadonlyMap<string, number> {
     if (this.#numbers.size === 0) return this.#numbers;
     const clients = numbersFor(
@@ -84,10 +87,7 @@ export class NamedClients {
   }
 }
 
-/**
- * A number for each name, the one that it ends in where no other client has it. `others`: the numbers of clients that
- * have one.
- */
+/** Assigns a number to each name, preferring its numeric suffix. `others` lists the numbers that are already taken. */
 export function numbersFor(names: Iterable<string>, others: Iterable<number>): ReadonlyMap<string, number> {
   const taken = new Set(others);
   let free = 0;
@@ -95,7 +95,7 @@ export function numbersFor(names: Iterable<string>, others: Iterable<number>): R
     Array.from(names, (name) => {
       const suffix = Number(/\d+$/.exec(name)?.[0] ?? NaN);
       while (taken.has(free)) free++;
-      const number = suffix <= GREATEST && !taken.has(suffix) ? suffix : free;
+      const number = suffix <= MAX_PROCESS && !taken.has(suffix) ? suffix : free;
       taken.add(number);
       return [name, number];
     }),

@@ -2,16 +2,16 @@ import type { Key, Operation } from '../op.js';
 import type { PassedOver } from './named-clients.js';
 import type { ValueTable } from './values.js';
 
-/** What became of an operation: `info` also if it never completed. */
+/** The codes in the outcome column. An operation that never completed counts as `info`. */
 export const OUTCOME = { ok: 0, fail: 1, info: 2 } as const;
 
 /**
- * The client operations of a history as columns: one row an operation, in order of invocation. Nothing here costs an
- * object per operation, so that ten million of them fit and are judged at the speed of arrays.
+ * The client operations of a history in columnar form, with one row per operation in order of invocation. There is no
+ * object per operation, so ten million operations fit in memory and can be checked quickly.
  *
- * A value is an id in `values`; an array of two is a pair of ids, so that a compare-and-set or a keyed value needs no
- * object either: its second column is not -1. A result of -1 is not known. An operation that did not succeed has code
- * and message of its error in the place of a result.
+ * A value is stored as an ID in `values`. A two-element array, such as the argument of a compare-and-set or a keyed
+ * value, is stored as two IDs; for other values, the second column is -1. A result of -1 is unknown. If an operation
+ * did not succeed, its result columns hold the error's code and message.
  */
 export interface OpTable {
   readonly size: number;
@@ -28,20 +28,20 @@ export interface OpTable {
   readonly argument2: Int32Array;
   readonly result: Int32Array;
   readonly result2: Int32Array;
-  /** Index of the event of invocation, and of completion (-1: none), in the history. */
+  /** The history indices of the invocation and the completion. `completed` is -1 if there is none. */
   readonly invoked: Int32Array;
   readonly completed: Int32Array;
-  /** Events in the order of the history: twice the row for an invocation, one more for a completion. */
+  /** The events in history order, encoded as 2 * row for an invocation and 2 * row + 1 for a completion. */
   readonly events: Int32Array;
-  /** Numbers of clients that the history calls by a name. */
+  /** The numbers assigned to named clients. */
   readonly clients?: ReadonlyMap<string, number>;
-  /** Events of other processes with names, which are in no row. */
+  /** The events of other named processes, which have no rows. */
   readonly passedOver?: readonly PassedOver[];
-  /** A row as an operation, for people. */
+  /** Returns a row as an Operation, for display. */
   operation(row: number): Operation;
 }
 
-/** The value of two columns. */
+/** Decodes a value from its two columns. */
 export function valueOf(values: ValueTable, first: number, second: number): unknown {
   return second < 0 ? values.value(first) : [values.value(first), values.value(second)];
 }

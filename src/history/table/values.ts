@@ -1,19 +1,16 @@
 import { canonical } from '../canonical.js';
 
-/**
- * Numbers below this get their id by a look into an array, as long as the array stays in proportion to the number of
- * values.
- */
+/** Integers below this limit are looked up in an array, provided that the array stays reasonably dense. */
 const DENSE_LIMIT = 1 << 26;
 
-/** Ids for JSON values: deeply equal values, and only those, get the same small integer, counted from 0. */
+/** Assigns consecutive IDs from 0 to JSON values. Two values share an ID if and only if they are deeply equal. */
 export class ValueTable {
   readonly #values: unknown[] = [];
   readonly #ids = new Map<unknown, number>();
-  /** Small non-negative integer -> id + 1. */
+  /** For each small non-negative integer, its ID plus one. */
   #dense = new Int32Array(1024);
 
-  /** How many there are. */
+  /** The number of distinct values. */
   get size(): number {
     return this.#values.length;
   }
@@ -24,7 +21,7 @@ export class ValueTable {
     return this.#ids.get(key) ?? this.#add(key, value);
   }
 
-  /** The same as `id` of a number. */
+  /** The fast path of `id` for numbers. */
   ofNumber(value: number): number {
     if (value >= 0 && (value | 0) === value) {
       if (value < this.#dense.length) {
@@ -41,7 +38,7 @@ export class ValueTable {
     return this.#ids.get(value) ?? this.#add(value, value);
   }
 
-  /** The id of a value seen before, or -1. */
+  /** Returns the ID of a known value, or -1. */
   find(value: unknown): number {
     const dense = typeof value === 'number' && value >= 0 && value < this.#dense.length ? (this.#dense[value] ?? 0) : 0;
     return dense > 0 ? dense - 1 : (this.#ids.get(identity(value)) ?? -1);
@@ -57,7 +54,7 @@ export class ValueTable {
     return id;
   }
 
-  /** Makes the array reach a number; those of the map that lie below move there. */
+  /** Grows the array to include `value`, and moves the entries that now fit from the map into it. */
   #widen(value: number): void {
     const dense = new Int32Array(Math.max(2 * this.#dense.length, value + 1));
     dense.set(this.#dense);
@@ -72,8 +69,8 @@ export class ValueTable {
 }
 
 /**
- * What equal values, and only those, have in common. Numbers and strings stand for themselves; a leading NUL keeps the
- * text of other values apart from strings.
+ * Returns a Map key that two values share if and only if they are equal. Numbers and strings are their own keys. Other
+ * values use their JSON, with a leading NUL to distinguish it from a string.
  */
 export function identity(value: unknown): unknown {
   if (typeof value === 'number') return value;
