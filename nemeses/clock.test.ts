@@ -23,7 +23,7 @@ describe.skipIf(!support.ok)(`the clock nemesis${support.ok ? '' : ` (skipped: $
     await test[Symbol.asyncDispose]();
   });
 
-  /** How far a node's clock is off, and by how much that may be wrong. */
+  /** Reads a node's clock offset and its margin of error. */
   async function read(name: string): Promise<Reading> {
     const reading = await readClock(test.run, test.node(name), new AbortController().signal);
     if (reading === undefined) throw new Error(`${name} shows no clock`);
@@ -40,7 +40,7 @@ describe.skipIf(!support.ok)(`the clock nemesis${support.ok ? '' : ` (skipped: $
     for (const name of ORDER) await expectOffset(name, 0);
   }
 
-  it.each([2000, -2000, 300_000, -300_000])('bump: sets one clock off by %d ms, and right again', async (offsetMs) => {
+  it.each([2000, -2000, 300_000, -300_000])('bump: shifts one clock by %d ms and resets it', async (offsetMs) => {
     expect(await clock.start({ kind: 'bump', order: ORDER, offsetsMs: [offsetMs] })).toEqual({
       kind: 'bump',
       targets: ['n2'],
@@ -50,11 +50,11 @@ describe.skipIf(!support.ok)(`the clock nemesis${support.ok ? '' : ` (skipped: $
     await expectOffset('n1', 0);
     const end = await clock.stop();
     expect(end.effect.evidence).toMatch(/^n2: seen: -?\d+ ms$/);
-    expect(end.healed.evidence).toMatch(/^n2: right again: -?\d+ ms$/);
+    expect(end.healed.evidence).toMatch(/^n2: correct again: -?\d+ ms$/);
     await expectRight(end);
   });
 
-  it('scramble: sets each clock off by its own offset', async () => {
+  it('scramble: shifts each clock by its own offset', async () => {
     expect(await clock.start({ kind: 'scramble', order: ORDER, offsetsMs: [5000, -9000, 700] })).toMatchObject({
       offsets: { n2: 5000, n3: -9000, n1: 700 },
     });
@@ -62,7 +62,7 @@ describe.skipIf(!support.ok)(`the clock nemesis${support.ok ? '' : ` (skipped: $
     await expectRight(await clock.stop());
   });
 
-  it('bump-leader: aims at the leader', async () => {
+  it('bump-leader: targets the leader', async () => {
     test.primaries = async () => ['n3'];
     expect(await clock.start({ kind: 'bump-leader', order: ORDER, offsetsMs: [60_000, 1] })).toMatchObject({
       targets: ['n3'],
@@ -72,7 +72,7 @@ describe.skipIf(!support.ok)(`the clock nemesis${support.ok ? '' : ` (skipped: $
     await expectRight(await clock.stop());
   });
 
-  it('strobe: switches between two offsets, both of which are seen, and leaves none behind', async () => {
+  it('strobe: alternates between two offsets, observes both, and resets the clock', async () => {
     expect(
       await clock.start({ kind: 'strobe', order: ORDER, offsetsMs: [0], betweenMs: [4000, -6000], periodMs: 30 }),
     ).toMatchObject({ targets: ['n2'], betweenMs: [4000, -6000], periodMs: 30 });
@@ -83,7 +83,7 @@ describe.skipIf(!support.ok)(`the clock nemesis${support.ok ? '' : ` (skipped: $
     await expectOffset('n2', 0);
   });
 
-  it.each([2, 0.5])('drift: lets a clock run at %d times the true speed, and is seen by how it goes', async (rate) => {
+  it.each([2, 0.5])('drift: runs a clock at %d times the true speed and observes the drift', async (rate) => {
     expect(await clock.start({ kind: 'drift', order: ORDER, offsetsMs: [0], rate })).toEqual({
       kind: 'drift',
       targets: ['n2'],
@@ -94,7 +94,7 @@ describe.skipIf(!support.ok)(`the clock nemesis${support.ok ? '' : ` (skipped: $
     await expectRight(end);
   });
 
-  it('prefers nodes that run', async () => {
+  it('prefers running nodes', async () => {
     await test.node('n2').signal('SIGSTOP');
     expect(await clock.start({ kind: 'bump', order: ORDER, offsetsMs: [5000] })).toMatchObject({
       targets: ['n3'],
@@ -103,27 +103,27 @@ describe.skipIf(!support.ok)(`the clock nemesis${support.ok ? '' : ` (skipped: $
     expect(await clock.stop()).toMatchObject({ effect: { observed: true }, healed: { observed: true } });
   });
 
-  it('says of targets that are down or paused that they show no clock, and goes by the others', async () => {
+  it('reports stopped or paused targets as unreadable, and relies on the others', async () => {
     await test.node('n2').signal('SIGKILL');
     await test.node('n3').signal('SIGSTOP');
     await clock.start({ kind: 'scramble', order: ORDER, offsetsMs: [5000] });
     const { effect, healed } = await clock.stop();
     expect([effect.observed, healed.observed]).toEqual([true, true]);
-    expect(effect.evidence).toMatch(/n2: is stopped, shows no clock/);
-    expect(effect.evidence).toMatch(/n3: is paused, shows no clock/);
+    expect(effect.evidence).toMatch(/n2: is stopped, so its clock was not read/);
+    expect(effect.evidence).toMatch(/n3: is paused, so its clock was not read/);
     expect(effect.evidence).toMatch(/n1: seen: (49|50)\d\d ms/);
   });
 
-  it('of nodes that are all down has no effect', async () => {
+  it('has no effect if all targets are down', async () => {
     for (const node of test.run.cluster.nodes) await node.signal('SIGKILL');
     await clock.start({ kind: 'bump', order: ORDER, offsetsMs: [5000] });
     expect(await clock.stop()).toMatchObject({
-      effect: { observed: false, evidence: 'n2: is stopped, shows no clock' },
+      effect: { observed: false, evidence: 'n2: is stopped, so its clock was not read' },
       healed: { observed: true },
     });
   });
 
-  it('sees a clock that does not move, and one that is not set right', async () => {
+  it('detects a clock that does not move, and one that is not reset', async () => {
     const node = test.node('n2');
     const setClock = node.setClock.bind(node);
     node.setClock = async () => undefined;
@@ -148,7 +148,7 @@ describe.skipIf(!support.ok)(`the clock nemesis${support.ok ? '' : ` (skipped: $
     });
   });
 
-  it('says why a clock cannot be moved, and not that it was seen', async () => {
+  it('reports why a clock cannot be moved, and claims no effect', async () => {
     const node = test.node('n2');
     const setClock = node.setClock.bind(node);
     node.setClock = async (setting) => {
@@ -175,7 +175,7 @@ describe.skipIf(!support.ok)(`the clock nemesis${support.ok ? '' : ` (skipped: $
     expect(await clock.stop()).toMatchObject({ effect: unseen, healed: unseen, obstacle: evidence });
   });
 
-  it('draws offsets that can be told from none, and rates that can be told from the true one', () => {
+  it('draws offsets and rates that are large enough to detect', () => {
     const at = { time: 0, free: ['nemesis'], threads: ['nemesis'] } as never;
     const drawn = Array.from({ length: 60 }, (_, seed) => {
       const generator = clock.running.generator(Random.fromSeed(seed));
@@ -211,7 +211,7 @@ describe.skipIf(!support.ok)(`the clock nemesis${support.ok ? '' : ` (skipped: $
   });
 });
 
-/** Answers of a node: how long one took (milliseconds), at which part of that the clock was read, and when. */
+/** A node's responses, each with its duration, the fraction of it at which the clock was read, and a pause. */
 const answers = fc.array(
   fc.record({
     tookMs: fc.double({ min: 0, max: 400, noNaN: true }),
@@ -222,7 +222,7 @@ const answers = fc.array(
 );
 const BASELINE = { offsetMs: 0, errorMs: 2 };
 
-/** The readings that answers give of a clock; `offsetAt` in milliseconds, at a time in milliseconds. */
+/** Converts responses to readings. `offsetAt` maps a time to the clock's offset, both in milliseconds. */
 function readingsOf(
   taken: readonly { readonly tookMs: number; readonly part: number; readonly pauseMs: number }[],
   offsetAt: (ms: number) => number,
@@ -235,16 +235,16 @@ function readingsOf(
   });
 }
 
-describe('what the readings of a clock show', () => {
+describe('clock readings', () => {
   const offsets = fc.integer({ min: -300_000, max: 300_000 }).filter((ms) => Math.abs(ms) >= 50);
 
-  it('is never that a clock is elsewhere than it is, however slow the answers', () => {
+  it('never confirm a wrong offset, however slow the responses', () => {
     fc.assert(
       fc.property(answers, offsets, (taken, offsetMs) => {
         const [moved, still, right] = [
           new OffsetWatch('seen', BASELINE, [offsetMs], [0]),
           new OffsetWatch('seen', BASELINE, [offsetMs], [0]),
-          new OffsetWatch('right again', BASELINE, [0], [offsetMs]),
+          new OffsetWatch('correct again', BASELINE, [0], [offsetMs]),
         ];
         for (const reading of readingsOf(taken, () => offsetMs)) moved.take(reading);
         for (const reading of readingsOf(taken, () => 0)) [still, right].forEach((watch) => watch.take(reading));
@@ -255,7 +255,7 @@ describe('what the readings of a clock show', () => {
     );
   });
 
-  it('is a jump at once if the answer is quick', () => {
+  it('confirm a jump immediately if the response is fast', () => {
     fc.assert(
       fc.property(offsets, fc.double({ min: 0, max: 30, noNaN: true }), (offsetMs, tookMs) => {
         const watch = new OffsetWatch('seen', BASELINE, [offsetMs], [0]);
@@ -265,7 +265,7 @@ describe('what the readings of a clock show', () => {
     );
   });
 
-  it('is a drift only at that rate', () => {
+  it('confirm a drift only at its actual rate', () => {
     const rates = fc.double({ min: 0.5, max: 2, noNaN: true }).filter((rate) => Math.abs(rate - 1) > 0.16);
     fc.assert(
       fc.property(answers, rates, (taken, rate) => {
@@ -277,7 +277,7 @@ describe('what the readings of a clock show', () => {
     );
   });
 
-  it('is a strobe if both of its offsets are, and none if one is missing for long', () => {
+  it('confirm a strobe if both offsets appear, and refute it if one stays missing', () => {
     const quick = Array.from({ length: 12 }, () => ({ tookMs: 4, part: 0.5, pauseMs: 20 }));
     const [both, one] = [
       new OffsetWatch('seen', BASELINE, [500, -80], [0]),
@@ -289,7 +289,7 @@ describe('what the readings of a clock show', () => {
     expect(one.evidence).toMatch(/^shows 500 ms .*, not -80$/);
   });
 
-  it('is nothing of no readings', () => {
+  it('prove nothing if there are none', () => {
     expect([
       new DriftWatch(2).verdict,
       new DriftWatch(2).evidence,

@@ -34,7 +34,7 @@ function contentOf(node: Node): Promise<Buffer> {
   return readFile(join(node.dataDir, 'log'));
 }
 
-/** Lets the node's program look at its log first, as a careful one does, and end if it is not what it wrote. */
+/** Makes the node's program verify its log at startup and exit if it has changed. */
 async function careful(node: Node): Promise<void> {
   await node.signal('SIGKILL');
   const check = 'test "$(cat log)" = 0123456789 || { echo the log is damaged; exit 65; }';
@@ -58,16 +58,16 @@ describe('damage to durable data', () => {
       { file: 0, place: 0.35, bit: 1 },
       { file: 'log', bytes: 10, offset: 3, bit: 1 },
       'bit 1 of byte 3 of log changed',
-      'log put right',
+      'log restored',
     ],
     [
       'truncate',
       { file: 0, place: 0.7 },
       { file: 'log', bytes: 10, cut: 4 },
       '4 of the 10 bytes of log cut off',
-      'log put right',
+      'log restored',
     ],
-    ['lost-directory', { file: 0 }, { files: ['log'] }, 'log taken away', 'its files put back'],
+    ['lost-directory', { file: 0 }, { files: ['log'] }, 'log removed', 'its files were restored'],
   ])('%s: is recorded exactly, refused by the node, and undone', async (kind, luck, detail, words, undone) => {
     const node = test.node('n2');
     await careful(node);
@@ -86,11 +86,11 @@ describe('damage to durable data', () => {
     expect(test.run.cluster.unexpectedExits()).toEqual([]);
   });
 
-  it('that the node serves on with is seen to be, and undone all the same', async () => {
+  it('that the node ignores is reported as such, and still undone', async () => {
     await disk.start({ kind: 'bit-flip', order: ORDER, luck: [{ file: 0, place: 0, bit: 0 }] });
     expect(await test.node('n2').state()).toBe('running');
     expect(await disk.stop()).toMatchObject({
-      effect: { observed: false, evidence: 'n2: bit 0 of byte 0 of log changed; answers all the same' },
+      effect: { observed: false, evidence: 'n2: bit 0 of byte 0 of log changed; answers despite the damage' },
       healed: { observed: true },
     });
     expect(await contentOf(test.node('n2'))).toEqual(DATA);
@@ -99,17 +99,17 @@ describe('damage to durable data', () => {
   it.each([
     ['bit-flip', { file: 0, place: 0, bit: 0 }, '!0123456789'],
     ['truncate', { file: 0, place: 0 }, '012345678 and more'],
-  ])('%s that the program has written over is left', async (kind, luck, now) => {
+  ])('%s that the program has overwritten is left alone', async (kind, luck, now) => {
     await disk.start({ kind, order: ORDER, luck: [luck] });
     await writeFile(join(test.node('n2').dataDir, 'log'), now);
     expect((await disk.stop()).healed).toEqual({
       observed: true,
-      evidence: 'n2: log was written over; running and answering again',
+      evidence: 'n2: log was overwritten; running and answering again',
     });
     expect((await contentOf(test.node('n2'))).toString()).toBe(now);
   });
 
-  it('of a node that took itself for a new one: what it made goes', async () => {
+  it('discards the files of a node that started over as a new one', async () => {
     const node = test.node('n2');
     for (let round = 0; round < 2; round++) {
       await disk.start({ kind: 'lost-directory', order: ORDER });
@@ -122,13 +122,13 @@ describe('damage to durable data', () => {
     }
   });
 
-  it('that cannot be undone stays in force, and its node down, until it can', async () => {
+  it('stays active, with its node down, until it can be undone', async () => {
     const node = test.node('n2');
     await careful(node);
     await disk.start({ kind: 'truncate', order: ORDER, luck: [{ file: 0, place: 0 }] });
     const patch = node.disk.patch.bind(node.disk);
     node.disk.patch = () => Promise.reject(new Error('no space'));
-    expect((await disk.stop()).healed).toEqual({ observed: false, evidence: 'n2: could not be mended: no space' });
+    expect((await disk.stop()).healed).toEqual({ observed: false, evidence: 'n2: could not be repaired: no space' });
     expect(await kill.start({ kind: 'all', order: ORDER })).toMatchObject({ killed: ['n1', 'n3'] });
     node.disk.patch = patch;
     await kill.stop();
@@ -138,7 +138,7 @@ describe('damage to durable data', () => {
   });
 });
 
-/** Lets the next change of a disk fail, after or instead of doing it. */
+/** Makes the next disk change fail, either after or instead of being applied. */
 function failNext(disk: Disk, { after }: { readonly after: boolean }, message: string): void {
   const [patch, truncate, rename] = [disk.patch.bind(disk), disk.truncate.bind(disk), disk.rename.bind(disk)];
   const failing = async (work: () => Promise<void>): Promise<void> => {
@@ -151,21 +151,24 @@ function failNext(disk: Disk, { after }: { readonly after: boolean }, message: s
   disk.rename = (...args) => failing(() => rename(...args));
 }
 
-describe('damage that is cut short', () => {
-  it.each(['bit-flip', 'truncate', 'lost-directory'])('%s: done but reported as failed, it is undone', async (kind) => {
-    const node = test.node('n2');
-    failNext(node.disk, { after: true }, 'the answer was lost');
-    await expect(disk.start({ kind, order: ORDER, luck: [{ file: 0, place: 0 }] })).rejects.toThrow(
-      'the answer was lost',
-    );
-    expect(await node.state()).toBe('stopped');
-    const heal = async (): Promise<boolean> => (await disk.heal()).every(({ healed }) => healed.observed);
-    expect((await heal()) || (await heal())).toBe(true);
-    expect(await contentOf(node)).toEqual(DATA);
-    expect(await test.states()).toEqual(['running', 'running', 'running']);
-  });
+describe('interrupted damage', () => {
+  it.each(['bit-flip', 'truncate', 'lost-directory'])(
+    '%s: is undone if it was applied but reported as failed',
+    async (kind) => {
+      const node = test.node('n2');
+      failNext(node.disk, { after: true }, 'the answer was lost');
+      await expect(disk.start({ kind, order: ORDER, luck: [{ file: 0, place: 0 }] })).rejects.toThrow(
+        'the answer was lost',
+      );
+      expect(await node.state()).toBe('stopped');
+      const heal = async (): Promise<boolean> => (await disk.heal()).every(({ healed }) => healed.observed);
+      expect((await heal()) || (await heal())).toBe(true);
+      expect(await contentOf(node)).toEqual(DATA);
+      expect(await test.states()).toEqual(['running', 'running', 'running']);
+    },
+  );
 
-  it('before anything was done, is nothing to undo', async () => {
+  it('needs no undoing if nothing was changed', async () => {
     const node = test.node('n2');
     for (const kind of ['bit-flip', 'truncate', 'lost-directory']) {
       failNext(node.disk, { after: false }, 'the request was lost');
@@ -178,7 +181,7 @@ describe('damage that is cut short', () => {
   });
 });
 
-it('a system that does not heed its signal holds no fault up', async () => {
+it('a system that ignores its abort signal does not block a fault', async () => {
   Object.assign(test.run.system, { ready: () => new Promise<void>(() => undefined) });
   await disk.start({ kind: 'torn-tail', order: ORDER });
   const began = performance.now();
@@ -214,7 +217,7 @@ describe('a torn tail', () => {
     expect((await contentOf(test.node('n2'))).toString('hex')).toBe(DATA.toString('hex') + hex);
   });
 
-  it('with which a node does not cope is a crash', async () => {
+  it('counts as a crash if the node cannot handle it', async () => {
     Object.assign(test.run.system, { appendOnlyFiles: () => ['log'] });
     await careful(test.node('n2'));
     await disk.start({ kind: 'torn-tail', order: ORDER, luck: [{ file: 0, tail: 'ff' }] });
@@ -227,7 +230,7 @@ describe('a torn tail', () => {
 });
 
 describe.skipIf(!tracerSupport().ok)('a disk that is slow or fails', () => {
-  it('of a node that does not sync is not seen to bite, and leaves it running', async () => {
+  it('has no effect on a node that never syncs, and leaves it running', async () => {
     for (const kind of ['slow-fsync', 'fsync-error']) {
       expect(await disk.start({ kind, order: ORDER, delayMs: 50 })).toMatchObject({
         kind,
@@ -243,14 +246,14 @@ describe.skipIf(!tracerSupport().ok)('a disk that is slow or fails', () => {
     expect(test.run.cluster.unexpectedExits()).toEqual([]);
   });
 
-  it('slow, under a node that is killed, is over with it', async () => {
+  it('stops being slow when its node is killed', async () => {
     await disk.start({ kind: 'slow-fsync', order: ORDER, delayMs: 50 });
     await kill.start({ kind: 'one', order: ORDER });
     expect(await disk.stop()).toMatchObject({ healed: { observed: true, evidence: 'n2: stopped by another fault' } });
     expect(await kill.stop()).toMatchObject({ healed: { observed: true } });
   });
 
-  it('that is reported not to fail, but has ended its program, is started again', async () => {
+  it('restarts a program that exited even though injection reported an error', async () => {
     const node = test.node('n2');
     node.disk.failSync = async () => {
       await node.signal('SIGKILL');
@@ -263,11 +266,11 @@ describe.skipIf(!tracerSupport().ok)('a disk that is slow or fails', () => {
     expect(await disk.stop()).toMatchObject({ effect: { observed: false } });
   });
 
-  it('failing is not laid upon a node in other hands', async () => {
+  it('does not make fsync fail on a reserved node', async () => {
     await kill.start({ kind: 'all', order: ORDER });
     expect(await disk.start({ kind: 'fsync-error', order: ORDER })).toEqual({ kind: 'fsync-error', targets: ['n2'] });
     expect(await disk.stop()).toMatchObject({
-      effect: { observed: false, evidence: 'n2: in the hands of kill' },
+      effect: { observed: false, evidence: 'n2: held by the nemesis kill' },
       healed: { observed: true },
     });
     await kill.stop();
@@ -275,7 +278,7 @@ describe.skipIf(!tracerSupport().ok)('a disk that is slow or fails', () => {
 });
 
 describe('power', () => {
-  it('takes back what was not durable when the program is gone, and starts it again', async () => {
+  it('discards unsynced data after the program exits, and restarts it', async () => {
     const seen: string[] = [];
     Object.assign(test.run.system, {
       powerLoss: async (node: Node) => (seen.push(`${node.name} ${await node.state()}`), 'lost 3 bytes'),

@@ -1,24 +1,19 @@
 /**
- * The built-in nemeses. How they get along when several are at work:
+ * The built-in nemeses. When several run together, these rules apply:
  *
- * - Each has a thread, a schedule and a pace of its own, and one fault in force at a time; faults of different nemeses
- *   overlap.
- * - On links, faults of different owners add up: a link is cut while any owner cuts it, delays are summed. Each nemesis
- *   removes its own.
- * - `kill` starts only what it killed, `pause` lets go only what it paused. A paused node can be killed; it is started
- *   by `kill`, and `pause` finds nobody to let go. A node that is down when `pause` comes, or down or paused by others
- *   in what follows, is said to be so in the evidence, and a fault that found nothing to bite has
- *   `effect.observed: false`.
- * - A node that `kill`, `terminate`, `memory`, `power` or `disk` brings down is in its hands from before that until it
- *   answers again (`reserveNode`): none of the others touches it, so nobody starts a program on files that are being
- *   damaged or taken back. A node in other hands is said to be so in the evidence. `slow-fsync` ends no program, and
- *   leaves its node to everyone.
- * - `members` has a node in its hands from before it is taken out until it is a member again; its program goes on
- *   meanwhile, and can be paused and cut off.
- * - A restarted node may be cut off: `System.ready` must not need a quorum.
- * - `healed.observed: false` means that the end of a fault could not be seen in time, with the reason; nothing of the
- *   fault is in force any more, unless the evidence says that a node could not be started or does not go on. Those are
- *   tried again by the next stop and by heal.
+ * - Each has its own thread, schedule and pace, and one active fault at a time. Faults of different nemeses overlap.
+ * - Link faults combine: a link is cut while any owner cuts it, and delays add up. Each nemesis removes only its own.
+ * - `kill` restarts only nodes that it killed, and `pause` resumes only nodes that it paused. If a paused node is
+ *   killed, `kill` restarts it and `pause` has nothing to resume. The evidence mentions targets that another fault had
+ *   stopped or paused. A fault that found nothing to act on has `effect.observed: false`.
+ * - `kill`, `terminate`, `memory`, `power` and `disk` reserve a node (`reserveNode`) from before they stop it until it
+ *   responds again. The others leave it alone and say so in their evidence, so no program starts on files that are
+ *   being damaged or rolled back. `slow-fsync` stops no program and reserves nothing.
+ * - `members` reserves a node from before its removal until it has rejoined. Its program keeps running in the meantime,
+ *   and can be paused or partitioned.
+ * - A restarted node may be partitioned, so `System.ready` must not require a quorum.
+ * - `healed.observed: false` means that healing could not be confirmed in time. The fault is no longer active unless
+ *   the evidence says that a node could not be restarted or resumed. The next stop and `heal` retry those nodes.
  */
 import type { Nemesis } from '../src/index.js';
 import { clockNemesis } from './clock/index.js';
@@ -34,7 +29,7 @@ import { slowNemesis } from './slow/index.js';
 import { terminateNemesis } from './terminate/index.js';
 import { transferNemesis } from './transfer/index.js';
 
-/** Add a new one at the end: what a seed draws depends on the order. */
+/** Add new nemeses at the end, because the choices made from a seed depend on this order. */
 export const NEMESES: readonly Nemesis[] = [
   partitionNemesis,
   killNemesis,

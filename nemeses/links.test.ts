@@ -23,7 +23,7 @@ describe('partition', () => {
     partition = new AtWork(partitionNemesis, test.run);
   });
 
-  it.each(['stall', 'reset'] as const)('by %s bites and is gone, both seen on the links', async (drop) => {
+  it.each(['stall', 'reset'] as const)('by %s takes effect and heals, as observed on the links', async (drop) => {
     const value = await partition.start({ kind: 'one-node', order: ORDER, drop });
     expect(value).toEqual({
       kind: 'one-node',
@@ -40,9 +40,10 @@ describe('partition', () => {
     expect(end).toMatchObject({
       kind: 'one-node',
       effect: { observed: true },
-      healed: { observed: true, evidence: '4 of 4 links carry what we send again' },
+      healed: { observed: true, evidence: '4 of 4 links deliver probes again' },
     });
-    const evidence = /^\d+ chunks of the nodes held, \d+ refused or broken off on 4 of 4 cut links; no probe passed$/;
+    const evidence =
+      /^\d+ chunks of traffic held, \d+ connections refused or reset on 4 of 4 cut links; no probe passed$/;
     expect(end.effect.evidence).toMatch(evidence);
     expect(test.run.cluster.net.faulty()).toBe(false);
   });
@@ -75,7 +76,7 @@ describe('partition', () => {
     ['the question fails', async () => Promise.reject(new Error('no route')), 'the leader lookup failed (no route)'],
     ['nobody answers', silence, 'gossip did not report its leader within 500 ms (raise statusMs in the adapter)'],
     ['a stranger leads', async () => ['10.0.0.7:7001'], 'the reported leader 10.0.0.7:7001 is not a node of this run'],
-  ])('at the leader falls back to the node of the plan if %s, and says so', async (_when, primaries, note) => {
+  ])('at the leader falls back to the planned node if %s, and reports it', async (_when, primaries, note) => {
     test.primaries = primaries;
     expect(await partition.start({ kind: 'leader', order: ORDER, drop: 'stall' })).toMatchObject({
       targets: ['n2'],
@@ -92,7 +93,7 @@ describe('partition', () => {
     expect(await partition.stop()).toMatchObject({ effect, healed: { observed: true } });
   });
 
-  it('lasts a little longer if no node has met it yet', async () => {
+  it('lasts a little longer if no traffic has hit it yet', async () => {
     for (const node of test.run.cluster.nodes) await node.signal('SIGSTOP');
     await test.quiet();
     await partition.start({ kind: 'one-node', order: ORDER, drop: 'stall' });
@@ -101,7 +102,7 @@ describe('partition', () => {
     expect(await end).toMatchObject({ effect: { observed: true }, healed: { observed: true } });
   });
 
-  it('that somebody undid behind its back had no effect', async () => {
+  it('that was removed externally has no effect', async () => {
     test.primaries = async () => [];
     const begun = partition.start({ kind: 'one-node', order: ORDER, drop: 'stall' });
     await begun;
@@ -112,7 +113,7 @@ describe('partition', () => {
     });
   });
 
-  it('that flaps cuts and joins again and again', async () => {
+  it('that flaps cuts and reconnects repeatedly', async () => {
     await partition.start({ kind: 'flapping', order: ORDER, drop: 'stall', downMs: 20, upMs: 20 });
     const isCut = async (): Promise<boolean> => (await test.run.cluster.net.stats()).some((link) => link.cut);
     for (let times = 0; times < 2; times++) {
@@ -124,14 +125,14 @@ describe('partition', () => {
     expect(end).toMatchObject({
       effect: {
         observed: true,
-        evidence: expect.stringMatching(/^changed \d+ times; \d+ chunks of the nodes ran into a cut/) as unknown,
+        evidence: expect.stringMatching(/^changed \d+ times; \d+ chunks of traffic were blocked/) as unknown,
       },
       healed: { observed: true },
     });
     expect(test.run.cluster.net.faulty()).toBe(false);
   });
 
-  it('that moves cuts others off with every step, and never has all joined between two', async () => {
+  it('that moves cuts different links at each step, without healing in between', async () => {
     const moves = [
       { order: ['n1', 'n2', 'n3'], shape: 'alone' },
       { order: ['n2', 'n1', 'n3'], shape: 'deaf' },
@@ -151,7 +152,7 @@ describe('partition', () => {
     expect(test.run.cluster.net.faulty()).toBe(false);
   });
 
-  it('that follows the leader cuts off whoever leads then, and stays where it is while nobody does', async () => {
+  it('that follows the leader isolates each new one, and stays put while there is none', async () => {
     let leaders = ['n1'];
     test.primaries = async () => leaders;
     await partition.start({
@@ -172,7 +173,7 @@ describe('partition', () => {
     expect(await partition.stop()).toMatchObject({ effect: { observed: true }, healed: { observed: true } });
   });
 
-  it('that swizzles stops links one by one, and lets them go on in another order', async () => {
+  it('that swizzles cuts links one by one, and restores them in a different order', async () => {
     const stops = [
       ['n1', 'n2'],
       ['n2', 'n3'],
@@ -201,20 +202,20 @@ describe('partition', () => {
     expect(seen.slice(0, 7)).toEqual(['n1n2', 'n1n2,n2n3', 'n1n2,n2n3,n3n1', 'n1n2,n2n3', 'n1n2', '', 'n1n2']);
     expect(await partition.stop()).toMatchObject({
       effect: { observed: true },
-      healed: { observed: true, evidence: '3 of 3 links carry what we send again' },
+      healed: { observed: true, evidence: '3 of 3 links deliver probes again' },
     });
   });
 
-  it('whose victim dies meanwhile does not wait for it', async () => {
+  it('does not wait for a target that has crashed', async () => {
     await partition.start({ kind: 'one-node', order: ORDER, drop: 'stall' });
     await test.bitten();
     await test.node('n2').signal('SIGKILL');
     const end = await partition.stop();
     expect(end.effect.observed).toBe(true);
-    expect(end.healed).toEqual({ observed: true, evidence: '4 of 4 links carry what we send again' });
+    expect(end.healed).toEqual({ observed: true, evidence: '4 of 4 links deliver probes again' });
   });
 
-  it('and slowness act on the same links, and each is removed alone', async () => {
+  it('and a slow fault share links, and are healed independently', async () => {
     const slow = new AtWork(slowNemesis, test.run);
     await slow.start({ kind: 'all-delay', order: ORDER, delayMs: 10, jitterMs: 10 });
     await partition.start({ kind: 'one-node', order: ORDER, drop: 'stall' });
@@ -225,7 +226,7 @@ describe('partition', () => {
     expect(test.run.cluster.net.faulty()).toBe(false);
   });
 
-  it('is healed once, and then no more', async () => {
+  it('is healed only once', async () => {
     await partition.start({ kind: 'majorities-ring', order: ORDER, drop: 'stall' });
     await test.bitten();
     expect(await partition.heal()).toMatchObject([
@@ -235,14 +236,14 @@ describe('partition', () => {
     expect(await partition.stop()).toMatchObject({ kind: 'none', effect: { observed: false } });
   });
 
-  it('starts over if the fault before was not stopped', async () => {
+  it('starts over if the previous fault was not stopped', async () => {
     await partition.start({ kind: 'one-node', order: ORDER, drop: 'stall' });
     await partition.start({ kind: 'leader-mute', order: ['n3', 'n1', 'n2'], drop: 'stall' });
     const cut = (await test.run.cluster.net.stats()).filter((link) => link.cut);
     expect(cut.map(({ from, to }) => `${from}${to}`).sort()).toEqual(['n3n1', 'n3n2']);
   });
 
-  it('refuses a start that it does not understand, and goes on', async () => {
+  it('rejects an invalid start and continues', async () => {
     const refused: readonly (readonly [unknown, string])[] = [
       [{ kind: 'diagonal', order: ORDER, drop: 'stall' }, 'no kind "diagonal"'],
       [{ kind: 'leader', order: ['n9'], drop: 'stall' }, 'no node "n9"'],
@@ -254,7 +255,7 @@ describe('partition', () => {
     expect(test.run.cluster.net.faulty()).toBe(false);
   });
 
-  it('does what every kind says that does not change', async () => {
+  it('implements every static kind as described', async () => {
     for (const [kind] of Object.entries(PARTITION_KINDS).filter(([, kind]) => 'shape' in kind)) {
       const value = await partition.start({ kind, order: ORDER, drop: 'stall' });
       const grudge = Object.entries(value.grudge ?? {}).flatMap(([to, senders]) =>
@@ -268,7 +269,7 @@ describe('partition', () => {
 });
 
 describe('slow', () => {
-  it.each(Object.keys(slowNemesis.kinds))('%s bites and is gone', async (kind) => {
+  it.each(Object.keys(slowNemesis.kinds))('%s takes effect and heals', async (kind) => {
     const slow = new AtWork(slowNemesis, test.run);
     test.primaries = async () => ['n1'];
     const slowness = kind.endsWith('bandwidth') ? { bytesPerSecond: 100 } : { delayMs: 20, jitterMs: 20 };
@@ -285,9 +286,9 @@ describe('slow', () => {
     expect(test.run.cluster.net.faulty()).toBe(false);
   });
 
-  it('that somebody undid behind its back had no effect', async () => {
+  it('that was removed externally has no effect', async () => {
     const slow = new AtWork(slowNemesis, test.run);
-    // More than a busy machine makes of nothing.
+    // The delay must exceed the noise on a busy machine.
     await slow.start({ kind: 'all-delay', order: ORDER, delayMs: 300, jitterMs: 0 });
     await test.run.cluster.net.clear('nemesis/slow');
     expect(await slow.stop()).toMatchObject({ effect: { observed: false }, healed: { observed: true } });
@@ -296,7 +297,7 @@ describe('slow', () => {
   it.each([
     ['node-bandwidth', { bytesPerSecond: 100 }],
     ['all-delay', { delayMs: 20, jitterMs: 0 }],
-  ])('%s on links that nobody uses had no effect', async (kind, slowness) => {
+  ])('%s has no effect on idle links', async (kind, slowness) => {
     const slow = new AtWork(slowNemesis, test.run);
     for (const node of test.run.cluster.nodes) await node.signal('SIGKILL');
     await test.quiet();

@@ -11,12 +11,12 @@ const ORDER = ['n2', 'n3', 'n1', 'n5', 'n4'];
 let test: TestRun;
 let members: AtWork;
 let kill: AtWork;
-/** Who is a member, under which identity. */
+/** The identity of each member. */
 let identities: Map<string, number>;
-/** What the cluster refuses, the next time. */
+/** How many of the next requests the cluster will refuse. */
 let refusals: { remove: number; add: number };
 
-/** A cluster that does as it is told: members are names in a table. */
+/** A fake cluster whose members are names in a table. */
 function book(): Members {
   let highest = 5;
   const unlessRefused = (what: 'remove' | 'add'): void => {
@@ -60,14 +60,14 @@ describe('members', () => {
   it('has no effect if the node stays a member', async () => {
     Object.assign(test.run.system, { members: { ...book(), remove: async () => undefined } });
     await members.start({ kind: 'remove-one', order: ORDER });
-    expect((await members.stop()).effect).toEqual({ observed: false, evidence: 'n2: a member all the same' });
+    expect((await members.stop()).effect).toEqual({ observed: false, evidence: 'n2: still a member' });
   });
 
   it.each([
     ['remove-one', ['n2']],
     ['remove-minority', ['n2', 'n3']],
     ['remove-leader', ['n4']],
-  ])('%s: takes its targets out, lets them go on, and takes new ones in in their places', async (kind, targets) => {
+  ])('%s: removes its targets, leaves them running, and adds them as new members', async (kind, targets) => {
     test.primaries = async () => ['n4'];
     expect(await members.start({ kind, order: ORDER })).toMatchObject({ kind, targets });
     expect([...identities.keys()].sort()).toEqual(
@@ -79,7 +79,7 @@ describe('members', () => {
     expect(end).toMatchObject({
       effect: {
         observed: true,
-        evidence: expect.stringMatching(new RegExp(`^${names}: no member; members: n1`)) as unknown,
+        evidence: expect.stringMatching(new RegExp(`^${names}: removed; members: n1`)) as unknown,
       },
       healed: { observed: true, evidence: `${names}: a member again, and answering` },
     });
@@ -90,21 +90,21 @@ describe('members', () => {
     expect(test.run.cluster.unexpectedExits()).toEqual([]);
   });
 
-  it('replace: puts a new node in the place of one that has lost its disk, at once', async () => {
+  it('replace: immediately replaces a node that has lost its disk', async () => {
     expect(await members.start({ kind: 'replace', order: ORDER })).toMatchObject({ targets: ['n2'] });
     expect([identities.get('n2'), await filesOf(test.node('n2')), await test.states()]).toEqual([6, [], allRun]);
     expect(await members.stop()).toMatchObject({
-      effect: { observed: true, evidence: 'n2: lost its disk; a new node is a member in its place' },
+      effect: { observed: true, evidence: 'n2: lost its disk; a new member has replaced it' },
       healed: { observed: true },
     });
   });
 
-  it('replace: that was held up when it began is a fault with effect when it is done', async () => {
+  it('replace: counts as effective when a delayed change completes', async () => {
     refusals.add = 1;
     expect(await members.start({ kind: 'replace', order: ORDER })).toMatchObject({ targets: ['n2'] });
     expect([identities.get('n2'), await test.node('n2').state()]).toEqual([2, 'stopped']);
     expect(await members.stop()).toMatchObject({
-      effect: { observed: true, evidence: 'n2: lost its disk; a new node is a member in its place' },
+      effect: { observed: true, evidence: 'n2: lost its disk; a new member has replaced it' },
       healed: { observed: true },
     });
     expect([identities.get('n2'), await test.states()]).toEqual([6, allRun]);
@@ -139,27 +139,27 @@ describe('members', () => {
     expect(kindsOf(0)).toEqual(new Set(['remove-one', 'remove-minority', 'remove-leader']));
   });
 
-  it('that could not be taken out are, before they are wiped and taken in', async () => {
+  it('retries a failed removal before wiping and adding the nodes', async () => {
     refusals.remove = 2;
     expect(await members.start({ kind: 'remove-minority', order: ORDER })).toMatchObject({ targets: ['n2', 'n3'] });
     expect(await members.stop()).toMatchObject({
       effect: { observed: false },
-      healed: { observed: false, evidence: 'n2, n3: could not be taken out: no leader to remove anybody' },
+      healed: { observed: false, evidence: 'n2, n3: could not be removed: no leader to remove anybody' },
     });
     for (const name of ['n2', 'n3']) expect(await filesOf(test.node(name))).toEqual(['data']);
     expect(await members.heal()).toMatchObject([{ effect: { observed: true }, healed: { observed: true } }]);
     expect(['n2', 'n3'].map((name) => identities.get(name))).toEqual([6, 7]);
   });
 
-  it('that could not be taken in stay out, in these hands, until they can', async () => {
+  it('keeps nodes reserved until they can be added', async () => {
     await members.start({ kind: 'remove-one', order: ORDER });
     refusals.add = 1;
     expect((await members.stop()).healed).toEqual({
       observed: false,
-      evidence: 'n2: could not be taken in: no leader to add anybody',
+      evidence: 'n2: could not be added: no leader to add anybody',
     });
     await kill.start({ kind: 'all', order: ORDER });
-    expect((await kill.stop()).effect.evidence).toContain('n2: in the hands of members');
+    expect((await kill.stop()).effect.evidence).toContain('n2: held by the nemesis members');
     expect(await members.heal()).toMatchObject([
       { healed: { observed: true, evidence: 'n2: a member again, and answering' } },
     ]);
@@ -167,11 +167,11 @@ describe('members', () => {
     expect(await test.states()).toEqual(allRun);
   });
 
-  it('leaves nodes that are in other hands', async () => {
+  it('skips nodes that another fault has reserved', async () => {
     await kill.start({ kind: 'all', order: ORDER });
     expect(await members.start({ kind: 'replace', order: ORDER })).toMatchObject({ targets: ['n2'] });
     expect(await members.stop()).toMatchObject({
-      effect: { observed: false, evidence: 'n2: in the hands of kill' },
+      effect: { observed: false, evidence: 'n2: held by the nemesis kill' },
       healed: { observed: true },
     });
     await kill.stop();

@@ -26,7 +26,7 @@ describe('kill', () => {
     ['majority', ['n2', 'n3']],
     ['all', ['n1', 'n2', 'n3']],
     ['leader', ['n1']],
-  ])('%s: kills its targets and starts them again', async (kind, targets) => {
+  ])('%s: kills and restarts its targets', async (kind, targets) => {
     test.primaries = async () => ['n1'];
     const value = await kill.start({ kind, order: ORDER });
     expect(value).toMatchObject({ kind, killed: targets });
@@ -43,7 +43,7 @@ describe('kill', () => {
     expect(test.run.cluster.unexpectedExits()).toEqual([]);
   });
 
-  it('takes the next node where its first choice is down, and leaves that down', async () => {
+  it('picks the next node if its first choice is down, and leaves that one down', async () => {
     await test.node('n2').signal('SIGKILL');
     expect(await kill.start({ kind: 'one', order: ORDER })).toMatchObject({ targets: ['n3'], killed: ['n3'] });
     expect(await kill.stop()).toMatchObject({
@@ -63,7 +63,7 @@ describe('kill', () => {
     expect(await test.states()).toEqual(['stopped', 'stopped', 'stopped']);
   });
 
-  it('says which of its targets it found', async () => {
+  it('reports the state in which it found its targets', async () => {
     await test.node('n2').signal('SIGKILL');
     await kill.start({ kind: 'all', order: ORDER });
     const evidence = expect.stringMatching(/^(?=.*n1, n3: gone)(?=.*n2: already stopped)/) as unknown;
@@ -83,7 +83,7 @@ describe('kill', () => {
     expect(await kill.stop()).toMatchObject({ effect: { observed: true }, healed: { observed: true } });
   });
 
-  it('whose node does not come back says so at once, with its last words, and is over', async () => {
+  it('ends at once and reports the last output if the node crashes on restart', async () => {
     await kill.start({ kind: 'one', order: ORDER });
     const node = test.node('n2');
     const restart = node.restart.bind(node);
@@ -91,13 +91,13 @@ describe('kill', () => {
     const end = await kill.stop();
     expect(end.healed).toEqual({
       observed: false,
-      evidence: 'n2: started, but does not answer: it died at once: disk is gone',
+      evidence: 'n2: started, but does not answer: it crashed immediately: disk is gone',
     });
     node.restart = restart;
     expect(await kill.heal()).toEqual([]);
   });
 
-  it('whose node another fault pauses before it answers is over all the same', async () => {
+  it('counts as healed if another fault pauses the restarted node', async () => {
     await kill.start({ kind: 'one', order: ORDER });
     const node = test.node('n2');
     const restart = node.restart.bind(node);
@@ -106,11 +106,11 @@ describe('kill', () => {
       await node.signal('SIGSTOP');
     };
     expect(await kill.running.invoke({ f: 'stop', value: null }, AbortSignal.timeout(300))).toMatchObject({
-      healed: { observed: true, evidence: 'n2: started, and paused since by another fault' },
+      healed: { observed: true, evidence: 'n2: started, then paused by another fault' },
     });
   });
 
-  it('whose node cannot be started stays in force until it can', async () => {
+  it('stays active until its node can be restarted', async () => {
     await kill.start({ kind: 'one', order: ORDER });
     const node = test.node('n2');
     const restart = node.restart.bind(node);
@@ -124,7 +124,7 @@ describe('kill', () => {
     expect(await test.states()).toEqual(['running', 'running', 'running']);
   });
 
-  it('that fails half-way is undone by heal', async () => {
+  it('that fails halfway is undone by heal', async () => {
     const node = test.node('n3');
     const signal = node.signal.bind(node);
     node.signal = () => Promise.reject(new Error('not permitted'));
@@ -142,7 +142,7 @@ describe('pause', () => {
     ['majority', ['n2', 'n3']],
     ['all', ['n1', 'n2', 'n3']],
     ['leader', ['n3']],
-  ])('%s: stops its targets and lets them go on', async (kind, targets) => {
+  ])('%s: pauses and resumes its targets', async (kind, targets) => {
     test.primaries = async () => ['n3'];
     expect(await pause.start({ kind, order: ORDER })).toMatchObject({ kind, paused: targets });
     expect(await test.states()).toEqual(
@@ -150,13 +150,13 @@ describe('pause', () => {
     );
     const names = targets.join(', ');
     expect(await pause.stop()).toMatchObject({
-      effect: { observed: true, evidence: `${names}: seen stopped` },
+      effect: { observed: true, evidence: `${names}: confirmed paused` },
       healed: { observed: true, evidence: `${names}: running again` },
     });
     expect(await test.states()).toEqual(['running', 'running', 'running']);
   });
 
-  it('names only the node that it hit if nobody leads and its next choice is down', async () => {
+  it('records only the node it hit if there is no leader and its next choice is down', async () => {
     test.primaries = async () => [];
     await test.node('n2').signal('SIGKILL');
     expect(await pause.start({ kind: 'leader', order: ORDER })).toEqual({
@@ -179,7 +179,7 @@ describe('pause', () => {
     await kill.stop();
   });
 
-  it('of a node that somebody else paused leaves it to them', async () => {
+  it('does not resume a node that another fault paused', async () => {
     const other = new AtWork(pauseNemesis, test.run);
     await other.start({ kind: 'all', order: ORDER });
     await pause.start({ kind: 'one', order: ORDER });
@@ -190,7 +190,7 @@ describe('pause', () => {
 });
 
 describe('kill and pause', () => {
-  it('on the same node: a paused node is killed, and there is nobody to let go', async () => {
+  it('on the same node: a paused node is killed, leaving nothing to resume', async () => {
     await pause.start({ kind: 'one', order: ORDER });
     await kill.start({ kind: 'one', order: ORDER });
     expect(await pause.stop()).toMatchObject({
@@ -210,11 +210,11 @@ describe('kill and pause', () => {
     await kill.start({ kind: 'one', order: ORDER });
     await kill.stop();
     expect(await pause.stop()).toMatchObject({
-      healed: { observed: true, evidence: 'n2: killed and started again meanwhile' },
+      healed: { observed: true, evidence: 'n2: killed and restarted meanwhile' },
     });
   });
 
-  it('where the one has all nodes, the other waits for the first to come back', async () => {
+  it('wait for a node to come back if the other fault holds them all', async () => {
     await kill.start({ kind: 'all', order: ORDER });
     const paused = pause.start({ kind: 'one', order: ORDER });
     await kill.stop();
@@ -222,7 +222,7 @@ describe('kill and pause', () => {
     expect(await pause.stop()).toMatchObject({ effect: { observed: true }, healed: { observed: true } });
   });
 
-  it('at once on all nodes, again and again, leave everything running', async () => {
+  it('leave everything running after repeatedly hitting all nodes at once', async () => {
     for (let round = 0; round < 4; round++) {
       await Promise.all([kill.start({ kind: 'majority', order: ORDER }), pause.start({ kind: 'all', order: ORDER })]);
       await Promise.all(round % 2 === 0 ? [kill.stop(), pause.stop()] : [pause.heal(), kill.heal()]);

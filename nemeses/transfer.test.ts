@@ -6,9 +6,8 @@ const ORDER = ['n2', 'n3', 'n1'];
 
 let test: TestRun;
 let transfer: AtWork;
-/** Who leads. */
 let leader: string | undefined;
-/** What was asked: who, and to hand over to whom. */
+/** The transfer requests so far, as [leader, successor]. */
 let asked: (readonly [string, string | undefined])[];
 
 beforeEach(async () => {
@@ -31,7 +30,7 @@ afterEach(async () => {
 });
 
 describe('transfer', () => {
-  it('asks the leader to hand over to whom it likes, and sees that another leads', async () => {
+  it('lets the leader choose its successor, and observes the change', async () => {
     expect(await transfer.start({ kind: 'any', order: ORDER })).toEqual({
       kind: 'any',
       targets: ['n2'],
@@ -45,7 +44,7 @@ describe('transfer', () => {
     });
   });
 
-  it('names the first other node of the plan, if it is to', async () => {
+  it('names the first other node of the plan for to-one', async () => {
     expect(await transfer.start({ kind: 'to-one', order: ORDER })).toMatchObject({
       targets: ['n2', 'n3'],
       leader: 'n2',
@@ -53,7 +52,7 @@ describe('transfer', () => {
     expect(asked).toEqual([['n2', 'n3']]);
   });
 
-  it('waits for the next leader between two', async () => {
+  it('waits for a leader if there is none', async () => {
     const primaries = [[], [], ['n3']];
     test.primaries = async () => primaries.shift() ?? [leader ?? 'n3'];
     expect(await transfer.start({ kind: 'any', order: ORDER })).toMatchObject({
@@ -64,13 +63,13 @@ describe('transfer', () => {
     expect(await transfer.stop()).toMatchObject({ effect: { observed: true } });
   });
 
-  it('finds the leader though a node is silent for as long as one may ask', async () => {
+  it('finds the leader even if another node times out', async () => {
     test.primaries = (signal) =>
       new Promise((resolve) => signal.addEventListener('abort', () => setTimeout(() => resolve(['n3']))));
     expect(await transfer.start({ kind: 'any', order: ORDER })).toMatchObject({ targets: ['n3'], leader: 'n3' });
   });
 
-  it('has no effect if it was refused, whoever leads afterwards', async () => {
+  it('has no effect if it was refused, even if the leader changes', async () => {
     Object.assign(test.run.system, { transfer: () => Promise.reject(new Error('not now')) });
     await transfer.start({ kind: 'any', order: ORDER });
     leader = 'n3';
@@ -89,7 +88,7 @@ describe('transfer', () => {
     expect(await transfer.stop()).toMatchObject({ effect: { observed } });
   });
 
-  it('has no effect where the same node leads afterwards, or nobody led', async () => {
+  it('has no effect if the leader stays the same or there was none', async () => {
     Object.assign(test.run.system, { transfer: () => Promise.reject(new Error('not now')) });
     expect(await transfer.start({ kind: 'any', order: ORDER })).toMatchObject({ answer: 'not now' });
     expect(await transfer.stop()).toMatchObject({
@@ -99,7 +98,7 @@ describe('transfer', () => {
     expect(await transfer.start({ kind: 'any', order: ORDER })).toMatchObject({ leader: null });
     leader = 'n3';
     expect(await transfer.stop()).toMatchObject({
-      effect: { observed: false, evidence: 'nobody led for 3 s; n3 leads, and nobody led before' },
+      effect: { observed: false, evidence: 'there was no leader for 3 s; n3 leads, and no node led before' },
     });
   });
 });

@@ -14,19 +14,18 @@ import { evidenceOf } from '../shared/node-fault.js';
 import { baselineOf, DriftWatch, hasMoved, OffsetWatch, readClock, type Baseline, type Watch } from './observe.js';
 
 /**
- * A fault is watched from its start, and at its end for so much longer if it was not seen yet; so is its healing,
- * milliseconds.
+ * How much longer to watch a fault that has not been observed by its end. Also the time limit for observing healing.
  */
-const LONGER_MS = 1500;
+const EXTRA_WATCH_MS = 1500;
 /** No fault is watched longer than this. */
-const LONGEST_MS = 120_000;
-/** Pauses between readings: uneven, so that they do not keep step with a strobe. Milliseconds. */
+const MAX_WATCH_MS = 120_000;
+/** The pauses between readings. They are uneven so that they cannot fall into step with a strobe. */
 const PAUSES_MS = [7, 23, 13, 31, 19, 11];
 const UNREADABLE = 'its clock cannot be read';
 
-/** What the start of a clock fault carries. */
+/** The value of a clock fault's `start`. */
 export interface ClockAim extends FaultStart {
-  /** For the nodes in the aim's order. */
+  /** One offset per target, in order. */
   readonly offsetsMs: readonly number[];
   readonly rate?: number | undefined;
   /** The two offsets of a strobe, and how long each lasts. */
@@ -34,7 +33,7 @@ export interface ClockAim extends FaultStart {
   readonly periodMs?: number | undefined;
 }
 
-/** A node whose clock was set wrong. */
+/** A node whose clock was changed. */
 interface Target {
   readonly node: Node;
   readonly offsetMs: number;
@@ -44,18 +43,18 @@ interface Target {
   moved: boolean;
 }
 
-/** Clocks set wrong, until the end sets right those that it set. */
+/** Changes the clocks of some nodes, and resets those same clocks when it ends. */
 export class ClockFault implements Fault {
   readonly #run: Run;
   readonly #aim: ClockAim;
   readonly #targets: Target[] = [];
-  /** Those that are still wrong. */
+  /** The targets whose clocks have not been reset yet. */
   readonly #wrong = new Set<Target>();
   /** Why the clock of a node could not be set. */
   readonly #refusals = new Map<Node, string>();
-  /** Why a clock could not be moved or read at all: repeating the fault will not help. */
+  /** Why a clock could not be moved or read at all, so that repeating the fault will not help. */
   readonly #obstacles = new Map<string, string>();
-  /** Why the latest failed reading of a watch failed. */
+  /** The latest read error of each watch. */
   readonly #failures = new Map<Watch, string>();
   readonly #watching = new AbortController();
   #watches: Promise<unknown> = Promise.resolve();
@@ -96,7 +95,7 @@ export class ClockFault implements Fault {
     }
     const { betweenMs, periodMs } = this.#aim;
     if (betweenMs !== undefined && periodMs !== undefined) this.#strobing = this.#strobe(nodes, betweenMs, periodMs);
-    this.#untilNs = this.#run.clock.now() + LONGEST_MS * NS_PER_MS;
+    this.#untilNs = this.#run.clock.now() + MAX_WATCH_MS * NS_PER_MS;
     this.#watches = Promise.all(
       this.#targets.map((target) => this.#follow(target, target.watch, () => this.#untilNs, this.#watching.signal)),
     );
@@ -105,14 +104,14 @@ export class ClockFault implements Fault {
 
   async end(signal: AbortSignal): Promise<FaultEnd> {
     this.#ending = true;
-    this.#untilNs = Math.min(this.#untilNs, this.#run.clock.now() + LONGER_MS * NS_PER_MS);
+    this.#untilNs = Math.min(this.#untilNs, this.#run.clock.now() + EXTRA_WATCH_MS * NS_PER_MS);
     if (signal.aborted) this.#watching.abort();
     else signal.addEventListener('abort', () => this.#watching.abort(), { once: true });
     await this.#watches;
-    // No switch may be under way when the clocks are set right.
+    // The strobe must have stopped before the clocks are reset.
     this.#strobeOver.abort();
     await this.#strobing;
-    const bitten = new Map(
+    const effects = new Map(
       await Promise.all(
         this.#targets.map(
           async ({ node, watch }) =>
@@ -125,13 +124,13 @@ export class ClockFault implements Fault {
     const healed = await Promise.all([...this.#wrong].map((target) => this.#reset(target, after, signal)));
     return {
       ...this.#value,
-      effect: { observed: verdicts.includes(true) && !verdicts.includes(false), evidence: evidenceOf(bitten) },
+      effect: { observed: verdicts.includes(true) && !verdicts.includes(false), evidence: evidenceOf(effects) },
       healed: { observed: !healed.includes(false), evidence: evidenceOf(after) },
       ...(this.#obstacles.size === 0 ? {} : { obstacle: evidenceOf(this.#obstacles) }),
     };
   }
 
-  /** The nodes that the aim means now, running ones first; those that are down or paused would not show anything. */
+  /** Selects the targets. Running nodes are preferred, because the clock of a stopped or paused node cannot be read. */
   async #resolve(signal: AbortSignal): Promise<readonly Node[]> {
     const { kind, rate, betweenMs, periodMs } = this.#aim;
     // A single server without roles has no leader to look for.
@@ -155,7 +154,7 @@ export class ClockFault implements Fault {
     return this.#aim.kind === 'bump-minority' ? Math.max(1, minoritySize(n)) : 1;
   }
 
-  /** Of the target of this number, when the fault begins. */
+  /** Returns the initial offset of target `i`. */
   #offsetOf(i: number): number {
     const { offsetsMs, betweenMs } = this.#aim;
     return betweenMs?.[0] ?? offsetsMs[i % offsetsMs.length] ?? 0;
@@ -167,8 +166,8 @@ export class ClockFault implements Fault {
   }
 
   /**
-   * Switches clocks between two offsets, of which the first is set already. Each lasts for `periodMs`, or as long as it
-   * takes to set. A failure to set a clock is ignored here: the readings show it.
+   * Alternates clocks between two offsets, the first of which is already set. Each lasts for `periodMs`, or as long as
+   * it takes to set. Errors are ignored here because the readings reveal them.
    */
   async #strobe(nodes: readonly Node[], betweenMs: readonly [number, number], periodMs: number): Promise<void> {
     const { clock } = this.#run;
@@ -196,8 +195,8 @@ export class ClockFault implements Fault {
       return false;
     }
     this.#wrong.delete(target);
-    const watch = new OffsetWatch('right again', baseline, [0], left);
-    const untilNs = this.#run.clock.now() + LONGER_MS * NS_PER_MS;
+    const watch = new OffsetWatch('correct again', baseline, [0], left);
+    const untilNs = this.#run.clock.now() + EXTRA_WATCH_MS * NS_PER_MS;
     await this.#follow(target, watch, () => untilNs, signal);
     const words = await this.#wordsOf(node, watch);
     const isUnreadable = words.startsWith(UNREADABLE);
@@ -206,19 +205,19 @@ export class ClockFault implements Fault {
       this.#obstacles.set(node.name, 'its clock was set, but the program kept the true time');
     const obstacle = this.#obstacles.get(node.name);
     after.set(node.name, obstacle ?? words);
-    // A node that is down or paused finds the right time when it continues.
+    // A stopped or paused node will see the correct time when it continues.
     return obstacle === undefined && (watch.verdict ?? !isUnreadable);
   }
 
-  /** Reads the clock of a node until it shows what is watched for, or the time is up. */
+  /** Reads a node's clock until the watch is satisfied or time runs out. */
   async #follow(target: Target, watch: Watch, untilNs: () => number, signal: AbortSignal): Promise<void> {
     const { node, baseline } = target;
     for (let i = 0; !watch.shown && !signal.aborted && this.#run.clock.now() < untilNs(); i++) {
       const reading = await readClock(this.#run, node, signal, (why) => this.#failures.set(watch, why));
       target.moved ||= reading !== undefined && hasMoved(reading, baseline);
       if (reading !== undefined) watch.take(reading);
-      // Until its end a fault may still meet a node that comes back; then nobody waits for one that is down, but for
-      // one that is paused: it goes on soon, and with the wrong time.
+      // While the fault lasts, a stopped node may still restart. Once it is ending, wait only for a paused node, which
+      // will soon resume with the wrong time.
       else if (this.#ending && !['running', 'paused'].includes(await node.state())) return;
       if (!watch.shown)
         await this.#run.clock.sleep(PAUSES_MS[i % PAUSES_MS.length] ?? 10, signal).catch(() => undefined);
@@ -228,8 +227,8 @@ export class ClockFault implements Fault {
   async #wordsOf(node: Node, watch: Watch): Promise<string> {
     if (watch.evidence !== undefined) return watch.evidence;
     const state = await node.state();
-    if (state !== 'running') return `is ${state}, shows no clock`;
+    if (state !== 'running') return `is ${state}, so its clock was not read`;
     const failure = this.#failures.get(watch);
-    return failure === undefined ? 'did not say what its clock shows' : `${UNREADABLE}: ${failure}`;
+    return failure === undefined ? 'did not report its time' : `${UNREADABLE}: ${failure}`;
   }
 }

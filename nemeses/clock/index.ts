@@ -3,13 +3,13 @@ import { type Random, defineNemesis, type Run } from '../../src/index.js';
 import { ClockFault } from './fault.js';
 
 const KINDS = {
-  bump: 'Sets the clock of one node forward or back, by 50 ms to 5 minutes.',
-  'bump-minority': 'Sets the clocks of a minority, each by its own offset.',
-  'bump-leader': 'Sets the clock of the leader.',
-  strobe: 'Switches the clock of one node to and fro between two offsets.',
-  drift: 'Lets the clock of one node run at half to double speed.',
-  'drift-leader': 'Lets the clock of the leader run at half to double speed.',
-  scramble: 'Sets the clocks of all nodes, each by its own offset.',
+  bump: 'Shifts the clock of one node forward or back by 50 ms to 5 minutes.',
+  'bump-minority': 'Shifts the clocks of a minority, each by its own offset.',
+  'bump-leader': 'Shifts the clock of the leader.',
+  strobe: 'Switches the clock of one node back and forth between two offsets.',
+  drift: 'Makes the clock of one node run at half to double speed.',
+  'drift-leader': 'Makes the clock of the leader run at half to double speed.',
+  scramble: 'Shifts the clocks of all nodes, each by its own offset.',
 } as const;
 
 const schema = z.object({
@@ -20,16 +20,15 @@ const schema = z.object({
 });
 
 /**
- * Smaller offsets are hard to tell from slow answers on a busy machine; larger ones bring out nothing new.
- * Milliseconds.
+ * The range of offsets. Smaller ones look like slow responses on a busy machine, and larger ones reveal nothing new.
  */
-const LEAST_MS = 50;
-const MOST_MS = 5 * 60_000;
+const MIN_OFFSET_MS = 50;
+const MAX_OFFSET_MS = 5 * 60_000;
 
-/** Moves the wall clocks that nodes see; their monotonic clocks go on. */
+/** Changes the nodes' wall clocks. Their monotonic clocks are not affected. */
 export const clockNemesis = defineNemesis({
   name: 'clock',
-  description: 'Moves wall clocks: jumps, strobes, drifts.',
+  description: 'Makes wall clocks jump, strobe or drift.',
   needs: ['clock'],
   stateLabel: 'clock set wrong',
   kinds: KINDS,
@@ -37,7 +36,7 @@ export const clockNemesis = defineNemesis({
   prepare: (start, run) => new ClockFault(run, start),
 });
 
-/** One offset for every node of the order; what a kind does not use is left out. */
+/** Draws one offset per node, plus the parameters that the kind uses. */
 function draw(kind: string, random: Random, run: Run): object {
   const drift = kind.startsWith('drift');
   return {
@@ -47,19 +46,21 @@ function draw(kind: string, random: Random, run: Run): object {
   };
 }
 
-/** Log-uniform, either way. */
+/** Draws a log-uniform offset with a random sign. */
 function drawOffset(random: Random): number {
-  const size = Math.round(LEAST_MS * (MOST_MS / LEAST_MS) ** random.float());
+  const size = Math.round(MIN_OFFSET_MS * (MAX_OFFSET_MS / MIN_OFFSET_MS) ** random.float());
   return random.float() < 0.5 ? -size : size;
 }
 
-/** Two offsets that can be told from each other. */
+/** Draws two offsets that are far enough apart to distinguish. */
 function drawPair(random: Random): readonly [number, number] {
   const [a, b] = [drawOffset(random), drawOffset(random)];
-  return Math.abs(a - b) < LEAST_MS ? [a, -b] : [a, b];
+  return Math.abs(a - b) < MIN_OFFSET_MS ? [a, -b] : [a, b];
 }
 
-/** Half to double speed, log-uniform, and a fifth faster or slower at least: less is hardly seen within a second. */
+/**
+ * Draws a log-uniform rate from 0.5 to 2. It is off by a factor of at least 1.2, or it would not show within a second.
+ */
 function drawRate(random: Random): number {
   const size = 1.2 * (2 / 1.2) ** random.float();
   return Number((random.float() < 0.5 ? 1 / size : size).toFixed(3));

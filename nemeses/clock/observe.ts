@@ -1,30 +1,27 @@
 import { messageOf, NS_PER_MS, type Node, type NodeStatus, type Run } from '../../src/index.js';
 
 const ANSWER_MS = 400;
-/** A baseline is the best of so many readings, if they come within so many milliseconds. */
+/** A baseline is the best of at most this many readings, taken within BASELINE_MS. */
 const BASELINE_READINGS = 5;
 const BASELINE_MS = 600;
 /** Both clocks are read in whole milliseconds. */
 const ROUNDING_MS = 1;
 
-/**
- * How far a node's wall clock is ahead of the controller's, milliseconds, and how much that may be wrong: half of the
- * round trip.
- */
+/** How far a node's wall clock is ahead of the controller's. The margin of error is half the round trip. */
 export interface Reading {
   readonly offsetMs: number;
   readonly errorMs: number;
-  /** The middle of the round trip, nanoseconds of the run. */
+  /** The midpoint of the round trip, on the run's clock. */
   readonly atNs: number;
 }
 
-/** What a clock shows before anybody moves it. */
+/** A clock's reading before the fault. */
 export type Baseline = Omit<Reading, 'atNs'>;
 
 /**
- * Asks a node for its clock: by its status; of a system whose status has none, as the node reads it from the program;
- * or else by a command on the node, which is told what the program is told. Undefined if it is down or paused, or does
- * not answer in time. `onFailure` gets the reason if a running node gives no reading.
+ * Reads a node's clock from the system's status, or failing that from the program, or else with `date`, which sees the
+ * same time as the program. Returns undefined if the node is stopped, paused or too slow. If a running node yields no
+ * reading, `onFailure` receives the reason.
  */
 export async function readClock(
   run: Run,
@@ -40,14 +37,14 @@ export async function readClock(
     if (reading !== undefined) return reading;
     if (status !== undefined || run.system.status === undefined)
       return (await timed(run, async () => node.programWallMs?.())) ?? (await timed(run, () => dateOn(node)));
-    onFailure?.(`it gave no status within ${ANSWER_MS} ms`);
+    onFailure?.(`it returned no status within ${ANSWER_MS} ms`);
   } catch (error) {
     onFailure?.(messageOf(error).replace(`${node.name}: `, ''));
   }
   return undefined;
 }
 
-/** What a question for the time gave, with how long it took. */
+/** Times a request for the node's clock and converts the response to a reading. */
 async function timed(run: Run, ask: () => Promise<number | undefined>): Promise<Reading | undefined> {
   const [askedMs, askedNs] = [run.clock.wallMs(), run.clock.now()];
   const wallMs = await ask();
@@ -61,8 +58,8 @@ async function timed(run: Run, ask: () => Promise<number | undefined>): Promise<
 }
 
 /**
- * Of several readings the one with the shortest round trip: it is no more wrong than that allows, which cannot be said
- * of a mean or a median on a busy machine. Of a node that gives none: that it is right.
+ * Takes several readings and returns the one with the shortest round trip. Its error is bounded by that round trip,
+ * unlike a mean or median on a busy machine. A clock that cannot be read is assumed to be correct.
  */
 export async function baselineOf(run: Run, node: Node, signal: AbortSignal): Promise<Baseline> {
   const deadlineNs = run.clock.now() + BASELINE_MS * NS_PER_MS;
@@ -77,38 +74,37 @@ export async function baselineOf(run: Run, node: Node, signal: AbortSignal): Pro
 
 async function dateOn(node: Node): Promise<number> {
   const { exitCode, stdout } = await node.exec(['date', '+%s%3N'], { timeoutMs: ANSWER_MS });
-  // BusyBox and BSD do not know %N, and print seconds.
+  // BusyBox and BSD do not support %N, and print seconds.
   if (exitCode === 0 && /^\d{13}$/.test(stdout.trim())) return Number(stdout);
   throw new Error('the node has no date command that prints milliseconds');
 }
 
-/** Beyond what the round trip explains, milliseconds. */
+/** The tolerance added to the error from the round trip. */
 const SLACK_MS = 5;
-/** Of two offsets that alternate, so many readings see both, or one is missing. */
-const ENOUGH = 10;
-/** Two readings of a drifting clock are this far apart at least. */
+/** If one of two alternating offsets has not appeared after this many readings, it counts as missing. */
+const STROBE_READINGS = 10;
+/** The minimum time between the two readings that measure a drift. */
 const APART_MS = 250;
-const MOST_READINGS = 120;
+const MAX_READINGS = 120;
 
 /** Whether a reading differs from the baseline by more than their round trips explain. */
 export function hasMoved(reading: Reading, baseline: Baseline): boolean {
   return Math.abs(reading.offsetMs - baseline.offsetMs) > reading.errorMs + baseline.errorMs + SLACK_MS;
 }
 
-/** Gathers readings of one clock until they show what it is to show. */
+/** Collects readings of one clock until they confirm the expected change. */
 export interface Watch {
   take(reading: Reading): void;
   readonly shown: boolean;
-  /** Whether the clock shows it; undefined if the readings do not tell, or there are none. */
+  /** Whether the change is confirmed. Undefined if the readings are inconclusive or there are none. */
   readonly verdict: boolean | undefined;
-  /** What was seen, in words; undefined if there are no readings. */
+  /** A description of the readings, or undefined if there are none. */
   readonly evidence: string | undefined;
 }
 
 /**
- * Waits for each of the expected offsets from the baseline. A reading counts for one if its round trip and the
- * baseline's explain the difference, and if neither another expected offset nor one of `others` is explained as well: a
- * slow answer proves nothing.
+ * Waits for each expected offset from the baseline. A reading confirms an offset only if no other offset in `expected`
+ * or `others` lies within the combined margin of error, so a slow response proves nothing.
  */
 export class OffsetWatch implements Watch {
   readonly #missing: Set<number>;
@@ -131,7 +127,7 @@ export class OffsetWatch implements Watch {
 
   get verdict(): boolean | undefined {
     if (this.shown) return true;
-    return this.#telling >= (this.expected.length > 1 ? ENOUGH : 1) ? false : undefined;
+    return this.#telling >= (this.expected.length > 1 ? STROBE_READINGS : 1) ? false : undefined;
   }
 
   get evidence(): string | undefined {
@@ -143,7 +139,7 @@ export class OffsetWatch implements Watch {
     ];
     return this.verdict === false
       ? `shows ${offset} ms (give or take ${error}), not ${[...this.#missing].map(Math.round).join(' or ')}`
-      : `answers too slowly to tell: ${offset} ms, give or take ${error}`;
+      : `responds too slowly to measure: ${offset} ms, give or take ${error}`;
   }
 
   take(reading: Reading): void {
@@ -164,8 +160,8 @@ export class OffsetWatch implements Watch {
 }
 
 /**
- * Waits for two readings between which the clock has gained or lost what its rate (seconds it shows for each true one)
- * makes of the time, beyond what the round trips explain.
+ * Waits for two readings between which the clock gained or lost the time that `rate` predicts, and more than the round
+ * trips could explain. `rate` is in clock seconds per true second.
  */
 export class DriftWatch implements Watch {
   readonly #readings: Reading[] = [];
@@ -184,12 +180,12 @@ export class DriftWatch implements Watch {
 
   get evidence(): string | undefined {
     if (this.#readings.length === 0) return undefined;
-    return this.#shown ?? this.#telling ?? 'was not seen long enough to tell';
+    return this.#shown ?? this.#telling ?? 'was not observed long enough to measure';
   }
 
   take(reading: Reading): void {
     for (const before of this.#readings) this.#compare(before, reading);
-    if (this.#readings.length < MOST_READINGS) this.#readings.push(reading);
+    if (this.#readings.length < MAX_READINGS) this.#readings.push(reading);
   }
 
   #compare(before: Reading, after: Reading): void {
@@ -197,12 +193,12 @@ export class DriftWatch implements Watch {
     if (passedMs < APART_MS || this.shown) return;
     const excess = this.rate - 1;
     const grown = after.offsetMs - before.offsetMs;
-    // What the clock gained while the question was under way is as uncertain as the moment of the answer.
+    // The clock also drifts during each round trip, which adds to the error.
     const error = (before.errorMs + after.errorMs) * (1 + Math.abs(excess)) + SLACK_MS;
     if (Math.abs(excess * passedMs) <= 2 * error) return;
     const words = `${grown < 0 ? 'lost' : 'gained'} ${Math.round(Math.abs(grown))} ms in ${Math.round(passedMs)} ms`;
     if (Math.abs(grown - excess * passedMs) <= error)
-      this.#shown = `${words}, as ${this.rate} times the true speed does`;
-    else this.#telling = `${words}, where ${this.rate} times the true speed makes ${Math.round(excess * passedMs)} ms`;
+      this.#shown = `${words}, as expected at ${this.rate} times the true speed`;
+    else this.#telling = `${words}, but ${this.rate} times the true speed predicts ${Math.round(excess * passedMs)} ms`;
   }
 }

@@ -10,19 +10,19 @@ import {
 } from '../shared/node-fault.js';
 import { DAMAGES, type Damage, type Luck } from './damage.js';
 
-/** A node that starts on damaged files is watched so long, and longer if it needs long to start. */
+/** How long to watch a node that starts on damaged files. Systems that start slowly get more time. */
 const OBSERVE_MS = 5000;
 
 export interface DamageAim extends FaultStart {
   readonly kind: keyof typeof DAMAGES;
   readonly count: number;
-  /** For the targets in turn. */
+  /** The random choices for each target, in order. */
   readonly luck: readonly Luck[];
 }
 
 /**
- * Nodes that were killed, damaged and started again. One that refuses to start does right if durable data was
- * destroyed; one that serves on has forgotten something, and the undo does not make it unsaid.
+ * Kills nodes, damages their files and restarts them. If durable data was destroyed, refusing to start is correct. A
+ * node that keeps serving has lost data, and restoring the files does not take back its responses.
  */
 export class DamageFault extends NodeFault<DamageAim, Damage | undefined> {
   protected readonly nothingHeld = 'no node was damaged by this fault';
@@ -55,20 +55,20 @@ export class DamageFault extends NodeFault<DamageAim, Damage | undefined> {
     const comeback = await comebackOf(this.run, node, signal, OBSERVE_MS + slowStartMs(this.run.system));
     const { destroys } = DAMAGES[this.start.kind];
     if (comeback.kind === 'ended' || (comeback.kind === 'answers' && !destroys)) this.observed = true;
-    // One that has coped is a node like any other; one that runs on destroyed data may stumble at any time.
+    // A node that has recovered must not exit. One that runs on destroyed data may do so at any time.
     if (comeback.kind === 'answers' && !destroys) node.expectEnd(false);
     const met =
       comeback.kind === 'ended'
         ? `does not start (${endWords(comeback.end)})`
         : comeback.kind === 'answers'
-          ? `answers${destroys ? ' all the same' : ''}`
+          ? `answers${destroys ? ' despite the damage' : ''}`
           : `does not answer (${comeback.why})`;
     this.findings.set(node.name, `${damage.words}; ${met}`);
   }
 
   /**
-   * Whether it is whole, there, and answers. A node that is not stays in our hands, for the next attempt, unless it was
-   * started and does not answer.
+   * Restores and restarts a node, and returns whether it responds. If either step fails, the node stays reserved for
+   * the next attempt.
    */
   protected async undo(node: Node, findings: Findings, signal: AbortSignal, damage?: Damage): Promise<boolean> {
     try {
@@ -77,12 +77,12 @@ export class DamageFault extends NodeFault<DamageAim, Damage | undefined> {
       await node.restart();
       this.held.delete(node);
       const comeback = await comebackOf(this.run, node, signal);
-      // It may have run on all the time, started with leave to end; its files are whole now.
+      // The program may still be the incarnation that was allowed to exit, but its files are now intact.
       if (comeback.kind === 'answers') node.expectEnd(false);
       findings.set(node.name, done + comebackWords(comeback, 'running and answering again', 'started, but '));
       return comeback.kind === 'answers';
     } catch (error) {
-      findings.set(node.name, `could not be mended: ${messageOf(error)}`);
+      findings.set(node.name, `could not be repaired: ${messageOf(error)}`);
       return false;
     } finally {
       if (!this.held.has(node)) releaseNode(node, this);

@@ -1,38 +1,35 @@
 import { z } from 'zod';
 import type { Random, Disk, DiskFile, Node, Run, System } from '../../src/index.js';
 
-/**
- * Something to do to the files of a stopped node, settled before it is done: whatever cuts it short, it can be undone.
- */
+/** A change to the files of a stopped node. It is planned in advance so that it can be undone even if interrupted. */
 export interface Damage {
-  /** Exactly what, for the history. */
+  /** The exact change, for the history. */
   readonly detail: Readonly<Record<string, unknown>>;
   readonly words: string;
   apply(): Promise<void>;
   /**
-   * Puts the very bytes back, unless the program has written over them meanwhile; says which. Idempotent, also if it
-   * was not or half applied. Left out: it need not be undone.
+   * Restores the original bytes unless the program has overwritten them, and reports which happened. It is idempotent,
+   * and safe if the damage was not fully applied. Absent if the damage does not need undoing.
    */
   undo?(): Promise<string>;
 }
 
 /**
- * What was drawn for one node: which file, where in it, how much of it (each from 0 to 1), which bit; and what a torn
- * write leaves.
+ * The random choices for one node: the file and the position or amount (each from 0 to 1), the bit, and the torn tail.
  */
 export const luckSchema = z.object({
   file: z.number().min(0).max(1),
   place: z.number().min(0).max(1).default(0),
   bit: z.int().min(0).max(7).default(0),
-  /** Bytes in hex, or so many bytes as the file itself begins with. */
+  /** Either bytes in hex, or the number of bytes to copy from the start of the file. */
   tail: z.union([z.string().regex(/^([0-9a-f]{2})+$/), z.int().min(1)]).optional(),
 });
 export type Luck = z.infer<typeof luckSchema>;
 
 interface DamageKind {
-  /** Takes away what was durable. */
+  /** Whether it destroys durable data. */
   readonly destroys: boolean;
-  /** Settles what to do; undefined if there is nothing to do it to. */
+  /** Plans the damage. Returns undefined if there is no suitable file. */
   readonly plan: (node: Node, run: Run, luck: Luck) => Promise<Damage | undefined>;
 }
 
@@ -47,13 +44,13 @@ export function isDamage(kind: string): kind is keyof typeof DAMAGES {
   return Object.hasOwn(DAMAGES, kind);
 }
 
-/** A torn write leaves up to so many bytes. */
-const MOST_TORN = 48;
+/** The maximum length of a torn write. */
+const MAX_TORN_BYTES = 48;
 /**
- * A record torn within its header or soon after: shorter than any whole one that could stand at the head of a log (the
- * shortest of the bundled systems, an empty list, has 18 bytes).
+ * The maximum number of bytes copied from the start of a log. It must be less than a whole record. The shortest record
+ * of the bundled systems, an empty list, has 18 bytes.
  */
-const MOST_REPEATED = 17;
+const MAX_REPEATED_BYTES = 17;
 
 export function drawLuck(kind: keyof typeof DAMAGES, random: Random): Partial<Luck> {
   const part = (): number => Number(random.float().toFixed(6));
@@ -63,8 +60,8 @@ export function drawLuck(kind: keyof typeof DAMAGES, random: Random): Partial<Lu
       file: part(),
       tail:
         random.float() < 0.5
-          ? 1 + random.int(MOST_REPEATED)
-          : Buffer.from(Array.from({ length: 1 + random.int(MOST_TORN) }, () => random.int(256))).toString('hex'),
+          ? 1 + random.int(MAX_REPEATED_BYTES)
+          : Buffer.from(Array.from({ length: 1 + random.int(MAX_TORN_BYTES) }, () => random.int(256))).toString('hex'),
     };
   return { file: part(), place: part(), ...(kind === 'bit-flip' ? { bit: random.int(8) } : {}) };
 }
@@ -84,15 +81,15 @@ async function flipBit(disk: Disk, { file, place, bit }: Luck): Promise<Damage |
       const now = (await disk.list()).some((listed) => listed.path === path)
         ? (await disk.read(path, offset, 1))[0]
         : undefined;
-      if (now === before) return `${path} is as it was`;
-      if (now !== after) return `${path} was written over`;
+      if (now === before) return `${path} is unchanged`;
+      if (now !== after) return `${path} was overwritten`;
       await disk.patch(path, offset, Buffer.from([before]));
-      return `${path} put right`;
+      return `${path} restored`;
     },
   };
 }
 
-/** Small cuts are likelier: the end is what a program is careless about. */
+/** Truncates a file. Small cuts are more likely, because programs tend to be careless about the end of a file. */
 async function truncate(disk: Disk, { file, place }: Luck): Promise<Damage | undefined> {
   const chosen = pick(nonEmpty(await disk.list()), file);
   if (chosen === undefined) return undefined;
@@ -105,9 +102,9 @@ async function truncate(disk: Disk, { file, place }: Luck): Promise<Damage | und
     apply: () => disk.truncate(path, length),
     undo: async () => {
       const now = (await disk.list()).find((listed) => listed.path === path)?.bytes;
-      if (now !== length) return `${path} was written over`;
+      if (now !== length) return `${path} was overwritten`;
       await disk.patch(path, length, kept);
-      return `${path} put right`;
+      return `${path} restored`;
     },
   };
 }
@@ -134,7 +131,7 @@ function pick<T>(from: readonly T[], luck: number): T | undefined {
   return from[Math.min(from.length - 1, Math.floor(luck * from.length))];
 }
 
-/** To move all that the data folder holds aside, into a folder with a dot. */
+/** Plans to move the contents of the data folder into a hidden folder. */
 async function loseDirectory(disk: Disk): Promise<Damage | undefined> {
   const files = await disk.list();
   const entries = topEntries(dataFiles(files).map(({ path }) => path));
@@ -143,26 +140,26 @@ async function loseDirectory(disk: Disk): Promise<Damage | undefined> {
   let back = false;
   return {
     detail: { files: entries },
-    words: `${entries.join(', ')} taken away`,
+    words: `${entries.join(', ')} removed`,
     apply: async () => {
       for (const entry of entries) await disk.rename(entry, `${aside}/${entry}`);
     },
     undo: async () => {
       if (!back) await putBack(disk, aside, entries);
       back = true;
-      return 'its files put back';
+      return 'its files were restored';
     },
   };
 }
 
-/** What the program has made meanwhile goes: two states of one node cannot be mixed. */
+/** Restores the files and discards any that the program has created since, because the two states cannot be mixed. */
 async function putBack(disk: Disk, aside: string, entries: readonly string[]): Promise<void> {
   const files = await disk.list();
   const made = dataFiles(files).length > 0;
   const gone = (entry: string): boolean =>
     !files.some(({ path }) => path === `${aside}/${entry}` || path.startsWith(`${aside}/${entry}/`));
   if (!made || entries.some(gone)) {
-    // Also after an attempt that was cut short: what is back already is left there.
+    // Skip entries that an interrupted attempt has already restored.
     for (const entry of entries) if (!gone(entry)) await disk.rename(`${aside}/${entry}`, entry);
     return;
   }
@@ -171,7 +168,7 @@ async function putBack(disk: Disk, aside: string, entries: readonly string[]): P
     '.',
     topEntries(files.map(({ path }) => path)).filter((entry) => entry.startsWith('.')),
   );
-  // The copy that is left takes no space.
+  // Free the space that the remaining copy uses.
   for (const { path } of files) if (path.startsWith(`${aside}/`)) await disk.truncate(path, 0);
 }
 
@@ -183,7 +180,7 @@ function freshName(taken: readonly string[]): string {
   for (let i = 1; ; i++) if (!taken.includes(`.lost-${i}`)) return `.lost-${i}`;
 }
 
-/** What a program reads at its start: no folder or file with a dot before its name. */
+/** Returns the files that a program reads at startup, which excludes hidden files and folders. */
 function dataFiles(files: readonly DiskFile[]): readonly DiskFile[] {
   return files.filter(({ path }) => !path.split('/').some((part) => part.startsWith('.')));
 }

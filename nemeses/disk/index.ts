@@ -4,34 +4,34 @@ import { DamageFault } from './damage-fault.js';
 import { drawLuck, isDamage, luckSchema } from './damage.js';
 import { StrainFault } from './strain-fault.js';
 
-/** With this many nodes, destroying the data of one leaves a majority whole. */
+/** With this many nodes, destroying the data of one leaves a majority intact. */
 const LEAVES_MAJORITY = 3;
 
 const KINDS = {
   'bit-flip': {
     description:
-      'Changes one bit of a file of a stopped node, and starts it: it should refuse, or it serves wrong data. ' +
-      'Undone before it is to work again.',
+      'Flips one bit in a file of a stopped node, which should then refuse to start rather than serve wrong data. ' +
+      'The bit is restored before the node must serve again.',
     minNodes: LEAVES_MAJORITY,
   },
   truncate: {
-    description: 'Cuts bytes off the end of a file of a stopped node, and starts it; undone like a bit flip.',
+    description: 'Truncates a file of a stopped node and restarts the node. The file is restored afterward.',
     minNodes: LEAVES_MAJORITY,
   },
   'lost-directory': {
     description:
-      'Takes all files of a stopped node away, and starts it: it should not take itself for a new one. ' +
-      'Undone like a bit flip.',
+      'Removes all files of a stopped node and restarts it. The node should not act as if it were new. ' +
+      'The files are restored afterward.',
     minNodes: LEAVES_MAJORITY,
   },
   'torn-tail': {
-    description: 'Leaves a torn write at the end of a log of a stopped node, and starts it: it must cope. Not undone.',
+    description: 'Appends a torn write to a log of a stopped node and restarts it. The node must recover by itself.',
     when: ({ system }) => system.appendOnlyFiles !== undefined,
   },
-  'full-disk': { description: 'Leaves no free space on the disk of a node.', needs: ['full-disk'] },
-  'slow-fsync': { description: 'Makes every fsync of a node last 20 to 500 ms longer.', needs: ['slow-disk'] },
+  'full-disk': { description: 'Fills the disk of one node.', needs: ['full-disk'] },
+  'slow-fsync': { description: 'Delays every fsync on one node by 20 to 500 ms.', needs: ['slow-disk'] },
   'fsync-error': {
-    description: 'Lets every fsync of a node fail with EIO: it should end rather than go on.',
+    description: 'Makes every fsync on one node fail with EIO. The node should exit rather than continue.',
     needs: ['slow-disk'],
   },
 } satisfies Record<string, FaultKind>;
@@ -42,18 +42,14 @@ const schema = z.object({
   delayMs: z.number().positive().optional(),
 });
 
-/** Milliseconds. */
 const DELAYS_MS = [20, 500] as const;
 
-/**
- * Damages, fills and slows down disks. What destroys durable data hits a minority at most, unless it was asked for
- * more, and is undone.
- */
+/** Damages, fills and slows down disks. Damage to durable data is undone, and by default hits at most a minority. */
 export const diskNemesis = defineNemesis({
   name: 'disk',
   description:
-    'Damages the files of nodes (a minority at most unless asked for more, undone afterwards), leaves torn writes, ' +
-    'fills disks, slows down fsync and lets it fail.',
+    'Damages files, leaves torn writes, fills disks, and makes fsync slow or fail. ' +
+    'Damaged files are restored afterward. By default, at most a minority of the nodes is damaged.',
   needs: ['kill', 'disk-damage'],
   stateLabel: 'disk damaged',
   kinds: KINDS,
@@ -64,13 +60,13 @@ export const diskNemesis = defineNemesis({
       : new StrainFault(run, { kind, order, delayMs }),
 });
 
-/** What a kind does not use is left out. */
+/** Draws only the parameters that the kind uses. */
 function draw(kind: string, random: Random, run: Run): object {
   if (kind === 'slow-fsync')
     return { delayMs: Math.round(DELAYS_MS[0] * (DELAYS_MS[1] / DELAYS_MS[0]) ** random.float()) };
   if (!isDamage(kind)) return {};
   const size = sizes(run);
-  // A majority stays rare even where it is asked for: while it is down there is little to see.
+  // Target a majority only occasionally, because there is little to observe while it is down.
   const most = run.damage === 'majority' && random.float() < 0.3 ? 'majority' : 'minority';
   const whom = size[most] > 1 && random.float() < 0.5 ? most : 'one';
   return { whom, luck: Array.from({ length: size[whom] }, () => drawLuck(kind, random)) };

@@ -10,10 +10,10 @@ import {
 } from '../../src/index.js';
 import { comebackOf, comebackWords, endWords, NodeFault, type Findings } from '../shared/node-fault.js';
 
-/** A program whose last fsync has just failed needs so long to end of it. */
+/** How long a program needs to exit after a failed fsync. */
 const END_MS = 100;
 
-/** Faults of a disk under a running node; `mayEnd`: a node may rightly give in to it. */
+/** Disk faults for running nodes. `mayEnd` means that exiting is a valid response. */
 const STRAINS = {
   'full-disk': { mayEnd: true, apply: ({ disk }: Node) => disk.fill() },
   'slow-fsync': { mayEnd: false, apply: ({ disk }: Node, delayMs: number) => disk.slow(delayMs) },
@@ -26,8 +26,8 @@ export interface StrainAim extends FaultStart {
 }
 
 /**
- * Disks that are full, slow or failing under running nodes. A node that ends of it is started again when it is over;
- * until then it is in our hands.
+ * Makes the disk of a running node full, slow or faulty. A node that exits as a result stays reserved, and is restarted
+ * when the fault ends.
  */
 export class StrainFault extends NodeFault<StrainAim, DiskFault> {
   protected readonly nothingHeld = 'no disk was touched by this fault';
@@ -48,14 +48,14 @@ export class StrainFault extends NodeFault<StrainAim, DiskFault> {
     const holder = this.#mayEnd ? reserveNode(node, 'disk', this) : undefined;
     try {
       if (holder !== undefined || state !== 'running') {
-        this.findings.set(node.name, holder === undefined ? `already ${state}` : `in the hands of ${holder}`);
+        this.findings.set(node.name, holder === undefined ? `already ${state}` : `held by the nemesis ${holder}`);
         return;
       }
       if (this.#mayEnd) node.expectEnd(true);
       this.held.set(node, await STRAINS[this.start.kind].apply(node, this.start.delayMs));
     } catch (error) {
       this.findings.set(node.name, `not touched: ${messageOf(error)}`);
-      // Without the fault there is nothing to give in to; but it may have been in force for a moment.
+      // Injection failed, but the fault may have been active long enough to make the program exit.
       if (this.#mayEnd) await this.#startIfEnded(node, signal);
     } finally {
       if (!this.held.has(node)) releaseNode(node, this);
@@ -74,11 +74,11 @@ export class StrainFault extends NodeFault<StrainAim, DiskFault> {
       this.held.delete(node);
       releaseNode(node, this);
     } catch (error) {
-      after.set(node.name, `could not be relieved: ${messageOf(error)}`);
+      after.set(node.name, `could not be healed: ${messageOf(error)}`);
       return false;
     }
     const state = await node.state();
-    // A node that others have down or paused is theirs to heal.
+    // The fault that stopped or paused the node is responsible for healing it.
     if (!this.#mayEnd && state !== 'running') {
       after.set(node.name, `${state} by another fault`);
       return true;
@@ -88,11 +88,13 @@ export class StrainFault extends NodeFault<StrainAim, DiskFault> {
     return comeback.kind === 'answers';
   }
 
-  /** One that is about to end is given the time: its end belongs to this fault. */
+  /**
+   * Restarts the node if it has exited. Waits for one that is about to, so that the exit is attributed to this fault.
+   */
   async #startIfEnded(node: Node, signal: AbortSignal): Promise<void> {
     const comeback = await comebackOf(this.run, node, signal);
     if (comeback.kind === 'ended') {
-      // If the fault could not be applied, nothing shows that it caused the end.
+      // If injection failed, there is no evidence that the fault caused the exit.
       this.observed ||= this.held.has(node);
       this.findings.set(node.name, `${this.findings.get(node.name) ?? ''}; ended (${endWords(comeback.end)})`);
       await node.restart();

@@ -1,9 +1,9 @@
 import { downingNemesis } from '../shared/downing.js';
 
-/** Kills nodes with SIGKILL and starts them again on the same data. */
+/** Kills nodes with SIGKILL and restarts them with their data. */
 export const killNemesis = downingNemesis({
   name: 'kill',
-  description: 'Kills nodes (SIGKILL to all their processes) and starts them again on their data.',
+  description: 'Kills nodes (SIGKILL to all their processes) and restarts them with their data.',
   verb: 'Kills',
   needs: ['kill'],
   past: 'killed',

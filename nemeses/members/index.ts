@@ -17,42 +17,39 @@ import {
 } from '../../src/index.js';
 import { comebackOf, comebackWords, evidenceOf, killForSure, NodeFault, type Findings } from '../shared/node-fault.js';
 
-/** How long the cluster may take for one change while other faults are at work; longer if its nodes start slowly. */
+/** The timeout for one membership change under other faults. Systems that start slowly get more time. */
 const CHANGE_MS = 8000;
-/**
- * How long it may take when the fault is to end: other faults that are in force may be in its way, so that it has to be
- * tried again when they are healed.
- */
+/** The timeout for restoring the members. Other faults may block the change, so it is retried after they are healed. */
 const RESTORE_MS = 8000;
 
 interface ChangeKind extends FaultKind {
-  /** The nodes are lost at once, not taken out first. */
+  /** If set, the nodes are lost abruptly instead of being removed first. */
   readonly replaces?: true;
 }
 
 const CHANGES: Readonly<Record<string, ChangeKind>> = {
-  'remove-one': { description: 'Takes one node out, and in again later under a new identity.', minNodes: 3 },
+  'remove-one': { description: 'Removes one node and later adds it back with a new identity.', minNodes: 3 },
   'remove-minority': {
-    description: 'Takes as many nodes out at once as leave a majority, and in again one after the other.',
+    description: 'Removes the largest possible minority at once, then adds the nodes back one at a time.',
     minNodes: 5,
     count: minoritySize,
   },
-  'remove-leader': { description: 'Takes the leader out, and in again later.', minNodes: 3, atLeader: true },
+  'remove-leader': { description: 'Removes the leader and later adds it back.', minNodes: 3, atLeader: true },
   replace: {
-    description: 'Kills a node, wipes its disk, and puts a new one in its place in one change.',
+    description: 'Kills a node, wipes its disk, and replaces it in a single membership change.',
     minNodes: 3,
     replaces: true,
-    // The cluster must survive that a node has lost its disk before another is a member in its place.
+    // The cluster must be able to survive the loss of a disk until the node is replaced.
     when: (run) => (run.system.members?.bearableLosses?.(run) ?? 1) > 0,
   },
 };
 
-/** Takes nodes out of the cluster and in again, as an operator would: by the system's own commands. */
+/** Removes and adds members with the system's own commands, as an operator would. */
 export const membersNemesis = defineNemesis({
   name: 'members',
   description:
-    'Takes nodes out of the cluster, which go on running, and takes them in again under a new identity, ' +
-    'with an empty disk; or replaces a node that has lost its disk.',
+    'Removes nodes from the cluster while they keep running, then adds them back with a new identity ' +
+    'and an empty disk. Also replaces nodes that have lost their disk.',
   needs: ['membership', 'kill'],
   stateLabel: 'taken out',
   kinds: CHANGES,
@@ -60,10 +57,10 @@ export const membersNemesis = defineNemesis({
   prepare: (start, run) => new MembersFault(run, start),
 });
 
-/** How far a node is on its way out and in. */
+/** A node's progress through removal and rejoining. */
 type Stage = 'going' | 'out' | 'lost';
 
-/** Nodes that were taken out, until they are members again. */
+/** Removes nodes from the cluster, and holds them until they have rejoined. */
 class MembersFault extends NodeFault<FaultStart, Stage> {
   readonly #kind = CHANGES[this.start.kind] as ChangeKind;
 
@@ -71,7 +68,7 @@ class MembersFault extends NodeFault<FaultStart, Stage> {
     return evidenceOf(this.findings);
   }
 
-  /** Nodes are taken in one after the other. */
+  /** The extra time for slow starts. It adds up because nodes join one at a time. */
   get #slowStartsMs(): number {
     return this.held.size * slowStartMs(this.run.system);
   }
@@ -82,19 +79,15 @@ class MembersFault extends NodeFault<FaultStart, Stage> {
     for (const node of nodes) {
       const holder = reserveNode(node, 'members', this);
       if (holder === undefined) this.held.set(node, this.#kind.replaces === true ? 'lost' : 'going');
-      else this.findings.set(node.name, `in the hands of ${holder}`);
+      else this.findings.set(node.name, `held by the nemesis ${holder}`);
     }
     const bounded = this.run.clock.within(CHANGE_MS + this.#slowStartsMs, signal);
     if (this.#kind.replaces === true) await this.#replace(bounded);
-    else
-      await this.#takeOut(bounded).catch((error: unknown) => this.#note(`still to be taken out: ${messageOf(error)}`));
+    else await this.#takeOut(bounded).catch((error: unknown) => this.#note(`not removed yet: ${messageOf(error)}`));
     return this.value;
   }
 
-  /**
-   * Whatever the way out had come to: the nodes are members when it is over, or the next attempt goes on from where
-   * this one was.
-   */
+  /** Makes the nodes members again, however far their removal got. After a failure, the next attempt resumes there. */
   override async end(signal: AbortSignal): Promise<FaultEnd> {
     const findings = new Map<string, string>();
     const had = this.held.size;
@@ -104,9 +97,9 @@ class MembersFault extends NodeFault<FaultStart, Stage> {
       await this.#takeOut(bounded);
     } catch (error) {
       well = false;
-      for (const node of this.held.keys()) findings.set(node.name, `could not be taken out: ${messageOf(error)}`);
+      for (const node of this.held.keys()) findings.set(node.name, `could not be removed: ${messageOf(error)}`);
     }
-    // One after the other: each has caught up before the next comes.
+    // Add nodes one at a time, so that each catches up before the next joins.
     for (const [node, stage] of well ? this.held : []) {
       const done = await this.undo(node, findings, bounded, stage);
       if (done && this.#kind.replaces === true) this.#replaced(node);
@@ -119,7 +112,7 @@ class MembersFault extends NodeFault<FaultStart, Stage> {
     };
   }
 
-  /** Other faults may hold a change up: it is under way until its end, which tries again. */
+  /** Records why a change is still pending. Other faults may delay it, and `end` retries it. */
   #note(words: string): void {
     for (const node of this.held.keys()) this.findings.set(node.name, words);
   }
@@ -136,7 +129,7 @@ class MembersFault extends NodeFault<FaultStart, Stage> {
     for (const { name } of going)
       this.findings.set(
         name,
-        members.includes(name) ? 'a member all the same' : `no member; members: ${[...members].sort().join(', ')}`,
+        members.includes(name) ? 'still a member' : `removed; members: ${[...members].sort().join(', ')}`,
       );
   }
 
@@ -151,10 +144,10 @@ class MembersFault extends NodeFault<FaultStart, Stage> {
 
   #replaced(node: Node): void {
     this.observed = true;
-    this.findings.set(node.name, 'lost its disk; a new node is a member in its place');
+    this.findings.set(node.name, 'lost its disk; a new member has replaced it');
   }
 
-  /** Takes a node in as a new member. Returns whether it is one, and answers. */
+  /** Adds a node as a new member. Returns whether it joined and responds. */
   protected async undo(node: Node, findings: Findings, signal: AbortSignal, stage: Stage): Promise<boolean> {
     try {
       await killForSure(node);
@@ -165,7 +158,7 @@ class MembersFault extends NodeFault<FaultStart, Stage> {
       findings.set(node.name, comebackWords(comeback, 'a member again, and answering', 'a member again, but '));
       return comeback.kind === 'answers';
     } catch (error) {
-      findings.set(node.name, `could not be taken in: ${messageOf(error)}`);
+      findings.set(node.name, `could not be added: ${messageOf(error)}`);
       return false;
     } finally {
       if (!this.held.has(node)) releaseNode(node, this);
@@ -175,6 +168,6 @@ class MembersFault extends NodeFault<FaultStart, Stage> {
 
 function membersOf(run: Run): Members {
   if (run.system.members === undefined)
-    throw new FaultlineError('no-membership', `${run.system.name} does not say how its members are changed`);
+    throw new FaultlineError('no-membership', `${run.system.name} does not support membership changes`);
   return run.system.members;
 }

@@ -1,17 +1,14 @@
 import { downingNemesis } from '../shared/downing.js';
 
-/** The kernel gets this long to find a program that has run out of memory. */
+/** How long to wait for the kernel to kill a program that is out of memory. */
 const KILL_MS = 6000;
 
-/**
- * Lets nodes run out of memory: their limit is lowered to what they use, and the kernel kills them when they ask for
- * more.
- */
+/** Lowers the memory limit of nodes to their current usage, so that the kernel kills them when they allocate more. */
 export const memoryNemesis = downingNemesis({
   name: 'memory',
   description:
-    'Lets nodes run out of memory (the kernel kills them) and starts them again on their data, with their old limit.',
-  verb: 'Starves',
+    'Makes nodes run out of memory until the kernel kills them, then restarts them with their data and original limit.',
+  verb: 'Exhausts the memory of',
   needs: ['out-of-memory'],
   stateLabel: 'out of memory',
   past: 'starved',

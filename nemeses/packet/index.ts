@@ -3,10 +3,10 @@ import { defineNemesis, type FaultEnd, type FaultKind, type LinkProbe } from '..
 import { ALL, LinkDisturbance, OF_LEADER, OF_ONE, ONE_WAY } from '../shared/link-disturbance.js';
 import { sumOf, type LinkChange } from '../shared/link-evidence.js';
 
-/** What happens to packets. */
+/** A type of packet fault. */
 interface Mishap extends Pick<FaultKind, 'needs'> {
   readonly sort: 'loss' | 'duplicate' | 'reorder';
-  /** The share of packets that is hit: enough that a probe of twenty datagrams shows it on most links. */
+  /** The fractions of packets to affect. They are high enough to show in a probe of 20 datagrams on most links. */
   readonly rates: readonly number[];
 }
 
@@ -15,30 +15,34 @@ const DUPLICATE: Mishap = { sort: 'duplicate', rates: [0.25, 0.5, 1], needs: ['l
 const REORDER: Mishap = { sort: 'reorder', rates: [0.1, 0.25, 0.5], needs: ['link-reorder'] };
 
 const PACKET_KINDS = {
-  'node-loss': { ...OF_ONE, ...LOSS, description: 'A part of the packets from and to one node is lost.' },
-  'leader-loss': { ...OF_LEADER, ...LOSS, description: 'A part of the packets from and to the leader is lost.' },
-  'one-way-loss': { ...ONE_WAY, ...LOSS, description: 'Between every two nodes one direction loses packets.' },
-  'all-loss': { ...ALL, ...LOSS, description: 'A part of all packets between nodes is lost.' },
+  'node-loss': { ...OF_ONE, ...LOSS, description: 'Drops some packets to and from one node.' },
+  'leader-loss': { ...OF_LEADER, ...LOSS, description: 'Drops some packets to and from the leader.' },
+  'one-way-loss': {
+    ...ONE_WAY,
+    ...LOSS,
+    description: 'Drops some packets in one direction between each pair of nodes.',
+  },
+  'all-loss': { ...ALL, ...LOSS, description: 'Drops some packets on all links.' },
   'leader-duplicate': {
     ...OF_LEADER,
     ...DUPLICATE,
-    description: 'A part of the packets from and to the leader arrives twice.',
+    description: 'Duplicates packets to and from the leader.',
   },
-  'all-duplicate': { ...ALL, ...DUPLICATE, description: 'A part of all packets between nodes arrives twice.' },
+  'all-duplicate': { ...ALL, ...DUPLICATE, description: 'Duplicates packets on all links.' },
   'one-way-reorder': {
     ...ONE_WAY,
     ...REORDER,
-    description: 'Between every two nodes one direction has packets overtaken by later ones.',
+    description: 'Reorders some packets in one direction between each pair of nodes.',
   },
-  'all-reorder': { ...ALL, ...REORDER, description: 'A part of all packets between nodes is overtaken by later ones.' },
+  'all-reorder': { ...ALL, ...REORDER, description: 'Reorders some packets on all links.' },
 };
 
 const rate = z.number().gt(0).max(1).exactOptional();
 
-/** Loses, duplicates and reorders packets. TCP mends all three; what it cannot hide is the time that takes. */
+/** Drops, duplicates and reorders packets. TCP recovers from all three, but cannot hide the delay. */
 export const packetNemesis = defineNemesis({
   name: 'packet',
-  description: 'Loses, duplicates or reorders packets between nodes.',
+  description: 'Drops, duplicates or reorders packets between nodes.',
   needs: ['link-loss'],
   stateLabel: 'losing packets',
   kinds: PACKET_KINDS,
@@ -53,9 +57,9 @@ export const packetNemesis = defineNemesis({
       on: PACKET_KINDS[kind],
       fault,
       effect: (probes, during) => effectOf(PACKET_KINDS[kind].sort, probes, during),
-      // Chance may spare or hit a few datagrams on a healthy link under other faults: what must be gone is the pattern.
+      // Under other faults, a few datagrams may be affected by chance even on a healed link, so allow a margin.
       healthy: {
-        what: 'carry packets whole',
+        what: 'deliver packets normally',
         test: ({ sent, received, duplicates, reordered }) =>
           received >= sent * 0.9 && duplicates + reordered <= sent * 0.1,
       },
@@ -69,8 +73,8 @@ const SEEN: Readonly<Record<Mishap['sort'], { readonly words: string; readonly o
 };
 
 /**
- * What counts is that packets of the nodes were hit. Where the cluster cannot count those that were overtaken, it
- * counts all that were held back for it, and our own messages show whether some were.
+ * A fault takes effect if it hits the nodes' own packets. If the cluster cannot count reordered packets, it counts
+ * those that it held back, and the probes show whether any were overtaken.
  */
 function effectOf(
   sort: Mishap['sort'],
@@ -78,12 +82,12 @@ function effectOf(
   during: readonly LinkChange[],
 ): FaultEnd['effect'] {
   const [hit, held] = [sumOf(during, 'disturbedChunks'), sumOf(during, 'delayedChunks')];
-  const traffic = `${hit} packets of the nodes were hit${sort === 'reorder' ? `, ${held} held back` : ''}`;
+  const traffic = `${hit} packets between nodes were affected${sort === 'reorder' ? `, ${held} held back` : ''}`;
   if (typeof probes === 'string') return { observed: hit > 0, evidence: `${traffic}; probing failed: ${probes}` };
   const { words, of } = SEEN[sort];
   const total = (count: (probe: LinkProbe) => number): number => probes.reduce((sum, probe) => sum + count(probe), 0);
   const shown = total(of);
   const observed = hit > 0 || (sort === 'reorder' && held > 0 && shown > 0);
-  const ours = `of ${total(({ sent }) => sent)} probes on ${probes.length} links ${shown} ${words}`;
+  const ours = `of ${total(({ sent }) => sent)} probes on ${probes.length} links, ${shown} ${words}`;
   return { observed, evidence: `${traffic}; ${ours}` };
 }

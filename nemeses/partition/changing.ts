@@ -16,7 +16,7 @@ import type { ChangingKind } from './kinds.js';
 /** The owner of every cut that this nemesis makes. */
 export const OWNER = 'nemesis/partition';
 
-/** A partition that changes by itself while it lasts. */
+/** A partition that keeps changing while it is active. */
 export class ChangingPartition implements Fault {
   readonly #cut = new Map<string, LinkName>();
   #value: FaultValue;
@@ -69,13 +69,13 @@ export class ChangingPartition implements Fault {
         : {
             observed: held > 0,
             evidence:
-              `changed ${made ?? 0} times; ${held} chunks of the nodes ran into a cut, ` +
-              `${sumOf(during, 'deliveredChunks')} came through when there was none`,
+              `changed ${made ?? 0} times; ${held} chunks of traffic were blocked, ` +
+              `${sumOf(during, 'deliveredChunks')} were delivered between cuts`,
           };
     return { ...this.#value, effect, healed: await seenPassing(this.run, links, signal) };
   }
 
-  /** Repeats the steps until the fault is over. Returns how many it made, or why it could not go on. */
+  /** Repeats the steps until the fault ends. Returns the number of steps taken, or an error message. */
   async #follow(steps: Course['steps']): Promise<number | string> {
     const { signal } = this.#over;
     let made = 0;
@@ -89,7 +89,7 @@ export class ChangingPartition implements Fault {
         }
       }
     } catch (error) {
-      if (!signal.aborted) return `the changes ended by themselves: ${messageOf(error)}`;
+      if (!signal.aborted) return `the partition stopped changing: ${messageOf(error)}`;
     }
     return made;
   }

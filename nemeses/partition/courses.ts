@@ -17,17 +17,15 @@ import {
   type Random,
 } from '../../src/index.js';
 
-/**
- * What the start of a partition carries besides its kind and the order of nodes; times in milliseconds.
- */
+/** The parameters of a partition, in addition to its kind and node order. */
 export const cutSchema = z.object({
   drop: z.enum(['stall', 'reset']),
   downMs: z.number().min(10).optional(),
   upMs: z.number().min(10).optional(),
   stepMs: z.number().min(10).optional(),
   /**
-   * Of one that moves: shapes, and the orders of nodes that they are made of, in turn. Of one that follows the leader
-   * the shapes count, with the leader first.
+   * The sequence of shapes and node orders for a moving partition. A partition that follows the leader uses only the
+   * shapes, with the leader first.
    */
   moves: z
     .array(
@@ -37,7 +35,7 @@ export const cutSchema = z.object({
       }),
     )
     .optional(),
-  /** Of one that swizzles: links, sender and receiver, in the order in which they stop, and in which they go on. */
+  /** For a swizzle, the links as [sender, receiver], in the order they are cut (`stops`) and restored (`goesOn`). */
   stops: z.array(z.array(z.string())).optional(),
   goesOn: z.array(z.array(z.string())).optional(),
 });
@@ -45,17 +43,17 @@ export const cutSchema = z.object({
 export type CutStart = FaultStart & z.infer<typeof cutSchema>;
 type CourseStart = Omit<z.infer<typeof cutSchema>, 'drop'>;
 
-/** A cut that changes by itself: what is cut first, and what comes after, again and again. */
+/** A changing partition, as an initial cut and a repeating sequence of steps. */
 export interface Course {
   readonly first: readonly LinkFault[];
-  /** What is cut after so long; undefined: the same as before. */
+  /** Each step replaces the cut after a delay. If `cut` returns undefined, the previous cut stays. */
   readonly steps: readonly {
     readonly afterMs: number;
     readonly cut: (signal: AbortSignal) => Promise<readonly LinkFault[] | undefined>;
   }[];
 }
 
-/** Decides beforehand, and then sets out, how a cut changes. */
+/** A kind of changing partition. `draw` makes the random choices, and `course` turns them into steps. */
 export interface CourseKind {
   readonly draw: (nodes: readonly string[], random: Random) => CourseStart;
   readonly course: (start: CourseStart, nodes: readonly string[], drop: Drop, run: Run) => Course;
@@ -63,7 +61,7 @@ export interface CourseKind {
 
 type Drop = 'stall' | 'reset';
 
-/** From a heartbeat to about an election. */
+/** Step lengths, ranging from a heartbeat to about an election. */
 const STEPS_MS = [60, 120, 250, 400] as const;
 const LONG_STEPS_MS = [...STEPS_MS, 800] as const;
 const MOVES = 8;
@@ -94,7 +92,7 @@ export function noticeable(start: CourseStart, { system: { detectionMs = 0 }, fa
   return { ...start, [step]: (start[step] ?? 0) + detectionMs };
 }
 
-/** One node is cut off, and joined again. */
+/** Repeatedly isolates and reconnects one node. */
 export const flaps: CourseKind = {
   draw: (_, random) => ({ downMs: random.pick(STEPS_MS), upMs: random.pick(STEPS_MS) }),
   course: ({ downMs = STEPS_MS[0], upMs = STEPS_MS[0] }, nodes, drop) => {
@@ -109,7 +107,7 @@ export const flaps: CourseKind = {
   },
 };
 
-/** The cut is another one with every step, without a pause in which all are joined. */
+/** Switches to a different cut at every step, without healing in between. */
 export const moves: CourseKind = {
   draw: (nodes, random) => ({
     stepMs: random.pick(LONG_STEPS_MS),
@@ -121,7 +119,7 @@ export const moves: CourseKind = {
   },
 };
 
-/** Whoever leads is cut off, in both directions or one, and joined again when the next one is. */
+/** Cuts off the current leader in one or both directions, and reconnects it when it cuts off the next. */
 export const chases: CourseKind = {
   draw: (nodes, random) => ({
     stepMs: random.pick(STEPS_MS),
@@ -143,7 +141,7 @@ export const chases: CourseKind = {
 };
 
 /**
- * Some links stop one after the other, and go on in another order (swizzle-clogging: Wilson, "Testing Distributed
+ * Cuts some links one by one and restores them in a different order (swizzle-clogging: Wilson, "Testing Distributed
  * Systems with Deterministic Simulation", Strange Loop 2014).
  */
 export const swizzles: CourseKind = {

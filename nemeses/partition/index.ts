@@ -26,14 +26,14 @@ import { ChangingPartition, OWNER } from './changing.js';
 import { cutSchema, noticeable, type CutStart } from './courses.js';
 import { PARTITION_KINDS, type FixedKind } from './kinds.js';
 
-/** Of ten partitions so many stall their links rather than reset them: a cut that nobody notices is the harder one. */
+/** How many partitions out of ten stall their links instead of resetting them. A silent cut is the harder test. */
 const STALLS_OF_TEN = 6;
 
-/** Cuts links between nodes, in both directions or one; clients still reach every node. */
+/** Cuts links between nodes in one or both directions. Clients can still reach every node. */
 export const partitionNemesis = defineNemesis({
   name: 'partition',
   description:
-    'Cuts links between nodes: messages wait or are lost until it is over (stall), ' +
+    'Cuts links between nodes. Either messages are held back or lost until the link heals (stall), ' +
     'or connections break and are refused (reset).',
   needs: ['links'],
   kinds: PARTITION_KINDS,
@@ -55,7 +55,7 @@ export const partitionNemesis = defineNemesis({
 class Partition implements Fault {
   #value: FaultValue;
   #links: readonly LinkName[] = [];
-  /** Before it was put into force, which itself breaks connections; and after, when nothing may pass any more. */
+  /** The counters before injection, which itself breaks connections, and after it, when nothing may pass. */
   #before: Snapshot = new Map();
   #applied: Snapshot = new Map();
   #probe: ProbeLater | undefined;
@@ -106,22 +106,24 @@ class Partition implements Fault {
   }
 }
 
-/** A partition bit if something of the nodes ran into it, and nothing passed: neither of theirs nor of ours. */
+/**
+ * A partition took effect if it blocked some of the nodes' traffic, and neither their traffic nor a probe got through.
+ */
 function effectOf(
   leaked: number,
   during: readonly LinkChange[],
   probes: Awaited<ReturnType<ProbeLater>> = 'the fault had not begun',
 ): FaultEnd['effect'] {
   if (leaked > 0) return { observed: false, evidence: `${leaked} bytes passed links that were cut` };
-  const bitten = during.filter((change) => change.stalledChunks + change.resets > 0).length;
+  const blocking = during.filter((change) => change.stalledChunks + change.resets > 0).length;
   const passed = typeof probes === 'string' ? [] : probes.filter(({ received }) => received > 0);
-  const held = `${sumOf(during, 'stalledChunks')} chunks of the nodes held`;
+  const held = `${sumOf(during, 'stalledChunks')} chunks of traffic held`;
   const traffic =
-    bitten === 0
+    blocking === 0
       ? `no node tried to cross any of ${during.length} cut links`
-      : `${held}, ${sumOf(during, 'resets')} refused or broken off on ${bitten} of ${during.length} cut links`;
+      : `${held}, ${sumOf(during, 'resets')} connections refused or reset on ${blocking} of ${during.length} cut links`;
   const leaks = passed.map(({ from, to, received, sent }) => `${from} -> ${to} (${received} of ${sent})`);
   if (leaks.length > 0) return { observed: false, evidence: `probes passed ${leaks.join(', ')}; ${traffic}` };
   const ours = typeof probes === 'string' ? `probing failed: ${probes}` : 'no probe passed';
-  return { observed: bitten > 0, evidence: `${traffic}; ${ours}` };
+  return { observed: blocking > 0, evidence: `${traffic}; ${ours}` };
 }

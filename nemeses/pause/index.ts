@@ -4,20 +4,20 @@ import { NodeFault, targetKinds, type Findings } from '../shared/node-fault.js';
 const KINDS = targetKinds('Pauses');
 
 /**
- * Stops nodes, as a long garbage collection or a suspended machine would, and lets them go on: by SIGSTOP and SIGCONT,
- * in containers by the cgroup freezer.
+ * Pauses and resumes nodes, as a long garbage collection or a suspended machine would. It uses SIGSTOP and SIGCONT, or
+ * the cgroup freezer in containers.
  */
 export const pauseNemesis = defineNemesis({
   name: 'pause',
   description:
-    'Pauses nodes (SIGSTOP to all their processes; in containers the cgroup freezer): ' +
-    'they miss time and do not know it.',
+    'Pauses nodes (SIGSTOP to all their processes, or the cgroup freezer in containers), ' +
+    'so that they lose time without noticing.',
   needs: ['pause'],
   kinds: KINDS,
   prepare: (start, run) => new Pause(run, start),
 });
 
-/** It lets go only what it paused itself; a node that was killed meanwhile is nobody to let go. */
+/** Resumes only the nodes that it paused, and skips any that were killed in the meantime. */
 class Pause extends NodeFault<FaultStart> {
   protected readonly nothingHeld = 'no node was paused by this fault';
 
@@ -37,20 +37,20 @@ class Pause extends NodeFault<FaultStart> {
     const after = await node.state();
     if (after === 'paused') this.observed = true;
     else this.held.delete(node);
-    this.findings.set(node.name, after === 'paused' ? 'seen stopped' : `${after}: another fault came first`);
+    this.findings.set(node.name, after === 'paused' ? 'confirmed paused' : `${after}: another fault came first`);
   }
 
   protected async undo(node: Node, findings: Findings): Promise<boolean> {
     const before = await node.state();
     if (before !== 'paused') {
       this.held.delete(node);
-      findings.set(node.name, before === 'stopped' ? 'killed meanwhile' : 'killed and started again meanwhile');
+      findings.set(node.name, before === 'stopped' ? 'killed meanwhile' : 'killed and restarted meanwhile');
       return true;
     }
     try {
       await node.signal('SIGCONT');
     } catch (error) {
-      findings.set(node.name, `does not go on: ${messageOf(error)}`);
+      findings.set(node.name, `could not be resumed: ${messageOf(error)}`);
       return false;
     }
     this.held.delete(node);

@@ -3,15 +3,15 @@ import { downingNemesis } from '../shared/downing.js';
 import { killForSure } from '../shared/node-fault.js';
 
 /**
- * Takes the power from nodes: what they had written and not synced is gone when they start again. SIGKILL alone leaves
- * it, in the page cache.
+ * Simulates a power failure, in which nodes lose unsynced writes. After a plain SIGKILL, those writes would survive in
+ * the page cache.
  */
 export const powerNemesis = downingNemesis({
   name: 'power',
   description:
-    'Takes the power from nodes: they are killed and lose what they had not made durable, ' +
-    'a torn write may be left; then they are started again.',
-  verb: 'Takes the power from',
+    'Simulates a power failure. Nodes are killed, lose their unsynced data, ' +
+    'may be left with a torn write, and are then restarted.',
+  verb: 'Cuts the power to',
   needs: ['kill', 'power-loss'],
   stateLabel: 'without power',
   past: 'unpowered',
@@ -21,7 +21,7 @@ export const powerNemesis = downingNemesis({
     if (system.powerLoss === undefined)
       throw new FaultlineError(
         'no-power-loss',
-        `${system.name} does not say what a power failure takes from its nodes`,
+        `${system.name} cannot simulate a power failure because it does not define powerLoss`,
       );
     await killForSure(node);
     return system.powerLoss(node, run);

@@ -17,15 +17,15 @@ import { ALIVE, NodeFault, targetKinds, type Findings } from './node-fault.js';
 
 /** A way to bring nodes down. */
 interface WayDown extends Pick<Nemesis, 'name' | 'description' | 'needs' | 'stateLabel'> {
-  /** For the descriptions of its kinds: `Kills`. */
+  /** The verb for the descriptions of its kinds, such as `Kills`. */
   readonly verb: string;
   /** The field of the recorded value that lists the nodes it brought down. Reports read these four. */
   readonly past: 'killed' | 'ended' | 'unpowered' | 'starved';
-  /** Does it; the program is gone when it returns. Says in words how it went: `gone`. */
+  /** Stops the program, waits until it has exited, and returns the evidence, such as `gone`. */
   down(node: Node, run: Run, signal: AbortSignal): Promise<string>;
 }
 
-/** A nemesis that brings nodes down in one way and starts them again on their data. */
+/** Creates a nemesis that stops nodes in the given way and restarts them with their data. */
 export function downingNemesis(way: WayDown): Nemesis {
   const kinds = targetKinds(way.verb);
   return defineNemesis({
@@ -35,12 +35,9 @@ export function downingNemesis(way: WayDown): Nemesis {
   });
 }
 
-/**
- * Brings nodes down and starts them again. It starts only those that it brought down itself: one that crashed stays
- * down and is seen to be.
- */
+/** Stops and restarts nodes. It restarts only those that it stopped, so that it never hides a crash. */
 class Downing extends NodeFault<FaultStart & { readonly way: WayDown; readonly rule: TargetRule }> {
-  protected readonly nothingHeld = 'no node was down by this fault';
+  protected readonly nothingHeld = 'no node was stopped by this fault';
 
   async begin(signal: AbortSignal): Promise<FaultValue> {
     await this.hit(this.start.rule, signal, (node) => this.#bringDown(node, signal));
@@ -54,10 +51,10 @@ class Downing extends NodeFault<FaultStart & { readonly way: WayDown; readonly r
     const words = await this.start.way.down(node, this.run, signal);
     const gone = (await node.state()) === 'stopped';
     this.observed ||= gone;
-    this.findings.set(node.name, gone ? `${words}${before === 'paused' ? ' (was paused)' : ''}` : 'still there');
+    this.findings.set(node.name, gone ? `${words}${before === 'paused' ? ' (was paused)' : ''}` : 'still running');
   }
 
-  /** Whether it is there and answers. A node that could not be started stays in force, for the next attempt. */
+  /** Restarts a node and returns whether it responds. If it cannot be started, the fault stays active for a retry. */
   protected async undo(node: Node, findings: Findings, signal: AbortSignal): Promise<boolean> {
     const crashes = crashesOf(this.run, node).length;
     try {
@@ -68,7 +65,7 @@ class Downing extends NodeFault<FaultStart & { readonly way: WayDown; readonly r
       return true;
     } catch (error) {
       if (!this.held.has(node) && (await node.state().catch(() => undefined)) === 'paused') {
-        findings.set(node.name, 'started, and paused since by another fault');
+        findings.set(node.name, 'started, then paused by another fault');
         return true;
       }
       findings.set(
@@ -88,7 +85,7 @@ class Downing extends NodeFault<FaultStart & { readonly way: WayDown; readonly r
     const wait = { clock: this.run.clock, timeoutMs, signal: bounded };
     const crash = waitUntil(`${node.name} answers`, () => crashesOf(this.run, node)[crashes], wait);
     const crashed = crash.then(({ tail }) => {
-      throw new FaultlineError('node-died', `it died at once: ${tail}`);
+      throw new FaultlineError('node-died', `it crashed immediately: ${tail}`);
     });
     try {
       await Promise.race([this.run.system.ready(node, this.run, bounded), crashed]);

@@ -22,7 +22,7 @@ import {
   type Snapshot,
 } from './link-evidence.js';
 
-/** Which links a fault is on, and which nodes it is about, by the order of nodes. */
+/** Selects the links and the target nodes of a fault from an ordering of the nodes. */
 export interface LinkSet extends Pick<FaultKind, 'atLeader' | 'minNodes'> {
   readonly links: (order: readonly string[]) => readonly LinkName[];
   readonly targets: (order: readonly string[]) => readonly string[];
@@ -43,7 +43,7 @@ export const TO_LEADER: LinkSet = {
   links: (order) => linksOfFirst(order).filter(({ to }) => to === order[0]),
 };
 
-/** Of every pair the direction from the earlier to the later node in the order. */
+/** For each pair of nodes, the link from the earlier to the later one. */
 export const ONE_WAY: LinkSet = {
   ...ALL,
   links: (order) => allLinks(order).filter((link) => order.indexOf(link.from) < order.indexOf(link.to)),
@@ -58,19 +58,19 @@ function linksOfFirst(order: readonly string[]): readonly LinkName[] {
 }
 
 export interface LinkDisturbanceOptions {
-  /** Whose fault it is: `nemesis/slow`. */
+  /** The fault's owner, such as `nemesis/slow`. */
   readonly owner: string;
   readonly aim: FaultStart;
   readonly on: LinkSet;
-  /** What happens to each of the links. */
+  /** The fault to apply to each link. */
   readonly fault: Omit<LinkFault, 'from' | 'to'>;
-  /** Whether it bit, by what became of our own messages (words: why there are none) and of the nodes'. */
+  /** Decides from the probes and the nodes' traffic whether it took effect. `probes` is a message if probing failed. */
   readonly effect: (probes: readonly LinkProbe[] | string, during: readonly LinkChange[]) => FaultEnd['effect'];
-  /** What a healed link does again. */
+  /** The test that a healed link must pass. */
   readonly healthy: Healthy;
 }
 
-/** A fault that leaves links open and makes them worse. */
+/** A fault that degrades links without cutting them. */
 export class LinkDisturbance implements Fault {
   readonly #run: Run;
   readonly #options: LinkDisturbanceOptions;

@@ -8,18 +8,18 @@ import {
   type Run,
 } from '../../src/index.js';
 
-/** What happened on a link between two looks at its counters. */
+/** The change in a link's counters between two snapshots. */
 export type LinkChange = LinkName & Pick<LinkStats, Counter>;
 type Counter = 'deliveredBytes' | 'deliveredChunks' | 'stalledChunks' | 'resets' | 'delayedChunks' | 'disturbedChunks';
 
 export type Snapshot = ReadonlyMap<string, LinkStats>;
 
-/** The counters of all links now. */
+/** Returns the current counters of all links. */
 export async function snapshot(run: Run): Promise<Snapshot> {
   return new Map((await run.cluster.net.stats()).map((stats) => [linkKey(stats), stats]));
 }
 
-/** What happened on some links since a snapshot. */
+/** Returns how the counters of the given links changed between two snapshots. */
 export function changes(links: readonly LinkName[], before: Snapshot, after: Snapshot): readonly LinkChange[] {
   return links.map(({ from, to }) => {
     const [old, now] = [before.get(linkKey({ from, to })), after.get(linkKey({ from, to }))];
@@ -37,10 +37,10 @@ export function changes(links: readonly LinkName[], before: Snapshot, after: Sna
   });
 }
 
-/** So much longer than it was meant to a fault lasts, milliseconds, if nothing of the nodes has met it yet. */
+/** The maximum time by which a fault is extended if no traffic has hit it yet. */
 const SILENCE_MS = 1500;
 
-/** What a fault on links has done, as soon as `look` sees an effect: nodes may be silent for a moment. */
+/** Polls `look` until it observes an effect or time runs out, because the nodes may be briefly idle. */
 export async function onceMet(
   { clock }: Run,
   look: () => Promise<FaultEnd['effect']>,
@@ -56,10 +56,10 @@ export function linkKey(link: LinkName): string {
   return `${link.from}>${link.to}`;
 }
 
-/** How long links may take to carry what we send again after healing. */
+/** How long healed links may take to deliver probes again. */
 const PASS_MS = 2500;
 
-/** What came of a probe that was begun before; words if it failed. */
+/** Returns the result of a probe that was started earlier, or an error message. */
 export type ProbeLater = () => Promise<readonly LinkProbe[] | string>;
 
 /** Begins to probe links without waiting for the result. */
@@ -68,18 +68,15 @@ export function startProbe(run: Run, links: readonly LinkName[]): ProbeLater {
   return () => result;
 }
 
-/** What is asked of a healed link. */
+/** A test for healed links. `what` describes it in the evidence. */
 export interface Healthy {
   readonly what: string;
   readonly test: (probe: LinkProbe) => boolean;
 }
 
-const PASSES: Healthy = { what: 'carry what we send', test: ({ received }) => received > 0 };
+const PASSES: Healthy = { what: 'deliver probes', test: ({ received }) => received > 0 };
 
-/**
- * Probes links until each is healthy; those that another fault still cuts are let off. The evidence names those that
- * are not.
- */
+/** Probes links until all are healthy, skipping those that another fault has cut. The evidence lists any that fail. */
 export async function seenPassing(
   run: Run,
   links: readonly LinkName[],
@@ -102,7 +99,7 @@ export async function seenPassing(
   }
   const parts = [`${links.length - bad.length - excused} of ${links.length} links ${healthy.what} again`];
   if (excused > 0) parts.push(`${excused} are cut by another fault`);
-  if (bad.length > 0) parts.push(`not: ${bad.map(probeWords).join(', ')}`);
+  if (bad.length > 0) parts.push(`still failing: ${bad.map(probeWords).join(', ')}`);
   return { observed: bad.length === 0, evidence: parts.join('; ') };
 }
 

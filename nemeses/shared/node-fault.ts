@@ -21,28 +21,28 @@ import {
   type TargetRule,
 } from '../../src/index.js';
 
-/** Whom a fault of programs hits. Faults that leave no quorum are shorter, or a run has little to show. */
+/** The target sets for process faults. Faults that break the quorum are shorter, or the run would show very little. */
 const TARGET_KINDS = {
   one: { whom: 'one node', lengthFactor: ({ cluster }: Run) => (cluster.nodes.length === 1 ? 0.5 : 1) },
-  minority: { whom: 'as many nodes as leave a majority', minNodes: 5, count: minoritySize },
+  minority: { whom: 'the largest possible minority of the nodes', minNodes: 5, count: minoritySize },
   majority: { whom: 'a majority of the nodes', minNodes: 3, lengthFactor: 0.6, count: majoritySize },
   all: { whom: 'all nodes', minNodes: 2, lengthFactor: 0.5, count: (n: number) => n },
   leader: { whom: 'the leader', minNodes: 2, atLeader: true },
 };
 
-/** Those kinds with their descriptions: `targetKinds('Kills')` gives "Kills one node." and so on. */
+/** Returns those kinds with descriptions. For example, `targetKinds('Kills')` includes "Kills one node." */
 export function targetKinds(verb: string): Readonly<Record<string, FaultKind>> {
   return Object.fromEntries(
     Object.entries(TARGET_KINDS).map(([name, kind]) => [name, { ...kind, description: `${verb} ${kind.whom}.` }]),
   );
 }
 
-/** What was seen, by the name of the node. */
+/** Evidence by node name. */
 export type Findings = Map<string, string>;
 
-/** A fault that is done to some nodes and undone on each of them. `Held`: what it must remember to undo it on one. */
+/** A fault that is injected and healed node by node. `Held` is the state needed to heal one node. */
 export abstract class NodeFault<Start extends FaultStart, Held = undefined> implements Fault {
-  /** The nodes on which it is still to be undone. */
+  /** The nodes that still have to be healed. */
   protected readonly held = new Map<Node, Held>();
   /** Whether it had an effect, and the evidence. */
   protected observed = false;
@@ -64,7 +64,7 @@ export abstract class NodeFault<Start extends FaultStart, Held = undefined> impl
 
   abstract begin(signal: AbortSignal): Promise<FaultValue>;
 
-  /** Undoes it on one node, and returns whether the node is well. One that stays in `held` is tried again later. */
+  /** Heals one node and returns whether it is healthy. A node that stays in `held` is retried later. */
   protected abstract undo(node: Node, findings: Findings, signal: AbortSignal, held: Held): Promise<boolean>;
 
   async end(signal: AbortSignal): Promise<FaultEnd> {
@@ -77,7 +77,7 @@ export abstract class NodeFault<Start extends FaultStart, Held = undefined> impl
     };
   }
 
-  /** Chooses the targets and harms all at once. The first failure is thrown when all are done. */
+  /** Chooses the targets and calls `harm` on them concurrently. Throws the first failure after all have finished. */
   protected async hit(
     rule: TargetRule,
     signal: AbortSignal,
@@ -94,7 +94,7 @@ export abstract class NodeFault<Start extends FaultStart, Held = undefined> impl
     const holder = reserveNode(node, nemesis, this);
     if (holder === undefined && state !== 'stopped') return true;
     releaseNode(node, this);
-    this.findings.set(node.name, holder === undefined ? 'already stopped' : `in the hands of ${holder}`);
+    this.findings.set(node.name, holder === undefined ? 'already stopped' : `held by the nemesis ${holder}`);
     return false;
   }
 
@@ -109,23 +109,24 @@ export const ALIVE: TargetRule = { states: ['running', 'paused'], unreserved: tr
 /** Kills a node whose files are about to be changed. Throws FaultlineError `still-running` if it could still write. */
 export async function killForSure(node: Node): Promise<void> {
   await node.signal('SIGKILL');
-  if ((await node.state()) !== 'stopped') throw new FaultlineError('still-running', `${node.name} runs after SIGKILL`);
+  if ((await node.state()) !== 'stopped')
+    throw new FaultlineError('still-running', `${node.name} is still running after SIGKILL`);
 }
 
-/** Findings on several nodes as evidence: `n1, n3: gone; n2: already stopped`. */
+/** Formats per-node evidence, as in `n1, n3: gone; n2: already stopped`. */
 export function evidenceOf(findings: ReadonlyMap<string, string>): string {
   const byFinding = new Map<string, string[]>();
   for (const [node, finding] of findings) byFinding.set(finding, [...(byFinding.get(finding) ?? []), node]);
   return [...byFinding].map(([finding, nodes]) => `${nodes.sort().join(', ')}: ${finding}`).join('; ');
 }
 
-/** What became of a node that was started. */
+/** The result of starting a node. */
 export type Comeback =
   | { readonly kind: 'answers' }
   | { readonly kind: 'ended'; readonly end: ProgramEnd }
   | { readonly kind: 'silent'; readonly why: string };
 
-/** Waits until a started node answers or has ended, but no longer than `timeoutMs`. */
+/** Waits at most `timeoutMs` for a started node to respond or exit. */
 export async function comebackOf(
   run: Run,
   node: Node,
@@ -140,7 +141,7 @@ export async function comebackOf(
     timeoutMs,
     signal: bounded,
   }).then((end): Comeback => ({ kind: 'ended', end }));
-  // One that does not answer may be about to end: its end says more.
+  // An unresponsive node may be about to exit, and its exit status is more informative.
   const why = (error: unknown): string => whySilent(error, bounded, signal, run.system, timeoutMs);
   const silent = (error: unknown): Comeback => ({ kind: 'silent', why: why(error) });
   try {
@@ -151,13 +152,13 @@ export async function comebackOf(
   }
 }
 
-/** How a program ended, with its last word. */
+/** Describes how a program exited, including its last log line. */
 export function endWords({ code, signal, tail }: ProgramEnd): string {
   const last = tail.split('\n').at(-1) ?? '';
   return `${signal === null ? `exit code ${code ?? '?'}` : signal}${last === '' ? '' : `: ${last}`}`;
 }
 
-/** A comeback as evidence: `success` if the node answers, or else what went wrong, after `prefix`. */
+/** Returns `success` if the node responds. Otherwise returns `prefix` followed by the problem. */
 export function comebackWords(comeback: Comeback, success: string, prefix = ''): string {
   if (comeback.kind === 'answers') return success;
   return prefix + (comeback.kind === 'ended' ? `ended: ${endWords(comeback.end)}` : `does not answer: ${comeback.why}`);

@@ -3,11 +3,11 @@ import { type Random, defineNemesis, type FaultEnd, type LinkProbe } from '../..
 import { ALL, LinkDisturbance, OF_LEADER, OF_ONE, ONE_WAY, TO_LEADER } from '../shared/link-disturbance.js';
 import { sumOf, type LinkChange } from '../shared/link-evidence.js';
 
-/** Milliseconds: from a neighbouring data centre to another continent. */
+/** Delays in milliseconds, ranging from a nearby data center to another continent. */
 const DELAYS = [20, 50, 100, 200, 500] as const;
-/** Jitter as a part of the delay. */
+/** Jitter as a fraction of the delay. */
 const JITTERS = [0, 0.5, 1] as const;
-/** Bytes a second: too little for a leader's messages, just enough, and almost enough for everything. */
+/** Bandwidths in bytes per second: too low for a leader's messages, just enough, and almost enough for all traffic. */
 const BANDWIDTHS = [2048, 8192, 24_576] as const;
 
 const DELAY = {
@@ -22,13 +22,13 @@ const BANDWIDTH = {
 } as const;
 
 const SLOW_KINDS = {
-  'node-delay': { ...OF_ONE, ...DELAY, description: 'Everything from and to one node is late.' },
-  'leader-delay': { ...OF_LEADER, ...DELAY, description: 'Everything from and to the leader is late.' },
-  'to-leader-delay': { ...TO_LEADER, ...DELAY, description: 'Everything to the leader is late, and nothing from it.' },
-  'one-way-delay': { ...ONE_WAY, ...DELAY, description: 'Between every two nodes one direction is late.' },
-  'all-delay': { ...ALL, ...DELAY, description: 'Everything between nodes is late.' },
-  'node-bandwidth': { ...OF_ONE, ...BANDWIDTH, description: 'The links from and to one node are narrow.' },
-  'leader-bandwidth': { ...OF_LEADER, ...BANDWIDTH, description: 'The links from and to the leader are narrow.' },
+  'node-delay': { ...OF_ONE, ...DELAY, description: 'Delays all traffic to and from one node.' },
+  'leader-delay': { ...OF_LEADER, ...DELAY, description: 'Delays all traffic to and from the leader.' },
+  'to-leader-delay': { ...TO_LEADER, ...DELAY, description: 'Delays traffic to the leader, but not from it.' },
+  'one-way-delay': { ...ONE_WAY, ...DELAY, description: 'Delays one direction between each pair of nodes.' },
+  'all-delay': { ...ALL, ...DELAY, description: 'Delays all traffic between nodes.' },
+  'node-bandwidth': { ...OF_ONE, ...BANDWIDTH, description: 'Limits the bandwidth to and from one node.' },
+  'leader-bandwidth': { ...OF_LEADER, ...BANDWIDTH, description: 'Limits the bandwidth to and from the leader.' },
 };
 
 const schema = z.object({
@@ -37,10 +37,10 @@ const schema = z.object({
   bytesPerSecond: z.number().positive().exactOptional(),
 });
 
-/** Slows links between nodes: delay with jitter, or little bandwidth. Nothing is lost and nothing overtakes. */
+/** Slows links by adding delay and jitter or by limiting bandwidth. Nothing is lost or reordered. */
 export const slowNemesis = defineNemesis({
   name: 'slow',
-  description: 'Slows links between nodes: delay with jitter, or little bandwidth.',
+  description: 'Slows links between nodes by adding delay and jitter or by limiting bandwidth.',
   needs: ['link-delay'],
   stateLabel: 'slow',
   kinds: SLOW_KINDS,
@@ -55,12 +55,14 @@ export const slowNemesis = defineNemesis({
       on: SLOW_KINDS[kind],
       fault,
       effect: (probes, during) => effectOf(probes, during, delayMs),
-      healthy: { what: 'are quick', test: isQuick },
+      healthy: { what: 'are fast', test: isQuick },
     });
   },
 });
 
-/** What counts is that the nodes' messages were slowed. Ours show how much, but are too small to feel a narrow link. */
+/**
+ * A fault takes effect if it slows the nodes' messages. Probes measure delay, but are too small to measure bandwidth.
+ */
 function effectOf(
   probes: readonly LinkProbe[] | string,
   during: readonly LinkChange[],
@@ -68,7 +70,7 @@ function effectOf(
 ): FaultEnd['effect'] {
   const slowed = during.filter((change) => change.delayedChunks > 0).length;
   const traffic =
-    `${sumOf(during, 'delayedChunks')} chunks of the nodes delayed on ${slowed} of ` + `${during.length} slow links`;
+    `${sumOf(during, 'delayedChunks')} chunks of traffic delayed on ${slowed} of ` + `${during.length} slow links`;
   if (delayMs === undefined || typeof probes === 'string')
     return {
       observed: slowed > 0,
@@ -81,5 +83,5 @@ function effectOf(
 
 function range(probes: readonly LinkProbe[]): string {
   const means = probes.flatMap(({ meanMs }) => meanMs ?? []);
-  return means.length === 0 ? 'longer than was waited for' : `${Math.min(...means)} to ${Math.max(...means)} ms`;
+  return means.length === 0 ? 'longer than the timeout' : `${Math.min(...means)} to ${Math.max(...means)} ms`;
 }

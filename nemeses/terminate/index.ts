@@ -1,14 +1,14 @@
 import { downingNemesis } from '../shared/downing.js';
 
 /**
- * Ends nodes as an operator does, with SIGTERM or what the system says: they may say goodbye, hand over, close files.
+ * Stops nodes gracefully with SIGTERM or the system's stop signal, so they can notify peers, hand over and close files.
  */
 export const terminateNemesis = downingNemesis({
   name: 'terminate',
   description:
-    "Ends nodes in order (SIGTERM or the system's own stop signal; " +
-    'SIGKILL for those that do not heed it) and starts them again on their data.',
-  verb: 'Ends',
+    "Stops nodes gracefully (SIGTERM or the system's own stop signal, " +
+    'then SIGKILL if they ignore it) and restarts them with their data.',
+  verb: 'Gracefully stops',
   needs: ['terminate'],
   stateLabel: 'shut down',
   past: 'ended',

@@ -1,5 +1,5 @@
-// A node of the nemeses' tests: listens on PORT and sends every peer (further arguments: ports) a byte every few
-// milliseconds, over a connection that it dials again whenever it is broken.
+// A node for the nemesis tests. The first argument is its own port, and the others are its peers' ports. It sends each
+// peer a byte every few milliseconds, and reconnects whenever a connection breaks.
 import { connect, createServer } from 'node:net';
 import process from 'node:process';
 import { clearInterval, setInterval, setTimeout } from 'node:timers';

@@ -25,9 +25,9 @@ const GOSSIP = fileURLToPath(new URL('gossip.mjs', import.meta.url));
 
 let runs = 0;
 
-/** A real local cluster of chatting nodes, and what the tests change about their system. */
+/** A real local cluster of gossiping nodes, with a system that tests can modify. */
 export class TestRun implements AsyncDisposable {
-  /** What the system says when it is asked who leads. */
+  /** The system's response when asked for its leaders. */
   primaries: (signal: AbortSignal) => Promise<readonly string[]> = async () => [];
   readonly run: Run;
   readonly #folder: string;
@@ -91,7 +91,7 @@ export class TestRun implements AsyncDisposable {
     await waitUntil(what, condition, { clock: this.run.clock, timeoutMs: 5000, intervalMs: 5 });
   }
 
-  /** Waits until something has run into every link that is cut now. */
+  /** Waits until every cut link has blocked some traffic. */
   async bitten(): Promise<void> {
     const before = new Map(
       (await this.run.cluster.net.stats()).map((link) => [`${link.from}>${link.to}`, link.stalledChunks + link.resets]),
@@ -103,7 +103,7 @@ export class TestRun implements AsyncDisposable {
     );
   }
 
-  /** Waits until every link between the named pairs has delivered more than now. */
+  /** Waits until each of the given links has delivered more bytes. */
   async carried(pairs: readonly string[]): Promise<void> {
     const before = await this.delivered();
     const grown = async (): Promise<boolean> => {
@@ -113,12 +113,12 @@ export class TestRun implements AsyncDisposable {
     await this.eventually('bytes on whole links', grown);
   }
 
-  /** Bytes delivered so far by link: `n1n2` is from n1 to n2. */
+  /** Returns the bytes delivered on each link. The key `n1n2` is the link from n1 to n2. */
   async delivered(): Promise<ReadonlyMap<string, number>> {
     return new Map((await this.run.cluster.net.stats()).map((link) => [`${link.from}${link.to}`, link.deliveredBytes]));
   }
 
-  /** Gives what was under way when everything stopped the time to arrive. */
+  /** Waits for data that is still in flight to arrive. */
   async quiet(): Promise<void> {
     await this.run.clock.sleep(80);
   }
@@ -176,7 +176,7 @@ async function listens(node: Node): Promise<boolean> {
   });
 }
 
-/** A nemesis at work, with its operations as functions. */
+/** Wraps a running nemesis so that tests can call its operations as methods. */
 export class AtWork {
   readonly running: RunningNemesis;
 

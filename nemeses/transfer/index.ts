@@ -10,37 +10,37 @@ import {
   type Run,
 } from '../../src/index.js';
 
-/** So long somebody else may take to lead, milliseconds. */
+/** How long to wait for a leader. */
 const LEADS_MS = 3000;
 
-/** There is nothing to wait for: a transfer is over when it has begun. */
+/** These faults are short, because there is nothing to wait for once the transfer has been requested. */
 const BRIEF = { minNodes: 2, lengthFactor: 0.3 };
 
-/** Has the leader hand over to another node, as an operator or a balancer would, by the system's own command. */
+/** Transfers leadership with the system's own command, as an operator or a load balancer would. */
 export const transferNemesis = defineNemesis({
   name: 'transfer',
-  description: "Asks the leader to hand leadership over to another node, by the system's own command.",
+  description: "Asks the leader to hand leadership over to another node, using the system's own command.",
   needs: ['transfer'],
   stateLabel: 'asked to hand over',
   kinds: {
-    any: { ...BRIEF, description: 'The leader hands over to whom it likes.' },
+    any: { ...BRIEF, description: 'Asks the leader to hand over to a node of its choice.' },
     'to-one': {
       ...BRIEF,
-      description: 'The leader is told to hand over to a certain node, which may be down or cut off.',
+      description: 'Asks the leader to hand over to a specific node, which may be down or cut off.',
     },
   },
   prepare: (start, run) => new Transfer(run, start),
 });
 
-/** It leaves nothing to undo: whoever leads afterwards leads. */
+/** A leadership transfer. There is nothing to heal, because the new leader simply stays. */
 class Transfer implements Fault {
   readonly #run: Run;
   readonly #aim: FaultStart;
   #value: FaultValue;
   #before: string | null = null;
-  #words = 'nobody was asked';
+  #words = 'no transfer was requested';
   #accepted = false;
-  /** The node that was to take over, if one was named. */
+  /** The requested successor, if any. */
   #to: string | undefined;
   inForce = false;
 
@@ -52,13 +52,13 @@ class Transfer implements Fault {
 
   async begin(signal: AbortSignal): Promise<FaultValue> {
     const { kind, order } = this.#aim;
-    // Between two leaders there is nobody to ask: the next one is waited for.
+    // During an election, wait for the next leader.
     const leader = await this.#leader(signal);
     this.#before = leader;
     const to = kind === 'to-one' ? order.find((name) => name !== leader) : undefined;
     this.#value = { kind, targets: [leader, to].filter((name) => name !== null && name !== undefined), leader };
     if (leader === null) {
-      this.#words = `nobody led for ${LEADS_MS / 1000} s`;
+      this.#words = `there was no leader for ${LEADS_MS / 1000} s`;
       return this.#value;
     }
     const node = this.#run.cluster.nodes.find(({ name }) => name === to);
@@ -66,7 +66,7 @@ class Transfer implements Fault {
     try {
       const answer = await this.#run.system.transfer?.(leader, node, this.#run, signal);
       this.#accepted = this.#run.system.transfer !== undefined;
-      this.#words = answer ?? (this.#accepted ? `${leader} accepted` : 'the system cannot');
+      this.#words = answer ?? (this.#accepted ? `${leader} accepted` : 'the system does not support transfers');
     } catch (error) {
       this.#words = messageOf(error);
     }
@@ -75,19 +75,19 @@ class Transfer implements Fault {
 
   async end(signal: AbortSignal): Promise<FaultEnd> {
     const leads = await this.#leader(signal);
-    const now = leads === null ? `nobody leads within ${LEADS_MS / 1000} s` : `${leads} leads`;
+    const now = leads === null ? `no leader appeared within ${LEADS_MS / 1000} s` : `${leads} leads`;
     return {
       ...this.#value,
       effect: {
         // Other faults change the leader too.
         observed: this.#accepted && leads !== null && leads !== this.#before && leads === (this.#to ?? leads),
-        evidence: `${this.#words}; ${now}, and ${this.#before ?? 'nobody'} led before`,
+        evidence: `${this.#words}; ${now}, and ${this.#before ?? 'no node'} led before`,
       },
       healed: { observed: true, evidence: 'nothing was left to heal' },
     };
   }
 
-  /** Who leads now, or soon. */
+  /** Returns the current leader, waiting briefly if there is none. */
   async #leader(signal: AbortSignal): Promise<string | null> {
     const look = async (): Promise<string | undefined> => (await whoLeads(this.#run, signal)).leader ?? undefined;
     return waitUntil('a leader', look, { clock: this.#run.clock, timeoutMs: LEADS_MS, intervalMs: 50, signal }).catch(
