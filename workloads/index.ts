@@ -7,7 +7,7 @@ import { lockWorkload } from './lock/index.js';
 import { registerWorkload } from './register/index.js';
 import { setWorkload } from './set/index.js';
 
-/** Add a new one at the end. */
+/** Add new workloads at the end. */
 export const WORKLOADS: readonly Workload[] = [
   registerWorkload,
   appendWorkload,

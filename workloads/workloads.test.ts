@@ -8,13 +8,10 @@ const CONCURRENCY = 6;
 const RUN = { concurrency: CONCURRENCY, cluster: { nodes: [{}, {}, {}] } } as unknown as Run;
 const CONTEXT = { timeLimitMs: 20_000, memoryLimitBytes: 2 ** 29, nodes: [], nemeses: [], livenessBoundMs: 1000 };
 
-/** What an imagined system does with a call; undefined: it refuses. */
+/** A fake service. It returns undefined to refuse a call. */
 type Service = (call: gen.SimulatedCall) => unknown;
 
-/**
- * The load and the final phase of a workload at a service that answers at once, while what it answers is lost now and
- * then.
- */
+/** Simulates the load and final phase against a service that responds at once but sometimes loses responses. */
 function history(workload: Workload, service: Service, seed: number): readonly Op[] {
   let final = false;
   const model = (call: gen.SimulatedCall): gen.SimulatedOutcome => {
@@ -40,7 +37,7 @@ async function verdict(workload: Workload, ops: readonly Op[]): Promise<Verdict 
   return results.find(({ valid }) => valid !== true)?.valid ?? true;
 }
 
-/** Sets in memory; `spoil` changes what a read answers. */
+/** In-memory sets. `spoil` corrupts the result of a read. */
 function sets(
   spoil: (elements: readonly unknown[], call: gen.SimulatedCall) => readonly unknown[] = (elements) => elements,
 ): Service {
@@ -53,7 +50,7 @@ function sets(
   };
 }
 
-/** Locks in memory; one in `forgets` grants is forgotten, so that the next client gets the lock as well. */
+/** In-memory locks that forget one in every `forgets` grants, so that a second client gets the lock. */
 function locks(forgets = Infinity): Service {
   const holders = new Map<Key | undefined, unknown>();
   let grants = 0;
@@ -71,8 +68,8 @@ function locks(forgets = Infinity): Service {
 
 const SEEDS = [1, 2, 3, 4, 5];
 
-describe('the workload set', () => {
-  it.each(SEEDS)('does not accuse a correct set, seed %i', async (seed) => {
+describe('the set workload', () => {
+  it.each(SEEDS)('accepts a correct set, seed %i', async (seed) => {
     expect(await verdict(setWorkload, history(setWorkload, sets(), seed))).toBe(true);
   });
 
@@ -85,8 +82,8 @@ describe('the workload set', () => {
   });
 });
 
-describe('the workload lock', () => {
-  it.each(SEEDS)('does not accuse a correct lock, seed %i, and keeps it busy', async (seed) => {
+describe('the lock workload', () => {
+  it.each(SEEDS)('accepts a correct lock and keeps it busy, seed %i', async (seed) => {
     const ops = history(lockWorkload, locks(), seed);
     expect(await verdict(lockWorkload, ops)).toBe(true);
     const granted = ops.filter(({ f, type }) => f === 'acquire' && type === 'ok').length;
@@ -137,11 +134,8 @@ describe('the workload lock', () => {
     },
   );
 
-  describe.each([2, 8])('under the load of %i clients, a hundred operations a second for 8 s', (concurrency) => {
-    /**
-     * What comes of a service that grants a lock if `isFree`, by its own lights, says so; `age` is how long ago the
-     * lock was granted, ms.
-     */
+  describe.each([2, 8])('with %i clients at 100 operations per second for 8 s', (concurrency) => {
+    /** Simulates a service that grants a lock if `isFree` is true. `age` is the milliseconds since its last grant. */
     const load = (seed: number, isFree: (age: number) => boolean): readonly Op[] => {
       const held = new Map<Key | undefined, { readonly grant: unknown; readonly time: number }>();
       const model = ({ f, key, value, time }: gen.SimulatedCall): gen.SimulatedOutcome => {
@@ -169,17 +163,14 @@ describe('the workload lock', () => {
       expect(ops.filter(({ f, type }) => f === 'acquire' && type === 'fail').length).toBeGreaterThan(50);
     });
 
-    it.each(SEEDS)(
-      'finds a service that looks whether a lock is free and takes it 2 ms later, seed %i',
-      async (seed) => {
-        expect(
-          await verdict(
-            lockWorkload,
-            load(seed, (age) => age < 2),
-          ),
-        ).toBe(false);
-      },
-    );
+    it.each(SEEDS)('catches a service that checks a lock and takes it 2 ms later, seed %i', async (seed) => {
+      expect(
+        await verdict(
+          lockWorkload,
+          load(seed, (age) => age < 2),
+        ),
+      ).toBe(false);
+    });
 
     it.each(SEEDS)('finds a lock that is lost after 1.5 s, seed %i', async (seed) => {
       expect(

@@ -2,18 +2,18 @@ import type { Workload } from '../../src/index.js';
 import { finalPhase, finalValue } from '../shared/final-phase.js';
 import { rotatingKeys } from '../shared/rotating-keys.js';
 
-/** What is proposed at the end, to see what each key was decided to be. */
+/** The value proposed in the final phase to learn each key's decision. */
 const LATE = finalValue(99, 0);
 
 /**
- * Unique values are proposed for keys, a dozen for each: clients meet on a key before it is decided, and come to it
- * afterwards. All must be told the same value, one that was proposed.
+ * Proposes 12 unique values per key, so that some proposals compete and others arrive after the decision. All clients
+ * must receive the same value, and it must be one that was proposed.
  */
 export const consensusWorkload: Workload = {
   name: 'consensus',
   description:
-    'Proposals of unique values for keys that are decided once; all who propose for a key must be told the same value.',
-  operations: { propose: 'a value, a whole number of 32 bits -> the value that the key is decided to be' },
+    'Proposes unique values for keys that are decided once. All proposals for a key must return the same value.',
+  operations: { propose: 'a value (a 32-bit integer) -> the value decided for the key' },
   generator: ({ keys }) =>
     rotatingKeys({ width: keys ?? 4, opsPerKey: 12, choose: ({ serial }) => ({ f: 'propose', value: serial }) }),
   final: (run, keys, round) =>

@@ -3,14 +3,14 @@ import { finalPhase } from '../shared/final-phase.js';
 import { ONE_READS, readsAndChanges } from '../shared/rotating-keys.js';
 
 /**
- * Counters: small positive amounts are added and totals are read. The operation is not idempotent, so a retry that is
- * executed twice shows in the total. Each key must be a linearizable counter.
+ * Adds small positive amounts to counters and reads the totals. Addition is not idempotent, so a retry that executes
+ * twice changes the total. Each key must be a linearizable counter.
  */
 export const counterWorkload: Workload = {
   name: 'counter',
   description:
-    'Additions and reads of counters on several keys: a retry that is executed twice, or an addition that is lost, ' +
-    `shows in the total. ${ONE_READS}`,
+    'Adds to several counters and reads their totals. ' +
+    `Detects lost additions and retries that execute twice. ${ONE_READS}`,
   operations: {
     read: 'null -> the total, null if never written',
     add: 'an amount -> the new total',

@@ -3,16 +3,15 @@ import { finalValue } from '../shared/final-phase.js';
 import { lockLoad } from './load.js';
 
 /**
- * Locks: clients try to acquire them, hold them, some for long, and release them. Every grant has a name of its own, so
- * that nothing but its own release can end it. Each lock must be held by one grant at a time.
+ * Acquires and releases locks, holding some for a long time. Every grant has a unique ID, so only its own release can
+ * end it. Each lock must be held by at most one grant at a time.
  */
 export const lockWorkload: Workload = {
   name: 'lock',
-  description: 'Grants and releases of several locks: one that two clients hold at the same time shows.',
+  description: 'Acquires and releases several locks. Detects a lock that two clients hold at once.',
   operations: {
     acquire:
-      'a grant, a whole number of 32 bits that is used once -> anything; ' +
-      'fails if somebody else holds the lock, it does not wait',
+      'a grant (a unique 32-bit integer) -> anything; ' + 'fails without waiting if another client holds the lock',
     release: 'a grant -> anything; fails with not-held if the lock is not held by that grant',
   },
   generator: lockLoad,
@@ -30,19 +29,18 @@ export const lockWorkload: Workload = {
 
 interface State {
   readonly f: 'acquire' | 'release';
-  /** The attempt to acquire that is made now or was made last, from 0. */
+  /** The number of the current or latest attempt to acquire the lock, starting at 0. */
   readonly attempt: number;
-  /** Whether it was granted, and not released since. */
+  /** Whether that attempt currently holds the lock. */
   readonly holds: boolean;
-  /** Attempts of unknown outcome: each may hold the lock, or will yet. The first is released next. */
+  /** Attempts with an unknown outcome, which may hold the lock now or later. The first is released next. */
   readonly doubted: readonly number[];
   readonly done: boolean;
 }
 
 /**
- * Shows that a client can work again, for one thread and on a lock of its own: it tries to acquire the lock until it is
- * granted, and then to release it until that succeeds. Every attempt has a grant of its own, `grantOf(0)` and so on;
- * what an earlier one may have left behind is released between them.
+ * Shows that one client can work again by acquiring and releasing a private lock, retrying each until it succeeds.
+ * Every attempt uses a new grant from `grantOf`. Grants that may be left over are released between attempts.
  */
 function lockProbe(key: Key, grantOf: (attempt: number) => number): Generator {
   const start: State = { f: 'acquire', attempt: 0, holds: false, doubted: [], done: false };

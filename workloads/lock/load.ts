@@ -1,67 +1,61 @@
 import { gen, NS_PER_MS, type Generator, type GeneratorContext, type Key, type Op, type Run } from '../../src/index.js';
 
-/**
- * A lock makes room for a fresh one after so many attempts to acquire it: one may stay locked for ever, by a grant
- * whose acknowledgement was lost.
- */
+/** A lock is replaced after this many attempts, because a grant with a lost acknowledgment can block it forever. */
 const ATTEMPTS_PER_KEY = 60;
 
-/** So often a client tries to release a lock before it gives up. */
+/** The maximum number of attempts to release a lock. */
 const MAX_RELEASES = 50;
 
-/**
- * So many locks at most are in use at a time, if nobody says how many: about half as many as there are clients, so that
- * they meet.
- */
-const MOST_LOCKS = 5;
+/** The cap on the default number of locks, which is about half the number of clients so that they compete. */
+const MAX_LOCKS = 5;
 
 /**
- * How long a few grants are held, nanoseconds: a lock that its holder can lose without asking (a lease that runs out)
- * shows only then. All others are released at the client's next turn.
+ * How long the occasional long hold lasts. Only long holds reveal a lock that is lost silently, as when a lease
+ * expires. All other grants are released on the client's next turn.
  */
 const LONG_HOLD_NS = 2500 * NS_PER_MS;
 
 /**
- * This share of the attempts follows the operation before to the same lock: a service that looks whether a lock is
- * free, and takes it a moment later, gives it to two who ask at once.
+ * The fraction of attempts that target the same lock as the previous operation. This exposes services that check
+ * whether a lock is free and take it in a separate step.
  */
-const FOLLOWS = 0.6;
+const SAME_LOCK_RATE = 0.6;
 
-/** A lock that a client holds, may hold, or asks for. */
+/** A lock that a client holds, may hold, or is requesting. */
 interface Grant {
   readonly key: Key;
   readonly name: number;
   readonly releases: number;
-  /** When it is to be released, nanoseconds of the run. */
+  /** When to release it, in nanoseconds on the run's clock. */
   readonly until: number;
 }
 
 interface State {
-  /** Locks in use, with the attempts to acquire each. */
+  /** The locks in use, each with its number of acquire attempts. */
   readonly window: readonly { readonly key: Key; readonly attempts: number }[];
   readonly keys: number;
   /** The lock of the latest operation. */
   readonly latest: Key | undefined;
   readonly grants: ReadonlyMap<gen.ThreadId, Grant>;
-  /** When a grant may next be held for long, nanoseconds of the run. */
+  /** When the next long hold may begin, in nanoseconds on the run's clock. */
   readonly nextLong: number;
 }
 
 /** How the clients of a run hold locks. */
 interface Habits {
   readonly concurrency: number;
-  /** From the beginning of one long hold to the next, nanoseconds. */
+  /** The time between the starts of two long holds. */
   readonly longEveryNs: number;
 }
 
 /**
- * Every client by turns tries to acquire a lock and, if it was granted or may have been, to release it, until that
- * succeeds or it hears that it does not hold it. About half of the locks, and never all clients, are in a long hold at
- * a time; the others go on meanwhile, and try those locks too.
+ * Each client tries to acquire a lock. If it succeeded or may have, the client retries the release until that succeeds
+ * or fails with `not-held`. About half of the locks, but never all clients, are in a long hold at any time. The other
+ * clients keep working, and try those locks too.
  */
 export function lockLoad({
   concurrency,
-  keys = Math.min(MOST_LOCKS, Math.ceil((concurrency + 1) / 2)),
+  keys = Math.min(MAX_LOCKS, Math.ceil((concurrency + 1) / 2)),
 }: Pick<Run, 'keys' | 'concurrency'>): Generator {
   const window = Array.from({ length: keys }, (_, i) => ({ key: `k${i}`, attempts: 0 }));
   const habits = { concurrency, longEveryNs: (2 * LONG_HOLD_NS) / (Math.min(keys + 1, concurrency) - 1) };
@@ -76,7 +70,7 @@ function next({ grants, window, latest }: State, context: GeneratorContext, seri
     due.length > 0
       ? due[Math.floor(context.draw(0) * due.length)]
       : [...context.free].sort((a, b) => dueOf(a) - dueOf(b))[0];
-  const followed = context.draw(2) < FOLLOWS ? window.find(({ key }) => key === latest) : undefined;
+  const followed = context.draw(2) < SAME_LOCK_RATE ? window.find(({ key }) => key === latest) : undefined;
   const lock = followed ?? window[Math.floor(context.draw(1) * window.length)];
   if (thread === undefined || lock === undefined) return 'pending';
   const grant = grants.get(thread);
@@ -99,7 +93,7 @@ function after(state: State, event: Op, { concurrency, longEveryNs }: Habits): S
         time,
       );
     if (type === 'fail') grants.delete(thread);
-    // Nobody tries a lock any more that has made room for another.
+    // A long hold on a replaced lock is pointless, because no client will try it again.
     const isLong =
       type === 'ok' && grant !== undefined && time >= state.nextLong && state.window.some((lock) => lock.key === key);
     return isLong
@@ -114,10 +108,7 @@ function after(state: State, event: Op, { concurrency, longEveryNs }: Habits): S
   return { ...state, grants };
 }
 
-/**
- * Counts an attempt. A lock that somebody means to hold for long stays in use until then: that he loses it shows when
- * somebody else gets it.
- */
+/** Counts an attempt. A lock stays in use during a long hold, because its loss shows only if another client gets it. */
 function attempted(state: State, key: Key, time: number): State {
   const at = state.window.findIndex((lock) => lock.key === key);
   const lock = state.window[at];

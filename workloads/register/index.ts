@@ -6,18 +6,17 @@ const READS = 0.45;
 const WRITES = 0.3;
 
 /**
- * Registers: reads, writes of values that are never used twice, and compare-and-set from a value that was seen lately.
- * Unique values make every stale read decisive and the check near-linear (Gibbons & Korach 1997). Each key must be
- * linearizable.
+ * Reads registers, writes unique values, and does compare-and-set from recently seen values. Unique values make every
+ * stale read provable and the check nearly linear (Gibbons & Korach 1997). Each key must be linearizable.
  */
 export const registerWorkload: Workload = {
   name: 'register',
   description:
-    'Reads, writes and compare-and-set of unique values on several keys; ' +
-    `every key must be a linearizable register. ${ONE_READS}`,
+    'Runs reads, writes and compare-and-set operations with unique values on several keys. ' +
+    `Every key must be a linearizable register. ${ONE_READS}`,
   operations: {
     read: 'null -> the value, null if never written',
-    write: 'a value, a whole number of 32 bits that is used once -> the same value',
+    write: 'a value (a unique 32-bit integer) -> the same value',
     cas: '[from, to] -> the same pair; fails with cas-mismatch if the value is not `from`',
   },
   optional: ['cas'],

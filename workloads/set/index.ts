@@ -3,18 +3,17 @@ import { finalPhase } from '../shared/final-phase.js';
 import { ONE_READS, readsAndChanges } from '../shared/rotating-keys.js';
 
 /**
- * Sets: elements that are never used twice are added, and whole sets are read. An addition that was acknowledged must
- * be in every read that begins afterwards; an element that nobody added, or that is there twice, must not. Each key
- * must be a linearizable set.
+ * Adds unique elements to sets and reads whole sets. An acknowledged element must appear in every read that starts
+ * later, and no read may contain duplicates or elements that were never added. Each key must be a linearizable set.
  */
 export const setWorkload: Workload = {
   name: 'set',
   description:
-    'Additions of unique elements and reads of whole sets on several keys: elements that are lost, were never added, ' +
-    `or are there twice show. ${ONE_READS}`,
+    'Adds unique elements to several sets and reads the whole sets. ' +
+    `Detects elements that were lost, duplicated or never added. ${ONE_READS}`,
   operations: {
     read: 'null -> a list of all elements in any order, null or [] if nothing was added',
-    add: 'an element, a whole number of 32 bits -> anything',
+    add: 'an element (a 32-bit integer) -> anything',
   },
   generator: (run) => readsAndChanges(run, ({ serial }) => ({ f: 'add', value: serial })),
   final: (run, keys, round) => finalPhase(run, keys, { probe: (value) => ({ f: 'add', value }) }, round),

@@ -5,7 +5,7 @@ import { finalPhase } from './final-phase.js';
 const RUN = { concurrency: 3, cluster: { nodes: [{}, {}, {}] } } as unknown as Run;
 
 describe('the final phase', () => {
-  it('keeps retrying, with pauses, until a service that refuses at once serves again', () => {
+  it('retries with pauses until a service that fails fast has recovered', () => {
     const plan = { probe: (value: number) => ({ f: 'write', value }) };
     const model = ({ time }: gen.SimulatedCall): gen.SimulatedOutcome => ({
       type: time < 90e9 ? 'fail' : 'ok',
@@ -19,7 +19,7 @@ describe('the final phase', () => {
     expect(ops.filter(({ type }) => type === 'invoke').length).toBeLessThan(3 * 1000);
   });
 
-  it('writes what is written nowhere else: below zero, and something else in each round', () => {
+  it('writes negative values that are unique across rounds', () => {
     const written = [0, 1].flatMap((round) => {
       const model = ({ time }: gen.SimulatedCall): gen.SimulatedOutcome => ({
         type: time < 1e9 ? 'info' : 'ok',

@@ -1,42 +1,39 @@
 import { gen, type Generator, type Key, type OpDraft, type Run } from '../../src/index.js';
 
 /**
- * A client that has failed so often in the final phase tries on at leisure, until the phase is over: a service that
- * refuses at once would be asked thousands of times, and show nothing new.
+ * After this many failures, a client pauses between retries. Otherwise it would send thousands of useless requests to a
+ * service that fails fast.
  */
 const QUICK_ATTEMPTS = 50;
 const PAUSE_MS = 100;
 
-/** So many rounds have values of their own. */
+/** The number of rounds whose values are guaranteed to be distinct. */
 const ROUNDS = 100;
 
 /**
- * A value that nothing else in a run has: a whole number like those of the load, but below zero, where the load never
- * comes. `n` counts what is written in a round.
+ * Returns a unique integer for write `n` of a round. It is negative, so it cannot collide with values from the load.
  */
 export function finalValue(round: number, n: number): number {
   return -(ROUNDS * n + round + 1);
 }
 
-/** What the final phase needs to know of a workload. */
+/** The workload-specific parts of the final phase. */
 export interface FinalPhase {
   /**
-   * A change that shows that a client can work again. `value` is unique to the thread and the attempt: an attempt that
-   * ended in `info` may still take effect.
+   * Returns a write that shows that a client can work again. `value` is unique to the thread and the attempt, because
+   * an attempt with an unknown outcome may still take effect.
    */
   readonly probe: (value: number) => Pick<OpDraft, 'f' | 'value'>;
-  /** What shows what became of a key; a read, if left out. */
+  /** The operation that reveals the final state of a key. Defaults to a read. */
   readonly look?: Pick<OpDraft, 'f' | 'value'>;
-  /**
-   * The nodes look at the keys in different orders: where looking is work that they can only do one after the other.
-   */
+  /** Makes each node visit the keys in a different order. Use it if nodes cannot work on one key concurrently. */
   readonly apart?: boolean;
 }
 
 /**
- * After healing: every client repeats a change until it succeeds, each on another of the latest keys, and then the
- * pinned client of every node reads every key, again until it succeeds. So a node that stays stuck shows, and so does
- * what became of every write.
+ * Returns the generator that runs after healing. Every client retries a write to one of the latest keys until it
+ * succeeds. Then one client per node reads every key, also with retries. This reveals stuck nodes and the fate of every
+ * write.
  */
 export function finalPhase(run: Run, keys: readonly Key[], plan: FinalPhase, round = 0): Generator {
   const nodes = run.cluster.nodes.length;
@@ -67,7 +64,7 @@ export function finalPhase(run: Run, keys: readonly Key[], plan: FinalPhase, rou
   return gen.any(...perThread);
 }
 
-/** Made when they are needed: nearly always the first will do. */
+/** Generates attempts lazily, because the first nearly always succeeds. */
 function* attempts(make: (attempt: number) => OpDraft): Iterable<Generator | OpDraft> {
   for (let attempt = 0; ; attempt++) {
     if (attempt >= QUICK_ATTEMPTS) yield gen.sleep(PAUSE_MS);

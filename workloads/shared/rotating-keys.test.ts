@@ -5,9 +5,7 @@ import { registerWorkload } from '../register/index.js';
 const NODES = 3;
 const CUT_OFF = 1;
 
-/**
- * Six clients, of which two belong to a node that is cut off: what it is asked to change hangs, and it reads at once.
- */
+/** Simulates a load in which one node is partitioned, so that its writes hang while its reads return at once. */
 function load(concurrency: number, nodes = NODES): readonly gen.SimulatedCall[] {
   const calls: gen.SimulatedCall[] = [];
   const model = (call: gen.SimulatedCall): gen.SimulatedOutcome => {
@@ -29,13 +27,13 @@ function load(concurrency: number, nodes = NODES): readonly gen.SimulatedCall[] 
 }
 
 describe('a load on rotating keys', () => {
-  it('goes on reading at a node where changes hang', () => {
+  it('keeps reading from a node whose writes hang', () => {
     const there = load(2 * NODES).filter(({ process }) => Number(process) % NODES === CUT_OFF);
     expect(there.filter(({ f }) => f === 'read').length).toBeGreaterThan(20);
     expect(there.filter(({ f }) => f !== 'read').length).toBe(1);
   });
 
-  it('changes things also where a node has one client only', () => {
+  it('still writes if each node has only one client', () => {
     const changed = new Set(
       load(NODES)
         .filter(({ f }) => f !== 'read')
@@ -44,7 +42,7 @@ describe('a load on rotating keys', () => {
     expect(changed).toEqual(new Set([0, 1, 2]));
   });
 
-  it('lets all clients change things where there is one node', () => {
+  it('lets all clients write on a single-node cluster', () => {
     expect(
       new Set(
         load(2, 1)

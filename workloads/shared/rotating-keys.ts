@@ -1,47 +1,44 @@
 import type { Generator, GeneratorContext, Key, Next, Op, OpDraft, Run, ThreadPredicate } from '../../src/index.js';
 
 /**
- * Operations over a window of keys that rotates: a few keys are in use at a time, so that clients meet on them, and
- * each is replaced by a fresh one after `opsPerKey` operations, so that a key's history stays short enough to be read
- * by a person, while the window goes on for as long as the run lasts.
+ * A load on a rotating window of keys. Only a few keys are in use at a time, so that clients compete for them. Each key
+ * is replaced after `opsPerKey` operations, so that its history stays readable however long the run is.
  */
 export interface RotatingKeys {
-  /** Keys in use at a time. */
+  /** The number of keys in use at a time. */
   readonly width: number;
   readonly opsPerKey: number;
-  /** Values seen lately on a key that `choose` is given. Default: none. */
+  /** How many recently seen values of a key are passed to `choose`. Defaults to 0. */
   readonly memory?: number;
   /**
-   * Makes the next operation on a key. `serial` is a whole number from 1 that no other operation of the run gets: the
-   * source of unique values. `seen` are the latest values that completions showed, newest first. `draw` is uniform in
-   * [0, 1).
+   * Returns the next operation on a key. `serial` is a unique positive integer, for creating unique values. `seen`
+   * lists the key's recently observed values, newest first. `draw` returns uniform numbers in [0, 1).
    */
   readonly choose: (input: {
     readonly serial: number;
     readonly seen: readonly unknown[];
     readonly draw: (i: number) => number;
   }) => Pick<OpDraft, 'f' | 'value'>;
-  /** The current value of the key that a completion shows, or undefined. */
+  /** Returns the key's value if the completion reveals it. */
   readonly observe?: (event: Op) => { readonly value: unknown } | undefined;
-  /** Threads that change things; the others only read. Left out: all. */
+  /** The threads that may write. The others only read. Defaults to all threads. */
   readonly writers?: ThreadPredicate;
 }
 
-/** What `writersOf` comes to, for the description of a workload. */
-export const ONE_READS = 'Of two clients of a node one only reads, unless there is no other node.';
+/** Describes the effect of `writersOf`, for workload descriptions. */
+export const ONE_READS = 'Every second client of a node only reads, except on single-node clusters.';
 
 /**
- * Of two clients of a node one only reads. On a node that is cut off a change waits until its time is up, and soon
- * every client that may try one hangs in it: nobody is left to see that the node still answers reads, with what is
- * stale. A node that is alone cannot be cut off, and changes that get in each other's way need two clients: there all
- * make them.
+ * Selects the threads that may write, so that every second client of a node only reads. On a partitioned node, writes
+ * hang until they time out, and without a dedicated reader no client would notice stale reads. On a single-node cluster
+ * all clients write, because it cannot be partitioned and conflicts need two writers.
  */
 export function writersOf({ cluster }: Pick<Run, 'cluster'>): ThreadPredicate {
   const { length } = cluster.nodes;
   return (thread) => length === 1 || Math.floor(Number(thread) / length) % 2 === 0;
 }
 
-/** Reads (four in ten) mixed with one kind of change that does not depend on what was read. */
+/** Mixes 40% reads with one kind of write that does not depend on the values read. */
 export function readsAndChanges(run: Run, change: RotatingKeys['choose']): Generator {
   const choose: typeof change = (input) => (input.draw(0) < 0.4 ? { f: READ, value: null } : change(input));
   return rotatingKeys({ width: run.keys ?? 3, opsPerKey: 120, writers: writersOf(run), choose });
@@ -64,15 +61,15 @@ export function rotatingKeys(plan: RotatingKeys): Generator {
   return new RotatingKeysGenerator(plan, window, plan.width, 1);
 }
 
-/** Names of keys: k0, k1 ... */
+/** Creates the state of a new key, named k0, k1 and so on. */
 function freshKey(i: number): KeyState {
   return { key: `k${i}`, used: 0, seen: [] };
 }
 
 class RotatingKeysGenerator implements Generator {
   /**
-   * It is asked again and again before its operation is due, and all that it goes by is its place in the tree and
-   * whether somebody is free who may change things.
+   * Caches the result, because the generator is polled many times before its operation is due. The result depends only
+   * on the path and on whether a writer is free.
    */
   #answer: { readonly path: number; readonly mayChange: boolean; readonly next: OpNext } | undefined;
 
