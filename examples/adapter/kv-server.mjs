@@ -1,5 +1,5 @@
-// A register service on one node: what a first system to test may look like. PUT /key writes, GET /key reads, POST /key
-// compares and sets.
+// A minimal single-node register service to test. PUT /key writes, GET /key reads, and POST /key does a
+// compare-and-set.
 import { createServer } from 'node:http';
 
 const values = new Map();
@@ -14,7 +14,7 @@ createServer(async (request, response) => {
   try {
     for await (const chunk of request) body += chunk;
   } catch {
-    return response.destroy(); // The client has given up.
+    return response.destroy(); // The client disconnected.
   }
   const answer = (status, value) => response.writeHead(status).end(JSON.stringify(value));
   if (request.method === 'GET') return answer(200, values.get(key) ?? null);

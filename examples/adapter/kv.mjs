@@ -1,10 +1,10 @@
-// An adapter: how a node starts, when it answers, and how clients talk to it.
+// An adapter describes how to start a node, when it is ready, and how clients talk to it.
 //   npx faultline test --plugin examples/adapter/kv.mjs --system kv --nemesis pause --time 10s
 import { fileURLToPath } from 'node:url';
 import { defineSystem, failed, neverConnected } from 'faultline';
 
 const SERVER = fileURLToPath(new URL('kv-server.mjs', import.meta.url));
-// The node's copy of it. Disk faults spare names that start with a dot.
+// The node's copy of the server. Disk faults skip names that start with a dot.
 const program = (node) => `${node.dataDir}/.server.mjs`;
 
 async function ask({ host, port }, method, key, body, signal) {
@@ -35,7 +35,7 @@ export default defineSystem({
       write: (server, { key, value }, signal) => ask(server, 'PUT', key, { value }, signal),
       cas: (server, { key, value: [from, value] }, signal) => ask(server, 'POST', key, { from, value }, signal),
     },
-    // Nobody listened, so nothing was done: a failure. All else that goes wrong with a write may have been done.
+    // A write that never connected definitely failed. After any other error, its outcome is unknown.
     isDefinite: neverConnected,
   },
 });

@@ -109,7 +109,7 @@ function unsupported(action) {
   return () => Promise.reject(new FaultlineError('unsupported', `the children cluster cannot ${action}`));
 }
 
-/** A free port for each key. All are held until the last is found, so that they differ. */
+/** Finds a free port for each key. All ports stay open until the last is found, so none is picked twice. */
 async function freeEndpoints(keys) {
   const servers = keys.map(() => createServer().listen(0, HOST));
   await Promise.all(servers.map((server) => once(server, 'listening')));

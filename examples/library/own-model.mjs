@@ -1,4 +1,4 @@
-// A model of one's own: seats of a theatre, that are booked, given back and counted.
+// A custom model of theater seats, which can be booked, canceled and counted.
 import assert from 'node:assert/strict';
 import { log } from 'node:console';
 import { checkLinearizable, defineModel } from 'faultline/checkers';
@@ -20,8 +20,7 @@ const theatre = defineModel({
   },
 });
 
-// What clients saw, with the times of each call on one clock. The second booking timed out: nobody knows whether it
-// took place.
+// The calls that clients made, timed on a single clock. The second booking timed out, so its outcome is unknown.
 const history = [
   { f: 'book', value: 'A1', result: true, start: 0, end: 10 },
   { f: 'book', value: 'A2', start: 5 },

@@ -1,10 +1,10 @@
-// A property: whatever clients do, in whatever order their steps interleave, the counter is linearizable.
+// A property test: the counter must be linearizable for any operations and any interleaving.
 import assert from 'node:assert/strict';
 import { log } from 'node:console';
 import fc from 'fast-check';
 import { checkLinearizable, counterModel, Recorder } from 'faultline/checkers';
 
-/** Adds by reading and writing back: what another client adds between the two is lost. */
+/** This counter reads and then writes back, so it loses any addition that happens in between. */
 class Counter {
   total = 0;
 

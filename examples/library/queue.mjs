@@ -1,4 +1,4 @@
-// A job queue that forgets to take a job off before it answers: two workers may get the same job.
+// A buggy job queue. It removes a job too late, so two workers can get the same one.
 import assert from 'node:assert/strict';
 import { log } from 'node:console';
 import { setImmediate as pause } from 'node:timers/promises';
@@ -14,7 +14,7 @@ class Jobs {
 
   async take() {
     const job = this.jobs[0] ?? null;
-    await pause(); // writes to its log, say; meanwhile somebody else takes
+    await pause(); // For example, a log write. Another worker can call take() in the meantime.
     this.jobs.shift();
     return job;
   }

@@ -1,20 +1,23 @@
-// PostgreSQL as it is installed, one server: what an adapter for a SQL database looks like. It needs the package pg.
-//   npx faultline test --plugin examples/postgres/adapter.mjs --system postgres --workload counter --nemesis kill,pause
-//   --time 20s npx faultline test --plugin examples/postgres/adapter.mjs --system postgres --workload counter --nemesis
-//   none --time 5s -o careless=true exit 1
+// An example adapter for a SQL database. It tests one PostgreSQL server, and needs PostgreSQL and the pg package. The
+// second command turns on a bug in the client and exits with code 1.
+//
+//   npx faultline test --plugin examples/postgres/adapter.mjs --system postgres --workload counter \
+//     --nemesis kill,pause --time 20s
+//   npx faultline test --plugin examples/postgres/adapter.mjs --system postgres --workload counter \
+//     --nemesis none --time 5s -o careless=true
 import { existsSync, readdirSync } from 'node:fs';
 import { defineSystem } from 'faultline';
 import pg from 'pg';
 
-// Debian keeps the programs of each version in a folder of their own, which is not on the PATH.
+// Debian installs each version's programs in a separate folder that is not on the PATH.
 const DEBIAN = '/usr/lib/postgresql';
 const BIN = existsSync(DEBIAN) ? `${DEBIAN}/${readdirSync(DEBIAN).sort((a, b) => b - a)[0]}/bin/` : '';
-// It refuses to run as root. In a user namespace it is somebody else there, and its files are still ours.
+// PostgreSQL refuses to run as root. In a user namespace it sees another user ID, while we still own its files.
 const AS = process.getuid() === 0 ? ['unshare', '--user', '--map-user=1000', '--map-group=1000'] : [];
 
 async function dial({ host, port }) {
   const db = new pg.Client({ host, port, user: 'postgres', database: 'postgres' });
-  // Nobody else hears of a connection that breaks while nothing is asked.
+  // Without a handler, an error on an idle connection would be an uncaught exception.
   db.on('error', () => {});
   await db.connect();
   return db;
@@ -28,10 +31,7 @@ const put = (db, key, value, change = 'EXCLUDED.value') =>
     JSON.stringify(value),
   ]);
 
-/**
- * A common mistake: what was read is changed here and written back, in a transaction that does not hinder others from
- * doing the same.
- */
+/** A common mistake: a read-modify-write in a transaction that does not stop others from doing the same. */
 async function addCarelessly(db, key, amount) {
   await db.query('BEGIN');
   await put(db, key, ((await valueOf(db, key)) ?? 0) + amount);
@@ -43,7 +43,7 @@ export default defineSystem({
   nodes: 1,
   workloads: ['register', 'counter', 'append'],
   options: { careless: false },
-  // At SIGTERM it would wait for all clients to leave.
+  // On SIGTERM, PostgreSQL waits for all clients to disconnect.
   stopSignal: 'SIGINT',
   install: (node) =>
     node.exec([...AS, `${BIN}initdb`, '-D', `${node.dataDir}/pg`, '-U', 'postgres', '-A', 'trust'], {
@@ -92,10 +92,10 @@ export default defineSystem({
           : put(db, key, value, 'to_jsonb(kv.value::int + EXCLUDED.value::int)'))),
       append: async (db, { key, value }) => void (await put(db, key, [value], 'kv.value || EXCLUDED.value')),
     },
-    // A client is replaced when nobody knows what became of its operation. Reads count as such here, so that a
-    // connection that broke is dialled again.
+    // A client is replaced after an unknown outcome. Treat read errors as unknown too, so that a broken connection is
+    // reopened.
     readOnly: [],
-    // What it rolled back by itself, by SQLSTATE. All else may have been committed.
+    // These SQLSTATE codes mean that the transaction was rolled back. After any other error, it may have committed.
     isDefinite: ({ code }) => ['40001', '40P01'].includes(code) || /^(22|23|42)/.test(code),
     close: (db) => db.connection.stream.destroy(),
   },

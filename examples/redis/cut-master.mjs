@@ -28,11 +28,11 @@ export default defineNemesis({
     const grudge = isolateFirst([master, ...order.filter((name) => name !== master)]);
     await net.apply(OWNER, grudgeFaults(grudge, 'stall'));
     const stop = async (stopSignal) => {
-      const next = await nextMaster(run, master, 30_000, stopSignal).catch(() => 'nobody');
+      const next = await nextMaster(run, master, 30_000, stopSignal).catch(() => 'no node');
       const held = (await net.stats()).filter(({ cut, stalledChunks }) => cut && stalledChunks > 0).length;
       await net.clear(OWNER);
       return {
-        effect: { observed: held > 0, evidence: `${held} links held what was sent; ${next} took over` },
+        effect: { observed: held > 0, evidence: `${held} links blocked traffic; ${next} took over` },
         healed: { observed: !net.faulty(), evidence: 'no link is cut' },
       };
     };

@@ -1,5 +1,5 @@
-// The adapter tells the truth, and a short run without faults is valid.
-// Run it with npm test, which puts faultline on the PATH.
+// Checks that the adapter reports outcomes correctly and that a short run without faults is valid. Run it with npm
+// test, which puts faultline on the PATH.
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';

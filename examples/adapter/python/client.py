@@ -1,6 +1,6 @@
 """A client of the register service in ../kv-server.mjs.
 
-Calls come on standard input and answers go to standard output, a line of JSON each.
+It reads calls from standard input and writes responses to standard output, one line of JSON each.
 """
 import http.client
 import json
@@ -14,14 +14,14 @@ def request(method, key, body=None):
     try:
         connection.connect()
     except OSError as error:
-        # Nothing was sent, so nothing can have been done.
+        # Nothing was sent, so the operation definitely failed.
         return {"type": "fail", "error": "not-connected", "message": str(error)}
     try:
         connection.request(method, "/" + key, None if body is None else json.dumps(body))
         response = connection.getresponse()
         value = json.loads(response.read())
     except (OSError, http.client.HTTPException) as error:
-        # It may have been done, or may be done later.
+        # The outcome is unknown. The operation may have taken effect, or may do so later.
         return {"type": "info", "error": "lost", "message": str(error)}
     finally:
         connection.close()

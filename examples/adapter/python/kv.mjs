@@ -1,4 +1,4 @@
-// The register service of the other example, with a client in Python.
+// An adapter for ../kv-server.mjs whose client is written in Python.
 //   npx faultline test --plugin examples/adapter/python/kv.mjs --system kv-python --nemesis pause --time 10s
 import { fileURLToPath } from 'node:url';
 import { defineCommandClient, defineSystem } from 'faultline';
