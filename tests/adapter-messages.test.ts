@@ -6,7 +6,7 @@ const { folder, file } = scratchFolder();
 const plugin = file(
   'my db.mjs',
   `import { defineSystem, defineWorkload } from 'faultline';
-const workload = (name, generator) => defineWorkload({ name, generator, final: generator,
+const workload = (name, generator) => defineWorkload({ name, description: name, generator, final: generator,
   operations: { read: 'null -> null' }, checkers: [{ checker: 'linearizable', options: { model: 'register' } }] });
 export const broken = workload('broken', () => { throw new Error('no generator'); });
 export const stackless = workload('stackless', () => { throw 'no generator'; });

@@ -37,7 +37,7 @@ const OPTIONS = {
   },
   workload: {
     flag: '--workload <names>',
-    help: 'workloads to check the adapter with (needs --system)',
+    help: 'workloads to check the adapter with; needs --system',
     defaultText: 'all that the system supports',
     parse: list,
   },

@@ -17,10 +17,7 @@ export async function main(argv: readonly string[], context: CliContext): Promis
   const started = wallClock();
   let exitCode: number = EXIT.valid;
   const program = new Command('faultline')
-    .description(
-      'Find consistency bugs in distributed systems. faultline runs concurrent clients, injects faults and ' +
-        'checks the recorded history.',
-    )
+    .description('Find consistency bugs in distributed systems by injecting faults and checking client histories.')
     .version(version(), '-V, --version');
   const done = (code: number): void => {
     exitCode = code;

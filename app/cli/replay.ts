@@ -20,7 +20,7 @@ import { commandWith } from './options.js';
 const OPTIONS = {
   times: option({
     flag: '--times <n>',
-    help: 'replay at most this many times, stopping when the failure recurs (real nodes only)',
+    help: 'replay at most this many times, stopping when the failure recurs; real nodes only',
     defaultText: '1',
     parse: integer(1, 1000),
   }),

@@ -28,7 +28,7 @@ const OPTIONS = {
   }),
   tries: option({
     flag: '--tries <n>',
-    help: 'attempts to reproduce the failure with each fault schedule (real nodes only)',
+    help: 'attempts to reproduce the failure with each fault schedule; real nodes only',
     defaultText: '3',
     parse: integer(1, 100),
   }),

@@ -264,7 +264,7 @@ describe('readHistory', () => {
     [
       '{"process":0,"type":"ok","value":1}\n',
       'history-line',
-      ':1:1: f: expected the name of the operation, such as "read", it is missing',
+      ':1:1: f: expected the name of the operation, such as "read", but it is missing',
     ],
     ['{"process":0,"type":"ok","f":"","value":1}\n', 'history-line', 'f: expected the name'],
     ['{"process":0,"type":"ok","f":"r"}\n', 'history-line', 'value: expected the result of the operation'],
@@ -278,7 +278,11 @@ describe('readHistory', () => {
       'history-line',
       'index: expected a non-negative integer',
     ],
-    ['{"process":0,"type":"ok","f":"r","value":1,"time":"1"}\n', 'history-line', 'time: expected nanoseconds'],
+    [
+      '{"process":0,"type":"ok","f":"r","value":1,"time":"1"}\n',
+      'history-line',
+      'time: expected a non-negative number of nanoseconds',
+    ],
     ['{"process":0,"type":"ok","f":"r","value":1,"node":1}\n', 'history-line', 'node: expected the name of a node'],
     ['{"process":0,"type":"ok","f":"r","value":1,"error":{"message":1}}\n', 'history-line', 'error: expected {"code"'],
     [

@@ -27,7 +27,7 @@ describe('--hosts', () => {
       nodeCountOf({ hosts: ['h1', 'h2'], nodes: 1 }),
       nodeCountOf({}),
     ]).toEqual([3, 1, 5]);
-    expect(() => nodeCountOf({ hosts: ['h1'], nodes: 2 })).toThrow('there are 1 --hosts');
+    expect(() => nodeCountOf({ hosts: ['h1'], nodes: 2 })).toThrow('--hosts lists only 1');
   });
 
   it('is required by the other SSH options', () => {

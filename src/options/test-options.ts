@@ -198,7 +198,7 @@ export const TEST_OPTIONS = {
   },
   about: {
     flag: '--about <theme>',
-    help: 'focus all runs on one theme: leaders, disks, time, members or duels (simulation only)',
+    help: 'focus all runs on one theme: leaders, disks, time, members or duels; simulation only',
     defaultText: 'varies by run',
     ...choice('leaders', 'disks', 'time', 'members', 'duels'),
   },

@@ -141,7 +141,7 @@ describe('operations', () => {
     [
       'gives no outcome',
       async () => ({ type: 'OK' }) as unknown as Outcome,
-      { code: 'bad-outcome', message: expect.stringMatching(/^the paxos client gave {"type":"OK"}/) as string },
+      { code: 'bad-outcome', message: expect.stringMatching(/^the paxos client returned {"type":"OK"}/) as string },
     ],
     ['fails without an error', async () => ({ type: 'fail' }) as unknown as Outcome, { code: 'bad-outcome' }],
     ['gives nothing', async () => undefined as unknown as Outcome, { code: 'bad-outcome' }],
