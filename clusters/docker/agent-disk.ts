@@ -9,8 +9,8 @@ import { demultiplexed } from './program/container.js';
 const ATTACH_MS = 5000;
 const SYNCS = 'fsync,fdatasync';
 /**
- * Attaches to every process that there is, but for this one, whose process strace takes over. It says first which these
- * are. Without subshells: they would be found too.
+ * Prints the IDs of all other processes, then replaces the shell with an strace attached to them. It avoids subshells,
+ * which would be listed too.
  */
 const TRACE_ALL =
   'for p in /proc/[0-9]*; do p=${p#/proc/}; [ "$p" = $$ ] || { pids="$pids $p"; set -- "$@" -p "$p"; }; done; ' +
@@ -20,7 +20,7 @@ export interface AgentDiskSpec {
   readonly docker: Docker;
   readonly runId: string;
   readonly node: string;
-  /** The image that has strace. */
+  /** An image that contains strace. */
   readonly image: string;
   readonly agent: AgentClient;
   readonly clock: Clock;
@@ -29,8 +29,8 @@ export interface AgentDiskSpec {
 }
 
 /**
- * A node's data volume, reached by the agent in its holder; slow and failing fsync by strace in a container that joins
- * the program's process namespace.
+ * A node's data volume, accessed through the agent in its holder. To delay or fail fsync, strace runs in a container
+ * that joins the program's process namespace.
  */
 export function agentDisk(spec: AgentDiskSpec): Disk {
   return {
@@ -46,7 +46,7 @@ async function fill(agent: AgentClient): Promise<DiskFault> {
   try {
     filled = `${(await agent.fill()).ballastBytes} of ballast`;
   } catch (error) {
-    // The answer may be lost and the disk full all the same.
+    // The disk may be full even if the response was lost.
     if (
       await agent.free().then(
         () => true,
@@ -54,7 +54,7 @@ async function fill(agent: AgentClient): Promise<DiskFault> {
       )
     )
       throw error;
-    filled = `ballast (how much is not known: ${messageOf(error)})`;
+    filled = `ballast (size unknown: ${messageOf(error)})`;
   }
   let end: { readonly observed: boolean; readonly evidence: string } | undefined;
   return {
@@ -64,7 +64,7 @@ async function fill(agent: AgentClient): Promise<DiskFault> {
       const { wasFull } = await agent.free();
       end = {
         observed: wasFull,
-        evidence: wasFull ? `no byte was free beside ${filled}` : 'there was space again before it ended',
+        evidence: wasFull ? `the disk was full with ${filled}` : 'space became free before the fault was healed',
       };
       return end;
     },
@@ -74,9 +74,9 @@ async function fill(agent: AgentClient): Promise<DiskFault> {
 async function trace(spec: AgentDiskSpec, injection: string, mark: string, effect: string): Promise<DiskFault> {
   const { docker, runId, node, image, clock } = spec;
   const program = spec.program();
-  if (program === undefined) throw new FaultlineError('not-running', `${node}: its program does not run`);
+  if (program === undefined) throw new FaultlineError('not-running', `${node}: its program is not running`);
   const container = await withDeadline(
-    `${node}: making the tracer`,
+    `${node}: creating the tracer`,
     docker.createContainer({
       Image: image,
       Entrypoint: [],
@@ -106,7 +106,8 @@ async function trace(spec: AgentDiskSpec, injection: string, mark: string, effec
     });
   } catch (cause) {
     const said = await logs().catch(() => '');
-    // A program may have ended of its first failed call before anyone looked; and a tracer that stays goes on.
+    // The first failed call may have crashed the program before we checked. And a tracer that cannot be removed stays
+    // active.
     const gone =
       callsIn(said) === 0 &&
       (await remove().then(
@@ -123,11 +124,11 @@ async function trace(spec: AgentDiskSpec, injection: string, mark: string, effec
     by: 'strace',
     end: async () => {
       if (end !== undefined) return end;
-      // SIGINT detaches; where the program is gone the tracer has ended too.
-      await withDeadline(`${node}: ending the tracer`, container.kill({ signal: 'SIGINT' }), ATTACH_MS).catch(
+      // SIGINT detaches strace. If the program has exited, so has the tracer.
+      await withDeadline(`${node}: stopping the tracer`, container.kill({ signal: 'SIGINT' }), ATTACH_MS).catch(
         () => undefined,
       );
-      await withDeadline(`${node}: ending the tracer`, container.wait() as Promise<unknown>, ATTACH_MS).catch(
+      await withDeadline(`${node}: stopping the tracer`, container.wait() as Promise<unknown>, ATTACH_MS).catch(
         () => undefined,
       );
       const calls = callsIn(await logs());
@@ -138,7 +139,7 @@ async function trace(spec: AgentDiskSpec, injection: string, mark: string, effec
   };
 }
 
-/** Whether strace has attached to each process that it was to trace, or found it gone. */
+/** Whether strace has attached to every target process that still exists. */
 export function hasAttached(said: string): boolean {
   const processes = /^tracing (.*)$/m.exec(said)?.[1]?.split(' ');
   return processes?.every((pid) => said.includes(`Process ${pid} attached`) || said.includes(`, ${pid}): `)) === true;

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { cleanEngine, leftoversOn } from './clean.js';
 import { controllerName, LABEL } from './labels.js';
 
-/** An engine that has what a run left whose controller is gone, and does not remove the network. */
+/** An engine that holds the leftovers of a killed run and refuses to remove the network. */
 function engine(runId: string, controller = 'elsewhere 1 1'): Docker {
   const labels = { [LABEL.run]: runId, [LABEL.controller]: controller, [LABEL.folder]: '/home/ann' };
   return {
@@ -18,7 +18,7 @@ function engine(runId: string, controller = 'elsewhere 1 1'): Docker {
   } as unknown as Docker;
 }
 
-it('tells what could not be removed apart from what was', async () => {
+it('reports failed removals separately from successful ones', async () => {
   const failed: string[] = [];
   const lines = await cleanEngine(engine('x'), { dryRun: false, runId: 'x', onFailure: (line) => failed.push(line) });
   expect(lines).toEqual(['removed container faultline-x-n1 (running) of run x']);

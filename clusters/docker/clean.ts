@@ -3,20 +3,19 @@ import { FaultlineError, messageOf, type CleanOptions, type Leftover } from '../
 import { ignoringGone, reasonOf, removeContainer, withDeadline } from './deadline.js';
 import { controllerLives, LABEL } from './labels.js';
 
-/** Something on the engine that carries a run's labels. */
+/** A container, volume or network that carries a run's labels. */
 export interface Left {
   readonly kind: 'container' | 'volume' | 'network';
   readonly what: string;
   readonly labels: Readonly<Record<string, string>>;
-  /** Things are removed in this order: programs, what they are joined to, volumes, networks. */
+  /** The order of removal: programs, holders, volumes, networks. */
   readonly rank: number;
   remove(): Promise<unknown>;
 }
 
 /**
- * Removes what runs whose controller is gone left on the engine: containers (paused ones too), networks, volumes. Rules
- * and faked clocks live in those. A run of another host is only touched when it is named. Returns a line for each
- * thing.
+ * Removes the containers (including paused ones), networks and volumes of runs whose controller is gone. Packet rules
+ * and fake clocks go with them. A run from another host is removed only if it is named. Returns a line per item.
  */
 export async function cleanEngine(docker: Docker, options: CleanOptions): Promise<readonly string[]> {
   const lines: string[] = [];
@@ -40,13 +39,13 @@ export async function cleanEngine(docker: Docker, options: CleanOptions): Promis
   }
   for (const [runId, host] of foreign)
     lines.push(
-      `left alone: run ${runId} was started on ${host}, and whether it lives cannot be seen from here (faultline ` +
-        `clean --run ${runId} removes it)`,
+      `left alone: run ${runId} was started on ${host}, and may still be running ` +
+        `(to remove it: faultline clean --run ${runId})`,
     );
   return lines;
 }
 
-/** What `cleanEngine` removes if no run is named. */
+/** Lists the items that `cleanEngine` removes when no run is named. */
 export async function leftoversOn(docker: Docker): Promise<readonly Leftover[]> {
   return (await everythingLabelled(docker))
     .filter(({ labels }) => controllerLives(labels[LABEL.controller] ?? '') === false)
@@ -54,8 +53,8 @@ export async function leftoversOn(docker: Docker): Promise<readonly Leftover[]> 
 }
 
 /**
- * Removes all that is left of one run, whoever runs it. Throws FaultlineError `left-behind` that names what cannot be
- * removed.
+ * Removes everything that belongs to a run, even if its controller is alive. Throws FaultlineError `left-behind` with
+ * the items that could not be removed.
  */
 export async function sweepRun(docker: Docker, runId: string): Promise<void> {
   const all = await everythingLabelled(docker);
@@ -66,14 +65,14 @@ export async function sweepRun(docker: Docker, runId: string): Promise<void> {
       failures.push(`${left.what}: ${reasonOf(error)}`),
     );
   if (failures.length > 0)
-    throw new FaultlineError('left-behind', `not everything on the engine could be removed: ${failures.join('; ')}`);
+    throw new FaultlineError('left-behind', `could not remove some Docker resources: ${failures.join('; ')}`);
 }
 
 /** Everything on the engine that carries a run's label. */
 export async function everythingLabelled(docker: Docker): Promise<readonly Left[]> {
   const filters = { label: [LABEL.run] };
   const [containers, networks, volumes] = await withDeadline(
-    'listing what runs left',
+    'listing leftovers',
     Promise.all([
       docker.listContainers({ all: true, filters }),
       docker.listNetworks({ filters }),

@@ -50,7 +50,7 @@ describe.skipIf(obstacle !== undefined)(
     const limit = async (): Promise<number | undefined> =>
       (await engine.docker.getContainer(`faultline-${RUN}-n1`).inspect()).HostConfig.Memory;
 
-    it('has its memory back, and no leave to end otherwise, when it has outlived a lack of it', async () => {
+    it('gets its memory back after surviving a shortage, and is no longer expected to exit', async () => {
       const [node] = cluster.nodes;
       await node?.start({ argv: ['sleep', '600'], logFile: 'node.log' });
       const before = await limit();
@@ -83,18 +83,18 @@ describe.skipIf(obstacle !== undefined)(
       ]);
     }, 60_000);
 
-    it('opens to this machine, and to no other, the port of clients and not that of peers', async () => {
+    it('publishes the client port to this machine only, and does not publish the peer port', async () => {
       await using made = await provisioned({ basePort: 23_451 });
       const { NetworkSettings } = await engine.docker.getContainer(`faultline-${made.runId}-n1-net`).inspect();
       const address = engine.host === undefined ? '127.0.0.1' : '0.0.0.0';
       expect(NetworkSettings.Ports).toEqual({ '7001/tcp': [{ HostIp: address, HostPort: '23451' }] });
       const [node] = made.cluster.nodes;
       expect(node?.endpoint('client')).toEqual({ host: engine.host ?? '127.0.0.1', port: 23_451 });
-      expect(() => node?.endpoint('peer')).toThrow('is not published');
+      expect(() => node?.endpoint('peer')).toThrow('peer ports are not published');
       expect(node?.peer('n1', 'peer').port).toBe(7002);
     }, 60_000);
 
-    it('has the fsyncs of all processes of its program slowed, not of the first alone', async () => {
+    it('delays fsync in all processes of its program, not only the first', async () => {
       await using made = await provisioned();
       const [node] = made.cluster.nodes;
       await node?.start({
@@ -120,7 +120,7 @@ describe.skipIf(obstacle !== undefined)(
       });
     }, 60_000);
 
-    it('is made through a proxy that hands on head and body of a request apart', async ({ skip }) => {
+    it('is created through a proxy that forwards request headers and body separately', async ({ skip }) => {
       const host = process.env['DOCKER_HOST'] ?? '';
       if (host !== '' && !host.startsWith('unix://')) skip('the engine has no socket on this machine');
       await using proxy = await splittingProxy(host === '' ? '/var/run/docker.sock' : host.slice('unix://'.length));
@@ -134,7 +134,7 @@ describe.skipIf(obstacle !== undefined)(
       }
     }, 60_000);
 
-    it('ends with the holder of a node, soon, and says so at every call', async () => {
+    it('fails promptly when a holder exits, and reports that on every call', async () => {
       await using made = await provisioned();
       const [node] = made.cluster.nodes;
       await node?.start({ argv: ['sleep', '600'], logFile: 'node.log' });
@@ -145,7 +145,7 @@ describe.skipIf(obstacle !== undefined)(
       expect(performance.now() - began).toBeLessThan(3000);
       expect(made.cluster.lost?.reason).toMatchObject({
         code: 'holder-gone',
-        message: expect.stringContaining('n1: its holder has ended (exit code 137)') as unknown,
+        message: expect.stringContaining('n1: its holder has exited (exit code 137)') as unknown,
       });
       await expect(node?.restart()).rejects.toBe(made.cluster.lost?.reason);
       await expect(made.cluster.net.heal()).rejects.toMatchObject({ code: 'agent-gone' });
@@ -155,7 +155,7 @@ describe.skipIf(obstacle !== undefined)(
       ).toEqual([]);
     }, 60_000);
 
-    it('leaves nothing, not even what nobody remembers', async () => {
+    it('leaves nothing behind, not even untracked resources', async () => {
       const image = (await engine.docker.getContainer(`faultline-${RUN}-n1`).inspect()).Image;
       const stray = await engine.docker.createContainer({
         Image: image,

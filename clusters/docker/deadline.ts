@@ -2,28 +2,25 @@ import type Docker from 'dockerode';
 import { FaultlineError } from '../../src/index.js';
 import { orTimeout } from '../shared/async.js';
 
-/** How long the engine may take for something that it usually does in a tenth of a second, milliseconds. */
+/** The timeout for engine requests, which usually take a tenth of a second. */
 export const ENGINE_MS = 30_000;
 
-/**
- * What the engine does, or FaultlineError `engine-timeout` that names it. Nothing that is asked of an engine waits for
- * ever.
- */
+/** Awaits an engine request, or throws FaultlineError `engine-timeout` naming `what`, so that no request hangs. */
 export async function withDeadline<T>(what: string, work: Promise<T>, ms = ENGINE_MS): Promise<T> {
-  const hint = 'Is the engine overloaded? Look at its log.';
-  const message = `${what}: the engine did not do it within ${ms / 1000} s`;
+  const hint = 'The engine may be overloaded. Check its log.';
+  const message = `${what}: the engine did not finish within ${ms / 1000} s`;
   return orTimeout(work, ms, () => new FaultlineError('engine-timeout', message, { hint }));
 }
 
-/** The HTTP status with which the engine refused, if that is what an error is. */
+/** The HTTP status of an engine error, or undefined for other errors. */
 export function statusOf(error: unknown): number | undefined {
   const { statusCode } = error as { readonly statusCode?: unknown };
   return typeof statusCode === 'number' ? statusCode : undefined;
 }
 
 /**
- * What the engine says is wrong, without the wrapping of its client: `(HTTP code 404) no such container - No such
- * container: x` -> the part behind the dash.
+ * The engine's message without the client's prefix. For `(HTTP code 404) no such container - No such container: x`,
+ * this is the part after the dash.
  */
 export function reasonOf(error: unknown): string {
   const { json, message } = error as { readonly json?: { readonly message?: unknown }; readonly message?: unknown };
@@ -31,7 +28,7 @@ export function reasonOf(error: unknown): string {
   return typeof message === 'string' ? message.trim() : String(error);
 }
 
-/** Does nothing if the thing is gone already or going (404, 409 "removal in progress"). */
+/** Ignores errors that mean the resource is gone or being removed (404, 409 "removal in progress"). */
 export async function ignoringGone(work: Promise<unknown>): Promise<void> {
   try {
     await work;

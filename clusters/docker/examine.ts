@@ -4,18 +4,18 @@ import { ensureImage, findImage } from './image/ensure.js';
 import { linkCapabilities, type LinkMeans } from '../shared/links/means.js';
 import { probeKernel, type KernelProbe } from './probe-kernel.js';
 
-/** What a node and its holder may need at least, bytes; with a reserve for the engine. */
+/** The minimum memory for a node and its holder, and a reserve for the engine. */
 const BYTES_PER_NODE = 160 * 2 ** 20;
 const RESERVE_BYTES = 256 * 2 ** 20;
 
-/** A report of an engine, and how it would put a link's faults into force. */
+/** An engine's report, with the mechanisms it would use for link faults. */
 export interface EngineReport extends HostReport {
   readonly means: LinkMeans;
 }
 
 /**
- * What the engine that DOCKER_HOST names can do. Without the node image the kernel's abilities cannot be tried;
- * `prepare` has it built.
+ * Reports the capabilities of the engine in DOCKER_HOST. Probing the kernel needs the node image, which is built if
+ * `prepare` is set.
  */
 export async function examineDocker(options: {
   readonly nodeCount: number;
@@ -39,7 +39,7 @@ export async function examineDocker(options: {
   return tag === undefined ? withoutImage(engine) : reportOf(engine, tag, options.signal);
 }
 
-/** Throws FaultlineError `engine-memory` if the engine's machine is too small for so many nodes. */
+/** Throws FaultlineError `engine-memory` if the engine has too little memory for `nodeCount` nodes. */
 export function requireMemory({ facts, describe }: Engine, nodeCount: number): void {
   const needed = RESERVE_BYTES + nodeCount * BYTES_PER_NODE;
   if (facts.memoryBytes >= needed) return;
@@ -52,13 +52,13 @@ export function requireMemory({ facts, describe }: Engine, nodeCount: number): v
     {
       kind: 'usage',
       hint:
-        `Take fewer --nodes (${fitting} fit), ` +
-        'or give the engine (Docker Desktop: Settings, Resources) more memory.',
+        `Use fewer --nodes (${fitting} fit), ` +
+        'or give the engine more memory (in Docker Desktop: Settings, Resources).',
     },
   );
 }
 
-/** Tries what the engine's kernel lets a holder do. */
+/** Probes which faults the engine's kernel lets a holder inject. */
 export async function reportOf(engine: Engine, image: string, signal: AbortSignal): Promise<EngineReport> {
   const kernel = await probeKernel(engine.docker, image, signal);
   return {
@@ -72,7 +72,7 @@ export async function reportOf(engine: Engine, image: string, signal: AbortSigna
 function withoutImage(engine: Engine): HostReport {
   const unknown: Support = {
     ok: false,
-    why: 'not tried, as the node image is not built',
+    why: 'not checked because the node image is not built',
     remedy: 'faultline image build',
   };
   const tried: readonly Capability[] = [
@@ -94,8 +94,8 @@ function withoutImage(engine: Engine): HostReport {
         ok: false,
         detail: 'not built',
         remedy:
-          'faultline image build; where no registry answers: faultline image build --offline. ' +
-          'faultline test builds it too.',
+          'Run faultline image build, or faultline image build --offline if no registry is reachable. ' +
+          'faultline test also builds the image.',
       },
     ],
     capabilities: new Map([...ALWAYS, ...tried.map((capability) => [capability, unknown] as const)]),
@@ -115,14 +115,14 @@ function engineFacts({ describe, facts }: Engine): readonly HostFact[] {
   ];
 }
 
-/** What every engine can. */
+/** The capabilities of every engine. */
 const ALWAYS: readonly (readonly [Capability, Support])[] = [
   ['kill', { ok: true, by: 'the engine (SIGKILL)' }],
   ['terminate', { ok: true, by: 'the engine (SIGTERM)' }],
   ['pause', { ok: true, by: 'the engine (cgroup freezer)' }],
   ['out-of-memory', { ok: true, by: "the container's memory limit" }],
   ['disk-damage', { ok: true, by: 'the agent in the holder, on the data volume' }],
-  ['full-disk', { ok: true, by: 'a ballast file on the data volume, which is small' }],
+  ['full-disk', { ok: true, by: 'a ballast file on the small data volume' }],
 ];
 
 function capabilitiesOf(kernel: KernelProbe): ReadonlyMap<Capability, Support> {

@@ -10,10 +10,10 @@ import { ATTACHED, startAttached } from './program/exec.js';
 
 /** Where the data volume is mounted, in the holder and in the program's container. */
 export const VOLUME_DIR = '/faultline';
-/** The program's data folder, there. */
+/** The program's data folder in that volume. */
 export const DATA_DIR = `${VOLUME_DIR}/data`;
 
-/** The engine may take so long to say why a holder is gone: the run is to end soon. */
+/** The timeout for asking the engine why a holder is gone. It is short so that the run ends promptly. */
 const LOSS_MS = 3000;
 
 export interface HolderRequest {
@@ -26,17 +26,17 @@ export interface HolderRequest {
   /** Names of all nodes, in order. */
   readonly nodes: readonly string[];
   readonly publish: PublishedPorts;
-  /** Whether faults of links will be asked for: the agent needs NET_ADMIN then, and only then. */
+  /** Whether the run uses link faults. Only then does the agent get NET_ADMIN. */
   readonly links: boolean;
   readonly volumeBytes: number;
   readonly log: (message: string) => void;
-  /** Is told when the holder or its agent is gone before the end of the run: FaultlineError `holder-gone`. */
+  /** Called with FaultlineError `holder-gone` if the holder or its agent exits before the run ends. */
   readonly onLost: (error: FaultlineError) => void;
 }
 
 /**
- * The container that owns a node's network namespace and data volume for the whole run, and in it the agent that puts
- * faults into force. The only one that may have NET_ADMIN. It ends with the run; if it ends before, the run is void.
+ * The container that owns a node's network namespace and data volume for the whole run. It runs the agent that injects
+ * faults, and is the node's only container that may have NET_ADMIN. If it exits early, the run is void.
  */
 export class Holder implements AsyncDisposable {
   readonly agent: AgentClient;
@@ -56,7 +56,7 @@ export class Holder implements AsyncDisposable {
   }
 
   /**
-   * Makes volume and container, attaches to the agent and starts it. Throws FaultlineError `port-in-use`,
+   * Creates the volume and the container, attaches to the agent and starts it. Throws FaultlineError `port-in-use` or
    * `holder-start`.
    */
   static async start(request: HolderRequest): Promise<Holder> {
@@ -65,7 +65,7 @@ export class Holder implements AsyncDisposable {
     let container: Docker.Container | undefined;
     try {
       container = await withDeadline(
-        `${name}: making the holder`,
+        `${name}: creating the holder`,
         docker.createContainer(optionsOf(request, volume.name)),
       );
       const held = container;
@@ -80,14 +80,14 @@ export class Holder implements AsyncDisposable {
       });
       return new Holder(container, volume, agent);
     } catch (cause) {
-      // What cannot be removed now is swept at the end.
+      // The final sweep retries anything that cannot be removed now.
       if (container !== undefined) await removeContainer(container).catch(() => undefined);
       await ignoringGone(withDeadline('removing the volume', volume.remove({ force: true }))).catch(() => undefined);
       throw startFailure(runId, name, cause);
     }
   }
 
-  /** Its hardware address on the run's network, and where its published ports are on the engine's host. */
+  /** The holder's MAC address on the run's network, and its published ports on the engine's host. */
   async facts(network: RunNetwork): Promise<{ readonly mac: string; readonly published: ReadonlyMap<number, number> }> {
     const { NetworkSettings } = await withDeadline('inspecting the holder', this.#container.inspect());
     const published = Object.entries(NetworkSettings.Ports ?? {}).flatMap(([key, bindings]) => {
@@ -108,11 +108,11 @@ function mountsOf(volume: string): readonly Docker.MountSettings[] {
   return [{ Type: 'volume', Source: volume, Target: VOLUME_DIR }];
 }
 
-/** A small disk in memory: it can be filled, and both containers of the node see it as long as one of them runs. */
+/** Creates a tmpfs volume small enough to fill. The node's two containers share it as long as either is running. */
 async function makeVolume({ docker, runId, name, volumeBytes }: HolderRequest): Promise<Docker.Volume> {
   const volumeName = `faultline-${runId}-${name}`;
   await withDeadline(
-    `${name}: making the volume`,
+    `${name}: creating the volume`,
     docker.createVolume({
       Name: volumeName,
       Driver: 'local',
@@ -140,7 +140,7 @@ function optionsOf(
     ExposedPorts: Object.fromEntries(exposed.map((port) => [port, {}])),
     HostConfig: {
       NetworkMode: network.name,
-      // What puts faults into force goes before what the nodes compute.
+      // Fault injection has priority over the nodes' programs.
       CpuShares: 8192,
       CapDrop: ['ALL'],
       CapAdd: [...(links ? ['NET_ADMIN', 'NET_RAW'] : []), 'DAC_OVERRIDE', 'CHOWN', 'FOWNER', 'FSETID'],
@@ -159,27 +159,27 @@ function optionsOf(
   };
 }
 
-/** Why the agent of a holder is gone, as far as the engine can tell. */
+/** Asks the engine why a holder's agent is gone. */
 async function lossOf(container: Docker.Container, name: string, cause: FaultlineError): Promise<FaultlineError> {
   const how = await withDeadline('inspecting the holder', container.inspect(), LOSS_MS).then(
     ({ State }) =>
       State.Running
-        ? `${State.Paused ? 'its holder is paused' : 'its holder runs'}, but ${cause.message}`
-        : 'its holder has ended (exit code ' +
+        ? `${State.Paused ? 'its holder is paused' : 'its holder is running'}, but ${cause.message}`
+        : 'its holder has exited (exit code ' +
           `${State.ExitCode}${State.OOMKilled ? ', killed by the kernel: out of memory' : ''})`,
     (error: unknown) =>
       statusOf(error) === 404
         ? 'its holder has been removed'
-        : `${cause.message}; and the engine does not say why: ${reasonOf(error)}`,
+        : `${cause.message}; the engine could not report why: ${reasonOf(error)}`,
   );
   return new FaultlineError(
     'holder-gone',
-    `${name}: ${how}. With it went the node's network and the faults on it: the run is void`,
+    `${name}: ${how}. The node's network and its faults were lost, so the run is void`,
     {
       cause,
       hint:
-        'Did somebody remove containers, or was the engine stopped or short of memory? Look at ' +
-        'its log, and run again.',
+        'A container may have been removed, or the engine stopped or ran out of memory. ' +
+        "Check the engine's log and try again.",
     },
   );
 }
@@ -189,16 +189,16 @@ function startFailure(runId: string, name: string, cause: unknown): FaultlineErr
   const reason = reasonOf(cause);
   if (/port is already allocated|address already in use/.test(reason)) {
     const port = /:(\d{2,5})[ :]/.exec(reason)?.[1] ?? '';
-    return new FaultlineError('port-in-use', `${name}: port ${port} of the engine's host is taken: ${reason}`, {
+    return new FaultlineError('port-in-use', `${name}: port ${port} is in use on the engine's host: ${reason}`, {
       cause,
       kind: 'usage',
       hint:
-        'Give another --base-port, or leave it out to get free ones; ' +
-        'faultline clean removes what killed runs left.',
+        'Use another --base-port, or omit it to pick free ports. ' +
+        'Run faultline clean to remove leftovers of killed runs.',
     });
   }
-  return new FaultlineError('holder-start', `${name}: its holder does not start: ${messageOf(cause)}`, {
+  return new FaultlineError('holder-start', `${name}: its holder failed to start: ${messageOf(cause)}`, {
     cause,
-    hint: `faultline doctor --cluster docker tells what the engine can do; run ${runId} left nothing.`,
+    hint: `Check the engine with faultline doctor --cluster docker. Run ${runId} left nothing behind.`,
   });
 }

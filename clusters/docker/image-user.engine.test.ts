@@ -25,7 +25,7 @@ describe.skipIf(obstacle !== undefined)(
     }, 600_000);
     afterAll(() => engine?.docker.getImage(IMAGE).remove());
 
-    it('finds its files its own after they were taken away and given back', async () => {
+    it('still owns its files after they are moved away and restored', async () => {
       await using made = await provisioned({ image: IMAGE });
       const [node] = made.cluster.nodes;
       if (node === undefined) throw new Error('no node');

@@ -5,12 +5,12 @@ import { provisionDocker } from './provision.js';
 import { defineCluster, FaultlineError } from '../../src/index.js';
 
 /**
- * Nodes as containers on the engine that DOCKER_HOST (or the local socket) names: real packets, real limits, unmodified
- * images. See docs/nodes/docker-cluster.md.
+ * Runs nodes as containers on the engine in DOCKER_HOST, or the local one, with real packets, real limits and
+ * unmodified images. See docs/nodes/docker-cluster.md.
  */
 export const dockerProvider = defineCluster({
   name: 'docker',
-  description: 'Containers on a Docker engine; faults on packets, clocks, memory and disks, unmodified images.',
+  description: 'Docker containers from unmodified images, with packet, clock, memory and disk faults.',
   containers: true,
   examine: examineDocker,
   provision: provisionDocker,

@@ -4,11 +4,11 @@ import { describe, expect, it } from 'vitest';
 import { controllerLives, controllerName, labelsOf } from './labels.js';
 
 describe('the name of a controller', () => {
-  it('says that this process lives', () => {
+  it('shows that this process is alive', () => {
     expect(controllerLives(controllerName())).toBe(true);
   });
 
-  it('says that a process is gone, and that another with its id is another', async () => {
+  it('shows that a process is gone, even if its ID is reused', async () => {
     const child = spawn(process.execPath, ['-e', 'process.stdin.resume()'], { stdio: ['pipe', 'ignore', 'ignore'] });
     const [host, boot, , start, ids] = controllerName().split(' ');
     expect(controllerLives([host, boot, child.pid, start, ids].join(' '))).toBe(false);
@@ -17,14 +17,14 @@ describe('the name of a controller', () => {
     expect(controllerLives([host, boot, child.pid, start, ids].join(' '))).toBe(false);
   });
 
-  it('says that nothing of an earlier boot lives, and of another host that nobody can tell', () => {
+  it('counts as dead after a reboot, and as unknown on another host', () => {
     const [host, boot, pid, start] = controllerName().split(' ');
     expect(controllerLives([host, 'another-boot', pid, start].join(' '))).toBe(false);
     expect(controllerLives([host, boot, pid, start, 'pid:[1]'].join(' '))).toBeUndefined();
     expect(controllerLives(['elsewhere', 'x', '1', '2'].join(' '))).toBeUndefined();
   });
 
-  it('is on everything', () => {
+  it('is in every set of labels', () => {
     expect(labelsOf('r1', 'program', 'n2')).toEqual({
       'faultline.run': 'r1',
       'faultline.role': 'program',

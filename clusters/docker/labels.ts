@@ -2,13 +2,13 @@ import { randomBytes } from 'node:crypto';
 import { readFileSync, readlinkSync } from 'node:fs';
 import { hostname } from 'node:os';
 
-/** Labels of everything that is made on an engine for a run. */
+/** The labels on every resource that a run creates. */
 export const LABEL = {
   run: 'faultline.run',
   node: 'faultline.node',
   /** `holder` or `program`, `exec`, `network`, `volume`. */
   role: 'faultline.role',
-  /** Whose it is: see `controllerName`. */
+  /** The owner; see `controllerName`. */
   controller: 'faultline.controller',
   /** The controller's working directory. */
   folder: 'faultline.folder',
@@ -18,7 +18,6 @@ export type Role = 'holder' | 'program' | 'exec' | 'network' | 'volume';
 
 const HIDDEN = 'hidden';
 
-/** The labels of something of a run. */
 export function labelsOf(runId: string, role: Role, node?: string): Record<string, string> {
   return {
     [LABEL.run]: runId,
@@ -40,17 +39,14 @@ export function helperIdentity(
 }
 
 /**
- * This process, for ever: host, boot, process id and its start, and whose process ids those are. Ids are used again,
- * ids with their start are not.
+ * Identifies this process uniquely by host, boot, PID, start time and PID namespace. PIDs are reused, but not with the
+ * same start time.
  */
 export function controllerName(): string {
   return [hostname(), bootId(), process.pid, startOf(process.pid) ?? '0', namespaceOfIds()].join(' ');
 }
 
-/**
- * Whether the controller that a label names lives; undefined: it is (or was) on another host or in another container,
- * and nobody here can tell.
- */
+/** Whether the named controller is alive. Returns undefined if it ran on another host or in another container. */
 export function controllerLives(name: string): boolean | undefined {
   const [host, boot, pid, start, ids] = name.split(' ');
   if (host !== hostname()) return undefined;
@@ -61,8 +57,8 @@ export function controllerLives(name: string): boolean | undefined {
 }
 
 /**
- * The start of a process in clock ticks since the boot; undefined if there is none; HIDDEN for one of which we may only
- * know that it lives. Where the system has no /proc, the id alone has to do.
+ * A process's start time in clock ticks since boot. Returns undefined if it does not exist, and HIDDEN if it exists but
+ * cannot be inspected. On systems without /proc, the PID alone has to do.
  */
 function startOf(pid: number): string | undefined {
   try {
@@ -70,7 +66,7 @@ function startOf(pid: number): string | undefined {
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
     return fields[0] === 'Z' ? undefined : fields[19];
   } catch {
-    // Without /proc, or one that hides the processes of others (hidepid), a signal tells.
+    // Fall back to signal 0 if /proc is missing or hides other users' processes (hidepid).
   }
   try {
     process.kill(pid, 0);

@@ -34,11 +34,11 @@ import { execIn, runOnce } from './program/exec.js';
 import { exhaustMemory } from './program/memory.js';
 
 const EXEC_TIMEOUT_MS = 30_000;
-/** How finely a drifting clock moves. */
+/** The update interval of a drifting clock. */
 const CLOCK_STEP_MS = 20;
 /** Where the node image keeps faultline's compiled programs. */
 const PROGRAMS_DIR = '/opt/faultline';
-/** One of them, by which an image that has them is known. */
+/** The file that shows whether an image contains those programs. */
 export const A_PROGRAM = `${PROGRAMS_DIR}/server/main.js`;
 
 export interface DockerNodeSpec {
@@ -47,30 +47,30 @@ export interface DockerNodeSpec {
   readonly runDir: string;
   readonly image: string;
   readonly imageFacts: ImageFacts;
-  /** faultline's own node image: what helpers run in. */
+  /** faultline's node image, in which helpers run. */
   readonly helperImage: string;
   readonly holder: Holder;
   /** Ports that the program listens on, by name. */
   readonly ports: ReadonlyMap<string, number>;
-  /** Where the controller reaches those that it can. */
+  /** The endpoints of the ports that the controller can reach. */
   readonly endpoints: ReadonlyMap<string, Endpoint>;
   /** Addresses of all nodes by name. */
   readonly addresses: ReadonlyMap<string, string>;
-  /** What every program finds in its environment (the faked clock). */
+  /** Environment variables for every program, which set up the fake clock. */
   readonly environment: Readonly<Record<string, string>>;
-  /** Memory limit of the program, bytes; undefined: none. */
+  /** The program's memory limit, or undefined for no limit. */
   readonly memoryBytes: number | undefined;
   readonly clock: Clock;
   readonly log: (message: string) => void;
   readonly onUnexpectedExit: (exit: UnexpectedExit) => void;
-  /** Nothing is started any more when it is aborted; its reason is thrown. */
+  /** Once this is aborted, starting anything throws its reason. */
   readonly lost: AbortSignal;
 }
 
 /**
- * A node in two containers: the holder owns the network namespace and the data volume and lives as long as the run; the
- * program's container joins both, and can be killed and started without losing its address, its published ports or the
- * faults in force.
+ * A node made of two containers. The holder owns the network namespace and the data volume for the whole run. The
+ * program's container joins both, so it can be killed and restarted without losing its address, published ports or
+ * active faults.
  */
 export class DockerNode implements Node, AsyncDisposable {
   readonly name: string;
@@ -81,7 +81,7 @@ export class DockerNode implements Node, AsyncDisposable {
   readonly #clockFace: SteppedClock;
   readonly #programClocks: ProgramClocks;
   #program: ProgramContainer | undefined;
-  /** Starts, restarts and signals take turns: none sees another's half-done work. Each is bounded in time. */
+  /** Serializes starts, restarts and signals, so that none sees another half done. Each has a timeout. */
   readonly #turns = new Turns();
   #closed = false;
   /** The limit has been lowered by `exhaustMemory`. */
@@ -131,15 +131,18 @@ export class DockerNode implements Node, AsyncDisposable {
     const program = systemProgramAt(path);
     if (program === undefined)
       throw new FaultlineError('no-such-program', `${path} is not in the node image`, {
-        hint: "Only faultline's own programs are; give the system an image of its own.",
+        hint: "The node image contains only faultline's bundled programs. Give the system its own image.",
       });
     const place = posix.join(PROGRAMS_DIR, program);
-    // What Node.js would say of it is a stack of its own modules.
+    // Node.js itself would only print an unhelpful stack trace.
     if (!this.#spec.imageFacts.programs) throw noProgram(this.#spec.image, place);
     return ['node', place];
   }
 
-  /** In the program's container while that runs, otherwise in one of its own with the same image, network and data. */
+  /**
+   * Runs in the program's container if that is running, or else in a temporary one with the same image, network and
+   * data.
+   */
   async exec(
     argv: readonly [string, ...string[]],
     options: { readonly timeoutMs?: number; readonly input?: string } = {},
@@ -177,7 +180,7 @@ export class DockerNode implements Node, AsyncDisposable {
   async start(spec: ProgramSpec): Promise<void> {
     await this.#turns.take(async () => {
       if ((await this.#program?.isOver()) === false)
-        throw new FaultlineError('already-running', `${this.name} runs a program already`);
+        throw new FaultlineError('already-running', `${this.name} is already running a program`);
       this.#refuseIfClosed();
       await this.#program?.remove();
       this.#program = await this.#create(spec);
@@ -188,7 +191,7 @@ export class DockerNode implements Node, AsyncDisposable {
   async restart(options: { readonly mayEnd?: boolean } = {}): Promise<void> {
     await this.#turns.take(async () => {
       if (this.#program === undefined)
-        throw new FaultlineError('never-started', `${this.name} has no program to start again`);
+        throw new FaultlineError('never-started', `${this.name} has no program to restart`);
       this.#refuseIfClosed();
       if (!(await this.#program.isOver())) {
         await this.#feed(this.#program);
@@ -275,7 +278,7 @@ export class DockerNode implements Node, AsyncDisposable {
       Entrypoint: [],
       Cmd: [...spec.argv],
     };
-    const container = await withDeadline(`${this.name}: making the container`, docker.createContainer(options)).catch(
+    const container = await withDeadline(`${this.name}: creating the container`, docker.createContainer(options)).catch(
       (error: unknown) => {
         throw this.#named(error);
       },
@@ -294,7 +297,7 @@ export class DockerNode implements Node, AsyncDisposable {
             signal,
             tail: outOfMemory ? `${tail}\n(killed by the kernel: out of memory)` : withPathHint(tail, missing),
           }),
-        onLost: (why) => this.#spec.log(`${this.name}: whether its program runs is not known any more: ${why}`),
+        onLost: (why) => this.#spec.log(`${this.name}: lost track of its program: ${why}`),
       },
       spec.stopSignal,
     );
@@ -328,15 +331,14 @@ export class DockerNode implements Node, AsyncDisposable {
     } catch (error) {
       throw this.#named(error);
     }
-    // What goes wrong here the clock shows, and the next who sets it is told: it does not keep the program from
-    // starting.
+    // A failure here must not prevent the start. It shows in the clock reading, and the next `setClock` reports it.
     if (this.#clockFace.isWrong && this.#programClocks.isMissing)
       await this.#replaceClocks(true).catch((error: unknown) => this.#spec.log(messageOf(error)));
   }
 
   /**
-   * Has the wrong clock seen by a program too that libfaketime does not reach. In turn: a signal that came between
-   * would be taken back.
+   * Applies the skew to a program that libfaketime does not reach. Must be called within a turn, or it could undo a
+   * concurrent signal.
    */
   async #replaceClocks(hasJustBegun: boolean): Promise<void> {
     if (this.#program?.alive !== true || this.#closed) return;
@@ -347,7 +349,7 @@ export class DockerNode implements Node, AsyncDisposable {
       });
   }
 
-  /** Gives it the memory back that `exhaustMemory` took. */
+  /** Restores the memory limit that `exhaustMemory` lowered. */
   async #feed(program: ProgramContainer): Promise<void> {
     const { memoryBytes } = this.#spec;
     if (!this.#starved || memoryBytes === undefined) return;
@@ -362,15 +364,15 @@ export class DockerNode implements Node, AsyncDisposable {
 
   #refuseIfClosed(): void {
     this.#spec.lost.throwIfAborted();
-    if (this.#closed) throw new FaultlineError('cluster-closed', `${this.name}: the cluster is being taken down`);
+    if (this.#closed) throw new FaultlineError('cluster-closed', `${this.name}: the cluster is shutting down`);
   }
 
   #unreachable(port: string): never {
     if (this.#spec.ports.has(port))
       throw new FaultlineError(
         'not-published',
-        `${this.name}: its port "${port}" is for its peers and is not published: clients cannot reach it`,
-        { hint: `Published are: ${[...this.#spec.endpoints.keys()].join(', ')}.` },
+        `${this.name}: clients cannot reach port "${port}", because peer ports are not published`,
+        { hint: `Published ports: ${[...this.#spec.endpoints.keys()].join(', ')}.` },
       );
     return noPort(this.name, port, this.#spec.ports);
   }

@@ -9,7 +9,7 @@ const obstacle = await engineObstacle();
 const { signal } = new AbortController();
 
 describe.skipIf(obstacle !== undefined)(
-  `what an engine lets a holder do${obstacle === undefined ? '' : ` (skipped: ${obstacle})`}`,
+  `an engine's support for faults${obstacle === undefined ? '' : ` (skipped: ${obstacle})`}`,
   () => {
     let engine: Engine;
     let image: string;
@@ -19,7 +19,7 @@ describe.skipIf(obstacle !== undefined)(
       image = (await ensureImage({ engine, mode: 'auto', log: () => undefined, signal })).tag;
     }, 600_000);
 
-    it('is tried as the agent will try it', async () => {
+    it('is probed the way the agent will use it', async () => {
       const { nft, packets, faketime } = await probeKernel(engine.docker, image, signal);
       expect(nft.ok && faketime.ok).toBe(true);
       const container = await engine.docker.createContainer({
@@ -37,7 +37,7 @@ describe.skipIf(obstacle !== undefined)(
       }
     }, 60_000);
 
-    it('is said to be a matter of rights where it is', async () => {
+    it('is reported as a privilege problem if capabilities are denied', async () => {
       const { nft, packets, strace, faketime } = await probeKernel(withoutRights(engine.docker), image, signal);
       for (const [support, right] of [
         [nft, 'NET_ADMIN'],
@@ -46,16 +46,16 @@ describe.skipIf(obstacle !== undefined)(
         expect(support).toMatchObject({
           ok: false,
           why: expect.stringMatching(/not permitted|denied/i) as unknown,
-          remedy: expect.stringContaining(`gives its containers no ${right}`) as unknown,
+          remedy: expect.stringContaining(`does not grant ${right}`) as unknown,
         });
       }
-      // A child of its own strace may trace without the right.
+      // strace can trace its own child without the capability.
       expect([strace.ok, faketime.ok]).toEqual([true, true]);
     }, 60_000);
   },
 );
 
-/** The engine as one that grants no capability that is asked for. */
+/** Wraps the engine so that it grants no requested capability. */
 function withoutRights(docker: Docker): Docker {
   const createContainer = (options: Docker.ContainerCreateOptions): Promise<Docker.Container> =>
     docker.createContainer({ ...options, HostConfig: { ...options.HostConfig, CapAdd: [] } });

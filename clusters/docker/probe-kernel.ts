@@ -6,16 +6,13 @@ import { runOnce } from './program/exec.js';
 
 const PROBE_MS = 20_000;
 
-/** What the engine's kernel, and the tools in the node image on it, can do. */
+/** The features of the engine's kernel and of the tools in the node image. */
 export interface KernelProbe extends LinkMeans {
   readonly faketime: Support;
   readonly strace: Support;
 }
 
-/**
- * Each line tries one thing in a network namespace of its own and prints its name and 0 if it works, otherwise 1 and
- * the line that says why.
- */
+/** Runs in a private network namespace. Each probe prints its name, then 0 on success, or 1 and the reason. */
 const SCRIPT = `
 why() { echo "$1" | grep -i -m 1 -E 'error|not permitted|denied' || echo "$1" | tail -n 1; }
 try() { name=$1; shift; if output=$("$@" 2>&1); then echo "$name 0 $output"; else echo "$name 1 $(why "$output")"; fi; }
@@ -43,8 +40,8 @@ try faketime sh -c "test $(( $(LD_PRELOAD=$lib FAKETIME=+2d date +%s) - $(date +
 `;
 
 /**
- * Tries it all in a container that is gone afterwards: half a second. Throws FaultlineError `image-start` if no
- * container of the image starts.
+ * Runs all probes in a temporary container, which takes half a second. Throws FaultlineError `image-start` if the
+ * container does not start.
  */
 export async function probeKernel(docker: Docker, image: string, signal: AbortSignal): Promise<KernelProbe> {
   signal.throwIfAborted();
@@ -64,8 +61,8 @@ export async function probeKernel(docker: Docker, image: string, signal: AbortSi
   }).catch((cause: unknown) => {
     throw new FaultlineError(
       'image-start',
-      `no container of the node image ${image} starts: ${(cause as Error).message}`,
-      { cause, hint: 'faultline image remove and faultline image build make it anew.' },
+      `cannot start a container from the node image ${image}: ${(cause as Error).message}`,
+      { cause, hint: 'To rebuild it, run faultline image remove, then faultline image build.' },
     );
   });
   const answers = new Map(
@@ -75,15 +72,15 @@ export async function probeKernel(docker: Docker, image: string, signal: AbortSi
     throw new FaultlineError(
       'image-start',
       `the node image ${image} does not work (exit code ${exitCode}): ${stderr.trim() || stdout.trim()}`,
-      { hint: 'faultline image remove and faultline image build make it anew.' },
+      { hint: 'To rebuild it, run faultline image remove, then faultline image build.' },
     );
   return probeOf((name) => {
     const [code = '', ...words] = (answers.get(name) ?? '').split(' ');
-    return { ok: code === '0', said: words.join(' ') || 'it fails' };
+    return { ok: code === '0', said: words.join(' ') || 'failed without output' };
   });
 }
 
-/** `answer`: whether something works, and what it said. */
+/** `answer` returns the result and output of the named probe. */
 export function probeOf(answer: (name: string) => { readonly ok: boolean; readonly said: string }): KernelProbe {
   const support = (by: string, name: string, remedy: string, right?: string): Support => {
     const { ok, said } = answer(name);
@@ -96,7 +93,7 @@ export function probeOf(answer: (name: string) => { readonly ok: boolean; readon
       !packets.ok ? { why: packets.said } : { by: packets.said === 'netem' ? 'netem' : 'nfqueue' },
     ),
     duplicate: support('nftables dup', 'duplicate', "The engine's kernel needs nft_dup_ipv4."),
-    faketime: support('libfaketime', 'faketime', 'faultline image build --force makes the image anew.'),
+    faketime: support('libfaketime', 'faketime', 'Rebuild the image with faultline image build --force.'),
     strace: support('strace', 'strace', "The engine's kernel must permit ptrace within containers.", 'SYS_PTRACE'),
   };
 }

@@ -26,17 +26,17 @@ import { A_PROGRAM, DockerNode, type DockerNodeSpec } from './node.js';
 import { unpack } from '../shared/disks/archive.js';
 import { execIn } from './program/exec.js';
 
-/** The first port of a node inside its container; all nodes have the same. */
+/** The first port inside a container. All nodes use the same ports. */
 const FIRST_PORT = 7001;
 const FAKETIME_LIBRARY = `${VOLUME_DIR}/clock/libfaketime.so.1`;
 const FAKETIME_FILE = `${VOLUME_DIR}/clock/rc`;
-/** Copying the data of one node may take so long. */
+/** The timeout for copying one node's data. */
 const COLLECT_MS = 60_000;
 const VOLUME_BYTES = 256 * 2 ** 20;
-/** Memory limit of a program, where one is needed to run into. */
+/** A program's memory limit in runs with out-of-memory faults. */
 const PROGRAM_BYTES = 768 * 2 ** 20;
 
-/** What all holders of a run have in common. */
+/** Settings shared by all holders of a run. */
 interface Site {
   readonly engine: Engine;
   readonly network: RunNetwork;
@@ -44,16 +44,16 @@ interface Site {
   readonly ports: ReadonlyMap<string, number>;
 }
 
-/** A node whose holder runs. */
+/** A node whose holder is running. */
 interface Seat extends NetMember {
   readonly holder: Holder;
   readonly published: ReadonlyMap<number, number>;
 }
 
 /**
- * Makes network, volumes and holders for the nodes; no program runs yet. Throws FaultlineError (`engine-down`,
- * `engine-old`, `engine-memory`, `no-image`, `image-libc`, `no-subnet`, `port-in-use`, `holder-start` ...), with
- * nothing left behind.
+ * Creates the network, volumes and holders, but starts no program. On failure it leaves nothing behind and throws
+ * FaultlineError `engine-down`, `engine-old`, `engine-memory`, `no-image`, `image-libc`, `no-subnet`, `port-in-use` or
+ * `holder-start`, among others.
  */
 export async function provisionDocker(request: ProvisionRequest, context: ClusterContext): Promise<ClusterParts> {
   const { runId, runDir, nodeCount, needs, signal, log, clock } = request;
@@ -127,12 +127,12 @@ async function prepareImages(
   return { image, imageFacts, helperImage: tag };
 }
 
-/** Images of others are not fetched unasked: which one is tested should be no surprise. */
+/** A system's image is never pulled implicitly, so that the user knows which one is tested. */
 async function requireImage(docker: Docker, name: string): Promise<void> {
   if ((await imageId(docker, name)) !== undefined) return;
   throw new FaultlineError('no-image', `the engine has no image "${name}"`, {
     kind: 'usage',
-    hint: `Fetch or build it there first: docker pull ${name}.`,
+    hint: `Build or pull it on that engine first: docker pull ${name}.`,
   });
 }
 
@@ -170,12 +170,12 @@ async function prepareClock(holder: Docker.Container): Promise<void> {
     timeoutMs: 30_000,
   });
   if (exitCode !== 0)
-    throw new FaultlineError('no-clock', `libfaketime cannot be put into a node's volume: ${stderr.trim()}`, {
-      hint: 'faultline image build --force makes the image anew.',
+    throw new FaultlineError('no-clock', `cannot copy libfaketime into a node's volume: ${stderr.trim()}`, {
+      hint: 'Rebuild the image with faultline image build --force.',
     });
 }
 
-/** Copies the data folder into the run's folder, for whoever wants to know what a node had on its disk. */
+/** Copies a node's data folder into the run's folder for later inspection. */
 async function collectData(container: Docker.Container, target: string, log: (message: string) => void): Promise<void> {
   try {
     await withDeadline(

@@ -5,9 +5,9 @@ import { dispatcher, serveStandardInput, type Failure } from '../../shared/helpe
 import { CLOCK_REQUESTS, type ClocksState } from './clock-requests.js';
 
 /**
- * The program in a container that joins the process namespace of a node's program, to move the clocks there that
- * libfaketime does not reach. It ends with its standard input, and with the program: the kernel ends everything in a
- * namespace whose first process is gone.
+ * Sets the clocks that libfaketime does not reach, from a container that joins the process namespace of a node's
+ * program. Exits when its standard input closes or the program exits: the kernel kills everything in a namespace whose
+ * first process is gone.
  */
 function main(): void {
   const clocks = new ProcessClocks();
@@ -34,7 +34,7 @@ function describeFailure(error: unknown): Failure {
 }
 
 function look(clocks: ProcessClocks): ClocksState {
-  // The engine's own process, which has not become the program yet.
+  // The engine's launcher has not executed the program yet.
   if (read('/proc/1/comm').startsWith('runc')) return 'starting';
   const pids = programs();
   clocks.look(pids);
@@ -42,7 +42,7 @@ function look(clocks: ProcessClocks): ClocksState {
   return pids.some((pid) => read(`/proc/${pid}/maps`).includes('libfaketime')) ? 'reached' : 'starting';
 }
 
-/** The processes of the first one's container: others have joined it, like this one. */
+/** The processes in the container of PID 1. Other containers, including this one, share the namespace. */
 function programs(): readonly number[] {
   const container = read('/proc/1/cgroup');
   return readdirSync('/proc')
@@ -50,7 +50,7 @@ function programs(): readonly number[] {
     .filter((pid) => pid > 0 && read(`/proc/${pid}/cgroup`) === container);
 }
 
-/** Nothing of a process that is gone. */
+/** Returns an empty string if the process is gone. */
 function read(path: string): string {
   try {
     return readFileSync(path, 'utf8');

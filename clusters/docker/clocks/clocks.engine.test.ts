@@ -45,7 +45,7 @@ describe.skipIf(obstacle !== undefined)(
     const untilItServes = async (): Promise<boolean> =>
       waitUntil('etcd', serves, { clock: realClock(), timeoutMs: 60_000, intervalMs: 50 });
 
-    /** What etcd says at the head of an answer, and what the node reads from it. */
+    /** Checks both etcd's Date header and the time that the node reports. */
     async function expectAhead(seconds: number): Promise<void> {
       const response = await fetch(`${url()}/version`);
       await response.text();
@@ -54,7 +54,7 @@ describe.skipIf(obstacle !== undefined)(
       expect(await serves()).toBe(true);
     }
 
-    it('moves also if that is written in Go, while it serves and over a restart', async () => {
+    it('moves for a Go program too, while it serves and across a restart', async () => {
       const [peer, client] = [node.listen('peer').port, node.listen('client').port];
       await node.start({
         argv: [
@@ -95,7 +95,7 @@ describe.skipIf(obstacle !== undefined)(
       ).toBeLessThan(30);
     }, 120_000);
 
-    it('lets a program sleep until a moment of the monotonic clock, as Python does', async () => {
+    it('lets a program sleep until a monotonic deadline, as Python does', async () => {
       await node.signal('SIGKILL');
       await node.start({
         argv: ['python3', '-c', 'import time\nwhile True:\n  time.sleep(0.01)\n  print("slept", flush=True)'],

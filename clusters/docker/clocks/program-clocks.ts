@@ -8,7 +8,7 @@ import { ATTACHED, startAttached } from '../program/exec.js';
 import type { ProgramContainer } from '../program/container.js';
 import { CLOCK_REQUESTS, type ClocksState } from './clock-requests.js';
 
-/** So often a program is frozen to have its clocks replaced, with pauses that let it go on, milliseconds. */
+/** The maximum number of attempts to freeze a program and replace its clocks. It runs for PAUSE_MS in between. */
 const TRIES = 20;
 const PAUSE_MS = 20;
 const NOT_LOADED = 'its program has not loaded libfaketime';
@@ -26,33 +26,33 @@ export interface ProgramClocksSpec {
 }
 
 /**
- * The clocks of a node's program that libfaketime does not reach. They are moved from a container that joins the
- * program's processes, as long as those live; it is started when a clock is to be wrong, and goes again if there is
- * nothing for it to do.
+ * The clocks of a node's program that libfaketime does not reach. A helper container that joins the program's process
+ * namespace sets them. The helper starts when a clock is first skewed, and exits with the program or when it turns out
+ * not to be needed.
  */
 export class ProgramClocks {
   readonly #spec: ProgramClocksSpec;
   #helper: { readonly container: Docker.Container; readonly agent: HelperClient<typeof CLOCK_REQUESTS> } | undefined;
   #state: ClocksState = 'starting';
   #isHolding = false;
-  /** Whether the helper's last look found that libfaketime reaches the program. */
+  /** Whether the helper's last check found that libfaketime reaches the program. */
   #isReached = false;
 
   constructor(spec: ProgramClocksSpec) {
     this.#spec = spec;
   }
 
-  /** Whether there may be some that are left to be replaced. */
+  /** Whether some clocks may still need to be replaced. */
   get isMissing(): boolean {
     return this.#state === 'starting' || this.#state === 'missing';
   }
 
-  /** Whether a program that the engine calls paused is only held for a moment, by us. */
+  /** Whether the program is briefly frozen to replace its clocks. The engine reports this as paused. */
   get isHolding(): boolean {
     return this.#isHolding;
   }
 
-  /** Sets those that can be set, without stopping the program. */
+  /** Sets the clocks that are already replaced, without stopping the program. */
   async set(offsetMs: number): Promise<void> {
     await this.#noteState(this.#helper?.agent.set({ offsetMs }));
   }
@@ -71,9 +71,9 @@ export class ProgramClocks {
   }
 
   /**
-   * Replaces those that are missing, with an offset that is asked for at that moment. The program is frozen meanwhile,
-   * for some ten milliseconds; one that `hasJustBegun` from the start on, so that it never sees the right time. Nobody
-   * else may signal it meanwhile. Throws FaultlineError `unsupported` or `no-clock`.
+   * Replaces the missing clocks, calling `offsetMs` at that moment. This freezes the program for tens of milliseconds.
+   * With `hasJustBegun` it is frozen immediately, so that it never sees the true time. The caller must not signal the
+   * program in the meantime. Throws FaultlineError `unsupported` or `no-clock`.
    */
   async replace(program: ProgramContainer, offsetMs: () => number, hasJustBegun: boolean): Promise<void> {
     const wasPaused = (await program.state()) === 'paused';
@@ -95,7 +95,7 @@ export class ProgramClocks {
         if (this.#state === 'set') return;
         if (this.#state === 'reached') {
           await this.close();
-          // It may yet become another program, if it is a shell.
+          // A shell may still exec another program.
           if (hasJustBegun) this.#state = 'starting';
           return;
         }
@@ -108,7 +108,7 @@ export class ProgramClocks {
     }
   }
 
-  /** Lets go of the program, which has ended or whose clocks are to stay as they are. Idempotent. */
+  /** Removes the helper and leaves the program's clocks as they are. Idempotent. */
   async close(): Promise<void> {
     const helper = this.#helper;
     this.#forget();
@@ -121,7 +121,7 @@ export class ProgramClocks {
     if (this.#helper !== undefined) return;
     const { docker, runId, node, image, log } = this.#spec;
     const container = await withDeadline(
-      `${node}: making the helper for its clock`,
+      `${node}: creating the clock helper`,
       docker.createContainer({
         ...ATTACHED,
         Image: image,
@@ -132,23 +132,23 @@ export class ProgramClocks {
           PidMode: `container:${program}`,
           NetworkMode: 'none',
           CpuShares: 8192,
-          // The second: what a program of another user has in /proc is that user's.
+          // DAC_OVERRIDE gives access to the /proc files of a program that runs as another user.
           CapDrop: ['ALL'],
           CapAdd: ['SYS_PTRACE', 'DAC_OVERRIDE'],
           RestartPolicy: { Name: 'no' },
-          // It ends with the program.
+          // The helper exits with the program.
           AutoRemove: true,
           LogConfig: { Type: 'none', Config: {} },
         },
       }),
     );
-    const ends = await startAttached(docker, container, `${node}: the helper for its clock`, (said) =>
+    const ends = await startAttached(docker, container, `${node}: the clock helper`, (said) =>
       log(`clock of ${node}: ${said}`),
     );
     const agent = connectHelper(CLOCK_REQUESTS, {
       ...ends,
       name: node,
-      home: { name: 'helper', hint: 'It ends with the program whose clock it moves.' },
+      home: { name: 'helper', hint: 'The clock helper exits when its program does.' },
       onEvent: (event) => log(`clock of ${node}: ${JSON.stringify(event)}`),
       onGone: () => {
         if (this.#helper?.agent === agent) this.#forget();
@@ -157,13 +157,13 @@ export class ProgramClocks {
     this.#helper = { container, agent };
   }
 
-  /** The next program of the node has its clocks replaced anew, if it needs that. */
+  /** The next incarnation needs its clocks replaced again. */
   #forget(): void {
     this.#helper = undefined;
     if (this.#state === 'set') this.#state = 'missing';
   }
 
-  /** Takes the state from an answer. A helper that has ended with its program gives none. */
+  /** Records the state in a response. There is no response if the helper has exited with its program. */
   async #noteState(answer: Promise<ClocksState> | undefined): Promise<void> {
     try {
       const state = await answer;

@@ -5,7 +5,7 @@ import { FaultlineError, messageOf } from '../../../src/index.js';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-/** What a client shows and demands of an engine over TLS (PEM texts). */
+/** The CA certificate and client credentials for TLS, in PEM format. */
 export interface TlsFiles {
   readonly ca: string;
   readonly cert: string;
@@ -33,13 +33,12 @@ export type EngineAddress =
 const LOCAL_SOCKET = '/var/run/docker.sock';
 const EXAMPLES =
   'Examples: unix:///var/run/docker.sock, tcp://10.0.0.5:2375, ssh://me@host:22. ' +
-  'Unset it for the engine of this machine.';
+  'Unset DOCKER_HOST to use the local engine.';
 
 /**
- * Where the engine is, as the variables of the docker command say: DOCKER_HOST (unix://, tcp://, ssh://) with
- * DOCKER_TLS_VERIFY and DOCKER_CERT_PATH, or else the socket of this machine. The current context of the docker command
- * (`docker context use`) is ignored: only variables are read. Usage error `bad-docker-host` or `bad-docker-tls` that
- * names the variable.
+ * Finds the engine from the docker command's variables: DOCKER_HOST (unix://, tcp://, ssh://), DOCKER_TLS_VERIFY and
+ * DOCKER_CERT_PATH. Defaults to the local socket. The current context (`docker context use`) is ignored. Throws the
+ * usage error `bad-docker-host` or `bad-docker-tls`, which names the variable.
  */
 export function engineAddress(environment: Environment): EngineAddress {
   const text = environment['DOCKER_HOST']?.trim() ?? '';
@@ -47,19 +46,19 @@ export function engineAddress(environment: Environment): EngineAddress {
   const source = 'from DOCKER_HOST';
   if (text.startsWith('unix://')) {
     const path = text.slice('unix://'.length);
-    if (!path.startsWith('/')) throw badHost(text, 'unix:// takes an absolute path');
+    if (!path.startsWith('/')) throw badHost(text, 'unix:// requires an absolute path');
     return { kind: 'socket', path, source };
   }
   const url = parseUrl(text);
   const port = url.port === '' ? undefined : Number(url.port);
-  if (port === 0) throw badHost(text, 'there is no port 0');
+  if (port === 0) throw badHost(text, 'the port must not be 0');
   const host = url.hostname.replace(/^\[|\]$/g, '');
-  if (host === '' || host.startsWith('-')) throw badHost(text, 'it names no host');
+  if (host === '' || host.startsWith('-')) throw badHost(text, 'the host is missing or invalid');
   if (url.protocol === 'ssh:') {
     if (url.password !== '')
-      throw badHost(text.replace(`:${url.password}@`, ':***@'), 'passwords are not taken here; use a key');
+      throw badHost(text.replace(`:${url.password}@`, ':***@'), 'passwords are not supported; use a key');
     const user = decodeURIComponent(url.username);
-    if (/^-|[\s'"\\;&|$`]/.test(user)) throw badHost(text, 'this is no user name');
+    if (/^-|[\s'"\\;&|$`]/.test(user)) throw badHost(text, 'the user name is invalid');
     return { kind: 'ssh', user: user === '' ? undefined : user, host, port, source };
   }
   const verified = (environment['DOCKER_TLS_VERIFY'] ?? '') !== '';
@@ -72,7 +71,7 @@ export function engineAddress(environment: Environment): EngineAddress {
   };
 }
 
-/** An address as people write it. */
+/** Formats an address for display. */
 export function describeAddress(address: EngineAddress): string {
   if (address.kind === 'socket') return `unix://${address.path}`;
   const host = address.host.includes(':') ? `[${address.host}]` : address.host;
@@ -83,7 +82,7 @@ export function describeAddress(address: EngineAddress): string {
   );
 }
 
-/** The host where published ports of the engine's containers are reached; undefined: this machine. */
+/** The host on which the engine publishes ports, or undefined for this machine. */
 export function hostOf(address: EngineAddress): string | undefined {
   if (address.kind === 'socket' || ['localhost', '127.0.0.1', '::1'].includes(address.host)) return undefined;
   return address.host;
@@ -96,7 +95,7 @@ function localSocket(): string {
 }
 
 function parseUrl(text: string): URL {
-  if (!/^(tcp|ssh):\/\//.test(text)) throw badHost(text, 'it starts with none of unix://, tcp:// and ssh://');
+  if (!/^(tcp|ssh):\/\//.test(text)) throw badHost(text, 'it must start with unix://, tcp:// or ssh://');
   let url: URL;
   try {
     url = new URL(text);
@@ -104,8 +103,8 @@ function parseUrl(text: string): URL {
     throw badHost(text, messageOf(error));
   }
   if ((url.pathname !== '' && url.pathname !== '/') || url.search !== '' || url.hash !== '')
-    throw badHost(text, 'there is something behind host and port');
-  if (url.protocol === 'tcp:' && url.username !== '') throw badHost(text, 'tcp:// takes no user');
+    throw badHost(text, 'nothing may follow the host and port');
+  if (url.protocol === 'tcp:' && url.username !== '') throw badHost(text, 'tcp:// does not accept a user name');
   return url;
 }
 
@@ -119,8 +118,8 @@ function tlsFiles(environment: Environment): TlsFiles {
       throw new FaultlineError('bad-docker-tls', `DOCKER_CERT_PATH: ${name} cannot be read: ${messageOf(error)}`, {
         kind: 'usage',
         hint:
-          'DOCKER_TLS_VERIFY is set, so ca.pem, cert.pem and key.pem are needed in the folder that DOCKER_CERT_PATH ' +
-          'names (without it: ~/.docker).',
+          'DOCKER_TLS_VERIFY is set, so ca.pem, cert.pem and key.pem must be in DOCKER_CERT_PATH ' +
+          '(default: ~/.docker).',
       });
     }
   };
@@ -128,7 +127,7 @@ function tlsFiles(environment: Environment): TlsFiles {
 }
 
 function badHost(text: string, why: string): FaultlineError {
-  return new FaultlineError('bad-docker-host', `DOCKER_HOST: "${text}" is no address of an engine: ${why}`, {
+  return new FaultlineError('bad-docker-host', `DOCKER_HOST: "${text}" is not a valid engine address: ${why}`, {
     kind: 'usage',
     hint: EXAMPLES,
   });

@@ -5,51 +5,49 @@ import { describeAddress, engineAddress, hostOf, type EngineAddress, type Enviro
 import { engineDown, NoAnswer } from './failure.js';
 import { sshAgent, sshHostname } from './ssh-agent.js';
 
-/** A Docker engine that answered and is fit for runs. */
+/** A Docker engine that responded and meets the requirements. */
 export interface Engine {
   readonly docker: Docker;
-  /** Where published ports of its containers are reached; undefined: this machine. */
+  /** The host on which the engine publishes ports, or undefined for this machine. */
   readonly host: string | undefined;
-  /** Its address, as people write it. */
+  /** The address, formatted for display. */
   readonly describe: string;
   readonly facts: EngineFacts;
 }
 
-/** What an engine says of itself, as far as runs depend on it. */
+/** The properties of an engine that runs depend on. */
 export interface EngineFacts {
-  /** Of the engine: `20.10.24`. */
+  /** For example, `20.10.24`. */
   readonly version: string;
-  /** The newest API it speaks: `1.41`. */
+  /** The newest supported API version, such as `1.41`. */
   readonly apiVersion: string;
   /** `linux` or `windows`. */
   readonly os: string;
-  /** As Docker calls it: `amd64`, `arm64`. */
+  /** Docker's name for the architecture, such as `amd64` or `arm64`. */
   readonly architecture: string;
   readonly system: string;
   readonly kernel: string;
   readonly cpus: number;
   readonly memoryBytes: number;
-  /** `1` or `2`; `?` if it does not say. */
+  /** `1`, `2`, or `?` if the engine does not report it. */
   readonly cgroupVersion: string;
   /** `seccomp`, `apparmor`, `rootless`, `userns` ... */
   readonly security: readonly string[];
 }
 
-/** How long an engine may take for its first answers, milliseconds. */
+/** The timeout for each of the first requests to an engine. */
 export const CONNECT_MS = 5000;
 
 /**
- * The oldest API that is enough: Docker 20.10 (December 2020). The C library of the node image starts threads by
- * clone3, which the seccomp profile of older engines refuses with EPERM instead of ENOSYS, so that the library does not
- * try the older call; and older engines do not say which cgroup version they use.
+ * The oldest supported API, that of Docker 20.10 (December 2020). The node image's C library starts threads with
+ * clone3. The seccomp profile of older engines rejects it with EPERM instead of ENOSYS, so the library does not fall
+ * back to clone. Older engines also do not report their cgroup version.
  */
 export const OLDEST_API = '1.41';
 
 /**
- * Connects to the engine that DOCKER_HOST names (unix://, tcp:// with DOCKER_TLS_VERIFY and DOCKER_CERT_PATH,
- * ssh://user@host:port), or to the socket of this machine. The current context of the docker command is ignored.
- * FaultlineError `bad-docker-host` or `bad-docker-tls` (usage: the variable is named), `engine-down` (which address,
- * why, what to do), `engine-old`, `engine-os`. Takes at most about twice `connectMs`.
+ * Connects to the engine that `engineAddress` finds. Takes at most about twice `connectMs`. Throws FaultlineError
+ * `bad-docker-host` or `bad-docker-tls` (usage errors), `engine-down`, `engine-old` or `engine-os`.
  */
 export async function connectEngine(environment: Environment = process.env, connectMs = CONNECT_MS): Promise<Engine> {
   const address = engineAddress(environment);
@@ -67,7 +65,7 @@ export async function connectEngine(environment: Environment = process.env, conn
 
 type Ask = (options: { readonly abortSignal: AbortSignal }) => Promise<unknown>;
 
-/** Everything is said explicitly: what is left out, the client would take from the variables of this process. */
+/** Sets every option explicitly, because dockerode fills in omitted ones from the environment. */
 async function clientOf(address: EngineAddress): Promise<Docker> {
   const { default: Client } = await import('dockerode');
   const none = {
@@ -96,7 +94,7 @@ async function clientOf(address: EngineAddress): Promise<Docker> {
   }
 }
 
-/** Asks for an object; the request is ended, not only forgotten, when the time is over. */
+/** Requests a JSON object, and aborts the request on timeout. */
 async function ask(
   address: EngineAddress,
   what: string,
@@ -114,32 +112,32 @@ async function ask(
       address,
       statusOf(error) === undefined
         ? error
-        : new Error(`GET ${what} was answered with HTTP status ${statusOf(error)}: ${reasonOf(error)}`),
+        : new Error(`GET ${what} returned HTTP status ${statusOf(error)}: ${reasonOf(error)}`),
     );
   } finally {
     clearTimeout(timer);
   }
   if (typeof answer !== 'object' || answer === null || Buffer.isBuffer(answer))
-    throw engineDown(address, new Error(`what answers GET ${what} is no Docker engine`));
+    throw engineDown(address, new Error(`the response to GET ${what} is not from a Docker engine`));
   return answer as Readonly<Record<string, unknown>>;
 }
 
 function checkVersion(address: EngineAddress, version: Readonly<Record<string, unknown>>): void {
   const api = version['ApiVersion'];
   if (typeof api !== 'string' || !/^\d+\.\d+$/.test(api))
-    throw engineDown(address, new Error('what answers GET /version is no Docker engine: it names no ApiVersion'));
+    throw engineDown(address, new Error('the response to GET /version is not from a Docker engine (no ApiVersion)'));
   if (isOlder(api, OLDEST_API)) {
     throw new FaultlineError(
       'engine-old',
-      `The engine at ${describeAddress(address)} speaks API ${api}, ${OLDEST_API} is needed`,
-      { hint: 'Docker 20.10 or newer is needed; DOCKER_HOST may name another engine.' },
+      `The engine at ${describeAddress(address)} supports API ${api}, but ${OLDEST_API} is required`,
+      { hint: 'Upgrade to Docker 20.10 or newer, or set DOCKER_HOST to another engine.' },
     );
   }
   if (version['Os'] !== 'linux') {
     throw new FaultlineError(
       'engine-os',
       `The engine at ${describeAddress(address)} runs ${String(version['Os'])} containers; nodes are Linux containers`,
-      { hint: 'Switch Docker Desktop to Linux containers, or name a Linux engine in DOCKER_HOST.' },
+      { hint: 'Switch Docker Desktop to Linux containers, or set DOCKER_HOST to a Linux engine.' },
     );
   }
 }
@@ -150,7 +148,7 @@ function isOlder(version: string, than: string): boolean {
   return major < thanMajor || (major === thanMajor && minor < thanMinor);
 }
 
-/** Reads the answers of GET /version and GET /info. What is missing is shown as `?` or 0, never an error. */
+/** Parses the responses to GET /version and GET /info. Missing values become `?` or 0. */
 export function factsOf(
   version: Readonly<Record<string, unknown>>,
   info: Readonly<Record<string, unknown>>,

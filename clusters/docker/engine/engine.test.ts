@@ -45,7 +45,7 @@ describe('DOCKER_HOST', () => {
     expect([describeAddress(address), hostOf(address)]).toEqual([shown, host]);
   });
 
-  it('is the socket of this machine if it is not set', () => {
+  it('defaults to the local socket', () => {
     expect(describeAddress(engineAddress({}))).toMatch(/^unix:\/\/.*docker\.sock$/);
     expect(engineAddress({ DOCKER_HOST: ' ' })).toEqual(engineAddress({}));
   });
@@ -81,7 +81,7 @@ describe('DOCKER_HOST', () => {
   });
 });
 
-describe('an engine that is not there', () => {
+describe('an unreachable engine', () => {
   it.each([
     ['unix:///nonexistent/docker.sock', /unix:\/\/\/nonexistent\/docker\.sock \(from DOCKER_HOST\): ENOENT/],
     ['tcp://127.0.0.1:1', /tcp:\/\/127\.0\.0\.1:1 \(from DOCKER_HOST\): ECONNREFUSED/],
@@ -95,7 +95,7 @@ describe('an engine that is not there', () => {
     });
   });
 
-  it('says so of one that takes the connection and never answers', async () => {
+  it('is reported if it accepts the connection but never responds', async () => {
     const address = await listen(createServer());
     const started = performance.now();
     await expect(connectEngine({ DOCKER_HOST: address }, 200)).rejects.toMatchObject({
@@ -105,10 +105,10 @@ describe('an engine that is not there', () => {
     expect(performance.now() - started).toBeLessThan(2000);
   });
 
-  it('says so of something else that answers', async () => {
+  it('is reported if another kind of server responds', async () => {
     await expect(connectEngine({ DOCKER_HOST: await fakeEngine('hello') })).rejects.toMatchObject({
       code: 'engine-down',
-      message: expect.stringContaining('is no Docker engine') as string,
+      message: expect.stringContaining('is not from a Docker engine') as string,
     });
     const refusing = await listen(
       createHttpServer((_, response) => response.writeHead(403).end('{"message":"go away"}')),
@@ -119,7 +119,7 @@ describe('an engine that is not there', () => {
     });
   });
 
-  it('tells mistakes with TLS: a port without it, files that are none', async () => {
+  it('explains TLS mistakes: a plain port and invalid files', async () => {
     for (const name of ['ca.pem', 'cert.pem', 'key.pem']) writeFileSync(join(folder, name), 'no certificate\n');
     const address = await fakeEngine({ ApiVersion: '1.41', Os: 'linux' });
     const error = await connectEngine({ DOCKER_HOST: address, DOCKER_TLS_VERIFY: '1', DOCKER_CERT_PATH: folder }).catch(
@@ -138,9 +138,9 @@ describe('an engine that is not there', () => {
     ).toContain('DOCKER_TLS_VERIFY=1');
   });
 
-  it('shows what ssh says', () => {
+  it('shows the output of ssh', () => {
     const address = engineAddress({ DOCKER_HOST: 'ssh://me@x' });
-    expect(engineDown(address, new Error('ssh ended with 255: me@x: Permission denied (publickey).')).hint).toContain(
+    expect(engineDown(address, new Error('ssh exited with 255: me@x: Permission denied (publickey).')).hint).toContain(
       'ssh-add',
     );
     expect(engineDown(address, Object.assign(new Error('spawn ssh ENOENT'), { code: 'ENOENT' })).message).toContain(
@@ -149,13 +149,13 @@ describe('an engine that is not there', () => {
   });
 });
 
-describe('an engine that is there', () => {
-  it('is refused if it is old or no Linux engine', async () => {
+describe('a reachable engine', () => {
+  it('is rejected if it is too old or does not run Linux containers', async () => {
     await expect(
       connectEngine({ DOCKER_HOST: await fakeEngine({ ApiVersion: '1.39', Os: 'linux' }) }),
     ).rejects.toMatchObject({
       code: 'engine-old',
-      message: expect.stringContaining('speaks API 1.39, 1.41 is needed') as string,
+      message: expect.stringContaining('supports API 1.39, but 1.41 is required') as string,
     });
     await expect(
       connectEngine({ DOCKER_HOST: await fakeEngine({ ApiVersion: '1.9', Os: 'linux' }) }),
@@ -165,7 +165,7 @@ describe('an engine that is there', () => {
     ).rejects.toMatchObject({ code: 'engine-os' });
   });
 
-  it('gives its facts', async () => {
+  it('reports its properties', async () => {
     const version = { ApiVersion: '1.50', Os: 'linux', Version: '28.0.1', Arch: 'arm64', KernelVersion: '6.1' };
     const engine = await connectEngine({
       DOCKER_HOST: await fakeEngine(version, {

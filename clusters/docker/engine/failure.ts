@@ -1,7 +1,7 @@
 import { FaultlineError, messageOf } from '../../../src/index.js';
 import { describeAddress, type EngineAddress } from './address.js';
 
-/** FaultlineError `engine-down`: which address was tried, why it did not answer, and what to do about it. */
+/** Creates FaultlineError `engine-down` with the address, the reason and a remedy. */
 export function engineDown(address: EngineAddress, error: unknown): FaultlineError {
   const [why, hint] = reasonAndRemedy(address, error);
   return new FaultlineError(
@@ -11,7 +11,7 @@ export function engineDown(address: EngineAddress, error: unknown): FaultlineErr
   );
 }
 
-/** The error of a wait that reached its limit. */
+/** The engine did not respond in time. */
 export class NoAnswer extends Error {
   constructor(readonly ms: number) {
     super(`no answer within ${ms / 1000} s`);
@@ -20,15 +20,15 @@ export class NoAnswer extends Error {
 
 const START =
   'Start the engine (on Debian: `apt-get install docker.io`, then `systemctl start docker` or `dockerd` in the ' +
-  'background), or name another in DOCKER_HOST.';
+  'background), or set DOCKER_HOST to another engine.';
 
 function reasonAndRemedy(address: EngineAddress, error: unknown): readonly [string, string] {
   if (error instanceof NoAnswer)
     return [
       error.message,
       address.kind === 'socket'
-        ? 'The engine hangs or something else listens there: look at its log, or start it again.'
-        : 'Is the host up, and does its firewall let the port through?',
+        ? 'The engine is hanging, or another program is listening there. Check its log or restart it.'
+        : 'Check that the host is up and that its firewall allows the port.',
     ];
   const code = (error as { readonly code?: unknown } | undefined)?.code;
   const message = messageOf(error);
@@ -37,36 +37,35 @@ function reasonAndRemedy(address: EngineAddress, error: unknown): readonly [stri
     case 'ENOENT':
       return ['ENOENT: there is no such socket', START];
     case 'ENOTSOCK':
-      return ['ENOTSOCK: this file is no socket', START];
+      return ['ENOTSOCK: this file is not a socket', START];
     case 'EACCES':
     case 'EPERM':
       return [
         `${code}: this user may not use the socket`,
-        'Add the user to the group of the socket (`sudo usermod -aG docker $USER`, then log in anew), or run as root.',
+        'Add the user to the group of the socket (`sudo usermod -aG docker $USER`, then log in again), or run as root.',
       ];
     case 'ECONNREFUSED':
       return [
-        'ECONNREFUSED: nothing listens there',
+        'ECONNREFUSED: nothing is listening there',
         address.kind === 'socket'
           ? `The engine is not running. ${START}`
-          : 'Is the engine running, and told to listen on that port (`dockerd -H tcp://...`)?',
+          : 'Check that the engine is running and listening on that port (`dockerd -H tcp://...`).',
       ];
     case 'ENOTFOUND':
     case 'EAI_AGAIN':
-      return [`${code}: the host's name is not known`, 'Check the name in DOCKER_HOST.'];
+      return [`${code}: the host name cannot be resolved`, 'Check the name in DOCKER_HOST.'];
     case 'EHOSTUNREACH':
     case 'ENETUNREACH':
     case 'ETIMEDOUT':
-      return [`${code}: the host cannot be reached`, 'Is the host up, and is there a route to it?'];
+      return [`${code}: the host cannot be reached`, 'Check that the host is up and has a route.'];
   }
   if (address.kind === 'tcp' && isTls(code, message)) return [`TLS: ${message}`, tlsRemedy(address.tls !== undefined)];
   if (address.kind === 'tcp' && address.tls === undefined && /HTTPS server|socket hang up|Parse Error/.test(message))
     return [
       message,
-      'Something listens there but does not speak plain HTTP. ' +
-        'An engine with TLS needs DOCKER_TLS_VERIFY=1 and DOCKER_CERT_PATH.',
+      'The server does not speak plain HTTP. ' + 'An engine with TLS needs DOCKER_TLS_VERIFY=1 and DOCKER_CERT_PATH.',
     ];
-  return [message.trim(), 'Does `docker version` work with the same DOCKER_HOST?'];
+  return [message.trim(), 'Check that `docker version` works with the same DOCKER_HOST.'];
 }
 
 function isTls(code: unknown, message: string): boolean {
@@ -80,8 +79,8 @@ function isTls(code: unknown, message: string): boolean {
 
 function tlsRemedy(used: boolean): string {
   return used
-    ? 'Do ca.pem, cert.pem and key.pem in DOCKER_CERT_PATH belong to this engine, is its certificate made out for ' +
-        'this host, and does the port speak TLS?'
+    ? 'Check that ca.pem, cert.pem and key.pem in DOCKER_CERT_PATH belong to this engine, that its certificate ' +
+        'was issued for this host, and that the port uses TLS.'
     : 'Set DOCKER_TLS_VERIFY=1 and DOCKER_CERT_PATH.';
 }
 
@@ -89,11 +88,11 @@ function sshReason(code: unknown, message: string): readonly [string, string] {
   if (code === 'ENOENT')
     return ['there is no ssh command on this machine', 'Install it (on Debian: `apt-get install openssh-client`).'];
   const remedy = /Permission denied/.test(message)
-    ? 'The host takes none of your keys: `ssh-add` the right one. Nothing is asked during a run.'
+    ? 'The host rejected your keys. Add the right one with `ssh-add`; faultline never prompts.'
     : /verification failed/i.test(message)
-      ? 'The host is not known or its key changed: connect with ssh once by hand.'
+      ? 'The host is unknown or its key has changed. Connect once with ssh to verify it.'
       : /docker/.test(message)
-        ? 'The docker command is needed on the host, and that user must be allowed to use it.'
-        : 'Does `ssh` with the same user, host and port work by hand, without a question?';
+        ? 'Install the docker command on the host, and allow this user to run it.'
+        : 'Check that `ssh` connects with the same user, host and port without prompting.';
   return [message.trim(), remedy];
 }

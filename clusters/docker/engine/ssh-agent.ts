@@ -8,15 +8,15 @@ import { FaultlineError } from '../../../src/index.js';
 import type { EngineAddress } from './address.js';
 
 const CONNECT_SECONDS = 5;
-/** What nobody uses ends by itself after so long. */
+/** Idle connections close after this time. */
 const PERSIST_SECONDS = 15;
 const KEPT_CHARACTERS = 2000;
 
 /**
- * An HTTP agent whose connections go through `ssh <host> docker system dial-stdio`, as those of the docker command do:
- * the keys, the known hosts and the configuration are those of the ssh command. One request after the other uses a
- * session, and sessions share a connection as far as the server takes so many. Nothing is asked (BatchMode): who needs
- * a passphrase uses an ssh agent. A connection that ends early fails with what ssh said.
+ * An HTTP agent that connects through `ssh <host> docker system dial-stdio`, like the docker command, so ssh's keys,
+ * known hosts and configuration apply. Consecutive requests reuse a session, and sessions share a connection up to the
+ * server's limit. ssh never prompts (BatchMode), so a key with a passphrase needs an SSH agent. A connection that ends
+ * early fails with ssh's error output.
  */
 export function sshAgent(address: Extract<EngineAddress, { kind: 'ssh' }>): Agent {
   const agent = new Agent({ keepAlive: true, maxFreeSockets: 8 });
@@ -38,7 +38,7 @@ export function sshAgent(address: Extract<EngineAddress, { kind: 'ssh' }>): Agen
   return Object.assign(agent, { createConnection: () => connectionOf(args) });
 }
 
-/** Options that let all our connections share one. The socket lies in a folder that only we can read. */
+/** Options for multiplexing all sessions over one connection. The control socket is in a private folder. */
 function sharing(): readonly string[] {
   const folder = mkdtempSync(join(tmpdir(), 'fl-ssh-'));
   process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
@@ -52,7 +52,7 @@ function sharing(): readonly string[] {
   ];
 }
 
-/** What an HTTP agent asks of a socket beyond a stream: to keep the process alive only while it is used. */
+/** A stream with the socket methods that an HTTP agent needs. It keeps the process alive only while in use. */
 class SshStream extends Duplex {
   readonly #handles: readonly { ref(): void; unref(): void }[];
   #idle: NodeJS.Timeout | undefined;
@@ -91,8 +91,7 @@ class SshStream extends Duplex {
 }
 
 function connectionOf(args: readonly string[]): Duplex {
-  // In a session of its own: Ctrl-C in the terminal is for us, who need the engine to clean up. It ends with its
-  // standard input.
+  // Detached, so that ssh survives Ctrl-C: cleanup still needs the engine. It exits when its standard input closes.
   const child = spawn('ssh', args, { stdio: ['pipe', 'pipe', 'pipe'], detached: true });
   let said = '';
   child.stderr.setEncoding('utf8').on('data', (text: string) => {
@@ -118,17 +117,14 @@ function connectionOf(args: readonly string[]): Duplex {
       stream.destroy(
         new FaultlineError(
           'ssh-failed',
-          `ssh ended with ${code ?? 'a signal'}: ${said.trim() === '' ? 'it said nothing' : said.trim()}`,
+          `ssh exited with ${code ?? 'a signal'}: ${said.trim() === '' ? 'no output' : said.trim()}`,
         ),
       );
   });
   return stream;
 }
 
-/**
- * The host that ssh would connect to under a name, which may be an alias of its configuration: published ports are
- * reached there. The name itself if ssh does not say.
- */
+/** Resolves an alias from the ssh configuration to the host on which ports are published. Falls back to `name`. */
 export async function sshHostname(name: string): Promise<string> {
   const { execa } = await import('execa');
   const { stdout, failed } = await execa('ssh', ['-G', '--', name], {

@@ -24,8 +24,8 @@ const PULL_MS = 10 * 60_000;
 const IMPORT_MS = 5 * 60_000;
 
 /**
- * The bases that a mode allows, the preferred one first. That of the offline way has a name only where this machine's
- * node binary could be in it.
+ * The base images that a mode allows, in order of preference. The offline base is included only if the local node
+ * binary can run on the engine.
  */
 export async function basesOf(
   mode: ImageMode,
@@ -38,8 +38,8 @@ export async function basesOf(
 }
 
 /**
- * Tags of bases on the engine that have all that one of the recipes wants, and packages of other systems besides: the
- * fewest of them first. They serve as well, and save a build.
+ * Tags of existing base images that satisfy a recipe and have extra packages, fewest extras first. Using one saves a
+ * build.
  */
 export async function richerBases(
   docker: ImageRequest['engine']['docker'],
@@ -56,8 +56,8 @@ export async function richerBases(
 }
 
 /**
- * Gives the first of the tags that is on the engine, or else makes a base by one of the recipes. FaultlineError
- * `no-image` that names what stood in the way of each.
+ * Returns the first of `tags` that exists on the engine, or builds a base from one of the recipes. Throws
+ * FaultlineError `no-image` with the reason that each recipe failed.
  */
 export async function ensureBase(
   request: ImageRequest,
@@ -74,7 +74,7 @@ export async function ensureBase(
       throwIfInterrupted(request.signal);
       const why = error instanceof FaultlineError ? messageOf(error) : reasonOf(error);
       reasons.push(`From a registry: ${why}`);
-      if (request.mode === 'auto') request.log(`The online way does not work: ${why}`);
+      if (request.mode === 'auto') request.log(`Cannot build from a registry: ${why}`);
     }
   }
   if (request.mode !== 'online') {
@@ -91,7 +91,7 @@ export async function ensureBase(
   }
   throw new FaultlineError(
     'no-image',
-    `There is no node image at ${request.engine.describe}, and none can be made.\n${reasons.join('\n')}`,
+    `There is no node image at ${request.engine.describe}, and it cannot be built.\n${reasons.join('\n')}`,
     {
       hint:
         `Run \`faultline image build --offline\` as root on a Debian machine with mmdebstrap, ` +
@@ -134,7 +134,7 @@ async function makeOffline(request: ImageRequest, base: BaseRecipe): Promise<str
     request.log('importing it into the engine');
     const abortSignal = within(IMPORT_MS, request.signal);
     const output = await docker.importImage(createReadStream(tar), { changes: [labelLine(base.labels)], abortSignal });
-    const id = await followTransfer('import-failed', 'The engine does not take the base image', output);
+    const id = await followTransfer('import-failed', 'The engine rejected the base image', output);
     await tagImage(docker, id, base.tag, request.force === true);
     return base.tag;
   } finally {

@@ -3,12 +3,12 @@ import { within, FaultlineError } from '../../../src/index.js';
 import { packFiles, type PackedFile } from '../../shared/programs/bundle-files.js';
 import { StringDecoder } from 'node:string_decoder';
 
-/** How long a build may take, milliseconds: the packages of the online way are fetched in it. */
+/** The build timeout. An online build includes downloading packages. */
 const BUILD_MS = 15 * 60_000;
 
 const ESCAPE = String.fromCharCode(27);
 
-/** One item of what an engine says during a build, a pull or an import. */
+/** One progress message of a build, pull or import. */
 export interface EngineItem {
   readonly stream?: string;
   readonly status?: string;
@@ -19,9 +19,9 @@ export interface EngineItem {
 }
 
 /**
- * Builds an image from a Dockerfile and files and tags it. The containers of the steps are removed whatever happens
- * (`forcerm`), and what the steps of a build that failed had made so far; the engine ends a build whose client goes
- * away. FaultlineError `image-build` with all that the failed step said, `interrupted`.
+ * Builds and tags an image. Intermediate containers are always removed (`forcerm`), as are the layers of a failed
+ * build. The engine cancels the build if the client disconnects. Throws FaultlineError `image-build`, with the failed
+ * step's output, or `interrupted`.
  */
 export async function buildImage(
   request: ImageRequest,
@@ -54,7 +54,7 @@ export async function buildImage(
   return tagImage(docker, full, tag, request.force === true);
 }
 
-/** The items of an engine's answer, one JSON object a line. Fails as the stream fails. */
+/** Parses a response with one JSON object per line. Stream errors propagate. */
 export async function* itemsOf(stream: AsyncIterable<unknown>): AsyncGenerator<EngineItem> {
   const decoder = new StringDecoder('utf8');
   let rest = '';
@@ -71,15 +71,15 @@ function itemOf(line: string): EngineItem {
     const item: unknown = JSON.parse(line);
     if (typeof item === 'object' && item !== null) return item;
   } catch {
-    // Told below.
+    // Treated as plain output below.
   }
   return { stream: `${line}\n` };
 }
 
 /**
- * Follows a build to its end: a line to `log` for every step, the id of what every step made to `layer`. Gives the id
- * of the image. An engine reports a failed build as the last item of a good answer: FaultlineError `image-build` with
- * all that the failed step said.
+ * Follows a build and returns the image ID. Calls `log` for each step and `layer` with each layer's ID. The engine
+ * reports a failed build as the last item of a successful response; this throws FaultlineError `image-build` with the
+ * failed step's output.
  */
 export async function followBuild(
   what: string,
@@ -96,7 +96,7 @@ export async function followBuild(
       throw new FaultlineError(
         'image-build',
         `The build of ${what} failed at ${step}: ${error}\n${output.trimEnd()}`.trimEnd(),
-        { hint: 'Above is all that the failed step said.' },
+        { hint: 'The full output of the failed step is shown above.' },
       );
     }
     id = item.aux?.ID ?? id;
@@ -119,7 +119,7 @@ export async function followBuild(
   return id;
 }
 
-/** Follows a pull or an import to its end and gives the last status. FaultlineError `code` with the engine's words. */
+/** Follows a pull or import and returns its last status. Throws FaultlineError `code` with the engine's message. */
 export async function followTransfer(code: string, what: string, stream: AsyncIterable<unknown>): Promise<string> {
   let last = '';
   for await (const item of itemsOf(stream)) {
@@ -135,7 +135,7 @@ function errorOf({ error = '', errorDetail }: EngineItem): string | undefined {
   return (errorDetail?.message ?? '').trim() || error.trim() || 'the engine gave no reason';
 }
 
-/** Without the colours that the engine gives to standard error. */
+/** Strips the colors that the engine adds to standard error. */
 function plain(text: string): string {
   return text.replace(new RegExp(`${ESCAPE}\\[[0-9;]*m`, 'g'), '');
 }

@@ -4,7 +4,7 @@ import { delimiter, join } from 'node:path';
 import { FaultlineError, within } from '../../../src/index.js';
 import { debianArguments, SUITE } from './recipe.js';
 
-/** `e_machine` of ELF files, by the engine's names of architectures. */
+/** The ELF `e_machine` value for each Docker architecture. */
 const ELF_MACHINES: Readonly<Record<string, number>> = {
   amd64: 62,
   arm64: 183,
@@ -16,9 +16,9 @@ const ELF_MACHINES: Readonly<Record<string, number>> = {
 };
 /** mmdebstrap takes a minute or two with a fast mirror. */
 const DEBIAN_MS = 15 * 60_000;
-/** How long mmdebstrap may take to put things in order when it is told to end. */
+/** How long mmdebstrap may take to clean up after SIGTERM. */
 const END_MS = 10_000;
-/** How much of what mmdebstrap says is kept, characters. */
+/** The maximum number of characters kept from mmdebstrap's output. */
 const OUTPUT_LIMIT = 200_000;
 
 /** This machine's node binary. */
@@ -26,7 +26,7 @@ export function hostNode(): string {
   return realpathSync(process.execPath);
 }
 
-/** Why a binary cannot run on the engine; undefined: it can, as far as its head says. */
+/** Why a binary cannot run on the engine, or undefined if its ELF header matches. */
 export function binaryObstacle(path: string, architecture: string): string | undefined {
   const head = Buffer.alloc(20);
   const file = openSync(path, 'r');
@@ -35,17 +35,18 @@ export function binaryObstacle(path: string, architecture: string): string | und
   } finally {
     closeSync(file);
   }
-  if (head.toString('latin1', 0, 4) !== '\x7fELF') return `${path} is no Linux program, and the image needs one`;
+  if (head.toString('latin1', 0, 4) !== '\x7fELF') return `${path} is not a Linux program, and the image needs one`;
   const machine = head[5] === 2 ? head.readUInt16BE(18) : head.readUInt16LE(18);
-  if (machine !== ELF_MACHINES[architecture]) return `${path} is not made for ${architecture}, which the engine is`;
+  if (machine !== ELF_MACHINES[architecture])
+    return `${path} is not built for the engine's architecture, ${architecture}`;
   return undefined;
 }
 
-/** Why this machine cannot make a Debian of its own; undefined: it can. */
+/** Why this machine cannot bootstrap Debian, or undefined if it can. */
 export function debianObstacle(path = process.env['PATH'] ?? '', uid = process.getuid?.()): string | undefined {
-  if (process.platform !== 'linux') return 'that takes a Linux machine';
+  if (process.platform !== 'linux') return 'an offline build requires a Linux machine';
   if (!path.split(delimiter).some((folder) => folder !== '' && isExecutable(join(folder, 'mmdebstrap'))))
-    return 'there is no mmdebstrap on this machine (on Debian: `apt-get install mmdebstrap`)';
+    return 'mmdebstrap is not installed (on Debian: `apt-get install mmdebstrap`)';
   if (uid !== 0) return 'mmdebstrap needs root here';
   return undefined;
 }
@@ -60,8 +61,8 @@ function isExecutable(path: string): boolean {
 }
 
 /**
- * Writes a Debian with the packages and a node binary as a tar archive. FaultlineError `debian-failed` with all that
- * mmdebstrap said.
+ * Writes a tar archive of a Debian system with the packages and a node binary. Throws FaultlineError `debian-failed`
+ * with mmdebstrap's output.
  */
 export async function makeDebian(options: {
   readonly tar: string;
@@ -90,15 +91,15 @@ export async function makeDebian(options: {
   });
   const deadline = within(DEBIAN_MS, options.signal);
   const code = await endOf(child, deadline);
-  if (options.signal.aborted) throw new FaultlineError('interrupted', 'The making of the base image was interrupted');
-  const outcome = deadline.aborted ? `did not end within ${DEBIAN_MS / 60_000} min` : `ended with ${code}`;
+  if (options.signal.aborted) throw new FaultlineError('interrupted', 'The base image build was interrupted');
+  const outcome = deadline.aborted ? `did not finish within ${DEBIAN_MS / 60_000} min` : `exited with ${code}`;
   if (code !== 0)
     throw new FaultlineError('debian-failed', `mmdebstrap ${outcome}:\n${said.trim()}`, {
-      hint: 'It needs a Debian mirror; its own configuration is that of apt (see mmdebstrap(1)).',
+      hint: 'mmdebstrap needs a reachable Debian mirror and is configured like apt (see mmdebstrap(1)).',
     });
 }
 
-/** The end of a child in a group of its own, which is told to end at the signal and killed if it does not. */
+/** Waits for a detached child to exit. On abort, its process group gets SIGTERM and later SIGKILL. */
 function endOf(child: ReturnType<typeof spawn>, signal: AbortSignal): Promise<number | string> {
   return new Promise((resolve) => {
     let killer: NodeJS.Timeout | undefined;
@@ -123,7 +124,7 @@ function signalGroup(pid: number | undefined, signal: NodeJS.Signals): void {
   try {
     process.kill(-pid, signal);
   } catch {
-    // It is gone.
+    // The group has already exited.
   }
 }
 

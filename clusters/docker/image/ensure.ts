@@ -7,17 +7,18 @@ import { nodeDockerfile, nodeTag } from './recipe.js';
 import { imageId, throwIfInterrupted, type ImageRequest, type ReadyImage } from './request.js';
 
 /**
- * Sees to it that the node image (a Debian with network tools and node, and faultline's compiled programs at
- * /opt/faultline) is on the engine. It is built only if there is none with the same content. Calls of one process for
- * one engine wait for each other; of builds by several processes the first to end counts. An interrupted or failed
- * build leaves no container and no file. FaultlineError `no-image`, `image-build`, `debian-failed`, `not-built`,
- * `interrupted`.
+ * Builds the node image unless the engine has one with the same content. The image is Debian with network tools, node,
+ * and faultline's compiled programs in /opt/faultline.
+ *
+ * Within a process, calls for the same engine run one at a time. Between processes, the first build to finish wins. An
+ * interrupted or failed build leaves no containers or files. Throws FaultlineError `no-image`, `image-build`,
+ * `debian-failed`, `not-built` or `interrupted`.
  */
 export function ensureImage(request: ImageRequest): Promise<ReadyImage> {
   return oneAtATime(request, () => ensure(request));
 }
 
-/** The tag of the node image with the contents of now, if it is on the engine. */
+/** The tag of the up-to-date node image, if the engine has it. */
 export async function findImage(
   engine: ImageRequest['engine'],
   bundleDir = bundleFolder(),
@@ -40,8 +41,8 @@ async function ensure(request: ImageRequest): Promise<ReadyImage> {
   if (recipes.length === 0)
     throw new FaultlineError(
       'no-image',
-      `The node image cannot be made: ${binaryObstacle(hostNode(), facts.architecture)}`,
-      { hint: 'Run `faultline image build` where the engine reaches a registry.' },
+      `The node image cannot be built: ${binaryObstacle(hostNode(), facts.architecture)}`,
+      { hint: 'Run `faultline image build` with an engine that can reach a registry.' },
     );
   const bases = [...recipes.map(({ tag }) => tag), ...(await richerBases(docker, recipes))];
   const found = request.force === true ? undefined : await firstImage(docker, bases, filesHash);
@@ -57,7 +58,7 @@ function programFiles(bundleDir: string): readonly PackedFile[] {
   return bundleFiles(bundleDir).map((file) => ({ ...file, name: `faultline/${file.name}` }));
 }
 
-/** The first node image, in the order of the bases, that has files with this hash and is on the engine. */
+/** The first existing node image, in the order of `bases`, whose files have this hash. */
 async function firstImage(
   docker: ImageRequest['engine']['docker'],
   bases: readonly string[],
@@ -77,7 +78,7 @@ const last = new Map<string, Promise<unknown>>();
 async function oneAtATime<T>(request: ImageRequest, work: () => Promise<T>): Promise<T> {
   const key = request.engine.describe;
   const before = last.get(key) ?? Promise.resolve();
-  // Who is interrupted while it waits does not start; that the one before failed is told to its own caller.
+  // A call that is interrupted while waiting never starts. An earlier call's error goes to its own caller.
   const mine = before.then(ignore, ignore).then(() => {
     throwIfInterrupted(request.signal);
     return work();
@@ -91,5 +92,5 @@ async function oneAtATime<T>(request: ImageRequest, work: () => Promise<T>): Pro
 }
 
 function ignore(): void {
-  // Only its end matters.
+  // Only completion matters.
 }

@@ -38,7 +38,7 @@ describe.skipIf(obstacle !== undefined)(
     });
 
     it.each(['musl', 'arm'] as const)(
-      'and is built on %s takes no faked clock, which is said before anything is made',
+      'and is based on %s is rejected for clock faults before anything is created',
       async (name) => {
         const runId = `foreign-${name}-${process.pid}`;
         await expect(provisioned({ runId, image: tagOf(name), needs: ['clock'] })).rejects.toMatchObject({
@@ -52,12 +52,12 @@ describe.skipIf(obstacle !== undefined)(
       30_000,
     );
 
-    it('and has glibc too takes one', async () => {
+    it('and also has glibc accepts a fake clock', async () => {
       await using made = await provisioned({ image: tagOf('both'), needs: ['clock'] });
       await made.cluster.nodes[0]?.setClock({ offsetMs: 5 });
     }, 30_000);
 
-    it('and has no program of ours is refused in words', async () => {
+    it('and lacks the bundled programs is rejected with an explanation', async () => {
       await using made = await provisioned({ image: tagOf('musl') });
       const [node] = made.cluster.nodes;
       expect(() => node?.javascript(new URL('../../../systems/paxos/server/main.js', import.meta.url))).toThrow(

@@ -3,7 +3,7 @@ import { FaultlineError } from '../../../src/index.js';
 import { reasonOf, removeContainer, statusOf, withDeadline } from '../deadline.js';
 import { helperIdentity } from '../labels.js';
 
-/** Loaders of musl, by architecture; and the library that a glibc system has, wherever it keeps it. */
+/** Paths of the musl loader for each architecture, and the usual paths of glibc. */
 const MUSL = ['/lib/ld-musl-x86_64.so.1', '/lib/ld-musl-aarch64.so.1'];
 const GLIBC = [
   '/lib/x86_64-linux-gnu/libc.so.6',
@@ -12,16 +12,16 @@ const GLIBC = [
   '/usr/lib/libc.so.6',
 ];
 
-/** What a run has to know of an image that is not faultline's own. */
+/** The properties of a user-supplied image that a run depends on. */
 export interface ImageFacts {
-  /** Built on musl alone. One that has both libraries may run on either. */
+  /** Whether the image has only musl. With both C libraries, its programs may use either. */
   readonly musl: boolean;
-  /** Has faultline's own programs. */
+  /** Whether the image contains faultline's bundled programs. */
   readonly programs: boolean;
 }
 
 /**
- * Looks into an image, by a container that is never started. `program`: the path of one of faultline's own. Throws
+ * Inspects an image through a container that is never started. `program` is the path of a bundled program. Throws
  * FaultlineError `image-look`.
  */
 export async function lookInto(
@@ -29,7 +29,7 @@ export async function lookInto(
   { image, runId, program }: { readonly image: string; readonly runId: string; readonly program: string },
 ): Promise<ImageFacts> {
   const container = await withDeadline(
-    'looking into the image',
+    'inspecting the image',
     docker.createContainer({ Image: image, Entrypoint: [], Cmd: ['true'], ...helperIdentity(runId, 'inspect') }),
   );
   try {
@@ -43,23 +43,22 @@ export async function lookInto(
 }
 
 /**
- * Refuses an image whose programs would not start with a faked clock: libfaketime is a glibc library, and the loader of
- * musl (Alpine) ends every program that it is put into. Throws FaultlineError `image-libc`.
+ * Throws FaultlineError `image-libc` for a musl (Alpine) image. libfaketime is built for glibc, and the musl loader
+ * aborts any program that preloads it.
  */
 export function requireGlibc(image: string, { musl }: ImageFacts): void {
   if (!musl) return;
   throw new FaultlineError(
     'image-libc',
-    `the image "${image}" is built on musl (Alpine?), whose programs do not start with the faked clock that clock ` +
-      'faults need: libfaketime is a library for glibc',
+    `the image "${image}" is built on musl (as Alpine is), but clock faults need libfaketime, which requires glibc`,
     {
       kind: 'usage',
-      hint: 'Take an image of the system on Debian or another glibc system, or leave clock out of --nemesis.',
+      hint: 'Use an image based on Debian or another glibc system, or remove clock from --nemesis.',
     },
   );
 }
 
-/** FaultlineError `no-program`: a system that is bundled with faultline is to run in an image without its program. */
+/** Creates FaultlineError `no-program`, for an image that lacks the program of a bundled system. */
 export function noProgram(image: string, path: string): FaultlineError {
   return new FaultlineError(
     'no-program',
@@ -67,8 +66,8 @@ export function noProgram(image: string, path: string): FaultlineError {
     {
       kind: 'usage',
       hint:
-        "Leave --image out: a bundled system runs in faultline's own node image. To add to that one, " +
-        'build yours FROM it (faultline image list names it). An image of another system goes with that --system.',
+        "Omit --image: bundled systems run in faultline's node image. To extend that image, " +
+        'build yours FROM it (see faultline image list). To test another system, also pass its --system.',
     },
   );
 }
@@ -78,14 +77,14 @@ export async function hasAny(container: Docker.Container, paths: readonly string
   for (const path of paths) {
     try {
       const answer = (await withDeadline(
-        'looking into the image',
+        'inspecting the image',
         container.infoArchive({ path }),
       )) as NodeJS.ReadableStream;
       answer.resume();
       return true;
     } catch (error) {
       if (statusOf(error) !== 404)
-        throw new FaultlineError('image-look', `whether the image has ${path} cannot be seen: ${reasonOf(error)}`, {
+        throw new FaultlineError('image-look', `cannot check whether the image has ${path}: ${reasonOf(error)}`, {
           cause: error,
         });
     }

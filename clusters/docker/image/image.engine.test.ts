@@ -41,7 +41,7 @@ describe.skipIf(obstacle !== undefined)(
       rmSync(bundleDir, { recursive: true });
     });
 
-    it('is built once, by calls at the same time too, and then found', async () => {
+    it('is built once, even by concurrent calls, and then reused', async () => {
       const [first, second] = await Promise.all([ensureImage(request), ensureImage(request)]);
       expect([first.built, second.built]).toEqual([true, false]);
       expect(second.id).toBe(first.id);
@@ -68,7 +68,7 @@ describe.skipIf(obstacle !== undefined)(
       expect(said).toMatch(/a module runs\s+2001\s*$/);
     });
 
-    it('shows all that a failed step said, and leaves no container', async () => {
+    it('shows the full output of a failed step and leaves no container', async () => {
       const dockerfile =
         `FROM ${await baseTag(docker)}\nRUN echo not shown\n` + 'RUN seq 1 300; echo the reason >&2; exit 3\n';
       const failure = await buildImage(request, 'faultline/node:failing', dockerfile, []).catch(messageOf);
@@ -80,7 +80,7 @@ describe.skipIf(obstacle !== undefined)(
       ).toEqual([]);
     });
 
-    it('ends an interrupted build in order', async () => {
+    it('stops an interrupted build cleanly', async () => {
       const controller = new AbortController();
       const build = buildImage(
         {
@@ -106,7 +106,7 @@ describe.skipIf(obstacle !== undefined)(
         .toBe(0);
     }, 40_000);
 
-    it('ends an interrupted making of a Debian in order', async () => {
+    it('stops an interrupted Debian bootstrap cleanly', async () => {
       const controller = new AbortController();
       const folders = (): readonly string[] =>
         readdirSync(tmpdir()).filter((name) => name.startsWith('faultline-image-'));

@@ -27,7 +27,7 @@ writeFileSync(join(folder, 'chunk.js'), 'b');
 afterAll(() => rmSync(folder, { recursive: true }));
 
 describe('recipe', () => {
-  it('has all packages both ways, and tags of its content', () => {
+  it('has all packages online and offline, and is tagged by content', () => {
     const online = onlineBase('amd64');
     for (const name of PACKAGES) {
       expect(online.text).toContain(name);
@@ -47,23 +47,23 @@ describe('recipe', () => {
     expect(new Set(tags).size).toBe(tags.length);
   });
 
-  it('is for packages in any order', () => {
+  it('ignores the order of packages', () => {
     expect(offlineBase('amd64', 'x', ['b', 'a', 'b'])).toEqual(offlineBase('amd64', 'x', ['a', 'b']));
   });
 
-  it('hashes lists, not their texts run together', () => {
+  it('hashes lists, not their concatenation', () => {
     expect(shortHash(['ab', 'c'])).not.toBe(shortHash(['a', 'bc']));
   });
 });
 
 describe('files', () => {
-  it('are those of the bundle without maps, and a package.json', () => {
+  it('are the bundle without source maps, plus a package.json', () => {
     expect(bundleFiles(folder).map(({ name }) => name)).toEqual(['chunk.js', 'package.json', 'server/main.js']);
     expect(bundleFolder(folder)).toBe(folder);
     expect(() => bundleFolder('/nonexistent/a/b/c')).toThrow(expect.objectContaining({ code: 'not-built' }) as Error);
   });
 
-  it("of systems are found by their place, and nobody else's by the same name", () => {
+  it('of systems are matched by path, not by name alone', () => {
     const root = join(folder, 'package');
     const bundle = join(root, 'dist/bundle');
     mkdirSync(join(bundle, 'supervisor'), { recursive: true });
@@ -81,7 +81,7 @@ describe('files', () => {
     expect(others.map((place) => systemProgramAt(join(root, place), bundle))).toEqual(others.map(() => undefined));
   });
 
-  it('give the same archive and hash in any order, and another for other content', async () => {
+  it('have an archive and hash that depend on content but not on order', async () => {
     const file = fc.record({
       name: fc.stringMatching(/^[a-z]{1,8}$/),
       bytes: fc.uint8Array({ maxLength: 700 }).map((bytes) => Buffer.from(bytes)),
@@ -105,8 +105,8 @@ describe('files', () => {
   });
 });
 
-describe('what an engine says', () => {
-  it('is read whatever the pieces it comes in', async () => {
+describe('engine output', () => {
+  it('is parsed however it is chunked', async () => {
     await fc.assert(
       fc.asyncProperty(
         fc.array(fc.string({ unit: 'grapheme' }), { maxLength: 6 }),
@@ -124,7 +124,7 @@ describe('what an engine says', () => {
     );
   });
 
-  it('fails with the last step and all its output, even if no image comes of it', async () => {
+  it('fails with the last step and its output, also when no image is produced', async () => {
     const items = [
       { stream: 'Step 1/2 : FROM x\n' },
       { stream: ' ---> 0123456789ab\n' },
@@ -155,7 +155,7 @@ describe('what an engine says', () => {
 });
 
 describe('a base with the packages of other systems', () => {
-  it('serves too, that with the fewest first; one without what is wanted, or of other making, does not', async () => {
+  it('is reused, fewest extras first, unless it lacks a package or has another recipe', async () => {
     const images = [['a', 'b', 'c'], ['a', 'b'], ['b'], ['a']].map((packages) => offlineBase('amd64', 'x', packages));
     const listed = [...images, offlineBase('amd64', 'other node', ['a', 'b'])].map(({ tag, labels }) => ({
       RepoTags: [tag],
@@ -206,7 +206,7 @@ describe('ensureImage with an engine that does nothing', () => {
     expect(pulls).toEqual(['node:22-bookworm-slim']);
   });
 
-  it('asks no registry offline, and makes nothing of its own online', async () => {
+  it('uses no registry offline and does not bootstrap online', async () => {
     pulls.length = 0;
     await expect(ensureImage(request('offline', 'no-such-cpu'))).rejects.toMatchObject({ code: 'no-image' });
     expect(pulls).toEqual([]);
@@ -223,10 +223,10 @@ describe('ensureImage with an engine that does nothing', () => {
   });
 });
 
-describe('a machine that cannot make a Debian', () => {
-  it('is told why', () => {
+describe('a machine that cannot bootstrap Debian', () => {
+  it('reports the reason', () => {
     writeFileSync(join(folder, 'script'), '#!/bin/sh\n');
-    expect(binaryObstacle(join(folder, 'script'), 'amd64')).toContain('is no Linux program');
-    expect(debianObstacle('/nonexistent', 0)).toMatch(/no mmdebstrap|Linux machine/);
+    expect(binaryObstacle(join(folder, 'script'), 'amd64')).toContain('is not a Linux program');
+    expect(debianObstacle('/nonexistent', 0)).toMatch(/mmdebstrap is not installed|Linux machine/);
   });
 });

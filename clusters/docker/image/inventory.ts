@@ -60,7 +60,7 @@ async function isOurs(docker: Docker, image: Docker.ImageInfo): Promise<boolean>
   }
 }
 
-/** Removes faultline's images that no container uses; gives a line for each, of those that stay too. */
+/** Removes faultline's unused images. Returns a line per image, including the ones that are kept. */
 export async function removeImages(docker: Docker): Promise<readonly string[]> {
   const lines: string[] = [];
   for (const image of await listImages(docker)) lines.push(await removeImage(docker, image));
@@ -79,7 +79,7 @@ async function removeImage(docker: Docker, image: OwnImage): Promise<string> {
     const reason = otherTags === '' ? 'another image is built on it' : `it is also tagged ${otherTags}`;
     return `untagged ${names.join(', ')} (${image.kind}): the image stays because ${reason}`;
   } catch (error) {
-    if (statusOf(error) === 404) return `removed ${what}: it was gone already`;
+    if (statusOf(error) === 404) return `removed ${what}: it was already gone`;
     if (statusOf(error) === 409) return `kept ${what}: ${reasonOf(error)}`;
     throw error;
   }

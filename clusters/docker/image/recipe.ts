@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 
 /**
- * What helpers need on a node: packet rules, queues, processes, the faked clock, system calls that fail, the packet
- * queue's program, what the node binary links to.
+ * The packages that helpers need on a node: tools for packet rules, queues and processes, the fake clock, system call
+ * injection, Python for the packet queue, and the libraries that node links to.
  */
 export const PACKAGES: readonly string[] = [
   'iproute2',
@@ -15,18 +15,18 @@ export const PACKAGES: readonly string[] = [
   'strace',
 ];
 
-/** The Debian release of both ways. */
+/** The Debian release for both online and offline builds. */
 export const SUITE = 'bookworm';
 
-/** What the online way starts from. */
+/** The parent image of an online build. */
 export const ONLINE_FROM = 'node:22-bookworm-slim';
 
 /** Every image that faultline makes carries this label: `base` or `node`. */
 export const IMAGE_LABEL = 'faultline.image';
 
 /**
- * Every base says what packages it has for systems, separated by spaces, and by the tag of the same base without any
- * what it is besides.
+ * The labels of a base image: its extra packages for systems, separated by spaces, and the tag of the same base without
+ * them.
  */
 const PACKAGES_LABEL = 'faultline.packages';
 export const PLAIN_LABEL = 'faultline.plain';
@@ -34,7 +34,7 @@ export const PLAIN_LABEL = 'faultline.plain';
 export const BASE_REPOSITORY = 'faultline/base';
 export const NODE_REPOSITORY = 'faultline/node';
 
-/** How a base image comes to be. The tag is a hash of everything that makes it. */
+/** How to build a base image. The tag is a hash of all inputs. */
 export interface BaseRecipe {
   readonly way: 'online' | 'offline';
   readonly tag: string;
@@ -43,7 +43,7 @@ export interface BaseRecipe {
   readonly labels: Readonly<Record<string, string>>;
 }
 
-/** Debian's packages on top of the official image of node; `extra`: those of systems under test. */
+/** Debian packages on top of the official node image. `extra` lists packages for systems under test. */
 export function onlineBase(architecture: string, extra: readonly string[] = []): BaseRecipe {
   const textWith = (packages: readonly string[]): string =>
     [
@@ -56,7 +56,7 @@ export function onlineBase(architecture: string, extra: readonly string[] = []):
   return recipeOf('online', extra, textWith, architecture);
 }
 
-/** A Debian of our own making with this machine's node binary, which `nodeHash` is the hash of. */
+/** A locally bootstrapped Debian with this machine's node binary, whose hash is `nodeHash`. */
 export function offlineBase(architecture: string, nodeHash: string, extra: readonly string[] = []): BaseRecipe {
   return recipeOf('offline', extra, (packages) => debianArguments(packages).join('\n'), architecture, nodeHash);
 }
@@ -79,7 +79,7 @@ function recipeOf(
   };
 }
 
-/** The line of a Dockerfile that gives an image labels. */
+/** Formats a Dockerfile LABEL instruction. */
 export function labelLine(labels: Readonly<Record<string, string>>): string {
   return `LABEL ${Object.entries(labels)
     .map(([name, value]) => `${name}=${JSON.stringify(value)}`)
@@ -98,7 +98,7 @@ export function isAsGood(
   );
 }
 
-/** The packages for systems that an image has by its labels. */
+/** The extra packages listed in an image's labels. */
 export function packagesIn(labels: Readonly<Record<string, string>>): readonly string[] {
   return (labels[PACKAGES_LABEL] ?? '').split(' ').filter((name) => name !== '');
 }
@@ -120,7 +120,8 @@ export function debianArguments(extra: readonly string[] = []): readonly string[
 }
 
 /**
- * The node image: the base, tried out, and what we compiled. A tool that does not start fails the build, not the run.
+ * The Dockerfile of the node image, which adds the compiled programs to a base. It runs each tool once, so that a
+ * broken tool fails the build instead of a run.
  */
 export function nodeDockerfile(baseTag: string): string {
   return [
@@ -134,7 +135,7 @@ export function nodeDockerfile(baseTag: string): string {
   ].join('\n');
 }
 
-/** The tag of the node image of a base and of files with this hash. */
+/** The tag of the node image for a base and a hash of the program files. */
 export function nodeTag(baseTag: string, filesHash: string): string {
   return `${NODE_REPOSITORY}:${shortHash([nodeDockerfile(baseTag), filesHash])}`;
 }

@@ -2,24 +2,24 @@ import { FaultlineError } from '../../../src/index.js';
 import { statusOf, withDeadline } from '../deadline.js';
 import type { Engine } from '../engine/connect.js';
 
-/** An image of a gigabyte takes its time. */
+/** Removing a gigabyte-sized image is slow. */
 const REMOVE_MS = 120_000;
 
-/** `auto` takes the registry if it answers and makes a Debian of its own if not. */
+/** `auto` uses the registry if it responds, and otherwise bootstraps Debian locally. */
 export type ImageMode = 'auto' | 'online' | 'offline';
 
 export interface ImageRequest {
   readonly engine: Pick<Engine, 'docker' | 'describe'> & { readonly facts: Pick<Engine['facts'], 'architecture'> };
   readonly mode: ImageMode;
-  /** Takes what happens, a line a step. */
+  /** Receives a line of progress per step. */
   readonly log: (line: string) => void;
-  /** Ends the build in order. */
+  /** Cancels the build cleanly. */
   readonly signal: AbortSignal;
-  /** Builds base and node image anew even if they are there. */
+  /** Rebuilds the base and node images even if they exist. */
   readonly force?: boolean;
-  /** Debian packages that a system under test needs besides: such an image stands beside the usual one. */
+  /** Extra Debian packages for the system under test. The resulting image does not replace the standard one. */
   readonly packages?: readonly string[];
-  /** The folder of the compiled bundle; default: that of the running code. */
+  /** The folder of the compiled bundle. Defaults to that of the running code. */
   readonly bundleDir?: string;
 }
 
@@ -31,7 +31,7 @@ export interface ReadyImage {
   readonly built: boolean;
 }
 
-/** The id of a tag or an id; undefined: the engine has no such image. */
+/** Resolves a tag or ID to the full image ID, or undefined if there is no such image. */
 export async function imageId(docker: Engine['docker'], name: string): Promise<string | undefined> {
   try {
     return (await withDeadline('looking for an image', docker.getImage(name).inspect())).Id;
@@ -42,8 +42,8 @@ export async function imageId(docker: Engine['docker'], name: string): Promise<s
 }
 
 /**
- * Gives a tag to a new image and gives the id that the tag has then. If someone else was quicker, theirs stays and ours
- * is removed, unless it is `forced`: then the older one is removed, if no container uses it.
+ * Tags a new image and returns the ID that the tag now refers to. If the tag exists, the new image is removed instead.
+ * With `forced`, the new image wins, and the old one is removed unless a container uses it.
  */
 export async function tagImage(docker: Engine['docker'], id: string, tag: string, forced: boolean): Promise<string> {
   const older = await imageId(docker, tag);
@@ -58,7 +58,7 @@ export async function tagImage(docker: Engine['docker'], id: string, tag: string
   return id;
 }
 
-/** Removes an image; one that is in use (409) or gone (404) is left. */
+/** Removes an image unless it is in use (409) or already gone (404). */
 async function removeUnused(docker: Engine['docker'], id: string): Promise<void> {
   try {
     await withDeadline('removing an image', docker.getImage(id).remove(), REMOVE_MS);
@@ -68,7 +68,7 @@ async function removeUnused(docker: Engine['docker'], id: string): Promise<void>
   }
 }
 
-/** Removes what a build left, with what it stands on, unless somebody gave it a tag or builds on it. */
+/** Removes a leftover layer and its parents, unless it is tagged or another image builds on it. */
 export async function removeUntagged(docker: Engine['docker'], id: string): Promise<void> {
   try {
     if ((await withDeadline('looking for an image', docker.getImage(id).inspect())).RepoTags.length === 0)
@@ -78,7 +78,7 @@ export async function removeUntagged(docker: Engine['docker'], id: string): Prom
   }
 }
 
-/** FaultlineError `interrupted` if the signal says so. */
+/** Throws FaultlineError `interrupted` if the signal is aborted. */
 export function throwIfInterrupted(signal: AbortSignal): void {
-  if (signal.aborted) throw new FaultlineError('interrupted', 'The building of the image was interrupted');
+  if (signal.aborted) throw new FaultlineError('interrupted', 'The image build was interrupted');
 }

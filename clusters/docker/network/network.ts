@@ -12,9 +12,9 @@ import {
   type Subnet,
 } from '../../shared/links/subnet.js';
 
-/** How many networks are tried: another run may take one between our look and our request. */
+/** The maximum number of subnets to try. Another run may take one between the check and the request. */
 const ATTEMPTS = 16;
-/** The first addresses are the gateway's and spare. */
+/** Lower addresses are left for the gateway and as spares. */
 const FIRST_HOST = 11;
 
 /** The private network of one run, with a static address for every node. */
@@ -22,12 +22,12 @@ export interface RunNetwork {
   readonly id: string;
   readonly name: string;
   readonly subnet: string;
-  /** The address of the node with an index from 0. */
+  /** The address of the node with this zero-based index. */
   address(index: number): string;
 }
 
 /**
- * Makes the run's own network on a subnet that nothing on the engine (nor, if it is this machine, any route) uses.
+ * Creates the run's network on a subnet that overlaps no other network of the engine and, for a local engine, no route.
  * Throws FaultlineError `no-subnet` or `network`.
  */
 export async function createNetwork(
@@ -42,7 +42,7 @@ export async function createNetwork(
     if (++tried > ATTEMPTS) break;
     try {
       const network = await withDeadline(
-        'making the network',
+        'creating the network',
         docker.createNetwork({
           Name: name,
           CheckDuplicate: true,
@@ -58,19 +58,19 @@ export async function createNetwork(
         address: (index) => addressIn(subnet, FIRST_HOST + index),
       };
     } catch (cause) {
-      // Somebody else took it in between.
+      // The subnet was taken in the meantime.
       if (/overlap|conflict/i.test(reasonOf(cause)) && !/already exists/.test(reasonOf(cause))) continue;
-      throw new FaultlineError('network', `the engine cannot make a network: ${reasonOf(cause)}`, {
+      throw new FaultlineError('network', `the engine cannot create a network: ${reasonOf(cause)}`, {
         cause,
         hint:
           statusOf(cause) === 403
-            ? 'It may have run out of address pools: docker network prune removes those that nobody uses.'
-            : "Look at the engine's log.",
+            ? 'The engine may be out of address pools. Run docker network prune to remove unused networks.'
+            : "Check the engine's log.",
       });
     }
   }
   throw new FaultlineError('no-subnet', `found no free network in 10.200.0.0 to 10.254.255.0 after ${tried} attempts`, {
-    hint: 'docker network ls shows what is there; faultline clean removes what killed runs left.',
+    hint: 'List networks with docker network ls. Run faultline clean to remove leftovers of killed runs.',
   });
 }
 

@@ -7,8 +7,8 @@ const ports = new Map([
   ['metrics', 7003],
 ]);
 
-describe('the ports of a node that are published', () => {
-  it('are those of clients, to this machine alone where the engine is on it', () => {
+describe("a node's published ports", () => {
+  it('are the client ports, bound to loopback if the engine is local', () => {
     expect(publishedPorts({ ports, peerPorts: ['peer'], index: 1, host: undefined })).toEqual({
       ports: new Map([
         [7001, 0],
@@ -26,7 +26,7 @@ describe('the ports of a node that are published', () => {
     expect(numbers).toEqual([9000, 9001, 9002, 9003]);
   });
 
-  it("are the peers' where there are no others", () => {
+  it('are the peer ports if there are no others', () => {
     expect([
       ...publishedPorts({
         ports: new Map([['all', 7001]]),
@@ -37,7 +37,7 @@ describe('the ports of a node that are published', () => {
     ]).toEqual([7001]);
   });
 
-  it('are where clients find the node, if not at its own address', () => {
+  it("are used by clients that cannot reach the node's own address", () => {
     expect(publishedEndpoints('127.0.0.1', ports, new Map([[7001, 32_768]]))).toEqual(
       new Map([['client', { host: '127.0.0.1', port: 32_768 }]]),
     );

@@ -3,20 +3,16 @@ import { connect } from 'node:net';
 
 const CONNECT_MS = 700;
 
-/**
- * What is published of a node: container port -> port of the engine's host, 0 for a free one; and the address of the
- * host that it listens on.
- */
+/** Maps a node's container ports to ports on the engine's host (0 picks a free one). `host` is the address to bind. */
 export interface PublishedPorts {
   readonly ports: ReadonlyMap<number, number>;
   readonly host: string;
 }
 
 /**
- * The ports of a node that clients use, and no others: what peers say to each other is often not authenticated, and
- * reaches them on the run's own network. Where all ports are the peers', clients use those. They are open to this
- * machine alone where the engine is on it (`host` undefined), to everybody otherwise. With `basePort` they are
- * consecutive, node after node.
+ * Publishes only client ports, because peer traffic is often unauthenticated and has the run's own network. If all
+ * ports are peer ports, clients use those. Ports are bound to loopback for a local engine (`host` undefined), and to
+ * all interfaces otherwise. With `basePort` they are numbered consecutively, node by node.
  */
 export function publishedPorts({
   ports,
@@ -39,12 +35,12 @@ export function publishedPorts({
   };
 }
 
-/** Where a node is reached at its own address: all its ports. */
+/** The endpoints of all of a node's ports at its own address. */
 export function directEndpoints(address: string, ports: ReadonlyMap<string, number>): ReadonlyMap<string, Endpoint> {
   return new Map([...ports].map(([name, port]) => [name, { host: address, port }]));
 }
 
-/** Where it is reached on the engine's host: its published ports. */
+/** The endpoints of a node's published ports on the engine's host. */
 export function publishedEndpoints(
   host: string,
   ports: ReadonlyMap<string, number>,
@@ -58,7 +54,7 @@ export function publishedEndpoints(
   );
 }
 
-/** Whether the way to an address is open: somebody answers or refuses there, rather than nobody at all. */
+/** Whether an address is routable, meaning that a connection is either accepted or refused. */
 export function isReachable(endpoint: Endpoint): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect({ ...endpoint, timeout: CONNECT_MS });

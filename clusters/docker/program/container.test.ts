@@ -13,7 +13,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 const NEVER = '0001-01-01T00:00:00Z';
 const refused = (statusCode: number, message: string): Error => Object.assign(new Error(message), { statusCode });
 
-/** A container of an engine that answers as it is told to. */
+/** A container with scripted responses. */
 class FakeContainer {
   readonly id = 'c1';
   readonly modem = { demuxStream: () => undefined };
@@ -25,7 +25,7 @@ class FakeContainer {
     ExitCode: 0,
     OOMKilled: false,
   };
-  /** What the next waits do, in turn; then they wait for the end. */
+  /** Results for the next calls to `wait`. Later calls wait for the exit. */
   readonly waits: (() => Promise<{ StatusCode: number }>)[] = [];
   start = async (): Promise<void> => {
     this.run();
@@ -80,7 +80,7 @@ beforeEach(() => {
 });
 
 describe('a broken connection to the engine', () => {
-  it('while it waits for the end is not the end', async () => {
+  it('during a wait is not mistaken for an exit', async () => {
     fake.waits.push(
       () => Promise.reject(new Error('read ECONNRESET')),
       () => Promise.reject(new Error('socket hang up')),
@@ -93,7 +93,7 @@ describe('a broken connection to the engine', () => {
     expect([program.lastEnd?.code, ends]).toEqual([3, ['3']]);
   });
 
-  it('hides no end that came meanwhile', async () => {
+  it('does not hide an exit in the meantime', async () => {
     fake.waits.push(async () => {
       fake.end(134);
       throw new Error('read ECONNRESET');
@@ -103,7 +103,7 @@ describe('a broken connection to the engine', () => {
     expect([program.lastEnd?.signal, ends]).toEqual(['SIGABRT', ['SIGABRT']]);
   });
 
-  it('while it starts does not hide that it did', async () => {
+  it('during a start does not hide that the program started', async () => {
     fake.start = async () => {
       fake.run();
       throw new Error('read ECONNRESET');
@@ -116,7 +116,7 @@ describe('a broken connection to the engine', () => {
 });
 
 describe('a start', () => {
-  it('of what runs already is taken as one', async () => {
+  it('succeeds if the container is already running', async () => {
     fake.run();
     fake.start = () => Promise.reject(refused(304, 'container already started'));
     await program.start(false);
@@ -125,7 +125,7 @@ describe('a start', () => {
     await program.over();
   });
 
-  it('that fails is told with the reason', async () => {
+  it('reports why it failed', async () => {
     fake.start = () => Promise.reject(refused(400, 'exec: "nix": executable file not found'));
     await expect(program.start(false)).rejects.toMatchObject({
       code: 'program-start',
@@ -135,8 +135,8 @@ describe('a start', () => {
   });
 });
 
-describe('an end', () => {
-  it('is over although its log is not, soon', async () => {
+describe('an exit', () => {
+  it('completes promptly even if the log stays open', async () => {
     fake.logEnds = false;
     await program.start(true);
     fake.end(0);
@@ -146,7 +146,7 @@ describe('an end', () => {
     expect(ends).toEqual([]);
   });
 
-  it('that nobody expected when it came is not made expected afterwards', async () => {
+  it('that was unexpected does not become expected afterward', async () => {
     const logs = fake.logs.bind(fake);
     await program.start(false);
     fake.logs = async (options) => {
@@ -158,7 +158,7 @@ describe('an end', () => {
     expect(ends).toEqual(['1']);
   });
 
-  it('of a container that is gone is known too', async () => {
+  it('is detected even if the container is gone', async () => {
     fake.waits.push(() => Promise.reject(refused(404, 'no such container')));
     await program.start(true);
     await program.over();
@@ -166,8 +166,8 @@ describe('an end', () => {
   });
 });
 
-describe('a program whose memory was taken', () => {
-  it('gets it back for its next life if it ends just then, and the engine has not noticed', async () => {
+describe('a program whose memory limit was lowered', () => {
+  it('gets the limit restored if it exits before the engine notices', async () => {
     await program.start(true);
     fake.update = async () => {
       if (!fake.state.Running) return;
@@ -199,7 +199,7 @@ describe('a program whose memory was taken', () => {
     [true, []],
     [false, ['SIGKILL']],
   ])(
-    'may be killed late, when it seemed to have outlived that, if the engine says why (out of memory: %s)',
+    'may be killed after it seemed to survive, if the engine says why (out of memory: %s)',
     async (OOMKilled, unexpected) => {
       await program.start(false);
       program.starve();

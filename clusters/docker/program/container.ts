@@ -16,12 +16,12 @@ import { reasonOf, removeContainer, statusOf, withDeadline } from '../deadline.j
 import { MISSING_FILE_HINT } from './files.js';
 
 const SIGNAL_MS = 10_000;
-/** How long a program may take to heed its stop signal. */
+/** How long a program may take to exit after its stop signal. */
 const TERMINATE_MS = 2000;
 const TAIL_LINES = 20;
-/** The last of a log may arrive so long after the end. */
+/** How long to wait for the rest of the log after an exit. */
 const LOG_GRACE_MS = 2000;
-/** An engine that does not answer is asked again so often, and given up after so long. */
+/** The retry interval and the timeout for an unresponsive engine. */
 const ASK_AGAIN_MS = 1000;
 const SILENT_MS = 30_000;
 const SIGNALS: Readonly<Record<number, string>> = {
@@ -36,18 +36,18 @@ const SIGNALS: Readonly<Record<number, string>> = {
   143: 'SIGTERM',
 };
 
-/** What is told of an end that nobody asked for. */
+/** Receives the details of an unexpected exit. */
 export type OnUnexpectedEnd = (end: ProgramEnd & { readonly outOfMemory: boolean }) => void;
 
 export interface ProgramEvents {
   readonly onUnexpectedEnd: OnUnexpectedEnd;
-  /** The engine cannot be asked any more how the program is: nobody knows. */
+  /** Called when the engine stops responding, so that the program's state is unknown. */
   readonly onLost: (why: string) => void;
 }
 
 /**
- * The container of a node's program, over all its lives: it is made once and started again and again. It has no restart
- * policy: nobody but us starts it.
+ * The container of a node's program. It is created once and reused for every incarnation. It has no restart policy, so
+ * only the controller starts it.
  */
 export class ProgramContainer {
   readonly #container: Docker.Container;
@@ -57,7 +57,7 @@ export class ProgramContainer {
   readonly #stopSignal: StopSignal;
   #life: Life | undefined;
 
-  /** `logPath`: a file of the controller that gets both outputs, appended over all lives. */
+  /** The standard output and error of all incarnations are appended to `logPath` on the controller. */
   constructor(
     container: Docker.Container,
     clock: Clock,
@@ -80,30 +80,30 @@ export class ProgramContainer {
     return this.#life?.end;
   }
 
-  /** Whether a life is under way, as far as the engine has told us. */
+  /** Whether the program is alive according to the engine's last report. */
   get alive(): boolean {
     return this.#life !== undefined && this.#life.end === undefined;
   }
 
-  /** Whether an end of this life is nothing unexpected, from now on. */
+  /** Sets whether this incarnation may exit from now on without counting as a crash. */
   expectEnd(expected = true): void {
     if (this.#life !== undefined) this.#life.asked = expected;
   }
 
   /**
-   * From now on this life may end for want of memory, and only for that, whatever else is expected of it: the kernel
-   * may take its time to kill what had too little.
+   * Lets this incarnation be killed for lack of memory, independently of `expectEnd`, because the kernel may kill it
+   * late. Other exits are unaffected.
    */
   starve(): void {
     if (this.#life !== undefined) this.#life.starved = 'now';
   }
 
-  /** It has outlived that. The kernel may still be about to kill it, but then the engine says why. */
+  /** Records that the program survived the shortage. A later kill is expected only if the engine blames memory. */
   outliveStarving(): void {
     if (this.#life !== undefined) this.#life.starved = 'before';
   }
 
-  /** Starts it; returns when it runs (or has ended already). Throws FaultlineError `program-start`. */
+  /** Starts the program and returns once it is running or has exited. Throws FaultlineError `program-start`. */
   async start(mayEnd: boolean): Promise<void> {
     const before = (await this.#inspect()).State;
     const since = engineSeconds(before.FinishedAt);
@@ -113,7 +113,7 @@ export class ProgramContainer {
       if (!(await this.#hasStarted(before, cause)))
         throw new FaultlineError('program-start', `cannot be started: ${reasonOf(cause)}`, {
           cause,
-          hint: `Is the program in the image, and executable? ${MISSING_FILE_HINT}`,
+          hint: `Check that the program is in the image and is executable. ${MISSING_FILE_HINT}`,
         });
     }
     const life: Life = { asked: mayEnd, starved: 'never', end: undefined, over: Promise.resolve() };
@@ -150,7 +150,7 @@ export class ProgramContainer {
     }
   }
 
-  /** Copies what this life writes into the log file, until its end; `over` resolves then. */
+  /** Copies this incarnation's output to the log file. `over` resolves when it exits. */
   async #follow(since: string, over: Promise<unknown>): Promise<void> {
     const stream = await withDeadline(
       'following the log',
@@ -171,23 +171,20 @@ export class ProgramContainer {
     await ended;
   }
 
-  /**
-   * Whether a container that was told to start did although that failed: it ran already, or the engine's answer was
-   * lost.
-   */
+  /** Whether the container started despite an error, because it was already running or the response was lost. */
   async #hasStarted(before: Docker.ContainerInspectInfo['State'], cause: unknown): Promise<boolean> {
     if (statusOf(cause) === 304) return true;
     const now = await this.#inspect().then(
       ({ State }) => State,
       () => before,
     );
-    // One that cannot be executed has its start noted too, with the engine's own exit codes.
+    // A program that cannot be executed also gets a start time, along with one of the engine's own exit codes.
     return now.Running || (now.StartedAt !== before.StartedAt && ![125, 126, 127, 128].includes(now.ExitCode));
   }
 
   /**
-   * The exit status, when the container has stopped; undefined: it is gone. If the question fails, that says nothing of
-   * the program: it is asked again. Throws if the engine does not answer any more.
+   * Waits for the exit status, which is undefined if the container is gone. A failed request says nothing about the
+   * program and is retried. Throws if the engine stops responding.
    */
   async #status(): Promise<number | undefined> {
     for (;;) {
@@ -223,12 +220,12 @@ export class ProgramContainer {
     return demultiplexed(raw).toString('utf8').trimEnd();
   }
 
-  /** Sets its limits, for this life or the next. */
+  /** Sets the memory limits for the current or next incarnation. */
   async update(limits: { readonly Memory: number; readonly MemorySwap: number }): Promise<void> {
     const change = async (): Promise<unknown> =>
       withDeadline('changing the memory limit', this.#container.update(limits));
     await change().catch(async (error: unknown) => {
-      // Just when it ends, the engine still tries to change what runs.
+      // Right after an exit, the engine still tries to update the running container.
       if (!reasonOf(error).includes('not running')) throw error;
       await waitUntil('the end of the program', () => this.isOver(), {
         clock: this.#clock,
@@ -240,8 +237,8 @@ export class ProgramContainer {
   }
 
   /**
-   * Whether no life is under way, as the engine sees it now, though it may not have told us yet; then the last one has
-   * been settled when this returns.
+   * Asks the engine whether the program has exited, which it may not have reported yet. If so, waits until the exit has
+   * been processed.
    */
   async isOver(): Promise<boolean> {
     const life = this.#life;
@@ -250,12 +247,12 @@ export class ProgramContainer {
     return endsWithin(life.over, SIGNAL_MS, this.#clock);
   }
 
-  /** Resolves when this life is over. */
+  /** Resolves when this incarnation has exited. */
   async over(): Promise<void> {
     await this.#life?.over;
   }
 
-  /** Kills and removes it. Idempotent. */
+  /** Kills and removes the container. Idempotent. */
   async remove(): Promise<void> {
     if (this.#life !== undefined) this.#life.asked = true;
     await removeContainer(this.#container);
@@ -266,8 +263,8 @@ export class ProgramContainer {
     life.asked = true;
     await this.#tolerant(life, this.#container.kill({ signal: 'SIGKILL' }));
     if (!(await endsWithin(life.over, SIGNAL_MS, this.#clock)))
-      throw new FaultlineError('signal-failed', `the container did not end within ${SIGNAL_MS} ms of SIGKILL`, {
-        hint: 'It may hang in the kernel (state D, a slow disk?).',
+      throw new FaultlineError('signal-failed', `the container did not exit within ${SIGNAL_MS} ms of SIGKILL`, {
+        hint: 'It may be stuck in the kernel (state D), for example on a slow disk.',
       });
   }
 
@@ -278,17 +275,17 @@ export class ProgramContainer {
     if (!(await endsWithin(life.over, TERMINATE_MS, this.#clock))) await this.#kill(life);
   }
 
-  /** A program that ends while it is signalled is no failure of the signal. */
+  /** Ignores a failed signal if the program exited in the meantime. */
   async #tolerant(life: Life, work: Promise<unknown>): Promise<void> {
     try {
-      await withDeadline('signalling the container', work, SIGNAL_MS);
+      await withDeadline('signaling the container', work, SIGNAL_MS);
     } catch (cause) {
       if (life.end !== undefined || !(await this.#inspect()).State.Running) return;
       throw new FaultlineError('signal-failed', reasonOf(cause), { cause });
     }
   }
 
-  /** Waits for the end of a life and says how it was. The engine's answer comes when the container has stopped. */
+  /** Waits for an incarnation to exit and records how it did. */
   async #watch(life: Life, since: string): Promise<void> {
     const ended = this.#status();
     const followed = this.#follow(
@@ -302,7 +299,7 @@ export class ProgramContainer {
       this.#events.onLost(messageOf(error));
       return;
     }
-    // Whoever expects an end from now on means another.
+    // A later `expectEnd` must not apply to this exit.
     const { asked } = life;
     const [tail, outOfMemory] = await Promise.all([
       this.#tail(since).catch((error: unknown) => `(its log cannot be read: ${messageOf(error)})`),
@@ -313,8 +310,7 @@ export class ProgramContainer {
     ]);
     const signal = SIGNALS[status ?? 137] ?? null;
     life.end = { code: signal === null ? (status ?? null) : null, signal, tail };
-    // The engine may not have heard that memory was short when it hears of the end, and never says so then
-    // (containerd#12714).
+    // If the engine learns of the exit before the OOM event, it never reports the latter (containerd#12714).
     const isStarved =
       life.starved === 'now' ? outOfMemory || signal === 'SIGKILL' : life.starved === 'before' && outOfMemory;
     if (!asked && !isStarved) this.#events.onUnexpectedEnd({ ...life.end, outOfMemory });
@@ -326,19 +322,19 @@ export class ProgramContainer {
   }
 }
 
-/** One life of the program: from a start to its end. */
+/** One incarnation of the program, from start to exit. */
 interface Life {
-  /** Somebody of ours asked for the end. */
+  /** Whether the controller requested or expects the exit. */
   asked: boolean;
-  /** Whether its memory is taken from it. */
+  /** Whether the memory limit is or was lowered. */
   starved: 'never' | 'now' | 'before';
   end: ProgramEnd | undefined;
   over: Promise<void>;
 }
 
 /**
- * A moment of the engine as its interface wants it back: seconds since 1970 with nanoseconds. `0001-01-01T00:00:00Z`,
- * for never, is 0.
+ * Converts an engine timestamp to the format its API accepts: seconds since 1970 with nine decimals.
+ * `0001-01-01T00:00:00Z`, which means never, becomes 0.
  */
 export function engineSeconds(text: string): string {
   const seconds = Math.floor(Date.parse(text) / 1000);
@@ -347,7 +343,7 @@ export function engineSeconds(text: string): string {
   return `${seconds}.${fraction.padEnd(9, '0')}`;
 }
 
-/** The engine's frames of eight bytes (stream, length) and their contents, put together again. */
+/** Joins the payloads of the engine's frames, each of which has an eight-byte header (stream, length). */
 export function demultiplexed(raw: Buffer): Buffer {
   const parts: Buffer[] = [];
   for (let at = 0; at + 8 <= raw.length;) {

@@ -16,7 +16,7 @@ export async function execIn(container: Docker.Container, request: ExecRequest):
   const { argv, timeoutMs, input } = request;
   try {
     const exec = await withDeadline(
-      'making the command',
+      'creating the command',
       container.exec({ Cmd: [...argv], AttachStdin: input !== undefined, AttachStdout: true, AttachStderr: true }),
     );
     const stream = await withDeadline('starting the command', exec.start({ hijack: true, stdin: input !== undefined }));
@@ -32,10 +32,7 @@ export async function execIn(container: Docker.Container, request: ExecRequest):
   }
 }
 
-/**
- * Runs a command in a container of its own that is gone afterwards. Throws FaultlineError `exec-failed` or
- * `exec-timeout`.
- */
+/** Runs a command in a temporary container. Throws FaultlineError `exec-failed` or `exec-timeout`. */
 export async function runOnce(
   docker: Docker,
   options: Docker.ContainerCreateOptions,
@@ -45,7 +42,7 @@ export async function runOnce(
   let container: Docker.Container | undefined;
   try {
     container = await withDeadline(
-      'making a container',
+      'creating a container',
       docker.createContainer({
         ...options,
         Entrypoint: [],
@@ -90,7 +87,7 @@ function execFailure(program: string, cause: unknown): FaultlineError {
   );
 }
 
-/** Both outputs as text, when the stream has ended. */
+/** Collects standard output and error until the stream ends. */
 function gather(
   modem: Docker['modem'],
   stream: NodeJS.ReadWriteStream,
@@ -105,20 +102,20 @@ function gather(
   return new Promise((resolve, reject) => {
     stream.on('error', reject);
     const done = (): void => resolve({ stdout: texts[0]?.() ?? '', stderr: texts[1]?.() ?? '' });
-    // What was demultiplexed arrives in the next turns.
+    // Demultiplexed data arrives in later ticks.
     stream.on('end', () => setImmediate(done)).on('close', () => setImmediate(done));
   });
 }
 
 async function until<T>(work: Promise<T>, timeoutMs: number, argv: readonly string[], giveUp: () => void): Promise<T> {
-  const message = `${argv.join(' ')}: not done within ${timeoutMs} ms`;
+  const message = `${argv.join(' ')}: did not finish within ${timeoutMs} ms`;
   return orTimeout(work, timeoutMs, () => new FaultlineError('exec-timeout', message)).catch((error: unknown) => {
     giveUp();
     throw error;
   });
 }
 
-/** Options of a container whose program is talked to; its standard input ends with our connection. */
+/** Options for a container with attached standard streams. Its input closes when the controller disconnects. */
 export const ATTACHED = {
   OpenStdin: true,
   StdinOnce: true,
@@ -128,8 +125,8 @@ export const ATTACHED = {
 } as const;
 
 /**
- * Starts such a container, and gives both ends of the conversation with its program. `what`, for messages; `onError`
- * gets what the program says on standard error.
+ * Starts an `ATTACHED` container and returns its input and output. `what` names it in messages, and `onError` receives
+ * its standard error.
  */
 export async function startAttached(
   docker: Docker,

@@ -3,33 +3,36 @@ import { reasonOf } from '../deadline.js';
 import type { ProgramContainer } from './container.js';
 
 const MIB = 2 ** 20;
-/** Engines refuse less. */
-const LEAST_BYTES = 6 * MIB;
-/** What is left above its use at first, and ever less of it: a program that hardly allocates lives long on that. */
+/** The lowest limit that engines accept. */
+const MIN_BYTES = 6 * MIB;
+/**
+ * The initial margin above current usage. It shrinks each round, since a program that allocates little could survive on
+ * it for a long time.
+ */
 const MARGIN_BYTES = 64 * 1024;
 const ROUND_MS = 400;
 
 /**
- * Lowers the memory limit below (cgroup v2) or just above (v1, whose kernel refuses less and says what is in use) what
- * the container uses, again and again until the kernel has killed the program for it. A paused program goes on first: a
- * frozen one asks for no memory and cannot be killed. Returns what the last limit was. Throws FaultlineError
- * `still-alive` at the signal.
+ * Lowers the memory limit repeatedly until the kernel kills the program, and returns the last limit. With cgroup v2 the
+ * limit goes below current usage. Version 1 rejects that and reports the usage, so the limit goes just above it. A
+ * paused program is resumed first, because a frozen one neither allocates nor can be killed. Throws FaultlineError
+ * `still-alive` on abort.
  */
 export async function exhaustMemory(container: ProgramContainer, clock: Clock, signal: AbortSignal): Promise<number> {
   await container.signal('SIGCONT');
-  let limit = LEAST_BYTES;
+  let limit = MIN_BYTES;
   let margin = MARGIN_BYTES;
   for (;;) {
     const used = await tryLimit(container, limit, clock);
-    if (used !== undefined) limit = Math.max(LEAST_BYTES, used + margin);
+    if (used !== undefined) limit = Math.max(MIN_BYTES, used + margin);
     const set = used === undefined || (await tryLimit(container, limit, clock)) === undefined;
     if (set && (await diesWithin(container, clock))) return limit;
     if (signal.aborted)
-      throw new FaultlineError('still-alive', `with a limit of ${Math.round(limit / MIB)} MiB the program lives on`, {
+      throw new FaultlineError('still-alive', `the program survived a memory limit of ${Math.round(limit / MIB)} MiB`, {
         hint: 'It may allocate nothing, or the machine may have swap.',
       });
     if (!set) continue;
-    limit = LEAST_BYTES;
+    limit = MIN_BYTES;
     margin = Math.floor(margin / 16);
   }
 }
@@ -40,14 +43,14 @@ async function diesWithin(container: ProgramContainer, clock: Clock): Promise<bo
   );
 }
 
-/** Undefined: the limit is set. Otherwise the bytes in use, which are too many for it. */
+/** Returns undefined if the limit was set, or the bytes in use if they exceed it. */
 async function tryLimit(container: ProgramContainer, bytes: number, clock: Clock): Promise<number | undefined> {
   try {
     await container.update({ Memory: bytes, MemorySwap: bytes });
     return undefined;
   } catch (error) {
     const used = /current usage: (\d+)/.exec(reasonOf(error))?.[1];
-    // It may be dead, and the engine has not told us yet.
+    // The program may have died without the engine reporting it yet.
     if (used === undefined && (await diesWithin(container, clock))) return undefined;
     if (used === undefined)
       throw new FaultlineError('memory-limit', `the memory limit cannot be changed: ${reasonOf(error)}`, {

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { dockerProvider } from '../index.js';
 
-/** Why tests cannot use a Docker engine, in one line; undefined: they can. */
+/** A one-line reason why tests cannot use a Docker engine, or undefined if they can. */
 export async function engineObstacle(): Promise<string | undefined> {
   try {
     await connectEngine(process.env);
@@ -17,13 +17,13 @@ export async function engineObstacle(): Promise<string | undefined> {
 
 let runs = 0;
 
-/** A cluster of one node for a test, with the run's folder, which goes with it. */
+/** A one-node test cluster. Disposing of it also removes the run's folder. */
 export interface Provisioned extends AsyncDisposable {
   readonly runId: string;
   readonly cluster: Cluster;
 }
 
-/** Provisions as a run would; `more` says what is different. */
+/** Provisions a cluster as a run would, with overrides from `more`. */
 export async function provisioned(more: Partial<ProvisionRequest> = {}): Promise<Provisioned> {
   const runId = more.runId ?? `test-${process.pid}-${++runs}`;
   const runDir = await mkdtemp(join(tmpdir(), 'fl-cluster-'));

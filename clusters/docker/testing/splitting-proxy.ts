@@ -1,8 +1,8 @@
 import { createServer, connect, type AddressInfo, type Socket } from 'node:net';
 
 /**
- * A way to an engine's socket that hands on the head of a request at once and its body a little later, in a packet of
- * its own: as proxies may.
+ * A proxy for an engine's socket that forwards a request's headers at once and its body in a later packet, as real
+ * proxies may.
  */
 export interface SplittingProxy extends AsyncDisposable {
   /** For DOCKER_HOST. */
