@@ -4,7 +4,7 @@ import { canTellDiallers, inodeIn } from './connections.js';
 import { Folder, logOf, nodeAt, provisionTest, startProgram } from './testing/cluster.js';
 import { dial, eventually } from './testing/sockets.js';
 
-/** Asks a port as its own process, and prints what came of it. */
+/** Sends a request to a port from a separate process and prints the result. */
 const ASK = `
   const [, port, localAddress] = process.argv;
   const socket = require('node:net').connect({ port: Number(port), host: '127.0.0.1', localAddress },
@@ -14,7 +14,7 @@ const ASK = `
 `;
 
 describe.skipIf(!canTellDiallers)(
-  `the address that a node announces to all${canTellDiallers ? '' : ' (skipped: who dials can only be told on Linux)'}`,
+  `the address that a node announces to all${canTellDiallers ? '' : ' (skipped: requires Linux)'}`,
   () => {
     let folder: Folder;
     let cluster: Cluster;
@@ -33,7 +33,7 @@ describe.skipIf(!canTellDiallers)(
     const ask = async (node: Node, ...from: readonly string[]): Promise<string> =>
       (await node.exec([process.execPath, '-e', ASK, String(addressOf().port), ...from])).stdout;
 
-    it('leads everybody to the node, itself included, over the link of whoever dials', async () => {
+    it("routes every node, including its own, over the caller's link", async () => {
       expect(await Promise.all(cluster.nodes.map((node) => ask(node)))).toEqual(['pong', 'pong', 'pong']);
       const links = await cluster.net.stats();
       expect(
@@ -44,7 +44,7 @@ describe.skipIf(!canTellDiallers)(
       ).toEqual(['n1>n2', 'n1>n3', 'n2>n1', 'n3>n1']);
     });
 
-    it('is cut for the one whose link is cut, and for no other', async () => {
+    it('is cut only for the node whose link is cut', async () => {
       await cluster.net.apply('test', [{ from: 'n2', to: 'n1', drop: 'reset' }]);
       expect(await Promise.all(cluster.nodes.map((node) => ask(node)))).toEqual(['pong', 'ECONNRESET', 'pong']);
       expect(await Promise.all(cluster.nodes.map((node) => ask(node, node.source ?? '')))).toEqual([
@@ -56,7 +56,7 @@ describe.skipIf(!canTellDiallers)(
       expect(await ask(nodeAt(cluster, 1))).toBe('pong');
     });
 
-    it('leads also those to it that have left the group of their program', async () => {
+    it("also routes processes that have left their program's group", async () => {
       const node = nodeAt(cluster, 2);
       await node.start({
         argv: ['setsid', '--fork', '--wait', process.execPath, '-e', ASK, String(addressOf().port)],
@@ -65,7 +65,7 @@ describe.skipIf(!canTellDiallers)(
       expect(await eventually('its answer', async () => (await logOf(node)).trim() || undefined)).toBe('pong');
     });
 
-    it('refuses whoever is no node', async () => {
+    it('refuses callers that are not nodes', async () => {
       const stranger = await dial(addressOf());
       await eventually('the refusal', () => stranger.error === 'ECONNRESET');
     });
@@ -77,7 +77,7 @@ describe('the table of connections', () => {
     `   7: ${from} ${to} 01 00000000:00000000 02:000003E8 00000000     0        0 ${inode} 2 ` +
     '0000000000000000 20 4 30 10 -1\n';
 
-  it('is read for both versions of IP', () => {
+  it('is parsed for IPv4 and IPv6', () => {
     const table =
       row('0100007F:2710', '0100007F:0050', 11) +
       row('0100007F:0050', '0100007F:2710', 12) +

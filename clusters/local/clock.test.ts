@@ -33,7 +33,7 @@ describe.skipIf(!support.ok)(`the clock of a local node${support.ok ? '' : ` (sk
   });
 
   it.skipIf(spawnSync('redis-server', ['--version']).status !== 0)(
-    'does not hang a program that allocates by jemalloc',
+    'does not hang a program that uses jemalloc',
     async () => {
       expect(await node.exec(['redis-server', '--version'], { timeoutMs: 20_000 })).toMatchObject({
         exitCode: 0,
@@ -43,7 +43,7 @@ describe.skipIf(!support.ok)(`the clock of a local node${support.ok ? '' : ` (sk
     30_000,
   );
 
-  it('is right at first, and right again after every offset', async () => {
+  it('is correct at first and after every reset', async () => {
     expect(cluster.supports('clock')).toBe(true);
     expect(await isOff(node, 0)).toBe(true);
     for (const offsetMs of [5000, 0, -5000, 0, 250, -250, 300_000, 0]) {
@@ -62,7 +62,7 @@ describe.skipIf(!support.ok)(`the clock of a local node${support.ok ? '' : ` (sk
     );
   });
 
-  it('is of one node alone', async () => {
+  it('affects only one node', async () => {
     const other = nodeAt(cluster, 1);
     await other.start({
       argv: [process.execPath, PROGRAM, 'clock', String(other.listen('peer').port)],
@@ -73,7 +73,7 @@ describe.skipIf(!support.ok)(`the clock of a local node${support.ok ? '' : ` (sk
     expect([await isOff(node, 7000), await isOff(other, 0)]).toEqual([true, true]);
   });
 
-  it('shows both offsets that it is switched between', async () => {
+  it('shows both offsets when it alternates between them', async () => {
     const offsets = new Set([4000, -3000]);
     let i = 0;
     const strobe = setInterval(() => void node.setClock({ offsetMs: i++ % 2 === 0 ? 4000 : -3000 }), 20);
@@ -91,13 +91,13 @@ describe.skipIf(!support.ok)(`the clock of a local node${support.ok ? '' : ` (sk
     expect(await isOff(node, 0)).toBe(true);
   });
 
-  it.each([1.5, 0.5])('goes at %d times the true speed until it is set', async (rate) => {
+  it.each([1.5, 0.5])('runs at %d times the true speed until it is set', async (rate) => {
     await node.setClock({ rate });
     const first = await readClocks(node);
     await eventually('enough growth to be told from none', async () => {
       const next = await readClocks(node);
       const expected = (rate - 1) * (next.atMs - first.atMs);
-      // A step of the drift may be late by one.
+      // The drift may lag by one step.
       const error = 2 * (first.errorMs + next.errorMs) + 10;
       return Math.abs(expected) > 3 * error && Math.abs(next.offsetMs - first.offsetMs - expected) <= error;
     });
@@ -105,7 +105,7 @@ describe.skipIf(!support.ok)(`the clock of a local node${support.ok ? '' : ` (sk
     expect(await isOff(node, 0)).toBe(true);
   });
 
-  it('stays as it is set over a restart, and can be set while the program is down', async () => {
+  it('keeps its setting across a restart, and can be set while the program is down', async () => {
     await node.setClock({ offsetMs: -9000 });
     await node.signal('SIGKILL');
     await node.restart();
@@ -118,13 +118,13 @@ describe.skipIf(!support.ok)(`the clock of a local node${support.ok ? '' : ` (sk
     expect(await isOff(node, 1000)).toBe(true);
   });
 
-  it('holds for commands too', async () => {
+  it('also applies to commands', async () => {
     await node.setClock({ offsetMs: 120_000 });
     const { stdout } = await node.exec(['date', '+%s']);
     expect(Math.abs(Number(stdout) - wallClock().getTime() / 1000 - 120)).toBeLessThan(20);
   });
 
-  it('leaves no shared memory behind, of the program and its children', async () => {
+  it('leaves no shared memory of the program or its children behind', async () => {
     const first = await childPid(node);
     await eventually('what the child has', () => faketimeLeftovers(first).length === 2);
     await node.signal('SIGKILL');

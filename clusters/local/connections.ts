@@ -5,17 +5,17 @@ import { readFile } from 'node:fs/promises';
 import type { Socket } from 'node:net';
 import { listProcesses } from '../shared/programs/process-table.js';
 
-/** One end of a TCP connection of this machine, or a socket that listens; proc(5) describes the table. */
+/** One end of a local TCP connection, or a listening socket. See proc(5) for the table's format. */
 export interface Connection {
   readonly local: Place;
   readonly remote: Place;
   readonly listens: boolean;
-  /** Names the socket among the open files of who holds it; `0`: the kernel alone still knows it. */
+  /** Identifies the socket among its owner's open files. It is `0` if no process holds the socket. */
   readonly inode: string;
 }
 
 export interface Place {
-  /** As the table has it: in hexadecimal, an IPv4 address as such also where it is written within IPv6. */
+  /** In hexadecimal, as in the table. IPv4-mapped IPv6 addresses are reduced to IPv4. */
   readonly address: string;
   readonly port: number;
 }
@@ -24,20 +24,17 @@ const LISTEN = '0A';
 /** ::ffff:0:0/96 as the table writes it, before the four bytes of an IPv4 address. */
 const MAPPED = '0000000000000000FFFF0000';
 
-/**
- * The kernel's tables of connections, for both versions of IP: a program that speaks both may dial an IPv4 address from
- * an IPv6 socket.
- */
+/** The kernel's connection tables. Both are needed because a program may reach an IPv4 address from an IPv6 socket. */
 export const TABLES = ['/proc/net/tcp', '/proc/net/tcp6'] as const;
 
 type Table = (typeof TABLES)[number];
 
-/** By table: the reading that was asked for last, and whether it waits for the one before it. */
+/** The latest read of each table, and whether it is still queued behind the previous one. */
 const readings = new Map<Table, { readonly text: Promise<string>; waits: boolean }>();
 
 /**
- * The text of a table as it is from now on; empty where there is none. To make it takes the kernel some milliseconds:
- * those who ask while one is made share the next.
+ * Returns a snapshot of a table taken after this call, or an empty string if there is no such table. A read takes a few
+ * milliseconds, so callers that arrive during one share the next.
  */
 export function readTable(table: Table): Promise<string> {
   const last = readings.get(table);
@@ -94,12 +91,12 @@ function placeOf(text: string): Place {
   };
 }
 
-/** Whether a place is on this machine whatever its networks are: in 127.0.0.0/8, or ::1. */
+/** Whether an address is in 127.0.0.0/8 or is ::1. */
 export function isLoopback({ address }: Place): boolean {
   return /^(.{6}7F|0{24}01000000)$/.test(address);
 }
 
-/** `127.0.0.1:7001`; the address of a place in IPv6 as the machine itself writes none: in brackets. */
+/** Formats an address like `127.0.0.1:7001`. IPv6 addresses are in brackets and not abbreviated. */
 export function wordsOf({ address, port }: Place): string {
   const words = (address.match(/.{8}/g) ?? []).map((word) => Buffer.from(word, 'hex').reverse());
   const [first] = words;
@@ -129,12 +126,10 @@ function target(link: string): string {
   }
 }
 
-/** Whether this machine can say who dials: only Linux has these tables. */
+/** Whether the process behind a connection can be identified. Only Linux has the tables. */
 export const canTellDiallers = process.platform === 'linux';
 
-/**
- * The address of its own from which a node's program may dial, by the node's index: all of 127.0.0.0/8 is this machine.
- */
+/** The source address that the node with this index may connect from. All of 127.0.0.0/8 is loopback. */
 export function sourceOf(index: number): string {
   return `127.0.${1 + (index >> 8)}.${index & 255}`;
 }
@@ -143,17 +138,16 @@ export function sourceOf(index: number): string {
 export type Groups = ReadonlyMap<number, string>;
 
 /**
- * Who dialled a connection that was accepted on loopback, among some process groups, or else among others that take
- * longer to be found. The kernel knows: the other end is a row of its table of connections, whose inode is among the
- * open
- * files of the process that holds it (proc(5)). That takes some milliseconds, more on a machine with many connections.
- * Undefined if that has closed it already, or is none of these.
+ * Finds the node that opened an accepted loopback connection. Searches `groups` first, then `others`, which are slower
+ * to list. The other end is a row in the kernel's connection table, and its inode is among the owner's open files
+ * (proc(5)). This takes a few milliseconds, or more with many connections. Returns undefined if the owner has closed
+ * the socket or is in none of the groups.
  */
 export async function diallerOf(socket: Socket, groups: Groups, others: () => Groups): Promise<string | undefined> {
   const inode = await inodeOfOtherEnd(socket);
   if (inode === undefined) return undefined;
   const holds = (pid: number): boolean => socketsOf(pid).includes(inode);
-  // Most often it is the first process of a group: to find the rest takes a look at every process of the machine.
+  // Try group leaders first. They are the usual owners, and finding other members means scanning every process.
   const first = [...groups].find(([pid]) => holds(pid));
   return first?.[1] ?? nameAmong(groups, holds) ?? nameAmong(others(), holds);
 }
@@ -172,8 +166,8 @@ async function inodeOfOtherEnd({ remotePort = 0, localPort = 0 }: Socket): Promi
 }
 
 /**
- * The inode of the connection from one port of 127.0.0.1 to another in a table as /proc/net/tcp has it; undefined if it
- * is not there, or nobody holds it any more.
+ * Finds the inode of a connection between two ports of 127.0.0.1 in the text of /proc/net/tcp. Returns undefined if it
+ * is not listed or no process holds it.
  */
 export function inodeIn(table: string, from: number, to: number): string | undefined {
   const at = table.indexOf(`${loopback(from)} ${loopback(to)} `);

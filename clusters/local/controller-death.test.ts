@@ -49,7 +49,7 @@ afterEach(async () => {
 interface Controller {
   readonly process: ChildProcess;
   readonly runId: string;
-  /** The groups of its two nodes, the second paused; each has a child. */
+  /** The process groups of its two nodes. Each has a child, and the second is paused. */
   readonly groups: readonly number[];
   readonly ended: Promise<number | string | null>;
 }
@@ -84,23 +84,20 @@ function living(groups: readonly number[]): readonly number[] {
   return groups.filter((pgid) => groupMembers(pgid).length > 0);
 }
 
-describe('no process of a node outlives its controller, when that', () => {
+describe('no process of a node outlives a controller that', () => {
   it('exits', async () => {
     const { groups, ended } = await start('exit');
     expect(await ended).toBe(3);
     await eventually('the end of all', () => living(groups).length === 0);
   });
 
-  it.skipIf(process.platform !== 'linux')(
-    'exits, also of those that have left the group of their program',
-    async () => {
-      const { runId, ended } = await start('exit', 'strays');
-      expect(await ended).toBe(3);
-      await eventually('the end of all', () =>
-        listProcesses().every(({ pid, state }) => state === 'dead' || environmentOf(pid, RUN_VARIABLE) !== runId),
-      );
-    },
-  );
+  it.skipIf(process.platform !== 'linux')("exits, even if the process has left its program's group", async () => {
+    const { runId, ended } = await start('exit', 'strays');
+    expect(await ended).toBe(3);
+    await eventually('the end of all', () =>
+      listProcesses().every(({ pid, state }) => state === 'dead' || environmentOf(pid, RUN_VARIABLE) !== runId),
+    );
+  });
 
   it('throws', async () => {
     const { groups, ended } = await start('throw');
@@ -118,7 +115,7 @@ describe('no process of a node outlives its controller, when that', () => {
 });
 
 describe('clean', () => {
-  it('removes what a killed controller left, paused processes and children too, and says so', async () => {
+  it('removes and reports the leftovers of a killed controller, including paused processes and children', async () => {
     const { process: child, runId, groups, ended } = await start('wait');
     child.kill('SIGKILL');
     await ended;
@@ -145,7 +142,7 @@ describe('clean', () => {
       const left = (pids: readonly number[]): number => pids.flatMap(faketimeLeftovers).length;
       const killed = await start('wait', 'clock');
       const orphans = members(killed);
-      // The second node may have been paused before its child had any.
+      // The second node may have been paused before its child created shared memory.
       await eventually('what they have', () => left(orphans) >= 6);
       expect(left(killed.groups)).toBe(4);
       killed.process.kill('SIGKILL');
@@ -168,12 +165,12 @@ describe('clean', () => {
         (await localProvider.clean({ dryRun: false, runId: stopped.runId, resultsDir: results.path })).filter(words),
       ).toHaveLength(2);
       expect(left(stopped.groups)).toBe(0);
-      // No list names the children of programs.
+      // The ledger does not list the children of programs.
       ended.forEach(forgetFaketime);
     },
   );
 
-  it('does not touch runs whose controller lives', async () => {
+  it('does not touch runs whose controller is alive', async () => {
     const other = await start('wait');
     await using folder = await Folder.make();
     await using liveCluster = await provisionTest(folder.path, 1);

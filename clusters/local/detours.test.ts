@@ -4,7 +4,7 @@ import { connectionsIn, wordsOf, canTellDiallers } from './connections.js';
 import { Folder, nodeAt, provisionTest } from './testing/cluster.js';
 import { dial, eventually } from './testing/sockets.js';
 
-/** Listens at the ports before `/`, and keeps connections to those after it. */
+/** Listens on the ports before `/` and keeps connections open to the ports after it. */
 const PROGRAM = `
   const words = process.argv.slice(1);
   const slash = words.indexOf('/');
@@ -16,7 +16,7 @@ const PROGRAM = `
 `;
 
 describe.skipIf(!canTellDiallers)(
-  `connections past the links${canTellDiallers ? '' : ' (skipped: only Linux shows who is connected to whom)'}`,
+  `connections that bypass the links${canTellDiallers ? '' : ' (skipped: requires Linux)'}`,
   () => {
     let folder: Folder;
     let cluster: Cluster;
@@ -55,7 +55,7 @@ describe.skipIf(!canTellDiallers)(
         to: 'n1',
         address: `127.0.0.1:${n1().listen('peer').port}`,
         remedy: expect.stringMatching(
-          /^Let it dial node\.peer\('n1', 'peer'\) instead;.* announcedBy\(node, 'peer', run\.cluster\.nodes\)$/,
+          /^Connect to node\.peer\('n1', 'peer'\) instead;.* announcedBy\(node, 'peer', run\.cluster\.nodes\)$/,
         ) as string,
       });
       await n2().signal('SIGKILL');
@@ -64,7 +64,7 @@ describe.skipIf(!canTellDiallers)(
 
     it('are seen when only one end is in the table, as with many short ones', async () => {
       const { port } = n1().listen('peer');
-      // Once its queue is full, the kernel knows of a dialler no more than that it dials.
+      // Once the backlog is full, only the connecting end appears in the table.
       const busy =
         `require('node:net').createServer().listen(${port}, '127.0.0.1', 1, () => { Atomics.wait(new Int32Array(new ` +
         'SharedArrayBuffer(4)), 0, 0) })';
@@ -91,7 +91,7 @@ describe.skipIf(!canTellDiallers)(
       await expect.poll(look, { interval: 1000, timeout: 25_000 }).toMatchObject([{ from: 'n2', to: 'n1' }]);
     });
 
-    it('are none of those over the links, to oneself, of a client, or of a command on a node', async () => {
+    it('exclude connections over links, to the same node, from clients and from commands', async () => {
       await start(n1());
       await start(n2(), [n2().peer('n1', 'peer'), n2().listen('peer'), n2().listen('client')]);
       await start(n3(), [n1().announced?.('peer') ?? n1().listen('peer')]);
@@ -111,7 +111,7 @@ describe.skipIf(!canTellDiallers)(
     });
 
     it('are found at a client port, and at a port that the adapter did not declare', async () => {
-      // A port that is free: n3 does not run.
+      // This port is free because n3 is not running.
       const hidden = n3().listen('client');
       await start(n1(), [], [hidden.port]);
       await start(n2(), [n1().listen('client'), hidden]);
@@ -120,8 +120,8 @@ describe.skipIf(!canTellDiallers)(
       expect(found.map(({ address }) => address).sort()).toEqual(addresses.sort());
       expect(found.map(({ remedy }) => remedy)).toEqual(
         expect.arrayContaining([
-          expect.stringMatching(/^Say peerPorts: \['peer', 'client'\]/),
-          expect.stringMatching(/^Let n1 listen there at node\.listen/),
+          expect.stringMatching(/^Set peerPorts: \['peer', 'client'\]/),
+          expect.stringMatching(/^Have n1 listen on node\.listen/),
         ]),
       );
     });
@@ -129,7 +129,7 @@ describe.skipIf(!canTellDiallers)(
 );
 
 describe('the table of connections', () => {
-  it('is read for both versions of IP', () => {
+  it('is parsed for IPv4 and IPv6', () => {
     const row = (local: string, remote: string, state: string): string =>
       `   7: ${local} ${remote} ${state} 00000000:00000000 02:000003E8 00000000     0        0 42 2 0000 20 4 30 10 -1`;
     const mapped = '0000000000000000FFFF00000100007F';

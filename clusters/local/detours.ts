@@ -12,40 +12,40 @@ import {
   type Place,
 } from './connections.js';
 
-/** What is to be known of a node whose connections are watched. */
+/** A node whose connections are watched. */
 export interface WatchedNode {
   readonly name: string;
-  /** The process that was started on it; undefined: none runs. */
+  /** The PID of its program, or undefined if none is running. */
   readonly programId: number | undefined;
-  /** The ports that it was given, by name. */
+  /** Its ports by name. */
   readonly ports: ReadonlyMap<string, number>;
 }
 
-/** This many connections to one port, closed between two looks, suggest connections that are too short to be seen. */
+/** If this many connections to one port close between two checks, they may be too short to observe. */
 const MANY_CLOSED = 5;
 /** The tables are then read without a pause for this many milliseconds. */
 const BURST_MS = 5000;
 const MAX_BURSTS = 6;
 
-/** Sees in the kernel's tables of connections which nodes are connected to each other past the relays. Needs Linux. */
+/** Finds connections between nodes that bypass the relays, using the kernel's connection tables. Requires Linux. */
 export class Detours {
   readonly #nodes: readonly WatchedNode[];
   readonly #peerPorts: readonly string[];
   readonly #aliasHosts: ReadonlyMap<string, string>;
   readonly #found = new Map<string, Detour>();
-  /** The closed connections to nodes that the tables still listed at the last look. */
+  /** The closed connections to nodes that were still listed at the last check. */
   #closed: ReadonlyMap<string, number> | undefined;
   #bursts = 0;
   readonly #dialled = dialledByController();
 
-  /** `aliasHosts`: by node, the address that leads to it by a proxy alone. */
+  /** `aliasHosts` maps each node to its alias address, which is reachable only through a proxy. */
   constructor(nodes: readonly WatchedNode[], peerPorts: readonly string[], aliasHosts: ReadonlyMap<string, string>) {
     this.#nodes = nodes;
     this.#peerPorts = peerPorts;
     this.#aliasHosts = aliasHosts;
   }
 
-  /** Looks for connections past the relays, and returns all that were ever seen. */
+  /** Checks for connections that bypass the relays, and returns all that were seen so far. */
   async look(): Promise<readonly Detour[]> {
     const processes = holdersOf(this.#nodes);
     let closed = await this.#sample(processes, readTable);
@@ -79,7 +79,7 @@ export class Detours {
       const node = listens ? nodeOf(inode) : undefined;
       return node === undefined ? [] : [{ node, at: local }];
     });
-    // Where both ends stand in the table, the connection stays on this machine. One of a short one may be missing.
+    // A connection is local if both ends are listed. For a short connection, one end may be missing.
     const ends = new Set(all.map(({ local, remote }) => `${keyOf(local)} ${keyOf(remote)}`));
     for (const { local, remote, inode } of all) {
       const from = holders.get(inode);
@@ -99,7 +99,7 @@ export class Detours {
     );
   }
 
-  /** The node to which a place leads by a proxy alone. */
+  /** The node that has this alias address. */
   #aliased(place: Place): WatchedNode | undefined {
     return this.#nodes.find(({ name }) => wordsOf(place) === `${this.#aliasHosts.get(name)}:${place.port}`);
   }
@@ -108,13 +108,12 @@ export class Detours {
     const address = wordsOf(place);
     const remedy = isHere
       ? this.#remedyFor(to, place.port)
-      : `That address leads to ${to.name} by the proxy node.alias.proxy alone: let the program dial through it`;
+      : `That address reaches ${to.name} only through node.alias.proxy. Configure the program to use that proxy`;
     this.#found.set(`${from} ${address}`, { from, to: to.name, address, remedy });
   }
 
   /**
-   * The tables, and who held each socket at any moment while the kernel made them: some connections are shorter than
-   * that takes.
+   * Reads the tables and keeps polling the sockets' owners meanwhile, because some connections are shorter than a read.
    */
   async #tables(
     processes: ReadonlyMap<number, string>,
@@ -134,14 +133,14 @@ export class Detours {
     const known = [...ports].find(([, each]) => each === number)?.[0];
     const port = known ?? 'peer';
     const dial = [
-      `let it dial node.peer('${name}', '${port}') instead; if the nodes tell each other where they are,`,
-      `let ${name} announce announcedBy(node, '${port}', run.cluster.nodes)`,
+      `connect to node.peer('${name}', '${port}') instead; if the nodes exchange their addresses,`,
+      `have ${name} announce announcedBy(node, '${port}', run.cluster.nodes)`,
     ].join(' ');
     if (known === undefined) {
-      return `Let ${name} listen there at node.listen('${port}'), a port among its peerPorts, and ${dial}`;
+      return `Have ${name} listen on node.listen('${port}'), list that port in peerPorts, and ${dial}`;
     }
-    if (this.#peerPorts.includes(port)) return `L${dial.slice(1)}`;
-    return `Say peerPorts: [${[...this.#peerPorts, port].map((each) => `'${each}'`).join(', ')}], and ${dial}`;
+    if (this.#peerPorts.includes(port)) return `C${dial.slice(1)}`;
+    return `Set peerPorts: [${[...this.#peerPorts, port].map((each) => `'${each}'`).join(', ')}], and ${dial}`;
   }
 }
 
@@ -149,7 +148,7 @@ function keyOf({ address, port }: Place): string {
   return `${address}:${port}`;
 }
 
-/** Whether who dials a place comes to a socket that listens. */
+/** Whether a connection to this address reaches the socket listening at `at`. */
 function leadsTo({ address, port }: Place, at: Place): boolean {
   return port === at.port && (address === at.address || /^0+$/.test(at.address));
 }

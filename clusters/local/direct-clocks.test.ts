@@ -25,7 +25,7 @@ afterEach(async () => {
   await folder[Symbol.asyncDispose]();
 });
 
-/** How far the node says that its program is ahead, seconds. */
+/** How many seconds the program's clock is ahead, according to the node. */
 async function shownSeconds(): Promise<number> {
   return Math.round((((await node.programWallMs?.()) ?? NaN) - wallClock().getTime()) / 1000);
 }
@@ -41,7 +41,7 @@ describe.skipIf(why !== undefined)(
       await eventually('the program', async () => (await logOf(node)).includes('ready'));
     });
 
-    it('is set like any other, and its monotonic clock goes on', async () => {
+    it('is set like any other, without affecting the monotonic clock', async () => {
       const before = await readClocks(node);
       for (const offsetMs of [5000, -5000, 250.5, -250, 0]) {
         await node.setClock({ offsetMs });
@@ -53,7 +53,7 @@ describe.skipIf(why !== undefined)(
       );
     });
 
-    it('is found behind another program that starts it, also after a restart', async () => {
+    it('is found behind a launcher, even after a restart', async () => {
       await node.setClock({ offsetMs: -9000 });
       await node.signal('SIGKILL');
       await node.restart();
@@ -61,7 +61,7 @@ describe.skipIf(why !== undefined)(
       await eventually('its clock to be wrong', () => isOff(node, -9000));
     });
 
-    it('is set while the program is paused, which it stays', async () => {
+    it('can be set without resuming a paused program', async () => {
       await node.signal('SIGSTOP');
       await node.setClock({ offsetMs: 7000 });
       expect(await node.state()).toBe('paused');
@@ -76,7 +76,7 @@ describe.skipIf(whyNoEtcd !== undefined)(
   () => {
     const url = (port: string): string => `http://${node.listen(port).host}:${node.listen(port).port}`;
 
-    /** What etcd puts at the head of an answer: its own time, in whole seconds. */
+    /** Uses etcd's Date header, which has a resolution of one second. */
     async function aheadSeconds(): Promise<number> {
       const response = await fetch(`${url('client')}/version`);
       await response.text();
@@ -97,7 +97,7 @@ describe.skipIf(whyNoEtcd !== undefined)(
       expect(await serves()).toBe(true);
     }
 
-    it('is set while it serves, is read back from it, and stays wrong over a restart', async () => {
+    it('is set while it serves, can be read back, and stays skewed across a restart', async () => {
       const argv = [
         'etcd',
         '--name=n1',

@@ -42,7 +42,7 @@ async function content(): Promise<Readonly<Record<string, string>>> {
 }
 
 describe('the data folder', () => {
-  it('is listed, patched, cut and moved about', async () => {
+  it('can be listed, patched, truncated and moved', async () => {
     await put({ 'b/c': 'hello', a: 'x', '.copy/a': 'old' });
     await symlink('nowhere', join(node.dataDir, 'lock'));
     expect((await node.disk.list()).map(({ path }) => path)).toEqual(['.copy/a', 'a', 'b/c']);
@@ -54,13 +54,13 @@ describe('the data folder', () => {
     await expect(node.disk.rename('.lost/deep', 'b')).rejects.toMatchObject({ code: 'disk' });
   });
 
-  it('is replaced by another folder, but for what is to be kept', async () => {
+  it('is replaced by another folder, except for the files to keep', async () => {
     await put({ a: 'new', 'b/c': 'new', '.copy/a': 'old', '.copy/d/e': 'old' });
     await node.disk.replace('.copy', '.', ['.copy']);
     expect(await content()).toEqual({ '.copy/a': 'old', '.copy/d/e': 'old', a: 'old', 'd/e': 'old' });
   });
 
-  it('is left as it is by what cannot be done', async () => {
+  it('is unchanged after a failed operation', async () => {
     await put({ a: 'x' });
     await expect(node.disk.replace('.copy', '.', [])).rejects.toMatchObject({ code: 'disk' });
     await expect(node.disk.patch('none', 0, Buffer.from('y'))).rejects.toMatchObject({ code: 'disk' });
@@ -76,7 +76,7 @@ describe.skipIf(!tracerSupport().ok)('fsync', () => {
     return [...(await logOf(node)).matchAll(pattern)].map(([, value]) => Number(value));
   }
 
-  it('is slowed down, and as fast as before when it is over; the tracer is on record and gone', async () => {
+  it('is delayed until healed, and the tracer is recorded and then removed', async () => {
     await startProgram(node, 'sync');
     expect(cluster.supports('slow-disk')).toBe(true);
     const fault = await node.disk.slow(120);
@@ -103,7 +103,7 @@ describe.skipIf(!tracerSupport().ok)('fsync', () => {
     expect(tracer !== undefined && !isAlive(tracer)).toBe(true);
   }, 20_000);
 
-  it('fails: a program that gives in to it is no crash while that is expected', async () => {
+  it('fails, and an expected exit caused by that is not a crash', async () => {
     await startProgram(node, 'sync');
     node.expectEnd(true);
     const fault = await node.disk.failSync();

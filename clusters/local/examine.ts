@@ -5,11 +5,11 @@ import { tracerSupport } from '../shared/disks/tracer.js';
 
 const NO_PACKETS: Support = {
   ok: false,
-  why: 'links are TCP relays, which see bytes and no packets',
+  why: 'links are TCP relays, which forward byte streams rather than packets',
   remedy: 'Use --cluster docker.',
 };
 
-/** What this machine lets the local cluster do. */
+/** Reports the local cluster's capabilities on this machine. */
 export async function examineLocal(): Promise<HostReport> {
   return {
     provider: 'local',
@@ -26,7 +26,7 @@ export async function examineLocal(): Promise<HostReport> {
   };
 }
 
-/** What local nodes can do, given whether their clocks can be set and their programs traced. */
+/** The capabilities of local nodes, given the support for setting clocks and tracing programs. */
 export function capabilitiesOf(clock: Support, tracer: Support): ReadonlyMap<Capability, Support> {
   return new Map<Capability, Support>([
     ['links', { ok: true, by: 'TCP relays in the controller' }],

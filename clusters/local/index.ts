@@ -4,13 +4,12 @@ import { examineLocal } from './examine.js';
 import { provisionLocal } from './provision.js';
 
 /**
- * Nodes as processes of this machine: no root, no containers. Every directed link between two nodes goes through a
- * relay in the controller, so that it can be cut, slowed and healed at once; see docs/nodes/local-cluster.md for what
- * that is and is not.
+ * Runs nodes as local processes, without root or containers. Every directed link goes through a relay in the
+ * controller, so it can be cut, slowed and healed instantly. See docs/nodes/local-cluster.md for the limits.
  */
 export const localProvider = defineCluster({
   name: 'local',
-  description: 'Processes on this machine; links go through in-process TCP relays, faults need no privileges.',
+  description: 'Processes on this machine, linked through TCP relays. Faults need no privileges.',
   examine: examineLocal,
   provision: provisionLocal,
   clean: cleanProcesses,

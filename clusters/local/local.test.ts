@@ -35,7 +35,7 @@ async function codeOf(promise: Promise<unknown>): Promise<string> {
 }
 
 describe('provisioning', () => {
-  it('gives every node names, folders, ports of its own and ways to its peers', async () => {
+  it('gives every node a name, folders, its own ports and routes to its peers', async () => {
     expect(cluster.nodes.map(({ name, index }) => [name, index])).toEqual([
       ['n1', 0],
       ['n2', 1],
@@ -50,7 +50,7 @@ describe('provisioning', () => {
     expect(() => nodeAt(cluster, 0).listen('admin')).toThrow(/n1 has no port "admin"/);
   });
 
-  it('draws ports that the kernel gives to no outgoing connection', async () => {
+  it('picks ports outside the ephemeral range', async () => {
     const range = await readFile('/proc/sys/net/ipv4/ip_local_port_range', 'utf8').catch(() => '49152 65535');
     const [low = 0, high = 0] = range.trim().split(/\s+/).map(Number);
     const ports = cluster.nodes.map((node) => node.listen('peer').port);
@@ -72,13 +72,13 @@ describe('provisioning', () => {
     expect((failure as FaultlineError).hint).toContain('--base-port');
   });
 
-  it('refuses ports beyond the last', async () => {
+  it('rejects ports above 65535', async () => {
     expect(await codeOf(provisionTest(folder.path, 3, { basePort: 65_533 }))).toBe('bad-option');
   });
 });
 
 describe('a program', () => {
-  it('runs with the environment of its run, logs to its file, and is listed when it is made', async () => {
+  it("gets the run's environment, logs to its file, and is recorded in the ledger", async () => {
     process.env.SECRET = 'of the controller';
     const node = nodeAt(cluster, 0);
     expect(await node.state()).toBe('stopped');
@@ -139,7 +139,7 @@ describe('a program', () => {
     stranger.socket.destroy();
   });
 
-  it('that is killed is gone with its children, and can be started again on its log and data', async () => {
+  it('is killed with its children, and restarts with its log and data', async () => {
     const node = nodeAt(cluster, 0);
     await startProgram(node, 'family');
     const child = await childPid(node);
@@ -154,7 +154,7 @@ describe('a program', () => {
     expect(cluster.unexpectedExits()).toEqual([]);
   });
 
-  it('is paused and goes on, with its children', async () => {
+  it('is paused and resumed with its children', async () => {
     const node = nodeAt(cluster, 0);
     await startProgram(node, 'family');
     const child = await childPid(node);
@@ -177,7 +177,7 @@ describe('a program', () => {
     expect(await node.state()).toBe('stopped');
   });
 
-  it('heeds SIGTERM, paused or not', async () => {
+  it('exits on SIGTERM, even when paused', async () => {
     const node = nodeAt(cluster, 0);
     for (const paused of [false, true]) {
       await node.restart().catch(() => startProgram(node, 'serve'));
@@ -188,7 +188,7 @@ describe('a program', () => {
     expect(cluster.unexpectedExits()).toEqual([]);
   });
 
-  it('is ended in order by a signal of its own', async () => {
+  it('is stopped gracefully with its own stop signal', async () => {
     const node = nodeAt(cluster, 0);
     await node.start({
       argv: [process.execPath, PROGRAM, 'deaf', String(node.listen('peer').port)],
@@ -200,7 +200,7 @@ describe('a program', () => {
     expect(await node.lastEnd()).toMatchObject({ code: null, signal: 'SIGINT' });
   });
 
-  it('that does not heed SIGTERM is killed', async () => {
+  it('that ignores SIGTERM is killed', async () => {
     const node = nodeAt(cluster, 0);
     await startProgram(node, 'deaf');
     await node.signal('SIGTERM');
@@ -208,7 +208,7 @@ describe('a program', () => {
     expect(await logOf(node)).toContain('what?');
   });
 
-  it('that dies by itself is noticed, with its last words', async () => {
+  it('that crashes is reported with its last output', async () => {
     const node = nodeAt(cluster, 2);
     await node.start({ argv: [process.execPath, PROGRAM, 'die', '7'], logFile: 'node.log' });
     await eventually('its end', () => cluster.unexpectedExits().length === 1);
@@ -217,7 +217,7 @@ describe('a program', () => {
     await startProgram(node, 'serve');
   });
 
-  it('that a stranger kills is noticed, and its children go with it', async () => {
+  it('that is killed externally is reported, and its children are killed too', async () => {
     const node = nodeAt(cluster, 0);
     await startProgram(node, 'family');
     const child = await childPid(node);
@@ -230,7 +230,7 @@ describe('a program', () => {
     expect(cluster.unexpectedExits()[0]).toMatchObject({ node: 'n1', code: null, signal: 'SIGKILL' });
   });
 
-  it('that does not exist is an error that says so', async () => {
+  it('that does not exist causes a clear error', async () => {
     const node = nodeAt(cluster, 0);
     const failure = await node
       .start({ argv: ['/nowhere/paxosd'], logFile: 'node.log' })
@@ -240,7 +240,7 @@ describe('a program', () => {
     expect(await node.state()).toBe('stopped');
   });
 
-  it('is one a node', async () => {
+  it('is limited to one per node', async () => {
     const node = nodeAt(cluster, 0);
     expect(await codeOf(node.restart())).toBe('never-started');
     await startProgram(node, 'serve');
@@ -248,7 +248,7 @@ describe('a program', () => {
     expect(await codeOf(node.wipe())).toBe('still-running');
   });
 
-  it('survives signals from several sides at once', async () => {
+  it('survives concurrent signals', async () => {
     const node = nodeAt(cluster, 0);
     await startProgram(node, 'family');
     await Promise.all([
@@ -281,12 +281,12 @@ describe('a node', () => {
     expect(await codeOf(node.exec(['/nowhere/tool']))).toBe('exec-failed');
   });
 
-  it('leaves nothing of a command in the background', async () => {
+  it("kills a command's background processes", async () => {
     const { stdout } = await nodeAt(cluster, 1).exec(['sh', '-c', 'sleep 60 >/dev/null 2>&1 & echo $!']);
     await eventually('its end', () => !alive(Number(stdout)));
   });
 
-  it('gets and gives files, and is wiped', async () => {
+  it('uploads, downloads and wipes files', async () => {
     const node = nodeAt(cluster, 1);
     await writeFile(join(folder.path, 'seed.txt'), 'seed');
     await node.upload(join(folder.path, 'seed.txt'), join(node.dataDir, 'deep', 'seed.txt'));
@@ -299,7 +299,7 @@ describe('a node', () => {
 });
 
 describe('disposal', () => {
-  it('ends everything, also what is paused, starting or busy, and twice is once', async () => {
+  it('stops paused, starting and busy programs, and is idempotent', async () => {
     await startProgram(nodeAt(cluster, 0), 'family');
     await startProgram(nodeAt(cluster, 1), 'serve');
     await nodeAt(cluster, 1).signal('SIGSTOP');
@@ -323,20 +323,17 @@ describe('disposal', () => {
     expect(cluster.unexpectedExits()).toEqual([]);
   });
 
-  it.skipIf(process.platform !== 'linux')(
-    "ends also what a command has left in a session of its own, and no other node's",
-    async () => {
-      const script =
-        "setsid sh -c 'echo $$ > daemon; exec sleep 60' & until [ -s daemon ]; do sleep 0.01; done; cat daemon";
-      await startProgram(nodeAt(cluster, 1), 'serve');
-      const daemon = Number((await nodeAt(cluster, 0).exec(['sh', '-c', script])).stdout);
-      expect(alive(daemon)).toBe(true);
-      await using folder = await Folder.make();
-      await using other = await provisionTest(folder.path, 1);
-      await startProgram(nodeAt(other, 0), 'serve');
-      await cluster[Symbol.asyncDispose]();
-      await eventually('its end', () => !alive(daemon));
-      expect(await nodeAt(other, 0).state()).toBe('running');
-    },
-  );
+  it.skipIf(process.platform !== 'linux')('kills daemons left by a command, but not those of other nodes', async () => {
+    const script =
+      "setsid sh -c 'echo $$ > daemon; exec sleep 60' & until [ -s daemon ]; do sleep 0.01; done; cat daemon";
+    await startProgram(nodeAt(cluster, 1), 'serve');
+    const daemon = Number((await nodeAt(cluster, 0).exec(['sh', '-c', script])).stdout);
+    expect(alive(daemon)).toBe(true);
+    await using folder = await Folder.make();
+    await using other = await provisionTest(folder.path, 1);
+    await startProgram(nodeAt(other, 0), 'serve');
+    await cluster[Symbol.asyncDispose]();
+    await eventually('its end', () => !alive(daemon));
+    expect(await nodeAt(other, 0).state()).toBe('running');
+  });
 });

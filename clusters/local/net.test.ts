@@ -29,7 +29,7 @@ async function dialFromA(): Promise<Peer> {
   return peer;
 }
 
-/** A connection from a to b through the relay, both ends, proven to carry bytes. */
+/** Returns both ends of a working connection from a to b through the relay. */
 async function connected(): Promise<{ readonly a: Peer; readonly b: Peer }> {
   const before = b.accepted.length;
   const a = await dialFromA();
@@ -45,12 +45,12 @@ function stats(from: string, to: string): LinkStats {
   return found;
 }
 
-/** Long enough for loopback bytes to have come through if they could: something else made the way twice meanwhile. */
+/** Waits long enough for bytes to cross loopback if the link lets them. */
 async function settled(): Promise<void> {
   await clock.sleep(60);
 }
 
-describe('a whole link', () => {
+describe('a healthy link', () => {
   it('carries bytes both ways and counts them', async () => {
     const { a, b } = await connected();
     a.socket.write('hello');
@@ -70,7 +70,7 @@ describe('a whole link', () => {
     expect(net.faulty()).toBe(false);
   });
 
-  it('passes the end of one direction on and keeps the other', async () => {
+  it('forwards a half-close and keeps the other direction open', async () => {
     const { a, b } = await connected();
     a.socket.end('last');
     await eventually('the end', () => b.ended && b.text === '?last');
@@ -78,21 +78,21 @@ describe('a whole link', () => {
     await eventually('the answer', () => a.ended && a.text === 'still here');
   });
 
-  it('passes a reset on, after the bytes before it', async () => {
+  it('forwards a reset after the preceding bytes', async () => {
     const { a, b } = await connected();
     a.socket.resetAndDestroy();
     await eventually('the reset', () => b.error === 'ECONNRESET');
   });
 
-  it('resets the dialler when nobody listens', async () => {
+  it('resets the caller if nothing is listening', async () => {
     await b[Symbol.asyncDispose]();
     const a = await dialFromA();
     await eventually('the reset', () => a.error === 'ECONNRESET');
     expect(stats('a', 'b').resets).toBe(0);
   });
 
-  it('knows no ways and links but its own', async () => {
-    expect(() => net.way('a', 'c', 'peer')).toThrow(/no way from a to port "peer" of c/);
+  it('rejects unknown routes and links', async () => {
+    expect(() => net.way('a', 'c', 'peer')).toThrow(/no route from a to port "peer" of c/);
     await expect(
       net.apply('x', [
         { from: 'a', to: 'b', drop: 'stall' },
@@ -107,7 +107,7 @@ describe('a stall', () => {
   it.each([
     ['a', 'b'],
     ['b', 'a'],
-  ] as const)('of %s -> %s holds that direction only, and lets go at once when healed', async (from, to) => {
+  ] as const)('of %s -> %s holds only that direction, and releases it when healed', async (from, to) => {
     const ends = await connected();
     const [sender, receiver] = from === 'a' ? [ends.a, ends.b] : [ends.b, ends.a];
     const heard = receiver.text;
@@ -142,7 +142,7 @@ describe('a stall', () => {
     await eventually('both ends', () => first.b.ended && first.b.text === '?bye' && second.b.error === 'ECONNRESET');
   });
 
-  it('accepts new connections, of which the other side sees nothing before healing', async () => {
+  it('accepts new connections but hides them from the target until healed', async () => {
     await net.apply('test', [{ from: 'a', to: 'b', drop: 'stall' }]);
     const patient = await dialFromA();
     const hasty = await dialFromA();
@@ -159,7 +159,7 @@ describe('a stall', () => {
     expect(b.accepted).toHaveLength(1);
   });
 
-  it('of the way back lets a new connection be made and used one way', async () => {
+  it('of the reverse link lets a new connection work in one direction', async () => {
     await net.apply('test', [{ from: 'b', to: 'a', drop: 'stall' }]);
     const a = await dialFromA();
     a.socket.write('one way');
@@ -170,7 +170,7 @@ describe('a stall', () => {
     expect(a.text).toBe('');
   });
 
-  it('keeps a refusal from the dialler until the way back is whole', async () => {
+  it('holds a refusal until the reverse link is healed', async () => {
     await net.apply('test', [{ from: 'b', to: 'a', drop: 'stall' }]);
     await b[Symbol.asyncDispose]();
     const a = await dialFromA();
@@ -190,7 +190,7 @@ describe('a stall', () => {
     expect(a.socket.writableLength).toBeGreaterThan(32 * 1024 * 1024);
   });
 
-  it('again and again loses not a byte of 10 MB', async () => {
+  it('loses none of 10 MB, however often it is repeated', async () => {
     const { a, b } = await connected();
     const bytes = randomBytes(10 * 1024 * 1024);
     const half = bytes.length / 2;
@@ -225,7 +225,7 @@ describe('a reset', () => {
     await connected();
   });
 
-  it('of the way back only holds the bytes of that direction', async () => {
+  it('of the reverse link only holds bytes in that direction', async () => {
     const { a, b } = await connected();
     await net.apply('test', [{ from: 'b', to: 'a', drop: 'reset' }]);
     b.socket.write('held');
@@ -238,7 +238,7 @@ describe('a reset', () => {
 });
 
 describe('a slow link', () => {
-  it('delays every chunk, keeps their order, and lets go at once when healed', async () => {
+  it('delays every chunk, keeps their order, and releases them when healed', async () => {
     const { a, b } = await connected();
     await net.apply('test', [{ from: 'a', to: 'b', delayMs: 40, jitterMs: 60 }]);
     const start = clock.now();
@@ -259,7 +259,7 @@ describe('a slow link', () => {
     await eventually('the end', () => b.ended && b.text === `${expected}late`);
   });
 
-  it('does not hurry, however many owners slow it', async () => {
+  it('never delivers early, however many owners slow it', async () => {
     const { a, b } = await connected();
     await net.apply('one', [{ from: 'a', to: 'b', delayMs: 60 }]);
     await net.apply('two', [{ from: 'a', to: 'b', delayMs: 60 }]);
@@ -269,7 +269,7 @@ describe('a slow link', () => {
     expect(clock.now() - start).toBeGreaterThanOrEqual(120e6);
   });
 
-  it('keeps to its bandwidth over all connections', async () => {
+  it('shares its bandwidth among all connections', async () => {
     const first = await connected();
     const second = await connected();
     await net.apply('test', [{ from: 'a', to: 'b', bytesPerSecond: 100_000 }]);
@@ -277,7 +277,7 @@ describe('a slow link', () => {
     first.a.socket.write(Buffer.alloc(15_000));
     second.a.socket.write(Buffer.alloc(15_000));
     await eventually('all bytes', () => first.b.received.length + second.b.received.length === 30_002);
-    // 30 kB less the burst of 20 ms.
+    // 30 kB minus the 20 ms burst.
     expect(clock.now() - start).toBeGreaterThanOrEqual(250e6);
     expect(stats('a', 'b').delayedChunks).toBeGreaterThan(0);
     await net.apply('test', [{ from: 'a', to: 'b', bytesPerSecond: 10 }]);
@@ -289,7 +289,7 @@ describe('a slow link', () => {
 });
 
 describe('faults of several owners', () => {
-  it('add up, and each is removed alone', async () => {
+  it('add up and can be removed separately', async () => {
     const { a, b } = await connected();
     await net.apply('one', [{ from: 'a', to: 'b', drop: 'stall' }]);
     await net.apply('two', [{ from: 'a', to: 'b', drop: 'stall', delayMs: 5 }]);

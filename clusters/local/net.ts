@@ -27,19 +27,16 @@ export const LOOPBACK = '127.0.0.1';
  */
 export class LocalNet implements Net, AsyncDisposable {
   readonly #links = new Map<string, Link>();
-  /**
-   * Twins of the links, always in the same state: what we send along them to see what becomes of it is in nobody's
-   * counters.
-   */
+  /** Probe traffic uses twin links with the same state, so that it is not counted in the statistics. */
   readonly #twins = new Map<string, Link>();
   readonly #prober: LinkProber;
   readonly #relays = new Map<string, Relay>();
-  /** By who dials, and the place that is dialled. */
+  /** Relays by source node and target address. */
   readonly #places = new Map<string, Relay>();
   readonly #proxies = new Map<string, Socks>();
   readonly #gates = new Map<string, Gate>();
   readonly #clock: Clock;
-  /** By node: the address of its alias. Empty if this machine has a way to every address that is nobody's. */
+  /** The alias address of each node. Empty if this machine has a route to every reserved range. */
   readonly aliasHosts: ReadonlyMap<string, string>;
 
   constructor(nodes: readonly string[], clock: Clock, random: Random) {
@@ -56,7 +53,7 @@ export class LocalNet implements Net, AsyncDisposable {
     this.#prober = new LinkProber(this.#twins, clock);
   }
 
-  /** Opens the way from a node to a peer's port, which is at `target`. */
+  /** Opens the relay from a node to a peer's port at `target`. */
   async open(from: string, to: string, port: string, target: Endpoint): Promise<void> {
     const links = { forth: this.#link(from, to), back: this.#link(to, from) };
     const relay = await Relay.open(links, target, LOOPBACK);
@@ -64,39 +61,39 @@ export class LocalNet implements Net, AsyncDisposable {
     this.#places.set(relayKey(from, this.aliasHosts.get(to) ?? to, target.port), relay);
   }
 
-  /** Opens the proxy of a node to all ways that are open from it. */
+  /** Opens a node's SOCKS proxy, which leads to all relays from that node. */
   async openAlias(from: string): Promise<void> {
     this.#proxies.set(from, await Socks.open((to, port) => this.#places.get(relayKey(from, to, port)), LOOPBACK));
   }
 
   /**
-   * The address that all others know the node by, and its own way to theirs. Throws FaultlineError `no-such-way`, or
-   * `no-alias` if there is no address that would lead nowhere else.
+   * Returns the node's alias address and its proxy to the other aliases. Throws FaultlineError `no-such-way`, or
+   * `no-alias` if no unused address is available.
    */
   alias(node: string): Alias {
     const proxy = this.#proxies.get(node);
     if (proxy === undefined) throw new FaultlineError('no-such-way', `there is no proxy for ${node}`);
     const host = this.aliasHosts.get(node);
     if (host !== undefined) return { host, proxy: proxy.endpoint };
-    const why = `this machine has a network or a route to each that could be taken (${RESERVED.join(', ')})`;
-    const hint = 'ip route shows them. Remove one that is not needed, or take --cluster docker.';
-    const message = `${node} needs an address that belongs to nobody, and ${why}`;
+    const why = `this machine has a network or route in every reserved range (${RESERVED.join(', ')})`;
+    const hint = 'List them with ip route and remove one that you do not need, or use --cluster docker.';
+    const message = `${node} needs an unused alias address, but ${why}`;
     throw new FaultlineError('no-alias', message, { kind: 'usage', hint });
   }
 
-  /** Where `from` dials to reach `to`. Throws FaultlineError `no-such-way`. */
+  /** The endpoint that `from` connects to in order to reach `to`. Throws FaultlineError `no-such-way`. */
   way(from: string, to: string, port: string): Endpoint {
     const relay = this.#relays.get(relayKey(from, to, port));
     if (relay === undefined)
-      throw new FaultlineError('no-such-way', `there is no way from ${from} to port "${port}" of ${to}`, {
-        hint: "Ports that nodes use among themselves are declared in the system's peerPorts.",
+      throw new FaultlineError('no-such-way', `there is no route from ${from} to port "${port}" of ${to}`, {
+        hint: "Declare the ports that nodes use among themselves in the system's peerPorts.",
       });
     return relay.endpoint;
   }
 
   /**
-   * Opens the one address for all of a node's port, which is at `target`; `dialler` tells which node a connection comes
-   * from. After the ways to it, which the connections go.
+   * Opens a single address through which all nodes reach the port at `target`. `dialler` identifies the node behind a
+   * connection. The relays to that port must be open already.
    */
   async openToAll(
     to: string,
@@ -104,7 +101,7 @@ export class LocalNet implements Net, AsyncDisposable {
     target: Endpoint,
     dialler: (socket: Socket) => Promise<string | undefined>,
   ): Promise<void> {
-    // What a node says to itself no fault can reach.
+    // No fault affects a node's connections to itself.
     const within = new Link(to, to, this.#clock, Random.fromSeed(to));
     this.#relays.set(relayKey(to, to, port), Relay.inner({ forth: within, back: within }, target));
     this.#gates.set(
@@ -113,25 +110,25 @@ export class LocalNet implements Net, AsyncDisposable {
     );
   }
 
-  /** Where everybody dials to reach `to`. Throws FaultlineError `no-such-way`. */
+  /** The shared endpoint through which all nodes reach `to`. Throws FaultlineError `no-such-way`. */
   wayForAll(to: string, port: string): Endpoint {
     const gate = this.#gates.get(relayKey('', to, port));
     if (gate !== undefined) return gate.endpoint;
     throw new FaultlineError('no-such-way', `there is no address at which all nodes reach port "${port}" of ${to}`, {
       hint:
-        "Ports that nodes use among themselves are declared in the system's peerPorts. " +
-        'Who dials can only be told on Linux: elsewhere use --cluster docker.',
+        "Declare the ports that nodes use among themselves in the system's peerPorts. " +
+        'Shared addresses require Linux. On other platforms, use --cluster docker.',
     });
   }
 
-  /** Throws FaultlineError `no-such-link`, with nothing changed. */
+  /** Throws FaultlineError `no-such-link` before changing anything. */
   async apply(owner: string, faults: readonly LinkFault[]): Promise<AppliedFaults> {
     const byLink = new Map<string, LinkFault[]>();
     for (const fault of faults) {
       if (fault.lossRate !== undefined || fault.duplicateRate !== undefined || fault.reorderRate !== undefined)
         throw new FaultlineError(
           'unsupported',
-          'links of the local cluster carry bytes, not packets that could be lost, duplicated or overtaken',
+          'links of the local cluster carry byte streams, so they cannot lose, duplicate or reorder packets',
         );
       const key = linkKey(this.#link(fault.from, fault.to));
       byLink.set(key, [...(byLink.get(key) ?? []), fault]);
@@ -153,7 +150,7 @@ export class LocalNet implements Net, AsyncDisposable {
     return this.counters();
   }
 
-  /** The same, at once. */
+  /** The synchronous form of `stats`. */
   counters(): readonly LinkStats[] {
     return [...this.#links.values()].map((link) => link.stats());
   }
@@ -177,9 +174,7 @@ export class LocalNet implements Net, AsyncDisposable {
     this.#proxies.clear();
   }
 
-  /**
-   * First every link gets its new state, then the bytes move: nothing slips through between two links of one grudge.
-   */
+  /** Updates all links before moving any bytes, so that nothing slips through a half-applied partition. */
   #change(set: (link: Link) => boolean): void {
     const changed = [...this.#links.values(), ...this.#twins.values()].filter(set);
     for (const link of changed) link.settle();

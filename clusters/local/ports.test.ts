@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { Random } from '../../src/index.js';
 import { allocatePorts, takeBlock } from './ports.js';
 
-it('are of a block that no other controller has as long as this one lives, free or not', async () => {
+it('come from a block that is reserved for as long as the controller is alive', async () => {
   const random = Random.fromSeed(1);
   const first = await takeBlock(random);
   const others = await Promise.all([1, 2, 3].map((seed) => takeBlock(Random.fromSeed(seed))));
@@ -13,7 +13,7 @@ it('are of a block that no other controller has as long as this one lives, free 
   for (const { guard } of [first, ...others]) guard.close();
 });
 
-it('are others for every run of one controller', async () => {
+it('differ between the runs of one controller', async () => {
   const wishes = Array.from({ length: 10 }, (_, i) => ({ use: `port ${i}` }));
   const runs = await Promise.all([1, 1, 2].map((seed) => allocatePorts(wishes, undefined, Random.fromSeed(seed))));
   expect(new Set(runs.flat()).size).toBe(30);

@@ -5,7 +5,7 @@ import { LOOPBACK } from './net.js';
 
 const LOWEST_PORT = 10_000;
 const HIGHEST_PORT = 65_535;
-/** Ports in the hands of one controller: more than its runs at a time need. */
+/** The number of ports reserved per controller, which is more than its concurrent runs need. */
 const BLOCK_PORTS = 400;
 
 /** What each port is for, e.g. `client port of n1`. */
@@ -14,8 +14,8 @@ export interface PortWish {
 }
 
 /**
- * Ports of the loopback address that are free now, one for each wish: consecutive ones from `basePort`, or drawn.
- * Throws FaultlineError `port-in-use` or `no-free-port`.
+ * Returns a free loopback port for each wish, either consecutive from `basePort` or random. Throws FaultlineError
+ * `port-in-use` or `no-free-port`.
  */
 export async function allocatePorts(
   wishes: readonly PortWish[],
@@ -28,10 +28,14 @@ export async function allocatePorts(
 async function fixedPorts(wishes: readonly PortWish[], basePort: number): Promise<readonly number[]> {
   const last = basePort + wishes.length - 1;
   if (last > HIGHEST_PORT) {
-    throw new FaultlineError('bad-option', `${wishes.length} ports from ${basePort} on go beyond ${HIGHEST_PORT}`, {
-      kind: 'usage',
-      hint: `Give a first port of ${HIGHEST_PORT + 1 - wishes.length} or lower.`,
-    });
+    throw new FaultlineError(
+      'bad-option',
+      `${wishes.length} ports starting at ${basePort} would go beyond ${HIGHEST_PORT}`,
+      {
+        kind: 'usage',
+        hint: `Use a --base-port of ${HIGHEST_PORT + 1 - wishes.length} or lower.`,
+      },
+    );
   }
   const ports = wishes.map((_, i) => basePort + i);
   for (const [i, port] of ports.entries()) {
@@ -43,9 +47,9 @@ async function fixedPorts(wishes: readonly PortWish[], basePort: number): Promis
       {
         kind: 'usage',
         hint:
-          `Ports ${basePort} to ${last} are needed. Stop what listens on ${port} (ss -ltnp 'sport = :${port}' names ` +
-          'it; faultline clean removes what killed runs left), give another --base-port, ' +
-          'or leave it out to get free ones.',
+          `The run needs ports ${basePort} to ${last}. Stop the program on port ${port} ` +
+          `(find it with ss -ltnp 'sport = :${port}', or run faultline clean if a killed run left it). ` +
+          'You can also use another --base-port, or omit it to pick free ports.',
       },
     );
   }
@@ -53,10 +57,11 @@ async function fixedPorts(wishes: readonly PortWish[], basePort: number): Promis
 }
 
 /**
- * Free ports outside the range that the kernel takes for outgoing connections: from that range a port could be taken
- * while its node is down, or a dialler could meet itself (TCP's simultaneous open) on the port of a dead node. And from
- * this controller's own block: that a port is free may mean that a node of another run is down just now, whose clients
- * would then talk to ours.
+ * Picks free ports outside the ephemeral range. An ephemeral port could be taken while its node is down, or a client
+ * could connect to itself on it (TCP simultaneous open).
+ *
+ * The ports also come from this controller's own block. Any other free port might belong to a stopped node of another
+ * run, whose clients would then reach ours.
  */
 async function drawPorts(count: number, random: Random): Promise<readonly number[]> {
   block ??= takeBlock(random);
@@ -64,8 +69,8 @@ async function drawPorts(count: number, random: Random): Promise<readonly number
   const ports = new Set<number>();
   for (let attempt = 0; ports.size < count; attempt++) {
     if (attempt >= reserved.size)
-      throw new FaultlineError('no-free-port', `found ${ports.size} free ports on ${LOOPBACK}, ${count} are needed`, {
-        hint: 'Give --base-port the first of enough free ones.',
+      throw new FaultlineError('no-free-port', `found only ${ports.size} of ${count} free ports on ${LOOPBACK}`, {
+        hint: 'Set --base-port to the start of a free range of ports.',
       });
     const port = reserved.first + (reserved.next++ % reserved.size);
     if ((await whyNotFree(port)) === undefined) ports.add(port);
@@ -73,19 +78,19 @@ async function drawPorts(count: number, random: Random): Promise<readonly number
   return [...ports];
 }
 
-/** Ports that belong to one controller: as long as it lives it listens on the one before them. */
+/** A range of ports that a controller reserves by listening on the port just below it. */
 export interface PortBlock {
   readonly first: number;
   readonly size: number;
-  /** Goes round, so that runs of one controller at the same time get different ports. */
+  /** Advances round-robin, so that concurrent runs get different ports. */
   next: number;
   readonly guard: Server;
 }
 
-/** The block of this process, once it is taken. */
+/** This process's block, once reserved. */
 let block: Promise<PortBlock> | undefined;
 
-/** Takes a block that no living controller has. Throws FaultlineError `no-free-port`. */
+/** Reserves a block that no other controller holds. Throws FaultlineError `no-free-port`. */
 export async function takeBlock(random: Random): Promise<PortBlock> {
   const range = listeningRange();
   const count = Math.floor((range.last - range.first + 1) / BLOCK_PORTS);
@@ -93,12 +98,12 @@ export async function takeBlock(random: Random): Promise<PortBlock> {
     const at = range.first + i * BLOCK_PORTS;
     const guard = await listenAt(at);
     if (typeof guard === 'string') continue;
-    // It ends with the process, and does not keep it.
+    // The guard must not keep the process alive.
     guard.unref();
     return { first: at + 1, size: BLOCK_PORTS - 1, next: random.int(BLOCK_PORTS - 1), guard };
   }
   throw new FaultlineError('no-free-port', `all ${count} blocks of ports on ${LOOPBACK} are taken by other runs`, {
-    hint: 'Give --base-port the first of enough free ports.',
+    hint: 'Set --base-port to the start of a free range of ports.',
   });
 }
 
@@ -109,7 +114,7 @@ function listeningRange(): { readonly first: number; readonly last: number } {
   return below.last - below.first >= above.last - above.first ? below : above;
 }
 
-/** Linux says; elsewhere the range that IANA gives (RFC 6335). */
+/** The ephemeral port range: the kernel's setting on Linux, and the IANA range (RFC 6335) elsewhere. */
 function outgoingRange(): readonly [number, number] {
   try {
     const [low, high] = readFileSync('/proc/sys/net/ipv4/ip_local_port_range', 'utf8').trim().split(/\s+/).map(Number);
@@ -120,7 +125,7 @@ function outgoingRange(): readonly [number, number] {
   return [49_152, HIGHEST_PORT];
 }
 
-/** Why nobody can listen there, or undefined if one can. */
+/** Why a port cannot be bound, or undefined if it can. */
 async function whyNotFree(port: number): Promise<string | undefined> {
   const server = await listenAt(port);
   if (typeof server === 'string') return server;
@@ -128,12 +133,12 @@ async function whyNotFree(port: number): Promise<string | undefined> {
   return undefined;
 }
 
-/** Listens on a port, or says why that cannot be. */
+/** Listens on a port, or returns the reason for failing. */
 async function listenAt(port: number): Promise<Server | string> {
   const server = createServer((socket) => socket.destroy());
   return new Promise((resolve) => {
     server.once('error', (error: NodeJS.ErrnoException) =>
-      resolve(error.code === 'EADDRINUSE' ? 'something listens there already' : error.message),
+      resolve(error.code === 'EADDRINUSE' ? 'it is already in use' : error.message),
     );
     server.listen({ host: LOOPBACK, port, exclusive: true }, () => resolve(server));
   });

@@ -3,21 +3,21 @@ import { NS_PER_MS, waitUntil, type Clock, type Endpoint, type LinkName, type Li
 import type { Link } from './relay/link.js';
 import { Relay } from './relay/relay.js';
 
-/** What is sent along each link: so many messages, so far apart. */
+/** The number of messages per link, and the interval between them. */
 const MESSAGES = 6;
 const GAP_MS = 5;
-/** How long the last one may take beyond what the link's delay explains, and in all. */
+/** How long to wait for the last message beyond the link's delay, and the maximum wait. */
 const PATIENCE_MS = 150;
-const LONGEST_MS = 900;
+const MAX_WAIT_MS = 900;
 
 const LOOPBACK = '127.0.0.1';
 
-/** Arrivals of one probe of one link: when each message came and when it had been sent, nanoseconds. */
+/** The messages that one probe received, with their transit times in nanoseconds. */
 type Arrivals = { readonly sequence: number; readonly onWayNs: number }[];
 
 /**
- * Sends messages of our own through links: over real sockets and relays, to a listener of ours. TCP neither duplicates
- * nor reorders, so those counts are what the relay would have done wrong.
+ * Probes links by sending messages through real sockets and relays to its own listener. TCP neither duplicates nor
+ * reorders, so either would indicate a bug in the relay.
  */
 export class LinkProber implements AsyncDisposable {
   readonly #links: ReadonlyMap<string, Link>;
@@ -57,7 +57,7 @@ export class LinkProber implements AsyncDisposable {
     const { delayMs = 0, jitterMs = 0 } = this.#links.get(`${from}>${to}`)?.state ?? {};
     await waitUntil('the probe', () => arrivals.length >= MESSAGES || socket.destroyed, {
       clock: this.#clock,
-      timeoutMs: Math.min(LONGEST_MS, delayMs + jitterMs + PATIENCE_MS),
+      timeoutMs: Math.min(MAX_WAIT_MS, delayMs + jitterMs + PATIENCE_MS),
       intervalMs: 2,
     }).catch(() => undefined);
     this.#arrivals.delete(id);

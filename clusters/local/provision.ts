@@ -21,8 +21,8 @@ import { tracerSupport } from '../shared/disks/tracer.js';
 const UNPREPARED: Support = { ok: false, why: 'the run was not prepared for it' };
 
 /**
- * Makes folders, ports and ways for the nodes; no program runs yet. Throws FaultlineError `port-in-use`,
- * `no-free-port`, `relay-listen`, `ledger` or `unsupported-platform`, with nothing left behind but empty folders.
+ * Creates the nodes' folders, ports and relays, but starts no program. Throws FaultlineError `port-in-use`,
+ * `no-free-port`, `relay-listen`, `ledger` or `unsupported-platform`, leaving only empty folders behind.
  */
 export async function provisionLocal(request: ProvisionRequest, context: ClusterContext): Promise<ClusterParts> {
   if (process.platform === 'win32')
@@ -72,7 +72,7 @@ async function assignPorts(
   request: ProvisionRequest,
 ): Promise<ReadonlyMap<string, ReadonlyMap<string, number>>> {
   const wishes = names.flatMap((name) => request.ports.map((port) => ({ name, port, use: `${port} port of ${name}` })));
-  // Another run with the same seed may be under way: the run's id makes its draws different.
+  // The run ID keeps concurrent runs with the same seed from picking the same ports.
   const numbers = await allocatePorts(wishes, request.basePort, request.random.fork(`ports of ${request.runId}`));
   return new Map(
     names.map((name) => [

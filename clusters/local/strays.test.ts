@@ -29,7 +29,7 @@ describe.skipIf(process.platform !== 'linux')('processes that have left the grou
       .filter(({ pid, state }) => state !== 'dead' && environmentOf(pid, RUN_VARIABLE) === runId)
       .map(({ state }) => state);
 
-  it('are paused and go on with it, whether their parent lives or not', async () => {
+  it('are paused and resumed with it, even if their parent has exited', async () => {
     await startProgram(node, 'strays');
     const pids = await strayPids(node);
     expect(pids.map((pid) => findProcess(pid)?.pgid)).toEqual(pids);
@@ -40,7 +40,7 @@ describe.skipIf(process.platform !== 'linux')('processes that have left the grou
     await answers(node);
   });
 
-  it.each([0, 1])('count: a program of which one runs is not paused (%i)', async (i) => {
+  it.each([0, 1])('keep the program from counting as paused while one of them runs (%i)', async (i) => {
     await startProgram(node, 'strays');
     const pid = (await strayPids(node))[i] ?? 0;
     await node.signal('SIGSTOP');
@@ -51,7 +51,7 @@ describe.skipIf(process.platform !== 'linux')('processes that have left the grou
     expect(await node.state()).toBe('paused');
   });
 
-  it.each(['SIGKILL', 'SIGTERM'] as const)('end with it: %s', async (signal) => {
+  it.each(['SIGKILL', 'SIGTERM'] as const)('exit with it: %s', async (signal) => {
     await startProgram(node, 'strays');
     const pids = await strayPids(node);
     await node.signal('SIGSTOP');
@@ -60,7 +60,7 @@ describe.skipIf(process.platform !== 'linux')('processes that have left the grou
     expect(cluster.unexpectedExits()).toEqual([]);
   });
 
-  it("are not those of another node, nor a command's", async () => {
+  it('do not include those of another node or of a command', async () => {
     await startProgram(node, 'strays');
     await startProgram(nodeAt(cluster, 1), 'strays');
     const others = await strayPids(nodeAt(cluster, 1));
@@ -71,7 +71,7 @@ describe.skipIf(process.platform !== 'linux')('processes that have left the grou
     expect(states(others)).toEqual(['alive', 'alive']);
   });
 
-  it('are all paused and killed, however fast they bear others', async () => {
+  it('are all paused and killed, however fast they fork', async () => {
     await startProgram(node, 'breed');
     for (let times = 0; times < 10; times++) {
       await node.signal('SIGSTOP');

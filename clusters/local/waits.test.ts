@@ -17,7 +17,7 @@ const PROGRAMS = [
 ] as const;
 
 describe.skipIf(!support.ok)(
-  `what waits on a node with a clock of its own${support.ok ? '' : ` (skipped: ${support.why})`}`,
+  `a waiting program on a node with a fake clock${support.ok ? '' : ` (skipped: ${support.why})`}`,
   () => {
     for (const { language, argv, ways } of PROGRAMS) {
       const missing = spawnSync(argv[0], ['--version']).status !== 0;
@@ -60,7 +60,7 @@ describe.skipIf(!support.ok)(
   },
 );
 
-/** Until every way has been waited in some more times; none may have failed or ended early. */
+/** Waits until every mechanism has been used a few more times without failing or ending early. */
 async function waitsGoOn(node: Node, ways: readonly string[]): Promise<void> {
   const before = (await logOf(node)).length;
   const enough = async (): Promise<boolean> => {

@@ -4,13 +4,12 @@ import type { Carrier, Link } from './link.js';
 import { Pipe } from './pipe.js';
 
 /**
- * A connection that node i dialled to node j, relayed: bytes i -> j are governed by the link (i, j), bytes j -> i by
- * (j, i). It is accepted at once, as a kernel's backlog would, but j sees nothing of it while (i, j) is cut; what
- * becomes of the dialling (a refusal) comes back over (j, i). What one side does with its socket the other side learns
- * only over the link.
+ * A relayed connection from node i to node j. Link (i, j) governs the bytes from i to j, and link (j, i) those in
+ * return. The connection is accepted immediately, as by a kernel's backlog, but j does not see it while (i, j) is cut.
+ * A refusal travels back over (j, i). Each side learns of the other's socket events only through the link.
  */
 export class Connection implements Carrier {
-  /** Its pipes are carriers of their own and count what waits. */
+  /** The pipes are carriers themselves and count the queued bytes. */
   readonly waitingBytes = 0;
   readonly #dialler: Socket;
   readonly #forth: Link;
@@ -37,7 +36,7 @@ export class Connection implements Carrier {
     this.#forward = new Pipe(links.forth, dialler, () => this.destroy());
     this.#watch(dialler, this.#forward);
     links.forth.join(this);
-    // Whoever is to be spoken to first says nothing: that it waits shows in the attempt alone.
+    // A client that waits for a greeting sends no bytes, so the attempt itself counts as a stall.
     if (links.forth.cut) links.forth.countStall();
     this.#dialWhenOpen();
   }
@@ -51,7 +50,7 @@ export class Connection implements Carrier {
     }
   }
 
-  /** Breaks both sides at once (RST), whatever waits. Idempotent. */
+  /** Resets both sides (RST) and discards queued data. Idempotent. */
   destroy(): void {
     if (this.#closed) return;
     this.#close();
@@ -70,8 +69,8 @@ export class Connection implements Carrier {
   }
 
   /**
-   * A socket that ends in an error says so to the other side, through the pipe that reads from it. A dialler that gives
-   * up before the other side has seen anything leaves no trace.
+   * Forwards a socket error through the pipe that reads from the socket. A caller that gives up before the target has
+   * seen the connection leaves no trace.
    */
   #watch(socket: Socket, pipe: Pipe): void {
     let broken = false;

@@ -4,8 +4,8 @@ import { endpointOf, listen, stopListening } from './listener.js';
 import type { Relay } from './relay.js';
 
 /**
- * One port of a node at one address for everybody: what a system announces that tells all its nodes the same. Each
- * connection is given to the relay of the node that dialled it, so that the link between those two governs it.
+ * A single address for one port of a node, for systems that announce the same address to all nodes. Each connection is
+ * handed to the calling node's relay, so that the link between the two nodes governs it.
  */
 export class Gate {
   readonly #relayFor: (socket: Socket) => Promise<Relay | undefined>;
@@ -13,11 +13,14 @@ export class Gate {
 
   private constructor(relayFor: (socket: Socket) => Promise<Relay | undefined>) {
     this.#relayFor = relayFor;
-    // Nothing is read before it is known whose it is.
+    // Read nothing until the caller is identified.
     this.#server = createServer({ allowHalfOpen: true, pauseOnConnect: true }, (socket) => void this.#accept(socket));
   }
 
-  /** Listens on a free port. Whom `relayFor` knows no relay for is refused. Throws FaultlineError `relay-listen`. */
+  /**
+   * Listens on a free port, and resets connections for which `relayFor` finds no relay. Throws FaultlineError
+   * `relay-listen`.
+   */
   static async open(host: string, relayFor: (socket: Socket) => Promise<Relay | undefined>): Promise<Gate> {
     const gate = new Gate(relayFor);
     await listen(gate.#server, host, 'an address that a node announces');
@@ -28,7 +31,7 @@ export class Gate {
     return endpointOf(this.#server, 'relay');
   }
 
-  /** Stops listening; the connections are the relays'. Idempotent. */
+  /** Stops listening. Open connections belong to the relays. Idempotent. */
   async close(): Promise<void> {
     await stopListening(this.#server);
   }

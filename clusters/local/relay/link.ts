@@ -1,21 +1,18 @@
 import { NS_PER_MS, NS_PER_S, type Clock, type LinkFault, type LinkStats, type Random } from '../../../src/index.js';
 import { combineFaults, WHOLE, type LinkState } from '../../shared/links/link-state.js';
 
-/** Bytes that a bandwidth limit lets through at once: about one turn of a timer. */
+/** The burst that a bandwidth limit allows, about one timer interval's worth of bytes. */
 const BURST_MS = 20;
 const MIN_PIECE_BYTES = 256;
 
-/** Something that carries bytes of the link and is told when its state has changed. */
+/** Carries bytes over a link and is notified when the link's state changes. */
 export interface Carrier {
-  /** Bytes that wait in it. */
+  /** The number of queued bytes. */
   readonly waitingBytes: number;
-  /** The link's state is another one now. */
   linkChanged(): void;
 }
 
-/**
- * A directed link: its faults by owner, its counters, and the carriers of its bytes (one a connection and direction).
- */
+/** A directed link with its faults by owner, its counters, and one carrier per connection and direction. */
 export class Link {
   readonly from: string;
   readonly to: string;
@@ -51,10 +48,7 @@ export class Link {
     return this.#faults.size > 0;
   }
 
-  /**
-   * Replaces the faults of one owner (none: removes them) without telling the carriers: see `settle`. Says whether
-   * anything changed.
-   */
+  /** Replaces an owner's faults and returns whether anything changed. Carriers are not notified until `settle`. */
   setFaults(owner: string, faults: readonly LinkFault[]): boolean {
     if (faults.length === 0 && !this.#faults.has(owner)) return false;
     if (faults.length === 0) this.#faults.delete(owner);
@@ -68,7 +62,7 @@ export class Link {
     return [...this.#faults.keys()].map((owner) => this.setFaults(owner, [])).includes(true);
   }
 
-  /** Tells the carriers that the state has changed. */
+  /** Notifies the carriers of a state change. */
   settle(): void {
     for (const carrier of [...this.#carriers]) carrier.linkChanged();
   }
@@ -86,19 +80,19 @@ export class Link {
     return this.#clock.now();
   }
 
-  /** A chunk's luck, uniform in [0, 1): where in the jitter's range it falls. */
+  /** Picks a chunk's position in the jitter range, uniform in [0, 1). */
   drawLuck(): number {
     return this.#random.float();
   }
 
-  /** When a chunk that came at `arrivedNs` may go on, by delay and jitter as they are now. */
+  /** When a chunk that arrived at `arrivedNs` is due, given the current delay and jitter. */
   dueNs(arrivedNs: number, luck: number): number {
     return arrivedNs + (this.#state.delayMs + luck * this.#state.jitterMs) * NS_PER_MS;
   }
 
   /**
-   * Asks the bandwidth limit, which all connections of the link share, for up to `bytes`. Gives how many may go now,
-   * and takes them from the budget; 0 and the time to ask again if none may.
+   * Reserves up to `bytes` from the bandwidth that the link's connections share. Returns how many may be sent now, or 0
+   * and the time to retry.
    */
   reserve(bytes: number): { readonly bytes: number; readonly retryAtNs: number } {
     const rate = this.#state.bytesPerSecond;

@@ -5,11 +5,13 @@ import { FaultlineError, type Endpoint } from '../../../src/index.js';
 export async function listen(server: Server, host: string, purpose: string): Promise<void> {
   await new Promise<void>((resolve, reject) => {
     server.once('error', (cause) =>
-      reject(new FaultlineError('relay-listen', `no port on ${host} for ${purpose}: ${cause.message}`, { cause })),
+      reject(
+        new FaultlineError('relay-listen', `cannot listen on ${host} for ${purpose}: ${cause.message}`, { cause }),
+      ),
     );
     server.listen({ host, port: 0 }, resolve);
   });
-  // An accept that fails (out of file descriptors) costs the dialler its connection, not us the server.
+  // A failed accept (out of file descriptors) loses one connection but must not bring down the server.
   server.removeAllListeners('error').on('error', () => undefined);
 }
 

@@ -2,16 +2,10 @@ import type { Socket } from 'node:net';
 import { NS_PER_MS } from '../../../src/index.js';
 import type { Carrier, Link } from './link.js';
 
-/**
- * Above so many waiting bytes a pipe stops reading: the sender feels back-pressure. Enough for 2.5 MB/s over a delay of
- * 200 ms.
- */
+/** A pipe stops reading at this many queued bytes, which applies backpressure. It allows 2.5 MB/s at a 200 ms delay. */
 const LIMIT_BYTES = 512 * 1024;
 
-/**
- * What travels: bytes, the end of the stream (FIN), or its violent end (RST). Each waits its turn, so that a cut holds
- * all three.
- */
+/** Data, a FIN or an RST. All three are queued, so a cut holds all of them. */
 type Item =
   | {
       readonly kind: 'bytes';
@@ -24,8 +18,8 @@ type Item =
   | { readonly kind: 'end' | 'reset'; readonly arrivedNs: number; readonly luck: number };
 
 /**
- * One direction of one connection: reads from `source`, writes to `sink` in order, as the link allows. It never drops
- * a byte: what may not go yet waits here, and when that is much, in the kernels' buffers and the sender.
+ * One direction of a connection. Copies from `source` to `sink` in order, as the link allows, and never drops a byte.
+ * Held data waits in the queue and, once that is full, in the kernel's buffers and the sender.
  */
 export class Pipe implements Carrier {
   readonly #link: Link;
@@ -38,7 +32,7 @@ export class Pipe implements Carrier {
   #closed = false;
   #timer: NodeJS.Timeout | undefined;
 
-  /** `onReset` is called when the violent end of the source has come through to the sink. */
+  /** `onReset` is called when a reset from the source reaches the sink. */
   constructor(link: Link, source: Socket, onReset: () => void) {
     this.#link = link;
     this.#source = source;
@@ -52,7 +46,7 @@ export class Pipe implements Carrier {
     return this.#waitingBytes;
   }
 
-  /** Where the bytes go; until it is given they wait. */
+  /** Sets the destination. Until then, bytes are queued. */
   connect(sink: Socket): void {
     this.#sink = sink;
     sink.on('drain', () => {
@@ -62,7 +56,7 @@ export class Pipe implements Carrier {
     this.#pump();
   }
 
-  /** The source broke (a reset, a refused connection): the sink learns it after everything that came before. */
+  /** Queues a reset behind the pending data, after the source was reset or refused. */
   breakOff(): void {
     this.#arriveEnd('reset');
   }
@@ -109,7 +103,7 @@ export class Pipe implements Carrier {
     this.#link.countStall();
   }
 
-  /** Hands on what may go, in order, until something must wait: for the link, for its time, for the sink. */
+  /** Forwards items in order until one has to wait for the link, its due time or the sink. */
   #pump(): void {
     clearTimeout(this.#timer);
     while (!this.#closed && this.#sink !== undefined && !this.#blocked && !this.#link.cut) {
@@ -126,7 +120,7 @@ export class Pipe implements Carrier {
     if (this.#waitingBytes < LIMIT_BYTES && this.#source.isPaused()) this.#source.resume();
   }
 
-  /** Writes as much of a chunk as bandwidth allows. Says whether to go on with the next at once. */
+  /** Writes as much of a chunk as the bandwidth allows. Returns whether to continue immediately. */
   #handOn(item: Extract<Item, { kind: 'bytes' }>, sink: Socket): boolean {
     const { bytes: allowed, retryAtNs } = this.#link.reserve(item.bytes.length);
     if (allowed === 0) {

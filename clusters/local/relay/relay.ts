@@ -4,13 +4,10 @@ import { Connection } from './connection.js';
 import type { Link } from './link.js';
 import { endpointOf, listen, stopListening } from './listener.js';
 
-/** Connections that one relay carries at a time; more are refused. */
+/** The maximum number of concurrent connections per relay. Further ones are refused. */
 const MAX_CONNECTIONS = 1024;
 
-/**
- * Where node i dials to reach one port of node j: a listener of ours on loopback, whose connections go through the
- * links between the two.
- */
+/** A loopback listener through which node i reaches one port of node j, subject to the links between them. */
 export class Relay {
   readonly #links: { readonly forth: Link; readonly back: Link };
   readonly #target: Endpoint;
@@ -23,7 +20,7 @@ export class Relay {
     this.#server = createServer({ allowHalfOpen: true }, (socket) => this.carry(socket));
   }
 
-  /** One that listens nowhere: its connections are given to it. */
+  /** Creates a relay that does not listen and gets its connections through `carry`. */
   static inner(links: { readonly forth: Link; readonly back: Link }, target: Endpoint): Relay {
     return new Relay(links, target);
   }
@@ -39,18 +36,17 @@ export class Relay {
     return relay;
   }
 
-  /** Where to dial. */
   get endpoint(): Endpoint {
     return endpointOf(this.#server, 'relay');
   }
 
-  /** Breaks its connections and stops listening. Idempotent. */
+  /** Resets all connections and stops listening. Idempotent. */
   async close(): Promise<void> {
     for (const connection of [...this.#connections]) connection.destroy();
     await stopListening(this.#server);
   }
 
-  /** Takes a connection of the dialler, from which nothing has been read yet, to the port. */
+  /** Relays a connection to the target. Nothing may have been read from the socket yet. */
   carry(socket: Socket): void {
     const { forth } = this.#links;
     if (forth.state.drop === 'reset' || this.#connections.size >= MAX_CONNECTIONS) {

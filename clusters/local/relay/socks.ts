@@ -3,10 +3,10 @@ import { type Endpoint } from '../../../src/index.js';
 import { endpointOf, listen, stopListening } from './listener.js';
 import type { Relay } from './relay.js';
 
-/** A greeting and a request are shorter, octets: whoever sends more speaks another language. */
+/** The maximum size of a greeting and request, in bytes. Anything longer is not SOCKS. */
 const MAX_HANDSHAKE = 600;
 
-/** The numbers of RFC 1928. */
+/** Constants from RFC 1928. */
 const VERSION = 5;
 const NO_AUTHENTICATION = 0;
 const CONNECT = 1;
@@ -15,9 +15,8 @@ const BY_NAME = 3;
 const REPLY = { succeeded: 0, unreachable: 4, unsupported: 7 } as const;
 
 /**
- * A SOCKS5 proxy (RFC 1928) of one node: whoever dials a peer by its alias comes to the relay of that way. For programs
- * that know one address of each member, so that a relay for every pair cannot be told to them. It says that a
- * connection is made at once, as the relay does.
+ * A node's SOCKS5 proxy (RFC 1928), which routes a peer's alias to the matching relay. It serves programs that keep one
+ * address per member and so cannot be given a relay per pair. Like a relay, it accepts connections immediately.
  */
 export class Socks {
   readonly #find: (host: string, port: number) => Relay | undefined;
@@ -40,7 +39,7 @@ export class Socks {
     return endpointOf(this.#server, 'proxy');
   }
 
-  /** Stops listening; connections that a relay carries are the relay's. Idempotent. */
+  /** Stops listening. Established connections belong to the relays. Idempotent. */
   async close(): Promise<void> {
     for (const socket of this.#greeting) socket.destroy();
     await stopListening(this.#server);
@@ -91,14 +90,14 @@ export class Socks {
 
 interface Request {
   readonly command: number;
-  /** Undefined: it is of IPv6. */
+  /** Undefined for an IPv6 address. */
   readonly host?: string;
   readonly port: number;
-  /** Octets. */
+  /** In bytes. */
   readonly length: number;
 }
 
-/** The request at the start of what was said; undefined: there is more to come. */
+/** Parses the request at the start of a buffer. Returns undefined if it is incomplete. */
 function requestIn(said: Buffer): Request | undefined {
   const [, command, , kind, first] = said;
   if (command === undefined || kind === undefined || first === undefined) return undefined;

@@ -1,6 +1,6 @@
 import java.util.concurrent.locks.LockSupport;
 
-/** Waits in ways that Java has, and prints for each wait its way, and whether it ended too early. */
+/** Waits with each mechanism that Java has, and prints its name and whether the wait ended early. */
 class Waits {
   static final long WAIT_MS = 50;
 

@@ -1,9 +1,7 @@
 import { wallClock, type Node } from '../../../src/index.js';
 import { dial, eventually } from './sockets.js';
 
-/**
- * What a program's clocks show, and how much that may be wrong: half of the round trip, and the rounding. Milliseconds.
- */
+/** A reading of a program's clocks. The error bound is half the round trip plus rounding. */
 export interface ClockReading {
   readonly offsetMs: number;
   readonly monotonicMs: number;
@@ -11,7 +9,7 @@ export interface ClockReading {
   readonly atMs: number;
 }
 
-/** Asks the test program in its mode `clock`. */
+/** Queries the test program in `clock` mode. */
 export async function readClocks(node: Node): Promise<ClockReading> {
   const peer = await dial(node.listen('peer'));
   const [asked, wall] = [performance.now(), wallClock().getTime()];
@@ -24,7 +22,7 @@ export async function readClocks(node: Node): Promise<ClockReading> {
   return { offsetMs: shown - (wall + took / 2), monotonicMs, errorMs: took / 2 + 2, atMs: asked + took / 2 };
 }
 
-/** Whether its wall clock is ahead of this machine's by so much. */
+/** Whether the node's wall clock is `offsetMs` ahead of this machine's. */
 export async function isOff(node: Node, offsetMs: number): Promise<boolean> {
   const reading = await readClocks(node);
   return Math.abs(reading.offsetMs - offsetMs) <= Math.max(reading.errorMs, 3);

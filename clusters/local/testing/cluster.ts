@@ -6,10 +6,10 @@ import { Random, realClock, type Capability, type Cluster, type Node } from '../
 import { localProvider } from '../index.js';
 import { dial, eventually } from './sockets.js';
 
-/** The program that the tests' nodes run; its modes stand at its head. */
+/** The program for test nodes. Its header comment lists the modes. */
 export const PROGRAM = fileURLToPath(new URL('program.mjs', import.meta.url));
 
-/** A folder of its own, removed at the end. */
+/** A temporary folder that is removed on disposal. */
 export class Folder implements AsyncDisposable {
   private constructor(readonly path: string) {}
 
@@ -24,7 +24,7 @@ export class Folder implements AsyncDisposable {
 
 let runs = 0;
 
-/** An id that no other run of this machine has. */
+/** Returns a run ID that is unique on this machine. */
 export function freshRunId(): string {
   return `test-${process.pid}-${++runs}`;
 }

@@ -3,8 +3,8 @@ import { localProvider } from '../index.js';
 import { childPid, strayPids } from './cluster.js';
 
 /**
- * A controller of its own for the tests of how one may end: starts two nodes, pauses the second, says `started`, and
- * then does as it is told: waits to be killed, exits, or throws.
+ * A standalone controller for testing how controllers exit. It starts two nodes, pauses the second and prints
+ * `started`. Then, depending on its arguments, it waits to be killed, exits or throws.
  */
 const [runDir = '', runId = '', program = '', end = 'wait', mode = 'family'] = process.argv.slice(2);
 
@@ -16,7 +16,7 @@ const cluster = await localProvider.provision({
   runDir,
   clock: realClock(),
   random: Random.fromSeed(runId),
-  // The program of mode `clock` is there for what libfaketime leaves behind.
+  // The `clock` mode tests the cleanup of libfaketime's shared memory.
   needs: mode === 'clock' ? ['clock'] : [],
   log: () => undefined,
   signal: new AbortController().signal,

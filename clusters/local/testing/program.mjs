@@ -1,14 +1,13 @@
-// The program of the tests' nodes. argv: what to do.
-//   serve PORT          answers `pong` to every connection
-//   family PORT         the same, with a child of its own; prints the child's pid
-//   strays PORT         the same as serve, with children that have left its process group; prints their pids
-//   breed PORT          the same as serve, while processes in sessions of their own bear others again and again
-//   die CODE            says something and ends
-//   deaf PORT           serves, and heeds no SIGTERM
-//   clock PORT          answers what its clocks show, wall and monotonic, milliseconds;
-//                       has a child that shares nothing with it; prints the child's pid
-//   sync PORT           the same as serve; appends to a file in its folder again and again,
-//                       and prints how long each fsync took; ends when one fails
+// The program for test nodes. The arguments select a mode:
+//   serve PORT    Answers `pong` on every connection.
+//   family PORT   Serves, starts a child and prints its PID.
+//   strays PORT   Serves, starts children outside its process group and prints their PIDs.
+//   breed PORT    Serves while processes in separate sessions keep forking.
+//   die CODE      Prints a message and exits.
+//   deaf PORT     Serves and ignores SIGTERM.
+//   clock PORT    Answers with its wall and monotonic time in milliseconds.
+//                 Starts a child that shares no memory with it, and prints its PID.
+//   sync PORT     Serves, keeps appending to a file and prints how long each fsync took. Exits if one fails.
 import { spawn } from 'node:child_process';
 import console from 'node:console';
 import { appendFileSync, fdatasync, openSync } from 'node:fs';
@@ -31,9 +30,9 @@ if (what === 'family') {
 if (what === 'strays') {
   const idle = 'setInterval(() => {}, 1000)';
   const say = (child) => console.log(`child ${child.pid}`);
-  // Known by its parent alone.
+  // Identifiable only by its parent.
   say(spawn(process.execPath, ['-e', idle], { stdio: 'ignore', detached: true, env: {} }));
-  // Known by its environment alone: its parent is gone.
+  // Identifiable only by its environment, because its parent exits.
   const daemon =
     `const { spawn } = require('node:child_process'); console.log('child ' + spawn(process.execPath, ['-e', ` +
     `'${idle}'], { stdio: 'ignore', detached: true }).pid); process.exit()`;

@@ -4,7 +4,7 @@ import { realClock, waitUntil, type Endpoint } from '../../../src/index.js';
 
 const clock = realClock();
 
-/** Polls until the condition holds; 5 s at most. */
+/** Polls until the condition holds, for at most 5 seconds. */
 export async function eventually<T>(
   what: string,
   condition: () => Promise<T | undefined | false> | T | undefined | false,
@@ -12,12 +12,12 @@ export async function eventually<T>(
   return waitUntil(what, condition, { clock, timeoutMs: 5000, intervalMs: 5 });
 }
 
-/** One end of a connection, and everything that came in at it. */
+/** One end of a connection, with everything it has received. */
 export class Peer {
   readonly socket: Socket;
   readonly #chunks: Buffer[] = [];
   ended = false;
-  /** Code of the error that broke it. */
+  /** The code of the socket error, if any. */
   error: string | undefined;
 
   constructor(socket: Socket) {
@@ -69,7 +69,7 @@ export class Listener implements AsyncDisposable {
     return { host: address.address, port: address.port };
   }
 
-  /** The i-th connection, waited for. */
+  /** Waits for connection number `i`. */
   async peer(i = 0): Promise<Peer> {
     return eventually(`connection ${i}`, () => this.accepted[i]);
   }
@@ -80,7 +80,7 @@ export class Listener implements AsyncDisposable {
   }
 }
 
-/** Dials; resolves when connected. */
+/** Resolves once connected. */
 export async function dial(endpoint: Endpoint): Promise<Peer> {
   const peer = new Peer(connect({ host: endpoint.host, port: endpoint.port, allowHalfOpen: true, noDelay: true }));
   await eventually('connection', () => !peer.socket.connecting);

@@ -1,4 +1,4 @@
-// Waits in ways that Node.js has, and prints for each wait its way, and whether it ended too early.
+// Waits with each mechanism that Node.js has, and prints its name and whether the wait ended early.
 import console from 'node:console';
 import { performance } from 'node:perf_hooks';
 import { setTimeout } from 'node:timers/promises';
@@ -13,7 +13,7 @@ for (;;) {
   for (const [way, wait] of Object.entries(ways)) {
     const began = performance.now();
     await wait();
-    // A timer of Node.js may be early by its rounding.
+    // Node.js timers may fire early because of rounding.
     console.log(way, performance.now() - began < WAIT_MS - 2 ? 'early' : 'true');
   }
 }

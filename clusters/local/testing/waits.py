@@ -1,5 +1,5 @@
-"""Waits in all ways that Python has, in threads of their own,
-and prints for each wait its way, and whether it ended too early or failed."""
+"""Waits with each mechanism that Python has, in separate threads,
+and prints the mechanism's name and whether the wait ended early or failed."""
 import select
 import threading
 import time
