@@ -1,6 +1,6 @@
 import type { Clock } from '../../src/index.js';
 
-/** Runs pieces of work one at a time, in the order of their arrival. A failure does not hold up the next. */
+/** Runs tasks one at a time, in order of arrival. A failure does not block the next task. */
 export class Turns {
   #last: Promise<unknown> = Promise.resolve();
 
@@ -24,7 +24,7 @@ export async function allOf<T>(works: readonly (T | PromiseLike<T>)[]): Promise<
   });
 }
 
-/** The result of the work, or the error if it takes longer than `ms` of real time. */
+/** Awaits `work`, or throws `error()` after `ms` of real time. */
 export async function orTimeout<T>(work: Promise<T>, ms: number, error: () => Error): Promise<T> {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<never>((_, reject) => (timer = setTimeout(() => reject(error()), ms)));

@@ -4,12 +4,12 @@ import { type ProcessClock, stopHasBegun } from './vdso/process-clock.js';
 import { ProcessClocks } from './vdso/process-clocks.js';
 import { findProcess, signalProcess } from '../programs/process-table.js';
 
-/** Who is there is not looked up more often. */
+/** The minimum interval between process scans. */
 const LOOK_MS = 200;
-/** A process is held for no longer than so many looks at it, a quarter of a millisecond apart. */
+/** The maximum number of checks while a process is stopped, and the interval between them. */
 const STOP_LOOKS = 80;
 const STOP_LOOK_MS = 0.25;
-/** So often a process is stopped, with pauses that let it go on, milliseconds. */
+/** The maximum number of attempts to stop a process. It runs for PAUSE_MS in between. */
 const TRIES = 40;
 const PAUSE_MS = 3;
 
@@ -19,7 +19,7 @@ const sleeper = new Int32Array(new SharedArrayBuffer(4));
 export class DirectClocks extends ProcessClocks {
   readonly #clock: Clock;
   #looked: { readonly pgid: number; readonly atNs: number } | undefined;
-  /** Processes of others. Nobody enters a group but who is born in it or leads it: they are asked only once. */
+  /** Unrelated processes. Only the leader and its descendants join the group, so others are checked just once. */
   #strangers: ReadonlySet<number> = new Set();
 
   constructor(clock: Clock) {
@@ -27,7 +27,7 @@ export class DirectClocks extends ProcessClocks {
     this.#clock = clock;
   }
 
-  /** Looks for them in a process group, unless that was done a moment ago. */
+  /** Scans a process group for such clocks, unless it was scanned a moment ago. */
   lookInto(pgid: number): void {
     const now = this.#clock.now();
     if (this.#looked?.pgid === pgid && now - this.#looked.atNs < LOOK_MS * NS_PER_MS) return;
@@ -41,9 +41,8 @@ export class DirectClocks extends ProcessClocks {
   }
 
   /**
-   * Replaces those that are missing, with an offset that is asked for at that moment. Each process is stopped for a
-   * moment, unless it is paused: nobody else may signal it meanwhile. Throws FaultlineError `unsupported` or
-   * `no-clock`.
+   * Replaces the missing clocks, calling `offsetMs` at that moment. Each process is stopped briefly unless it is
+   * paused, and the caller must not signal it meanwhile. Throws FaultlineError `unsupported` or `no-clock`.
    */
   async replace(offsetMs: () => number, paused: boolean): Promise<void> {
     for (let tries = 1; ; tries++) {
@@ -54,14 +53,14 @@ export class DirectClocks extends ProcessClocks {
       if (tries === TRIES)
         throw new FaultlineError(
           'no-clock',
-          `process ${missing.map(([pid]) => pid).join(', ')} does not stand still: its clock cannot be replaced`,
+          `process ${missing.map(([pid]) => pid).join(', ')} did not stop, so its clock cannot be replaced`,
         );
       await this.#clock.sleep(PAUSE_MS);
     }
   }
 }
 
-/** Without a pause for anybody else in this process: whoever looked would take the program for paused. */
+/** Blocks the event loop, so that no other code mistakes the stopped program for a paused one. */
 function replaceStopped(pid: number, clock: ProcessClock, offsetMs: number): boolean {
   signalProcess(pid, 'SIGSTOP');
   try {

@@ -5,9 +5,9 @@ import { FaultlineError, type ClockSetting } from '../../../src/index.js';
 const LIBRARY = 'libfaketimeMT.so.1';
 
 /**
- * What of libfaketime is left to the C library. 0.9.10 takes every absolute time for that of a wall clock: a sleep
- * until a moment of the monotonic clock, which `time.sleep` of Python is since 3.11, fails with EINVAL, and a timer for
- * such a moment goes off too early or too late by the offset of the wall clock. No setting changes that.
+ * Functions that must come from the C library. libfaketime 0.9.10 treats every absolute time as wall-clock time, and no
+ * setting changes that. Sleeping until a monotonic deadline (Python's `time.sleep` since 3.11) fails with EINVAL, and
+ * timers with such a deadline are off by the wall-clock offset.
  */
 const LEFT_ALONE: ReadonlySet<string> = new Set(['clock_nanosleep', 'timer_settime', 'timerfd_settime']);
 
@@ -21,8 +21,8 @@ export function findFaketime(): string | undefined {
 }
 
 /**
- * Writes a copy of libfaketime that programs can be given: one that leaves monotonic sleeps and timers alone. Throws
- * FaultlineError `no-clock` for a library of another kind of processor, and what the file system does.
+ * Writes a copy of libfaketime that leaves monotonic sleeps and timers alone. Throws FaultlineError `no-clock` for an
+ * unsupported architecture, or a file system error.
  */
 export function copyFaketime(library: string, to: string): void {
   writeFileSync(to, withoutFunctions(readFileSync(library), LEFT_ALONE), { mode: 0o755 });
@@ -33,13 +33,12 @@ const SYMBOL_BYTES = 24;
 const DYNAMIC_SYMBOLS = 11;
 
 /**
- * A shared library (a 64-bit little-endian ELF file, elf(5)) that no longer offers some functions: who looks for a
- * symbol passes over one without a value, and finds that of the next library. Throws FaultlineError `no-clock` if it is
- * no such file.
+ * Hides functions in a shared library by zeroing their symbol values. The dynamic linker skips such symbols and uses
+ * those of the next library. Throws FaultlineError `no-clock` unless the file is 64-bit little-endian ELF (elf(5)).
  */
 export function withoutFunctions(library: Buffer, names: ReadonlySet<string>): Buffer {
   if (library.length < 64 || library.readUInt32BE(0) !== 0x7f454c46 || library[4] !== 2 || library[5] !== 1)
-    throw new FaultlineError('no-clock', 'libfaketime is not a library of a 64-bit little-endian processor');
+    throw new FaultlineError('no-clock', 'libfaketime is not a 64-bit little-endian library');
   const changed = Buffer.from(library);
   const headers = Number(library.readBigUInt64LE(40));
   const section = (
@@ -56,7 +55,7 @@ export function withoutFunctions(library: Buffer, names: ReadonlySet<string>): B
   const symbols = Array.from({ length: library.readUInt16LE(60) }, (_, i) => section(i)).find(
     ({ type }) => type === DYNAMIC_SYMBOLS,
   );
-  if (symbols === undefined) throw new FaultlineError('no-clock', 'libfaketime has no table of symbols');
+  if (symbols === undefined) throw new FaultlineError('no-clock', 'libfaketime has no symbol table');
   const { from: texts } = section(symbols.link);
   for (let at = symbols.from; at < symbols.from + symbols.bytes; at += SYMBOL_BYTES) {
     const name = texts + library.readUInt32LE(at);
@@ -66,14 +65,15 @@ export function withoutFunctions(library: Buffer, names: ReadonlySet<string>): B
 }
 
 /**
- * The environment that makes libfaketime (0.9.10) take a program's wall clock from a file, read at every call, and
- * leave the monotonic clock alone: Node.js hangs for good when that one runs backwards. FAKETIME itself must not be
- * set, or the file is ignored. The C library is named too, so that its allocator comes before any other that a program
- * links to: jemalloc (Redis) asks for the time when it is first used, libfaketime then allocates, and each would wait
- * for the other for ever.
+ * The environment that makes libfaketime 0.9.10 read the wall-clock offset from a file on every call. `library` must
+ * come from `copyFaketime`.
  *
- * `library` is a copy by `copyFaketime`. Without FAKETIME_FORCE_MONOTONIC_FIX=0 every pthread_cond_timedwait by the
- * monotonic clock would end at once: Java's threads wait that way.
+ * - The monotonic clock is left alone, because Node.js hangs if it runs backward.
+ * - FAKETIME itself must not be set, or the file is ignored.
+ * - The C library is preloaded too, so that its allocator takes precedence. jemalloc (Redis) reads the time on first
+ *   use and libfaketime then allocates, which deadlocks.
+ * - Without FAKETIME_FORCE_MONOTONIC_FIX=0, pthread_cond_timedwait on the monotonic clock returns immediately. Java
+ *   threads wait that way.
  */
 export function faketimeEnvironment(library: string, file: string): Readonly<Record<string, string>> {
   return {
@@ -87,16 +87,16 @@ export function faketimeEnvironment(library: string, file: string): Readonly<Rec
 }
 
 /**
- * What stands in the file for a setting. Seconds, always: `+250ms` would be 250 minutes, and what libfaketime cannot
- * read ends the program. With a rate and FAKETIME_XRESET the clock goes on from where it is, whatever the offset before
- * the rate says (measured).
+ * Formats a setting for libfaketime's file. Offsets are always in seconds: `+250ms` would mean 250 minutes, and
+ * unparsable text crashes the program. With a rate and FAKETIME_XRESET, the clock continues from its current time
+ * regardless of the offset (measured).
  */
 export function faketimeText(setting: ClockSetting): string {
   if ('rate' in setting) {
     if (!Number.isFinite(setting.rate) || setting.rate <= 0 || setting.rate > 100)
-      throw new RangeError(`no rate of a clock: ${setting.rate}`);
+      throw new RangeError(`invalid clock rate: ${setting.rate}`);
     return `+0 x${setting.rate.toFixed(6)}`;
   }
-  if (!Number.isFinite(setting.offsetMs)) throw new RangeError(`no offset of a clock: ${setting.offsetMs}`);
+  if (!Number.isFinite(setting.offsetMs)) throw new RangeError(`invalid clock offset: ${setting.offsetMs}`);
   return `${setting.offsetMs < 0 ? '-' : '+'}${(Math.abs(setting.offsetMs) / 1000).toFixed(6)}`;
 }

@@ -6,32 +6,32 @@ import { faketimeEnvironment, faketimeText, copyFaketime, findFaketime } from '.
 import { SteppedClock } from './stepped-clock.js';
 import { DirectClocks } from './direct-clocks.js';
 
-/** How often a drifting clock is set anew, milliseconds: it moves in steps of this times the rate's excess. */
+/** The update interval of a drifting clock. Each step is this interval times (rate - 1). */
 const DRIFT_STEP_MS = 10;
 
 /** Whether programs on this machine can be given a clock of their own. */
 export function clockSupport(): Support {
-  if (process.platform !== 'linux') return { ok: false, why: `libfaketime is not used on ${process.platform}` };
-  if (endianness() !== 'LE') return { ok: false, why: `libfaketime is not used on ${process.arch}` };
+  if (process.platform !== 'linux') return { ok: false, why: `libfaketime is not supported on ${process.platform}` };
+  if (endianness() !== 'LE') return { ok: false, why: `libfaketime is not supported on ${process.arch}` };
   const library = findFaketime();
   if (library !== undefined) return { ok: true, by: `libfaketime at ${library}` };
-  // Also glibc's systems may have musl, for somebody's builds.
+  // Checked last, because a glibc system may have musl installed too.
   if (existsSync('/lib') && readdirSync('/lib').some((name) => name.startsWith('ld-musl')))
     return { ok: false, why: 'libfaketime does not work with musl' };
   return { ok: false, why: 'libfaketime is not installed', remedy: 'apt-get install libfaketime' };
 }
 
 /**
- * The wall clock that a node's programs see; it holds over restarts. Most read it by libfaketime, from a file; the
- * clocks of others have to be found and replaced: `direct`.
+ * The wall clock that a node's programs see, which persists across restarts. Most programs read it from a file through
+ * libfaketime. `direct` finds and replaces the clocks of the others.
  */
 export class NodeClock extends SteppedClock {
   readonly environment: Readonly<Record<string, string>>;
   readonly direct: DirectClocks;
-  /** What programs are given, with what was made for it. */
+  /** The path of the library copy, or of the temporary folder created for it. */
   readonly #made: string;
 
-  /** `library` is libfaketime as it is installed. Throws what the file system does, and FaultlineError `no-clock`. */
+  /** `library` is the installed libfaketime. Throws FaultlineError `no-clock` or a file system error. */
   constructor(file: string, library: string, clock: Clock) {
     const direct = new DirectClocks(clock);
     super(clock, DRIFT_STEP_MS, async (offsetMs) => {
@@ -40,7 +40,7 @@ export class NodeClock extends SteppedClock {
     });
     this.direct = direct;
     writeOffset(file, 0);
-    // LD_PRELOAD is a list with spaces or colons between its paths.
+    // LD_PRELOAD treats spaces and colons as separators.
     const folder = /[\s:]/.test(dirname(file)) ? mkdtempSync(join(tmpdir(), 'faultline-clock-')) : dirname(file);
     const copy = join(folder, 'libfaketime.so.1');
     copyFaketime(library, copy);
@@ -48,25 +48,25 @@ export class NodeClock extends SteppedClock {
     this.environment = faketimeEnvironment(copy, file);
   }
 
-  /** Removes what programs were given, when none will start any more. Idempotent. */
+  /** Removes the library copy. No program may start afterward. Idempotent. */
   clear(): void {
     rmSync(this.#made, { recursive: true, force: true });
   }
 }
 
-/** Renamed into place: a program never reads half a setting. */
+/** Writes and renames, so that a program never reads a partial setting. */
 function writeOffset(file: string, offsetMs: number): void {
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(`${file}.new`, `${faketimeText({ offsetMs })}\n`);
   renameSync(`${file}.new`, file);
 }
 
-/** Where shared memory is seen as files (shm_overview(7)). */
+/** The folder in which shared memory objects appear (shm_overview(7)). */
 const SHARED_MEMORY = '/dev/shm';
 
 /**
- * What libfaketime has in shared memory for a process, and for those that it started and that have its environment; of
- * one that was killed it stays.
+ * libfaketime's shared memory files for a process and the children that inherit its environment. They remain if the
+ * process is killed.
  */
 export function faketimeLeftovers(pid: number): readonly string[] {
   return [`faketime_shm_${pid}`, `sem.faketime_sem_${pid}`]
@@ -74,7 +74,7 @@ export function faketimeLeftovers(pid: number): readonly string[] {
     .filter((path) => existsSync(path));
 }
 
-/** Removes that of a process that is gone. */
+/** Removes the shared memory files of a process that has exited. */
 export function forgetFaketime(pid: number): void {
   for (const path of faketimeLeftovers(pid)) rmSync(path, { force: true });
 }

@@ -1,9 +1,9 @@
 import { NS_PER_MS, type Clock, type ClockSetting } from '../../../src/index.js';
 
 /**
- * Sets a wall clock by offsets alone. A rate is made of many small ones, by a timer, until the clock is set again or
- * closed: a process that has once read a rate keeps it when it reads an offset (libfaketime 0.9.10, measured), an
- * offset means the same to every process, however old.
+ * Sets a wall clock using only offsets. A timer emulates a rate with small steps until the clock is set again or
+ * closed. Real rates are avoided because a process keeps a rate even after it reads a plain offset (libfaketime 0.9.10,
+ * measured), whereas an offset means the same to processes of any age.
  */
 export class SteppedClock {
   readonly #clock: Clock;
@@ -13,19 +13,19 @@ export class SteppedClock {
   #timer: NodeJS.Timeout | undefined;
   #writing: Promise<void> | undefined;
 
-  /** A drifting clock is set anew every `stepMs`, unless the step before is still under way. */
+  /** A drifting clock is updated every `stepMs`, unless the previous update is still in progress. */
   constructor(clock: Clock, stepMs: number, write: (offsetMs: number) => Promise<void>) {
     this.#clock = clock;
     this.#stepMs = stepMs;
     this.#write = write;
   }
 
-  /** How far it is ahead of the machine's now, milliseconds. */
+  /** How far the clock is currently ahead of the machine's. */
   get offsetMs(): number {
     return this.#offsetMs;
   }
 
-  /** Whether it is, or may be at any time. */
+  /** Whether the clock is skewed or drifting. */
   get isWrong(): boolean {
     return this.#offsetMs !== 0 || this.#timer !== undefined;
   }
@@ -46,7 +46,7 @@ export class SteppedClock {
     ).unref();
   }
 
-  /** Ends the drift. Idempotent. */
+  /** Stops the drift. Idempotent. */
   close(): void {
     clearInterval(this.#timer);
     this.#timer = undefined;

@@ -19,7 +19,7 @@ const folder = mkdtempSync(join(tmpdir(), 'fl-archive-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 describe('an archive of one file', () => {
-  it('gives the file back, whatever is in it', async () => {
+  it('restores the file, whatever its content', async () => {
     const zeros = fc.integer({ min: 0, max: 200_000 }).map((length) => Buffer.alloc(length));
     const bytes = fc.uint8Array({ maxLength: 100 }).map((array) => Buffer.from(array));
     await fc.assert(
@@ -34,13 +34,13 @@ describe('an archive of one file', () => {
     );
   });
 
-  it('takes no room for zeros', async () => {
+  it('uses no disk space for zeros', async () => {
     await unpack(await packFile('b', Buffer.alloc(1 << 24)), join(folder, 'b'));
     const { size, blocks } = statSync(join(folder, 'b'));
     expect([size, blocks * 512 < size / 2]).toEqual([1 << 24, true]);
   });
 
-  it('that is torn or names a file outside is an error, and no other one comes after it', async () => {
+  it('causes exactly one error if it is truncated or escapes the target', async () => {
     const torn = Readable.from([Buffer.from('no archive at all'.repeat(100))]);
     await expect(unpack(torn, join(folder, 'c'))).rejects.toThrow();
     await expect(unpack(await packFile('d/../../e', Buffer.alloc(5)), join(folder, 'd'))).rejects.toThrow(

@@ -3,8 +3,8 @@ import { dirname, join, resolve, sep } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 
 /**
- * Unpacks the archive of one file or folder that the engine gives: its first path segment becomes `target`. Regular
- * files and folders only; an entry that would leave `target` ends it with an error.
+ * Unpacks an archive of one file or folder, replacing the first path segment with `target`. Only regular files and
+ * folders are extracted. Throws if an entry would escape `target`.
  */
 export async function unpack(stream: NodeJS.ReadableStream, target: string): Promise<void> {
   // The pipeline reports an error that comes while the module loads; until then it must not go unhandled.
@@ -12,7 +12,7 @@ export async function unpack(stream: NodeJS.ReadableStream, target: string): Pro
   const { extract } = await import('tar-stream');
   const archive = extract();
   const done = pipeline(stream, archive as unknown as NodeJS.WritableStream);
-  // An entry that cannot be written is told first, and nobody waits for this then.
+  // If writing an entry throws first, this promise is never awaited.
   done.catch(() => undefined);
   for await (const entry of archive) {
     const { name, type } = entry.header;
@@ -32,7 +32,7 @@ export async function unpack(stream: NodeJS.ReadableStream, target: string): Pro
 const PIECE_BYTES = 1 << 16;
 const ZEROS = Buffer.alloc(PIECE_BYTES);
 
-/** Writes a file with holes where there are only zeros: databases put aside tens of megabytes for their logs. */
+/** Writes runs of zeros as holes, because databases preallocate tens of megabytes for their logs. */
 async function writeSparse(path: string, chunks: AsyncIterable<Buffer>): Promise<void> {
   const file = await open(path, 'w');
   try {

@@ -8,7 +8,7 @@ import { readPart } from './files.js';
 const folder = mkdtempSync(join(tmpdir(), 'fl-part-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-it('reads the part of a file that a slice of its bytes would be', async () => {
+it('reads the same bytes as slicing the whole file', async () => {
   const file = join(folder, 'a');
   const place = fc.option(fc.nat(120), { nil: undefined });
   await fc.assert(

@@ -43,7 +43,7 @@ export async function writePart(path: string, at: number, bytes: Buffer): Promis
   }
 }
 
-/** What a file holds from `at` on, `length` bytes at most. Throws what the file system says. */
+/** Reads at most `length` bytes starting at `at`. File system errors propagate. */
 export async function readPart(path: string, at = 0, length = Infinity): Promise<Buffer> {
   const file = await open(path, 'r');
   try {
@@ -51,7 +51,7 @@ export async function readPart(path: string, at = 0, length = Infinity): Promise
     let done = 0;
     while (done < bytes.length) {
       const { bytesRead } = await file.read(bytes, done, bytes.length - done, at + done);
-      // It was cut off meanwhile.
+      // The file was truncated in the meantime.
       if (bytesRead === 0) break;
       done += bytesRead;
     }
@@ -62,10 +62,9 @@ export async function readPart(path: string, at = 0, length = Infinity): Promise
 }
 
 /**
- * Copies a file or folder with all below it, and each as it is: owner, mode, and the time of its last change. A copy
- * that belongs to root is another state than the one that was saved: a program with a user of its own cannot open it,
- * and its refusal would look like a loss of data. Sockets and pipes hold no data and are left out. What the target
- * folder holds besides stays.
+ * Copies a file or folder recursively, preserving owner, mode and modification time. A program that runs as its own
+ * user could not open a copy owned by root, which would look like data loss. Sockets and pipes hold no data and are
+ * skipped. Other files in the target folder are kept.
  */
 export async function copyAsIs(from: string, to: string): Promise<void> {
   const seen = await lstat(from);
@@ -73,7 +72,7 @@ export async function copyAsIs(from: string, to: string): Promise<void> {
     await mkdir(to, { recursive: true });
     for (const name of await readdir(from)) await copyAsIs(join(from, name), join(to, name));
   } else if (seen.isFile()) {
-    // One that is there may be a link to somewhere else.
+    // An existing target may be a link to another file.
     await rm(to, { recursive: true, force: true });
     await copyFile(from, to);
   } else if (seen.isSymbolicLink()) {
@@ -84,12 +83,12 @@ export async function copyAsIs(from: string, to: string): Promise<void> {
   }
   await lchown(to, seen.uid, seen.gid);
   if (seen.isSymbolicLink()) return;
-  // After the owner: a change of owner takes setuid and setgid away.
+  // Changing the owner clears setuid and setgid, so the mode is set afterward.
   await chmod(to, seen.mode & 0o7777);
   await utimes(to, seen.atime, seen.mtime);
 }
 
-/** Makes a folder, and what is missing above it, for whom `like` belongs to; what is there stays as it is. */
+/** Creates a folder and its missing parents with the owner of `like`. Existing folders are unchanged. */
 export async function makeFolderLike(folder: string, like: string): Promise<void> {
   const made = await mkdir(folder, { recursive: true });
   if (made === undefined) return;

@@ -4,12 +4,10 @@ import { FaultlineError, messageOf, type Disk, type DiskFault, type DiskFile } f
 import { emptyFolder, listFiles, readPart, writePart } from './files.js';
 import { attachTracer, type TracerSpec } from './tracer.js';
 
-/** What a tracer needs of the node; undefined while its program does not run. */
+/** Returns the tracer's settings, or undefined if the node's program is not running. */
 export type TracedProgram = () => TracerSpec | undefined;
 
-/**
- * A node's data folder, which is a folder of this machine; slow and failing fsync by strace on the program's processes.
- */
+/** A node's data folder on this machine. To delay or fail fsync, strace attaches to the program's processes. */
 export class FolderDisk implements Disk {
   readonly #node: string;
   readonly #folder: string;
@@ -48,7 +46,7 @@ export class FolderDisk implements Disk {
   async replace(from: string, to: string, keep: readonly string[]): Promise<void> {
     await this.#tried(`replace ${to}`, async () => {
       const [source, target] = [this.#inside(from), this.#inside(to)];
-      // Before anything is removed: what cannot be read must not cost what there is.
+      // Read the source first, so that the target survives if that fails.
       const names = await readdir(source);
       await mkdir(target, { recursive: true });
       await emptyFolder(target, keep);
@@ -77,7 +75,7 @@ export class FolderDisk implements Disk {
 
   async #trace(injection: string, mark: string): Promise<() => Promise<number>> {
     const program = this.#program();
-    if (program === undefined) throw new FaultlineError('not-running', `${this.#node}: its program does not run`);
+    if (program === undefined) throw new FaultlineError('not-running', `${this.#node}: its program is not running`);
     return attachTracer(program, injection, mark);
   }
 

@@ -4,22 +4,22 @@ import { FaultlineError, waitUntil, type Clock, type Support } from '../../../sr
 import { groupGuard } from '../programs/group-guard.js';
 import { findProcess, signalGroup } from '../programs/process-table.js';
 
-/** strace gets so long to attach, and to let go. */
+/** The timeouts for strace to attach and detach. */
 const ATTACH_MS = 3000;
 const DETACH_MS = 2000;
 const CALLS = 'fsync,fdatasync';
 
-/** Whom to trace, and whose the tracer is. */
+/** The processes to trace, and the run that owns the tracer. */
 export interface TracerSpec {
   readonly node: string;
   /** The program's processes. */
   readonly pids: readonly number[];
-  /** Whole environment of the tracer: by the run's marks in it `clean` knows it. */
+  /** The tracer's complete environment, including the variables by which `clean` recognizes it. */
   readonly env: Readonly<Record<string, string>>;
   /** File that gets a line for each call. */
   readonly tracePath: string;
   readonly clock: Clock;
-  /** Notes the tracer among the run's resources. */
+  /** Records the tracer in the run's ledger. */
   readonly note: (tracer: {
     readonly pid: number;
     readonly startTicks: string;
@@ -28,9 +28,9 @@ export interface TracerSpec {
 }
 
 /**
- * Attaches strace to all threads of a program, to tamper with its fsyncs; returns when each is attached. What it
- * returns detaches, idempotently, and says how many calls were tampered with. The tracer dies with the controller like
- * a program; the traced program then goes on untouched. Throws FaultlineError `tracer`.
+ * Attaches strace to all threads of a program to tamper with fsync, and waits until it is attached. Returns an
+ * idempotent function that detaches and returns the number of affected calls. The tracer dies with the controller,
+ * leaving the program unaffected. Throws FaultlineError `tracer`.
  */
 export async function attachTracer(spec: TracerSpec, injection: string, mark: string): Promise<() => Promise<number>> {
   const { pids } = spec;
@@ -63,12 +63,12 @@ export async function attachTracer(spec: TracerSpec, injection: string, mark: st
   );
   const { pid } = tracer;
   if (pid === undefined)
-    throw new FaultlineError('tracer', `${spec.node}: strace cannot be started`, { hint: 'Is it installed?' });
+    throw new FaultlineError('tracer', `${spec.node}: strace cannot be started`, { hint: 'Install strace.' });
   groupGuard.add(pid);
   void over.then(() => groupGuard.remove(pid));
   spec.note({ pid, startTicks: findProcess(pid)?.startTicks ?? '', argv });
   const detach = async (): Promise<void> => {
-    // SIGINT lets the threads go on untouched; where the program is gone the tracer has ended too.
+    // SIGINT detaches strace. If the program has exited, so has the tracer.
     if (isAlive(tracer)) tracer.kill('SIGINT');
     const inTime = await Promise.race([over.then(() => true), spec.clock.sleep(DETACH_MS).then(() => false)]);
     if (!inTime) signalGroup(pid, 'SIGKILL');
@@ -86,11 +86,11 @@ export async function attachTracer(spec: TracerSpec, injection: string, mark: st
       : 0;
   if (!isAlive(tracer) || !attached()) {
     await detach();
-    // A program may have ended of its first failed call before anyone looked: then it was attached to.
+    // The first failed call may have crashed the program before we checked, in which case strace did attach.
     if (calls() === 0)
       throw new FaultlineError(
         'tracer',
-        `${spec.node}: strace cannot attach: ${said.trim() || 'the program has ended'}`,
+        `${spec.node}: strace cannot attach: ${said.trim() || 'the program has exited'}`,
       );
   }
   return async () => {
@@ -99,7 +99,7 @@ export async function attachTracer(spec: TracerSpec, injection: string, mark: st
   };
 }
 
-/** Whether strace can attach to a process that is not its own child: what it will have to do, tried on one. */
+/** Tests whether strace can attach to a process that is not its child. */
 export function tracerSupport(): Support {
   if (process.platform !== 'linux')
     return { ok: false, why: `there is no strace on ${process.platform}`, remedy: 'Use --cluster docker.' };
@@ -108,7 +108,7 @@ export function tracerSupport(): Support {
     return { ok: false, why: 'strace is not installed', remedy: 'apt-get install strace' };
   const child = spawn('sleep', ['10'], { stdio: 'ignore' });
   try {
-    // A signal of its own makes the child end, and with it the tracer.
+    // The script detaches the tracer with SIGINT as soon as it has attached.
     const script =
       'strace -o /dev/null -e trace=none -p "$1" & tracer=$!; i=0; while [ $i -lt 100 ] && kill -0 $tracer ' +
       '2>/dev/null; do grep -q "^TracerPid:[[:space:]]*$tracer\\$" "/proc/$1/status" && { kill -INT $tracer; ' +
@@ -127,7 +127,6 @@ export function tracerSupport(): Support {
   }
 }
 
-/** Whether somebody traces a process. */
 export function isTraced(pid: number): boolean {
   return process.platform === 'linux' && tracerOf(`/proc/${pid}`) > 0;
 }
@@ -136,7 +135,7 @@ function isAlive(child: ChildProcess): boolean {
   return child.exitCode === null && child.signalCode === null;
 }
 
-/** Whether each thread of a process is traced by that tracer; true of a process that is gone. */
+/** Whether `tracer` is attached to every thread of a process. True if the process is gone. */
 function threadsTracedBy(pid: number, tracer: number): boolean {
   try {
     return readdirSync(`/proc/${pid}/task`).every((thread) =>
@@ -147,7 +146,7 @@ function threadsTracedBy(pid: number, tracer: number): boolean {
   }
 }
 
-/** Who traces a process or thread: 0 for nobody, -1 if it is gone. */
+/** The PID of the tracer of a process or thread, 0 if it has none, or -1 if it is gone. */
 function tracerOf(path: string): number {
   try {
     return Number(/^TracerPid:\s*(\d+)$/m.exec(readFileSync(`${path}/status`, 'utf8'))?.[1] ?? 0);

@@ -37,12 +37,12 @@ describe("a node's volume", () => {
     await expect(volume.patch('none', 0, Buffer.alloc(0))).rejects.toMatchObject({ code: 'ENOENT' });
   });
 
-  test('renames, also into a folder that is not there', async () => {
+  test('renames, even into a missing folder', async () => {
     await volume.rename('log', 'old/log');
     expect((await volume.list()).map(({ path }) => path)).toEqual(['old/log/1', 'vote']);
   });
 
-  test('replaces a folder but for what is kept', async () => {
+  test('replaces a folder except for the files to keep', async () => {
     await mkdir(join(root, 'data/copy'));
     await writeFile(join(root, 'data/copy/stale'), 'a');
     await writeFile(join(root, 'data/copy/kept'), 'b');
@@ -80,13 +80,13 @@ describe("a node's volume", () => {
         '1',
       ]);
       expect((await lstat(join(root, 'data/log/newest'))).uid).toBe(1234);
-      // What is copied into a folder that is kept, too.
+      // This also applies to files copied into a kept folder.
       await volume.replace('log', '.lost/deep/log', ['1']);
       expect(await owned('.lost/deep/log/1')).toBe('1234:1235 600');
     },
   );
 
-  test('leaves out what holds no data', async () => {
+  test('skips special files', async () => {
     execFileSync('mkfifo', [join(root, 'data/log/pipe')]);
     await volume.replace('log', 'copy', []);
     expect((await volume.list()).map(({ path }) => path)).toEqual(['copy/1', 'log/1', 'vote']);
@@ -98,12 +98,12 @@ describe("a node's volume", () => {
     await expect(volume.replace('log', path, [])).rejects.toMatchObject({ code: 'bad-path' });
   });
 
-  test('refuses a way out through a symbolic link', async () => {
+  test('refuses to escape through a symbolic link', async () => {
     await symlink('/etc', join(root, 'data/out'));
     await expect(volume.read('out/hostname')).rejects.toMatchObject({ code: 'bad-path' });
   });
 
-  test("replaces the clock's file in one step", async () => {
+  test('replaces the clock file atomically', async () => {
     for (const text of ['+0.250000', '-12345.678901', '+0', '+0.000000 x1.000001', '+0.5']) {
       await volume.setClock(text);
       expect(await readFile(join(root, 'clock/rc'), 'utf8')).toBe(text);

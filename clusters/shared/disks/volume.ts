@@ -17,7 +17,7 @@ export class Volume {
     this.#data = join(root, 'data');
   }
 
-  /** Makes the folders; whoever the program runs as may write. And the clock's file, twice. */
+  /** Creates world-writable folders, the clock file and its spare. */
   async prepare(): Promise<void> {
     for (const folder of [this.#data, this.#clock()]) {
       await mkdir(folder, { recursive: true });
@@ -60,7 +60,7 @@ export class Volume {
     await emptyFolder(this.#data);
   }
 
-  /** Takes every free byte; gives how many that were. */
+  /** Fills the volume and returns the number of bytes written. */
   async fill(): Promise<number> {
     await this.#discard();
     const file = openSync(this.#ballast(), 'w');
@@ -86,7 +86,7 @@ export class Volume {
     return bytes;
   }
 
-  /** Gives the space back; says whether there was none until now. */
+  /** Frees the space and returns whether the volume was still full. */
   async free(): Promise<boolean> {
     const probe = join(this.#root, 'probe');
     const wasFull = await writeFile(probe, CHUNK.subarray(0, 4096)).then(
@@ -99,8 +99,8 @@ export class Volume {
   }
 
   /**
-   * Replaces the file that libfaketime reads, in one step: a half-written one would be another time. The two files take
-   * turns, so that none is made and a full disk has room for it.
+   * Atomically replaces the file that libfaketime reads, since a partial write would mean a different time. Two
+   * existing files alternate, so this works on a full disk.
    */
   async setClock(text: string): Promise<void> {
     const [rc, spare, was] = [this.#clock('rc'), this.#clock('spare'), this.#clock('was')];
@@ -134,10 +134,7 @@ export class Volume {
     await unlink(this.#ballast()).catch(() => undefined);
   }
 
-  /**
-   * The path's place in the file system. Throws AgentError `bad-path` if it leaves the data folder, also through a
-   * symbolic link.
-   */
+  /** Resolves a path. Throws AgentError `bad-path` if it leaves the data folder, even through a symbolic link. */
   async #inside(path: string): Promise<string> {
     const full = resolve(this.#data, path);
     const real = await realpath(this.#data);
@@ -151,7 +148,7 @@ function within(folder: string, path: string): boolean {
   return path === folder || path.startsWith(folder + sep);
 }
 
-/** Where a path leads, or the nearest folder above it that there is. */
+/** The real path of a file, or of its nearest existing ancestor. */
 async function nearestReal(path: string): Promise<string> {
   try {
     return await realpath(path);

@@ -8,9 +8,9 @@ import { AGENT_REQUESTS, configSchema } from './agent-requests.js';
 import { copyFaketime, findFaketime } from '../clocks/faketime.js';
 
 /**
- * The program in a node's holder. Standard input is its lease: when that ends, or nothing comes for a while, it opens
- * every link, says so, and stays until somebody removes the container or it has lingered long enough. Exit code 1: not
- * everything could be opened.
+ * The agent in a node's holder. Standard input is its lease. When that closes or stays silent, the agent heals every
+ * link, reports it, and stays until its container is removed or `lingerMs` has passed. It exits with code 1 if healing
+ * failed.
  */
 async function main(): Promise<void> {
   const config = configSchema.parse(JSON.parse(process.argv[2] ?? '{}'));
@@ -29,11 +29,11 @@ async function main(): Promise<void> {
   let silence = setTimeout(() => undefined, 0);
   const heard = (): void => {
     clearTimeout(silence);
-    silence = setTimeout(() => void end(`nothing was heard for ${config.silenceMs} ms`), config.silenceMs);
+    silence = setTimeout(() => void end(`no request arrived for ${config.silenceMs} ms`), config.silenceMs);
   };
   heard();
-  // A container takes its links with it, and its first process gets no default reaction to signals; a host stays, with
-  // what is in force there.
+  // A container's first process has no default signal handling, and its links vanish with it. On a host, faults outlast
+  // the agent and must be healed first.
   for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP'] as const)
     process.on(signal, () => (config.lingerMs > 0 ? process.exit(0) : void end(signal)));
   const lines = serveStandardInput((request) => {
@@ -61,7 +61,7 @@ function describeFailure(error: unknown): Failure {
   return { code: (error as AgentError | NodeJS.ErrnoException).code ?? 'agent', message: messageOf(error) };
 }
 
-/** For the doctor: one line that says by what packets can be disturbed here (exit code 0) or why not (1). */
+/** Prints one line for `doctor`: the mechanism for packet faults (exit code 0), or why there is none (exit code 1). */
 async function tryOnly(): Promise<void> {
   const trial = await tryPackets();
   process.stdout.write(`${'by' in trial ? trial.by : trial.why}\n`);
@@ -71,7 +71,7 @@ async function tryOnly(): Promise<void> {
 /** Copies libfaketime to where the programs of other containers find it. */
 function copyClock(to: string): void {
   const library = findFaketime();
-  if (library === undefined) throw new Error('there is none in the image');
+  if (library === undefined) throw new Error('libfaketime is not in the image');
   copyFaketime(library, to);
 }
 

@@ -3,7 +3,7 @@ import { FILE_REQUESTS } from '../disks/remote-files.js';
 import type { HelperClient } from './helper-client.js';
 import { DONE, request } from './requests.js';
 
-/** UDP port on which agents hear each other's probes. */
+/** The UDP port on which agents receive probes. */
 export const PROBE_PORT = 7999;
 
 const linkFields = {
@@ -22,8 +22,8 @@ const incoming = z.object({ from: z.string(), ...linkFields });
 const outgoing = z.object({ to: z.string(), ...linkFields });
 
 /**
- * Another node: its name, IPv4 address and, where all are on one network of our own, hardware address: by that it is
- * told then, and its IPv6 too.
+ * Another node. Its MAC address is given if all nodes share a private network. Rules then match on that, which also
+ * covers IPv6.
  */
 const peer = z.object({
   name: z.string().regex(/^n\d+$/),
@@ -38,7 +38,7 @@ export type Incoming = z.infer<typeof incoming>;
 export type Outgoing = z.infer<typeof outgoing>;
 export type Peer = z.infer<typeof peer>;
 
-/** Counters of the link from a peer to this node, since the agent's start; probes are not in them. */
+/** Counters of the link from a peer to this node since the agent started, excluding probes. */
 const linkCountsSchema = z.object({
   from: z.string(),
   deliveredPackets: z.number(),
@@ -47,12 +47,12 @@ const linkCountsSchema = z.object({
   resets: z.number(),
   delayedPackets: z.number(),
   disturbedPackets: z.number(),
-  /** What was done, at this end, to packets of the opposite link, from this node to the peer. */
+  /** Counters for faults that this node applied to its outgoing packets to the peer. */
   outgoing: z.object({ delayedPackets: z.number(), disturbedPackets: z.number() }),
 });
 export type LinkCounts = z.infer<typeof linkCountsSchema>;
 
-/** What arrived of a probe from one peer. */
+/** The probe datagrams received from one peer. */
 const probeResultSchema = z.object({
   from: z.string(),
   received: z.number(),
@@ -63,14 +63,14 @@ const probeResultSchema = z.object({
 });
 export type ProbeResult = z.infer<typeof probeResultSchema>;
 
-/** By what packets can be delayed, lost and overtaken here, or why not. */
+/** The mechanism for delaying, dropping and reordering packets, or why there is none. */
 export const packetTrialSchema = z.union([
   z.object({ by: z.enum(['netem', 'nfqueue']) }),
   z.object({ why: z.string() }),
 ]);
 export type PacketTrial = z.infer<typeof packetTrialSchema>;
 
-/** How the agent was told what it is to do. */
+/** The agent's configuration. */
 export const configSchema = z.object({
   runId: z.string(),
   self: z.string(),
@@ -85,7 +85,7 @@ const ports = z.array(z.int().min(1).max(65_535));
 
 /** Requests about links. The keeper on an ssh host passes them on to its agent. */
 export const LINK_REQUESTS = {
-  /** Creates rules and counters for these peers; must come first. Answers how packets can be disturbed here. */
+  /** Creates rules and counters for these peers, and returns the mechanism for packet faults. Must come first. */
   setup: request({ peers: z.array(peer), peerPorts: ports, spared: ports.default([]) }, packetTrialSchema),
   applyLinks: request({ incoming: z.array(incoming), outgoing: z.array(outgoing) }, DONE),
   stats: request({}, z.array(linkCountsSchema).readonly()),
@@ -100,7 +100,7 @@ export const LINK_REQUESTS = {
     },
     DONE,
   ),
-  /** What has arrived here so far. */
+  /** Returns the probe datagrams received so far. */
   probeResult: request({ nonce: z.string() }, z.array(probeResultSchema).readonly()),
 };
 

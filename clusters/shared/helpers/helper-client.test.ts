@@ -5,7 +5,7 @@ import { AGENT_REQUESTS, type AgentClient } from './agent-requests.js';
 import { connectHelper } from './helper-client.js';
 import { dispatcher, Intake } from './requests.js';
 
-describe("the controller's end of the conversation", () => {
+describe('the helper client', () => {
   let [input, output, events]: [PassThrough, PassThrough, unknown[]] = [new PassThrough(), new PassThrough(), []];
   let client: AgentClient;
   let gone: string[] = [];
@@ -30,7 +30,7 @@ describe("the controller's end of the conversation", () => {
     );
   const say = (value: unknown): void => void output.write(`${JSON.stringify(value)}\n`);
 
-  test('a request is what the agent accepts, and its reply is the result', async () => {
+  test("sends a valid request and returns the reply's result", async () => {
     const heard = request();
     const reply = remoteFiles(client).read('log/1');
     const message = await heard;
@@ -62,14 +62,14 @@ describe("the controller's end of the conversation", () => {
     await expect(client.heal({}, 1)).rejects.toMatchObject({ code: 'agent-timeout' });
   });
 
-  test('events and unreadable lines are told', async () => {
+  test('events and unreadable lines are reported', async () => {
     say({ event: 'ready' });
     output.write('nonsense\n');
     await expect.poll(() => events.length).toBe(2);
     expect(events).toEqual([{ event: 'ready' }, { event: 'unreadable', line: 'nonsense' }]);
   });
 
-  test('when the connection ends what waits fails, and what comes later too', async () => {
+  test('pending and later requests fail when the connection closes', async () => {
     const reply = client.heal();
     output.end();
     await expect(reply).rejects.toMatchObject({ code: 'agent-gone' });
@@ -77,16 +77,16 @@ describe("the controller's end of the conversation", () => {
     expect(gone).toEqual(['n1: the agent in its holder is gone: its connection was closed']);
   });
 
-  test('an agent that has given up its lease is as good as gone', async () => {
+  test('an agent that has given up its lease counts as gone', async () => {
     const reply = client.heal();
-    say({ event: 'healed', why: 'nothing was heard for 20000 ms' });
+    say({ event: 'healed', why: 'no request arrived for 20000 ms' });
     await expect(reply).rejects.toMatchObject({ code: 'agent-gone' });
     expect(gone).toEqual([
-      'n1: the agent in its holder is gone: it has given up its lease: nothing was heard for 20000 ms',
+      'n1: the agent in its holder is gone: it has given up its lease: no request arrived for 20000 ms',
     ]);
   });
 
-  test('one that ends with the run is missed by nobody', async () => {
+  test('an agent that exits with the run is not reported as lost', async () => {
     await client[Symbol.asyncDispose]();
     output.end();
     await expect(client.stats()).rejects.toMatchObject({ code: 'agent-gone' });
@@ -100,13 +100,13 @@ describe("the agent's intake", () => {
     return lines.filter((line) => intake.takes(line));
   };
 
-  test('passes over what comes before the first request', () => {
+  test('skips input before the first request', () => {
     const body = '{"stream":true,"hijack":true,"stdin":true,"stdout":true,"stderr":true}';
     expect(taken(body, '', '{"id":1,"op":"ping"}')).toEqual(['{"id":1,"op":"ping"}']);
     expect(taken('null', '{"stream":tr', '{"id":1,"op":"ping"}')).toEqual(['{"id":1,"op":"ping"}']);
   });
 
-  test('takes every line from then on, so that what is wrong with it is said', () => {
+  test('accepts every later line, so that errors are reported', () => {
     expect(taken('{"id":1,"op":"ping"}', '', 'nonsense', '{"op":"ping"}')).toEqual([
       '{"id":1,"op":"ping"}',
       'nonsense',

@@ -31,13 +31,13 @@ export interface HelperOptions {
   readonly input: Writable | NodeJS.ReadWriteStream;
   readonly output: Readable;
   readonly onEvent: (event: Message) => void;
-  /** What the agent runs in, for messages. */
+  /** Where the agent runs, for messages. */
   readonly home?: { readonly name: string; readonly hint: string };
-  /** Is told, once, when the agent is gone or has given up its lease while it is still needed. */
+  /** Called once if the agent exits or gives up its lease while it is still needed. */
   readonly onGone?: (error: FaultlineError) => void;
 }
 
-const HOLDER = { name: 'holder', hint: 'Its container ended or the engine went away; the run is void.' };
+const HOLDER = { name: 'holder', hint: 'Its container or the engine stopped, so the run is void.' };
 
 interface Pending {
   readonly resolve: (result: unknown) => void;
@@ -58,10 +58,7 @@ export function connectHelper<Table extends RequestTable>(table: Table, options:
   return { ...Object.fromEntries(calls), [Symbol.asyncDispose]: async () => connection.close() } as HelperClient<Table>;
 }
 
-/**
- * The controller's end of the conversation with an agent. Its requests are a heartbeat; without any it sends one of its
- * own.
- */
+/** The controller's connection to an agent. Every request renews the lease, and a periodic ping covers idle times. */
 class Connection {
   readonly #options: HelperOptions;
   readonly #pending = new Map<number, Pending>();
@@ -75,7 +72,7 @@ class Connection {
     lines.on('line', (line) => this.#hear(line));
     lines.on('close', () => this.#end('its connection was closed'));
     options.input.on('error', (error: Error) => this.#end(error.message));
-    // Parts our first request from what the way here may have put before it; see Intake.
+    // Separates the first request from anything that a proxy put before it; see Intake.
     options.input.write('\n');
     const ping = (): void => void this.ask('ping', {}, PING.ping.timeoutMs).catch(() => undefined);
     this.#heartbeat = setInterval(ping, HEARTBEAT_MS).unref();
@@ -94,14 +91,14 @@ class Connection {
     input.write(`${JSON.stringify({ id, op, ...question })}\n`);
     return orTimeout(reply, timeoutMs, () => {
       const message = `${name}: the agent did not answer "${op}" within ${timeoutMs / 1000} s`;
-      return new FaultlineError('agent-timeout', message, { hint: `Is the ${home?.name ?? 'engine'} overloaded?` });
+      return new FaultlineError('agent-timeout', message, { hint: `The ${home?.name ?? 'engine'} may be overloaded.` });
     }).finally(() => this.#pending.delete(id));
   }
 
   #hear(line: string): void {
     const message = parseMessage(line);
     if (typeof message?.event === 'string') {
-      // Links are open again behind our back: what it answers from now on is worth nothing.
+      // The agent has healed the links on its own, so its later replies cannot be trusted.
       if (message.event === 'healed') this.#end(`it has given up its lease: ${String(message.why)}`);
       return this.#options.onEvent(message);
     }

@@ -30,7 +30,7 @@ export type Handlers<Table extends RequestTable> = {
   ) => z.input<Table[Op]['answer']> | Promise<z.input<Table[Op]['answer']>>;
 };
 
-/** A line of the conversation, not yet validated. */
+/** A message that has not been validated yet. */
 export type Message = Readonly<Record<string, unknown>>;
 export type Dispatcher = (request: Message) => Promise<unknown>;
 
@@ -43,7 +43,7 @@ export const failureSchema = z.object({
 });
 export type Failure = z.infer<typeof failureSchema>;
 
-/** The default time limit of a request: long enough to fill a disk. */
+/** The default request timeout, which is long enough to fill a disk. */
 const REPLY_MS = 15_000;
 
 /** The answer to a request that has no result. */
@@ -108,15 +108,14 @@ export function parseMessage(line: string): Message | undefined {
 }
 
 /**
- * The lines of an agent's input that are requests. What comes before the first one may be none: a proxy that hands on
- * the head of the attach call before its body leaves the body, an object of options, in what becomes our input; the
- * client begins with an empty line to part it from the first request. Later lines all count: what is wrong with them is
- * answered.
+ * Skips an agent's input until the first request. If a proxy forwards the headers of the attach call before its body,
+ * that body (an options object) ends up in the input. The client sends an empty line first to separate it. After the
+ * first request every line counts, and malformed ones get an error reply.
  */
 export class Intake {
   #begun = false;
 
-  /** Whether a line is to be answered. */
+  /** Whether a line needs a reply. */
   takes(line: string): boolean {
     if (line.trim() === '') return false;
     this.#begun ||= typeof parseMessage(line)?.id === 'number';

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 
 const COMMAND_MS = 10_000;
 
-/** Something that the agent could not do, with a code for the controller. */
+/** An error in the agent, with a code for the controller. */
 export class AgentError extends Error {
   readonly code: string;
 
@@ -12,7 +12,7 @@ export class AgentError extends Error {
   }
 }
 
-/** Runs a command of the image with some input and gives its output. Throws AgentError `command` with what it said. */
+/** Runs a command and returns its output. Throws AgentError `command` with its error output. */
 export function run(argv: readonly string[], input = ''): Promise<string> {
   return new Promise((resolve, reject) => {
     const [file = '', ...args] = argv;

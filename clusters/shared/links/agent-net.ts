@@ -14,18 +14,21 @@ import type { Calls } from '../helpers/requests.js';
 import { combineFaults, WHOLE, type LinkState } from './link-state.js';
 import { meansOf, type LinkMeans } from './means.js';
 
-/** What a probe sends along each link: so many datagrams, so far apart. */
+/** The number of probe datagrams per link, and the interval between them. */
 const PROBE = { count: 20, gapMs: 4 } as const;
-/** How long the last datagram may take beyond what the link's delay explains, and at most. */
+/** How long to wait for the last datagram beyond the link's delay, and the maximum wait. */
 const PATIENCE_MS = 120;
-const LONGEST_MS = 900;
+const MAX_WAIT_MS = 900;
 
 /** A node's agent and where its peers reach it. */
 export interface NetMember extends Peer {
   readonly agent: Calls<typeof LINK_REQUESTS>;
 }
 
-/** Introduces every agent to its peers. Returns by node how it can disturb packets. `spared` ports are never cut. */
+/**
+ * Introduces every agent to its peers, and returns each node's mechanism for packet faults. `spared` ports are never
+ * cut.
+ */
 export async function setUpLinks(
   members: readonly NetMember[],
   peerPorts: number[],
@@ -39,16 +42,13 @@ export async function setUpLinks(
   return new Map(await allOf(trials));
 }
 
-/**
- * The links between containers or hosts: rules at the receiver, put there by the agent that each node has, in its
- * holder or on its host.
- */
+/** The links between containers or hosts. Each node's agent installs rules for the packets that the node receives. */
 export class AgentNet implements Net {
   readonly #members: ReadonlyMap<string, NetMember>;
   readonly #clock: Clock;
   readonly #means: LinkMeans;
   readonly #faults = new Map<string, readonly LinkFault[]>();
-  /** One change after the other: the last one that was asked for is the one in force. */
+  /** Serializes changes, so that the last one requested wins. */
   readonly #turns = new Turns();
   #probes = 0;
 
@@ -90,7 +90,7 @@ export class AgentNet implements Net {
         ),
       )
     ).flat();
-    // What is done where packets are sent is known there.
+    // Faults on outgoing packets are counted by the sender.
     const sent = new Map(all.map(({ from: peer, to: sender, outgoing }) => [`${sender}>${peer}`, outgoing]));
     return all.map(({ from, to, ...counts }) => ({
       from,
@@ -142,7 +142,7 @@ export class AgentNet implements Net {
     return this.#faults.size > 0;
   }
 
-  /** Tells every agent the whole state of its links, all at once. */
+  /** Sends every agent the complete state of its links, in parallel. */
   async #send(faults: readonly LinkFault[]): Promise<AppliedFaults> {
     const states = this.#states();
     const fromNs = this.#clock.now();
@@ -161,7 +161,7 @@ export class AgentNet implements Net {
     return { by: meansOf(this.#means, added), interval: [fromNs, this.#clock.now()] };
   }
 
-  /** What governs each link that has a fault. */
+  /** The combined state of each faulty link. */
   #states(): ReadonlyMap<string, LinkState> {
     const byLink = new Map<string, LinkFault[]>();
     for (const fault of [...this.#faults.values()].flat()) {
@@ -178,14 +178,14 @@ export class AgentNet implements Net {
 }
 
 function patienceMs({ delayMs, jitterMs, reorderRate, bytesPerSecond }: LinkState): number {
-  // What is to be overtaken is held back a little longer; a narrow link has a queue.
+  // Reordered packets are held a little longer, and a throttled link has a queue.
   return Math.min(
-    LONGEST_MS,
-    delayMs + jitterMs + (reorderRate > 0 ? 100 : 0) + (bytesPerSecond === Infinity ? 0 : LONGEST_MS) + PATIENCE_MS,
+    MAX_WAIT_MS,
+    delayMs + jitterMs + (reorderRate > 0 ? 100 : 0) + (bytesPerSecond === Infinity ? 0 : MAX_WAIT_MS) + PATIENCE_MS,
   );
 }
 
-/** JSON knows no Infinity, and leaves out what is undefined. */
+/** JSON cannot represent Infinity or undefined. */
 function wire({ drop, bytesPerSecond, ...rest }: LinkState): Omit<LinkState, 'drop' | 'bytesPerSecond'> & {
   readonly drop?: 'stall' | 'reset';
   readonly bytesPerSecond?: number;
@@ -198,14 +198,13 @@ function wire({ drop, bytesPerSecond, ...rest }: LinkState): Omit<LinkState, 'dr
 }
 
 /**
- * The links between hosts, each of which has a clock of its own: what a datagram takes on its way can only be told
- * beyond what it took before any fault. Those clocks are slewed by NTP as a rule, and drift by less than a millisecond
- * in a run.
+ * The links between hosts with separate clocks. Transit times are only meaningful relative to a baseline measured
+ * before any fault. NTP normally slews these clocks, so they drift by less than a millisecond during a run.
  */
 export class CalibratedNet extends AgentNet {
   readonly #usualMs = new Map<string, number>();
 
-  /** Learns what links take that have no fault; the quickest of a few probes. */
+  /** Measures each healthy link's baseline as the fastest of a few probes. */
   async calibrate(rounds = 2): Promise<void> {
     for (let i = 0; i < rounds; i++) {
       for (const { from, to, meanMs } of await super.probe()) {

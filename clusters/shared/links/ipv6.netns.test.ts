@@ -6,8 +6,7 @@ import { dial, echo } from './testing/traffic.js';
 const obstacle = namespaceObstacle() ?? ipv6Obstacle();
 const [FIRST, SECOND] = ['fd00:77::1', 'fd00:77::2'];
 
-// A run's own network has no IPv6: this is for what a node's program may find on another engine, or make of link-local
-// addresses.
+// A run's network has no IPv6, but a program may find it on another engine or use link-local addresses.
 describe.skipIf(obstacle !== undefined)(titled('faults on IPv6 between network namespaces', obstacle), () => {
   let network: TestNetwork;
 
@@ -44,12 +43,11 @@ describe.skipIf(obstacle !== undefined)(titled('faults on IPv6 between network n
     expect((await there()).end).toBe('ECONNREFUSED');
   });
 
-  test('a delay holds it back, and goes with the fault', async () => {
+  test('a delay holds it back until healed', async () => {
     await network.apply({ 'n1>n2': { delayMs: 150 } });
     const { end, ms } = await there();
     expect(end).toBe('echoed');
-    // The handshake's last packet and the bytes wait at n2: two delays one after the other, that of the SYN and that of
-    // the bytes.
+    // Two delays add up at n2: one for the SYN, and one for the final ACK and the data.
     expect(ms).toBeGreaterThan(290);
     expect((await stats())?.delayedPackets).toBeGreaterThan(0);
     expect(await inside(network.node('n2'), 'ip6tables', '-S')).toContain('NFQUEUE');

@@ -16,22 +16,22 @@ import type {
 import { needsQueue, Queues, tryQueueRule } from './queues.js';
 import { linkRules, readCounters, removeRules, setupRules, tableNames } from './rules.js';
 
-/** Every link as it is without faults. */
+/** The state without faults. */
 const OPEN = { incoming: new Map<string, Incoming>(), outgoing: new Map<string, Outgoing>() };
 
-/** The agent's work on the links of its node, with the kernel's rules and queues. One change at a time. */
+/** Injects faults on a node's links with kernel rules and queues, one change at a time. */
 export class KernelLinks {
   readonly #names;
   readonly #prober: Prober;
   readonly #queues: Queues;
   readonly #netem: Netem;
   readonly #nft: Nft;
-  /** What is in force, by peer; undefined: a change failed midway, and nobody knows. */
+  /** The active state by peer. It is undefined, meaning unknown, after a change failed midway. */
   #inForce:
     | { readonly incoming: ReadonlyMap<string, Incoming>; readonly outgoing: ReadonlyMap<string, Outgoing> }
     | undefined = OPEN;
   #packets: 'netem' | 'nfqueue' | undefined;
-  /** Rules of ours may be there. Without them nothing is run that needs rights: a run without link faults has none. */
+  /** Whether rules may exist. If not, no privileged command runs, since runs without link faults lack privileges. */
   #linked = false;
   #peers: readonly Peer[] = [];
   #peerPorts: readonly number[] = [];
@@ -54,7 +54,7 @@ export class KernelLinks {
     probeResult: ({ nonce }) => this.#prober.result(nonce),
   };
 
-  /** Opens every link; what fails keeps nothing else from being opened, and is thrown then. Idempotent. */
+  /** Heals every link. If a step fails, the others still run and the first error is thrown. Idempotent. */
   async heal(): Promise<void> {
     await this.#turns.take(async () => {
       this.#inForce = undefined;
@@ -74,7 +74,7 @@ export class KernelLinks {
     await this.#prober.open();
     this.#linked = true;
     await run(['nft', '-f', '-'], removeRules(this.#names) + setupRules(this.#names, peers, spared));
-    // The first request starts nft: not when a cut is asked for.
+    // Start nft now, so that the first cut does not wait for it.
     await this.#nft.list(`counters table inet ${this.#names.links}`);
     const trial = await tryPackets();
     this.#packets = 'by' in trial ? trial.by : undefined;
@@ -82,7 +82,7 @@ export class KernelLinks {
     return trial;
   }
 
-  /** Cuts first: they are one transaction, and the quickest. What is as it was is left alone. */
+  /** Applies only the differences. Cuts go first, because they are a single fast transaction. */
   async #apply(incoming: readonly Incoming[], outgoing: readonly Outgoing[]): Promise<void> {
     const known = this.#inForce;
     if (!this.#linked && incoming.every(isOpen) && outgoing.every(isOpen)) return;
@@ -137,7 +137,7 @@ export class KernelLinks {
 
   #refuseIfNotLinked(): void {
     if (!this.#linked)
-      throw new AgentError('no-links', 'this run has no need of link faults, and its links were not prepared for any');
+      throw new AgentError('no-links', 'this run did not request link faults, so its links are not set up for them');
   }
 }
 
@@ -145,7 +145,7 @@ function isOpen(link: Incoming | Outgoing): boolean {
   return link.drop === undefined && link.duplicateRate === 0 && !needsQueue(link);
 }
 
-/** What the links do besides passing and dropping, as a text to compare. */
+/** A comparison key for the faults that need a queue. */
 function disturbed(links: readonly (Incoming | Outgoing)[]): string {
   return links
     .filter(needsQueue)
@@ -159,18 +159,18 @@ function disturbed(links: readonly (Incoming | Outgoing)[]): string {
 }
 
 /**
- * Tries how packets can be held back, lost and overtaken here. The one trial of the doctor (who has it run in a
- * container of the node image) and of the agent: what the one promises the other can keep, and by the same means.
+ * Finds a mechanism for delaying, dropping and reordering packets. Both `doctor` (in a container of the node image) and
+ * the agent use this probe, so that they agree.
  */
 export async function tryPackets(): Promise<PacketTrial> {
-  // Queues first: they act at the receiver, keep the order under jitter, and count; see queues.ts.
+  // Prefer queues: they act at the receiver, preserve order under jitter and count packets. See queues.ts.
   const nfqueue = await whyNot(tryQueues);
   if (nfqueue === undefined) return { by: 'nfqueue' };
   const netem = await whyNot(tryNetem);
   return netem === undefined ? { by: 'netem' } : { why: `nfqueue: ${nfqueue}; netem: ${netem}` };
 }
 
-/** Netfilter queues: the kernel's target, and Python with netlink. */
+/** Netfilter queues need the NFQUEUE target and Python with netlink support. */
 async function tryQueues(): Promise<void> {
   await tryQueueRule('iptables');
   await run(['python3', '-c', 'import socket; socket.socket(16, socket.SOCK_RAW, 12).close()']);

@@ -30,7 +30,7 @@ describe.skipIf(obstacle !== undefined)(titled('the lease and the disk of an age
     return performance.now() - began;
   };
 
-  test('when its input ends it opens everything within a second, and stays', async () => {
+  test('heals everything within a second after its input closes, and keeps running', async () => {
     await network.apply({ 'n1>n2': { drop: 'stall', delayMs: 50 } });
     expect(await rules()).toMatch(/faultline/i);
     network.node('n2').process.stdin.end();
@@ -40,7 +40,7 @@ describe.skipIf(obstacle !== undefined)(titled('the lease and the disk of an age
     expect(network.node('n2').process.exitCode).toBeNull();
   });
 
-  test('when it hears nothing for long it opens everything and says why', async () => {
+  test('heals everything after a long silence and reports why', async () => {
     await network.apply({ 'n1>n2': { drop: 'stall' } });
     // Stops the client's heartbeat and keeps the pipe open.
     const { agent, process: child, events } = network.node('n2');
@@ -53,7 +53,7 @@ describe.skipIf(obstacle !== undefined)(titled('the lease and the disk of an age
     expect(events).toContainEqual(expect.objectContaining({ event: 'healed' }));
   }, 20_000);
 
-  test('healing twice is healing once', async () => {
+  test('healing is idempotent', async () => {
     const { agent } = network.node('n2');
     await network.apply({ 'n1>n2': { drop: 'stall', delayMs: 50 } });
     await agent.heal();
@@ -61,7 +61,7 @@ describe.skipIf(obstacle !== undefined)(titled('the lease and the disk of an age
     expect(await rules()).not.toMatch(/faultline/i);
   });
 
-  test('where it does not linger it opens everything also when it is told to end', async () => {
+  test('heals everything on a termination signal if it does not linger', async () => {
     await using hosts = await TestNetwork.start({ config: { lingerMs: 0 } });
     await hosts.apply({ 'n1>n2': { drop: 'stall', delayMs: 50 }, 'n2>n1': { drop: 'stall' } });
     const ends = (['SIGTERM', 'SIGHUP'] as const).map(async (signal, i) => {
@@ -76,7 +76,7 @@ describe.skipIf(obstacle !== undefined)(titled('the lease and the disk of an age
     await Promise.all(ends);
   });
 
-  test('what cannot be opened keeps nothing else closed, and is told by the exit code', async () => {
+  test('heals the rest if one step fails, and reports that in its exit code', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'faultline-nft-'));
     try {
       await writeFile(
@@ -99,10 +99,10 @@ describe.skipIf(obstacle !== undefined)(titled('the lease and the disk of an age
     }
   });
 
-  test('a full disk has no room, and has again', async () => {
+  test('a disk can be filled and freed', async () => {
     const { agent } = network.node('n1');
     expect((await agent.fill()).ballastBytes).toBeGreaterThan(4_000_000);
-    // The clock can be set all the same, again and again, also to longer texts.
+    // The clock can still be set repeatedly, even to longer values.
     for (const offsetMs of [250, -250, 123_456_789.123, 0]) await agent.setClock({ text: faketimeText({ offsetMs }) });
     expect(await agent.free()).toEqual({ wasFull: true });
     expect(await agent.free()).toEqual({ wasFull: false });

@@ -1,11 +1,11 @@
 import type { LinkFault } from '../../../src/index.js';
 
-/** What governs a directed link: the sum of the faults of all owners. */
+/** The state of a directed link, combining the faults of all owners. */
 export interface LinkState {
   readonly drop: 'stall' | 'reset' | undefined;
   readonly delayMs: number;
   readonly jitterMs: number;
-  /** Infinity: unlimited. */
+  /** Infinity means unlimited. */
   readonly bytesPerSecond: number;
   readonly lossRate: number;
   readonly duplicateRate: number;
@@ -24,8 +24,8 @@ export const WHOLE: LinkState = {
 };
 
 /**
- * Adds faults up: cut if anyone cuts it (a reset outweighs a stall), delays summed, the narrowest bandwidth, chances as
- * independent ones.
+ * Combines faults. Any cut cuts the link, and a reset overrides a stall. Delays add up, the lowest bandwidth wins, and
+ * probabilities are independent.
  */
 export function combineFaults(faults: readonly LinkFault[]): LinkState {
   return faults.reduce<LinkState>(
@@ -42,7 +42,7 @@ export function combineFaults(faults: readonly LinkFault[]): LinkState {
   );
 }
 
-/** The chance that at least one of two independent things happens. */
+/** The probability of at least one of two independent events. */
 function either(a: number, b = 0): number {
   return 1 - (1 - a) * (1 - b);
 }

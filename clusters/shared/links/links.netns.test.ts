@@ -31,7 +31,7 @@ describe.skipIf(obstacle !== undefined)(titled('cuts and duplicates between netw
     expect((await dial(network.node('n1'), network.node('n2'), 7001)).end).toBe('echoed');
   });
 
-  test('a reset refuses what the sender dials on peer ports, and stalls everything else', async () => {
+  test('a reset refuses connections to peer ports and stalls everything else', async () => {
     await network.apply({ 'n1>n2': { drop: 'reset' } });
     const [n1, n2] = [network.node('n1'), network.node('n2')];
     expect((await dial(n1, n2, 7001)).end).toBe('ECONNREFUSED');
@@ -40,7 +40,7 @@ describe.skipIf(obstacle !== undefined)(titled('cuts and duplicates between netw
     expect((await counts('n2', 'n1'))?.resets).toBeGreaterThan(0);
   });
 
-  test('a part of the packets arrives twice, and TCP bears it', async () => {
+  test('some packets arrive twice, and TCP tolerates it', async () => {
     await network.apply({ 'n1>n2': { duplicateRate: 0.5 } });
     const { received, duplicates } = await probe(network, 'n1', 'n2', { count: 400 });
     expect(received).toBe(400);
@@ -59,7 +59,7 @@ describe.skipIf(obstacle !== undefined)(titled('cuts and duplicates between netw
     expect(await probe(network, 'n1', 'n2')).toMatchObject({ received: 20, duplicates: 20 });
   });
 
-  test('counters go on through changes of the rules', async () => {
+  test('counters survive rule changes', async () => {
     const [n1, n2] = [network.node('n1'), network.node('n2')];
     const before = await counts('n2', 'n1');
     await dial(n1, n2, 7001, { bytes: 50_000 });
@@ -71,7 +71,7 @@ describe.skipIf(obstacle !== undefined)(titled('cuts and duplicates between netw
     expect(after?.stalledPackets).toBeGreaterThan(before?.stalledPackets ?? 0);
   });
 
-  test('after its rules are gone an agent says so, and goes on', async () => {
+  test('an agent reports that its rules are gone and keeps running', async () => {
     const { agent } = network.node('n3');
     await agent.heal();
     await expect(agent.stats()).rejects.toThrow(/No such file or directory/);
@@ -83,7 +83,7 @@ describe.skipIf(obstacle !== undefined)(titled('cuts and duplicates between netw
     expect((await agent.stats()).map(({ from }) => from)).toEqual(['n1', 'n2']);
   });
 
-  test('goes on when its nft is killed', async () => {
+  test('an agent recovers when its nft is killed', async () => {
     const killed = await killInside(network.node('n2'), 'nft');
     expect(killed).toBe(1);
     await network.apply({ 'n1>n2': { drop: 'stall' } }).catch(() => undefined);

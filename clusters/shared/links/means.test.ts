@@ -10,8 +10,8 @@ const promised: LinkMeans = {
 };
 const slow = { ...WHOLE, delayMs: 5 };
 
-describe('the means that the agents found', () => {
-  it('stand in the history, whatever the doctor was promised', () => {
+describe('the mechanisms that the agents found', () => {
+  it('are recorded in the history, even if doctor found others', () => {
     const means = meansFound(
       promised,
       new Map([
@@ -24,14 +24,14 @@ describe('the means that the agents found', () => {
     expect(meansOf(means, [{ ...slow, drop: 'stall' }])).toBe('nftables + netem');
   });
 
-  it('are refused where the run needs more, by node, need and reason', () => {
+  it('are rejected if insufficient, naming the node, capability and reason', () => {
     const trials = new Map([
       ['n1', { by: 'nfqueue' }],
       ['n2', { why: 'nfqueue: python3: exit code 1; netem: Operation not permitted' }],
     ] as const);
     const refused = (): unknown => meansFound(promised, trials, ['kill', 'link-loss', 'link-delay']);
     expect(refused).toThrow(
-      'n2: the run needs link-delay, link-loss, and the agent in its holder cannot make them: nfqueue: python3: ' +
+      "n2: the run needs link-delay, link-loss, which the node's agent cannot inject: nfqueue: python3: " +
         'exit code 1; netem: Operation not permitted',
     );
     expect(refused).toThrow(FaultlineError);

@@ -2,7 +2,7 @@ import { FaultlineError, type Capability, type Support } from '../../../src/inde
 import type { LinkState } from './link-state.js';
 import type { PacketTrial } from '../helpers/agent-requests.js';
 
-/** By what the faults of links are put into force. */
+/** The mechanisms that inject link faults. */
 export interface LinkMeans {
   /** Cuts. */
   readonly nft: Support;
@@ -11,7 +11,7 @@ export interface LinkMeans {
   readonly duplicate: Support;
 }
 
-/** What needs packets to be held back or dropped one by one. */
+/** The capabilities that require holding or dropping individual packets. */
 export const PACKET_CAPABILITIES: readonly Capability[] = ['link-delay', 'link-bandwidth', 'link-loss', 'link-reorder'];
 
 /** Whether a run's links need rules at all. */
@@ -19,7 +19,7 @@ export function needsLinks(needs: readonly Capability[]): boolean {
   return needs.some((capability) => capability === 'links' || capability.startsWith('link-'));
 }
 
-/** Says of a trial what the doctor says of a host. */
+/** Converts a probe result to the form that `doctor` reports. */
 export function packetSupport(trial: PacketTrial): Support {
   if ('by' in trial) return { ok: true, by: trial.by };
   return {
@@ -32,19 +32,19 @@ export function packetSupport(trial: PacketTrial): Support {
   };
 }
 
-/** What would help where something fails: where the rights are missing no kernel helps. */
+/** Chooses the remedy for a failure. If privileges are missing, a different kernel would not help. */
 export function remedyOf(why: string, otherwise: string, right = 'NET_ADMIN'): string {
   if (!/not permitted|permission denied|must be root|EPERM|EACCES/i.test(why)) return otherwise;
   return (
-    `The engine gives its containers no ${right}, although they ask for it: ` +
-    'a rootless engine, one within a container, a proxy or an authorization plug-in may take it away. ' +
-    'Let it be given, or name an engine that runs as root in DOCKER_HOST.'
+    `The engine does not grant ${right} to its containers. ` +
+    'A rootless or nested engine, a proxy or an authorization plug-in can cause this. ' +
+    'Allow the capability, or set DOCKER_HOST to an engine that runs as root.'
   );
 }
 
 /**
- * The means that the agents of a run found, which are the ones in the history: not what another container was promised.
- * Throws FaultlineError `no-packet-faults` if the run needs what an agent cannot do.
+ * The mechanisms that a run's agents actually found. The history records these, rather than the result of the earlier
+ * probe. Throws FaultlineError `no-packet-faults` if an agent lacks one that the run needs.
  */
 export function meansFound(
   promised: LinkMeans,
@@ -59,7 +59,7 @@ export function meansFound(
     if (needed.length > 0) {
       throw new FaultlineError(
         'no-packet-faults',
-        `${node}: the run needs ${needed.join(', ')}, and the agent in its holder cannot make them: ${support.why}`,
+        `${node}: the run needs ${needed.join(', ')}, which the node's agent cannot inject: ${support.why}`,
         { ...(support.remedy === undefined ? {} : { hint: support.remedy }) },
       );
     }
@@ -69,7 +69,7 @@ export function meansFound(
   return by.length === 0 ? promised : { ...promised, packets: { ok: true, by: by.join(' or ') } };
 }
 
-/** The means that put faults of these sorts into force, for the history. */
+/** Names the mechanisms behind these link states, for the history. */
 export function meansOf({ nft, packets, duplicate }: LinkMeans, states: readonly LinkState[]): string {
   const means = new Set<string>();
   const name = (support: Support): string => (support.ok ? support.by : 'nothing');
@@ -88,7 +88,7 @@ export function meansOf({ nft, packets, duplicate }: LinkMeans, states: readonly
   return [...means].join(' + ') || 'nothing';
 }
 
-/** What can be done to links by these means. */
+/** The link capabilities that these mechanisms provide. */
 export function linkCapabilities({ nft, packets, duplicate }: LinkMeans): readonly (readonly [Capability, Support])[] {
   return [
     ['links', nft],

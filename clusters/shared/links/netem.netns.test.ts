@@ -23,8 +23,8 @@ describe.skipIf(obstacle !== undefined)(titled('classes for netem between networ
     await rm(folder, { recursive: true, force: true });
   });
 
-  // With a plain queue in netem's place, so that classes, filters and counters are tried on kernels without it too.
-  test('tell the packets of the nodes from probes', async () => {
+  // A plain queue stands in for netem, so that classes, filters and counters are tested on kernels without it.
+  test('distinguish node traffic from probes', async () => {
     const [n1, n2] = [network.node('n1'), network.node('n2')];
     const netem = new Netem('eth0', async (args, input) => {
       if (input === undefined) return inside(n1, 'tc', ...args);

@@ -35,7 +35,7 @@ describe('netem', () => {
     ]);
   });
 
-  test('reads what the kernel counted', () => {
+  test("parses the kernel's counters", () => {
     expect(readQdiscs(shown({ '10': [5, 1, 2] }))).toEqual(
       new Map([
         ['1', { sent: 90, dropped: 0, waiting: 0 }],
@@ -44,7 +44,7 @@ describe('netem', () => {
     );
   });
 
-  test('is told from disciplines of others', () => {
+  test('recognizes its own disciplines', () => {
     expect(isLeftByNetem(shown({ '10': [5, 1, 2], '11': [0, 0, 0] }))).toBe(true);
     for (const other of [
       shown({}),
@@ -85,7 +85,7 @@ describe('netem', () => {
     expect((await netem.counts()).get('n3')).toEqual({ delayed: 3, disturbed: 4 });
   });
 
-  test('leaves a root discipline alone that the host has of its own', async () => {
+  test("leaves the host's own root discipline alone", async () => {
     const asked: string[] = [];
     const netem = new Netem('eth0', async (args) => {
       asked.push(args.join(' '));

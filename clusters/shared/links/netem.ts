@@ -3,23 +3,23 @@ import { AgentError, run } from '../helpers/run-tool.js';
 import { PROBE_PORT, type Outgoing, type Peer } from '../helpers/agent-requests.js';
 import { needsQueue, type QueueCounts } from './queues.js';
 
-/** What overtakes is let go at once, so everything else must be held back for a while. */
+/** netem reorders by sending some packets immediately, so the others need a delay. */
 const REORDER_DELAY_MS = 20;
 const FAST_BITS = 10_000_000_000;
 const TRIAL_MS = 30;
 
-/** Runs `tc` with some arguments and input, and gives its output. */
+/** Runs `tc` and returns its output. */
 export type Tc = (args: readonly string[], input?: string) => Promise<string>;
 
 /**
- * Delays, loses and reorders outgoing packets by the kernel's netem, a class of htb for each peer: for hosts whose
- * kernel has netem and no netfilter queues. Probes have a class of their own: they suffer the same, and are not counted
- * among the packets of the nodes.
+ * Delays, drops and reorders outgoing packets with netem, using one htb class per peer. This is the fallback for
+ * kernels without netfilter queues. Probes get the same faults in a separate class, so that they are not counted as
+ * node traffic.
  */
 export class Netem {
   readonly #device: string;
   readonly #tc: Tc;
-  /** Of disciplines that were removed. */
+  /** Counts from removed disciplines. */
   readonly #before = new Map<string, QueueCounts>();
   #links: readonly NetemLink[] = [];
 
@@ -28,7 +28,7 @@ export class Netem {
     this.#tc = tc;
   }
 
-  /** Brings all links to peers into the state asked for. */
+  /** Applies the requested state to all outgoing links. */
   async apply(links: readonly Outgoing[], peers: readonly Peer[]): Promise<void> {
     const addresses = new Map(peers.map(({ name, address }) => [name, address]));
     const needy = links.filter(needsQueue).flatMap((link) => {
@@ -37,7 +37,7 @@ export class Netem {
     });
     await this.remove();
     if (needy.length === 0) return;
-    // Refused where a host has a root discipline of its own: that is not ours to remove then.
+    // This fails if the host has its own root discipline, which must then be left in place.
     await this.#tc(['qdisc', 'add', 'dev', this.#device, 'root', 'handle', '1:', 'htb', 'default', '1']);
     this.#links = needy;
     await this.#tc(['-batch', '-'], netemCommands(this.#device, needy).join('\n'));
@@ -66,7 +66,7 @@ export class Netem {
 
   async remove(): Promise<void> {
     if (this.#links.length === 0) return;
-    // The counters go with the disciplines.
+    // Removing the disciplines discards their counters.
     const last = await this.counts().catch(() => new Map<string, QueueCounts>());
     await this.#tc(['qdisc', 'del', 'dev', this.#device, 'root']);
     this.#links = [];
@@ -76,7 +76,7 @@ export class Netem {
 
 type NetemLink = Outgoing & { readonly address: string };
 
-/** The commands of `tc -batch`, below a root discipline, for some links to addresses. */
+/** The `tc -batch` commands that set up these links under the root discipline. */
 export function netemCommands(
   device: string,
   links: readonly (Omit<Outgoing, 'to'> & { readonly address: string })[],
@@ -99,9 +99,7 @@ export function netemCommands(
   ];
 }
 
-/**
- * Whether `tc qdisc show dev <device>` tells of disciplines that were made by these commands: those for a first link.
- */
+/** Whether the output of `tc qdisc show dev <device>` contains the disciplines of our first link. */
 export function isLeftByNetem(shown: string): boolean {
   return [
     /^qdisc htb 1: root /m,
@@ -110,16 +108,14 @@ export function isLeftByNetem(shown: string): boolean {
   ].every((ours) => ours.test(shown));
 }
 
-/** What the kernel counted at a queueing discipline. */
+/** The packet counters of a queueing discipline. */
 export interface Qdisc {
-  /** That have left it. */
   readonly sent: number;
   readonly dropped: number;
-  /** That are in it. */
   readonly waiting: number;
 }
 
-/** Reads `tc -s qdisc show`: handle, in hex -> counters. */
+/** Parses `tc -s qdisc show` into counters by hexadecimal handle. */
 export function readQdiscs(text: string): ReadonlyMap<string, Qdisc> {
   const found = text.matchAll(
     /^qdisc \S+ ([0-9a-f]+): .*\n\s*Sent \d+ bytes (\d+) pkt \(dropped (\d+),.*\n\s*backlog \S+ (\d+)p/gm,
@@ -132,10 +128,7 @@ export function readQdiscs(text: string): ReadonlyMap<string, Qdisc> {
   );
 }
 
-/**
- * Where there is a delay or a rate every packet waits, the least of them for its own length. How many overtook, netem
- * does not say.
- */
+/** With a delay or rate, every packet waits, at least for its transmission time. netem does not count reordering. */
 function countsOf({ lossRate, ...link }: NetemLink, qdisc: Qdisc | undefined): QueueCounts {
   if (qdisc === undefined) return { delayed: 0, disturbed: 0 };
   return {
@@ -144,7 +137,7 @@ function countsOf({ lossRate, ...link }: NetemLink, qdisc: Qdisc | undefined): Q
   };
 }
 
-/** The class for the packets of the nodes on a link with a number from 0, and that for its probes. */
+/** The class for node traffic on the link with this zero-based index. Probes use the next class. */
 function classOf(i: number): string {
   return (16 + 2 * i).toString(16);
 }
@@ -156,21 +149,18 @@ function probeClassOf(i: number): string {
 function netemOptions({ delayMs, jitterMs, lossRate, reorderRate, bytesPerSecond }: Omit<Outgoing, 'to'>): string {
   const delay = reorderRate > 0 ? Math.max(delayMs, REORDER_DELAY_MS) : delayMs;
   const parts = ['limit 100000'];
-  // Ours is uniform above the delay, netem's is around it.
+  // Our jitter is added to the delay, whereas netem's is centered on it.
   if (delay > 0 || jitterMs > 0)
     parts.push(`delay ${Math.round((delay + jitterMs / 2) * 1000)}us ${Math.round(jitterMs * 500)}us`);
   if (lossRate > 0) parts.push(`loss ${(lossRate * 100).toFixed(3)}%`);
   if (reorderRate > 0) parts.push(`reorder ${(reorderRate * 100).toFixed(3)}%`);
-  // With a rate netem keeps the order in spite of jitter.
+  // With a rate, netem preserves order despite jitter.
   if (bytesPerSecond !== undefined) parts.push(`rate ${Math.round(bytesPerSecond * 8)}bit`);
   else if (jitterMs > 0 && reorderRate === 0) parts.push(`rate ${FAST_BITS}bit`);
   return parts.join(' ');
 }
 
-/**
- * Measures on loopback, with the very commands, that netem delays what it is to delay and nothing else. Throws
- * AgentError.
- */
+/** Checks on loopback, with the real commands, that netem delays only the intended packets. Throws AgentError. */
 export async function tryNetem(): Promise<void> {
   const netem = new Netem('lo');
   const [slow, fast] = ['127.0.0.2', '127.0.0.3'];
@@ -181,14 +171,14 @@ export async function tryNetem(): Promise<void> {
     if (late < TRIAL_MS * 0.8 || late === Infinity || soon > TRIAL_MS / 2)
       throw new AgentError(
         'netem',
-        `of ${TRIAL_MS} ms it made ${late.toFixed(1)} ms, and ${soon.toFixed(1)} ms where none was asked for`,
+        `measured ${late.toFixed(1)} ms with a delay of ${TRIAL_MS} ms, and ${soon.toFixed(1)} ms without one`,
       );
   } finally {
     await netem.remove().catch(() => undefined);
   }
 }
 
-/** The quickest of a few datagrams: a busy machine delays some, no machine hastens one. */
+/** Uses the fastest of a few datagrams, because load can only slow them down. */
 async function quickestMs(address: string): Promise<number> {
   let quickest = Infinity;
   for (let i = 0; i < 3; i++) quickest = Math.min(quickest, await loopMs(address));

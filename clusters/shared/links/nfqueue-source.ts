@@ -1,22 +1,26 @@
 /**
- * The program that holds packets back: user space's end of netfilter queues, in Python's standard library, because
- * Node.js cannot open netlink sockets. One queue for each sender. It takes lines of words: `set` and for each queue its
- * number, delay and jitter (ms), chances of loss and of being overtaken, bytes a second (0: any), and the port of
- * probes, answered by `ready`; `stats`, answered by `stats` and for each queue its number, the packets held back, and
- * those lost or overtaken on purpose. It ends with its input; the rules bypass a queue without listener. (Debian's
- * smallest Python has no JSON.)
+ * The user-space end of the netfilter queues, one per sender. It is written in Python, using only the standard library,
+ * because Node.js cannot open netlink sockets. Requests are lines of words, since Debian's minimal Python has no JSON
+ * module:
+ *
+ * - `set`, then for each queue its number, delay and jitter in milliseconds, loss and reorder probabilities, bytes per
+ *   second (0 for unlimited) and probe port. The reply is `ready`.
+ * - `stats`. The reply is `stats`, then for each queue its number, the delayed packets, and the packets deliberately
+ *   dropped or reordered.
+ *
+ * The program exits when its input closes. The rules bypass a queue that has no listener.
  */
 export const NFQUEUE_SOURCE = String.raw`
 import heapq, os, random, select, socket, struct, sys, time
 
 PACKET, VERDICT, CONFIG = 0x300, 0x301, 0x302
 DROP, ACCEPT = 0, 1
-# A narrow link has a queue of so many seconds; what comes on top is lost.
+# A throttled link queues this many seconds of traffic and drops the rest.
 LONGEST_QUEUE = 1.0
 
 sock = socket.socket(16, socket.SOCK_RAW, 12)
 sock.setsockopt(socket.SOL_SOCKET, 33, 8 << 20)
-# Not to be told that the kernel's buffer overflowed: lost packets are lost.
+# Suppress errors about kernel buffer overflows. Those packets are simply lost.
 sock.setsockopt(270, 5, 1)
 sock.bind((0, 0))
 sock.setblocking(False)
@@ -34,7 +38,7 @@ def bind(queue):
         attribute(1, struct.pack("!BBH", 1, 0, 0)),
         attribute(2, struct.pack("!IB", 64, 2)),
         attribute(3, struct.pack("!I", 65536)),
-        # Big segments come as they are (GSO); what does not fit into the queue passes (fail open).
+        # Accept large segments whole (GSO), and let packets pass if the queue is full (fail open).
         attribute(4, struct.pack("!I", 5)) + attribute(5, struct.pack("!I", 5)),
     ):
         sock.send(message(CONFIG, queue, payload))
@@ -85,7 +89,7 @@ def arrived(number, packet, ip):
         queue.disturbed += counts
         due += 0.015 + random.random() * 0.03
     else:
-        # Nothing overtakes unless that was asked for.
+        # Preserve order unless reordering was requested.
         due = queue.last = max(due, queue.last)
     if due - now < 0.0002:
         return verdict(number, packet, ACCEPT)
@@ -117,7 +121,7 @@ def received(data):
 
 NAMES = ("delayMs", "jitterMs", "lossRate", "reorderRate", "bytesPerSecond", "probePort")
 
-def told(line):
+def handle(line):
     what, *words = line.split()
     if what == b"set":
         for at in range(0, len(words), 7):
@@ -127,7 +131,7 @@ def told(line):
                 bind(number)
             queue = queues[number]
             queue.config = dict(zip(NAMES, map(float, words[at + 1:at + 7])))
-            # What is held stays in front of what comes later.
+            # Held packets stay ahead of later ones.
             queue.free = 0.0
         os.write(1, b"ready\n")
     if what == b"stats":
@@ -149,13 +153,13 @@ while True:
     if 0 in ready:
         chunk = os.read(0, 65536)
         if not chunk:
-            # What is held would be lost with the queues.
+            # Release held packets, which would otherwise be lost with the queues.
             for _, _, number, packet in sorted(heap):
                 verdict(number, packet, ACCEPT)
             break
         *lines, text = (text + chunk).split(b"\n")
         for line in lines:
-            told(line)
+            handle(line)
     now = time.monotonic()
     while heap and heap[0][0] <= now:
         _, _, number, packet = heapq.heappop(heap)

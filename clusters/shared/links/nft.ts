@@ -4,7 +4,7 @@ import { Turns } from '../async.js';
 import { AgentError } from '../helpers/run-tool.js';
 
 const ANSWER_MS = 10_000;
-/** The counter of the table that marks the ends of answers. */
+/** The counter whose listing marks the end of a response. */
 export const END_MARK = 'end_mark';
 
 interface Conversation {
@@ -13,9 +13,8 @@ interface Conversation {
 }
 
 /**
- * One nft that is kept open in its interactive mode, for what must be quick: a change takes it about a millisecond, of
- * which a process of its own needs 20 to start. One request after the other. A change that succeeds it does not answer:
- * after each request it is asked for the only counter of a table that serves as end mark.
+ * A long-lived interactive nft. A change takes about a millisecond, whereas starting a process takes 20. Requests run
+ * one at a time. nft prints nothing on success, so each request is followed by listing a marker counter.
  */
 export class Nft {
   readonly #mark: string;
@@ -25,20 +24,18 @@ export class Nft {
   #waiting: ((answer: string | AgentError) => void) | undefined;
   readonly #turns = new Turns();
 
-  /** `table`: the one with the end mark, of the family inet. */
+  /** `table` is the inet table that holds the marker. */
   constructor(table: string) {
     this.#mark = `list counter inet ${table} ${END_MARK}`;
     this.#end = new RegExp(`^(?:\\{.*"table": "${table}".*|Error: .*\n${this.#mark}\n.*)\n`, 'm');
   }
 
-  /**
-   * Carries out commands in one transaction. Throws AgentError `command` with what nft said; then nothing has changed.
-   */
+  /** Runs commands in one transaction. On failure, nothing changes and AgentError `command` has nft's output. */
   async change(commands: readonly string[]): Promise<void> {
     await this.#turns.take(() => this.#exchange(commands.join('; ')));
   }
 
-  /** The JSON that answers a `list` command. Throws AgentError `command`. */
+  /** Returns the JSON output of a `list` command. Throws AgentError `command`. */
   async list(what: string): Promise<string> {
     return this.#turns.take(() => this.#exchange(`list ${what}`));
   }
@@ -69,8 +66,8 @@ export class Nft {
   }
 
   #start(): Conversation {
-    // Both outputs in one stream: only so is it known which complaint belongs to which request.
-    // Without a terminal it says nothing; sudo has it find an unknown one, of which it complains.
+    // Merge both outputs, so that errors can be matched to requests. Unset TERM, because sudo sets it to an unknown
+    // terminal that nft complains about.
     const child = spawn('sh', ['-c', 'unset TERM; exec nft -j -i 2>&1'], { stdio: ['pipe', 'pipe', 'ignore'] });
     const [input, output] = child.stdio as unknown as [Writable, Readable];
     const conversation: Conversation = { child, input };
@@ -81,7 +78,7 @@ export class Nft {
     const over = (): void => {
       if (this.#open !== conversation) return;
       this.#open = undefined;
-      this.#waiting?.(new AgentError('command', `nft ended: ${this.#text.trim()}`));
+      this.#waiting?.(new AgentError('command', `nft exited: ${this.#text.trim()}`));
     };
     child.on('error', over).on('close', over);
     return conversation;
@@ -91,7 +88,7 @@ export class Nft {
     this.#text += chunk;
     const end = this.#end.exec(this.#text);
     if (end === null) return;
-    // Where the table is gone, that is what nft says last.
+    // If the marker table is gone, the response ends with that error.
     const answer = this.#text.slice(0, end[0].startsWith('{') ? end.index : end.index + end[0].length);
     this.#text = this.#text.slice(end.index + end[0].length);
     this.#waiting?.(answer);

@@ -11,13 +11,13 @@ interface Arrivals {
   highest: number;
   readonly seen: Set<number>;
   sumMs: number;
-  /** Between hosts whose clocks differ all may be below zero. */
+  /** Transit times may all be negative between hosts whose clocks differ. */
   maxMs: number;
 }
 
 /**
- * Sends and counts numbered datagrams. The monotonic clock is one for all containers of an engine, so the time on the
- * way is measured in one direction. No message of a probe is ever answered: each tells of its own link alone.
+ * Sends and counts numbered datagrams. All containers of an engine share the monotonic clock, so one-way transit times
+ * can be measured. Datagrams are never answered, so each probe measures one directed link.
  */
 export class Prober {
   readonly #self: string;
@@ -28,7 +28,7 @@ export class Prober {
     this.#self = self;
   }
 
-  /** Begins to listen. */
+  /** Starts listening. */
   async open(): Promise<void> {
     await this.#open();
   }
@@ -38,7 +38,7 @@ export class Prober {
     for (let sequence = 0; sequence < count; sequence++) {
       if (sequence > 0) await sleep(gapMs);
       for (const { address } of to) {
-        // A send that the network refuses is a datagram that did not arrive.
+        // A failed send counts as a lost datagram.
         socket.send(
           `${this.#self} ${nonce} ${sequence} ${process.hrtime.bigint()}`,
           PROBE_PORT,

@@ -40,7 +40,7 @@ describe.skipIf(obstacle !== undefined)(titled('packets held back between networ
     }
   };
 
-  test('a delay is as long as asked for, one way only', async () => {
+  test('a delay has the requested length and applies in one direction', async () => {
     await network.apply({ 'n1>n2': { delayMs: 60 } });
     const { received, meanMs, reordered } = await probe(network, 'n1', 'n2', { count: 50, settleMs: 200 });
     expect([received, reordered]).toEqual([50, 0]);
@@ -61,11 +61,11 @@ describe.skipIf(obstacle !== undefined)(titled('packets held back between networ
     expect([received, reordered]).toEqual([80, 0]);
     expect(meanMs).toBeGreaterThan(32);
     expect(meanMs).toBeLessThan(55);
-    // Not later than asked for by more than a busy machine may add.
+    // Allow for the extra delay of a busy machine.
     expect(maxMs).toBeLessThan(250);
   });
 
-  test('a part of the packets is lost', async () => {
+  test('some packets are lost', async () => {
     await network.apply({ 'n1>n2': { lossRate: 0.3 } });
     const { received } = await probe(network, 'n1', 'n2', { count: 1000, gapMs: 0 });
     // Five standard deviations of a binomial distribution.
@@ -73,7 +73,7 @@ describe.skipIf(obstacle !== undefined)(titled('packets held back between networ
     expect((await dial(network.node('n1'), network.node('n2'), 7001, { patienceMs: 10_000 })).end).toBe('echoed');
   });
 
-  test('a part of the packets is overtaken', async () => {
+  test('some packets are reordered', async () => {
     await network.apply({ 'n1>n2': { reorderRate: 0.3 } });
     const { received, reordered } = await probe(network, 'n1', 'n2', { count: 300, settleMs: 200 });
     expect(received).toBe(300);
@@ -84,7 +84,7 @@ describe.skipIf(obstacle !== undefined)(titled('packets held back between networ
     );
   });
 
-  test('a narrow link passes so many bytes a second', async () => {
+  test('a throttled link keeps to its rate', async () => {
     await network.apply({ 'n1>n2': { bytesPerSecond: 250_000 } });
     const { end, ms } = await dial(network.node('n1'), network.node('n2'), 7001, {
       bytes: 500_000,
@@ -95,7 +95,7 @@ describe.skipIf(obstacle !== undefined)(titled('packets held back between networ
     expect(ms).toBeLessThan(5000);
   });
 
-  test('big segments pass at speed', async () => {
+  test('large segments pass quickly', async () => {
     await network.apply({ 'n1>n2': { delayMs: 5 } });
     const { end, ms } = await dial(network.node('n1'), network.node('n2'), 7001, {
       bytes: 20_000_000,
@@ -105,7 +105,7 @@ describe.skipIf(obstacle !== undefined)(titled('packets held back between networ
     process.stderr.write(`20 MB there and back through a queue of 5 ms: ${ms.toFixed(0)} ms\n`);
   });
 
-  test('a delay that shrinks lets nothing overtake', async () => {
+  test('reducing a delay does not reorder packets', async () => {
     await network.apply({ 'n1>n2': { delayMs: 400 } });
     const result = probe(network, 'n1', 'n2', { count: 200, gapMs: 2, settleMs: 700 });
     await sleep(150);
@@ -113,7 +113,7 @@ describe.skipIf(obstacle !== undefined)(titled('packets held back between networ
     expect(await result).toMatchObject({ received: 200, reordered: 0 });
   });
 
-  test('when its program dies packets pass, it is said, it comes back, and no count is lost', async () => {
+  test('if the queue program dies, packets pass, it is reported and restarted, and counts survive', async () => {
     await network.apply({ 'n1>n2': { delayMs: 300 } });
     await dial(network.node('n1'), network.node('n2'), 7001, { patienceMs: 3000 });
     const before = (await counts())?.delayedPackets ?? 0;
@@ -127,7 +127,7 @@ describe.skipIf(obstacle !== undefined)(titled('packets held back between networ
     expect((await counts())?.delayedPackets).toBeGreaterThanOrEqual(before);
   });
 
-  test('opening a link that is cut and held back works even though its queue failed', async () => {
+  test('a cut and delayed link heals even if its queue failed', async () => {
     await network.apply({ 'n1>n2': { delayMs: 50 } });
     const pid = (await program()) ?? 0;
     process.kill(pid, 'SIGSTOP');
@@ -140,7 +140,7 @@ describe.skipIf(obstacle !== undefined)(titled('packets held back between networ
     expect((await probe(network, 'n1', 'n2')).received).toBe(20);
   });
 
-  test('where the kernel takes no rule for queues, that is said at once', async () => {
+  test('a kernel that rejects queue rules is reported immediately', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'faultline-iptables-'));
     try {
       await writeFile(join(folder, 'iptables'), '#!/bin/sh\necho "Extension NFQUEUE is not supported" >&2\nexit 2\n', {
@@ -156,7 +156,7 @@ describe.skipIf(obstacle !== undefined)(titled('packets held back between networ
     }
   });
 
-  test('a program that dies at once is not started over and over', async () => {
+  test('a program that dies immediately is not restarted in a tight loop', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'faultline-python-'));
     try {
       await writeFile(

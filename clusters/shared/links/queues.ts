@@ -4,28 +4,28 @@ import { NFQUEUE_SOURCE } from './nfqueue-source.js';
 import { PROBE_PORT, type Incoming, type Peer } from '../helpers/agent-requests.js';
 
 const ANSWER_MS = 5000;
-/** A program that dies at once is not started again without a pause. */
+/** The delay before restarting the program, which avoids a tight crash loop. */
 const RESTART_MS = 200;
 
-/** Packets of a peer that were held back, and those lost or overtaken on purpose. */
+/** The number of a peer's packets that were delayed, and of those deliberately dropped or reordered. */
 export interface QueueCounts {
   readonly delayed: number;
   readonly disturbed: number;
 }
 
-/** A command for each family of addresses; senders are told by their hardware address in both. */
+/** The command for each address family. Both match senders by MAC address. */
 export type Iptables = 'iptables' | 'ip6tables';
 
 /**
- * Holds back, loses and reorders incoming packets in a helper program, by netfilter queues. The program runs, and rules
- * send packets to it, only while a link needs it. If it dies, packets pass unhindered (bypass), it is said, and it is
- * started again.
+ * Delays, drops and reorders incoming packets in a helper program, through netfilter queues. The program starts on
+ * demand and only gets the packets of links that need it. If it dies, packets bypass it, and it is reported and
+ * restarted.
  */
 export class Queues {
   readonly #chain: string;
   readonly #onDeath: (why: string) => void;
   readonly #answers: ((answer: string | AgentError) => void)[] = [];
-  /** Of programs that have ended; and the last that is known of the one that runs. */
+  /** The totals from programs that have exited, and the latest totals including the current one. */
   readonly #before = new Map<string, QueueCounts>();
   #latest: ReadonlyMap<string, QueueCounts> = new Map();
   #child: ChildProcessWithoutNullStreams | undefined;
@@ -41,15 +41,15 @@ export class Queues {
   }
 
   /**
-   * Sees which families there are, beforehand: the first fault is not to wait for that. TCP connections to or from the
-   * `spared` ports are left alone.
+   * Detects the address families in advance, so that the first fault is not delayed. TCP connections to or from
+   * `spared` ports are exempt.
    */
   async prepare(spared: readonly number[] = []): Promise<void> {
     this.#spared = spared;
     this.#families = await familiesWithQueues();
   }
 
-  /** Brings all links from peers into the state asked for; those that need nothing are not sent through the queue. */
+  /** Applies the requested state to all incoming links. Links that need no queue bypass it. */
   async apply(links: readonly Incoming[], peers: readonly Peer[]): Promise<void> {
     const needy = links.filter(needsQueue);
     this.#requested = needy.length === 0 ? undefined : { links, peers };
@@ -86,7 +86,7 @@ export class Queues {
           ? []
           : [`-A ${this.#chain} ${source} -j NFQUEUE --queue-num ${this.#numbers.get(from) ?? 0} --queue-bypass`];
       });
-    // A chain that is declared is flushed: the whole state in one transaction for each family.
+    // Declaring a chain flushes it, so each family's state is replaced in one transaction.
     const textOf = (iptables: Iptables): string =>
       ['*filter', `:${this.#chain} - [0:0]`, ...passing, ...rulesOf(iptables), 'COMMIT', ''].join('\n');
     await Promise.all(
@@ -111,7 +111,7 @@ export class Queues {
     return this.#latest;
   }
 
-  /** Removes the rules; the program ends. Idempotent. */
+  /** Removes the rules and stops the program. Idempotent. */
   async remove(): Promise<void> {
     this.#requested = undefined;
     await this.counts().catch(() => undefined);
@@ -125,7 +125,7 @@ export class Queues {
     child?.stdin.end();
   }
 
-  /** What a program counted since it was last asked is gone with it; what was told stays told. */
+  /** Keeps the counts reported so far. Anything counted since the last query is lost with the program. */
   #keepCounts(): void {
     for (const [name, count] of this.#latest) this.#before.set(name, count);
   }
@@ -191,13 +191,13 @@ export class Queues {
   }
 }
 
-/** How a rule tells what a peer sends; undefined: not in this family. */
+/** The match for a peer's packets, or undefined if there is none in this family. */
 function sourceOf(peer: Peer | undefined, iptables: Iptables): string | undefined {
   if (peer?.mac !== undefined) return `-m mac --mac-source ${peer.mac}`;
   return peer === undefined || iptables === 'ip6tables' ? undefined : `-s ${peer.address}`;
 }
 
-/** Whether the kernel can send the packets of a family into queues. Throws AgentError with why not. */
+/** Checks that the kernel can queue packets of this family. Throws AgentError if not. */
 export async function tryQueueRule(iptables: Iptables): Promise<void> {
   const rule = [
     '-m',
@@ -214,7 +214,7 @@ export async function tryQueueRule(iptables: Iptables): Promise<void> {
   await run([iptables, '-w', '5', '-D', 'INPUT', ...rule]);
 }
 
-/** IPv6 too where it can be had: without it there is none to hold back. */
+/** Includes IPv6 if it is available. */
 async function familiesWithQueues(): Promise<readonly Iptables[]> {
   const six = await tryQueueRule('ip6tables').then(
     () => true,

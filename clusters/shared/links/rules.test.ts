@@ -19,7 +19,7 @@ describe('the text of the rules', () => {
     }
   });
 
-  test('judges at the receiver, before other filters, by hardware address', () => {
+  test('filters at the receiver by MAC address, before other filters', () => {
     expect(setupRules(names, peers)).toMatch(
       /hook input priority -300; policy accept;\s+ether saddr 02:00:00:00:00:02 jump from_n2/,
     );
@@ -32,7 +32,7 @@ describe('the text of the rules', () => {
     expect(rulesOf(undefined)).not.toContain('drop');
   });
 
-  test('doubles all packets without a chance that nft refuses', () => {
+  test('duplicates all packets without the comparison that nft rejects', () => {
     const outgoing = (duplicateRate: number) =>
       linkRules(names, {
         incoming: [],

@@ -1,13 +1,13 @@
 import { END_MARK } from './nft.js';
 import { PROBE_PORT, type Incoming, type Outgoing, type Peer } from '../helpers/agent-requests.js';
 
-/** Names of a run's own tables; nothing else in the namespace is ever touched. */
+/** The names of a run's tables. No other table is ever touched. */
 export interface TableNames {
   /** Family inet: cuts, and the counters of all links. */
   readonly links: string;
-  /** Family ip: duplicates (`dup` is unknown in family inet). */
+  /** Family ip: duplicates, because inet does not support `dup`. */
   readonly duplicates: string;
-  /** Family inet, without rules: its counter marks the ends of nft's answers. */
+  /** Family inet: no rules, only the counter that marks the end of nft's responses. */
   readonly mark: string;
 }
 
@@ -17,9 +17,9 @@ export function tableNames(runId: string): TableNames {
 }
 
 /**
- * The tables with everything open: at the receiver, before every other filter, a chain for each peer, told by its
- * hardware address (which covers IPv4 and IPv6) or, without one, by its IPv4 address. Probes are judged and not
- * counted. TCP connections to or from the `spared` ports pass whatever is cut.
+ * The initial tables, with all links open. Each peer gets an input chain that runs before other filters. It matches the
+ * peer's MAC address, covering IPv4 and IPv6, or else its IPv4 address. Probes are filtered but not counted. TCP
+ * connections to or from `spared` ports always pass.
  */
 export function setupRules(names: TableNames, peers: readonly Peer[], spared: readonly number[] = []): string {
   const { links, duplicates, mark } = names;
@@ -56,8 +56,8 @@ export function setupRules(names: TableNames, peers: readonly Peer[], spared: re
 }
 
 /**
- * The commands that bring some links from peers, and the duplicates to peers (undefined: they stay), into the state
- * that is asked for. Counters go on.
+ * The commands that update the given incoming links and, unless `outgoing` is undefined, the duplication rules.
+ * Counters are preserved.
  */
 export function linkRules(
   names: TableNames,
@@ -92,7 +92,7 @@ export function linkRules(
 }
 
 export function removeRules({ links, duplicates, mark }: TableNames): string {
-  // Adding first makes the deletion succeed also where there is no such table.
+  // Adding a table first lets the deletion succeed even if it did not exist.
   return [`inet ${links}`, `ip ${duplicates}`, `inet ${mark}`]
     .flatMap((table) => [`add table ${table}\n`, `delete table ${table}\n`])
     .join('');
@@ -102,7 +102,7 @@ function rulesFrom(peer: string, drop: 'stall' | 'reset' | undefined, peerPorts:
   if (drop === undefined) return openRules(peer);
   const probes = `udp dport ${PROBE_PORT} drop`;
   const rest = `counter name "stalled_${peer}" drop`;
-  // What the peer dialled breaks; on what this node dialled the packets of this direction are lost.
+  // Connections from the peer are reset. On connections to the peer, its packets are dropped.
   if (drop === 'stall' || peerPorts.length === 0) return [probes, rest];
   return [probes, `tcp dport { ${peerPorts.join(', ')} } counter name "reset_${peer}" reject with tcp reset`, rest];
 }

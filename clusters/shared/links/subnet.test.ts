@@ -26,7 +26,7 @@ function range({ base, prefix }: Subnet): readonly [number, number] {
 }
 
 describe('subnets', () => {
-  it('are read and written', () => {
+  it('are parsed and formatted', () => {
     fc.assert(
       fc.property(subnets, (subnet) => {
         expect(parseSubnet(formatSubnet(subnet))).toEqual(subnet);
@@ -46,7 +46,7 @@ describe('subnets', () => {
     );
   });
 
-  it('that a run may take are many, private, and different', () => {
+  it('for runs are plentiful, private and distinct', () => {
     fc.assert(
       fc.property(fc.integer({ min: 0, max: 2 ** 31 }), (start) => {
         const some = [...candidates(start)].slice(0, 300);
@@ -58,11 +58,11 @@ describe('subnets', () => {
     expect([...candidates(0)]).toHaveLength(55 * 256);
   });
 
-  it('give addresses', () => {
+  it('provide addresses', () => {
     expect(addressIn(parseSubnet('10.213.7.0/24') as Subnet, 11)).toBe('10.213.7.11');
   });
 
-  it('are read from the routes of this machine, the default route not', () => {
+  it('are read from the local routes, except the default route', () => {
     const text = [
       'Iface\tDestination\tGateway \tFlags\tRefCnt\tUse\tMetric\tMask\t\tMTU\tWindow\tIRTT',
       'eth0\t00000000\t0101A8C0\t0003\t0\t0\t0\t00000000\t0\t0\t0',
@@ -73,7 +73,7 @@ describe('subnets', () => {
     expect(parseRoutes(text).map(formatSubnet)).toEqual(['172.17.0.0/16']);
   });
 
-  it('are read from what netstat says on macOS', () => {
+  it("are read from netstat's output on macOS", () => {
     const text = [
       'Routing tables',
       '',

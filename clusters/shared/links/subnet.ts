@@ -8,7 +8,7 @@ export interface Subnet {
   readonly prefix: number;
 }
 
-/** `10.1.2.0/24`; undefined for what is no IPv4 network. */
+/** Parses a network such as `10.1.2.0/24`. Returns undefined for anything else. */
 export function parseSubnet(text: string): Subnet | undefined {
   const match = /^(\d{1,3})\.(\d{1,3})\.(\d{1,3})\.(\d{1,3})\/(\d{1,2})$/.exec(text.trim());
   if (match === null) return undefined;
@@ -21,7 +21,7 @@ export function formatSubnet({ base, prefix }: Subnet): string {
   return `${formatAddress(base)}/${prefix}`;
 }
 
-/** The address with a number within a network. */
+/** The address at an offset within a network. */
 export function addressIn({ base }: Subnet, number: number): string {
   return formatAddress((base + number) >>> 0);
 }
@@ -31,7 +31,7 @@ export function overlap(a: Subnet, b: Subnet): boolean {
   return maskTo(a.base, prefix) === maskTo(b.base, prefix);
 }
 
-/** The networks to which this machine has routes, the default route left out; none if it does not say. */
+/** The local routes, except the default route. Empty if they cannot be read. */
 export function localRoutes(): readonly Subnet[] {
   try {
     if (process.platform === 'linux') return parseRoutes(readFileSync('/proc/net/route', 'utf8'));
@@ -70,17 +70,14 @@ export function parseNetstat(text: string): readonly Subnet[] {
   });
 }
 
-/** Some tunnels write the default route as its two halves, so that the old one stays. */
+/** Some tunnels override the default route with two /1 routes. */
 function isDefault(prefix: number): boolean {
   return prefix < 2;
 }
 
-/**
- * Networks of 254 addresses that a run may take, in an order that `start` (any whole number) decides: private ones that
- * few others use.
- */
+/** Yields rarely used private /24 networks for a run. `start` is any integer and determines the order. */
 export function* candidates(start: number): Generator<Subnet> {
-  // 10.200.0.0 to 10.254.255.0: 55 × 256 networks; a stride that is prime to their number visits each once.
+  // 10.200.0.0 to 10.254.255.0 is 55 × 256 networks. A stride coprime to that visits each once.
   const count = 55 * 256;
   for (let i = 0; i < count; i++) {
     const at = (Math.abs(start) + i * 7919) % count;
@@ -101,7 +98,7 @@ function littleEndian(hex: string): number | undefined {
   return Buffer.from(hex, 'hex').readUInt32LE(0);
 }
 
-/** Networks that nobody on the Internet has: for documentation (RFC 5737), and for benchmarks (RFC 2544). */
+/** Networks reserved for documentation (RFC 5737) and benchmarks (RFC 2544), which are not used on the Internet. */
 export const RESERVED = [
   '192.0.2.0/24',
   '198.51.100.0/24',
@@ -110,17 +107,14 @@ export const RESERVED = [
   '198.19.0.0/24',
 ] as const;
 
-/**
- * One of them that does not overlap the networks given: nobody is to be met at its addresses. Undefined if there is
- * none.
- */
+/** A reserved network that overlaps none of `taken`, so that its addresses lead nowhere. Undefined if there is none. */
 export function unusedRange(taken: readonly Subnet[] = localNetworks()): Subnet | undefined {
   return RESERVED.flatMap((text) => parseSubnet(text) ?? []).find(
     (range) => !taken.some((other) => overlap(range, other)),
   );
 }
 
-/** Those that this machine is in, or has a route to. */
+/** The networks that this machine is attached to or has a route to. */
 function localNetworks(): readonly Subnet[] {
   const attached = Object.values(networkInterfaces()).flatMap((addresses) =>
     (addresses ?? []).flatMap(({ cidr }) => parseSubnet(cidr ?? '') ?? []),

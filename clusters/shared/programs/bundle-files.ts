@@ -5,28 +5,28 @@ import { Readable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { FaultlineError } from '../../../src/index.js';
 
-/** A file of a build: its name in the archive, with `/`. */
+/** A file in an archive. Its name uses `/` as the separator. */
 export interface PackedFile {
   readonly name: string;
   readonly bytes: Buffer;
 }
 
-/** The program of a node, by which the folder of the bundle is known. */
+/** The file that identifies the bundle's folder. */
 const PROGRAM = 'server/main.js';
-/** Where the bundle is from the folder of this module: this code in the bundle, compiled alone, as a source. */
+/** The bundle's location relative to this module when it is bundled, compiled alone, or run from source. */
 const BUNDLE_FOLDERS = ['.', '../../../bundle', '../../../dist/bundle'];
 
-/** The folder of the compiled bundle that this code is part of. FaultlineError `not-built` if there is none. */
+/** Finds the folder of the compiled bundle. Throws FaultlineError `not-built` if there is none. */
 export function bundleFolder(here = dirname(fileURLToPath(import.meta.url))): string {
   const found = BUNDLE_FOLDERS.map((folder) => join(here, folder)).find((folder) => existsSync(join(folder, PROGRAM)));
   if (found === undefined)
-    throw new FaultlineError('not-built', `The compiled programs that belong into the node image are not at ${here}`, {
+    throw new FaultlineError('not-built', `The compiled programs for the node image were not found at ${here}`, {
       hint: 'Run `npm run build` first.',
     });
   return found;
 }
 
-/** The bundled systems' own programs, as they stand in the bundle: `server/main.js`. */
+/** The paths of the bundled systems' programs within the bundle, such as `server/main.js`. */
 export function systemPrograms(folder = bundleFolder()): readonly string[] {
   const folders = readdirSync(folder, { withFileTypes: true }).filter((entry) => entry.isDirectory());
   return folders
@@ -36,8 +36,8 @@ export function systemPrograms(folder = bundleFolder()): readonly string[] {
 }
 
 /**
- * Which of these programs a file on the controller is: as a source (of which there is only the .ts), compiled alone or
- * in the bundle. Undefined: none, whatever its name.
+ * Maps a path in the source tree, the compiled tree or the bundle to one of these programs. Returns undefined for any
+ * other file, even one with the same name.
  */
 export function systemProgramAt(path: string, folder = bundleFolder()): string | undefined {
   const place = relative(join(folder, '../..'), path).replaceAll('\\', '/');
@@ -46,8 +46,8 @@ export function systemProgramAt(path: string, folder = bundleFolder()): string |
 }
 
 /**
- * What goes to /opt/faultline: the files of the bundle without source maps, and what tells node that they are modules.
- * Sorted by name.
+ * The files for /opt/faultline, sorted by name: the bundle without source maps, and a package.json that marks it as ES
+ * modules.
  */
 export function bundleFiles(folder: string): readonly PackedFile[] {
   const names = readdirSync(folder, { recursive: true, withFileTypes: true })
@@ -78,7 +78,7 @@ export async function hashOfFile(path: string): Promise<string> {
   return hash.digest('hex');
 }
 
-/** A tar archive of files: the same files give the same bytes (sorted, of 1970, owned by root). */
+/** Creates a reproducible tar archive. Entries are sorted, dated 1970 and owned by root. */
 export async function packFiles(files: readonly PackedFile[]): Promise<Readable> {
   const { pack } = await import('tar-stream');
   const archive = pack();

@@ -26,15 +26,15 @@ interface Orphan extends ProcessName {
 }
 
 /**
- * Kills the processes of runs whose controller is gone, paused ones too. A process is one of a run's if it carries the
- * run's id in its environment; a controller is gone if no process has its id and its start. What libfaketime left in
- * shared memory of them, and of those that ended before, is removed too. Returns a line for each process.
+ * Kills the processes, including paused ones, of runs whose controller is gone. A process belongs to a run if its
+ * environment has the run ID. A controller is gone if no process has its PID and start time. Also removes libfaketime's
+ * shared memory for these processes and for those that exited earlier. Returns a line per process.
  */
 export async function cleanProcesses(options: CleanOptions): Promise<readonly string[]> {
   if (findProcess(process.pid) === undefined) {
     options.onUnchecked?.(
       'the processes of this machine cannot be listed',
-      'That needs /proc on Linux, and ps elsewhere.',
+      'Listing processes requires /proc on Linux, and ps elsewhere.',
     );
     return [];
   }
@@ -69,8 +69,8 @@ export async function leftoverProcesses(): Promise<readonly Leftover[]> {
 }
 
 /**
- * Removes what libfaketime left in shared memory of processes that have ended, by the lists of runs below a folder.
- * Returns a line for each process.
+ * Removes libfaketime's shared memory for the exited processes in the ledgers under a folder. Returns a line per
+ * process.
  */
 export function forgetEnded(resultsDir: string, options: Pick<CleanOptions, 'dryRun' | 'runId'>): readonly string[] {
   const ended = endedByLedger(resultsDir).filter(
@@ -84,7 +84,7 @@ export function forgetEnded(resultsDir: string, options: Pick<CleanOptions, 'dry
   );
 }
 
-/** What the machine shows: every process inherits the variables of the one that started it. */
+/** Finds orphans by their environment, which child processes inherit. */
 function orphansByEnvironment(): readonly Orphan[] {
   return listProcesses().flatMap((info) => {
     const runId = info.state === 'dead' ? undefined : environmentOf(info.pid, RUN_VARIABLE);
@@ -94,19 +94,19 @@ function orphansByEnvironment(): readonly Orphan[] {
   });
 }
 
-/** What the runs' lists say, as far as it is still true of the machine. */
+/** Finds the processes in the ledgers that are still alive. */
 function orphansByLedger(resultsDir: string): readonly Orphan[] {
   return listedProcesses(resultsDir).filter(
     (orphan) => isAlive(orphan) && environmentOf(orphan.pid, RUN_VARIABLE) === orphan.runId,
   );
 }
 
-/** Processes that the runs' lists name and that are gone, unless another has the id by now. */
+/** Finds the processes in the ledgers that have exited and whose PID has not been reused. */
 function endedByLedger(resultsDir: string): readonly Orphan[] {
   return listedProcesses(resultsDir).filter(({ pid }) => (findProcess(pid)?.state ?? 'dead') === 'dead');
 }
 
-/** The processes that the lists of runs without a controller name. */
+/** The processes in the ledgers of runs whose controller is gone. */
 function listedProcesses(resultsDir: string): readonly Orphan[] {
   return ledgersBelow(resultsDir, LEDGER_DEPTH).flatMap((path) => {
     const resources = readLedger(path);
@@ -128,7 +128,7 @@ function ledgersBelow(folder: string, depth: number): readonly string[] {
   );
 }
 
-/** The whole group if the process leads one. Says whether it is gone; it may have been so before. */
+/** Kills a process, or its whole group if it is the leader. Returns whether it is gone. */
 async function kill(orphan: Orphan): Promise<boolean> {
   if (!isAlive(orphan)) return true;
   if (findProcess(orphan.pid)?.pgid === orphan.pid) signalGroup(orphan.pid, 'SIGKILL');

@@ -10,7 +10,7 @@ const options = { cwd, env: { PATH: process.env['PATH'] ?? '' }, timeoutMs: 20_0
 afterAll(() => rmSync(cwd, { recursive: true, force: true }));
 
 describe.skipIf(process.platform !== 'linux')('a command', () => {
-  it('is over when it has ended, though a daemon that it started holds its output', async () => {
+  it('completes on exit, even if a daemon it started holds its output open', async () => {
     const script =
       "setsid sh -c 'echo $$ > daemon; exec sleep 60' & until [ -s daemon ]; do sleep 0.01; done; echo started; exit 3";
     try {
@@ -20,12 +20,12 @@ describe.skipIf(process.platform !== 'linux')('a command', () => {
     }
   });
 
-  it('gives all that it has said, also much', async () => {
+  it('returns all of a large output', async () => {
     const { stdout } = await runCommand(['sh', '-c', 'yes | head -c 5000000'], options);
     expect(stdout.length).toBe(4_999_999);
   });
 
-  it('is ended when its time is up', async () => {
+  it('is killed on timeout', async () => {
     await expect(runCommand(['sleep', '60'], { ...options, timeoutMs: 50 })).rejects.toMatchObject({
       code: 'exec-timeout',
     });

@@ -4,12 +4,9 @@ import { FaultlineError, messageOf, type ExecResult } from '../../../src/index.j
 import { groupGuard } from './group-guard.js';
 import { signalGroup } from './process-table.js';
 
-/** What a command says beyond this is cut off, bytes of each output. */
+/** Each output stream is truncated at about this size. */
 const KEPT_BYTES = 64 * 2 ** 20;
-/**
- * So long after a command's end its outputs are waited for, milliseconds: a daemon that it started in a session of its
- * own may hold them for ever.
- */
+/** How long to wait for output after a command exits. A daemon that it started could hold the streams open forever. */
 const DRAIN_MS = 200;
 
 export interface CommandOptions {
@@ -17,13 +14,13 @@ export interface CommandOptions {
   /** Its whole environment. */
   readonly env: Readonly<Record<string, string>>;
   readonly timeoutMs: number;
-  /** Standard input; left out: there is none. */
+  /** Standard input. Defaults to none. */
   readonly input?: string;
 }
 
 /**
- * Runs a command to its end, without a shell, in a process group of its own that ends with it. Both outputs without
- * their last line end. `onGroup` is told the group as soon as it is there. Throws FaultlineError `exec-failed` or
+ * Runs a command without a shell, in its own process group, which is killed when the command exits. Strips the final
+ * newline from both outputs. Calls `onGroup` as soon as the group exists. Throws FaultlineError `exec-failed` or
  * `exec-timeout`.
  */
 export async function runCommand(
@@ -55,7 +52,7 @@ export async function runCommand(
   child.once('exit', () => {
     clearTimeout(timer);
     signalGroup(pid, 'SIGKILL');
-    // What has come by then is read first: timers are served before streams, and these before `setImmediate`.
+    // Pending output is read first, because the event loop runs timers, then I/O, then `setImmediate`.
     drain = setTimeout(() => setImmediate(() => void (stdout?.destroy(), stderr?.destroy())), DRAIN_MS);
   });
   const { code, signal } = await new Promise<{ readonly code: number | null; readonly signal: NodeJS.Signals | null }>(
@@ -63,7 +60,8 @@ export async function runCommand(
   );
   clearTimeout(drain);
   groupGuard.remove(pid);
-  if (late) throw new FaultlineError('exec-timeout', `${argv.join(' ')}: not done within ${options.timeoutMs} ms`);
+  if (late)
+    throw new FaultlineError('exec-timeout', `${argv.join(' ')}: did not finish within ${options.timeoutMs} ms`);
   return {
     exitCode: code ?? 128 + (signal === null ? 0 : constants.signals[signal]),
     stdout: outputs[0]?.() ?? '',

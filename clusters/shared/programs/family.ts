@@ -8,31 +8,30 @@ import {
   type ProcessInfo,
 } from './process-table.js';
 
-/** Variable that every process of a program inherits, and no other has. */
+/** The variable that marks all processes of one program. */
 const PROGRAM_VARIABLE = 'FAULTLINE_PROGRAM';
-/** So often those are stopped who were born while others were. */
-const MOST_LOOKS = 20;
+/** The maximum number of scans for processes that were forked while others were being stopped. */
+const MAX_SCANS = 20;
 
 let marks = 0;
 
-/** What a program must find in its environment for `Family` to follow it; another each time. */
+/** Returns a unique environment marker by which `Family` tracks a program. */
 export function familyMark(): Readonly<Record<string, string>> {
   return { [PROGRAM_VARIABLE]: `${formatName(selfName())}/${++marks}` };
 }
 
 /**
- * All processes of a program that was started in a session of its own: also those that have left its process group, as
- * PostgreSQL's do. They are known by their parents, by their sessions, by the mark in their environment (which some
- * overwrite, to be listed by another name), and by having been seen before. Where there is no /proc it has the members
- * of the group, and no others.
+ * All processes of a program that was started in its own session, including those that leave its process group, as
+ * PostgreSQL's do. They are recognized by parent, by session, by the environment marker (which some overwrite to change
+ * their title), or from an earlier scan. Without /proc, only the group's members are found.
  */
 export class Family {
   readonly #first: ProcessName;
   /** `NAME=value` */
   readonly #mark: string;
-  /** Start of each that was ever seen, by its id. */
+  /** The start time of every member seen so far, by PID. */
   readonly #seen = new Map<number, string>();
-  /** The same of others, whose environment has no mark. */
+  /** The start times of processes that lack the marker, by PID. */
   readonly #strangers = new Map<number, string>();
   #isSpread = false;
 
@@ -42,17 +41,17 @@ export class Family {
     this.#seen.set(first.pid, first.startTicks);
   }
 
-  /** The ids of all that were ever seen. */
+  /** The PIDs of all members seen so far. */
   get seen(): readonly number[] {
     return [...this.#seen.keys()];
   }
 
-  /** Whether any was ever seen that had left the process group: no signal reaches all of them at once. */
+  /** Whether a member has ever left the process group, so that no single signal reaches them all. */
   get isSpread(): boolean {
     return this.#isSpread;
   }
 
-  /** Those that live. This looks at every process of the machine, which takes some milliseconds. */
+  /** The live members. This scans every process on the machine, which takes a few milliseconds. */
   living(): readonly ProcessInfo[] {
     const found = process.platform === 'linux' ? this.#related() : groupMembers(this.#first.pid);
     for (const { pid, startTicks } of found) this.#seen.set(pid, startTicks);
@@ -60,36 +59,36 @@ export class Family {
     return found;
   }
 
-  /** Stops those that are not stopped; says whether there was none. */
+  /** Stops the running members. Returns true if there were none. */
   halt(): boolean {
     const living = this.living();
     const awake = living.filter(({ state }) => state !== 'stopped');
     for (const { pid } of awake) signalProcess(pid, 'SIGSTOP');
-    // A child of vfork(2) that was stopped too early holds its parent, which cannot stop: it has to go on for a moment.
+    // A vfork(2) child that was stopped too early keeps its parent from stopping, so resume it briefly.
     const held = new Set(awake.filter(({ isHeld }) => isHeld).map(({ pid }) => pid));
     for (const { pid, parent } of living) if (held.has(parent)) signalProcess(pid, 'SIGCONT');
     return awake.length === 0;
   }
 
-  /** Lets those go on that are stopped; says whether there was none. */
+  /** Resumes the stopped members. Returns true if there were none. */
   resume(): boolean {
     const stopped = this.living().filter(({ state }) => state === 'stopped');
     for (const { pid } of stopped) signalProcess(pid, 'SIGCONT');
     return stopped.length === 0;
   }
 
-  /** Kills all; says whether there was none to be killed. */
+  /** Kills all members. Returns true if there were none. */
   kill(): boolean {
     const strays = new Set<number>();
     for (let look = 1; ; look++) {
       const living = this.living();
       const fresh = living.filter(({ pid, pgid }) => pgid !== this.#first.pid && !strays.has(pid));
-      if (fresh.length === 0 || look === MOST_LOOKS) {
+      if (fresh.length === 0 || look === MAX_SCANS) {
         for (const pid of strays) signalProcess(pid, 'SIGKILL');
         signalGroup(this.#first.pid, 'SIGKILL');
         return living.length === 0;
       }
-      // Until each has had its own, none may bear another or act on the death of one.
+      // Stop them all first, so that none can fork or react to the death of another.
       signalGroup(this.#first.pid, 'SIGSTOP');
       for (const { pid } of fresh) {
         signalProcess(pid, 'SIGSTOP');
@@ -121,7 +120,7 @@ export class Family {
     return [...found.values()];
   }
 
-  /** Asks no process twice that has answered: nobody gets the mark who was not born with it. */
+  /** Caches negative results, because a process can only inherit the marker. */
   #isMarked({ pid, startTicks }: ProcessInfo): boolean {
     if (this.#strangers.get(pid) === startTicks) return false;
     const environment = wholeEnvironmentOf(pid);

@@ -3,15 +3,14 @@ import { signalGroup } from './process-table.js';
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 /**
- * The process groups of this controller that are alive, and what comes of them: none outlives it. However the
- * controller ends, short of SIGKILL (see clean.ts), its groups are killed: on `exit` (which process.exit and an
- * uncaught exception also raise) and on a signal that nobody else handles, since the default action of those raises no
- * `exit`.
+ * Kills this controller's process groups when it exits, unless it gets SIGKILL (see clean.ts). This happens on `exit`,
+ * which covers process.exit and uncaught exceptions, and on signals with no other handler, whose default action does
+ * not emit `exit`.
  */
 class GroupGuard {
   readonly #groups = new Map<number, () => void>();
 
-  /** `kill` is for a group that not all of its processes are in. */
+  /** Pass `kill` if some processes may be outside the group. */
   add(pgid: number, kill = (): void => void signalGroup(pgid, 'SIGKILL')): void {
     if (this.#groups.size === 0) this.#install();
     this.#groups.set(pgid, kill);
@@ -26,7 +25,7 @@ class GroupGuard {
   };
 
   readonly #onSignal = (signal: NodeJS.Signals): void => {
-    // Somebody else handles it and will end the run in order.
+    // Another handler will stop the run gracefully.
     if (process.listenerCount(signal) > 1) return;
     this.#killAll();
     this.#uninstall();
@@ -44,5 +43,4 @@ class GroupGuard {
   }
 }
 
-/** The one guard of this process. */
 export const groupGuard = new GroupGuard();

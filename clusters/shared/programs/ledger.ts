@@ -5,10 +5,10 @@ import { FaultlineError } from '../../../src/index.js';
 import { parseMessage } from '../helpers/requests.js';
 import { findProcess } from './process-table.js';
 
-/** File in the run's folder that lists what was made for the run, one JSON line each, written when it was made. */
+/** The ledger in the run's folder. A JSON line is appended for each resource when it is created. */
 export const LEDGER_FILE = 'resources.ndjson';
 
-/** Variables that every process of a run carries: they tell `clean` whose it is. */
+/** The variables by which `clean` identifies the processes of a run. */
 export const RUN_VARIABLE = 'FAULTLINE_RUN';
 export const NODE_VARIABLE = 'FAULTLINE_NODE';
 /** `<pid>:<startTicks>` of the controller. */
@@ -30,10 +30,10 @@ const resourceSchema = z.discriminatedUnion('kind', [
   }),
 ]);
 
-/** Something that was made for a run: its controller's own process, or a process group of a node. */
+/** A ledger entry: the controller's process or a node's process group. */
 export type Resource = z.infer<typeof resourceSchema>;
 
-/** A process, for ever: ids are used again, ids with their start are not. */
+/** Identifies a process uniquely. PIDs are reused, but not with the same start time. */
 export interface ProcessName {
   readonly pid: number;
   readonly startTicks: string;
@@ -54,7 +54,7 @@ export function marksOf(runId: string, node: string): Readonly<Record<string, st
   };
 }
 
-/** Whether that very process lives. */
+/** Whether a process with this PID and start time is alive. */
 export function isAlive(name: ProcessName): boolean {
   const found = findProcess(name.pid);
   return found !== undefined && found.state !== 'dead' && found.startTicks === name.startTicks;
@@ -64,26 +64,26 @@ export function formatName(name: ProcessName): string {
   return `${name.pid}:${name.startTicks}`;
 }
 
-/** Undefined for a text that is no such name. */
+/** The inverse of `formatName`. Returns undefined for malformed text. */
 export function parseName(text: string): ProcessName | undefined {
   const [, pid, startTicks] = /^(\d+):(.+)$/.exec(text) ?? [];
   return pid === undefined || startTicks === undefined ? undefined : { pid: Number(pid), startTicks };
 }
 
-/** Notes a resource, on the disk before this returns. Throws FaultlineError `ledger`. */
+/** Appends a resource to the ledger synchronously. Throws FaultlineError `ledger`. */
 export function noteResource(runDir: string, resource: Resource): void {
   const path = join(runDir, LEDGER_FILE);
   try {
     appendFileSync(path, `${JSON.stringify(resource)}\n`);
   } catch (cause) {
     throw new FaultlineError('ledger', `cannot write ${path}: ${(cause as Error).message}`, {
-      hint: 'Free some space, or give --results a folder that can be written to.',
+      hint: 'Free some space, or set --results to a writable folder.',
       cause,
     });
   }
 }
 
-/** The resources of a run's folder; lines that are torn or not ours are left out, a missing file has none. */
+/** Reads a ledger, skipping truncated and unknown lines. A missing file counts as empty. */
 export function readLedger(path: string): readonly Resource[] {
   let text: string;
   try {

@@ -2,7 +2,7 @@ import { FaultlineError } from '../../../src/index.js';
 
 /** Throws FaultlineError `no-such-port`. */
 export function noPort(node: string, port: string, ports: ReadonlyMap<string, number>): never {
-  const hint = `It has: ${[...ports.keys()].join(', ')}.`;
+  const hint = `Available ports: ${[...ports.keys()].join(', ')}.`;
   throw new FaultlineError('no-such-port', `${node} has no port "${port}"`, { hint });
 }
 

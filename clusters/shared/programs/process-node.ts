@@ -31,11 +31,11 @@ import { isTraced, type TracerSpec } from '../disks/tracer.js';
 
 const LOOPBACK = '127.0.0.1';
 const EXEC_TIMEOUT_MS = 30_000;
-/** How often a traced process must be seen stopped, a millisecond apart, to be called paused. */
+/** How many times a traced process must be seen stopped, a millisecond apart, to count as paused. */
 const STOP_LOOKS = 10;
-/** While a clock is wrong, processes that have begun since are looked for so often. */
-const MIND_MS = 250;
-/** What a program inherits of our environment, unless it asks for something else. */
+/** The interval between scans for new processes while the clock is skewed. */
+const RESCAN_MS = 250;
+/** The variables that a program inherits from the controller unless it overrides them. */
 const INHERITED = ['PATH', 'HOME', 'USER', 'LANG', 'LC_ALL', 'TZ', 'TMPDIR', 'LD_LIBRARY_PATH'];
 
 export interface ProcessNodeSpec {
@@ -45,12 +45,12 @@ export interface ProcessNodeSpec {
   readonly runDir: string;
   /** The port that the node's program listens on, by name. */
   readonly ports: ReadonlyMap<string, number>;
-  /** Where the node dials to reach a peer's port. */
+  /** The endpoint through which the node reaches a peer's port. */
   readonly way: (to: string, port: string) => Endpoint;
   readonly alias: () => Alias;
-  /** Where everybody dials to reach the node's port. */
+  /** The shared endpoint through which all nodes reach this node's port. */
   readonly wayForAll: (port: string) => Endpoint;
-  /** The address that its program should dial from; see Node.source. */
+  /** The address that the program should connect from; see Node.source. */
   readonly source: string | undefined;
   readonly clock: Clock;
   /** Where libfaketime is, if the run needs to set the wall clock of its programs. */
@@ -58,10 +58,7 @@ export interface ProcessNodeSpec {
   readonly onUnexpectedExit: (exit: UnexpectedExit) => void;
 }
 
-/**
- * A node of the local cluster, or what a host that is reached over ssh has of one: two folders, ports on the loopback
- * address, and at most one program.
- */
+/** A node of the local cluster, also used on SSH hosts. It has two folders, loopback ports and at most one program. */
 export class ProcessNode implements Node, AsyncDisposable {
   readonly name: string;
   readonly index: number;
@@ -70,13 +67,13 @@ export class ProcessNode implements Node, AsyncDisposable {
   readonly disk: Disk;
   readonly #spec: ProcessNodeSpec;
   readonly #environment: Record<string, string> = {};
-  /** The variables that say whose a process is. Every process of the node has them. */
+  /** The variables that identify every process of this node. */
   readonly #marks: Readonly<Record<string, string>>;
   readonly #wallClock: NodeClock | undefined;
   readonly #commands = new Set<number>();
   #program: Program | undefined;
   #lastStart: ProgramSpec | undefined;
-  /** Starts, restarts and signals take turns: none sees another's half-done work. Each is bounded in time. */
+  /** Serializes starts, restarts and signals, so that none sees another half done. Each has a timeout. */
   readonly #turns = new Turns();
   #closed = false;
   #traces = 0;
@@ -95,7 +92,6 @@ export class ProcessNode implements Node, AsyncDisposable {
     this.#wallClock = spec.faketime === undefined ? undefined : new NodeClock(clockFile, spec.faketime, spec.clock);
   }
 
-  /** Makes the node's folders. */
   async prepare(): Promise<void> {
     await mkdir(this.dataDir, { recursive: true });
     await mkdir(this.logDir, { recursive: true });
@@ -130,17 +126,17 @@ export class ProcessNode implements Node, AsyncDisposable {
     return this.#spec.ports;
   }
 
-  /** The process that was started as its program; undefined: none was. */
+  /** The PID of the program, or undefined if none was started. */
   get programId(): number | undefined {
     return this.#program?.pid;
   }
 
-  /** The process groups that were started on it and run now. */
+  /** The process groups of the program and of running commands. */
   get groups(): readonly number[] {
     return [...(this.#program === undefined ? [] : [this.#program.pid]), ...this.#commands];
   }
 
-  /** Those that processes of its program have made since. To find them takes some milliseconds. */
+  /** The process groups that the program has created itself. Finding them takes a few milliseconds. */
   laterGroups(): readonly number[] {
     return [...new Set(this.#program?.living().map(({ pgid }) => pgid))].filter((pgid) => pgid !== this.#program?.pid);
   }
@@ -149,10 +145,7 @@ export class ProcessNode implements Node, AsyncDisposable {
     return [process.execPath, fileURLToPath(file)];
   }
 
-  /**
-   * Runs a command to its end; what it leaves in the background ends with it. Throws FaultlineError `exec-failed` or
-   * `exec-timeout`.
-   */
+  /** Runs a command and then kills its background processes. Throws FaultlineError `exec-failed` or `exec-timeout`. */
   async exec(
     argv: readonly [string, ...string[]],
     options: { readonly timeoutMs?: number; readonly input?: string } = {},
@@ -185,7 +178,8 @@ export class ProcessNode implements Node, AsyncDisposable {
 
   async start(spec: ProgramSpec): Promise<void> {
     await this.#turns.take(async () => {
-      if (await this.#running()) throw new FaultlineError('already-running', `${this.name} runs a program already`);
+      if (await this.#running())
+        throw new FaultlineError('already-running', `${this.name} is already running a program`);
       this.#lastStart = spec;
       await this.#launch(spec);
     });
@@ -195,13 +189,13 @@ export class ProcessNode implements Node, AsyncDisposable {
     await this.#turns.take(async () => {
       if (await this.#running()) return;
       if (this.#lastStart === undefined)
-        throw new FaultlineError('never-started', `${this.name} has no program to start again`);
+        throw new FaultlineError('never-started', `${this.name} has no program to restart`);
       await this.#launch(this.#lastStart, options.mayEnd);
     });
   }
 
   async lastEnd(): Promise<ProgramEnd | undefined> {
-    // One that has just died is asked how when that is known.
+    // If the program has just died, wait until its exit status is known.
     if (this.#program?.state() === 'stopped') await this.#program.isOver();
     return this.#program?.end;
   }
@@ -217,7 +211,7 @@ export class ProcessNode implements Node, AsyncDisposable {
     await this.#wallClock.set(setting);
     clearInterval(this.#minder);
     if (this.#wallClock.isWrong)
-      this.#minder = setInterval(() => void this.#reachProgram().catch(() => undefined), MIND_MS).unref();
+      this.#minder = setInterval(() => void this.#reachProgram().catch(() => undefined), RESCAN_MS).unref();
     await this.#reachProgram();
   }
 
@@ -225,7 +219,7 @@ export class ProcessNode implements Node, AsyncDisposable {
     const { clock } = this.#spec;
     const askedMs = clock.wallMs();
     const offsetMs = this.#directClocks()?.offsetMs();
-    // Whoever asks takes the answer for that of the middle of its way.
+    // The caller assumes that the clock was read halfway through the call.
     return offsetMs === undefined ? undefined : (askedMs + clock.wallMs()) / 2 + offsetMs;
   }
 
@@ -243,7 +237,7 @@ export class ProcessNode implements Node, AsyncDisposable {
   async state(): Promise<ProgramState> {
     for (let look = 1; ; look++) {
       const state = this.#program?.state() ?? 'stopped';
-      // A traced process stops for an instant at every call: only one that stays so is paused.
+      // A traced process stops briefly at every system call, so it is paused only if it stays stopped.
       if (state !== 'paused' || look === STOP_LOOKS || !isTraced(this.#program?.pid ?? 0)) return state;
       await this.#spec.clock.sleep(1);
     }
@@ -257,7 +251,7 @@ export class ProcessNode implements Node, AsyncDisposable {
     });
   }
 
-  /** Kills whatever runs on the node, at once and for good. Idempotent. */
+  /** Kills everything on the node and prevents further starts. Idempotent. */
   async [Symbol.asyncDispose](): Promise<void> {
     this.#closed = true;
     clearInterval(this.#minder);
@@ -265,7 +259,7 @@ export class ProcessNode implements Node, AsyncDisposable {
     this.#wallClock?.direct.close();
     for (const pgid of this.#commands) signalGroup(pgid, 'SIGKILL');
     try {
-      // Not in turn: whoever waits for the program now gets the answer that it is gone.
+      // Skip the queue, so that anything waiting for the program sees that it is gone.
       await this.#program?.signal('SIGKILL');
       await this.#turns.idle();
       await this.#program?.signal('SIGKILL');
@@ -277,7 +271,7 @@ export class ProcessNode implements Node, AsyncDisposable {
     this.#forgetClock(this.#program?.members ?? []);
   }
 
-  /** Those of its running program, as they are now. */
+  /** The up-to-date direct clocks of the running program. */
   #directClocks(): DirectClocks | undefined {
     const [direct, program] = [this.#wallClock?.direct, this.#program];
     if (direct === undefined || this.#closed || program === undefined || program.state() === 'stopped')
@@ -286,14 +280,14 @@ export class ProcessNode implements Node, AsyncDisposable {
     return direct;
   }
 
-  /** Has the wrong clock seen by those processes too that libfaketime does not reach. */
+  /** Applies the skew to the processes that libfaketime does not reach. */
   async #reachProgram(): Promise<void> {
     const clock = this.#wallClock;
     if (clock?.isWrong === true && this.#directClocks()?.isComplete === false)
       await this.#turns.take(() => this.#replaceClocks(clock));
   }
 
-  /** In turn: a signal that came between would be taken back. */
+  /** Must be called within a turn, or it could undo a concurrent signal. */
   async #replaceClocks(clock: NodeClock): Promise<void> {
     const paused = (await this.state()) === 'paused';
     try {
@@ -307,7 +301,7 @@ export class ProcessNode implements Node, AsyncDisposable {
     if (this.#wallClock !== undefined) for (const pid of pids) forgetFaketime(pid);
   }
 
-  /** What a tracer of its program needs, while that runs. */
+  /** The settings for tracing the program, if it is running. */
   #tracing(): TracerSpec | undefined {
     const program = this.#program;
     if (this.#closed || program === undefined || program.state() === 'stopped') return undefined;
@@ -352,18 +346,17 @@ export class ProcessNode implements Node, AsyncDisposable {
       startTicks: program.startTicks,
       argv: [...spec.argv],
     });
-    // What goes wrong here the clock shows, and the next who sets it is told: it does not keep the program from
-    // starting.
+    // A failure here must not prevent the start. It shows in the clock reading, and the next `setClock` reports it.
     if (this.#wallClock?.isWrong === true) await this.#replaceClocks(this.#wallClock).catch(() => undefined);
     if (program.ended && !mayEnd)
       throw new FaultlineError(
         'program-start',
-        `${this.name}: ${spec.argv[0]} ended at once; see ${join(this.logDir, spec.logFile)}`,
+        `${this.name}: ${spec.argv[0]} exited immediately; see ${join(this.logDir, spec.logFile)}`,
       );
   }
 
   #refuseIfClosed(): void {
-    if (this.#closed) throw new FaultlineError('cluster-closed', `${this.name}: the cluster is being taken down`);
+    if (this.#closed) throw new FaultlineError('cluster-closed', `${this.name}: the cluster is shutting down`);
   }
 
   async #copy(from: string, to: string): Promise<void> {

@@ -1,25 +1,19 @@
 import { execFileSync } from 'node:child_process';
 import { closeSync, openSync, readdirSync, readFileSync, readSync } from 'node:fs';
 
-/** What the operating system says of a process. */
+/** An entry of the operating system's process table. */
 export interface ProcessInfo {
   readonly pid: number;
   /** Process group. */
   readonly pgid: number;
   readonly parent: number;
-  /**
-   * The session, which only a process that makes one of its own ever leaves; where there is no /proc, the process
-   * group.
-   */
+  /** The session, which a process can leave only by creating its own. Without /proc, this is the process group. */
   readonly session: number;
-  /** `stopped` by a signal; `dead` and not yet reaped by its parent. */
+  /** `stopped` means stopped by a signal, and `dead` means not yet reaped by its parent. */
   readonly state: 'alive' | 'stopped' | 'dead';
-  /**
-   * In a call that no signal but SIGKILL interrupts: for a slow disk, or until a child of vfork(2) has become another
-   * program.
-   */
+  /** Whether it is in an uninterruptible sleep, waiting for a slow disk or for a vfork(2) child to exec. */
   readonly isHeld: boolean;
-  /** When it was started, in the machine's own terms: with the pid it names a process for ever. */
+  /** The start time in a platform-specific format. With the PID, it identifies a process uniquely. */
   readonly startTicks: string;
 }
 
@@ -30,7 +24,7 @@ export function findProcess(pid: number): ProcessInfo | undefined {
   return onLinux ? readStat(pid) : listWithPs(['-p', String(pid)])[0];
 }
 
-/** All processes that can be seen. */
+/** All visible processes. */
 export function listProcesses(): readonly ProcessInfo[] {
   if (!onLinux) return listWithPs(['-A']);
   return readdirSync('/proc').flatMap((name) => {
@@ -39,13 +33,13 @@ export function listProcesses(): readonly ProcessInfo[] {
   });
 }
 
-/** The living processes of a group. */
+/** The live processes of a group. */
 export function groupMembers(pgid: number): readonly ProcessInfo[] {
   return listProcesses().filter((info) => info.pgid === pgid && info.state !== 'dead');
 }
 
 /**
- * A variable of a process's environment as it was started; undefined if it has none, is gone, or is not ours to read.
+ * A variable from a process's initial environment. Undefined if it is unset, or the process is gone or inaccessible.
  */
 export function environmentOf(pid: number, name: string): string | undefined {
   const prefix = `${name}=`;
@@ -54,10 +48,7 @@ export function environmentOf(pid: number, name: string): string | undefined {
     ?.slice(prefix.length);
 }
 
-/**
- * All of them, `NAME=value`; none if it is gone or not ours to read, and for an instant while it becomes another
- * program.
- */
+/** All variables as `NAME=value`. Empty if the process is gone, inaccessible or in the middle of an exec. */
 export function wholeEnvironmentOf(pid: number): readonly string[] {
   try {
     return onLinux
@@ -71,8 +62,7 @@ export function wholeEnvironmentOf(pid: number): readonly string[] {
 }
 
 /**
- * Kills all processes whose environment has these variables. Only where there is a /proc: elsewhere it would take
- * seconds.
+ * Kills all processes whose environment has these variables. Does nothing without /proc, where it would take seconds.
  */
 export function killMarked(marks: Readonly<Record<string, string>>): void {
   if (!onLinux) return;
@@ -83,7 +73,7 @@ export function killMarked(marks: Readonly<Record<string, string>>): void {
   }
 }
 
-/** What a process was started as, for messages. */
+/** A process's command line, for messages. */
 export function commandOf(pid: number): string {
   try {
     return onLinux
@@ -94,12 +84,12 @@ export function commandOf(pid: number): string {
   }
 }
 
-/** Sends a signal to a process group; says whether anyone was there to get it. */
+/** Signals a process group. Returns whether any process received the signal. */
 export function signalGroup(pgid: number, signal: NodeJS.Signals): boolean {
   return send(-pgid, signal);
 }
 
-/** Sends a signal to one process; says whether it was there to get it. */
+/** Signals a process. Returns whether it received the signal. */
 export function signalProcess(pid: number, signal: NodeJS.Signals): boolean {
   return send(pid, signal);
 }
@@ -109,15 +99,15 @@ function send(target: number, signal: NodeJS.Signals): boolean {
     process.kill(target, signal);
     return true;
   } catch (error) {
-    // macOS says EPERM of a group of which only the dead are left.
+    // macOS returns EPERM for a group that contains only zombies.
     if (['ESRCH', 'EPERM'].includes((error as NodeJS.ErrnoException).code ?? '')) return false;
     throw error;
   }
 }
 
 /**
- * Fields of /proc/<pid>/stat (proc(5)): after the command in parentheses, which may hold anything, the state is the
- * third.
+ * Parses /proc/<pid>/stat (proc(5)). The state, field 3, follows the parenthesized command, which may contain any
+ * character.
  */
 function readStat(pid: number): ProcessInfo | undefined {
   const stat = readLine(`/proc/${pid}/stat`);
@@ -136,7 +126,7 @@ function readStat(pid: number): ProcessInfo | undefined {
 
 const lineBytes = Buffer.alloc(4096);
 
-/** By as few calls as can be: it is done for every process of the machine. Undefined if the file is not there. */
+/** Uses few system calls, because it runs for every process. Returns undefined if the file does not exist. */
 function readLine(path: string): string | undefined {
   let file: number | undefined;
   try {
@@ -154,7 +144,7 @@ function stateOf(letter: string): ProcessInfo['state'] {
   return /^[ZXx]/.test(letter) ? 'dead' : 'alive';
 }
 
-/** Where there is no /proc (macOS, BSD). */
+/** The fallback for systems without /proc (macOS, BSD). */
 function listWithPs(selection: readonly string[]): readonly ProcessInfo[] {
   const line = /^\s*(\d+)\s+(\d+)\s+(\d+)\s+(\S+)\s+(.+?)\s*$/;
   return ps(['-o', 'pid=,ppid=,pgid=,stat=,lstart=', ...selection])
@@ -177,7 +167,7 @@ function listWithPs(selection: readonly string[]): readonly ProcessInfo[] {
     });
 }
 
-/** ps gives no lines and an error if nothing was found. */
+/** ps fails without output if nothing matches. */
 function ps(args: readonly string[]): string {
   try {
     return execFileSync('ps', args, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] });

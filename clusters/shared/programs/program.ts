@@ -16,9 +16,9 @@ import { groupGuard } from './group-guard.js';
 import type { ProcessName } from './ledger.js';
 import { findProcess, signalGroup, type ProcessInfo } from './process-table.js';
 
-/** How long the operating system may take to end, stop or continue all processes. */
+/** How long the operating system may take to kill, stop or resume all processes. */
 const SIGNAL_MS = 5000;
-/** How long a program may take to heed its stop signal. */
+/** How long a program may take to exit after its stop signal. */
 const TERMINATE_MS = 2000;
 const POLL_MS = 2;
 const TAIL_BYTES = 4096;
@@ -29,20 +29,19 @@ export interface LaunchRequest {
   readonly cwd: string;
   /** Its whole environment. */
   readonly env: Readonly<Record<string, string>>;
-  /** Gets standard output and standard error, appended. */
+  /** The file to which standard output and error are appended. */
   readonly logPath: string;
   readonly clock: Clock;
   readonly stopSignal: StopSignal;
-  /** It may end by itself: that is nothing unexpected. */
+  /** Whether the program may exit on its own without counting as a crash. */
   readonly mayEnd: boolean;
-  /** Called once, if the program ends and no signal of ours asked for it. */
+  /** Called once if the program exits unexpectedly. */
   readonly onUnexpectedEnd: (end: ProgramEnd) => void;
 }
 
 /**
- * A running program: the process that was started, in a session of its own, and all that come of it. Its standard input
- * is a pipe that stays open as long as the controller lives; its output goes to a file by descriptor, so that nothing
- * of it passes through the controller.
+ * A process started in its own session, together with its descendants. Its standard input is a pipe that stays open
+ * while the controller is alive. Its output goes straight to a file without passing through the controller.
  */
 export class Program implements ProcessName {
   readonly pid: number;
@@ -91,7 +90,7 @@ export class Program implements ProcessName {
     const { pid } = subprocess;
     if (pid === undefined)
       throw new FaultlineError('program-start', `cannot start ${file}: ${messageOf(await failure)}`, {
-        hint: 'Is the program installed, executable, and on the PATH?',
+        hint: 'Check that the program is installed, executable and on the PATH.',
       });
     subprocess.stdin?.on('error', () => undefined);
     const exited = new Promise<{ code: number | null; signal: string | null }>((resolve) => {
@@ -111,43 +110,43 @@ export class Program implements ProcessName {
     return program;
   }
 
-  /** Whether neither its process nor any that it left is there any more. */
+  /** Whether the main process and all descendants are gone. */
   get ended(): boolean {
     return this.#ended;
   }
 
-  /** The ids of its processes, as far as they were seen: those that were there when it was ended are. */
+  /** The PIDs seen so far, including all that existed when the program was stopped. */
   get members(): readonly number[] {
     return this.#family.seen;
   }
 
-  /** Its processes that live now. This takes some milliseconds. */
+  /** The live processes. Finding them takes a few milliseconds. */
   living(): readonly ProcessInfo[] {
     return this.#family.living();
   }
 
-  /** How it ended, if it has. */
+  /** How the program exited, if it has. */
   get end(): ProgramEnd | undefined {
     return this.#end;
   }
 
-  /** Whether an end by itself is nothing unexpected, from now on. */
+  /** Sets whether the program may exit from now on without counting as a crash. */
   expectEnd(expected: boolean): void {
     this.#mayEnd = expected;
   }
 
-  /** Whether it is over; of one that has just died, waits until what it left is gone too. */
+  /** Whether the program has exited. If it has just died, waits until its descendants are gone too. */
   async isOver(): Promise<boolean> {
     if (this.state() === 'stopped') await this.#gone;
     return this.#ended;
   }
 
-  /** Paused is only a program of which no process runs. */
+  /** A program counts as paused only if all of its processes are stopped. */
   state(): ProgramState {
     if (this.#ended) return 'stopped';
     const info = findProcess(this.pid);
     if (info === undefined || info.state === 'dead' || info.startTicks !== this.startTicks) return 'stopped';
-    // Most ask while it runs: then one process says it all.
+    // Usually the main process is running, which makes a full scan unnecessary.
     return info.state === 'stopped' && this.#family.living().every(({ state }) => state === 'stopped')
       ? 'paused'
       : 'running';
@@ -174,13 +173,13 @@ export class Program implements ProcessName {
     if (!(await endsWithin(this.#gone, SIGNAL_MS, this.#clock))) throw this.#failure('SIGKILL');
   }
 
-  /** Only the group is told: an operator does not end a program's processes one by one. */
+  /** Signals only the process group, as an operator would. */
   async #terminate(): Promise<void> {
     this.#asked = true;
-    // Their parents may be gone when they have to be found.
+    // Record the members now, while they can still be found through their parents.
     this.#family.living();
     signalGroup(this.pid, this.#stopSignal);
-    // A paused process gets it only when it goes on.
+    // A paused process handles the signal only after it is resumed.
     this.#family.resume();
     if (!(await endsWithin(this.#gone, TERMINATE_MS, this.#clock))) await this.#kill();
   }
@@ -191,13 +190,13 @@ export class Program implements ProcessName {
     const allStand = (): boolean => {
       const before = stood;
       stood = this.#family.halt();
-      // One look may have missed those that were born during it. A signal to the group misses none of its members.
+      // One scan can miss processes forked during it, whereas a signal to the group reaches every member.
       return stood && (before || !this.#family.isSpread);
     };
     try {
       await this.#reached(allStand);
     } catch {
-      // Half a pause would be taken for none, and nobody would end it.
+      // Undo a partial pause, which would go unnoticed and never be healed.
       this.#family.resume();
       throw this.#failure('SIGSTOP');
     }
@@ -218,7 +217,7 @@ export class Program implements ProcessName {
     });
   }
 
-  /** What its first process left ends with it. Bounded: what cannot be killed is left to `clean`. */
+  /** Kills the remaining descendants. Any that survive until the timeout are left to `clean`. */
   async #endRest(): Promise<void> {
     await this.#reached(() => this.#family.kill()).catch(() => undefined);
     groupGuard.remove(this.pid);
@@ -228,7 +227,7 @@ export class Program implements ProcessName {
     return new FaultlineError(
       'signal-failed',
       `the processes of ${this.pid} did not all react to ${signal} within ${SIGNAL_MS} ms`,
-      { hint: 'It may hang in the kernel (state D, a slow disk?); see ps -o pid,stat,wchan.' },
+      { hint: 'A process may be stuck in the kernel (state D), such as on a slow disk. Check ps -o pid,stat,wchan.' },
     );
   }
 }

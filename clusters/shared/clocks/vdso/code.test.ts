@@ -12,20 +12,20 @@ import {
   unpackOffset,
 } from './code.js';
 
-/** A month either way: that many nanoseconds are still exact. */
-const MOST_MS = 30 * 86_400_000;
+/** Up to a month in either direction, nanoseconds are still exact. */
+const MAX_MS = 30 * 86_400_000;
 
 describe('an offset in memory', () => {
-  it('is the one that was put there', () => {
+  it('survives a round trip', () => {
     fc.assert(
-      fc.property(fc.integer({ min: -MOST_MS, max: MOST_MS }), (ms) => {
+      fc.property(fc.integer({ min: -MAX_MS, max: MAX_MS }), (ms) => {
         expect(unpackOffset(packOffset(ms))).toBe(ms);
       }),
     );
     expect([0.25, -0.25, -1000.5].map((ms) => unpackOffset(packOffset(ms)))).toEqual([0.25, -0.25, -1000.5]);
   });
 
-  it('never has a second of nanoseconds, nor fewer than none: the code carries once', () => {
+  it('keeps nanoseconds in [0, 1e9), because the code carries only once', () => {
     fc.assert(
       fc.property(fc.double({ min: -1e9, max: 1e9, noNaN: true }), (ms) => {
         expect(BigInt.asUintN(30, packOffset(ms).readBigInt64LE())).toBeLessThan(1_000_000_000n);
@@ -36,15 +36,15 @@ describe('an offset in memory', () => {
 });
 
 describe('the code', () => {
-  it('has room for its data behind it, where its instructions expect them', () => {
+  it('is followed by its data, where the instructions expect it', () => {
     expect(CODE).toHaveLength(CODE_BYTES);
     expect(CODE.subarray(OFFSETS_AT).every((byte) => byte === 0)).toBe(true);
     expect([OFFSETS_AT % 8, CHOICE_AT]).toEqual([0, OFFSETS_AT + 16]);
-    // `lea rdx` at 14 and `movzx ecx` at 1b count from the next instruction.
+    // `lea rdx` at 14 and `movzx ecx` at 1b are relative to the next instruction.
     expect([0x1b + CODE.readInt32LE(0x17), 0x22 + CODE.readInt32LE(0x1e)]).toEqual([OFFSETS_AT, CHOICE_AT]);
   });
 
-  it('has three functions that each begin behind the return of the one before', () => {
+  it("has three functions, each starting after the previous one's return", () => {
     const starts = [...ENTRIES.values()];
     const RETURN = 0xc3;
     for (const [i, start] of starts.entries()) {
@@ -54,7 +54,7 @@ describe('the code', () => {
     }
   });
 
-  it('is reached by jumps that count from their end', () => {
+  it('is reached by jumps relative to the next instruction', () => {
     expect(jump(0x1000, 0x1000 + JUMP_BYTES).toString('hex')).toBe('e900000000');
     expect(jump(0x7ffe_0000_2000, 0x7ffe_0000_1000).readInt32LE(1)).toBe(-0x1000 - JUMP_BYTES);
   });

@@ -1,20 +1,19 @@
 /**
- * Three functions in place of a vDSO's, for x86-64, with the C calling convention: they ask the kernel for the time and
- * add an offset to what the wall clock shows (CLOCK_REALTIME and its coarse sister); all other clocks stay. Place,
- * bytes, and what the bytes mean.
+ * Replacements for three vDSO functions, for x86-64 with the C calling convention. They get the time from the kernel
+ * and add an offset for CLOCK_REALTIME and CLOCK_REALTIME_COARSE only. The columns are position, bytes and assembly.
  */
 const LISTING = `
 00: b8 e4 00 00 00         mov   eax, 228            clock_gettime(edi: clock, rsi: struct timespec *)
 05: 0f 05                  syscall
 07: 85 c0                  test  eax, eax
-09: 75 46                  jne   51                  an error is the caller's
+09: 75 46                  jne   51                  return errors to the caller
 0b: 85 ff                  test  edi, edi
 0d: 74 05                  je    14                  CLOCK_REALTIME
 0f: 83 ff 05               cmp   edi, 5
-12: 75 3d                  jne   51                  nor CLOCK_REALTIME_COARSE
+12: 75 3d                  jne   51                  not CLOCK_REALTIME_COARSE
 14: 48 8d 15 c5 00 00 00   lea   rdx, [e0]
 1b: 0f b6 0d ce 00 00 00   movzx ecx, byte [f0]
-22: 48 8b 0c ca            mov   rcx, [rdx + 8*rcx]  the offset that holds, in one piece
+22: 48 8b 0c ca            mov   rcx, [rdx + 8*rcx]  the active offset, read atomically
 26: 48 89 ca               mov   rdx, rcx
 29: 48 c1 fa 1e            sar   rdx, 30             its seconds
 2d: 81 e1 ff ff ff 3f      and   ecx, 2^30 - 1       its nanoseconds
@@ -48,7 +47,7 @@ const LISTING = `
 96: 48 85 f6               test  rsi, rsi
 99: 74 09                  je    a4
 9b: 31 ff                  xor   edi, edi
-9d: b8 60 00 00 00         mov   eax, 96             the time zone is as the kernel says
+9d: b8 60 00 00 00         mov   eax, 96             get the time zone from the kernel
 a2: 0f 05                  syscall
 a4: c3                     ret
 
@@ -65,7 +64,7 @@ d1: 49 89 00               mov   [r8], rax
 d4: c3                     ret
 `;
 
-/** Where they begin, by the names of those that they replace. */
+/** The entry points, by the name of the function that each replaces. */
 export const ENTRIES: ReadonlyMap<string, number> = new Map([
   ['__vdso_clock_gettime', 0x00],
   ['__vdso_gettimeofday', 0x60],
@@ -73,14 +72,14 @@ export const ENTRIES: ReadonlyMap<string, number> = new Map([
 ]);
 
 /**
- * After the code lie two offsets, and a byte that says which of them holds: another one is written where nobody reads,
- * and is in force with that byte.
+ * The code is followed by two offset slots and a byte that selects one. A new offset is written to the inactive slot
+ * and takes effect when the byte changes.
  */
 export const OFFSETS_AT = 0xe0;
 export const CHOICE_AT = 0xf0;
 export const CODE_BYTES = 0xf1;
 
-/** Code and data, with both offsets 0, for any place that is a multiple of 16. */
+/** The code and its data, with both offsets 0. It can be placed at any multiple of 16. */
 export const CODE: Buffer = assembled();
 
 function assembled(): Buffer {
@@ -93,7 +92,7 @@ function assembled(): Buffer {
 const NS_PER_SECOND = 1_000_000_000n;
 const NANOSECOND_BITS = 30n;
 
-/** An offset (milliseconds, either way) as the code reads it: seconds, rounded down, above 30 bits of nanoseconds. */
+/** Encodes a signed offset for the code: seconds, rounded down, above 30 bits of nanoseconds. */
 export function packOffset(offsetMs: number): Buffer {
   const ns = BigInt(Math.round(offsetMs * 1e6));
   const rest = ((ns % NS_PER_SECOND) + NS_PER_SECOND) % NS_PER_SECOND;
@@ -110,7 +109,7 @@ export function unpackOffset(packed: Buffer): number {
 
 export const JUMP_BYTES = 5;
 
-/** The instruction that goes from one place to another. */
+/** Encodes a relative jump. */
 export function jump(from: number, to: number): Buffer {
   const bytes = Buffer.from([0xe9, 0, 0, 0, 0]);
   bytes.writeInt32LE(to - from - JUMP_BYTES, 1);

@@ -7,8 +7,8 @@ const BYTES = 8192;
 const [SYMBOLS_AT, NAMES_AT, DYNAMIC_AT] = [0x200, 0x300, 0x400];
 
 /**
- * A vDSO with two functions and a variable, linked for `base`, whose loaded part and whose section headers end where
- * they are said to.
+ * A vDSO with two functions and a variable, linked at `base`. Its loaded segment ends at `loadedTo` and its section
+ * headers at `sectionsTo`.
  */
 function vdso({ base = 0n, loadedTo = 0x1552, sectionsTo = 0x1a50, machine = 62 }): Buffer {
   const image = Buffer.alloc(BYTES);
@@ -48,7 +48,7 @@ function vdso({ base = 0n, loadedTo = 0x1552, sectionsTo = 0x1a50, machine = 62 
       ['LINUX_2.6', 0x11, 0],
     ] as const
   ).entries()) {
-    // The first symbol is none.
+    // The first symbol is the null symbol.
     const at = SYMBOLS_AT + 24 * (i + 1);
     image.writeUInt32LE(name, at);
     image.writeUInt8(type, at + 4);
@@ -59,25 +59,25 @@ function vdso({ base = 0n, loadedTo = 0x1552, sectionsTo = 0x1a50, machine = 62 
 }
 
 describe('readVdso', () => {
-  it.each([0n, 0xffff_ffff_ff70_0000n])('finds the functions of one that is linked for %d', (base) => {
+  it.each([0n, 0xffff_ffff_ff70_0000n])('finds the functions of a vDSO linked at %d', (base) => {
     expect([...readVdso(vdso({ base })).functions]).toEqual([
       ['__vdso_time', 0xb00],
       ['__vdso_clock_gettime', 0xb30],
     ]);
   });
 
-  it('spares the section headers where there is room behind them', () => {
+  it('preserves the section headers if there is room after them', () => {
     expect(readVdso(vdso({})).freeFrom).toBe(0x1a50);
     expect(readVdso(vdso({ sectionsTo: BYTES - 100 })).freeFrom).toBe(0x1552);
   });
 
-  it('refuses what another processor runs', () => {
+  it('rejects other architectures', () => {
     expect(() => readVdso(vdso({ machine: 183 }))).toThrow(expect.objectContaining({ code: 'unsupported' }));
     expect(() => readVdso(Buffer.alloc(BYTES))).toThrow(expect.objectContaining({ code: 'unsupported' }));
   });
 
   it.skipIf(process.platform !== 'linux' || process.arch !== 'x64')(
-    "finds what is to be replaced in this kernel's, and room",
+    "finds the functions and free space in this kernel's vDSO",
     () => {
       const [, from = '', to = ''] =
         /^([0-9a-f]+)-([0-9a-f]+) .*\[vdso\]$/m.exec(readFileSync('/proc/self/maps', 'utf8')) ?? [];

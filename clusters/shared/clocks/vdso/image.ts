@@ -1,10 +1,10 @@
 import { FaultlineError } from '../../../../src/index.js';
 
-/** What of a vDSO (vdso(7)) matters to who changes it. Places count from its start. */
+/** The layout needed to patch a vDSO (vdso(7)). Positions are relative to its start. */
 export interface VdsoImage {
-  /** Where its functions begin, by name. */
+  /** Entry points by function name. */
   readonly functions: ReadonlyMap<string, number>;
-  /** From here to its end there is nothing that a running program needs. */
+  /** The start of the trailing space that a running program does not need. */
   readonly freeFrom: number;
 }
 
@@ -12,15 +12,15 @@ const X86_64 = 62;
 const SEGMENT = { load: 1, dynamic: 2 } as const;
 const ENTRY = { end: 0, strings: 5, symbols: 6 } as const;
 const SYMBOL_BYTES = 24;
-/** So much room behind the section headers is enough to leave them alone. */
+/** The section headers are preserved if at least this much space follows them. */
 const ROOM_BYTES = 512;
 
 /**
- * Reads the ELF file that a vDSO is, as it lies in memory: by its program headers and its dynamic section, as a program
- * does that looks for a function there. Throws FaultlineError `unsupported` for another processor's.
+ * Parses an in-memory vDSO through its program headers and dynamic section, as a program looking up a function would.
+ * Throws FaultlineError `unsupported` for other architectures.
  */
 export function readVdso(image: Buffer): VdsoImage {
-  if (image.length < 64 || image.readUInt32BE(0) !== 0x7f454c46) throw unsupported('is no ELF file');
+  if (image.length < 64 || image.readUInt32BE(0) !== 0x7f454c46) throw unsupported('is not an ELF file');
   if (image[4] !== 2 || image[5] !== 1 || image.readUInt16LE(18) !== X86_64)
     throw unsupported('is not that of a 64-bit program on x86-64');
   const segments = Array.from({ length: image.readUInt16LE(56) }, (_, i) => {
@@ -35,7 +35,7 @@ export function readVdso(image: Buffer): VdsoImage {
   const load = segments.find(({ type }) => type === SEGMENT.load);
   const dynamic = segments.find(({ type }) => type === SEGMENT.dynamic);
   if (load === undefined || dynamic === undefined) throw unsupported('has no dynamic section');
-  // Older kernels' are linked for an address at the end of memory.
+  // Older kernels link the vDSO at the top of the address space.
   const placeOf = (address: bigint): number => Number(address - load.address) + load.from;
   const entries = new Map<number, bigint>();
   for (let at = dynamic.from; at + 16 <= dynamic.from + dynamic.bytes; at += 16) {
@@ -51,7 +51,7 @@ export function readVdso(image: Buffer): VdsoImage {
   };
 }
 
-/** The table of names follows that of symbols, whose length stands nowhere. */
+/** The symbol table has no recorded length, but it ends where the string table starts. */
 function functionsOf(
   image: Buffer,
   symbols: number,
@@ -67,10 +67,7 @@ function functionsOf(
   return functions;
 }
 
-/**
- * After what is loaded come names and headers of sections, which only debuggers read: they are spared where they leave
- * enough.
- */
+/** Section names and headers follow the loaded segment. Only debuggers read them, but they are kept if space allows. */
 function freeFrom(image: Buffer, loadedTo: number): number {
   const headersTo = Number(image.readBigUInt64LE(40)) + image.readUInt16LE(58) * image.readUInt16LE(60);
   return headersTo > loadedTo && headersTo + ROOM_BYTES <= image.length ? headersTo : loadedTo;

@@ -13,19 +13,18 @@ import {
 } from './code.js';
 import { readVdso } from './image.js';
 
-/** As much of a thread's stack is searched for a signal handler that will return into a function's first bytes. */
+/** How much of a thread's stack to search for a signal handler that will return into a function's first bytes. */
 const STACK_BYTES = 8192;
 
 /**
- * The wall clock of one process that asks its vDSO for the time: Linux maps these functions into every process, and a
- * process has its own copy as soon as that is written to. It is reached through `/proc/<pid>/mem`, for which one must
- * be allowed to trace the process.
+ * The wall clock of a process that gets the time from its vDSO. Linux maps the vDSO into every process, copy-on-write.
+ * It is patched through `/proc/<pid>/mem`, which requires permission to trace the process.
  */
 export class ProcessClock implements Disposable {
   readonly #pid: number;
-  /** Descriptor of its memory; undefined when that was closed. */
+  /** The file descriptor of the process's memory, or undefined once closed. */
   #memory: number | undefined;
-  /** Addresses of the functions that are replaced, with the place of each one's replacement in our code. */
+  /** The address of each original function and of its replacement. */
   readonly #functions: readonly (readonly [from: number, to: number])[];
   readonly #code: number;
 
@@ -34,7 +33,7 @@ export class ProcessClock implements Disposable {
     this.#memory = memory;
     const { functions, freeFrom } = readVdso(this.#read(start, bytes));
     const place = Math.ceil(freeFrom / 16) * 16;
-    if (place + CODE_BYTES > bytes) throw new FaultlineError('unsupported', 'the vDSO has no room for other functions');
+    if (place + CODE_BYTES > bytes) throw new FaultlineError('unsupported', 'the vDSO has no room for the clock code');
     if (!functions.has('__vdso_clock_gettime')) throw new FaultlineError('unsupported', 'the vDSO has no clock');
     this.#code = start + place;
     this.#functions = [...ENTRIES].flatMap(([name, at]) => {
@@ -44,8 +43,8 @@ export class ProcessClock implements Disposable {
   }
 
   /**
-   * Undefined if the process is gone. Throws FaultlineError: `unsupported` where there is no such clock, `no-clock` if
-   * it cannot be reached.
+   * Returns undefined if the process is gone. Throws FaultlineError `unsupported` if it has no suitable vDSO, or
+   * `no-clock` if its memory is inaccessible.
    */
   static of(pid: number): ProcessClock | undefined {
     let memory: number | undefined;
@@ -59,7 +58,7 @@ export class ProcessClock implements Disposable {
         return undefined;
       throw cause instanceof FaultlineError
         ? cause
-        : new FaultlineError('no-clock', `the memory of process ${pid} cannot be reached: ${messageOf(cause)}`, {
+        : new FaultlineError('no-clock', `cannot access the memory of process ${pid}: ${messageOf(cause)}`, {
             cause,
             hint: 'Allow programs to trace their children (sysctl kernel.yama.ptrace_scope=1), or run as root.',
           });
@@ -67,8 +66,8 @@ export class ProcessClock implements Disposable {
   }
 
   /**
-   * How far the process is told to be ahead of its machine, milliseconds, as it stands in its memory: 0 as long as its
-   * functions are the kernel's. Undefined: it is gone, or runs another program.
+   * Reads the offset from the process's memory. Returns 0 if the functions are not replaced, and undefined if the
+   * process has exited or executed another program.
    */
   offsetMs(): number | undefined {
     try {
@@ -81,7 +80,7 @@ export class ProcessClock implements Disposable {
     }
   }
 
-  /** Whether its functions are replaced, by us or by whoever set the clock of the process that it was forked from. */
+  /** Whether the functions are replaced, either here or in a parent before it forked. */
   get isReplaced(): boolean {
     try {
       return this.#areReplaced();
@@ -90,7 +89,7 @@ export class ProcessClock implements Disposable {
     }
   }
 
-  /** Sets the clock of a process whose functions are replaced, while that runs; one that is gone is left alone. */
+  /** Sets a replaced clock without stopping the process. Does nothing if the process is gone. */
   set(offsetMs: number): void {
     try {
       const choice = 1 - (this.#read(this.#code + CHOICE_AT, 1)[0] ?? 0);
@@ -102,9 +101,9 @@ export class ProcessClock implements Disposable {
   }
 
   /**
-   * Replaces the functions, with an offset that holds at once. The process must have been told to stop, or be frozen:
-   * it is not done while a thread is `running`, or stands `in-the-way` of a jump and has to go on first. Throws
-   * FaultlineError `no-clock` if the kernel does not let us.
+   * Replaces the functions and applies the offset. The process must be frozen or have been sent SIGSTOP. Nothing
+   * changes if a thread is still `running`, or is `in-the-way` of a jump and must be resumed first. Throws
+   * FaultlineError `no-clock` if the kernel denies access.
    */
   replace(offsetMs: number): 'done' | 'running' | 'in-the-way' {
     try {
@@ -114,7 +113,7 @@ export class ProcessClock implements Disposable {
       this.#write(this.#code, CODE);
       this.set(offsetMs);
       for (const [from, to] of this.#functions) {
-        // Functions begin at multiples of 16: eight bytes at once, of which the last three stay.
+        // Functions are 16-byte aligned. Write eight bytes at once, of which the last three are unchanged.
         const bytes = this.#read(from, 8);
         jump(from, to).copy(bytes);
         this.#write(from, bytes);
@@ -130,7 +129,7 @@ export class ProcessClock implements Disposable {
     }
   }
 
-  /** Lets go of the process, whose clock stays as it is. Idempotent; it counts as gone from then on. */
+  /** Releases the process without changing its clock, and treats it as gone from then on. Idempotent. */
   [Symbol.dispose](): void {
     if (this.#memory !== undefined) closeSync(this.#memory);
     this.#memory = undefined;
@@ -140,10 +139,7 @@ export class ProcessClock implements Disposable {
     return this.#functions.every(([from, to]) => this.#read(from, JUMP_BYTES).equals(jump(from, to)));
   }
 
-  /**
-   * Whether no thread is, or will be when its signal handler returns, behind the first and before the last byte of a
-   * jump.
-   */
+  /** Whether no thread would resume in the middle of a jump instruction, now or when its signal handler returns. */
   #areFree(stands: readonly Stand[]): boolean {
     const taken = this.#functions.flatMap(([from]) => Array.from({ length: JUMP_BYTES - 1 }, (_, i) => from + 1 + i));
     const asBytes = taken.map((address) => {
@@ -164,7 +160,7 @@ export class ProcessClock implements Disposable {
     return found;
   }
 
-  /** As much as is there. */
+  /** Reads at most `bytes` bytes. */
   #readSome(at: number, bytes: number): Buffer {
     if (this.#memory === undefined) throw new Gone();
     const buffer = Buffer.alloc(bytes);
@@ -177,9 +173,9 @@ export class ProcessClock implements Disposable {
   }
 }
 
-/** The memory that was opened belongs to nobody any more. */
+/** The opened address space no longer exists. */
 class Gone extends Error {
-  override readonly message = 'the process is gone, or runs another program';
+  override readonly message = 'the process has exited or executed another program';
 }
 
 interface Mapping {
@@ -189,21 +185,19 @@ interface Mapping {
 
 function findVdso(pid: number): Mapping {
   const [, start, end] = /^([0-9a-f]+)-([0-9a-f]+) .*\[vdso\]$/m.exec(readFileSync(`/proc/${pid}/maps`, 'utf8')) ?? [];
-  if (start === undefined || end === undefined)
-    throw new FaultlineError('unsupported', 'the kernel gives the process no vDSO');
+  if (start === undefined || end === undefined) throw new FaultlineError('unsupported', 'the process has no vDSO');
   return { start: Number.parseInt(start, 16), bytes: Number.parseInt(end, 16) - Number.parseInt(start, 16) };
 }
 
-/** Where a thread stands: the addresses of its next instruction and of the top of its stack. */
+/** A thread's instruction pointer and stack pointer. */
 export interface Stand {
   readonly instruction: number;
   readonly stack: number;
 }
 
 /**
- * Where the threads of a process stand that has been stopped or frozen, of which the kernel is told by
- * `/proc/<pid>/task/<tid>/syscall` (proc(5)); undefined while one of them is still running. Throws what the file system
- * does if they are not ours to look at.
+ * Reads the thread positions of a stopped or frozen process from `/proc/<pid>/task/<tid>/syscall` (proc(5)). Returns
+ * undefined while any thread is running. Throws a file system error if access is denied.
  */
 export function standsOf(pid: number): readonly Stand[] | undefined {
   const stands: Stand[] = [];
@@ -218,8 +212,8 @@ export function standsOf(pid: number): readonly Stand[] | undefined {
 }
 
 /**
- * Whether a stop of the process has begun: a thread is stopped. Then the others that are in the kernel, even if they
- * wait for a disk there, stop before they come back from it.
+ * Whether at least one thread has stopped. Threads inside the kernel, even those waiting for a disk, then stop before
+ * they return to user space.
  */
 export function stopHasBegun(pid: number): boolean {
   return threadsOf(pid).some((thread) => {
@@ -228,12 +222,12 @@ export function stopHasBegun(pid: number): boolean {
   });
 }
 
-/** Their folders; none of a process that is gone. */
+/** The /proc folders of a process's threads. Empty if the process is gone. */
 function threadsOf(pid: number): readonly string[] {
   return ifThere(() => readdirSync(`/proc/${pid}/task`).map((thread) => `/proc/${pid}/task/${thread}`)) ?? [];
 }
 
-/** What a file of a thread says; undefined if that is gone. */
+/** Reads a thread's /proc file. Returns undefined if the thread is gone. */
 function readThread(path: string): string | undefined {
   return ifThere(() => readFileSync(path, 'utf8').trim()) || undefined;
 }

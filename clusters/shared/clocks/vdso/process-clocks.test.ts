@@ -6,16 +6,16 @@ const STATIC = '/usr/sbin/ldconfig';
 const GO = '/usr/bin/etcd';
 
 it.skipIf(process.platform !== 'linux')(
-  'a program that is linked dynamically is neither in Go nor static, nor is what is no program',
+  'dynamically linked programs and other files count as neither Go nor static',
   () => {
     expect([process.execPath, '/etc/passwd'].map(isGoOrStatic)).toEqual([false, false]);
   },
 );
 
-it.skipIf(!existsSync(STATIC))(`a static program is known (skipped without ${STATIC})`, () =>
+it.skipIf(!existsSync(STATIC))(`a static program is detected (skipped without ${STATIC})`, () =>
   expect(isGoOrStatic(STATIC)).toBe(true),
 );
 
-it.skipIf(!existsSync(GO))(`so is one in Go, though it is linked dynamically (skipped without ${GO})`, () =>
+it.skipIf(!existsSync(GO))(`a dynamically linked Go program is detected (skipped without ${GO})`, () =>
   expect(isGoOrStatic(GO)).toBe(true),
 );

@@ -2,15 +2,12 @@ import { FaultlineError, messageOf } from '../../../../src/index.js';
 import { ProcessClock } from './process-clock.js';
 import { closeSync, openSync, readFileSync, readSync, statSync } from 'node:fs';
 
-/**
- * The wall clocks of those of a program's processes that ask for the time themselves, and are not reached by
- * libfaketime: each has its own, in its memory.
- */
+/** The wall clocks of a program's processes that bypass libfaketime. Each process keeps its own clock in its memory. */
 export class ProcessClocks {
-  /** By process; why there is none where it cannot be moved. */
+  /** Each process's clock, or the reason why it cannot be set. */
   readonly #clocks = new Map<number, ProcessClock | FaultlineError>();
 
-  /** Finds out which of the program's processes these are; those that were found before and are gone are forgotten. */
+  /** Finds the processes among `pids` that bypass libfaketime, and forgets those that are gone. */
   look(pids: readonly number[]): void {
     for (const [pid, clock] of this.#clocks)
       if (!pids.includes(pid) || offsetOf(clock) === undefined) this.#forget(pid);
@@ -20,20 +17,20 @@ export class ProcessClocks {
     }
   }
 
-  /** Sets those that are replaced, which stops nobody. */
+  /** Sets the replaced clocks without stopping any process. */
   set(offsetMs: number): void {
     for (const clock of this.#clocks.values())
       if (clock instanceof ProcessClock && clock.isReplaced) clock.set(offsetMs);
   }
 
-  /** Whether all of them can be set. */
+  /** Whether all clocks can be set. */
   get isComplete(): boolean {
     return [...this.#clocks.values()].every((clock) => clock instanceof ProcessClock && clock.isReplaced);
   }
 
   /**
-   * Those that have to be replaced before they can be set, by process. Throws FaultlineError `unsupported` or
-   * `no-clock` if that cannot be.
+   * The clocks that still need replacing, by PID. Throws FaultlineError `unsupported` or `no-clock` if one cannot be
+   * replaced.
    */
   missing(): ReadonlyMap<number, ProcessClock> {
     const missing = new Map<number, ProcessClock>();
@@ -41,7 +38,7 @@ export class ProcessClocks {
       if (clock instanceof FaultlineError)
         throw new FaultlineError(
           clock.code,
-          `process ${pid} asks the kernel for the time, where libfaketime does not reach it, and ${clock.message}`,
+          `process ${pid} bypasses libfaketime, and its clock cannot be replaced: ${clock.message}`,
           { cause: clock, ...(clock.hint === undefined ? {} : { hint: clock.hint }) },
         );
       if (!clock.isReplaced && clock.offsetMs() !== undefined) missing.set(pid, clock);
@@ -49,12 +46,12 @@ export class ProcessClocks {
     return missing;
   }
 
-  /** How far one of them is ahead of the machine's, milliseconds; undefined if there is none. */
+  /** The offset of any one of the clocks, or undefined if there are none. */
   offsetMs(): number | undefined {
     return [...this.#clocks.values()].map(offsetOf).find((offset) => offset !== undefined);
   }
 
-  /** Lets go of all processes, whose clocks stay as they are. Idempotent. */
+  /** Releases all processes without changing their clocks. Idempotent. */
   close(): void {
     for (const pid of this.#clocks.keys()) this.#forget(pid);
   }
@@ -66,29 +63,28 @@ export class ProcessClocks {
   }
 }
 
-/** Undefined if it is reached otherwise, or gone. */
+/** Returns undefined if libfaketime reaches the process or the process is gone. */
 function clockOf(pid: number): ProcessClock | FaultlineError | undefined {
   try {
     return asksItself(pid) ? ProcessClock.of(pid) : undefined;
   } catch (error) {
     if (error instanceof FaultlineError) return error;
     if (['ENOENT', 'ESRCH'].includes((error as NodeJS.ErrnoException).code ?? '')) return undefined;
-    return new FaultlineError('no-clock', `what it runs cannot be seen: ${messageOf(error)}`, { cause: error });
+    return new FaultlineError('no-clock', `cannot read its executable: ${messageOf(error)}`, { cause: error });
   }
 }
 
-/** A clock that nobody can move is the machine's. */
+/** A clock that cannot be set shows the machine's time. */
 function offsetOf(clock: ProcessClock | FaultlineError): number | undefined {
   return clock instanceof FaultlineError ? 0 : clock.offsetMs();
 }
 
-/** What was found out about program files, by device, inode and time. */
+/** Caches `isGoOrStatic` by device, inode and modification time. */
 const known = new Map<string, boolean>();
 
 /**
- * Whether a process asks the vDSO itself for the time, so that libfaketime, which stands before the C library, does not
- * reach it: a program in Go, a static one, or one that was started without libfaketime. Throws what the file system
- * does if the process is gone.
+ * Whether a process bypasses libfaketime, which only intercepts C library calls. Go programs, static programs and
+ * programs started without libfaketime do. Throws a file system error if the process is gone.
  */
 export function asksItself(pid: number): boolean {
   const file = `/proc/${pid}/exe`;
@@ -98,15 +94,15 @@ export function asksItself(pid: number): boolean {
   known.set(key, byFile);
   if (byFile) return true;
   const maps = readFileSync(`/proc/${pid}/maps`, 'utf8');
-  // What LD_PRELOAD names is mapped before the C library: without that the process has only just begun.
+  // Preloaded libraries are mapped before the C library, so a process without the latter is still starting.
   return /\/libc[.-]/.test(maps) && !maps.includes('libfaketime');
 }
 
 const INTERPRETER = 3;
-/** The section in which a program in Go says how it was built: it begins with `Go buildinf:`. */
+/** The section with a Go program's build information, which starts with `Go buildinf:`. */
 const GO_SECTION = '.go.buildinfo';
 
-/** By the headers of a 64-bit ELF file; other files are taken for neither. */
+/** Checks the headers of a 64-bit ELF file. Returns false for other files. */
 export function isGoOrStatic(path: string): boolean {
   const file = openSync(path, 'r');
   const read = (at: number, bytes: number): Buffer => {

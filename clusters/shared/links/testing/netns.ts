@@ -18,7 +18,7 @@ const exec = promisify(execFile);
 const ENV = { PATH: SYSTEM_PATH };
 let made = 0;
 
-/** A node: a network namespace, an agent in it, and what the agent told of its own accord. */
+/** A network namespace with its agent and the events that the agent has sent. */
 export interface TestNode extends Peer {
   readonly mac: string;
   readonly agent: AgentClient;
@@ -27,7 +27,7 @@ export interface TestNode extends Peer {
   readonly namespace: string;
 }
 
-/** Nodes in namespaces of their own around a bridge in one more: the host's own namespace has no part in it. */
+/** Nodes in separate namespaces, joined by a bridge in another one. The host's namespace is not involved. */
 export class TestNetwork implements AsyncDisposable {
   readonly nodes: readonly TestNode[];
   readonly #namespaces: readonly string[];
@@ -87,7 +87,7 @@ export class TestNetwork implements AsyncDisposable {
     return found;
   }
 
-  /** Brings all links into force at all agents: those named as given, the others open. */
+  /** Applies the given faults on all agents and heals the other links. */
   async apply(faults: Readonly<Record<string, Partial<Omit<Incoming, 'from'>>>>): Promise<void> {
     const open = { delayMs: 0, jitterMs: 0, lossRate: 0, duplicateRate: 0, reorderRate: 0 };
     await Promise.all(
@@ -105,7 +105,7 @@ export class TestNetwork implements AsyncDisposable {
       await agent[Symbol.asyncDispose]();
       child.kill('SIGKILL');
     }
-    // What still runs in a namespace of ours was started by these tests.
+    // Everything in these namespaces was started by the tests.
     for (const namespace of this.#namespaces) {
       const { stdout } = await exec('ip', ['netns', 'pids', namespace], { env: ENV }).catch(() => ({ stdout: '' }));
       for (const pid of stdout.split('\n').filter((line) => line !== '')) tryKill(Number(pid));
@@ -115,12 +115,12 @@ export class TestNetwork implements AsyncDisposable {
   }
 }
 
-/** Runs a command in a node's namespace and gives its output. */
+/** Runs a command in a node's namespace and returns its output. */
 export async function inside(node: TestNode, ...argv: readonly string[]): Promise<string> {
   return (await exec('ip', ['netns', 'exec', node.namespace, ...argv], { env: ENV })).stdout;
 }
 
-/** Kills the programs of this name in a node's namespace; gives how many. */
+/** Kills the processes with this name in a node's namespace and returns their number. */
 export async function killInside(node: TestNode, program: string): Promise<number> {
   const { stdout } = await exec('ip', ['netns', 'pids', node.namespace], { env: ENV });
   const pids = stdout
@@ -171,7 +171,7 @@ interface AgentSpec extends Peer {
 
 function startAgent({ name, address, mac, namespace, root, config, path }: AgentSpec): TestNode {
   const folder = join(root, name);
-  // `ip netns exec` gives a mount namespace too: the small disk goes with its last process.
+  // `ip netns exec` also creates a mount namespace, so the tmpfs vanishes with its last process.
   const script = 'mkdir -p "$1" && mount -t tmpfs -o size=8m tmpfs "$1" && exec "$2" "$3" "$4"';
   const child = spawn(
     'ip',
@@ -212,6 +212,6 @@ function tryKill(pid: number): void {
   try {
     process.kill(pid, 'SIGKILL');
   } catch {
-    // It has ended by itself.
+    // It has already exited.
   }
 }

@@ -2,12 +2,12 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
-/** The agent as it is put into containers. */
+/** The bundled agent that containers run. */
 export const AGENT_BUNDLE = fileURLToPath(new URL('../../../../dist/bundle/docker-agent.js', import.meta.url));
-/** As in the image: no shims of other Pythons. */
+/** The same as in the image, without shims for other Python versions. */
 export const SYSTEM_PATH = '/usr/local/sbin:/usr/sbin:/sbin:/usr/bin:/bin';
 
-/** What is missing for tests in network namespaces, in one line; undefined: nothing. */
+/** A one-line reason why network namespace tests cannot run, or undefined if they can. */
 export function namespaceObstacle(): string | undefined {
   const works = (file: string, ...args: readonly string[]): boolean =>
     spawnSync(file, args, { env: { PATH: SYSTEM_PATH } }).status === 0;
@@ -22,7 +22,7 @@ export function namespaceObstacle(): string | undefined {
   return missing.length === 0 ? undefined : `missing: ${missing.join(', ')}`;
 }
 
-/** Why namespaces of this kernel have no IPv6, in one line; undefined: they have. */
+/** A one-line reason why IPv6 is unavailable in namespaces, or undefined if it is available. */
 export function ipv6Obstacle(): string | undefined {
   if (!existsSync('/proc/net/if_inet6')) return 'missing: IPv6 in this kernel';
   return spawnSync('ip6tables', ['--version'], { env: { PATH: SYSTEM_PATH } }).status === 0
@@ -30,7 +30,7 @@ export function ipv6Obstacle(): string | undefined {
     : 'missing: ip6tables';
 }
 
-/** The title of a group of tests that need namespaces: says why they are skipped. */
+/** Adds the reason for skipping to a test title. */
 export function titled(title: string, obstacle: string | undefined): string {
   return obstacle === undefined ? title : `${title} (skipped, ${obstacle})`;
 }

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { ProbeResult } from '../../helpers/agent-requests.js';
 import { inside, type TestNetwork, type TestNode } from './netns.js';
 
-/** What came of dialling a peer and sending it some bytes. */
+/** The result of connecting to a peer and sending it some bytes. */
 export interface Dialled {
   /** `echoed`, a code such as `ECONNREFUSED`, or `silence`. */
   readonly end: string;
@@ -30,7 +30,7 @@ const ECHO =
   `require('net').createServer((socket) => socket.on('error', () => 0).pipe(socket)).listen(Number(process.argv[1]), ` +
   `() => console.log('listening'))`;
 
-/** Listens on a node and gives back what is said. It ends with the network. */
+/** Starts an echo server on a node. It exits with the network. */
 export async function echo(node: TestNode, port: number): Promise<void> {
   const child = spawn('ip', ['netns', 'exec', node.namespace, process.execPath, '-e', ECHO, String(port)], {
     stdio: ['ignore', 'pipe', 'ignore'],
@@ -40,7 +40,7 @@ export async function echo(node: TestNode, port: number): Promise<void> {
   );
 }
 
-/** Dials a node from another and waits for its bytes to come back. */
+/** Connects from one node to another and waits for the echo. */
 export async function dial(
   from: TestNode,
   to: TestNode,
@@ -52,7 +52,7 @@ export async function dial(
   ) as Dialled;
 }
 
-/** Sends datagrams along a link and gives what came of them, once no more come. */
+/** Sends datagrams over a link and returns the result once they stop arriving. */
 export async function probe(
   network: TestNetwork,
   from: string,
@@ -65,7 +65,7 @@ export async function probe(
   const nothing: ProbeResult = { from, received: 0, duplicates: 0, reordered: 0, meanMs: null, maxMs: null };
   for (let before = ''; ;) {
     const now = (await agent.probeResult({ nonce })).find((result) => result.from === from) ?? nothing;
-    // What is lost leaves no trace to wait for: as long as nothing changes for longer than the link's own delay.
+    // Lost packets cannot be awaited, so wait until nothing has changed for longer than the link's delay.
     if (JSON.stringify(now) === before) return now;
     before = JSON.stringify(now);
     await sleep(settleMs);
