@@ -3,11 +3,11 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { SimClock } from './clock.js';
 
-/** More than enough for several breaths. */
+/** Enough actions to yield to the event loop several times. */
 const MANY = 20_000;
 
 describe('the order of simulated time', () => {
-  it('is that of the moments, and of one moment that of the asking', async () => {
+  it('follows the due time, then the order of scheduling', async () => {
     await fc.assert(
       fc.asyncProperty(
         fc.array(
@@ -40,7 +40,7 @@ describe('the order of simulated time', () => {
     );
   });
 
-  it('is the same however often the process takes a breath', async () => {
+  it('does not depend on how often the clock yields to the event loop', async () => {
     const clock = new SimClock();
     const moments = Array.from({ length: MANY }, (_, i) => (i * 7919) % 1000);
     const seen: number[] = [];
@@ -55,7 +55,7 @@ describe('the order of simulated time', () => {
     expect(clock.actions).toBe(MANY + 1);
   });
 
-  it('gives the process a breath now and then, so that its signals are seen', async () => {
+  it('yields to the event loop regularly, so that signals are handled', async () => {
     const clock = new SimClock();
     let beforeMs: number | undefined;
     setImmediate(() => void (beforeMs ??= clock.nowMs));
@@ -64,7 +64,7 @@ describe('the order of simulated time', () => {
     expect(beforeMs).toBeLessThan(MANY);
   });
 
-  it('has no moment between two nanoseconds, and none before now', async () => {
+  it('uses whole nanoseconds and never goes backward', async () => {
     const clock = new SimClock();
     const at: number[] = [];
     clock.in(1e-7, () => at.push(clock.now()));
@@ -80,7 +80,7 @@ describe('the order of simulated time', () => {
     expect(new Date(new SimClock().wallMs()).toISOString()).toBe('2026-01-01T00:00:00.000Z');
   });
 
-  it('goes on again after all have waited for nothing', async () => {
+  it('resumes after the queue has been empty', async () => {
     const clock = new SimClock();
     await clock.sleep(1);
     await new Promise((resolve) => setImmediate(resolve));
@@ -90,14 +90,14 @@ describe('the order of simulated time', () => {
   });
 });
 
-describe('whoever waits for a promise', () => {
-  /** What goes on over many turns before it asks for something itself. */
+describe('code that awaits a promise', () => {
+  /** Runs through many microtasks before it uses the clock. */
   async function slowly(clock: SimClock, turns: number): Promise<number> {
     for (let i = 0; i < turns; i++) await Promise.resolve();
     return clock.nowMs;
   }
 
-  it('has had its turn before the next action, even of the same moment', async () => {
+  it('runs before the next action, even one due at the same time', async () => {
     const clock = new SimClock();
     const order: string[] = [];
     clock.in(1, () => {
@@ -110,7 +110,7 @@ describe('whoever waits for a promise', () => {
     expect(order).toEqual(['a', 'resolved at 1', 'b', 'c']);
   });
 
-  it('has had it at every one of many actions, at a breath too', async () => {
+  it('runs after each of many actions, also when the clock yields', async () => {
     const clock = new SimClock();
     let late = 0;
     for (let ms = 1; ms <= MANY; ms++)
@@ -119,7 +119,7 @@ describe('whoever waits for a promise', () => {
     expect(late).toBe(0);
   });
 
-  it('may ask for the next action before those that were planned', async () => {
+  it('can schedule an action ahead of those already scheduled', async () => {
     const clock = new SimClock();
     const order: string[] = [];
     clock.in(5, () => order.push('planned'));
@@ -132,7 +132,7 @@ describe('whoever waits for a promise', () => {
 });
 
 describe('plain actions', () => {
-  /** What happens, promises included, when these are planned for one moment each. */
+  /** The order of actions and promise callbacks for these settings. */
   async function order(patient: boolean, stirs: boolean): Promise<readonly string[]> {
     const clock = new SimClock({ patient });
     const seen: string[] = [];
@@ -151,13 +151,13 @@ describe('plain actions', () => {
     return seen;
   }
 
-  it('let no promise go on before the next action, unless they say so', async () => {
+  it('do not run promise callbacks before the next action unless they call stir', async () => {
     expect(await order(false, false)).toEqual(['a', 'b', 'c', 'after a', 'after b', 'after c']);
     expect(await order(false, true)).toEqual(['a', 'b', 'after a', 'after b', 'c', 'after c']);
     expect(await order(true, false)).toEqual(['a', 'after a', 'b', 'after b', 'c', 'after c']);
   });
 
-  it('take their breaths as others do', async () => {
+  it('yield to the event loop like other actions', async () => {
     const clock = new SimClock();
     let beforeMs: number | undefined;
     setImmediate(() => void (beforeMs ??= clock.nowMs));
@@ -168,7 +168,7 @@ describe('plain actions', () => {
 });
 
 describe('waiting in simulated time', () => {
-  it('sleeps until the signal is aborted, with its reason, and leaves nothing behind', async () => {
+  it('rejects a sleep with the abort reason and leaves nothing behind', async () => {
     const clock = new SimClock();
     const stop = new AbortController();
     const reason = new Error('enough');
@@ -190,7 +190,7 @@ describe('waiting in simulated time', () => {
     expect(called).toEqual([2]);
   });
 
-  it('aborts after so long, or with the first of other signals', async () => {
+  it('aborts on timeout or with the first other signal', async () => {
     const clock = new SimClock();
     const stop = new AbortController();
     const [late, early] = [clock.within(5), clock.within(5, new AbortController().signal, stop.signal)];
@@ -205,7 +205,7 @@ describe('waiting in simulated time', () => {
     });
   });
 
-  it('ends with the end of time', async () => {
+  it('ends when the clock stops', async () => {
     const clock = new SimClock();
     const happened: string[] = [];
     clock.in(1, () => happened.push('before'));

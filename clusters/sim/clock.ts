@@ -1,6 +1,6 @@
 import { FaultlineError, type Clock } from '../../src/index.js';
 
-/** An action that is due at a moment. It can be cancelled by taking away what it does. */
+/** A scheduled action. Set `run` to undefined to cancel it. */
 export interface Due {
   readonly atNs: number;
   readonly order: number;
@@ -8,34 +8,30 @@ export interface Due {
   readonly plain: boolean;
 }
 
-/** Marks an action that lets no promise go on, unless it says so by `stir`. */
+/** Marks an action that settles no promise unless it calls `stir`. */
 type Plain = 'plain';
 
-/** 2026-01-01T00:00:00Z: a simulation knows no other day. */
+/** Every simulation starts at 2026-01-01T00:00:00Z. */
 const EPOCH_MS = 1_767_225_600_000;
-/** What a moment in nanoseconds loses at most by being told in milliseconds. */
+/** The maximum rounding error from expressing nanoseconds in milliseconds. */
 const ROUNDING_NS = 1e-3;
-/** After so many actions the process looks after its signals and its parent, once. */
-const BREATH = 8192;
-/** So much never happens at one moment, unless it would go on for ever. */
-const STANDSTILL = 2_000_000;
-/**
- * So much never happens in a second either, unless something makes ever more of itself: a busy run has a tenth of it.
- */
-const STORM = 500_000;
-/**
- * What is to run after it is a microtask, without the asynchronous context that Node makes for each of queueMicrotask.
- */
+/** The number of actions between yields to the event loop, which handles signals and messages from the parent. */
+const ACTIONS_PER_YIELD = 8192;
+/** More actions than this at one instant indicate an infinite loop. */
+const MAX_ACTIONS_PER_INSTANT = 2_000_000;
+/** More actions than this in one second indicate runaway growth. A busy run has a tenth as many. */
+const MAX_ACTIONS_PER_SECOND = 500_000;
+/** Queues microtasks without the async context that Node creates for each queueMicrotask call. */
 const RESOLVED = Promise.resolve();
 
 /**
- * Virtual time: actions in the order of their time, those of one moment in the order in which they were asked for. It
- * goes on by itself, as fast as it can, whenever everybody waits: Node runs `nextTick` when no promise is left that
- * could go on. Nothing that a simulated run waits for may take real time, or virtual time would fly past meanwhile.
+ * Virtual time. Actions run in order of due time, then in order of scheduling. Time advances as fast as possible
+ * whenever all code is waiting, which works because Node runs `nextTick` once the microtask queue is empty. A simulated
+ * run must never wait for anything that takes real time, or virtual time would race ahead.
  *
- * Most actions let no promise go on, and to look costs as much as they do. Those that are planned as `plain` are
- * therefore followed by the next at once, unless they have called `stir`. One that forgets to is no less deterministic:
- * the promise goes on later than it should, always at the same place.
+ * Most actions settle no promise, and draining microtasks costs as much as the action itself. The next action therefore
+ * follows a `plain` one immediately, unless that one called `stir`. Forgetting `stir` is still deterministic: the
+ * promise callback runs late, but always at the same point.
  */
 export class SimClock implements Clock {
   readonly #heap: Due[] = [];
@@ -44,10 +40,10 @@ export class SimClock implements Clock {
   #going = false;
   #stopped = false;
   #actions = 0;
-  /** Whether promises may go on before the next action. */
+  /** Whether to drain microtasks before the next action. */
   #stirred = false;
   readonly #patient: boolean;
-  /** Actions since time went on. */
+  /** The number of actions since time last advanced. */
   #stood = 0;
   /** The current second, and how many actions there were before it. */
   #second = 0;
@@ -55,7 +51,7 @@ export class SimClock implements Clock {
   #onStorm: ((error: FaultlineError) => void) | undefined;
   #broken = false;
 
-  /** `patient`: promises may go on after every action, plain or not; for tests. */
+  /** For tests, `patient` drains microtasks after every action, including plain ones. */
   constructor({ patient = false }: { readonly patient?: boolean } = {}) {
     this.#patient = patient;
   }
@@ -79,15 +75,15 @@ export class SimClock implements Clock {
   }
 
   /**
-   * Plans an action in `ms` milliseconds. Any wait takes time: who waits for a moment between two nanoseconds, and asks
-   * again at the first of them, gets to the second.
+   * Schedules an action in `ms` milliseconds. A positive wait takes at least one nanosecond, so code that waits for a
+   * time between two nanoseconds still makes progress.
    */
   in(ms: number, run: () => void, plain?: Plain): Due {
     const waitNs = Math.ceil(ms * 1e6 - ROUNDING_NS);
     return this.at(this.#nowNs + (ms > 0 ? Math.max(1, waitNs) : 0), run, plain);
   }
 
-  /** Plans an action at a moment, not before now. */
+  /** Schedules an action at a given time, or now if that is in the past. */
   at(atNs: number, run: () => void, plain?: Plain): Due {
     const due: Due = { atNs: Math.max(atNs, this.#nowNs), order: this.#orders++, run, plain: plain !== undefined };
     this.#push(due);
@@ -95,7 +91,7 @@ export class SimClock implements Clock {
     return due;
   }
 
-  /** A plain action has let a promise go on: it does before the next action. */
+  /** Call this when a plain action settles a promise, so that its callbacks run before the next action. */
   stir(): void {
     this.#stirred = true;
   }
@@ -140,14 +136,14 @@ export class SimClock implements Clock {
   }
 
   /**
-   * Calls back once if ever more happens and time hardly goes on: messages that multiply. No plain action happens from
-   * then on, so that what goes by the clock can come to its end.
+   * Calls back once if actions multiply while time barely advances, as in a message storm. Plain actions are then
+   * dropped, so that the remaining timers can finish the run.
    */
   onStorm(run: (error: FaultlineError) => void): void {
     this.#onStorm = run;
   }
 
-  /** The end of all time: nothing that is planned happens any more. */
+  /** Stops the clock permanently and drops all scheduled actions. */
   stop(): void {
     this.#stopped = true;
     this.#heap.length = 0;
@@ -160,8 +156,7 @@ export class SimClock implements Clock {
   }
 
   /**
-   * What is asked for by `nextTick` while promises go on runs when none can any more; asked for anywhere else it would
-   * come before them.
+   * A `nextTick` requested from a microtask runs after all microtasks. From anywhere else, it would run before them.
    */
   readonly #yield = (): void => process.nextTick(this.#run);
 
@@ -178,24 +173,24 @@ export class SimClock implements Clock {
       this.#stands(due.atNs);
       due.run = undefined;
       run();
-      if (++this.#actions % BREATH === 0) return void setImmediate(this.#run);
+      if (++this.#actions % ACTIONS_PER_YIELD === 0) return void setImmediate(this.#run);
       if (!plain || this.#stirred || this.#patient) return void RESOLVED.then(this.#yield);
     }
   };
 
-  /** Time goes on to a moment. Throws FaultlineError `time-stands-still` if it does not, for ever. */
+  /** Advances time. Throws FaultlineError `time-stands-still` after too many actions at one instant. */
   #stands(atNs: number): void {
     if (atNs > this.#nowNs) this.#stood = 0;
-    else if (++this.#stood > STANDSTILL)
+    else if (++this.#stood > MAX_ACTIONS_PER_INSTANT)
       throw new FaultlineError(
         'time-stands-still',
-        `more than ${STANDSTILL} things happen at ${this.#nowNs / 1e6} ms of virtual time: ` +
-          'something waits for no time at all, again and again',
+        `more than ${MAX_ACTIONS_PER_INSTANT} events occurred at ${this.#nowNs / 1e6} ms of virtual time: ` +
+          'a timer probably keeps rescheduling itself with no delay',
       );
     this.#nowNs = atNs;
     const second = Math.floor(atNs / 1e9);
     if (second !== this.#second) [this.#second, this.#before] = [second, this.#actions];
-    else if (this.#actions - this.#before > STORM && !this.#broken) this.#storm();
+    else if (this.#actions - this.#before > MAX_ACTIONS_PER_SECOND && !this.#broken) this.#storm();
   }
 
   #storm(): void {
@@ -205,8 +200,8 @@ export class SimClock implements Clock {
     this.#onStorm?.(
       new FaultlineError(
         'storm',
-        `more than ${STORM} things happened within second ${this.#second} of virtual time: ` +
-          'something makes ever more of itself, as messages do that are answered by more than one',
+        `more than ${MAX_ACTIONS_PER_SECOND} events occurred within second ${this.#second} of virtual time: ` +
+          'events are multiplying, for example because each message triggers several replies',
       ),
     );
   }

@@ -13,7 +13,7 @@ import { CALM } from './setting.js';
 import { programs, SPEC, type Program } from './testing/machines.js';
 
 const never = new AbortController().signal;
-/** From a client to a node, and back. */
+/** The round-trip time between a client and a node. */
 const WAY_MS = 2;
 
 type SimCluster = Cluster & Required<Pick<Cluster, 'exchange' | 'lost'>>;
@@ -48,7 +48,7 @@ interface Served {
   readonly ask: (body: unknown, timeoutMs?: number, signal?: AbortSignal) => Promise<Exchange>;
 }
 
-/** Two nodes that run the program, once they serve. */
+/** Starts two nodes with the program and waits until they serve. */
 async function served(program: Program): Promise<Served> {
   const clock = new SimClock();
   const trace: TraceEvent[] = [];
@@ -75,7 +75,7 @@ async function served(program: Program): Promise<Served> {
   };
 }
 
-/** Answers after so many milliseconds. */
+/** A program that answers after `afterMs`. */
 function answers(afterMs: number, heard: unknown[] = []): Program {
   return (machine) =>
     machine.serve((request, answer) => {
@@ -85,7 +85,7 @@ function answers(afterMs: number, heard: unknown[] = []): Program {
 }
 
 describe('a request to a simulated node', () => {
-  it('is answered after the way there, the work, and the way back', async () => {
+  it('is answered after the round trip plus the processing time', async () => {
     const { ask, clock, trace } = await served(answers(50));
     const startMs = clock.nowMs;
     expect(await ask('x')).toEqual({ kind: 'answer', status: 200, body: { was: 'x' } });
@@ -118,13 +118,13 @@ describe('a request to a simulated node', () => {
     expect(clock.nowMs).toBe(5 + 20 + WAY_MS);
   });
 
-  it('is answered when the node is killed with the answer on its way', async () => {
+  it('is answered if the node is killed while the answer is in flight', async () => {
     const { ask, cluster, clock } = await served(answers(50));
     clock.in(53, () => void cluster.nodes[0]?.signal('SIGKILL'));
     expect(await ask('x')).toMatchObject({ kind: 'answer' });
   });
 
-  it('is lost when no answer comes in time, or its client has enough; the node works on', async () => {
+  it('is lost on timeout or abort, while the node keeps working', async () => {
     const heard: unknown[] = [];
     const { ask, clock, trace } = await served(answers(50, heard));
     expect(await ask('late', 10)).toEqual({ kind: 'lost', code: 'timeout', message: 'no answer in time' });
@@ -139,7 +139,7 @@ describe('a request to a simulated node', () => {
     expect(trace.filter((event) => event.kind === 'message' && event.lost === 'late').length).toBe(2);
   });
 
-  it('waits for a paused node, and is answered when that goes on', async () => {
+  it('is answered when a paused node resumes', async () => {
     const { ask, cluster, clock } = await served(answers(0));
     await cluster.nodes[0]?.signal('SIGSTOP');
     clock.in(200, () => void cluster.nodes[0]?.signal('SIGCONT'));
@@ -149,7 +149,7 @@ describe('a request to a simulated node', () => {
     expect(await ask('x', 100)).toMatchObject({ kind: 'lost', code: 'timeout' });
   });
 
-  it('needs a node that there is', async () => {
+  it('requires an existing node', async () => {
     const { cluster } = await served(answers(0));
     expect(() =>
       cluster.exchange({ endpoint: { host: 'n9', port: 1 }, method: 'GET', path: '/', body: null, timeoutMs: 1 }),
@@ -158,7 +158,7 @@ describe('a request to a simulated node', () => {
 });
 
 describe('a simulated cluster', () => {
-  it('carries messages between its nodes, which a cut holds and a death loses', async () => {
+  it('carries messages, which a cut holds and a crash loses', async () => {
     const got: string[] = [];
     const { cluster, clock } = await served((machine) => {
       machine.receive((from, message) => got.push(`${from} to ${machine.node}: ${String(message)}`));
@@ -180,7 +180,7 @@ describe('a simulated cluster', () => {
     expect(got.length).toBeGreaterThan(before);
   });
 
-  it('keeps the ends that nobody asked for, and ends in silence', async () => {
+  it('records unexpected exits, but none during shutdown', async () => {
     const { cluster, clock } = await served((machine) => {
       if (machine.node === 'n2') machine.after(10, () => machine.exit(3));
     });
@@ -193,7 +193,7 @@ describe('a simulated cluster', () => {
     expect(await cluster.nodes[0]?.state()).toBe('stopped');
   });
 
-  it('has clocks that are wrong by as much as the world and the system say, each by itself', async () => {
+  it('has clocks that drift independently, within the limits of the setting and the system', async () => {
     const rates = async (drift: number): Promise<readonly number[]> => {
       const clock = new SimClock();
       const shown: (() => number)[] = [];
@@ -217,7 +217,7 @@ describe('a simulated cluster', () => {
     for (const rate of wrong) expect(Math.abs(rate - 1)).toBeLessThanOrEqual(0.1);
   });
 
-  it('is not made without a simulated system, virtual time, and a world that makes sense', async () => {
+  it('requires a simulated system, virtual time and a valid setting', async () => {
     const { simulation: _, ...without } = request(answers(0));
     await expect(provisionSim(without)).rejects.toMatchObject({
       code: 'not-simulated',
@@ -237,7 +237,7 @@ describe('a simulated cluster', () => {
   });
 });
 
-it('a simulated cluster is lost, and time goes on, when messages make ever more messages', async () => {
+it('a message storm fails the simulated cluster without stopping time', async () => {
   const { cluster, clock } = await served((machine) => {
     const other = machine.node === 'n1' ? 'n2' : 'n1';
     machine.receive(() => {
@@ -258,6 +258,6 @@ it('a simulated cluster is lost, and time goes on, when messages make ever more 
   expect(cluster.lost.aborted).toBe(true);
   expect(cluster.lost.reason).toMatchObject({
     code: 'storm',
-    message: expect.stringMatching(/more than 500000 things happened within second 0 of virtual time/) as unknown,
+    message: expect.stringMatching(/more than 500000 events occurred within second 0 of virtual time/) as unknown,
   });
 }, 120_000);

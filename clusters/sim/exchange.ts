@@ -5,14 +5,14 @@ import type { SimNode } from './node.js';
 /** The network between the clients and the nodes of a simulation. */
 export interface ClientNetwork {
   readonly clock: SimClock;
-  /** Of the way between a client and a node, milliseconds. */
+  /** The range of one-way latency between a client and a node. */
   readonly clientMs: readonly [number, number];
   /** Uniform in [0, 1). */
   readonly draw: () => number;
   readonly trace: ((event: TraceEvent) => void) | undefined;
 }
 
-/** A request of a client: there, in the program, and back. What the program does not live to answer is lost. */
+/** Simulates a client's request and its response. The request is lost if the program exits before answering. */
 export function exchange(
   { clock, trace, clientMs: [low, high], draw }: ClientNetwork,
   node: SimNode,

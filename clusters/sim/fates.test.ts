@@ -8,7 +8,7 @@ function fates(setting: Partial<SimSetting['network']>, key = 1): Fates {
   return new Fates({ ...CALM.network, ...setting }, key);
 }
 
-/** How long messages of a sort take on a link at a time. */
+/** Samples the delays of one message type on a link at a given time. */
 function ways(of: Fates, link: number, sort: string, nowMs: number, count = 50): readonly number[] {
   return Array.from({ length: count }, (_, n) => of.arrivalMs(link, n, 3, nowMs, sort) - nowMs);
 }
@@ -26,13 +26,13 @@ describe('the order "sorts"', () => {
   const times = [100, 1100, 2100, 3100];
   const places = links.flatMap((link) => SORTS.flatMap((sort) => times.map((at) => ({ link, sort, at }))));
 
-  it('has sorts that are quick on a link and others that are very slow there', () => {
+  it('makes some message types fast on a link and others very slow', () => {
     const means = places.map(({ link, sort, at }) => ways(of, link, sort, at).reduce((a, b) => a + b, 0) / 50);
     expect(means.filter((ms) => ms < 5).length / means.length).toBeGreaterThan(0.6);
     expect(means.filter((ms) => ms > 100).length / means.length).toBeGreaterThan(0.05);
   });
 
-  it('treats a sort on a link in one way for a time, and then perhaps in another', () => {
+  it('treats a type on a link consistently for a while, then may change', () => {
     for (const { link, sort, at } of places.slice(0, 100)) {
       const [low, high] = [Math.min(...ways(of, link, sort, at)), Math.max(...ways(of, link, sort, at))];
       expect(high / low).toBeLessThanOrEqual(3);
@@ -45,7 +45,7 @@ describe('the order "sorts"', () => {
     expect(changed.length / places.length).toBeGreaterThan(0.9);
   });
 
-  it('loses or doubles some sorts on some links, and leaves most alone', () => {
+  it('drops or duplicates some types on some links, and leaves most alone', () => {
     const share = (hit: (link: number, n: number, at: number, sort: string) => boolean): number =>
       places.filter(({ link, sort, at }) => Array.from({ length: 40 }, (_, n) => hit(link, n, at, sort)).some(Boolean))
         .length / places.length;
@@ -55,13 +55,13 @@ describe('the order "sorts"', () => {
     }
   });
 
-  it('is another one with another key', () => {
+  it('depends on the key', () => {
     expect(ways(fates(setting, 2), 1000, 'prepare', 100)).not.toEqual(ways(of, 1000, 'prepare', 100));
   });
 });
 
 describe('the order "stragglers"', () => {
-  it('has as many late messages as it says, and the others quick', () => {
+  it('delays the configured share of messages and delivers the rest quickly', () => {
     const all = ways(fates({ order: 'stragglers', delayMs: [0.2, 1500], lateRate: 0.2 }), 7, 'accept', 0, 5000);
     const late = all.filter((ms) => ms > 3);
     expect(late.length / all.length).toBeGreaterThan(0.17);

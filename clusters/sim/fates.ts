@@ -1,28 +1,28 @@
 import { hashString, mix32 } from '../../src/index.js';
 import type { SimSetting } from './setting.js';
 
-/** Uniform in [0, 1): the draw `salt` for number `n` of what has this key. */
+/** Hashes a key, a sequence number and a salt to a uniform value in [0, 1). */
 export function unit(key: number, n: number, salt: number): number {
   return mix32(key ^ mix32(Math.imul(n, 64) + salt)) / 2 ** 32;
 }
 
-/** How messages of one sort fare on one link for a time, with the order `sorts`. */
+/** The temporary treatment of one message type on one link, in the `sorts` order. */
 interface Mood {
   readonly paceMs: number;
   readonly lossRate: number;
   readonly duplicateRate: number;
 }
 
-/** Of ten moods so many are usual, slow, and lossy; with the others messages come twice. */
+/** The share of normal, slow and lossy moods, out of ten. The rest duplicate messages. */
 const [USUAL, SLOW, LOSSY] = [5.5, 2, 1.25];
-/** Of ten sorts so many have one mood on all links. */
+/** The share of message types, out of ten, that have the same mood on all links. */
 const EVERYWHERE = 2;
-/** The usual pace with the orders `sorts` and `stragglers`: up to so many milliseconds. */
+/** The maximum normal delay in the `sorts` and `stragglers` orders. */
 const USUAL_MS = 3;
 
 /**
- * What becomes of messages in a world, besides what nemeses do to them: when they arrive, which are lost, which come
- * twice. A function of the link's key, the number of the message, its sort and the time.
+ * Decides the delay, loss and duplication of messages, apart from injected faults. Each decision is a function of the
+ * link's key, the message's number and type, and the time.
  */
 export class Fates {
   readonly #setting: SimSetting['network'];
@@ -55,7 +55,7 @@ export class Fates {
     );
   }
 
-  /** When a message arrives that is sent now, milliseconds. `salt` tells its copies apart. */
+  /** The arrival time of a message sent now. `salt` distinguishes its copies. */
   arrivalMs(key: number, n: number, salt: number, nowMs: number, sort: string): number {
     const {
       order,
@@ -84,7 +84,7 @@ export class Fates {
       case 'rounds':
         return (Math.floor(nowMs / roundMs) + 1) * roundMs + 0.5 * unit(key, n, salt);
       case 'sorts': {
-        // A copy may come long after.
+        // A duplicate may arrive much later.
         const copy = salt > 3;
         const paceMs = copy ? spread(low, high, unit(key, n, salt + 1)) : this.#mood(key, nowMs, sort).paceMs;
         return nowMs + paceMs * (0.5 + unit(key, n, salt));
@@ -121,7 +121,7 @@ export class Fates {
   }
 }
 
-/** Between two numbers, even by their logarithms. */
+/** Interpolates between two numbers on a logarithmic scale. */
 function spread(low: number, high: number, at: number): number {
   return low * (high / Math.max(low, 1e-3)) ** at;
 }

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { InOrder } from './in-order.js';
 
-it('what is on its way stays in its order, whoever leaves', () => {
+it('items keep their order whichever one is removed', () => {
   const act = fc.oneof(
     { weight: 200, arbitrary: fc.record({ add: fc.constant(true) }) },
     { weight: 190, arbitrary: fc.record({ leave: fc.oneof(fc.constant(0), fc.nat(20)) }) },

@@ -1,20 +1,17 @@
-/** So many places of those that have left are borne before the others move up. */
+/** The minimum number of empty leading slots before the array is compacted. */
 const ROOM = 64;
 
-/**
- * Things in the order in which they came, of which nearly always the first leaves: then neither adding nor leaving
- * depends on how many there are.
- */
+/** A queue that allows removing any item. Adding, and the usual case of removing the first, take constant time. */
 export class InOrder<T> {
   #all: (T | undefined)[] = [];
-  /** Before it, everything has left. */
+  /** All slots before this index are empty. */
   #first = 0;
 
   add(item: T): void {
     this.#all.push(item);
   }
 
-  /** What has left already may leave again. */
+  /** Removes an item if it is present. */
   leave(item: T): void {
     const all = this.#all;
     const at = all.indexOf(item, this.#first);
@@ -26,12 +23,12 @@ export class InOrder<T> {
     this.#first = 0;
   }
 
-  /** Those that are there. */
+  /** The remaining items. */
   get left(): readonly T[] {
     return this.#all.filter((item) => item !== undefined);
   }
 
-  /** Takes all out. */
+  /** Removes and returns all items. */
   takeAll(): readonly T[] {
     const { left } = this;
     this.#all = [];

@@ -8,7 +8,7 @@ export const simProvider = defineCluster({
   name: 'sim',
   description:
     'A deterministic simulation in virtual time: the same programs on simulated networks, clocks and disks. ' +
-    'A seed replays to the byte.',
+    'The same seed repeats a run byte for byte.',
   virtual: {
     clock: () => new SimClock(),
     setting: simSettingSchema,
@@ -20,7 +20,7 @@ export const simProvider = defineCluster({
   },
   examine: async () => ({
     provider: 'sim',
-    facts: [{ what: 'simulation', ok: true, detail: 'needs nothing of the host' }],
+    facts: [{ what: 'simulation', ok: true, detail: 'works on any host' }],
     capabilities: SIM_CAPABILITIES,
   }),
   provision: provisionSim,

@@ -9,15 +9,15 @@ export interface Flight {
   readonly sentNs: number;
   readonly life: number | undefined;
   /**
-   * It has been on its way before, and was held by a cut: whether it comes twice is decided. Otherwise copies would
-   * have copies, and links that are cut again and again ever more of them.
+   * Set if a cut caught the message in flight, so its duplication is already decided. Otherwise copies would be copied
+   * again and multiply with every cut.
    */
   readonly again?: true;
 }
 
 /**
- * A message that is on its way, its arrival, and how that was planned: the n-th message of the link, the draw it began
- * with, and whether it waits its turn on a narrow link.
+ * A message in flight, with its scheduled arrival and the inputs to that: its number on the link, its salt, and whether
+ * it is queued on a throttled link.
  */
 export interface Way {
   readonly flight: Flight;
@@ -29,17 +29,17 @@ export interface Way {
 
 export interface Link extends LinkName {
   readonly key: number;
-  /** Whether messages fare on it as the world has it. */
+  /** Whether the setting's delays, loss and duplication apply to this link. */
   readonly troubled: boolean;
   readonly byOwner: Map<string, readonly LinkFault[]>;
-  /** The sum of the faults in force. */
+  /** The combined active faults. */
   trouble: LinkState;
-  /** Messages so far: with the key it decides what becomes of the next one. */
+  /** The number of messages so far. With the key, it decides the fate of the next one. */
   count: number;
-  /** What is on its way, in the order in which it was sent; only where order is kept. */
+  /** The messages in flight, in sending order. Tracked only on ordered or throttled links. */
   readonly ways: InOrder<Way>;
   lastArrivalNs: number;
-  /** When a narrow link is free again. */
+  /** When a throttled link is free again. */
   busyUntilNs: number;
   held: Flight[];
   deliveredChunks: number;
@@ -50,10 +50,10 @@ export interface Link extends LinkName {
   disturbedChunks: number;
 }
 
-/** What a message weighs where its size does not matter. */
+/** The assumed size of a message when the exact size does not matter. */
 export const NOMINAL_BYTES = 200;
 
-/** A probe of ours, which no program gets. */
+/** A probe message, which is never delivered to a program. */
 export class Probe {
   readonly arrivals: number[] = [];
   constructor(readonly sentNs: number) {}
@@ -101,12 +101,12 @@ export function statsOf(link: Link): LinkStats {
 
 type Troubles = 'stalledChunks' | 'resets' | 'delayedChunks' | 'disturbedChunks';
 
-/** Counts what happened to a message of the nodes; ours are in nobody's counters. */
+/** Increments a counter unless the message is a probe. */
 export function count(link: Link, { message }: Flight, counter: Troubles): void {
   if (!(message instanceof Probe)) link[counter]++;
 }
 
-/** What became of the probes on a link. */
+/** Summarizes the probes on a link. */
 export function probed({ from, to }: LinkName, probes: readonly Probe[]): LinkProbe {
   const arrived = probes.filter(({ arrivals }) => arrivals.length > 0);
   const ways = arrived.map(({ sentNs, arrivals }) => ((arrivals[0] ?? sentNs) - sentNs) / 1e6);

@@ -4,7 +4,7 @@ import { Links } from './testing/links.js';
 
 const never = new AbortController().signal;
 
-/** A network on which one message of each of these sorts has arrived, the first of them most often. */
+/** A network that has delivered messages of each of these types, the first type most often. */
 async function after(...sorts: readonly string[]): Promise<Links> {
   const links = new Links();
   for (const [i, sort] of sorts.entries()) {
@@ -14,8 +14,8 @@ async function after(...sorts: readonly string[]): Promise<Links> {
   return links;
 }
 
-describe('a moment that matters', () => {
-  it('is when a message of a sort that was seen before is sent or arrives, or soon after', async () => {
+describe('a critical moment', () => {
+  it('comes when or just after a message of a known type is sent or received', async () => {
     const links = await after('accept', 'accepted', 'prepare');
     for (let seed = 0; seed < 60; seed++) {
       const begun = links.clock.nowMs;
@@ -32,7 +32,7 @@ describe('a moment that matters', () => {
     }
   });
 
-  it('is of the rare sorts more often', async () => {
+  it('favors rare message types', async () => {
     const links = await after('accept', 'accepted', 'prepare');
     const counts = new Map<string, number>();
     for (let seed = 0; seed < 300; seed++) {
@@ -46,7 +46,7 @@ describe('a moment that matters', () => {
     expect([...counts.keys()].sort()).toEqual(['accept', 'accepted', 'prepare']);
   });
 
-  it('is of a node that writes to its disk, or changes a name there, if one on a disk is wanted', async () => {
+  it('is a write or name change if a disk moment is requested', async () => {
     const links = await after('accept');
     const { moments } = links.net;
     for (const act of ['write', 'rename', 'remove'] as const) moments.act(act, 'c');

@@ -9,25 +9,22 @@ interface Waiting {
 }
 
 /**
- * So long after it something may be done, milliseconds: at once, before a write is on the disk, or when a message has
- * had its effect. Never at the same moment, or a script that does it again could come first.
+ * The possible delays after an event: immediately, before a write reaches the disk, or after a message has taken
+ * effect. None is zero, because a replayed fault could then precede the event.
  */
 const LATER_MS = [0.001, 0.001, 0.3, 2, 10] as const;
 
-/**
- * What may be waited for on a disk: bytes that have left the program and not arrived, and names that have changed and
- * may change back.
- */
+/** The disk events that can be awaited: writes in progress, and name changes that may still be undone. */
 const ACTS: Readonly<Record<string, 'begun' | 'done'>> = {
   write: 'begun',
   rename: 'done',
   remove: 'done',
 } satisfies Record<DiskAct, 'begun' | 'done'>;
 
-/** Watches messages go by, and what programs do to their disks, for those who wait for one of a certain sort. */
+/** Watches messages and disk operations for callers that wait for a particular type. */
 export class Moments {
   readonly #clock: SimClock;
-  /** How often each sort has arrived, and each act was seen. */
+  /** How often each message type and disk operation was seen. */
   readonly #messages = new Map<string, number>();
   readonly #acts = new Map<string, number>();
   #waiting: Waiting[] = [];
@@ -42,16 +39,13 @@ export class Moments {
     this.#tell(was, sort, from, to);
   }
 
-  /** A program does something to the disk of its node. */
+  /** Records a disk operation. */
   act(act: DiskAct, node: string): void {
     count(this.#acts, act);
     this.#tell(ACTS[act] ?? 'done', act, node, node);
   }
 
-  /**
-   * See Cluster.moment. Any sort that was seen so far, the rare ones more often: what happens all the time is met
-   * without waiting for it.
-   */
+  /** See Cluster.moment. Picks a type seen so far, favoring rare ones, since faults hit frequent ones anyway. */
   async next({ random, patienceMs, onDisk }: WantedMoment, signal: AbortSignal): Promise<Moment | undefined> {
     if (signal.aborted) return undefined;
     const disk = random.float() < onDisk && this.#acts.size > 0;

@@ -15,7 +15,7 @@ async function stats({ net }: Links, { from, to } = AB): Promise<LinkStats> {
   return found;
 }
 
-/** Links with faults in force on a to b. */
+/** A network with these faults on the link from a to b. */
 async function faulty(...faults: readonly Omit<LinkFault, 'from' | 'to'>[]): Promise<Links> {
   const links = new Links();
   for (const [owner, fault] of faults.entries()) await links.net.apply(`owner ${owner}`, [{ ...AB, ...fault }]);
@@ -58,7 +58,7 @@ describe('a cut link', () => {
     );
   });
 
-  it('has no more copies of a message the more often it is cut', async () => {
+  it('does not multiply copies of a message when it is cut repeatedly', async () => {
     const links = new Links({ order: 'priorities', delayMs: [20, 30], changesPerSecond: 0, duplicateRate: 1 });
     for (let i = 0; i < 10; i++) links.net.send('a', 'b', i);
     for (let times = 0; times < 12; times++) {
@@ -70,7 +70,7 @@ describe('a cut link', () => {
     expect(links.got('a', 'b').length).toBe(20);
   });
 
-  it('loses what is on its way where messages are not in connections, and holds what comes', async () => {
+  it('loses messages in flight on a connectionless network, and holds new ones', async () => {
     const links = new Links({ order: 'uniform', delayMs: [5, 9] });
     links.net.send('a', 'b', 'on its way');
     await links.net.apply('cut', [{ ...AB, drop: 'stall' }]);
@@ -82,7 +82,7 @@ describe('a cut link', () => {
     expect(links.lost()).toEqual(['cut']);
   });
 
-  it('that resets loses what was held, what is on its way and what comes', async () => {
+  it('that resets loses held, in-flight and new messages', async () => {
     const links = new Links({ delayMs: [5, 9] });
     await links.net.apply('cut', [{ ...AB, drop: 'stall' }]);
     links.net.send('a', 'b', 'held');
@@ -101,7 +101,7 @@ describe('a cut link', () => {
     expect(await stats(links)).toMatchObject({ resets: 3 });
   });
 
-  it('that begins to reset lets nothing go that it held', async () => {
+  it('that switches to reset does not release held messages', async () => {
     const links = await faulty({ drop: 'stall' });
     links.net.send('a', 'b', 'held');
     await links.net.apply('another', [{ ...AB, drop: 'reset' }]);
@@ -113,7 +113,7 @@ describe('a cut link', () => {
 });
 
 describe('faults of several owners', () => {
-  it('add up, and each is cleared by itself', async () => {
+  it('add up and can be cleared separately', async () => {
     const links = new Links({ delayMs: [1, 1] });
     const wayMs = async (): Promise<number | undefined> => {
       const [sentMs, before] = [links.clock.nowMs, links.arrivals.length];
@@ -147,7 +147,7 @@ describe('faults of several owners', () => {
   it.each([
     ['one', [{ lossRate: 0.3 }], 0.3],
     ['two, as independent chances', [{ lossRate: 0.3 }, { lossRate: 0.5 }], 0.65],
-  ])('lose as many as they say: %s', async (_, faults, rate) => {
+  ])('drop messages at the given rate: %s', async (_, faults, rate) => {
     const links = await faulty(...faults);
     await links.send('a', 'b', MANY);
     await links.settled();
@@ -157,7 +157,7 @@ describe('faults of several owners', () => {
     expect(await stats(links)).toMatchObject({ disturbedChunks: MANY - links.got('a', 'b').length });
   });
 
-  it('double as many as they say', async () => {
+  it('duplicate messages at the given rate', async () => {
     const links = await faulty({ duplicateRate: 0.25 });
     await links.send('a', 'b', MANY);
     await links.settled();
@@ -165,9 +165,9 @@ describe('faults of several owners', () => {
     expect(Math.abs(links.got('a', 'b').length - 1.25 * MANY)).toBeLessThan(5 * Math.sqrt(MANY * 0.25 * 0.75));
   });
 
-  it('let be overtaken as many as they say, and keep the others in order', async () => {
+  it('reorder messages at the given rate and keep the others in order', async () => {
     const links = await faulty({ reorderRate: 0.2 });
-    // Sent faster than the late ones come: nearly each of them is overtaken.
+    // Messages are sent so fast that nearly every delayed one is overtaken.
     await links.send('a', 'b', MANY, { everyMs: 0.2 });
     await links.settled();
     const got = links.got('a', 'b');
@@ -188,7 +188,7 @@ describe('faults of several owners', () => {
     expect(await stats(links)).toMatchObject({ delayedChunks: 200 });
   });
 
-  it('let through no more bytes than the narrowest', async () => {
+  it('apply the lowest bandwidth', async () => {
     const links = await faulty({ bytesPerSecond: 50_000 }, { bytesPerSecond: 10_000 });
     for (let i = 0; i < 10; i++) links.net.send('a', 'b', 'x'.repeat(998));
     await links.settled();
@@ -204,7 +204,7 @@ describe('a probe', () => {
     return found;
   }
 
-  it('says that a link is whole, whatever the world is like, and is seen by no program', async () => {
+  it('reports a healthy link in any setting, and is invisible to programs', async () => {
     for (const world of [
       {},
       { order: 'uniform', delayMs: [1, 80], lossRate: 0.9, duplicateRate: 0.9 },
@@ -236,7 +236,7 @@ describe('a probe', () => {
     expect(await probed(await faulty(fault))).toMatchObject(seen);
   });
 
-  it('shows a disorder, and a narrow link', async () => {
+  it('shows reordering and throttling', async () => {
     expect((await probed(await faulty({ reorderRate: 0.6 }))).reordered).toBeGreaterThan(0);
     expect((await probed(await faulty({ bytesPerSecond: 1000 }))).maxMs).toBeGreaterThan(200);
   });
@@ -252,7 +252,7 @@ describe('a probe', () => {
     expect(links.got('a', 'b')).toEqual(['held']);
   });
 
-  it('changes nothing for the messages of the programs on other links', async () => {
+  it('does not affect messages on other links', async () => {
     const fates = async (probe: boolean): Promise<unknown> => {
       const links = new Links({ order: 'uniform', lossRate: 0.2 });
       if (probe) await links.net.probe([{ from: 'c', to: 'b' }]);
@@ -266,7 +266,7 @@ describe('a probe', () => {
 });
 
 describe('healing', () => {
-  it('ends what ails the world itself as well', async () => {
+  it("also ends the setting's own network trouble", async () => {
     const links = new Links({
       order: 'stragglers',
       delayMs: [0.2, 4000],
@@ -284,7 +284,7 @@ describe('healing', () => {
 describe('trouble that is confined', () => {
   const bad = { order: 'stragglers', delayMs: [0.2, 4000], lateRate: 0.5, lossRate: 0.5, duplicateRate: 0.5 } as const;
 
-  it('to some links leaves the others quick and whole', async () => {
+  it('to some links leaves the others fast and reliable', async () => {
     const links = new Links({ ...bad, delayMs: [0.2, 4000], troubled: ['a>b'] });
     await links.send('a', 'b', 300);
     await links.send('b', 'a', 300);
@@ -293,7 +293,7 @@ describe('trouble that is confined', () => {
     expect(links.got('a', 'b').length).toBeLessThan(280);
   });
 
-  it('to a time leaves the rest of it quick and whole', async () => {
+  it('to an interval leaves the network fast and reliable otherwise', async () => {
     const links = new Links({ ...bad, delayMs: [0.2, 4000], troubledMs: [1000, 1300] });
     await links.send('a', 'b', 1600);
     await links.settled();
@@ -304,8 +304,8 @@ describe('trouble that is confined', () => {
   });
 });
 
-describe('a narrow link', () => {
-  it('lets go at once what has queued on it when it is wide again, in order', async () => {
+describe('a throttled link', () => {
+  it('releases its queue in order as soon as it is healed', async () => {
     const clock = new SimClock();
     const arrived: { readonly message: unknown; readonly atMs: number }[] = [];
     const receivers = new Map([

@@ -5,10 +5,7 @@ import { ORDERS, type SimSetting } from './setting.js';
 
 const MANY = 2000;
 
-/**
- * A share of `count` independent chances of the given rate lies within five standard deviations, or the network is
- * wrong.
- */
+/** Expects the hits in `count` independent trials to be within five standard deviations of `rate`. */
 function expectShare(hits: number, count: number, rate: number): void {
   const deviation = Math.sqrt(count * rate * (1 - rate));
   expect(Math.abs(hits - count * rate)).toBeLessThanOrEqual(5 * deviation);
@@ -17,7 +14,7 @@ function expectShare(hits: number, count: number, rate: number): void {
 describe('a simulated network like TCP', () => {
   const order = { order: 'fifo', delayMs: [0.1, 30] } as const satisfies Partial<SimSetting['network']>;
 
-  it('keeps the order of every link, loses nothing, and takes as long as it says', async () => {
+  it('keeps each link in order, loses nothing and has the configured delay', async () => {
     const links = new Links({ order: 'fifo', delayMs: [1, 10] });
     for (let i = 0; i < MANY; i++) {
       links.net.send('a', 'b', i);
@@ -32,14 +29,14 @@ describe('a simulated network like TCP', () => {
     expectShare(ways.filter((ms) => ms < 5.5).length, 2 * MANY, 0.5);
   });
 
-  it('keeps it however close the messages are', async () => {
+  it('keeps the order however close together messages are sent', async () => {
     const links = new Links(order);
     await links.send('a', 'b', MANY, { everyMs: 0.01 });
     await links.settled();
     expect(links.got('a', 'b')).toEqual(upTo(MANY));
   });
 
-  it('loses what a connection held when the receiver died, and gives nothing of it to its next life', async () => {
+  it('loses messages in flight when the receiver dies, even if it restarts', async () => {
     const links = new Links(order);
     await links.send('a', 'b', 10, { everyMs: 0 });
     links.lives['b'] = undefined;
@@ -51,7 +48,7 @@ describe('a simulated network like TCP', () => {
     expect(links.lost()).toEqual(Array.from({ length: 11 }, () => 'down'));
   });
 
-  it('loses with either end what a cut held', async () => {
+  it('loses held messages when either end exits', async () => {
     for (const ended of ['a', 'b']) {
       const links = new Links(order);
       await links.net.apply('cut', [
@@ -70,8 +67,8 @@ describe('a simulated network like TCP', () => {
   });
 });
 
-describe('a simulated network that loses the order', () => {
-  it('uniform: any message may overtake any, and outlives the life that it was for', async () => {
+describe('a simulated network that reorders', () => {
+  it('uniform: any message may overtake another or reach a later incarnation', async () => {
     const links = new Links({ order: 'uniform', delayMs: [0.1, 30] });
     await links.send('a', 'b', MANY);
     links.lives['b'] = 2;
@@ -85,7 +82,7 @@ describe('a simulated network that loses the order', () => {
     expect(links.got('a', 'b').length).toBe(MANY);
   });
 
-  it('priorities: a link keeps its order and its pace for a while, and others have another', async () => {
+  it('priorities: each link keeps its order, and its own speed for a while', async () => {
     const links = new Links({ order: 'priorities', delayMs: [0.2, 150], changesPerSecond: 1 });
     const pairs = [
       ['a', 'b'],
@@ -107,19 +104,18 @@ describe('a simulated network that loses the order', () => {
         .map(({ message, atMs }) => atMs - 100 * Number(message));
       return upTo(10).map((second) => {
         const inSecond = ways.slice(10 * second, 10 * second + 10);
-        // Within an epoch the pace varies by a tenth either way; what is late may be kept up by what was later still,
-        // at a change.
+        // Within an epoch, delays vary by 10%. At its start, messages may queue behind slower ones.
         expect(Math.max(...inSecond.slice(2)) / Math.min(...inSecond.slice(2))).toBeLessThanOrEqual(1.1 / 0.9);
         return inSecond[9] ?? 0;
       });
     });
-    // Even by their logarithms: from 0.2 to 150, half are below the geometric mean.
+    // Delays are log-uniform from 0.2 to 150, so half are below the geometric mean.
     expect(Math.min(...paces)).toBeGreaterThan(0.18);
     expect(Math.max(...paces)).toBeLessThan(150 * 1.1);
     expectShare(paces.filter((ms) => ms < Math.sqrt(0.2 * 150)).length, paces.length, 0.5);
   });
 
-  it('rounds: messages arrive together behind the end of their round, or a link loses the whole round', async () => {
+  it('rounds: messages arrive together after their round, or a link loses the whole round', async () => {
     const rounds = 1000;
     const links = new Links({ order: 'rounds', roundMs: 10, lossRate: 0.2 });
     await links.send('a', 'b', 5 * rounds, { everyMs: 2 });
@@ -138,7 +134,7 @@ describe('a simulated network that loses the order', () => {
   });
 
   it.each(['fifo', 'uniform', 'priorities'] as const)(
-    '%s: loses and doubles as many as the world says, and no message of a world that does not',
+    '%s: drops and duplicates at the configured rates, and never at a rate of zero',
     async (order) => {
       const troubled = new Links({ order, lossRate: 0.03, duplicateRate: 0.2 });
       const calm = new Links({ order });
@@ -158,7 +154,7 @@ describe('a simulated network that loses the order', () => {
 });
 
 describe('the fate of a message', () => {
-  /** When the messages of a link arrive, with `others` going on beside it. */
+  /** The arrival times on one link while `others` generates other traffic. */
   async function fates(
     setting: Partial<SimSetting['network']>,
     seed: number,
@@ -174,7 +170,7 @@ describe('the fate of a message', () => {
     return links.arrivals.filter(({ from, to }) => from === 'a' && to === 'b');
   }
 
-  it('depends on the seed, the link and how many there were before it, whatever goes on elsewhere', async () => {
+  it('depends only on the seed, the link and its sequence number', async () => {
     await fc.assert(
       fc.asyncProperty(
         fc.constantFrom(...(Object.keys(ORDERS) as (keyof typeof ORDERS)[])),
@@ -196,7 +192,7 @@ describe('the fate of a message', () => {
     );
   });
 
-  it("is another one with another seed, be it the run's or the world's", async () => {
+  it('changes with the seed of the run or of the setting', async () => {
     const all = await Promise.all([
       fates({}, 1, () => undefined),
       fates({}, 1, () => undefined),
@@ -208,7 +204,7 @@ describe('the fate of a message', () => {
     expect(new Set([first, ...others]).size).toBe(3);
   });
 
-  it('is known to whoever follows the messages, whatever it is', async () => {
+  it('always appears in the trace', async () => {
     const links = new Links({ order: 'uniform', lossRate: 0.1 });
     links.net.send('a', 'b', 1);
     await links.settled();
@@ -217,7 +213,7 @@ describe('the fate of a message', () => {
     ]);
   });
 
-  it('is no question where there is no link', async () => {
+  it('is an error on an unknown link', async () => {
     const links = new Links();
     expect(() => links.net.send('a', 'd', 1)).toThrow('there is no link from "a" to "d"');
     await expect(links.net.apply('cut', [{ from: 'a', to: 'a', drop: 'stall' }])).rejects.toMatchObject({

@@ -18,9 +18,9 @@ import { count, idleLink, NOMINAL_BYTES, Probe, probed, statsOf, type Flight, ty
 import { Moments } from './moments.js';
 import { CALM, type SimSetting } from './setting.js';
 
-/** Takes what arrives at a node. */
+/** Receives a node's messages. */
 export interface Receiver {
-  /** Tells the lives of its program apart; undefined: none runs. */
+  /** The number of the program's incarnation, or undefined if none is running. */
   readonly life: number | undefined;
   deliver(from: string, message: unknown): void;
 }
@@ -33,20 +33,20 @@ export interface SimNetworkOptions {
   readonly receivers: ReadonlyMap<string, Receiver>;
   readonly describe: (message: unknown) => MessageWords;
   readonly sortOf: (message: unknown) => string;
-  /** Told of every message, when its fate is known. */
+  /** Called for every message once it has arrived or is lost. */
   readonly trace?: (event: TraceEvent) => void;
 }
 
-/** A message that is overtaken comes so much later, at most. */
+/** The maximum extra delay of a reordered message. */
 const OVERTAKEN_MS = 60;
 const PROBES = 12;
-/** On the way on a healthy link. */
+/** A probe's transit time on a healthy link. */
 const PROBE_NS = 5e5;
 const PROBE_LIMIT_MS = 700;
 
 /**
- * The links between simulated nodes. What becomes of the n-th message of a link is a function of the seed, the link and
- * n alone, so that leaving something out elsewhere changes as little as can be: that is what makes failures small.
+ * The links between simulated nodes. The random choices for a link's nth message depend only on the seed, the link and
+ * n. Removing events elsewhere therefore changes as little as possible, which makes shrinking effective.
  */
 export class SimNetwork implements Net {
   readonly moments: Moments;
@@ -55,7 +55,7 @@ export class SimNetwork implements Net {
   #healed = false;
   readonly #options: SimNetworkOptions;
   readonly #links: Link[] = [];
-  /** By where they begin, then by where they end. */
+  /** Links by sender, then by receiver. */
   readonly #ways = new Map<string, Map<string, Link>>();
 
   constructor(options: SimNetworkOptions) {
@@ -91,7 +91,7 @@ export class SimNetwork implements Net {
     });
   }
 
-  /** The program of a node has ended: what was held for it or by it is lost with its connections. */
+  /** Drops the held messages to and from a node whose program has exited, as closing its connections would. */
   forget(node: string): void {
     if (this.#options.setting.order !== 'fifo') return;
     for (const link of this.#links) {
@@ -120,8 +120,8 @@ export class SimNetwork implements Net {
   }
 
   /**
-   * Ends the troubles of the world itself too: from now on messages are quick and none is lost, for nothing can be
-   * asked of a system whose network stays as bad as it can be.
+   * Also ends the setting's own delays and loss, because a system cannot be expected to recover on a network that stays
+   * hostile.
    */
   async heal(): Promise<void> {
     this.#healed = true;
@@ -173,7 +173,7 @@ export class SimNetwork implements Net {
       count(link, flight, 'disturbedChunks');
       return this.#tell(link, flight, 'lost');
     }
-    // Our own messages show what faults do to a link, not what this world is like without them.
+    // Probes measure injected faults only, so the setting's own loss and duplication do not apply.
     const natural = !(flight.message instanceof Probe);
     const { nowMs } = this.#options.clock;
     const fates = this.#fatesOn(link);
@@ -225,7 +225,7 @@ export class SimNetwork implements Net {
     if (inOrder || narrow) link.ways.add(way);
   }
 
-  /** A message takes the time that its bytes need, one after the other. */
+  /** Transmits messages one after another, each taking time in proportion to its size. */
   #narrow(link: Link, flight: Flight, atNs: number): number {
     const bytes = flight.message instanceof Probe ? 50 : JSON.stringify(flight.message).length;
     const startNs = Math.max(this.#options.clock.now(), link.busyUntilNs);
@@ -283,10 +283,7 @@ export class SimNetwork implements Net {
     if (link.trouble.drop !== undefined && link.trouble.drop !== before) this.#cutOff(link);
   }
 
-  /**
-   * What is on its way when a link is cut is cut off: it waits before all that is sent from now on, or is lost with its
-   * connection.
-   */
+  /** When a link is cut, messages in flight are held ahead of later ones (stall) or lost (reset). */
   #cutOff(link: Link): void {
     for (const { flight, arrival } of link.ways.takeAll()) {
       arrival.run = undefined;
@@ -296,7 +293,7 @@ export class SimNetwork implements Net {
     link.lastArrivalNs = 0;
   }
 
-  /** A link is narrow no more: what waits on it goes at once, in its order, and what was sent after it with it. */
+  /** When throttling ends, reschedules all queued and later messages from now, in order. */
   #widen(link: Link): void {
     if (link.trouble.bytesPerSecond !== Infinity || !link.ways.left.some(({ narrow }) => narrow)) return;
     const waiting = link.ways.takeAll();
@@ -305,7 +302,7 @@ export class SimNetwork implements Net {
     for (const { flight, n, salt } of waiting) this.#plan(link, flight, n, salt);
   }
 
-  /** What a cut held goes on its way. */
+  /** Sends the messages that a cut was holding. */
   #release(link: Link): void {
     if (link.trouble.drop === 'stall' || link.held.length === 0) return;
     const held = link.held;

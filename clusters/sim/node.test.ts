@@ -14,7 +14,7 @@ function ends(code: number): Program {
 }
 
 describe('the program of a simulated node', () => {
-  it('begins some time after its start, with its arguments, and one at a time', async () => {
+  it('starts after a delay, gets its arguments and runs one at a time', async () => {
     const begun: (readonly string[])[] = [];
     const { node, clock, reports } = benchOf((_, argv) => void begun.push(argv));
     await node.start(SPEC);
@@ -30,7 +30,7 @@ describe('the program of a simulated node', () => {
     expect(reports).toEqual(['running']);
   });
 
-  it('has another life after each end, with other random numbers, and the disk of the ones before', async () => {
+  it('restarts with new random numbers and the same disk', async () => {
     const lives: { readonly kept: readonly string[]; readonly drawn: number }[] = [];
     const { node, clock, reports } = benchOf((machine) => {
       machine.files.makeFolder('/data');
@@ -54,7 +54,7 @@ describe('the program of a simulated node', () => {
     expect(reports.slice(0, 4)).toEqual(['running', 'stopped', 'running', 'stopped']);
   });
 
-  it('that is killed before it has begun never does', async () => {
+  it('never runs if it is killed during startup', async () => {
     let begun = 0;
     const { node, clock } = benchOf(() => void begun++);
     await node.start(SPEC);
@@ -76,7 +76,7 @@ describe('the program of a simulated node', () => {
       'no such thing',
     ],
   ] as const satisfies readonly (readonly [string, Program, number, string])[])(
-    'that ends is missed: %s',
+    'is reported if it exits unexpectedly: %s',
     async (_, program, code, tail) => {
       const { node, clock, exits } = benchOf(program);
       await node.start(SPEC);
@@ -87,7 +87,7 @@ describe('the program of a simulated node', () => {
     },
   );
 
-  it('that ends is not missed if that was to be expected, or we did it; its next life is judged anew', async () => {
+  it('is not reported for an expected or requested exit, which applies to one incarnation only', async () => {
     const { node, clock, exits } = benchOf(ends(3));
     await node.start(SPEC);
     node.expectEnd(true);
@@ -106,7 +106,7 @@ describe('the program of a simulated node', () => {
     expect(exits.length).toBe(1);
   });
 
-  it("does not run what is not the system's", async () => {
+  it("must be one of the system's programs", async () => {
     const { node, clock, reports } = benchOf(IDLE);
     await node.start({ argv: ['sleep', '1'], logFile: 'log' });
     await clock.sleep(10);
@@ -116,12 +116,12 @@ describe('the program of a simulated node', () => {
 });
 
 describe('SIGTERM on a simulated node', () => {
-  /** Needs so long to hand over. */
+  /** A program that takes `ms` to shut down. */
   function handsOver(ms: number): Program {
     return (machine) => machine.onTerminate(() => void machine.after(ms, () => machine.exit(0)));
   }
 
-  it('is waited for until the program has handed over, and is nothing unexpected', async () => {
+  it('waits for the program to shut down and does not count as a crash', async () => {
     const { node, clock, exits } = await started(benchOf(handsOver(500)));
     const beforeMs = clock.nowMs;
     await node.signal('SIGTERM');
@@ -139,7 +139,7 @@ describe('SIGTERM on a simulated node', () => {
     expect(await node.lastEnd()).toMatchObject({ signal: 'SIGKILL' });
   });
 
-  it('ends at once who does not listen, and wakes who is paused', async () => {
+  it('kills a program without a handler, and resumes a paused one', async () => {
     const deaf = await started(benchOf(IDLE));
     await deaf.node.signal('SIGTERM');
     expect(await deaf.node.lastEnd()).toMatchObject({ code: null, signal: 'SIGTERM' });
@@ -154,8 +154,8 @@ describe('SIGTERM on a simulated node', () => {
   });
 });
 
-describe('what else is done to a simulated node', () => {
-  it('executes what ends at once, and gives its output and its exit code', async () => {
+describe('a simulated node', () => {
+  it('runs a command that exits immediately and returns its output and exit code', async () => {
     const { node } = benchOf((machine, [code]) => {
       machine.write(`${machine.node} says ${code}\n`);
       return code === 'late' ? machine.exit(3) : Number(code);
@@ -167,11 +167,11 @@ describe('what else is done to a simulated node', () => {
     expect(await node.state()).toBe('stopped');
     await expect(benchOf(IDLE).node.exec(['javascript', 'program'])).rejects.toMatchObject({
       code: 'exec-failed',
-      message: expect.stringContaining('goes on') as unknown,
+      message: expect.stringContaining('did not exit') as unknown,
     });
   });
 
-  it('executes nothing beside its program, whose disk it has', async () => {
+  it('runs no command while its program is using the disk', async () => {
     const { node, clock } = await started(
       benchOf((machine, argv) => {
         if (argv.length === 0) return 0;
@@ -226,7 +226,7 @@ describe('what else is done to a simulated node', () => {
     expect((machine?.monotonicMs() ?? 0) - startMs).toBe(2010);
   });
 
-  it('has clocks and timers that are wrong by the same rate', async () => {
+  it('has clocks and timers that drift at the same rate', async () => {
     const at: number[] = [];
     let machine: Machine | undefined;
     const { clock } = await started(
@@ -244,7 +244,7 @@ describe('what else is done to a simulated node', () => {
     expect(at).toEqual([before.trueMs + 800]);
   });
 
-  it('kills it when it runs out of memory, or is told when that takes too long', async () => {
+  it('kills a program that runs out of memory, or reports a timeout', async () => {
     const { node, clock, exits } = await started(benchOf(IDLE));
     const soon = new AbortController();
     clock.in(1, () => soon.abort(new Error('too late')));
@@ -255,7 +255,7 @@ describe('what else is done to a simulated node', () => {
     expect(exits).toEqual([]);
   });
 
-  it('loses what was not durable in a power cut, and not by a kill', async () => {
+  it('loses unsynced data in a power cut, but not in a kill', async () => {
     const { node, reports } = await started(
       benchOf((machine) => {
         machine.files.makeFolder('/data');
@@ -270,7 +270,7 @@ describe('what else is done to a simulated node', () => {
     expect(await node.disk.list()).toEqual([]);
   });
 
-  it('has the ports of its system, and takes no files', async () => {
+  it("has its system's ports and rejects file transfers", async () => {
     const { node } = benchOf(IDLE);
     expect([node.endpoint('client'), node.listen('peer'), node.peer('n2', 'peer')]).toEqual([
       { host: 'n1', port: 1 },

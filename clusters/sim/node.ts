@@ -20,15 +20,15 @@ import type { DiskHost } from './disk/index.js';
 import { SimProcess, type NodeClock } from './process.js';
 import type { Receiver } from './network.js';
 
-/** A disk as a node needs it. */
+/** The disk interface that a node uses. */
 export interface NodeDisk {
   readonly outside: Disk;
-  /** For one life of a program. */
+  /** Returns the file system for a new incarnation. */
   mount(host: DiskHost): FileSystem;
-  /** The program is gone: what it had under way stays undone. */
+  /** Interrupts the pending operations of a program that has exited. */
   unmount(): void;
   wipe(): void;
-  /** What a power failure takes, in words. */
+  /** Simulates a power failure and describes the loss. */
   powerCut(random: Random): string;
 }
 
@@ -39,21 +39,21 @@ export interface SimNodeSpec {
   readonly random: Random;
   readonly simulation: Simulation;
   readonly disk: NodeDisk;
-  /** Error of its clock's rate: 0.01 is a hundredth too quick. */
+  /** The clock's rate error. 0.01 means 1% fast. */
   readonly rateError: number;
   readonly startMs: readonly [number, number];
   readonly ports: readonly string[];
   readonly send: (to: string, message: unknown) => void;
-  /** A program has begun or ended, been paused or gone on. */
+  /** Called when the program starts, exits, pauses or resumes. */
   readonly onState: (state: ProgramState) => void;
   readonly onRole: (role: string) => void;
   readonly onUnexpectedExit: (exit: UnexpectedExit) => void;
   readonly log: (text: string) => void;
 }
 
-/** An ordered end may take so long, then the program is killed; milliseconds. */
+/** How long a graceful shutdown may take before the program is killed. */
 const TERMINATE_MS = 3000;
-/** So long the kernel takes to find a program that has run out of memory, milliseconds. */
+/** The range of time that the kernel takes to kill a program that is out of memory. */
 const MEMORY_MS: readonly [number, number] = [5, 300];
 /** The data folder of every node. */
 export const DATA_DIR = '/data';
@@ -88,7 +88,7 @@ export class SimNode implements Node, Receiver {
     this.#clock = { rate, monotonicMs: () => zeroMs + spec.clock.nowMs * rate, wallMs: () => this.#wallMs() };
   }
 
-  /** The program that takes what arrives now. */
+  /** The current incarnation, unless it has exited. */
   get program(): SimProcess | undefined {
     return this.#process?.end === undefined ? this.#process : undefined;
   }
@@ -109,7 +109,7 @@ export class SimNode implements Node, Receiver {
     const at = this.#spec.ports.indexOf(port);
     if (at < 0)
       throw new FaultlineError('no-such-port', `${this.name} has no port "${port}"`, {
-        hint: `It has: ${this.#spec.ports.join(', ')}.`,
+        hint: `Available ports: ${this.#spec.ports.join(', ')}.`,
       });
     return { host: this.name, port: at + 1 };
   }
@@ -126,7 +126,7 @@ export class SimNode implements Node, Receiver {
     if (this.program !== undefined)
       throw new FaultlineError(
         'exec-failed',
-        `${this.name}: ${argv.join(' ')}: its program runs, and has the disk for itself in a simulation`,
+        `${this.name}: ${argv.join(' ')}: a simulated node cannot run commands while its program is running`,
       );
     const lines: string[] = [];
     const life = this.#newProcess(
@@ -138,22 +138,23 @@ export class SimNode implements Node, Receiver {
     if (exitCode === undefined)
       throw new FaultlineError(
         'exec-failed',
-        `${this.name}: ${argv.join(' ')} goes on; only what comes to its end at once can be executed in a simulation`,
+        `${this.name}: ${argv.join(' ')} did not exit; commands in a simulation must exit immediately`,
       );
     const text = lines.join('');
     return exitCode === 0 ? { exitCode, stdout: text, stderr: '' } : { exitCode, stdout: '', stderr: text };
   }
 
   async upload(): Promise<void> {
-    throw new FaultlineError('unsupported', 'a simulated node takes no files');
+    throw new FaultlineError('unsupported', 'a simulated node does not support uploads');
   }
 
   async download(): Promise<void> {
-    throw new FaultlineError('unsupported', 'a simulated node gives no files');
+    throw new FaultlineError('unsupported', 'a simulated node does not support downloads');
   }
 
   async start(spec: ProgramSpec): Promise<void> {
-    if (this.program !== undefined) throw new FaultlineError('already-running', `${this.name} runs a program already`);
+    if (this.program !== undefined)
+      throw new FaultlineError('already-running', `${this.name} is already running a program`);
     this.#lastStart = spec;
     await this.#launch(spec, false);
   }
@@ -161,7 +162,7 @@ export class SimNode implements Node, Receiver {
   async restart({ mayEnd = false }: { readonly mayEnd?: boolean } = {}): Promise<void> {
     if (this.program !== undefined) return;
     if (this.#lastStart === undefined)
-      throw new FaultlineError('never-started', `${this.name} has no program to start again`);
+      throw new FaultlineError('never-started', `${this.name} has no program to restart`);
     await this.#launch(this.#lastStart, mayEnd);
   }
 
@@ -213,18 +214,18 @@ export class SimNode implements Node, Receiver {
     try {
       await this.#spec.clock.sleep(low + this.#spec.random.fork(`memory ${this.#lives}`).int(high - low), signal);
     } catch (cause) {
-      throw new FaultlineError('still-alive', `${this.name}: the kernel did not find its program in time`, { cause });
+      throw new FaultlineError('still-alive', `${this.name}: the kernel did not kill its program in time`, { cause });
     }
     await this.signal('SIGKILL');
   }
 
-  /** The power fails: the program is killed, and what was not durable is gone. Says what that was. */
+  /** Kills the program and simulates a power failure on its disk. Returns a description of the loss. */
   async powerCut(): Promise<string> {
     await this.signal('SIGKILL');
     return this.#spec.disk.powerCut(this.#spec.random.fork(`power cut ${this.#lives} at ${this.#spec.clock.now()}`));
   }
 
-  /** The end of the run. */
+  /** Kills the program at the end of the run. */
   dispose(): void {
     this.#expectedEnd = true;
     this.program?.finish({ code: null, signal: 'SIGKILL' });
@@ -254,7 +255,7 @@ export class SimNode implements Node, Receiver {
     if (exitCode !== undefined) life.exit(exitCode);
   }
 
-  /** Runs a program until it waits for something; its exit code if it has come to its end. */
+  /** Runs a program until it first waits. Returns its exit code if it has finished. */
   #run(life: SimProcess, [interpreter, file = '', ...args]: readonly string[]): number | undefined {
     if (interpreter !== 'javascript') {
       life.write(`${String(interpreter)}: a simulated node only runs the programs of the system\n`);

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Machine } from '../../src/index.js';
 import { benchOf, programs, started, type Bench } from './testing/machines.js';
 
-/** A running program, by what it has as a machine. */
+/** Starts a program and exposes its machine. */
 async function running(rateError = 0): Promise<Bench & { readonly machine: Machine }> {
   const machines: Machine[] = [];
   const bench = await started(benchOf((it) => void machines.push(it), { rateError }));
@@ -12,7 +12,7 @@ async function running(rateError = 0): Promise<Bench & { readonly machine: Machi
 }
 
 describe('the timers of a simulated program', () => {
-  it('call back once after so long, or again and again', async () => {
+  it('fire once after a delay, or repeatedly', async () => {
     const { machine, clock } = await running();
     const [once, often]: [number[], number[]] = [[], []];
     machine.after(30, () => once.push(clock.nowMs));
@@ -35,7 +35,7 @@ describe('the timers of a simulated program', () => {
     expect(called).toEqual([]);
   });
 
-  it('come at the end of a turn, after what has arrived by then', async () => {
+  it('fire at the end of a turn, after the messages received by then', async () => {
     const { machine, node, clock } = await running();
     const order: string[] = [];
     machine.receive((_, message) => {
@@ -49,7 +49,7 @@ describe('the timers of a simulated program', () => {
 });
 
 describe('the promises of a program', () => {
-  /** What a program sees of two messages of one moment, of which the first lets a promise go on. */
+  /** The order of events for two simultaneous messages, the first of which settles a promise. */
   async function seen(stirs: boolean | undefined, tells: boolean): Promise<readonly string[]> {
     const order: string[] = [];
     const program = (machine: Machine): void =>
@@ -66,7 +66,7 @@ describe('the promises of a program', () => {
     return order;
   }
 
-  it('go on at once, or when it says so if it has said that it does', async () => {
+  it('continue immediately, or on stir if the program has opted in', async () => {
     expect(await seen(undefined, false)).toEqual(['message 1', 'promise', 'message 2']);
     expect(await seen(true, true)).toEqual(['message 1', 'promise', 'message 2']);
     expect(await seen(true, false)).toEqual(['message 1', 'message 2', 'promise']);
@@ -74,7 +74,7 @@ describe('the promises of a program', () => {
 });
 
 describe('a paused program', () => {
-  it('finds afterwards all that happened meanwhile, in order, at that moment', async () => {
+  it('receives all missed events in order when it resumes', async () => {
     const { machine, node, clock } = await running();
     const seen: string[] = [];
     const see = (what: string): void => void seen.push(`${what} at ${clock.nowMs}`);
@@ -111,7 +111,7 @@ describe('a paused program', () => {
     expect(ticks.length).toBe(11);
   });
 
-  it('may cancel a timer that has run out meanwhile, and is not called back then', async () => {
+  it('can still cancel a timer that expired during the pause', async () => {
     const { machine, node, clock } = await running();
     const called: string[] = [];
     const cancels = [machine.after(30, () => called.push('after')), machine.every(10, () => called.push('every'))];
@@ -126,7 +126,7 @@ describe('a paused program', () => {
     expect(called).toEqual([]);
   });
 
-  it('loses it all when it is killed', async () => {
+  it('loses its pending events when it is killed', async () => {
     const { machine, node, clock } = await running();
     const called: string[] = [];
     machine.receive(() => called.push('message'));
@@ -141,7 +141,7 @@ describe('a paused program', () => {
     expect(called).toEqual([]);
   });
 
-  it('that ends by what it finds first finds nothing more', async () => {
+  it('that exits on its first pending event receives no more', async () => {
     const { machine, node, clock } = await running();
     let messages = 0;
     machine.receive(() => {
@@ -157,7 +157,7 @@ describe('a paused program', () => {
 });
 
 describe('a simulated program', () => {
-  it('is not called any more when its life is over, and is heard of no more', async () => {
+  it('receives and sends nothing after it exits', async () => {
     const { machine, node, clock, sent, reports } = await running();
     const called: string[] = [];
     machine.receive(() => called.push('message'));
@@ -183,7 +183,7 @@ describe('a simulated program', () => {
     ['a message', (machine: Machine, run: () => void) => machine.receive(run)],
     ['the end of a turn', (machine: Machine, run: () => void) => machine.soon(run)],
     ['a tick', (machine: Machine, run: () => void) => void machine.every(1, run)],
-  ])('goes on with what it waits for at the moment at which that comes: %s', async (_, ask) => {
+  ])('continues as soon as an awaited event occurs: %s', async (_, ask) => {
     const { machine, node, clock } = await running();
     let came = NaN;
     const went = new Promise<void>((resolve) =>
@@ -192,13 +192,13 @@ describe('a simulated program', () => {
         resolve();
       }),
     ).then(() => clock.now());
-    // Something else happens all the time, as in a cluster that is at work.
+    // Simulate the constant activity of a busy cluster.
     for (let i = 0; i < 20; i++) machine.every(0.1, () => undefined);
     clock.in(2, () => node.deliver('n2', 'x'));
     expect(await went).toBe(came);
   });
 
-  it('tells its part when that changes, and leaves the last lines of its log', async () => {
+  it('reports role changes and keeps the last lines of its log', async () => {
     const { machine, node, reports } = await running();
     for (const role of ['follower', 'follower', 'leader']) machine.role(role);
     for (let i = 0; i < 30; i++) machine.write(`line ${i}\n`);

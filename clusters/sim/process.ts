@@ -2,7 +2,7 @@ import type { FileSystem, Machine, ProgramEnd, Random, SimulatedAnswer, Simulate
 import type { SimClock, Due } from './clock.js';
 import type { DiskHost } from './disk/index.js';
 
-/** How a node's own clocks go. */
+/** A node's own clocks. */
 export interface NodeClock {
   monotonicMs(): number;
   wallMs(): number;
@@ -12,16 +12,13 @@ export interface NodeClock {
 
 export interface SimProcessOptions {
   readonly node: string;
-  /** Which life of the node's program it is, from 1. */
+  /** The number of this incarnation, starting at 1. */
   readonly life: number;
   readonly clock: SimClock;
   readonly nodeClock: NodeClock;
   readonly random: Random;
   readonly files: (host: DiskHost) => FileSystem;
-  /**
-   * Whether the program calls `stir` when promises of its own may go on; otherwise they may whenever anything happens
-   * to it.
-   */
+  /** Whether the program calls `stir` after settling a promise. If not, microtasks are drained after every event. */
   readonly stirs: boolean;
   readonly send: (to: string, message: unknown) => void;
   readonly write: (text: string) => void;
@@ -29,15 +26,12 @@ export interface SimProcessOptions {
   readonly onEnd: (end: ProgramEnd) => void;
 }
 
-/** A turn of the event loop takes so long: what arrives meanwhile is dealt with together. */
+/** The length of an event loop turn. Events that arrive during one are handled together. */
 const TURN_MS = 0.05;
-/** The last lines of the log, for whoever asks how it ended. */
+/** The number of log lines kept for the exit report. */
 const TAIL_LINES = 20;
 
-/**
- * One life of a program on a simulated node: the machine that it sees. While it is paused everything that happens to it
- * waits.
- */
+/** One incarnation of a program, and the machine that it sees. Events are queued while it is paused. */
 export class SimProcess implements Machine {
   readonly node: string;
   readonly life: number;
@@ -72,12 +66,12 @@ export class SimProcess implements Machine {
     return this.#paused;
   }
 
-  /** How it ended; undefined while it goes on. */
+  /** How the program exited, or undefined while it is alive. */
   get end(): ProgramEnd | undefined {
     return this.#end;
   }
 
-  /** Whether it takes requests of clients. */
+  /** Whether the program accepts client requests. */
   get serves(): boolean {
     return this.#serve !== undefined;
   }
@@ -95,7 +89,7 @@ export class SimProcess implements Machine {
   }
 
   after(ms: number, run: () => void): () => void {
-    // One that runs out in a pause may be cancelled by what comes before it afterwards.
+    // A timer that expires during a pause can still be canceled by an earlier queued event.
     let pending = true;
     const due = this.#options.clock.in(
       ms / this.#options.nodeClock.rate,
@@ -119,7 +113,7 @@ export class SimProcess implements Machine {
     const tick = (): void => {
       if (this.#end !== undefined) return;
       due = clock.in(ms / nodeClock.rate, tick, 'plain');
-      // Of the ticks of a pause one is left, as of a timer of Node's.
+      // Ticks missed during a pause collapse into one, as in Node.
       if (this.#paused && missed) return;
       missed = this.#paused;
       this.deliver(() => {
@@ -179,18 +173,18 @@ export class SimProcess implements Machine {
     this.#serve = run;
   }
 
-  /** A message of another node has arrived. */
+  /** Delivers a message from another node. */
   arrive(from: string, message: unknown): void {
     if (this.#paused || !this.#options.stirs) this.deliver(() => this.#receive?.(from, message));
     else if (this.#end === undefined) this.#receive?.(from, message);
   }
 
-  /** A request of a client has arrived. */
+  /** Delivers a client's request. */
   request(request: SimulatedRequest, answer: (answer: SimulatedAnswer) => void): void {
     this.deliver(() => this.#serve?.(request, answer));
   }
 
-  /** Something happens to the program: now, after the pause, or never, when its life is over. */
+  /** Runs an event handler now, or on resume if the program is paused. Does nothing after it has exited. */
   deliver(run: () => void): void {
     if (this.#end !== undefined) return;
     if (this.#paused) {
@@ -205,13 +199,13 @@ export class SimProcess implements Machine {
     this.#paused = true;
   }
 
-  /** Calls back once when its life is over. Gives what cancels it. */
+  /** Calls back once when the program exits. Returns a function that cancels the callback. */
   onceOver(run: () => void): () => void {
     this.#over.add(run);
     return () => void this.#over.delete(run);
   }
 
-  /** Goes on with what has waited, in order. */
+  /** Resumes the program and delivers the queued events in order. */
   resume(): void {
     if (!this.#paused) return;
     this.#paused = false;
@@ -220,12 +214,12 @@ export class SimProcess implements Machine {
     for (const run of waiting) this.deliver(run);
   }
 
-  /** Asks it to end in order. */
+  /** Asks the program to shut down gracefully. */
   terminate(): void {
     this.deliver(() => this.#terminate?.());
   }
 
-  /** The end of its life. Does nothing after the first. */
+  /** Ends this incarnation. Idempotent. */
   finish(end: Omit<ProgramEnd, 'tail'> & { readonly tail?: string }): void {
     if (this.#end !== undefined) return;
     this.#end = { tail: this.#tail.join('\n'), ...end };

@@ -14,7 +14,7 @@ import { SimNetwork, type Receiver } from './network.js';
 import { DATA_DIR, SimNode } from './node.js';
 import { simSettingSchema, type SimSetting } from './setting.js';
 
-/** Everything but what systems do for themselves. */
+/** Every capability except those that systems provide themselves. */
 const SIMULATED: readonly Capability[] = [
   'links',
   'link-delay',
@@ -36,16 +36,13 @@ export const SIM_CAPABILITIES = new Map<Capability, Support>(
   SIMULATED.map((capability) => [capability, { ok: true, by: 'simulation' }]),
 );
 
-/**
- * Makes nodes in virtual time. Throws FaultlineError `not-simulated` for a system that does not say how it runs in a
- * simulation.
- */
+/** Creates nodes in virtual time. Throws FaultlineError `not-simulated` if the system does not support simulation. */
 export async function provisionSim(request: ProvisionRequest, context: ClusterContext): Promise<ClusterParts> {
   const { clock, random, simulation } = request;
   if (!(clock instanceof SimClock)) throw new FaultlineError('not-simulated', 'a simulated cluster needs virtual time');
   if (simulation === undefined)
     throw new FaultlineError('not-simulated', 'this system does not run in a simulation', {
-      hint: 'Take --cluster local or docker.',
+      hint: 'Use --cluster local or --cluster docker.',
       kind: 'usage',
     });
   const setting = simSettingSchema.parse(simulation.setting ?? {});
@@ -123,7 +120,7 @@ function simNode(name: string, index: number, { request, setting, net, context, 
     onRole: (value) => trace?.({ kind: 'state', node: name, atNs: clock.now(), aspect: 'role', value }),
     onUnexpectedExit: (exit) => {
       context.onUnexpectedExit(exit);
-      request.log(`${exit.node} has ended: ${exit.tail}`);
+      request.log(`${exit.node} exited: ${exit.tail}`);
     },
     log: (text) => simulation.log?.(name, text),
   });

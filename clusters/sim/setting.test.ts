@@ -4,8 +4,8 @@ import { confine, drawSetting, simSettingSchema, troubledLinks } from './setting
 
 const world = drawSetting(Random.fromSeed(1));
 
-describe('a world that is confined', () => {
-  it('has all links in trouble at first, and then those that it was confined to', () => {
+describe('confining a setting', () => {
+  it('narrows its trouble from all links to the given ones', () => {
     expect(troubledLinks(world, 3)).toEqual(['n1>n2', 'n1>n3', 'n2>n1', 'n2>n3', 'n3>n1', 'n3>n2']);
     const few = confine(world, { links: ['n2>n1', 'n5>n1'] });
     expect(troubledLinks(few, 3)).toEqual(['n2>n1']);
@@ -16,7 +16,7 @@ describe('a world that is confined', () => {
     });
   });
 
-  it('never has trouble at more times than before', () => {
+  it('never extends the interval of trouble', () => {
     const early = confine(world, { timeMs: [100, 500] });
     expect(early.network.troubledMs).toEqual([100, 500]);
     expect(confine(early, { timeMs: [0, 300] }).network.troubledMs).toEqual([100, 300]);

@@ -3,73 +3,67 @@ import type { Random, RunMatter } from '../../src/index.js';
 
 const range = z.tuple([z.number().nonnegative(), z.number().nonnegative()]);
 
-/**
- * How messages between nodes travel. All orders but `fifo` let a message outlive the life of the program that it was
- * sent to.
- */
+/** The delivery models for messages between nodes. In all but `fifo`, a message can reach a later incarnation. */
 export const ORDERS = {
-  fifo: 'as on TCP connections: the messages of a link keep their order, and a connection ends with either program',
-  uniform: 'every message has a delay of its own: any may overtake any',
-  stragglers: 'most messages are quick, and a few of all sorts come very late, when what they speak of is long past',
+  fifo: 'like TCP: each link delivers in order, and a connection closes when either program exits',
+  uniform: 'every message has its own delay and may overtake any other',
+  stragglers: 'most messages are fast, but a few of every type arrive long after they are obsolete',
   priorities:
-    'every link has a speed of its own, quick or very slow, which changes a few times: ' +
-    'as with priorities of a scheduler (after PCT, Burckhardt et al., ASPLOS 2010)',
+    'every link is fast or very slow and changes speed a few times, ' +
+    'like priorities in a scheduler (after PCT, Burckhardt et al., ASPLOS 2010)',
   rounds:
     'messages arrive together at the end of a round, or a whole link loses its round: ' +
     'communication-closed rounds (after Drăgoi et al., OOPSLA 2020)',
   sorts:
-    'every sort of message on every link fares in its own way, which changes now and then: as usual, very slowly, ' +
-    'mostly lost, or twice, the second time perhaps long after',
+    'each message type on each link is treated differently, and this changes over time: normal, very slow, ' +
+    'mostly lost, or duplicated with a copy that may arrive much later',
 } as const;
 
 /**
- * What a simulated world is like, as it stands in the plan: all of it is chosen from the seed, and nothing else is.
- * Times in milliseconds, rates from 0 to 1.
+ * The setting of a simulated world, as stored in the plan. It holds exactly the parameters that are drawn from the
+ * seed. Times are in milliseconds, and rates range from 0 to 1.
  */
 export const simSettingSchema = z.strictObject({
   network: z
     .strictObject({
       order: z.enum(Object.keys(ORDERS) as [keyof typeof ORDERS, ...(keyof typeof ORDERS)[]]).default('fifo'),
       /**
-       * Of a message between nodes, uniform between the two; with `priorities` the speeds of the links lie between
-       * them, evenly by their logarithms, with `sorts` those of sorts of messages.
+       * The range of uniform message delays between nodes. With `priorities` it bounds the log-uniform delay of each
+       * link, and with `sorts` that of each message type.
        */
       delayMs: range.default([0.2, 2]),
       /**
-       * Of messages that are lost, or arrive twice, besides what nemeses do; with `rounds` of links that lose a round,
-       * with `sorts` of the sorts that fare so.
+       * The rates of loss and duplication apart from injected faults. With `rounds`, a link loses whole rounds at this
+       * rate. With `sorts`, the rates apply only to the affected message types.
        */
       lossRate: z.number().min(0).max(1).default(0),
       duplicateRate: z.number().min(0).max(1).default(0),
-      /**
-       * With `priorities` and `sorts`: how often the speeds change, per simulated second. With `rounds`: the length of
-       * a round.
-       */
+      /** How often speeds change with `priorities` and `sorts`. `roundMs` is the length of a round with `rounds`. */
       changesPerSecond: z.number().nonnegative().default(0.3),
       roundMs: z.number().positive().default(10),
-      /** With `stragglers`: the part of the messages that come late, at any time up to the longest delay. */
+      /** With `stragglers`, the share of messages that are late, by at most the maximum delay. */
       lateRate: z.number().min(0).max(1).default(0.1),
       /**
-       * The links that fare so, as `n1>n2`, and the time in which they do, milliseconds; otherwise messages are quick,
-       * keep their order and none is lost. All, and always, if left out.
+       * The links, such as `n1>n2`, and the interval to which these settings apply. Elsewhere, messages are fast and
+       * never lost. Defaults to all links and the whole run.
        */
       troubled: z.array(z.string()).exactOptional(),
       troubledMs: range.exactOptional(),
-      /** Between clients and nodes, each way. */
+      /** The one-way latency between clients and nodes. */
       clientMs: range.default([0.1, 0.6]),
-      /** Where the draws of the network begin: another one is another fate of every message. */
+      /** The network's seed. Changing it changes the fate of every message. */
       seed: z.int().default(0),
     })
     .prefault({}),
   disk: z
     .strictObject({
-      /** Of a write into the page cache, of an fsync, and of a rename; short ones are likelier. */
+      /** The durations of a write to the page cache, an fsync and a rename. Short ones are more likely. */
       writeMs: range.default([0.01, 0.2]),
       syncMs: range.default([0.2, 6]),
       nameMs: range.default([0.01, 1]),
       /**
-       * At a power cut: how often a write that was not durable is torn, how often it leaves its length and zeros, how
-       * often what was overwritten had reached the platter by itself.
+       * The probabilities that a power cut tears an unsynced write, leaves zeros of its length, or exposes an
+       * intermediate version that was written back.
        */
       torn: z.number().min(0).max(1).default(0.4),
       zeros: z.number().min(0).max(1).default(0.05),
@@ -78,7 +72,7 @@ export const simSettingSchema = z.strictObject({
     .prefault({}),
   clocks: z
     .strictObject({
-      /** How much of the error that the system allows the rates of the clocks have, 0 to 1. */
+      /** The clocks' rate error as a fraction of the maximum that the system allows. */
       drift: z.number().min(0).max(1).default(0),
     })
     .prefault({}),
@@ -88,12 +82,12 @@ export const simSettingSchema = z.strictObject({
 
 export type SimSetting = z.infer<typeof simSettingSchema>;
 
-/** A quiet world: messages in order, quick and safe, clocks that agree. */
+/** A quiet world with fast, ordered, reliable messages and no clock drift. */
 export const CALM: SimSetting = simSettingSchema.parse({});
 
 /**
- * Draws a world: swarm testing (Groce et al., ISSTA 2012), where each run has some of the troubles, and some of them
- * much.
+ * Draws a setting for swarm testing (Groce et al., ISSTA 2012). Each run gets only some kinds of trouble, a few of them
+ * heavily.
  */
 export function drawSetting(random: Random, matter?: RunMatter): SimSetting {
   const order = random.pick(
@@ -176,8 +170,7 @@ function drawNetwork(order: SimSetting['network']['order'], random: Random): Sim
 }
 
 /**
- * Where proposers duel, what is late by as long as a proposal takes does more than what is late for ever, and much may
- * be lost.
+ * For dueling proposers, delays about as long as a proposal are more effective than huge ones, and loss may be high.
  */
 function drawDuel(random: Random): SimSetting['network'] {
   return {
@@ -189,7 +182,7 @@ function drawDuel(random: Random): SimSetting['network'] {
   };
 }
 
-/** What takes a disk long hides what is a matter of milliseconds. */
+/** Runs that focus on timing get a fast disk, because a slow one hides millisecond races. */
 function drawDisk(random: Random, matter: RunMatter | undefined): SimSetting['disk'] {
   const quick = matter === 'time' || matter === 'duels';
   return {
@@ -215,7 +208,7 @@ function drawDisk(random: Random, matter: RunMatter | undefined): SimSetting['di
   };
 }
 
-/** The same world with other draws of the network. */
+/** The same setting with a new network seed. */
 export function reseed(setting: unknown, random: Random): SimSetting {
   const world = simSettingSchema.parse(setting ?? {});
   return { ...world, network: { ...world.network, seed: random.int(2 ** 31) } };
@@ -229,7 +222,7 @@ const STILL: SimSetting = {
   startMs: [10, 10],
 };
 
-/** Quiet worlds, and steps towards one: for making failures small. */
+/** Candidates for shrinking: entirely quiet settings, and single steps toward one. */
 export function calmer(setting: unknown): {
   readonly whole: readonly SimSetting[];
   readonly single: readonly ((setting: unknown) => SimSetting)[];
@@ -256,7 +249,7 @@ export function calmer(setting: unknown): {
   };
 }
 
-/** The links between so many nodes that have the troubles of a world. */
+/** The links to which a setting's network trouble applies, in a cluster of `nodes` nodes. */
 export function troubledLinks(setting: unknown, nodes: number): readonly string[] {
   const names = Array.from({ length: nodes }, (_, i) => `n${i + 1}`);
   const all = names.flatMap((from) => names.filter((to) => to !== from).map((to) => `${from}>${to}`));
@@ -264,7 +257,7 @@ export function troubledLinks(setting: unknown, nodes: number): readonly string[
   return troubled === undefined ? all : all.filter((link) => troubled.includes(link));
 }
 
-/** The same world with its troubles on these links alone, or at the times alone that lie in this one as well. */
+/** Restricts a setting's network trouble to `links`, or to the part of its interval within `timeMs`. */
 export function confine(
   setting: unknown,
   { links, timeMs }: { readonly links?: readonly string[]; readonly timeMs?: readonly [number, number] },

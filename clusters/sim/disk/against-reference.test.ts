@@ -7,7 +7,7 @@ import { ReferenceDisk } from './testing/reference.js';
 const NAMES = ['a', 'b', 'c'] as const;
 const name = fc.constantFrom(...NAMES);
 const bytes = fc.uint8Array({ minLength: 1, maxLength: 20 }).map((each) => Buffer.from(each));
-/** On the spot, later but waited for, or later while more is done. */
+/** Synchronously, awaited, or concurrently with later steps. */
 const how = fc.constantFrom('now', 'later', 'meanwhile');
 const step = fc.oneof(
   {
@@ -104,7 +104,7 @@ async function perform(computer: Computer, reference: ReferenceDisk, todo: Step)
   }
 }
 
-it('a simulated disk keeps writes over a kill, and over a power cut what a real disk may keep', async () => {
+it('a simulated disk keeps all writes after a kill, and behaves like a real disk after a power cut', async () => {
   await fc.assert(
     fc.asyncProperty(fc.nat(), fc.array(step, { minLength: 1, maxLength: 60, size: 'max' }), async (seed, steps) => {
       const computer = new Computer(seed, {

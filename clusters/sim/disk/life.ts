@@ -4,40 +4,31 @@ import type { Random } from '../../../src/index.js';
 export interface DiskHost {
   /** Virtual milliseconds since the start. */
   readonly nowMs: number;
-  /**
-   * Runs something when so many milliseconds of virtual time have passed, whether the program stands still meanwhile or
-   * not. `plain`: it lets no promise go on.
-   */
+  /** Calls `run` after `ms` of virtual time, even if the program is paused. Pass `plain` if it settles no promise. */
   after(ms: number, run: () => void, plain?: 'plain'): void;
-  /** Runs what is the program's own: at once, or when it goes on after a pause; never when its life is over. */
+  /** Runs program code immediately, or on resume if the program is paused. Does nothing after it has exited. */
   deliver(run: () => void): void;
 }
 
-/** What the program has under way. */
+/** A pending disk operation. */
 interface Operation {
-  /** Its life ends before it is done: what has come of it all the same. */
+  /** Applies the partial effect if the program exits before the operation completes. */
   readonly cutShort: (random: Random) => void;
 }
 
-/** What is to be done after a while. */
+/** An operation that completes after `ms`. */
 interface Task extends Operation {
   readonly ms: number;
   readonly work: () => void;
-  /** Tells the program that it is done, or what it threw. */
+  /** Reports completion or the error to the program. */
   readonly done: (error: Error | undefined) => void;
 }
 
-/**
- * One life of a program, and what it has under way on its disk. When it is over, nothing of that is done any more, and
- * nobody is told.
- */
+/** The pending disk operations of one incarnation. After it exits, they neither complete nor call back. */
 export class Life {
   readonly #host: DiskHost;
   readonly #random: Random;
-  /**
-   * In the order in which it was begun. There is rarely more than one, and a Set that is always changed is always made
-   * anew.
-   */
+  /** In starting order. There is rarely more than one, and a constantly changing Set would keep reallocating. */
   readonly #underWay: Operation[] = [];
   #over = false;
 
@@ -54,7 +45,7 @@ export class Life {
     return this.#host.nowMs;
   }
 
-  /** Does something after a while, and tells the program by a callback. */
+  /** Runs a task after its delay and reports the result through its callback. */
   call(task: Task): void {
     if (this.#over) return;
     this.#underWay.push(task);
@@ -75,8 +66,8 @@ export class Life {
   }
 
   /**
-   * Does something after a while, and tells the program by a promise. `flow`: gets what starts the while, and calls it
-   * at once or later; left out: it starts at once.
+   * Runs `work` after `ms` and returns a promise for the result. The delay starts immediately or, with `flow`, when
+   * that calls its argument.
    */
   later<T>(
     ms: number,
@@ -107,7 +98,7 @@ export class Life {
     this.#over = true;
   }
 
-  /** It is not under way any more; false: it was not. */
+  /** Removes a pending operation. Returns false if it was not pending. */
   #ends(operation: Operation): boolean {
     const at = this.#underWay.indexOf(operation);
     if (at >= 0) this.#underWay.splice(at, 1);
@@ -116,10 +107,10 @@ export class Life {
 }
 
 function ignore(): void {
-  // Nobody is told any more.
+  // The program has exited, so the outcome is discarded.
 }
 
-/** Does it now; gives what tells of it. */
+/** Runs `work` now and returns a function that reports its outcome. */
 function outcomeOf<T>(work: () => T, resolve: (value: T) => void, reject: (error: Error) => void): () => void {
   try {
     const value = work();

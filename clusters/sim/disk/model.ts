@@ -1,28 +1,28 @@
 import type { Random } from '../../../src/index.js';
 
-/** Least and most. */
+/** A minimum and a maximum. */
 export type Span = readonly [least: number, most: number];
 
-/** What a simulated disk is like. Durations are milliseconds of virtual time; chances go from 0 to 1. */
+/** The behavior of a simulated disk. Durations are in virtual milliseconds, and probabilities range from 0 to 1. */
 export interface DiskModel {
   /** A write to the page cache. */
   readonly writeMs: Span;
   /** An fsync, of a file or a folder. */
   readonly syncMs: Span;
-  /** A file is renamed or removed. */
+  /** Renaming or removing a file. */
   readonly nameMs: Span;
-  /** How often a power cut tears a write that was not durable, rather than leaving all or nothing of it. */
+  /** The probability that a power cut tears an unsynced write, instead of keeping all or none of it. */
   readonly torn: number;
-  /** How often it leaves the length of what was appended, and zeros for the content. */
+  /** The probability that a power cut keeps the length of an append but leaves zeros as its content. */
   readonly zeros: number;
   /**
-   * How often what was overwritten had reached the platter by itself before, so that a power cut leaves something
-   * between the durable and the last.
+   * The probability that dirty data is written back before it is overwritten, so that a power cut can leave an
+   * intermediate version.
    */
   readonly writeBack: number;
 }
 
-/** A disk of middling quality. */
+/** An average disk. */
 export const DISK_MODEL: DiskModel = {
   writeMs: [0.01, 1],
   syncMs: [0.1, 10],
@@ -32,7 +32,7 @@ export const DISK_MODEL: DiskModel = {
   writeBack: 0.1,
 };
 
-/** A duration of a span, short ones likelier. */
+/** Picks a duration from a span, favoring short ones. */
 export function drawMs([least, most]: Span, random: Random): number {
   return least + (most - least) * random.float() ** 3;
 }

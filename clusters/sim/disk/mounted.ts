@@ -7,10 +7,7 @@ import { SimFile } from './sim-file.js';
 import { SimFolder } from './sim-folder.js';
 import type { Strain } from './strain.js';
 
-/**
- * What matters to a program whose life may end at any moment: bytes on their way to the disk, and names that have
- * changed.
- */
+/** The disk operations during which a crash is most revealing. */
 export type DiskAct = 'write' | 'rename' | 'remove';
 
 export interface MountedOptions {
@@ -18,17 +15,16 @@ export interface MountedOptions {
   readonly life: Life;
   readonly strain: Strain;
   readonly model: DiskModel;
-  /** For durations, and for what a failed sync leaves. */
+  /** Decides durations and the data that survives a failed sync. */
   readonly random: Random;
   readonly newFile: () => SimFile;
-  /** Told of what the program does to its disk, as it begins (a write) or is done (a name). */
+  /** Called when a write starts, and when a rename or removal completes. */
   readonly onAct: (act: DiskAct) => void;
 }
 
 /**
- * The files as one life of a program has them. Blocking calls take no time. What the others do is done at the end of
- * their time, unless the life is over by then; from then on nothing is changed any more. Names are changed within one
- * folder only (EXDEV).
+ * The file system as one incarnation sees it. Synchronous calls take no time. Asynchronous calls take effect at the end
+ * of their duration, and nothing changes after the incarnation has exited. Renaming across folders fails with EXDEV.
  */
 export class Mounted implements FileSystem {
   readonly life: Life;
@@ -132,12 +128,12 @@ export class Mounted implements FileSystem {
     return this.syncLater(folderAt(this.#root, path, 'fsync'), 'fsync');
   }
 
-  /** Syncs at once. Throws EIO while a fault lets syncs fail. */
+  /** Syncs immediately. Throws EIO while a sync fault is active. */
   sync(what: SimFile | SimFolder, call: string): void {
     if (!this.life.over) this.#endSync(what, what.beginSync(), call);
   }
 
-  /** The same in time, as the disk is. */
+  /** Syncs asynchronously, subject to the disk's latency and faults. */
   syncLater(what: SimFile | SimFolder, call: string): Promise<void> {
     if (this.life.over) return this.later('syncMs', () => undefined);
     const begun = what.beginSync();
@@ -148,7 +144,7 @@ export class Mounted implements FileSystem {
       : this.later('syncMs', end, undefined, slowerMs);
   }
 
-  /** Does something in time, as long as that is on this disk and `moreMs` longer. The rest as `Life.later`. */
+  /** Like `Life.later`, with a duration drawn from the disk model plus `moreMs`. */
   later<T>(
     kind: 'writeMs' | 'syncMs' | 'nameMs',
     work: () => T,
@@ -161,8 +157,8 @@ export class Mounted implements FileSystem {
   }
 
   /**
-   * Appends to a file and syncs it, on a disk that is in no trouble: the times of both, as one action. That the bytes
-   * are in the cache before they are durable shows only where the life of the program ends in between.
+   * Appends and syncs in a single action that takes as long as both, for a disk without faults. The state in between,
+   * cached but not durable, is visible only if the program exits at that point.
    */
   appendLater(file: SimFile, bytes: Buffer, done: (error: Error | undefined, written: number) => void): void {
     const { life } = this;
@@ -196,10 +192,10 @@ export class Mounted implements FileSystem {
 }
 
 function nothing(): void {
-  // Nothing comes of what was cut short.
+  // An interrupted operation has no effect by default.
 }
 
-/** Whether what was under way has been done when it was cut short. */
+/** Decides at random whether an interrupted operation took effect. */
 function happened(random: Random, work: () => void): void {
   if (random.float() < 0.5) work();
 }

@@ -3,7 +3,7 @@ import { systemError } from './paths.js';
 import type { SimFile } from './sim-file.js';
 import type { Mounted } from './mounted.js';
 
-/** A file that a life of a program has open. */
+/** A file opened by one incarnation of a program. */
 export class SimOpenFile implements OpenFile {
   readonly #file: SimFile;
   readonly #disk: Mounted;
@@ -64,7 +64,7 @@ export class SimOpenFile implements OpenFile {
     this.#closed = true;
   }
 
-  /** Writes as much as there is space for, which is all that is written over; gives how much. */
+  /** Writes as many bytes as fit and returns their number. Overwriting needs no space. */
   #write(bytes: Buffer, at = this.#file.length): number {
     if (this.#disk.life.over) return bytes.length;
     const more = Math.max(0, at + bytes.length - this.#file.length);
@@ -73,7 +73,7 @@ export class SimOpenFile implements OpenFile {
     return Math.max(0, written);
   }
 
-  /** Of a disk that is in trouble either step may bear the brunt. */
+  /** Writes and syncs separately, because a disk fault may hit either step. */
   async #appendInSteps(bytes: Buffer, done: (error: Error | undefined, written: number) => void): Promise<void> {
     let written = 0;
     try {
@@ -85,7 +85,7 @@ export class SimOpenFile implements OpenFile {
     done(undefined, written);
   }
 
-  /** What a write that was cut short leaves. */
+  /** Appends the surviving part of an interrupted write. */
   #append(bytes: Buffer): void {
     this.#file.write(bytes.subarray(0, this.#disk.strain.takeBytes(bytes.length)), this.#file.length);
   }

@@ -24,7 +24,7 @@ function withFiles(files: Readonly<Record<string, string>>, seed = 1): Computer 
 }
 
 describe('the data folder of a simulated disk', () => {
-  it('is listed, patched, cut and moved about, which a power cut does not undo', async () => {
+  it('can be listed, patched, truncated and moved, durably', async () => {
     const computer = withFiles({ 'b/c': 'hello', a: 'x', '.copy/a': 'old' });
     const { outside } = computer.disk;
     expect((await outside.list()).map(({ path }) => path)).toEqual(['.copy/a', 'a', 'b/c']);
@@ -41,7 +41,7 @@ describe('the data folder of a simulated disk', () => {
     expect(await content(computer)).toMatchObject({ '.lost/deep/a': 'xyz' });
   });
 
-  it('is replaced by another folder, but for what is to be kept', async () => {
+  it('is replaced by another folder, except for the files to keep', async () => {
     const computer = withFiles({ a: 'new', 'b/c': 'new', '.copy/a': 'old', '.copy/d/e': 'old' });
     const { outside } = computer.disk;
     await outside.replace('.copy', '.', ['.copy']);
@@ -53,7 +53,7 @@ describe('the data folder of a simulated disk', () => {
     expect(await content(computer)).toMatchObject({ a: 'Ald', 'd/e': 'old' });
   });
 
-  it('is left as it is by what cannot be done', async () => {
+  it('is unchanged after a failed operation', async () => {
     const computer = withFiles({ a: 'x', 'b/c': 'y' });
     const { outside } = computer.disk;
     for (const path of ['..', '../x', 'b/../../x', '/data/a'])
@@ -71,7 +71,7 @@ describe('the data folder of a simulated disk', () => {
     expect(await content(computer)).toEqual({ a: 'x', 'b/c': 'y' });
   });
 
-  it('is gone when the disk is wiped, for good', async () => {
+  it('is gone permanently after a wipe', async () => {
     const computer = withFiles({ a: 'x' });
     computer.disk.wipe();
     computer.cut(1);
@@ -80,7 +80,7 @@ describe('the data folder of a simulated disk', () => {
   });
 });
 
-/** Ends a fault, twice. */
+/** Heals a fault twice to check that healing is idempotent. */
 async function ended(fault: DiskFault): Promise<unknown> {
   const end = await fault.end();
   expect(await fault.end()).toEqual(end);
@@ -89,7 +89,7 @@ async function ended(fault: DiskFault): Promise<unknown> {
 }
 
 describe('a full disk', () => {
-  it('takes no new files and no more bytes than a few, until there is space again', async () => {
+  it('accepts no new files and only a few bytes until it is healed', async () => {
     const computer = withFiles({ a: 'x' });
     const { disk, files, machine } = computer;
     const fault = await disk.outside.fill();
@@ -101,17 +101,17 @@ describe('a full disk', () => {
     expect(computer.text('a')).toBe(`x${'y'.repeat(written)}`);
     await expect(machine.outcome(file.writeLater(large, written))).rejects.toMatchObject({ code: 'ENOSPC' });
     expect(() => file.write(large)).toThrow(/ENOSPC/);
-    // What is written over needs none.
+    // Overwriting needs no space.
     files.open('/data/a', 'r+').write(Buffer.from('z'), 0);
     expect(await ended(fault)).toEqual({
       observed: true,
-      evidence: '4 times there was no space for what was to be written',
+      evidence: '4 writes ran out of space',
     });
     expect(await machine.outcome(file.writeLater(large, written))).toBe(10_000 - written);
     expect(computer.text('a')).toBe(`z${'y'.repeat(10_000)}`);
   });
 
-  it('has as much space again as what is removed took', async () => {
+  it('regains the space of removed files', async () => {
     const computer = withFiles({ a: 'x', old: 'o'.repeat(20_000) });
     await computer.disk.outside.fill();
     const file = computer.files.open('/data/a', 'a');
@@ -120,13 +120,13 @@ describe('a full disk', () => {
     file.write(Buffer.alloc(19_000));
   });
 
-  it('need not be noticed', async () => {
+  it('may go unnoticed', async () => {
     expect(await ended(await new Computer(1).disk.outside.fill())).toMatchObject({ observed: false });
   });
 });
 
 describe('a slow disk', () => {
-  it('takes longer for every sync that is not waited for on the spot', async () => {
+  it('delays every asynchronous sync', async () => {
     const { machine, files, disk } = withFiles({ a: 'x' });
     const file = files.open('/data/a', 'a');
     const fault = await disk.outside.slow(500);
@@ -141,7 +141,7 @@ describe('a slow disk', () => {
     expect(machine.now - after).toBeLessThan(500);
   });
 
-  it('that stalls lets no sync return before it ends; what was to be synced is not durable', async () => {
+  it('that stalls holds every sync until healed, leaving the data unsynced', async () => {
     for (let seed = 0; seed < 20; seed++) {
       const computer = withFiles({}, seed);
       const { machine, files, disk } = computer;

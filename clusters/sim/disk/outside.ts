@@ -15,8 +15,8 @@ export interface OutsideOptions {
 }
 
 /**
- * A simulated data folder seen from outside. What is done is durable at once, and so is what it is done to: whoever
- * does it comes when the program has been dead for a while.
+ * External access to a simulated data folder. Changes, and the files they touch, become durable immediately, as if the
+ * program had been down for a while.
  */
 export class OutsideDisk implements Disk {
   readonly #options: OutsideOptions;
@@ -131,7 +131,7 @@ export class OutsideDisk implements Disk {
   }
 }
 
-/** The same without `..`; undefined: it leads out. */
+/** Resolves `..` segments. Returns undefined if the path escapes. */
 function below(parts: readonly string[]): readonly string[] | undefined {
   const found: string[] = [];
   for (const part of parts) {
@@ -141,7 +141,7 @@ function below(parts: readonly string[]): readonly string[] | undefined {
   return found;
 }
 
-/** The names on the way to a path become durable, its own too. */
+/** Makes every name along a path durable, including the last. */
 function flushAbove(root: SimFolder, path: string): void {
   let at: Entry | undefined = root;
   for (const part of partsOf(path)) {

@@ -1,6 +1,6 @@
 import { SimFolder, type Entry } from './sim-folder.js';
 
-/** An error as Node gives for a system call that failed. */
+/** Creates an error like Node's for a failed system call. */
 export function systemError(code: keyof typeof MEANING, call: string, path?: string): NodeJS.ErrnoException {
   return Object.assign(new Error(`${code}: ${MEANING[code]}, ${call}${path === undefined ? '' : ` '${path}'`}`), {
     code,
@@ -22,12 +22,12 @@ const MEANING = {
   EXDEV: 'cross-device link not permitted',
 } as const;
 
-/** The parts of a path, below the root or below where it begins. */
+/** The segments of an absolute or relative path. */
 export function partsOf(path: string): readonly string[] {
   return path.split('/').filter((part) => part !== '' && part !== '.');
 }
 
-/** What a path leads to, or undefined. */
+/** The entry at a path, or undefined. */
 export function find(root: SimFolder, path: string): Entry | undefined {
   let at: Entry | undefined = root;
   for (const part of partsOf(path)) {
@@ -37,10 +37,7 @@ export function find(root: SimFolder, path: string): Entry | undefined {
   return at;
 }
 
-/**
- * The folder that a path's last part is a name in. Throws ENOENT: there is no such folder; EISDIR: the path is the
- * root.
- */
+/** Splits a path into its parent folder and name. Throws ENOENT if the parent is missing, and EISDIR for the root. */
 export function place(
   root: SimFolder,
   path: string,
@@ -61,7 +58,7 @@ export function folderAt(root: SimFolder, path: string, call: string): SimFolder
   throw systemError(found === undefined ? 'ENOENT' : 'ENOTDIR', call, path);
 }
 
-/** Makes a folder, and those above it. Throws EEXIST, ENOTDIR: there is a file. */
+/** Creates a folder and its parents. Throws ENOTDIR if a file is in the way. */
 export function makeFolder(root: SimFolder, path: string): SimFolder {
   let at = root;
   for (const part of partsOf(path)) {

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { DiskModel } from './index.js';
 import { Computer, FOLDER } from './testing/computer.js';
 
-/** What a power cut leaves, by many seeds. */
+/** Collects the results of a power cut over many seeds. */
 function outcomes(
   prepare: (computer: Computer) => void,
   seen: (computer: Computer) => string,
@@ -21,7 +21,7 @@ function outcomes(
 describe('a power cut', () => {
   const names = (computer: Computer): string => computer.files.list(FOLDER).join();
 
-  it('leaves of what was appended nothing, all, a part that ends anywhere, or zeros', () => {
+  it('leaves none, all or a prefix of an append, or zeros', () => {
     const append = (computer: Computer): void => {
       computer.durable({ a: '12' });
       computer.files.open('/data/a', 'a').write(Buffer.from('34'));
@@ -48,7 +48,7 @@ describe('a power cut', () => {
     ]);
   });
 
-  it('tears what is longer than a sector between sectors', () => {
+  it('tears long writes at sector boundaries', () => {
     const overwrite = (computer: Computer): void => {
       computer.durable({ a: 'o'.repeat(1600) });
       computer.files.open('/data/a', 'r+').write(Buffer.from('n'.repeat(1400)), 100);
@@ -72,7 +72,7 @@ describe('a power cut', () => {
     ]);
   });
 
-  it('leaves a file that was renamed before its content was synced without it, or with a part', () => {
+  it('can leave a file empty or partial if it was renamed before being synced', () => {
     const prepare = (computer: Computer): void => {
       computer.durable({ a: 'old' });
       computer.put('new', 'xy');
@@ -82,7 +82,7 @@ describe('a power cut', () => {
     expect([...outcomes(prepare, (computer) => computer.text('a'), { zeros: 0 })].sort()).toEqual(['', 'x', 'xy']);
   });
 
-  it('leaves what a sync was under way for when the file was cut, and what was added meanwhile or not', async () => {
+  it('keeps data that was being synced during a truncation, and may keep later appends', async () => {
     const [cut, added] = [new Set<string>(), new Set<string>()];
     for (let seed = 0; seed < 50; seed++) {
       const computer = new Computer(seed, { zeros: 0 });
@@ -134,9 +134,9 @@ describe('a power cut', () => {
     ]);
   });
 
-  it('says what was lost', () => {
+  it('reports what was lost', () => {
     const computer = new Computer(1, { torn: 0, zeros: 0 });
-    expect(computer.cut(1)).toBe('lost nothing: all of it was durable');
+    expect(computer.cut(1)).toBe('lost nothing: all data was durable');
     const words = new Set(
       Array.from({ length: 50 }, (_, seed) => {
         computer.files.remove('/data/c');
@@ -148,17 +148,17 @@ describe('a power cut', () => {
     );
     expect([...words].sort()).toEqual([
       'lost 10 of the 10 bytes that were not durable (a, b)',
-      'lost 10 of the 10 bytes that were not durable (a, b), and what had been done to names (c)',
+      'lost 10 of the 10 bytes that were not durable (a, b), and changes to file names (c)',
       'lost 5 of the 10 bytes that were not durable (a)',
-      'lost 5 of the 10 bytes that were not durable (a), and what had been done to names (c)',
+      'lost 5 of the 10 bytes that were not durable (a), and changes to file names (c)',
       'lost 5 of the 10 bytes that were not durable (b)',
-      'lost 5 of the 10 bytes that were not durable (b), and what had been done to names (c)',
-      'lost nothing: what was not durable had got there all the same',
-      'lost what had been done to names (c)',
+      'lost 5 of the 10 bytes that were not durable (b), and changes to file names (c)',
+      'lost changes to file names (c)',
+      'lost nothing: the unsynced data had already reached the disk',
     ]);
   });
 
-  it('gives the same for the same seed', () => {
+  it('has the same result for the same seed', () => {
     const left = (): readonly string[] =>
       Array.from({ length: 30 }, (_, seed) => {
         const computer = new Computer(seed);
@@ -171,8 +171,8 @@ describe('a power cut', () => {
   });
 });
 
-describe('a life of a program', () => {
-  it('is told of what it does later when that is done, in virtual time', async () => {
+describe('an incarnation of a program', () => {
+  it('is notified when an asynchronous operation completes in virtual time', async () => {
     const computer = new Computer(1, { writeMs: [2, 3], syncMs: [10, 20], nameMs: [4, 5] });
     const { machine, files } = computer;
     const file = files.open('/data/a', 'a');
@@ -239,7 +239,7 @@ describe('a life of a program', () => {
     expect(computer.content()).toEqual(new Map([['a', Buffer.from('x')]]));
   });
 
-  it('is told after a pause of what was done meanwhile', async () => {
+  it('is notified on resume of operations that completed during a pause', async () => {
     const computer = new Computer(1);
     computer.durable({ a: '' });
     let resolved = false;
@@ -255,7 +255,7 @@ describe('a life of a program', () => {
     expect(resolved).toBe(true);
   });
 
-  it('is refused what a file system refuses', () => {
+  it('gets the same errors as from a real file system', () => {
     const { files } = new Computer(1);
     files.makeFolder('/data/sub/deep');
     files.open('/data/a', 'a').close();

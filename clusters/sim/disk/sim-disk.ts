@@ -9,9 +9,9 @@ import { SimFolder, type FolderLoss } from './sim-folder.js';
 import { Strain } from './strain.js';
 
 export interface SimDiskOptions {
-  /** Whose disk it is, for messages. */
+  /** The node's name, for messages. */
   readonly node: string;
-  /** The data folder of the program, absolute: what `outside` shows. */
+  /** The absolute path of the data folder that `outside` exposes. */
   readonly folder: string;
   readonly model: DiskModel;
   readonly random: Random;
@@ -19,16 +19,13 @@ export interface SimDiskOptions {
 }
 
 /**
- * A disk in memory, with a page cache. What was written survives the end of the program; a power cut leaves what was
- * synced, a file by a sync of it and its name by one of its folder, and a random part of the rest: of names the first
- * changes, of what was appended a beginning, of what was overwritten in place whole sectors. It has all that a program
- * writes anywhere, over all its lives.
+ * An in-memory disk with a page cache, which holds all of a program's files across incarnations. Writes survive a crash
+ * of the program. A power cut keeps synced data: content needs a sync of the file, and a name needs a sync of its
+ * folder. A random part of the rest also survives: a prefix of the name changes, a prefix of appended data, and whole
+ * sectors of overwritten data.
  */
 export class SimDisk {
-  /**
-   * The data folder from outside. A fault holds over the lives of the program. `slow(Infinity)`: no sync returns before
-   * it ends.
-   */
+  /** External access to the data folder. Faults persist across restarts. `slow(Infinity)` holds syncs until healed. */
   readonly outside: Disk;
   readonly #options: SimDiskOptions;
   readonly #root = new SimFolder();
@@ -46,7 +43,7 @@ export class SimDisk {
     this.outside = new OutsideDisk({ node, folder, root: this.#root, strain: this.#strain, newFile: this.#newFile });
   }
 
-  /** A life of the program begins, after the end of the one before. Gives its files. */
+  /** Ends the previous incarnation and returns the file system for a new one. */
   mount(host: DiskHost): FileSystem {
     this.unmount();
     const { model, random } = this.#options;
@@ -64,21 +61,21 @@ export class SimDisk {
   }
 
   /**
-   * The program has ended, in whatever way: what it had under way is done in part or not at all. To be called at once,
-   * before anybody looks at the disk.
+   * Interrupts pending operations, which take effect partly or not at all. Call this as soon as the program exits,
+   * before anything reads the disk.
    */
   unmount(): void {
     this.#life?.end();
     this.#life = undefined;
   }
 
-  /** The power fails, which ends the program's life as well. Says what was lost. */
+  /** Simulates a power failure, which also ends the incarnation. Returns a description of the loss. */
   powerCut(random: Random): string {
     this.unmount();
     return wordsOf(this.#root.cut(random), this.#options.folder);
   }
 
-  /** An empty disk takes its place. */
+  /** Erases the disk. */
   wipe(): void {
     this.unmount();
     for (const name of this.#root.names) this.#root.change([[name, undefined]]);
@@ -99,10 +96,10 @@ function wordsOf({ files, undone, changes }: FolderLoss, dataFolder: string): st
     ...(lost > 0
       ? [`${lost} of the ${unsynced} bytes that were not durable (${listed(hit.map(({ name }) => name))})`]
       : []),
-    ...(undone.length > 0 ? [`what had been done to names (${listed(undone)})`] : []),
+    ...(undone.length > 0 ? [`changes to file names (${listed(undone)})`] : []),
   ];
   if (parts.length > 0) return `lost ${parts.join(', and ')}`;
   return unsynced + changes === 0
-    ? 'lost nothing: all of it was durable'
-    : 'lost nothing: what was not durable had got there all the same';
+    ? 'lost nothing: all data was durable'
+    : 'lost nothing: the unsynced data had already reached the disk';
 }

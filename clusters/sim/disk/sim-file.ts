@@ -2,23 +2,23 @@ import type { Random } from '../../../src/index.js';
 import { Bytes } from './bytes.js';
 import type { DiskModel } from './model.js';
 
-/** What is written within one is written as a whole or not at all, where there was something before. */
+/** Overwrites within a sector are atomic. */
 const SECTOR_BYTES = 512;
-/** How often a power cut undoes that a file was cut. */
+/** The probability that a power cut undoes an unsynced truncation. */
 const UNDONE = 0.5;
 
-/** What the cache holds and the platter may not: bytes from one offset to another, or that the file ends at one. */
+/** An unsynced change: a byte range or a truncation. */
 type Change = { kind: 'bytes'; at: number; end: number } | { kind: 'cut'; length: number };
 
-/** Of how many bytes that were not durable how many were lost. */
+/** The number of unsynced bytes, and how many of them were lost. */
 export interface Loss {
   readonly unsynced: number;
   readonly lost: number;
 }
 
 /**
- * A file: what programs read of it (the page cache), and what is durable (the platter). What is dirty is noted in
- * order. A sync makes durable what was dirty when it began; what is written meanwhile may go with it.
+ * A file with a page cache, which programs read, and a durable copy (the platter). Dirty changes are kept in order. A
+ * sync persists everything that was dirty when it began, and possibly later writes.
  */
 export class SimFile {
   readonly #cache = new Bytes();
@@ -26,9 +26,9 @@ export class SimFile {
   readonly #model: DiskModel;
   readonly #random: Random;
   #dirty: Change[] = [];
-  /** Of those, the first so many have a sync under way, and are not added to. */
+  /** The number of leading dirty changes that are being synced and must not be extended. */
   #frozen = 0;
-  /** How many were dirty, and are no more. */
+  /** The number of changes that are no longer dirty. */
   #done = 0;
 
   constructor(model: DiskModel, random: Random) {
@@ -46,14 +46,14 @@ export class SimFile {
 
   write(bytes: Buffer, at: number): void {
     if (bytes.length === 0) return;
-    // What lies between is zero, and dirty as well.
+    // A gap is filled with zeros and is dirty too.
     this.#touch(Math.min(at, this.#cache.length), at + bytes.length);
     this.#cache.write(bytes, at);
   }
 
   truncate(length: number): void {
     if (length > this.#cache.length) this.#touch(this.#cache.length, length);
-    // What a sync is under way for must not be cut out of it: it is early.
+    // Persist a pending sync's data early, so that the truncation cannot remove it.
     else this.#settle(this.#frozen);
     this.#cache.resize(length);
     this.#dirty = this.#dirty.filter((change) => change.kind === 'cut' || change.at < length);
@@ -61,7 +61,7 @@ export class SimFile {
     if (this.#platter.length > length) this.#dirty.push({ kind: 'cut', length });
   }
 
-  /** A sync begins. Gives what it is to be ended with. */
+  /** Starts a sync and returns the token for `endSync`. */
   beginSync(): number {
     this.#frozen = this.#dirty.length;
     return this.#done + this.#dirty.length;
@@ -72,15 +72,14 @@ export class SimFile {
   }
 
   /**
-   * A sync failed: a part of what was dirty is durable, nobody knows which; the rest is read as if it were, and no
-   * later sync tries it again ("fsyncgate", 2018). That holds for content; a length that was cut is in the file
-   * system's journal, which goes on.
+   * Simulates a failed sync. A random part of the dirty data becomes durable. The rest stays readable, but no later
+   * sync retries it ("fsyncgate", 2018). Truncations survive, because they are in the file system's journal.
    */
   failSync(begun: number, random: Random): void {
     this.#leave(begun - this.#done, random, 0);
   }
 
-  /** The power fails: of what was dirty a random part is durable, and that is what is read. */
+  /** Simulates a power failure: a random part of the dirty data survives, and the cache is reloaded. */
   cut(random: Random): Loss {
     const unsynced = this.#dirty.reduce(
       (sum, change) => sum + (change.kind === 'bytes' ? change.end - change.at : 0),
@@ -92,12 +91,12 @@ export class SimFile {
     return { unsynced, lost };
   }
 
-  /** Makes all that is dirty durable. */
+  /** Makes all dirty changes durable. */
   flush(): void {
     this.#settle(this.#dirty.length);
   }
 
-  /** From outside, while nobody writes: to the cache and to the platter. */
+  /** Writes to both the cache and the platter. For external changes while the program is not writing. */
   patch(bytes: Buffer, at: number): void {
     this.flush();
     for (const side of [this.#cache, this.#platter]) side.write(bytes, at);
@@ -113,7 +112,7 @@ export class SimFile {
     const last = this.#dirty.at(-1);
     const open = this.#dirty.length > this.#frozen && last?.kind === 'bytes' && at >= last.at && at <= last.end;
     if (!open) return void this.#dirty.push({ kind: 'bytes', at, end });
-    // It was dirty before, and in place; the first change, so that nothing comes out of order.
+    // Write back a dirty in-place range only if it is the first change, so that order is preserved.
     if (
       end <= last.end &&
       this.#dirty.length === 1 &&
@@ -124,7 +123,7 @@ export class SimFile {
     last.end = Math.max(last.end, end);
   }
 
-  /** The first so many changes become durable. */
+  /** Makes the first `count` changes durable. */
   #settle(count: number): void {
     for (const change of this.#take(count)) {
       if (change.kind === 'cut') this.#platter.resize(Math.min(change.length, this.#platter.length));
@@ -133,12 +132,12 @@ export class SimFile {
   }
 
   /**
-   * Of the first so many changes a random part becomes durable; `undone`: how often it is not that the file was cut.
-   * Gives how many bytes do not.
+   * Persists a random part of the first `count` changes and returns the number of bytes lost. `undone` is the
+   * probability of losing a truncation.
    */
   #leave(count: number, random: Random, undone: number): number {
     let lost = 0;
-    // A file does not grow at its end before what lies below has come.
+    // An append survives only if all earlier appends did.
     let [grows, over] = [true, false];
     for (const change of this.#take(count)) {
       if (change.kind === 'cut') {
@@ -173,7 +172,7 @@ export class SimFile {
     return kept;
   }
 
-  /** How much is left of so many bytes. */
+  /** Picks how many of the bytes survive. */
   #part(bytes: number, random: Random): number {
     if (random.float() < this.#model.torn) return random.int(bytes + 1);
     return random.float() < 0.5 ? bytes : 0;

@@ -3,21 +3,21 @@ import { SimFile } from './sim-file.js';
 
 export type Entry = SimFile | SimFolder;
 
-/** What happens to names at once: each stands for something from then on, or for nothing. */
+/** An atomic change that binds each name to an entry or removes it. */
 export type NameChange = readonly (readonly [name: string, entry: Entry | undefined])[];
 
-/** What a power cut took from a folder and what is in it. */
+/** The data that a folder and its contents lost in a power cut. */
 export interface FolderLoss {
   /** Files that lost content. */
   readonly files: readonly { readonly name: string; readonly unsynced: number; readonly lost: number }[];
-  /** Names whose change was undone; and how many changes of names were not durable. */
+  /** The names whose change was undone. `changes` counts all unsynced name changes. */
   readonly undone: readonly string[];
   readonly changes: number;
 }
 
 /**
- * A folder: the names that programs find, and those that are durable. Changes become durable in their order, at the
- * latest by a sync that began after them.
+ * A folder with its visible and its durable names. Changes become durable in order, at the latest with a sync that
+ * starts after them.
  */
 export class SimFolder {
   readonly #names = new Map<string, Entry>();
@@ -40,7 +40,7 @@ export class SimFolder {
     this.#changes.push(change);
   }
 
-  /** A sync begins. Gives what it is to be ended with. */
+  /** Starts a sync and returns the token for `endSync`. */
   beginSync(): number {
     return this.#done + this.#changes.length;
   }
@@ -51,15 +51,12 @@ export class SimFolder {
     for (const change of done) apply(change, this.#durable);
   }
 
-  /** Makes all that was changed durable. */
+  /** Makes all changes durable. */
   flush(): void {
     this.endSync(this.beginSync());
   }
 
-  /**
-   * The power fails: of what was not durable a random number of changes is, the first ones; and so in the folders in
-   * it, and with the content of the files.
-   */
+  /** Simulates a power failure: a random prefix of the unsynced changes survives. Recurses into all entries. */
   cut(random: Random): FolderLoss {
     const changes = this.#changes.length;
     const kept = random.int(changes + 1);

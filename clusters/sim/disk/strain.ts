@@ -1,14 +1,14 @@
 import type { DiskFault, Random } from '../../../src/index.js';
 
-/** What is free on a full disk is less than so many bytes. */
+/** A full disk has fewer free bytes than this. */
 const SPARE_BYTES = 4096;
 
 interface Strained {
-  /** How often it has bitten. */
+  /** The number of calls that the fault has affected. */
   calls: number;
 }
 
-/** The faults of a disk that are in force. */
+/** The active faults of a disk. */
 export class Strain {
   readonly #random: Random;
   readonly #full = new Set<Strained>();
@@ -21,7 +21,7 @@ export class Strain {
     this.#random = random;
   }
 
-  /** Whether no fault is in force. */
+  /** Whether no fault is active. */
   get none(): boolean {
     return this.#full.size === 0 && this.#slow.size === 0 && this.#failing.size === 0;
   }
@@ -33,7 +33,7 @@ export class Strain {
     return ended(
       () => this.#full.delete(fault),
       fault,
-      (times) => `${times === 1 ? '1 time' : `${times} times`} there was no space for what was to be written`,
+      (times) => `${times === 1 ? '1 write' : `${times} writes`} ran out of space`,
     );
   }
 
@@ -58,7 +58,7 @@ export class Strain {
     );
   }
 
-  /** Takes space for so many bytes more. Gives how many there is space for. */
+  /** Allocates up to `bytes` and returns how many fit. */
   takeBytes(bytes: number): number {
     if (this.#full.size === 0) return bytes;
     const taken = Math.min(bytes, this.#spare);
@@ -73,24 +73,24 @@ export class Strain {
     return this.#full.size === 0;
   }
 
-  /** What was removed leaves space. */
+  /** Frees the space of removed data. */
   giveBack(bytes: number): void {
     this.#spare += bytes;
   }
 
-  /** A sync is called: how much longer it lasts, ms. Infinity: until `hold` lets it go. */
+  /** Counts a sync and returns its extra delay. Infinity means that it must wait in `hold`. */
   slowerMs(): number {
     if (this.#slow.size === 0) return 0;
     bite(this.#slow.keys());
     return [...this.#slow.values()].reduce((sum, ms) => sum + ms, 0);
   }
 
-  /** Runs it when no sync is held any more. */
+  /** Calls `run` when syncs are no longer stalled. */
   hold(run: () => void): void {
     this.#held.push(run);
   }
 
-  /** Whether a sync that is ending fails. */
+  /** Whether the sync that is completing fails. */
   syncFails(): boolean {
     bite(this.#failing);
     return this.#failing.size > 0;

@@ -11,13 +11,13 @@ export interface Arrival {
   readonly atMs: number;
 }
 
-/** A network between a, b and c, and who takes what arrives. */
+/** A network between a, b and c that records all arrivals. */
 export class Links {
   readonly clock = new SimClock();
   readonly arrivals: Arrival[] = [];
   readonly trace: TraceEvent[] = [];
   readonly net: SimNetwork;
-  /** Which life of its program each node is in; undefined: it is down. */
+  /** Each node's incarnation, or undefined if it is down. */
   readonly lives: Record<string, number | undefined> = { a: 1, b: 1, c: 1 };
 
   constructor(setting: Partial<SimSetting['network']> = {}, seed = 1) {
@@ -45,7 +45,7 @@ export class Links {
     });
   }
 
-  /** Sends the numbers from `first` on along a link, one every `everyMs`. */
+  /** Sends consecutive numbers over a link, starting at `first`, one every `everyMs`. */
   async send(
     from: string,
     to: string,
@@ -58,19 +58,19 @@ export class Links {
     }
   }
 
-  /** What has arrived along a link, in order. */
+  /** The messages that arrived over a link, in order. */
   got(from: string, to: string): readonly unknown[] {
     return this.arrivals.filter((each) => each.from === from && each.to === to).map(({ message }) => message);
   }
 
-  /** Why what was lost was lost. */
+  /** The reason for each lost message. */
   lost(): readonly (string | undefined)[] {
     return this.trace.flatMap((event) =>
       event.kind === 'message' && event.arrivedNs === undefined ? [event.lost] : [],
     );
   }
 
-  /** Long enough for everything to have arrived that is on its way. */
+  /** Waits long enough for all messages in flight to arrive. */
   settled(): Promise<void> {
     return this.clock.sleep(10_000);
   }
@@ -81,7 +81,7 @@ export function upTo(count: number): readonly number[] {
   return Array.from({ length: count }, (_, i) => i);
 }
 
-/** How many of a sequence come after a greater one. */
+/** Counts the numbers that come after a greater one. */
 export function overtaken(numbers: readonly unknown[]): number {
   let greatest = -Infinity;
   let count = 0;

@@ -3,10 +3,10 @@ import { SimClock } from '../clock.js';
 import { DISK_MODEL, SimDisk } from '../disk/index.js';
 import { DATA_DIR, SimNode, type SimNodeSpec } from '../node.js';
 
-/** A program for tests: what it does when it is started with these arguments. Its exit code, if it ends at once. */
+/** The entry point of a test program. Returns the exit code if it exits immediately. */
 export type Program = (machine: Machine, argv: readonly string[]) => number | undefined | void;
 
-/** What runs a program on simulated machines. */
+/** Wraps a test program as a simulation. */
 export function programs(program: Program): Simulation {
   return {
     run: (_, argv, machine) => program(machine, argv) ?? undefined,
@@ -16,7 +16,7 @@ export function programs(program: Program): Simulation {
   };
 }
 
-/** A node, what its program sends, and what is told of it. */
+/** A node with its recorded messages, reports and exits. */
 export interface Bench {
   readonly clock: SimClock;
   readonly node: SimNode;
@@ -25,7 +25,7 @@ export interface Bench {
   readonly exits: UnexpectedExit[];
 }
 
-/** A node that runs a program, which begins 10 ms after its start. */
+/** Creates a node whose program takes 10 ms to start. */
 export function benchOf(program: Program, spec: Partial<SimNodeSpec> = {}): Bench {
   const clock = new SimClock();
   const reports: string[] = [];

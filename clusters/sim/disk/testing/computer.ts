@@ -37,7 +37,7 @@ export class Computer {
     return words;
   }
 
-  /** What a program reads. */
+  /** The files as the program sees them. */
   content(): ReadonlyMap<string, Buffer> {
     return new Map(this.files.list(FOLDER).map((name) => [name, this.files.read(`${FOLDER}/${name}`)]));
   }
@@ -48,7 +48,7 @@ export class Computer {
     return file;
   }
 
-  /** With all that has been written so far durable. */
+  /** Writes the files and makes them durable. */
   durable(files: Readonly<Record<string, string>>): void {
     for (const [name, text] of Object.entries(files)) {
       const file = this.put(name, text);

@@ -1,6 +1,6 @@
 import type { DiskHost } from '../life.js';
 
-/** A machine in virtual time, for tests: what is to happen, in the order of its time. */
+/** A minimal virtual-time scheduler for tests. */
 export class TestMachine {
   #now = 0;
   #events: { readonly at: number; readonly run: () => void }[] = [];
@@ -19,12 +19,12 @@ export class TestMachine {
     return new Promise((resolve) => this.after(ms, resolve));
   }
 
-  /** A life of a program, which stands still between `pause` and `resume`. */
+  /** Starts an incarnation, which can be paused and resumed. */
   begin(): TestLife {
     return new TestLife(this);
   }
 
-  /** Lets the next thing happen, and all that follows from it at the same time. False: there is nothing. */
+  /** Runs the next event and its promise callbacks. Returns false if there is none. */
   async step(): Promise<boolean> {
     const next = this.#events.shift();
     if (next === undefined) return false;
@@ -38,7 +38,7 @@ export class TestMachine {
     while (await this.step());
   }
 
-  /** What a promise comes to. Throws if nothing is left to happen and it has come to nothing. */
+  /** Runs events until the promise settles. Throws if they run out first. */
   async outcome<T>(promise: Promise<T>): Promise<T> {
     let over = false;
     const end = (): void => void (over = true);
@@ -50,7 +50,7 @@ export class TestMachine {
   }
 }
 
-/** What a machine is to the disk, for one life of a program. */
+/** The disk host for one incarnation. */
 export class TestLife implements DiskHost {
   readonly #machine: TestMachine;
   #paused: (() => void)[] | undefined;
@@ -89,7 +89,7 @@ export class TestLife implements DiskHost {
   }
 }
 
-/** All promises that can go on have gone on. */
+/** Waits until all microtasks have run. */
 function quiet(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
 }

@@ -1,13 +1,13 @@
-/** What is read of a file, and all that was read of it since what is durable was: the durable first. */
+/** Every version of a file, from the durable one to the current one. */
 interface ReferenceFile {
   versions: readonly Buffer[];
 }
 
 type Names = ReadonlyMap<string, ReferenceFile>;
 
-/** A disk as simple as can be: it knows what a power cut may leave by keeping all that was. */
+/** A minimal disk model that keeps every version in order to know what a power cut may leave. */
 export class ReferenceDisk {
-  /** What the folder held, since what is durable. */
+  /** Every state of the folder since the durable one. */
   #states: readonly Names[] = [new Map()];
 
   get names(): Names {
@@ -27,12 +27,12 @@ export class ReferenceDisk {
     if (file !== undefined) file.versions = [...file.versions, content];
   }
 
-  /** A sync of a file begins; call the answer when it is done. */
+  /** Starts a file sync and returns a function that completes it. */
   beginSync(name: string): () => void {
     const file = this.names.get(name);
     const begun = file?.versions.at(-1) as Buffer;
     return () => {
-      // It may be that a later one is done already.
+      // A later sync may have completed already.
       if (file !== undefined) file.versions = file.versions.slice(Math.max(0, file.versions.indexOf(begun)));
     };
   }
@@ -53,7 +53,7 @@ export class ReferenceDisk {
     return () => void (this.#states = this.#states.slice(Math.max(0, this.#states.indexOf(begun))));
   }
 
-  /** Why a power cut cannot have left this; undefined: it can. From then on it is what there is. */
+  /** Returns why a power cut cannot have left this state. If it can, adopts the state and returns undefined. */
   afterCut(left: ReadonlyMap<string, Buffer>): string | undefined {
     const problems = this.#states.map((names) => problemOf(names, left));
     const fits = problems.indexOf(undefined);
@@ -77,7 +77,7 @@ function problemOf(names: Names, left: ReadonlyMap<string, Buffer>): string | un
   return undefined;
 }
 
-/** The durable bytes, each as it was at some time since; behind them a beginning of what was added, or zeros. */
+/** Each durable byte must match some version. A prefix of the appended data, or zeros, may follow. */
 function contentProblem(versions: readonly Buffer[], left: Buffer): string | undefined {
   const lengths = versions.map((version) => version.length);
   if (left.length < Math.min(...lengths) || left.length > Math.max(...lengths))
