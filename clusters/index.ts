@@ -6,7 +6,7 @@ import { sshProvider } from './ssh/index.js';
 /** The built-in cluster providers, in the order in which they are listed. */
 export const CLUSTERS = [localProvider, dockerProvider, sshProvider, simProvider] as const;
 
-/** What `faultline image` needs. */
+/** Exports for `faultline image`. */
 export { connectEngine } from './docker/engine/connect.js';
 export { ensureImage } from './docker/image/ensure.js';
 export { listImages, removeImages, type OwnImage } from './docker/image/inventory.js';

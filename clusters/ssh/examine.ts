@@ -14,7 +14,7 @@ import type { ExamineRequest } from './host/examine.js';
 import { hostFactsSchema, type HostFacts } from './host/keeper-requests.js';
 import { visit } from './programs.js';
 
-/** What the hosts that are named can do, all of them: each is asked. */
+/** Probes each host and reports the capabilities that they all have. */
 export async function examineSsh({
   nodeCount,
   access,
@@ -49,8 +49,8 @@ export async function examineSsh({
 }
 
 /**
- * The first of the hosts that are named, as many as there are nodes, and what they are reached with. Throws
- * FaultlineError (usage) `no-hosts`, and what is wrong with a name or a key.
+ * Returns the first `nodeCount` hosts and their credentials. Throws the usage error `no-hosts`, or one for an invalid
+ * address or key.
  */
 export async function namedHosts(
   access: HostAccess | undefined,
@@ -62,14 +62,14 @@ export async function namedHosts(
   if (access === undefined || access.hosts.length < nodeCount) {
     throw new FaultlineError(
       'no-hosts',
-      `${nodeCount} nodes need as many hosts, and ${access?.hosts.length ?? 0} are named`,
-      { kind: 'usage', hint: 'Name them: --hosts user@h1,user@h2,user@h3, or a file with one a line.' },
+      `each node needs its own host: expected ${nodeCount}, got ${access?.hosts.length ?? 0}`,
+      { kind: 'usage', hint: 'Pass --hosts user@h1,user@h2,user@h3, or a file with one host per line.' },
     );
   }
   return { hosts: access.hosts.slice(0, nodeCount).map(parseAddress), credentials: await credentialsOf(access) };
 }
 
-/** By what links are cut and disturbed where every host can do it. */
+/** The mechanisms for link faults that every host supports. */
 export function meansOfHosts(reports: readonly { readonly name: string; readonly facts: HostFacts }[]): LinkMeans {
   return {
     nft: everywhere(reports, ({ nft }) => nft),
@@ -78,7 +78,7 @@ export function meansOfHosts(reports: readonly { readonly name: string; readonly
   };
 }
 
-/** What a cluster can do of which every host must be able to. */
+/** The capabilities that every host has. */
 export function capabilitiesOf(
   reports: readonly { readonly name: string; readonly facts: HostFacts }[],
 ): ReadonlyMap<Capability, Support> {
@@ -91,14 +91,17 @@ export function capabilitiesOf(
       'out-of-memory',
       {
         ok: false,
-        why: 'a program on a host of yours has no memory limit of its own',
+        why: 'a program on an SSH host has no memory limit of its own',
         remedy: 'Use --cluster docker.',
       },
     ],
     ['clock', everywhere(reports, ({ clock }) => clock)],
     ['disk-damage', { ok: true, by: 'the files of the data folder' }],
     ['slow-disk', everywhere(reports, ({ tracer }) => tracer)],
-    ['full-disk', { ok: false, why: 'the disks of your hosts are not filled', remedy: 'Use --cluster docker.' }],
+    [
+      'full-disk',
+      { ok: false, why: 'faultline does not fill the disks of SSH hosts', remedy: 'Use --cluster docker.' },
+    ],
   ]);
 }
 
@@ -112,7 +115,7 @@ function hostRemedy(support: Support): Support {
       };
 }
 
-/** The means of all, or what the first says that cannot. */
+/** Combines the hosts' mechanisms, or returns the reason from the first host that has none. */
 function everywhere(
   reports: readonly { readonly name: string; readonly facts: HostFacts }[],
   of: (facts: HostFacts) => Support,

@@ -6,19 +6,19 @@ import { sweepReportSchema, type SweepRequest } from './host/sweep.js';
 import { visit } from './programs.js';
 
 /**
- * Nodes as processes on hosts that the user names and reaches over ssh: real machines, real networks, real clocks. See
- * docs/nodes/ssh-cluster.md for what the hosts need and what is done to them.
+ * Runs nodes as processes on the user's SSH hosts, with real machines, networks and clocks. See
+ * docs/nodes/ssh-cluster.md for the requirements and the changes made to the hosts.
  */
 export const sshProvider = defineCluster({
   name: 'ssh',
-  description: 'Hosts of your own, reached over ssh (--hosts); faults on their packets need root or sudo.',
+  description: 'Your own hosts, reached over SSH (--hosts). Network faults need root or sudo.',
   hosts: true,
   examine: examineSsh,
   provision: provisionSsh,
   clean: cleanSsh,
 });
 
-/** Has every host that is named remove what runs left there whose controller is gone. */
+/** Removes the leftovers of killed runs from every given host. */
 async function cleanSsh({ access, dryRun, runId, onFailure }: CleanOptions): Promise<readonly string[]> {
   if (access === undefined) return [];
   const { hosts, credentials } = await namedHosts(access, access.hosts.length);

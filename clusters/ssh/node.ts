@@ -35,18 +35,18 @@ export interface SshNodeSpec {
   readonly endpoints: ReadonlyMap<string, Endpoint>;
   /** Where nodes reach a peer's port. */
   readonly peer: (to: string, port: string) => Endpoint;
-  /** Debian packages that have what the system starts. */
+  /** The Debian packages that provide the system's programs. */
   readonly packages: readonly string[];
-  /** Nothing is started any more when it is aborted; its reason is thrown. */
+  /** Once this is aborted, starting anything throws its reason. */
   readonly lost: AbortSignal;
 }
 
-/** A host that the user named. Programs and files are its keeper's business, which lives there as long as the run. */
+/** A node on an SSH host. The keeper on that host manages its programs and files for the whole run. */
 export class SshNode implements Node {
   readonly name: string;
   readonly index: number;
   readonly dataDir: string;
-  /** On the controller: logs are copied there at the end. */
+  /** The folder on the controller to which logs are copied at the end. */
   readonly logDir: string;
   readonly disk: Disk;
   readonly #spec: SshNodeSpec;
@@ -78,9 +78,7 @@ export class SshNode implements Node {
     const place = servicePath(folder, path);
     if (place === undefined)
       throw new FaultlineError('no-such-program', `${this.name}: ${path} is not on the host`, {
-        hint:
-          "Only faultline's own programs are: let the system copy its program there when it is " +
-          'installed (node.upload).',
+        hint: "Only faultline's bundled programs are copied. Upload others with node.upload in the system's install.",
       });
     return [node, place];
   }
@@ -123,7 +121,7 @@ export class SshNode implements Node {
   }
 
   expectEnd(expected: boolean): void {
-    // The next request comes after it; a keeper that is gone is told of by `lost`.
+    // There is no need to wait: requests stay in order, and `lost` reports a dead keeper.
     void this.#spec.keeper.expectEnd({ expected }).catch(() => undefined);
   }
 
@@ -144,13 +142,10 @@ export class SshNode implements Node {
   }
 
   async exhaustMemory(): Promise<void> {
-    throw new FaultlineError(
-      'unsupported',
-      `${this.name}: a program on a host of yours has no memory limit of its own`,
-    );
+    throw new FaultlineError('unsupported', `${this.name}: a program on an SSH host has no memory limit of its own`);
   }
 
-  /** What is not installed is so on one of several hosts, and has to be there from a package. */
+  /** Adds the host's name and an installation hint to the error for a missing program. */
   #withRemedy(cause: unknown): unknown {
     const {
       installed: { host },
@@ -159,8 +154,8 @@ export class SshNode implements Node {
     if (!(cause instanceof FaultlineError) || !cause.message.endsWith('ENOENT')) return cause;
     const install =
       packages.length === 0
-        ? 'Install it there.'
-        : `Install it there (on Debian: apt-get install ${packages.join(' ')}), and keep it from starting by itself.`;
+        ? 'Install it on that host.'
+        : `Install it on that host (on Debian: apt-get install ${packages.join(' ')}), and disable its service.`;
     return new FaultlineError(cause.code, `${this.name} (${host.name}): ${cause.message}`, { cause, hint: install });
   }
 }
@@ -177,7 +172,7 @@ function keeperDisk(node: string, keeper: KeeperClient): Disk {
     read: async (path, at, length) => promisify(gunzip)(await files.read(path, at, length)),
     fill: async () => {
       const hint = 'Use --cluster docker.';
-      throw new FaultlineError('unsupported', `${node}: the disk of a host that is not ours is not filled`, { hint });
+      throw new FaultlineError('unsupported', `${node}: faultline does not fill the disks of SSH hosts`, { hint });
     },
     slow: strainSync,
     failSync: () => strainSync(null),

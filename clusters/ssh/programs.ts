@@ -14,20 +14,17 @@ import {
 import type { Host } from './access/host.js';
 import type { KeeperConfig } from './host/keeper-requests.js';
 
-/**
- * What runs on hosts besides the bundled systems' own programs, as it stands in the folder of the bundle: the keeper,
- * and the agent for links.
- */
+/** The bundle's files for the keeper and the link agent, which run on hosts alongside the bundled systems. */
 const HOST_PROGRAM = 'ssh-host.js';
 const PROGRAMS = [HOST_PROGRAM, 'docker-agent.js'];
 const OLDEST_NODE = 20;
-/** The longest that a program takes: it may wait for a keeper to end. */
+/** The timeout for the host program, which may have to wait for a keeper to exit. */
 const PROGRAM_MS = 90_000;
 
 /**
- * What a host is first told, as few words as can be: a login shell may take seconds to begin. It says what it is, from
- * a line of its own on, whatever that shell has said before; and unpacks standard input into the first folder that can
- * be made, which only its owner may look into.
+ * The setup script. It is a single command because a login shell may take seconds to start. It prints facts about the
+ * host, starting on a new line in case the shell printed a banner. Then it unpacks standard input into the first folder
+ * that it can create, accessible only to the owner.
  */
 const INSTALL = [
   'echo; echo "faultline:" >&2; echo "faultline:system:$(uname -s)"; echo "faultline:tar:$(command -v tar)"; ' +
@@ -36,25 +33,25 @@ const INSTALL = [
   'for place in "/var/tmp/faultline-$1" "$HOME/.faultline-$1"; do mkdir -m 700 "$place" || continue; ' +
     'tar -xzof - -C "$place" && echo "faultline:folder:$place" && exit; rm -rf "$place"; exit; done',
 ].join('; ');
-/** Runs the command after the folder that is named first; if that is gone it says so in the words of `attach`. */
+/** Takes a folder and a command. Runs the command or, if the folder is gone, prints `keeper-gone` like `attach`. */
 const ATTACH =
   `test -d "$1" || { echo; echo '{"event":"keeper-gone","said":"it has removed its folder"}'; ` +
   'exit; }; shift; exec "$@"';
-/** Removes the folder that is named first when the command after it has ended. */
+/** Takes a folder and a command. Runs the command, then removes the folder. */
 const LEAVE = 'folder=$1; shift; "$@"; code=$?; rm -rf "$folder"; exit $code';
 
-/** A host with our programs in a folder of its own. */
+/** A host on which faultline's programs are installed. */
 export interface Installed {
   readonly host: Host;
   readonly folder: string;
-  /** Path of node. */
+  /** The path of the node binary. */
   readonly node: string;
   /** Where its sshd was reached, as the host sees it. */
   readonly address: string;
   readonly sshPort: number;
 }
 
-/** The command that joins a channel to the keeper of a run; the first starts it. */
+/** The command that connects a channel to a run's keeper, and starts the keeper the first time. */
 export function attachCommand(
   installed: Pick<Installed, 'node' | 'folder'>,
   config: KeeperConfig,
@@ -63,8 +60,8 @@ export function attachCommand(
 }
 
 /**
- * Has our own program do something on a host, and gives what it answers. With `leave` the folder is gone afterwards.
- * Throws FaultlineError `host-program`.
+ * Runs a command of the host program and returns its reply. With `leave`, the folder is removed afterward. Throws
+ * FaultlineError `host-program`.
  */
 export async function ask(
   installed: Installed,
@@ -82,17 +79,16 @@ export async function ask(
   if (exitCode !== 0 || line === undefined)
     throw new FaultlineError(
       'host-program',
-      `${host.name}: faultline's program fails there: ${stderr.trim() || `exit code ${exitCode}`}`,
+      `${host.name}: faultline's helper program failed: ${stderr.trim() || `exit code ${exitCode}`}`,
     );
   return JSON.parse(line);
 }
 
-/** Has a program do something on a host where nothing of ours is, or stays. */
+/** Installs the host program, runs one command and removes it again. */
 export async function visit(host: Host, what: 'examine' | 'sweep', request: unknown): Promise<unknown> {
   return ask(await install(host, `visit-${randomUUID().slice(0, 8)}`), what, request, { leave: true });
 }
 
-/** The command that runs our own program on a host. */
 function hostCommand(
   { node, folder }: Pick<Installed, 'node' | 'folder'>,
   what: 'attach' | 'examine' | 'sweep',
@@ -100,22 +96,21 @@ function hostCommand(
   return [node, posix.join(folder, 'programs', HOST_PROGRAM), what];
 }
 
-/** Where one of the bundled systems' own programs lies on a host, if `path` names one. */
+/** The location on a host of the bundled program at `path`, or undefined if it is not one. */
 export function servicePath(folder: string, path: string): string | undefined {
   const known = systemProgramAt(path);
   return known === undefined ? undefined : posix.join(folder, 'programs', known);
 }
 
 /**
- * Copies the programs into a new folder `faultline-<name>` below /var/tmp or, where that cannot be written to,
- * `.faultline-<name>` in the home folder. Throws FaultlineError `host-system` or `host-node` if the host cannot run
- * them, and `host-folder` if it has no place for them.
+ * Copies the programs to a new folder, `/var/tmp/faultline-<name>` or else `~/.faultline-<name>`. Throws FaultlineError
+ * `host-system` or `host-node` if the host cannot run them, and `host-folder` if they cannot be stored.
  */
 export async function install(host: Host, name: string): Promise<Installed> {
   const { stdout, stderr } = await host.run(['sh', '-c', INSTALL, 'sh', name.replace(/[^A-Za-z0-9_-]/g, '_')], {
     input: await programArchive(),
   });
-  // Among what a login shell says by itself.
+  // Ignore the login shell's own output.
   const answers = new Map(
     [...stdout.matchAll(/^faultline:(\w+):(.*)$/gm)].map(([, what = '', said = '']) => [what, said.trim()]),
   );
@@ -129,7 +124,7 @@ export async function install(host: Host, name: string): Promise<Installed> {
           `${stderr.split('faultline:\n').at(-1)?.trim().replaceAll('\n', '; ') ?? ''}`,
         {
           hint:
-            `The user needs a place in /var/tmp or at home (${answers.get('home') ?? ''}), ` +
+            `The user needs write access to /var/tmp or the home folder (${answers.get('home') ?? ''}), ` +
             `with room for the system's data.`,
         },
       );
@@ -141,29 +136,29 @@ export async function install(host: Host, name: string): Promise<Installed> {
   }
 }
 
-/** Removes the folder of programs that nobody runs any more. */
+/** Removes the installed programs, which must no longer be running. */
 export async function removeFolder({ host, folder }: Pick<Installed, 'host' | 'folder'>): Promise<void> {
   const { exitCode, stderr } = await host.run(['rm', '-rf', '--', folder]);
   if (exitCode !== 0)
     throw new FaultlineError('left-behind', `${host.name}: cannot remove ${folder}: ${stderr.trim()}`);
 }
 
-/** Path of node on a host that can run our programs. `said` is what it has said in all. */
+/** Checks the host's requirements and returns the path of node. `said` is the host's full output. */
 function nodeOf(host: Host, answers: ReadonlyMap<string, string>, said: string): string {
   const system = answers.get('system');
-  const found = system === undefined ? `it does not answer a shell: ${said.slice(0, 500)}` : `it runs ${system}`;
+  const found = system === undefined ? `it did not run a shell command: ${said.slice(0, 500)}` : `it runs ${system}`;
   if (system !== 'Linux')
     throw new FaultlineError('host-system', `${host.name}: ${found}`, {
       hint: 'Hosts need Linux and an account with a shell.',
     });
   if (answers.get('tar') === '')
     throw new FaultlineError('host-system', `${host.name}: there is no tar on the PATH`, {
-      hint: 'Install it: files are copied by it.',
+      hint: 'Install tar on the host. faultline uses it to copy files.',
     });
   const [node = '', version = ''] = [answers.get('node'), answers.get('version')];
   const hint =
-    `Install Node.js ${OLDEST_NODE} or newer so that \`ssh ${host.address.host} node --version\` tells it: ` +
-    'what only an interactive shell has on its PATH is not found.';
+    `Install Node.js ${OLDEST_NODE} or newer so that \`ssh ${host.address.host} node --version\` works. ` +
+    'It must be on the PATH of non-interactive shells.';
   if (!node.startsWith('/'))
     throw new FaultlineError('host-node', `${host.name}: there is no node on the PATH`, { hint });
   if (!(Number(/^v(\d+)\./.exec(version)?.[1]) >= OLDEST_NODE))
@@ -187,7 +182,7 @@ function programArchive(): Promise<Buffer> {
   return packed;
 }
 
-/** The programs and all that they import of the bundle, with their paths in it. */
+/** The programs and their transitive imports, with paths relative to the bundle. */
 function programFiles(folder: string): readonly PackedFile[] {
   const files = new Map<string, Buffer>();
   const add = (name: string): void => {

@@ -30,12 +30,12 @@ import { ask, attachCommand, install, removeFolder, visit, type Installed } from
 import { Tether } from './tether.js';
 import { openTunnels } from './tunnel.js';
 
-/** The first port of a node's program, if nothing else is asked for and it is free. */
+/** The default first port of a node's program, if it is free. */
 const FIRST_PORT = 7001;
-/** A host undoes everything when it has not heard of the controller for so long. */
+/** How long the controller may be silent before a host cleans up. */
 export const SILENCE_MS = 20_000;
 
-/** A node under way: its host with all that was found out of it. */
+/** A node that is being set up, with the facts about its host. */
 interface Seat {
   readonly name: string;
   readonly index: number;
@@ -46,9 +46,9 @@ interface Seat {
 }
 
 /**
- * Copies our programs to the hosts and starts a keeper on each; no program of the system runs yet. Throws
- * FaultlineError (`host-key`, `ssh-login`, `ssh-connect`, `host-node`, `same-host`, `port-in-use` ...), with nothing
- * left behind.
+ * Copies faultline's programs to the hosts and starts a keeper on each, but does not start the system. On failure it
+ * leaves nothing behind and throws FaultlineError `host-key`, `ssh-login`, `ssh-connect`, `host-node`, `same-host` or
+ * `port-in-use`, among others.
  */
 export async function provisionSsh(request: ProvisionRequest, context: ClusterContext): Promise<ClusterParts> {
   const { hosts, credentials } = await namedHosts(request.access, request.nodeCount);
@@ -107,36 +107,36 @@ async function takeSeat(
   if (!isIPv4(address) || (address.startsWith('127.') && index > 0)) {
     throw new FaultlineError(
       'no-address',
-      `${host.name}: at ${address === '' ? 'no address that it tells' : address} the other hosts do not reach it`,
-      { kind: 'usage', hint: `Say where they do, with an IPv4 address: ${host.name}=10.0.0.${index + 1}` },
+      `${host.name}: the other hosts cannot reach it ${address === '' ? 'without an address' : `at ${address}`}`,
+      { kind: 'usage', hint: `Add an IPv4 address that they can reach, such as ${host.name}=10.0.0.${index + 1}` },
     );
   }
   const first = facts.firstPort;
   if (first === null)
     throw new FaultlineError(
       'port-in-use',
-      `${host.name}: of its ports from ${basePort ?? FIRST_PORT} on, ${count} in a row are not free`,
+      `${host.name}: cannot find ${count} consecutive free ports starting at ${basePort ?? FIRST_PORT}`,
       {
         kind: 'usage',
-        hint: 'Give another --base-port; faultline clean --cluster ssh --hosts ... removes what killed runs left.',
+        hint: 'Use another --base-port, or clean up after killed runs with faultline clean --cluster ssh --hosts ...',
       },
     );
   return { name, index, installed, address, ports: new Map(ports.map((port, i) => [port, first + i])), facts };
 }
 
-/** Two names may be one machine: cuts between them would cut nothing. */
+/** Rejects two names for the same machine, since a cut between them would have no effect. */
 function refuseTwins(seats: readonly Seat[]): void {
   for (const seat of seats) {
     const twin = seats.find((other) => other.index < seat.index && other.address === seat.address);
     if (twin !== undefined)
       throw new FaultlineError(
         'same-host',
-        `${twin.installed.host.name} and ${seat.installed.host.name} are one machine, ${seat.address}`,
+        `${twin.installed.host.name} and ${seat.installed.host.name} are the same machine, ${seat.address}`,
         {
           kind: 'usage',
           hint:
-            'Every node needs a host of its own. If they are two behind one address, say where they reach each ' +
-            'other: user@host=10.0.0.1',
+            'Each node needs its own host. If two hosts share this address, add the addresses at which they reach ' +
+            'each other: user@host=10.0.0.1',
         },
       );
   }
@@ -176,7 +176,7 @@ async function startKeeper(
     output: tether.output,
     home: {
       name: 'host',
-      hint: `Was ${host.name} restarted, or out of reach for ${SILENCE_MS / 1000} s? The run is void.`,
+      hint: `${host.name} may have restarted or been unreachable for ${SILENCE_MS / 1000} s. The run is void.`,
     },
     onEvent: (event) => {
       if (event['event'] === 'unexpected-exit') onUnexpectedExit(event['exit'] as UnexpectedExit);
@@ -184,11 +184,11 @@ async function startKeeper(
         onLost(
           new FaultlineError(
             'links-gone',
-            `${name}: the agent that puts faults on the links of ${host.name} is gone: ${String(event['why'])}`,
-            { hint: 'With it went the faults in force: the run is void.' },
+            `${name}: the agent that injects link faults on ${host.name} is gone: ${String(event['why'])}`,
+            { hint: 'The active faults were lost with it, so the run is void.' },
           ),
         );
-      // What `onGone` tells needs no other word.
+      // `onGone` already reports `healed`.
       else if (!over && event['event'] !== 'healed') log(JSON.stringify(event));
     },
     onGone: onLost,
@@ -198,8 +198,8 @@ async function startKeeper(
     await keeper.quiet();
   });
   defer('collect', () => collect(installed, name, runDir, log));
-  // A keeper removes its folder itself; what a dead one left is swept, by programs that do not lie in that folder: it
-  // may have given up and removed it.
+  // A live keeper removes its own folder. After a dead one, sweep with a fresh copy of the programs, because it may
+  // have removed the folder before exiting.
   defer('release', async () => {
     const left = await keeper.leave().then(
       () => true,
@@ -215,7 +215,7 @@ async function startKeeper(
   return keeper;
 }
 
-/** Copies logs and data into the run's folder, for whoever wants to know what a node had. */
+/** Copies a node's logs and data into the run's folder for later inspection. */
 async function collect(
   { host, folder }: Installed,
   name: string,
@@ -246,11 +246,11 @@ function peerOf(seats: readonly Seat[], to: string, port: string): Endpoint {
   const seat = seats.find(({ name }) => name === to);
   const number = seat?.ports.get(port);
   if (seat === undefined || number === undefined)
-    throw new FaultlineError('no-such-port', `there is no port "${port}" of a node "${to}"`);
+    throw new FaultlineError('no-such-port', `there is no port "${port}" on node "${to}"`);
   return { host: seat.address, port: number };
 }
 
-/** The links, and by what their faults are made, as the agents have found. */
+/** Sets up the links and returns the fault mechanisms that the agents found. */
 async function linksOf(
   seats: readonly (Seat & NetMember)[],
   promised: LinkMeans,

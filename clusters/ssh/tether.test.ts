@@ -80,7 +80,7 @@ describe('a conversation with a keeper', () => {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  it('carries a request out once, though the connection breaks before the answer', async () => {
+  it('executes a request once, even if the connection breaks before the reply', async () => {
     const answer = client.state();
     await waitUntil('the request', () => carriedOut.length > 0, { clock, timeoutMs: 5000 });
     sockets[0]?.destroy();
@@ -90,7 +90,7 @@ describe('a conversation with a keeper', () => {
     expect(carriedOut).toEqual(['state']);
   });
 
-  it('carries it out once also when a thousand others were answered meanwhile', async () => {
+  it('executes it once, even after a thousand other replies', async () => {
     const answer = client.state();
     await Promise.all(Array.from({ length: 1000 }, () => client.ping()));
     sockets[0]?.destroy();
@@ -101,7 +101,7 @@ describe('a conversation with a keeper', () => {
     expect(carriedOut).toEqual(['state']);
   });
 
-  it('tells each event once, also one that came while nobody was connected', async () => {
+  it('delivers each event once, including those sent while disconnected', async () => {
     conversation.tell({ event: 'first' });
     await waitUntil('the event', () => events.length > 0, { clock, timeoutMs: 5000 });
     sockets[0]?.destroy();
@@ -110,7 +110,7 @@ describe('a conversation with a keeper', () => {
     expect(events.map(({ event }) => event)).toEqual(['first', 'second']);
   });
 
-  it('is over when the host cannot be reached for too long, and says so', async () => {
+  it('ends with an error if the host is unreachable for too long', async () => {
     reachable = false;
     sockets[0]?.destroy();
     await waitUntil('the end', () => gone.length > 0, { clock, timeoutMs: 10_000 });
@@ -118,7 +118,7 @@ describe('a conversation with a keeper', () => {
     await expect(client.state()).rejects.toThrow('gone');
   });
 
-  it('is over too when connections are made and end without a word of the keeper, which are not many', async () => {
+  it('ends after a few attempts if connections keep closing without a reply', async () => {
     answers = false;
     sockets[0]?.destroy();
     await waitUntil('the end', () => gone.length > 0, { clock, timeoutMs: 10_000 });

@@ -9,15 +9,15 @@ const AGAIN_MS = 300;
 export interface TetherOptions {
   /** Opens a channel to the keeper; throws while the host cannot be reached. */
   readonly open: () => Promise<ClientChannel>;
-  /** For so long without a connection the keeper stays. */
+  /** How long the keeper stays alive without a connection. */
   readonly patienceMs: number;
   readonly clock: Clock;
   readonly log: (message: string) => void;
 }
 
 /**
- * The way to a keeper, over as many connections as that takes: a request whose answer was lost with one is sent again
- * on the next, and the keeper knows it by its number. `output` ends when the keeper is gone for good.
+ * A reconnecting channel to a keeper. Unanswered requests are resent on the next connection, and the keeper
+ * deduplicates them by ID. `output` ends when the keeper is gone permanently.
  */
 export class Tether {
   readonly output = new PassThrough();
@@ -27,8 +27,7 @@ export class Tether {
   #channel: ClientChannel | undefined;
   #eventsHeard = 0;
   /**
-   * Since when the keeper has not been heard, if a connection was lost since it was last; it need not answer on the
-   * next.
+   * When the connection was lost. Only a message from the keeper clears this, since a new connection may stay silent.
    */
   #lostNs: number | undefined;
   #closed = false;
@@ -49,7 +48,7 @@ export class Tether {
     this.#take(await this.#options.open());
   }
 
-  /** Lets go, and does not come again. */
+  /** Disconnects and stops reconnecting. */
   close(): void {
     this.#closed = true;
     this.#channel?.end();
@@ -65,7 +64,7 @@ export class Tether {
 
   #take(channel: ClientChannel): void {
     this.#channel = channel;
-    // Each line at once and whole: what a broken connection leaves of the last one is not passed on.
+    // Forward only complete messages, and drop one that a broken connection truncated.
     createInterface({ input: channel })
       .on('error', () => undefined)
       .on('line', (line) => this.#hear(line));
@@ -84,7 +83,7 @@ export class Tether {
     if (message === undefined || this.#closed) return;
     if (typeof message.id === 'number') this.#unanswered.delete(message.id);
     if (message.event === 'keeper-gone')
-      return this.#giveUp(`its keeper has ended${message.said === '' ? '' : `: ${String(message.said)}`}`);
+      return this.#giveUp(`its keeper has exited${message.said === '' ? '' : `: ${String(message.said)}`}`);
     if (this.#lostNs !== undefined)
       this.#options.log(
         `connected again after ${Math.round((this.#options.clock.now() - this.#lostNs) / NS_PER_MS)} ms`,
@@ -116,7 +115,7 @@ export class Tether {
     if (!this.#closed) this.#giveUp(`it could not be reached for ${patienceMs / 1000} s: ${why}`);
   }
 
-  /** In the words of an agent that gives up its lease. */
+  /** Reports the loss with the event that an agent sends when its lease ends. */
   #giveUp(why: string): void {
     if (this.#closed) return;
     this.output.write(`${JSON.stringify({ event: 'healed', why })}\n`);

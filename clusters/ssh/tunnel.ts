@@ -4,16 +4,15 @@ import type { Host } from './access/host.js';
 
 const LOOPBACK = '127.0.0.1';
 
-/** Ports of this machine that lead to ports of a host. */
+/** Local ports that are forwarded to a host. */
 export interface Tunnels extends AsyncDisposable {
   /** By the port's name. */
   readonly endpoints: ReadonlyMap<string, Endpoint>;
 }
 
 /**
- * Leads connections through a host's ssh connection. One that the host refuses is accepted here and broken at once:
- * clients take that for a connection that was lost, whose request may have been carried out, which claims less than
- * they know.
+ * Forwards connections through a host's SSH connection. If the host refuses one, it is accepted here and closed
+ * immediately. The client then sees a lost connection with an unknown outcome, which is imprecise but safe.
  */
 export async function openTunnels(host: Host, ports: ReadonlyMap<string, number>): Promise<Tunnels> {
   const sockets = new Set<Socket>();

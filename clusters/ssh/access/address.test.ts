@@ -2,7 +2,7 @@ import { userInfo } from 'node:os';
 import { describe, expect, it } from 'vitest';
 import { describeAddress, parseAddress } from './address.js';
 
-describe('a host as the user names it', () => {
+describe('a host address', () => {
   it.each([
     ['h1', { user: userInfo().username, host: 'h1', port: 22, peerAddress: undefined }],
     ['root@h1:2222', { user: 'root', host: 'h1', port: 2222, peerAddress: undefined }],
@@ -25,7 +25,7 @@ describe('a host as the user names it', () => {
     },
   );
 
-  it('is described as it is written', () => {
+  it('is formatted the way it is written', () => {
     for (const text of ['root@h1', 'root@h1:2222', 'root@[::1]:23'])
       expect(describeAddress(parseAddress(text))).toBe(text);
   });

@@ -2,13 +2,13 @@ import { isIPv4 } from 'node:net';
 import { userInfo } from 'node:os';
 import { FaultlineError } from '../../../src/index.js';
 
-/** A host as the user names it. */
+/** A host as given in `--hosts`. */
 export interface HostAddress {
   readonly user: string;
   /** A name or an address, without brackets. */
   readonly host: string;
   readonly port: number;
-  /** The IPv4 address at which the other hosts reach it; undefined: the one that its sshd is reached at. */
+  /** The IPv4 address at which other hosts reach it. Defaults to the address at which its sshd was reached. */
   readonly peerAddress: string | undefined;
 }
 
@@ -17,8 +17,8 @@ const FORM =
   'other hosts reach it.';
 
 /**
- * Reads `user@host:port=address`; all but the host may be left out, IPv6 addresses stand in brackets. Throws
- * FaultlineError `bad-host` (usage).
+ * Parses `user@host:port=address`. Only the host is required, and IPv6 addresses need brackets. Throws the usage error
+ * `bad-host`.
  */
 export function parseAddress(text: string): HostAddress {
   const match = /^(?:([^@\s]+)@)?(?:\[([0-9a-fA-F:.%\w]+)\]|([^@\s:=[\]]+))(?::(\d{1,5}))?(?:=(\S+))?$/.exec(
@@ -28,7 +28,7 @@ export function parseAddress(text: string): HostAddress {
   const host = bracketed ?? plain;
   const number = Number(port ?? 22);
   if (host === undefined || number < 1 || number > 65_535)
-    throw new FaultlineError('bad-host', `${JSON.stringify(text)} names no host`, { kind: 'usage', hint: FORM });
+    throw new FaultlineError('bad-host', `${JSON.stringify(text)} is not a valid host`, { kind: 'usage', hint: FORM });
   if (peerAddress !== undefined && !isIPv4(peerAddress))
     throw new FaultlineError('bad-host', `${JSON.stringify(text)}: "${peerAddress}" is not an IPv4 address`, {
       kind: 'usage',

@@ -16,18 +16,16 @@ import {
 } from './known-hosts.js';
 import { orTimeout } from '../../shared/async.js';
 
-/**
- * A connection has to stand within so long; a peer that says nothing for three of the intervals is gone. Milliseconds.
- */
+/** The connection timeout. An established connection is dropped after three unanswered keepalives. */
 const READY_MS = 15_000;
 const KEEPALIVE_MS = 2000;
 const KEEPALIVES = 3;
 
-/** What every connection of a run is made with. */
+/** The credentials shared by all connections of a run. */
 export interface Credentials {
   readonly identities: readonly Identity[];
   readonly known: readonly KnownKey[];
-  /** The file that hints name. */
+  /** The known_hosts file to mention in hints. */
   readonly knownFile: string;
   readonly jump: HostAddress | undefined;
 }
@@ -55,7 +53,7 @@ export async function connect(address: HostAddress, credentials: Credentials): P
         error === undefined ? resolve(stream) : reject(error),
       );
     });
-    const way = await inTime('the way there', forwarded, READY_MS).catch((cause: unknown) => {
+    const way = await inTime('forwarding the connection', forwarded, READY_MS).catch((cause: unknown) => {
       throw new FaultlineError(
         'ssh-connect',
         `${describeAddress(address)}: ${jumpName} cannot reach it: ${messageOf(cause)}`,
@@ -95,7 +93,7 @@ async function connectTo(address: HostAddress, credentials: Credentials, sock?: 
   const client = new Client();
   return new Promise((resolve, reject) => {
     client.once('ready', () => resolve(client));
-    // Stays for the whole life: an error that nobody hears would end the process. What matters is `close`.
+    // This listener stays attached, because an unhandled error would crash the process. Callers watch for `close`.
     client.on('error', (cause: Error & { readonly level?: string }) => {
       client.destroy();
       reject(failureOf(address, credentials, shown, cause));
@@ -120,20 +118,20 @@ function failureOf(
       cause,
       hint:
         `Put the public key into the host's ~/.ssh/authorized_keys (ssh-copy-id), ` +
-        `or name another user (user@${address.host}) or key (--ssh-key).`,
+        `or use another user (user@${address.host}) or key (--ssh-key).`,
     });
   }
   if (/no matching host key format/i.test(cause.message)) {
-    return new FaultlineError('host-key', `${where}: it has no key of the types that are known of it`, {
+    return new FaultlineError('host-key', `${where}: the host offers none of the key types in known_hosts`, {
       cause,
       hint:
-        `If it was set up anew: ssh-keygen -R ${hintWord(knownName(address.host, address.port))}, ` +
+        `If the host was reinstalled, run ssh-keygen -R ${hintWord(knownName(address.host, address.port))}, ` +
         'and add its new key.',
     });
   }
-  return new FaultlineError('ssh-connect', `${where}: no ssh connection: ${cause.message}`, {
+  return new FaultlineError('ssh-connect', `${where}: cannot connect over SSH: ${cause.message}`, {
     cause,
-    hint: 'Does `ssh` with the same host, port and key connect from here?',
+    hint: 'Check that `ssh` connects from this machine with the same host, port and key.',
   });
 }
 
@@ -150,11 +148,11 @@ function keyRefusal(
     case 'changed':
       return new FaultlineError(
         'host-key',
-        `${where}: it shows another key (${print}) than the one in ${verdict.at}: ` +
-          'it was set up anew, or somebody stands between',
+        `${where}: its key (${print}) differs from the one in ${verdict.at}: ` +
+          'the host was reinstalled, or the connection is being intercepted',
         {
           hint:
-            `If it was set up anew: ssh-keygen -R ${hintWord(knownName(address.host, address.port))} -f ` +
+            `If the host was reinstalled, run ssh-keygen -R ${hintWord(knownName(address.host, address.port))} -f ` +
             `${knownFile}, then ${add}`,
         },
       );
@@ -163,18 +161,18 @@ function keyRefusal(
     default:
       return new FaultlineError('host-key', `${where}: its key (${print}) is not known`, {
         hint:
-          'If that is the fingerprint which the host itself tells (ssh-keygen -lf ' +
+          'If this matches the fingerprint shown on the host (ssh-keygen -lf ' +
           `/etc/ssh/ssh_host_ed25519_key.pub), add it: ${add}`,
       });
   }
 }
 
-/** A word that may be pasted into a shell. */
+/** Quotes a word so that it can be pasted into a shell. */
 function hintWord(word: string): string {
   return /^[\w.:-]+$/.test(word) && !word.startsWith('-') ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }
 
-/** The signature algorithms that go with types of keys. */
+/** The signature algorithms for these key types. */
 function algorithmsOf(types: readonly string[]): readonly ServerHostKeyAlgorithm[] {
   const known: readonly ServerHostKeyAlgorithm[] = [
     'ssh-ed25519',
@@ -188,17 +186,17 @@ function algorithmsOf(types: readonly string[]): readonly ServerHostKeyAlgorithm
   ];
 }
 
-/** Loaded when it is needed: most commands make no connection. */
+/** Loads ssh2 lazily, because most commands do not need it. */
 async function ssh2(): Promise<typeof Ssh2> {
   return (await import('ssh2')).default;
 }
 
-/** What is done on a host, or FaultlineError `ssh-timeout` that names it. */
+/** Awaits work on a host, or throws FaultlineError `ssh-timeout` naming `what`. */
 export async function inTime<T>(what: string, work: Promise<T>, ms: number): Promise<T> {
-  const hint = 'Is the host, or the way to it, overloaded?';
+  const hint = 'The host or the network may be overloaded.';
   return orTimeout(
     work,
     ms,
-    () => new FaultlineError('ssh-timeout', `${what}: not done within ${ms / 1000} s`, { hint }),
+    () => new FaultlineError('ssh-timeout', `${what}: did not finish within ${ms / 1000} s`, { hint }),
   );
 }

@@ -8,7 +8,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { download, upload } from './files.js';
 import { type Host, commandLine } from './host.js';
 
-/** This machine, as it is reached through a login shell that talks and leaves its line open. */
+/** This machine, behind a login shell that prints a banner without a final newline. */
 const host = {
   name: 'ann@h1',
   run: async (argv: readonly [string, ...string[]], { input }: { readonly input: Readable }) => {
@@ -20,19 +20,19 @@ const host = {
   },
   open: async (argv: readonly [string, ...string[]]) => {
     const child = spawn('sh', ['-c', `printf Welcome; ${commandLine(argv)}`]);
-    // As ssh2 has it: the channel is closed when the exit code has come.
+    // As in ssh2, the channel closes after the exit code arrives.
     const channel = Object.assign(child.stdout.pipe(new PassThrough({ emitClose: false })), { stderr: child.stderr });
     child.once('close', (code) => void (channel.emit('exit', code), channel.emit('close')));
     return channel;
   },
 } as unknown as Host;
 
-describe('files that go to a host and come back', () => {
+describe('files copied to a host and back', () => {
   let folder: string;
   beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'fl-files-'))));
   afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-  it('are the same, with their modes and folders', async () => {
+  it('keep their content, modes and folders', async () => {
     const source = join(folder, 'own');
     mkdirSync(join(source, 'deep', 'er'), { recursive: true });
     writeFileSync(join(source, 'run'), '#!/bin/sh\n');
@@ -47,7 +47,7 @@ describe('files that go to a host and come back', () => {
     expect(readFileSync(join(folder, 'back', 'run'), 'utf8')).toBe('#!/bin/sh\n');
   });
 
-  it('are missed by name', async () => {
+  it('are named in the error if they are missing', async () => {
     await expect(download(host, join(folder, 'none'), join(folder, 'back'))).rejects.toThrow(
       /^ann@h1: cannot copy .*none: .*No such file/,
     );

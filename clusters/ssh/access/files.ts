@@ -10,22 +10,21 @@ import { inTime } from './connect.js';
 import type { Host } from './host.js';
 
 /**
- * Files go as compressed archives through tar, which every host has: one command for many files, and what a database
- * has put aside in zeros takes no time. SFTP would need a line in the configuration of sshd, and a login shell that
- * says nothing.
+ * The timeout for a copy. Files travel as compressed tar archives: every host has tar, one command copies many files,
+ * and preallocated zeros compress away. SFTP would need sshd configuration and a silent login shell.
  */
 const COPY_MS = 180_000;
 const CHUNK_BYTES = 1 << 20;
-/** Exit code of tar when a file has changed while it was read; of a command whose end nobody has seen. */
+/** tar's exit code if a file changed while it was read, and the code assumed if no exit status arrives. */
 const CHANGED = 1;
 const LOST = 255;
-/** Stands between what a login shell says by itself and an archive. */
+/** Separates the login shell's own output from the archive. */
 const MARK = 'faultline:archive:';
 
 const RECEIVE = 'mkdir -p "$1" && exec tar -xzof - -C "$1"';
 const SEND = `echo "${MARK}"; exec tar -czf - -C "$1" -- "$2"`;
 
-/** Copies a file or a folder to the host, and makes the folders above it. */
+/** Copies a file or folder to the host, creating its parent folders. */
 export async function upload(host: Host, localPath: string, remotePath: string): Promise<void> {
   const { pack } = await import('tar-stream');
   const archive = pack();
@@ -68,7 +67,7 @@ export async function download(host: Host, remotePath: string, localPath: string
 
 function compressed(archive: Pack): Readable {
   const bytes = createGzip();
-  // What goes wrong is told to whoever reads the bytes.
+  // Errors surface on the returned stream.
   void pipeline(archive, bytes).catch(() => undefined);
   return bytes;
 }

@@ -7,7 +7,7 @@ import { connect, type Credentials, inTime } from './connect.js';
 const OPEN_MS = 15_000;
 const COMMAND_MS = 60_000;
 
-/** A machine that is reached over ssh: one connection, made anew when it is lost. */
+/** A machine reached over one SSH connection, which is reopened if it is lost. */
 export class Host implements AsyncDisposable {
   readonly address: HostAddress;
   readonly name: string;
@@ -21,9 +21,9 @@ export class Host implements AsyncDisposable {
     this.#credentials = credentials;
   }
 
-  /** The connection. Throws what `connect` throws. */
+  /** Returns the connection. Throws the same errors as `connect`. */
   async client(): Promise<Client> {
-    if (this.#closed) throw new FaultlineError('cluster-closed', `${this.name}: the cluster is being taken down`);
+    if (this.#closed) throw new FaultlineError('cluster-closed', `${this.name}: the cluster is shutting down`);
     if (this.#client !== undefined) return this.#client;
     const made = connect(this.address, this.#credentials);
     this.#client = made;
@@ -34,7 +34,7 @@ export class Host implements AsyncDisposable {
     return made;
   }
 
-  /** A channel to a command that goes on. The words get past the shell as they are. */
+  /** Opens a channel to a long-running command. Arguments pass through the shell unchanged. */
   async open(argv: readonly [string, ...string[]]): Promise<ClientChannel> {
     const client = await this.client();
     const opened = new Promise<ClientChannel>((resolve, reject) =>
@@ -48,8 +48,8 @@ export class Host implements AsyncDisposable {
   }
 
   /**
-   * Runs a command to its end. Throws FaultlineError `ssh-exec` also if the connection was lost before that: what
-   * became of the command is not known then.
+   * Runs a command to completion. Throws FaultlineError `ssh-exec` if it cannot start or the connection is lost. In the
+   * latter case, its outcome is unknown.
    */
   async run(
     argv: readonly [string, ...string[]],
@@ -91,10 +91,7 @@ export class Host implements AsyncDisposable {
   }
 }
 
-/**
- * Hands a command its input. Resolves also when the command ends before it has read everything: its exit code tells
- * more.
- */
+/** Pipes input to a command. Also resolves if the command exits early, since its exit code is more informative. */
 function feed(input: Readable, channel: ClientChannel): Promise<void> {
   return new Promise((resolve, reject) => {
     input.once('error', reject).once('end', resolve);
@@ -104,15 +101,15 @@ function feed(input: Readable, channel: ClientChannel): Promise<void> {
 }
 
 /**
- * A command line for the shell of whoever logs in, which sshd hands every command to. Each word stands in single
- * quotes, and what some shell finds something to do with even there (`\` in fish, `!` in csh) behind a backslash
- * outside of them, which all shells in use understand. A line end in csh is the exception: no word of ours has one.
+ * Quotes a command for the login shell, through which sshd runs every command. Each argument is single-quoted.
+ * Characters that some shells interpret even there (`\` in fish, `!` in csh) are escaped outside the quotes, which all
+ * common shells understand. Newlines do not work in csh, but our arguments have none.
  */
 export function commandLine(argv: readonly [string, ...string[]]): string {
   return argv.map(quoted).join(' ');
 }
 
 function quoted(word: string): string {
-  if (word.includes('\0')) throw new RangeError('no word of a command can hold a NUL');
+  if (word.includes('\0')) throw new RangeError('command arguments must not contain NUL');
   return `'${word.replace(/['\\!]/g, "'\\$&'")}'`;
 }

@@ -6,18 +6,18 @@ import { FaultlineError, messageOf } from '../../../src/index.js';
 
 const USUAL = ['id_ed25519', 'id_ecdsa', 'id_rsa'];
 
-/** What a user proves who he is with: a method of ssh2, and its name for messages. */
+/** An ssh2 authentication method, and its name for messages. */
 export interface Identity {
   readonly name: string;
   readonly method: (user: string) => AuthMethod & { readonly type: AuthenticationType };
 }
 
-/** Reads a private key; gives an error if it cannot, also for want of a passphrase. */
+/** Parses a private key. Returns an error if the key is invalid or needs a passphrase. */
 export type ParseKey = (data: Buffer) => ParsedKey | ParsedKey[] | Error;
 
 /**
- * The key that is named, or else those of the ssh agent and the usual ones that need no passphrase. Nothing is ever
- * asked. Throws FaultlineError `ssh-key` (usage) if a named key cannot be used, or there is none at all.
+ * Returns the given key, or else the SSH agent and the default keys that need no passphrase. Never prompts. Throws the
+ * usage error `ssh-key` if the given key is unusable or there is no key.
  */
 export function identities(
   key: string | undefined,
@@ -43,7 +43,7 @@ export function identities(
   const locked = usual.length === 0 ? '' : `; ${usual.join(', ')} cannot be read without a passphrase`;
   throw new FaultlineError('ssh-key', `there is no key to log in with: no ssh agent (SSH_AUTH_SOCK)${locked}`, {
     kind: 'usage',
-    hint: 'Name a key with --ssh-key, or add one with a passphrase to the agent: ssh-add.',
+    hint: 'Pass a key with --ssh-key. If it has a passphrase, add it to the agent with ssh-add instead.',
   });
 }
 
@@ -60,8 +60,8 @@ function keyIn(path: string, parse: ParseKey): Identity {
     throw new FaultlineError('ssh-key', `the key ${path} cannot be used: ${key?.message ?? 'it is empty'}`, {
       kind: 'usage',
       hint: locked
-        ? 'Add it to the ssh agent (ssh-add) and leave --ssh-key out: no passphrase is asked for.'
-        : 'Is it a private key?',
+        ? 'Add it to the ssh agent (ssh-add) and omit --ssh-key. faultline never prompts for a passphrase.'
+        : 'Check that the file is a private key.',
     });
   }
   return { name: path, method: (username) => ({ type: 'publickey', username, key }) };

@@ -16,7 +16,7 @@ function hashed(name: string): string {
 }
 
 describe('the keys of known hosts', () => {
-  it('are those of the host and port that they stand beside', () => {
+  it('are matched by host and port', () => {
     const text = `# a comment\n\nh1,10.0.0.1 ssh-ed25519 ${keyText} user@somewhere\n[h2]:2222 ssh-ed25519 ${keyText}\n`;
     expect([judge(text, 'h1'), judge(text, 'H1'), judge(text, '10.0.0.1'), judge(text, 'h2', 2222)]).toEqual([
       'known',
@@ -32,7 +32,7 @@ describe('the keys of known hosts', () => {
     ]);
   });
 
-  it('may stand beside hashed names', () => {
+  it('can have hashed names', () => {
     fc.assert(
       fc.property(fc.domain(), fc.integer({ min: 1, max: 65_535 }), (host, port) => {
         const text =
@@ -44,7 +44,7 @@ describe('the keys of known hosts', () => {
     );
   });
 
-  it('may stand beside patterns, with exceptions', () => {
+  it('can have patterns with negations', () => {
     const text = `*.lab,!bad.lab,db-? ssh-ed25519 ${keyText}`;
     expect([
       judge(text, 'a.lab'),
@@ -55,19 +55,19 @@ describe('the keys of known hosts', () => {
     ]).toEqual(['known', 'unknown', 'known', 'unknown', 'unknown']);
   });
 
-  it('that are others are a changed key, and the line is named', () => {
+  it('that differ are reported as changed, with the line number', () => {
     expect(judgeKey(parseKnownHosts(`\nh1 ssh-ed25519 ${otherText}`, 'known'), 'h1', hostKey)).toEqual({
       kind: 'changed',
       at: 'known:2',
     });
   });
 
-  it('that are revoked are refused, also where another line knows them', () => {
+  it('that are revoked are rejected even if another line lists them', () => {
     const text = `h1 ssh-ed25519 ${keyText}\n@revoked * ssh-ed25519 ${keyText}`;
     expect([judge(text, 'h1'), judge(text, 'h1', 22, other)]).toEqual(['revoked', 'changed']);
   });
 
-  it('tell the types that a host is asked for; authorities of certificates are not followed', () => {
+  it('determine the requested key types, ignoring certificate authorities', () => {
     const known = parseKnownHosts(
       `h1 ssh-rsa ${keyText}\nh1 ecdsa-sha2-nistp256 ${otherText}\n@cert-authority * ssh-ed25519 ${keyText}`,
       'known',

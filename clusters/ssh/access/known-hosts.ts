@@ -8,25 +8,25 @@ import { FaultlineError, messageOf } from '../../../src/index.js';
 export interface KnownKey {
   /** `file:line`, for messages. */
   readonly at: string;
-  /** Patterns with commas, or one hashed name. */
+  /** Comma-separated patterns, or one hashed name. */
   readonly hosts: string;
   readonly type: string;
   readonly key: Buffer;
   readonly revoked: boolean;
 }
 
-/** What is known of a key that a host shows. */
+/** The result of checking a host's key. */
 export type KeyVerdict =
   | { readonly kind: 'known' }
   | { readonly kind: 'unknown' }
   | { readonly kind: 'changed' | 'revoked'; readonly at: string };
 
-/** The files that ssh reads, those that there are. */
+/** The default known_hosts files that exist. */
 export function usualKnownHosts(): readonly string[] {
   return [join(homedir(), '.ssh', 'known_hosts'), '/etc/ssh/ssh_known_hosts'].filter((file) => existsSync(file));
 }
 
-/** The keys of some files. Throws FaultlineError `known-hosts` (usage) for one that cannot be read. */
+/** Reads known_hosts files. Throws the usage error `known-hosts` if one is unreadable. */
 export function readKnownHosts(files: readonly string[]): readonly KnownKey[] {
   return files.flatMap((file) => {
     try {
@@ -40,7 +40,7 @@ export function readKnownHosts(files: readonly string[]): readonly KnownKey[] {
   });
 }
 
-/** Lines that are comments, torn, or name authorities of certificates (which are not followed) are left out. */
+/** Skips comments, incomplete lines and certificate authorities, which are not supported. */
 export function parseKnownHosts(text: string, file: string): readonly KnownKey[] {
   return text.split('\n').flatMap((line, i) => {
     const words = line.trim().split(/\s+/);
@@ -58,12 +58,12 @@ export function parseKnownHosts(text: string, file: string): readonly KnownKey[]
   });
 }
 
-/** The name under which a host stands in known_hosts: in brackets with its port unless that is 22. */
+/** A host's name in known_hosts, which is `[host]:port` unless the port is 22. */
 export function knownName(host: string, port: number): string {
   return port === 22 ? host.toLowerCase() : `[${host.toLowerCase()}]:${port}`;
 }
 
-/** Judges the key that a host shows, as ssh does with StrictHostKeyChecking=yes. */
+/** Checks a host's key as ssh does with StrictHostKeyChecking=yes. */
 export function judgeKey(known: readonly KnownKey[], name: string, shown: Buffer): KeyVerdict {
   const ofHost = known.filter(({ hosts }) => namesHost(hosts, name));
   const same = ofHost.filter(({ key }) => key.equals(shown));
@@ -74,23 +74,17 @@ export function judgeKey(known: readonly KnownKey[], name: string, shown: Buffer
   return other === undefined ? { kind: 'unknown' } : { kind: 'changed', at: other.at };
 }
 
-/**
- * Types of the keys that are known of a host: it is to show one of these, or a key that is known would look like a
- * changed one.
- */
+/** The types of a host's known keys. Only these are requested, because any other type would look like a changed key. */
 export function knownTypes(known: readonly KnownKey[], name: string): readonly string[] {
   return [...new Set(known.filter(({ hosts, revoked }) => !revoked && namesHost(hosts, name)).map(({ type }) => type))];
 }
 
-/** As ssh shows it: `SHA256:...`. */
+/** Formats a fingerprint as ssh does: `SHA256:...`. */
 export function fingerprint(key: Buffer): string {
   return `SHA256:${createHash('sha256').update(key).digest('base64').replace(/=+$/, '')}`;
 }
 
-/**
- * Whether the first field of a line stands for a name: patterns with `*` and `?`, `!` for what is excepted, or
- * `|1|salt|hash`.
- */
+/** Whether a line's first field matches a name. It holds patterns with `*`, `?` and `!`, or `|1|salt|hash`. */
 function namesHost(hosts: string, name: string): boolean {
   if (hosts.startsWith('|1|')) {
     const [, , salt = '', hash = ''] = hosts.split('|');

@@ -7,13 +7,12 @@ const START_MS = 15_000;
 const AGAIN_MS = 20;
 
 /**
- * Joins standard input and output, which are a channel of an ssh connection, to the keeper; the first time it starts
- * that, as a process that does not go with the connection. If there is no keeper any more it says so: an event
- * `keeper-gone` with what that wrote last. The working directory is the run's folder; `config` is a KeeperConfig as
- * JSON.
+ * Connects standard input and output, an SSH channel, to the keeper. The first call starts the keeper as a detached
+ * process that outlives the connection. If the keeper has exited, prints a `keeper-gone` event with its last output.
+ * Runs in the run's folder; `config` is a KeeperConfig as JSON.
  */
 export async function attach(config: string): Promise<void> {
-  // Parts our first line from what the login shell has said before.
+  // Separates the first line from any output of the login shell.
   process.stdout.write('\n');
   const state = keeperState('.');
   if (state === 'none') startKeeper(config);
@@ -37,7 +36,7 @@ function startKeeper(config: string): void {
   closeSync(log);
 }
 
-/** The keeper listens soon after its start. */
+/** Retries until the keeper is listening. */
 async function reach(): Promise<Socket | undefined> {
   for (let left = START_MS / AGAIN_MS; left > 0; left--) {
     const socket = await new Promise<Socket | undefined>((resolve) => {

@@ -3,17 +3,17 @@ import type { Socket } from 'node:net';
 import { FaultlineError, messageOf } from '../../../src/index.js';
 import { parseMessage, replyTo, type Dispatcher, type Failure, type Message } from '../../shared/helpers/requests.js';
 
-/** So many answers and events are kept for a controller whose connection broke before it had them. */
+/** The number of replies and events kept for replay after a broken connection. */
 const KEPT = 500;
 
 /**
- * The keeper's end of the conversation with the controller, over all connections that this takes. A request that comes
- * again, as its answer was lost, is answered and not carried out again; events are told again, with their numbers.
+ * The keeper's session with the controller, which can span several connections. A repeated request gets the stored
+ * reply and is not executed again. Events are numbered and replayed.
  */
 export class Conversation {
   readonly #perform: Dispatcher;
   readonly #underWay = new Map<number, Promise<string>>();
-  /** The last ones, in the order in which they were given. */
+  /** The most recent replies, oldest first. */
   readonly #answers = new Map<number, Promise<string>>();
   readonly #events: string[] = [];
   #eventCount = 0;
@@ -23,10 +23,7 @@ export class Conversation {
     this.#perform = perform;
   }
 
-  /**
-   * Takes a new connection in place of the old one. `heard` is called for every line, `closed` when nobody is connected
-   * any more.
-   */
+  /** Replaces the current connection. Calls `heard` for every line, and `closed` when no connection remains. */
   attach(socket: Socket, heard: () => void, closed: () => void): void {
     this.#socket?.destroy();
     this.#socket = socket;
@@ -45,7 +42,7 @@ export class Conversation {
       });
   }
 
-  /** Tells an event, now or when somebody is connected again. */
+  /** Sends an event now, or when the controller reconnects. */
   tell(event: Message): void {
     const text = JSON.stringify({ ...event, number: ++this.#eventCount });
     this.#events.push(text);
@@ -53,7 +50,7 @@ export class Conversation {
     this.#write(text);
   }
 
-  /** Returns when what was said has been taken, or soon. */
+  /** Closes the connection and waits briefly for the output to be flushed. */
   async end(): Promise<void> {
     const socket = this.#socket;
     if (socket === undefined) return;

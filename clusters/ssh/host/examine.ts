@@ -19,19 +19,16 @@ const portsRequestSchema = z.object({
 });
 
 const ROOT_REMEDY =
-  'Log in as root, or let the user run node, nft, iptables, ip6tables and tc by sudo without a password (NOPASSWD).';
+  'Log in as root, or let the user run node, nft, iptables, ip6tables and tc with passwordless sudo (NOPASSWD).';
 
 /**
- * `ports`: those that a node would need; null: none is looked for. `packets`: whether it is tried how packets can be
- * disturbed, which the agent for links does too when it begins.
+ * `ports` describes the ports that a node needs, or is null to skip the search. `packets` enables the probe for packet
+ * faults, which the link agent also runs at startup.
  */
 export const examineRequestSchema = z.object({ ports: portsRequestSchema.nullable(), packets: z.boolean() });
 export type ExamineRequest = z.infer<typeof examineRequestSchema>;
 
-/**
- * Tries what this host lets a run do, with rules about an address that nobody has (TEST-NET-1, RFC 5737); they are gone
- * when it returns.
- */
+/** Probes this host's capabilities with temporary rules for a reserved address (TEST-NET-1, RFC 5737). */
 export async function examine({ ports, packets }: ExamineRequest): Promise<HostFacts> {
   const root = await findRoot();
   const { nft, duplicate } = await tryRules(root);
@@ -42,7 +39,7 @@ export async function examine({ ports, packets }: ExamineRequest): Promise<HostF
     processors: cpus().length,
     nft,
     duplicate,
-    packets: 'why' in root ? { why: root.why } : packets ? await tryPackets(root.prefix) : { why: 'it was not tried' },
+    packets: 'why' in root ? { why: root.why } : packets ? await tryPackets(root.prefix) : { why: 'not checked' },
     clock: clockSupport(),
     tracer: tracerSupport(),
     firstPort: ports === null ? null : await firstFree(ports),
@@ -91,7 +88,7 @@ async function tryRules(root: Root): Promise<{ readonly nft: Support; readonly d
   }
 }
 
-/** The link agent tries the very thing that it would do. */
+/** Runs the link agent's own probe. */
 async function tryPackets(prefix: readonly string[]): Promise<HostFacts['packets']> {
   try {
     const by = (await run([...prefix, process.execPath, LINK_AGENT, '--try'])).trim();
@@ -105,10 +102,7 @@ async function tryPackets(prefix: readonly string[]): Promise<HostFacts['packets
   }
 }
 
-/**
- * The first port of a row that is free on this host: the first that was asked for or, unless that is fixed, the next.
- * Null: none is.
- */
+/** The start of the first free range of ports, or null. With `fixed`, only the requested range is tried. */
 async function firstFree({ first, count, fixed }: z.infer<typeof portsRequestSchema>): Promise<number | null> {
   for (let from = first; from + count <= (fixed ? first + count : HIGHEST); from += count) {
     const free = await Promise.all(Array.from({ length: count }, (_, i) => isFree(from + i)));

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { FOLDER, note } from './folder.js';
 
-it('a line that cannot be noted keeps nobody from going on', () => {
+it('a failed write to the log does not throw', () => {
   const folder = mkdtempSync(join(tmpdir(), 'fl-note-'));
   note(folder, 'one');
   note(folder, 'two');

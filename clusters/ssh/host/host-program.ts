@@ -9,13 +9,13 @@ import { TOOLS_PATH } from './root.js';
 import { sweep, sweepRequestSchema } from './sweep.js';
 
 /**
- * What faultline runs on a host that it reaches over ssh. It lies in the folder `programs` of the run's folder, which
- * is its working directory. All but `attach` and `keep` print one line of JSON; what they need to know is standard
- * input.
+ * The program that faultline runs on an SSH host. It is installed under `programs` in the run's folder, and uses the
+ * run's folder as its working directory. `examine` and `sweep` read a request from standard input and print one line of
+ * JSON.
  */
 async function main(what: string | undefined): Promise<void> {
   process.chdir(dirname(dirname(fileURLToPath(import.meta.url))));
-  // The keeper has it from `attach`.
+  // The keeper inherits its PATH from `attach`.
   if (what !== 'keep') process.env['PATH'] = `${process.env['PATH'] ?? ''}:${TOOLS_PATH}`;
   switch (what) {
     case 'attach':
@@ -34,7 +34,7 @@ async function main(what: string | undefined): Promise<void> {
   }
 }
 
-/** On a line of its own, whatever the login shell has said before. */
+/** Starts a new line in case the login shell has printed something. */
 function print(value: unknown): void {
   process.stdout.write(`\n${JSON.stringify(value)}\n`);
 }

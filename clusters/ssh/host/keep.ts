@@ -8,17 +8,17 @@ import { Keeper } from './keeper.js';
 import type { KeeperConfig } from './keeper-requests.js';
 import { findRoot } from './root.js';
 
-/** What cannot be ended at once is tried again after so long, so often. */
+/** The interval between cleanup attempts, and their maximum number. */
 const AGAIN_MS = 1000;
 const TRIES = 5;
 
 /**
- * The program that stays on a host for the length of a run, whatever becomes of the connection to the controller. When
- * it has heard nothing for too long it opens every link, ends every program, removes the run's folder and ends: nothing
- * of a run outlives its controller for longer. The working directory is the folder.
+ * The keeper, which stays on a host for the whole run even if the connection breaks. After `silenceMs` without a
+ * request, it heals every link, kills every program, removes the run's folder and exits. This limits how long a run
+ * outlives its controller. It runs in the run's folder.
  */
 export async function keep(config: KeeperConfig): Promise<void> {
-  // Whole or not at all: who reads half a name takes us for dead.
+  // Write atomically, because a partial name would make the keeper look dead.
   writeFileSync(`${FOLDER.keeper}.new`, formatName(selfName()));
   renameSync(`${FOLDER.keeper}.new`, FOLDER.keeper);
   const conversation: Conversation = new Conversation(async (request) => {
@@ -31,7 +31,7 @@ export async function keep(config: KeeperConfig): Promise<void> {
     return result;
   });
   const root = config.links ? await findRoot() : { prefix: [] };
-  if ('why' in root) throw new FaultlineError('no-root', `faults of links need root: ${root.why}`);
+  if ('why' in root) throw new FaultlineError('no-root', `link faults need root: ${root.why}`);
   const keeper = new Keeper(config, root.prefix, (event) => conversation.tell(event));
   await keeper.prepare();
   let silence: NodeJS.Timeout | undefined;
@@ -49,12 +49,12 @@ export async function keep(config: KeeperConfig): Promise<void> {
     note('.', messageOf(error));
     process.exit(1);
   });
-  // The path relative to the working directory: a socket's whole path may be too long.
+  // Use a relative path, because the absolute one may be too long for a socket.
   server.listen(FOLDER.socket);
 }
 
 async function giveUp(keeper: Keeper, { folder, silenceMs }: KeeperConfig): Promise<void> {
-  note(folder, `nothing was heard for ${silenceMs} ms`);
+  note(folder, `no request arrived for ${silenceMs} ms`);
   for (let left = TRIES; left > 0; left--) {
     try {
       await keeper.quiet();
@@ -65,6 +65,6 @@ async function giveUp(keeper: Keeper, { folder, silenceMs }: KeeperConfig): Prom
       await new Promise((resolve) => setTimeout(resolve, AGAIN_MS));
     }
   }
-  // What is left, and this folder, is for `faultline clean`.
+  // Leave the folder and everything else to `faultline clean`.
   process.exit(1);
 }

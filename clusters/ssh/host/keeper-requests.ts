@@ -5,22 +5,22 @@ import { LINK_REQUESTS, packetTrialSchema } from '../../shared/helpers/agent-req
 import type { HelperClient } from '../../shared/helpers/helper-client.js';
 import { DONE, maybe, request } from '../../shared/helpers/requests.js';
 
-/** How the keeper was told what it is to do. Paths are the host's own. */
+/** The keeper's configuration. Paths refer to the host. */
 export const keeperConfigSchema = z.object({
   runId: z.string(),
   node: z.string().regex(/^n\d+$/),
   index: z.int().min(0),
-  /** The run's folder on this host: all that is made here lies below it, and it is removed at the end. */
+  /** The run's folder on this host. It holds all files of the run and is removed at the end. */
   folder: z.string().regex(/\/\.?faultline-[A-Za-z0-9_-]+$/),
   /** Ports of the node's program, by name. */
   ports: z.record(z.string(), z.int()),
-  /** Whether faults of links will be asked for: their agent needs root. */
+  /** Whether the run uses link faults, whose agent needs root. */
   links: z.boolean(),
   /** Whether programs get a clock of their own. */
   clock: z.boolean(),
-  /** Without a word of the controller for so long everything is undone. */
+  /** How long the controller may be silent before the keeper cleans up. */
   silenceMs: z.int().positive(),
-  /** The address that peers use, by which the network device is found. */
+  /** The address that peers use. It identifies the network device. */
   address: z.string(),
 });
 export type KeeperConfig = z.infer<typeof keeperConfigSchema>;
@@ -38,7 +38,7 @@ const programEnd = z.object({ code: z.number().nullable(), signal: z.string().nu
 const execResult = z.object({ exitCode: z.number(), stdout: z.string(), stderr: z.string() });
 const clockSetting = z.union([z.object({ offsetMs: z.number() }), z.object({ rate: z.number() })]);
 
-/** What signals and starts may take on a busy host. */
+/** The timeout for signals and starts, which allows for a busy host. */
 export const SLOW_MS = 30_000;
 
 /** Requests to the keeper on a host. It compresses the bytes of `read`: databases preallocate files full of zeros. */
@@ -58,9 +58,9 @@ export const KEEPER_REQUESTS = {
   /** Slows fsync down or, without a delay, makes it fail. Answers with the number that `endSync` takes. */
   strainSync: request({ delayMs: z.number().positive().nullable() }, z.number(), SLOW_MS),
   endSync: request({ strain: z.int() }, z.object({ observed: z.boolean(), evidence: z.string() }), SLOW_MS),
-  /** Opens every link and ends every program, for good; files stay. */
+  /** Heals every link and kills every program permanently, but keeps the files. */
   quiet: request({}, DONE, SLOW_MS),
-  /** Removes the run's folder and ends the keeper. */
+  /** Removes the run's folder and stops the keeper. */
   leave: request({}, DONE, SLOW_MS),
 };
 export type KeeperClient = HelperClient<typeof KEEPER_REQUESTS>;
@@ -70,7 +70,7 @@ const support = z.union([
   z.object({ ok: z.literal(false), why: z.string(), remedy: z.string().exactOptional() }),
 ]);
 
-/** What a host says of itself. */
+/** The result of probing a host. */
 export const hostFactsSchema = z.object({
   system: z.string(),
   memoryBytes: z.number(),
@@ -80,7 +80,7 @@ export const hostFactsSchema = z.object({
   packets: packetTrialSchema,
   clock: support,
   tracer: support,
-  /** Of a row of free ports, if one was asked for and there is one. */
+  /** The start of a free range of ports, if one was requested and found. */
   firstPort: z.int().nullable(),
 });
 export type HostFacts = z.infer<typeof hostFactsSchema>;

@@ -12,22 +12,20 @@ import { KEEPER_REQUESTS, type KeeperConfig } from './keeper-requests.js';
 
 const compress = promisify<Buffer, Buffer>(gzip);
 
-/** Between hosts there is nothing of ours to dial. */
+/** Hosts connect to each other directly, without relays. */
 function noWay(): never {
-  throw new FaultlineError('no-such-way', 'peers are reached at their hosts');
+  throw new FaultlineError('no-such-way', 'SSH hosts connect to each other directly');
 }
 
-/**
- * What a host does for a run: a node like one of the local cluster, and the agent for its links, which alone has root.
- */
+/** A host's part of a run: a node like those of the local cluster, and the link agent, which alone needs root. */
 export class Keeper {
-  /** Carries out a request of the controller. */
+  /** Handles a request from the controller. */
   readonly perform: Dispatcher;
   readonly #node: ProcessNode;
   readonly #links: LinkAgent | undefined;
   readonly #strains: DiskFault[] = [];
 
-  /** `rootPrefix` is what a command that needs root begins with; `tell` gets events for the controller. */
+  /** `rootPrefix` is prepended to commands that need root. `tell` sends an event to the controller. */
   constructor(config: KeeperConfig, rootPrefix: readonly string[], tell: (event: Message) => void) {
     const { runId, node: name, index, folder, ports } = config;
     this.#node = new ProcessNode({
@@ -52,7 +50,7 @@ export class Keeper {
     await this.#node.prepare();
   }
 
-  /** Opens every link and ends every program. Idempotent. */
+  /** Heals every link and kills every program. Idempotent. */
   async quiet(): Promise<void> {
     await allOf([this.#node[Symbol.asyncDispose](), this.#links?.[Symbol.asyncDispose]()]);
   }
@@ -88,7 +86,7 @@ export class Keeper {
 
   #agent(): AgentClient {
     if (this.#links !== undefined) return this.#links.client;
-    const why = 'this run has no need of link faults, and its links were not prepared for any';
+    const why = 'this run did not request link faults, so its links are not set up for them';
     throw new FaultlineError('no-links', `${this.#node.name}: ${why}`);
   }
 }

@@ -17,9 +17,9 @@ const config: KeeperConfig = {
   address: '192.0.2.1',
 };
 
-/** Its program is only in the bundle: here it ends at once, as one that somebody has killed. */
-describe.skipIf(spawnSync('nft', ['list', 'tables']).status !== 0)('an agent for links that was killed', () => {
-  it('leaves no rules when its keeper has let go of it', async () => {
+/** The agent's program exists only in the bundle, so here it exits immediately, as if it had been killed. */
+describe.skipIf(spawnSync('nft', ['list', 'tables']).status !== 0)('a killed link agent', () => {
+  it('leaves no rules after its keeper disposes of it', async () => {
     const tables = (): string => spawnSync('nft', ['list', 'tables'], { encoding: 'utf8' }).stdout;
     const { links } = tableNames(runId);
     spawnSync('nft', ['add', 'table', 'inet', links]);
@@ -32,7 +32,7 @@ describe.skipIf(spawnSync('nft', ['list', 'tables']).status !== 0)('an agent for
     }
   });
 
-  it('is a failure if its rules cannot be removed', async () => {
+  it('causes an error if its rules cannot be removed', async () => {
     await expect(new LinkAgent(config, ['false'], () => undefined)[Symbol.asyncDispose]()).rejects.toThrow('false nft');
   });
 });

@@ -10,17 +10,17 @@ import { deviceOf, LINK_AGENT, removeLeft } from './links-left.js';
 import type { KeeperConfig } from './keeper-requests.js';
 
 /**
- * The program that puts faults on links. It alone has root. Its standard input is its lease: it opens every link when
- * this process ends, however that happens.
+ * The process that injects link faults, and the only one that needs root. Its standard input is its lease, so it heals
+ * every link when the keeper exits for any reason.
  */
 export class LinkAgent implements AsyncDisposable {
   readonly #config: KeeperConfig;
   readonly #rootPrefix: readonly string[];
   readonly client: AgentClient;
-  /** Its exit code; null: it was killed, or could not be started. */
+  /** The exit code, or null if the agent was killed or could not start. */
   readonly #over: Promise<number | null>;
 
-  /** `rootPrefix` is what a command that needs root begins with; `tell` gets events for the controller. */
+  /** `rootPrefix` is prepended to commands that need root. `tell` sends an event to the controller. */
   constructor(config: KeeperConfig, rootPrefix: readonly string[], tell: (event: Message) => void) {
     const { runId, node, folder, address } = config;
     this.#config = config;
@@ -31,7 +31,7 @@ export class LinkAgent implements AsyncDisposable {
       LINK_AGENT,
       JSON.stringify({ runId, self: node, root: join(folder, 'links'), device: deviceOf(address), lingerMs: 0 }),
     ];
-    // Whoever ends our process group means us: this one has to heal first.
+    // Detached, so that the agent can still heal the links if the keeper's process group is killed.
     const child = spawn(argv[0] ?? '', argv.slice(1), { stdio: ['pipe', 'pipe', 'pipe'], detached: true });
     child.stderr
       .setEncoding('utf8')
@@ -45,15 +45,15 @@ export class LinkAgent implements AsyncDisposable {
       name: node,
       input: child.stdin,
       output: child.stdout,
-      home: { name: 'host', hint: 'The program that puts faults on links has ended there; the run is void.' },
-      // That it has healed is told by `onGone`, unless it was to.
+      home: { name: 'host', hint: 'The agent that injects link faults has exited, so the run is void.' },
+      // `onGone` reports unexpected healing.
       onEvent: (event) => (['ready', 'healed'].includes(String(event['event'])) ? undefined : tell(event)),
       onGone: (error) => tell({ event: 'links-gone', why: error.message }),
     });
   }
 
   /**
-   * Has it open every link and end; what one that was killed has left is removed in its place. Idempotent. Throws
+   * Makes the agent heal every link and exit. If it was killed, removes its rules directly. Idempotent. Throws
    * AgentError if links may still be cut.
    */
   async [Symbol.asyncDispose](): Promise<void> {

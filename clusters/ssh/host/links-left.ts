@@ -7,9 +7,9 @@ import { tableNames } from '../../shared/links/rules.js';
 import { commandOf, listProcesses } from '../../shared/programs/process-table.js';
 import { findRoot } from './root.js';
 
-/** The program that puts faults on links, beside this one. */
+/** The link agent's program, next to this one in the bundle. */
 export const LINK_AGENT = fileURLToPath(new URL('./docker-agent.js', import.meta.url));
-/** Of its packet queues; one for all runs. */
+/** The chain for packet queues, shared by all runs. */
 const QUEUE_CHAIN = 'FAULTLINE';
 
 export interface LeftRequest {
@@ -23,8 +23,8 @@ export interface LeftRequest {
 }
 
 /**
- * Removes what link agents that were killed have left on this host: the tables of their runs and, if none is at work
- * here, the chain of queues and netem, which tell no run. Returns a line for each. Throws AgentError.
+ * Removes the tables that killed link agents left on this host. The queue chain and netem do not identify their run, so
+ * they are removed only if no agent is active. Returns a line per item. Throws AgentError.
  */
 export async function removeLeft({
   dryRun,
@@ -88,8 +88,8 @@ export function deviceOf(address: string): string {
 }
 
 /**
- * The runs whose link agents live in this network, whoever started them: command lines are for all to read, which
- * folders and environments of others are not.
+ * The runs of any user that have a live link agent in this network namespace. This uses command lines, which are
+ * world-readable, unlike folders and environments.
  */
 function runsAtWork(): readonly string[] {
   const ourNetwork = networkOf('self');
@@ -99,7 +99,7 @@ function runsAtWork(): readonly string[] {
   });
 }
 
-/** Undefined if that may not be known. */
+/** A process's network namespace, or undefined if it cannot be read. */
 function networkOf(pid: number | 'self'): string | undefined {
   try {
     return readlinkSync(`/proc/${pid}/ns/net`);

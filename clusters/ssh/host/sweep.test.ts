@@ -13,8 +13,8 @@ import { sweep } from './sweep.js';
 const runId = `fl-sweep-${process.pid}`;
 const folder = `/var/tmp/faultline-${runId}-n1`;
 
-/** A run's folder whose keeper is any process. */
-describe.skipIf(process.platform !== 'linux')('what is left of a run on a host', () => {
+/** An arbitrary process stands in for the keeper. */
+describe.skipIf(process.platform !== 'linux')('a run on a host', () => {
   let keeper: ChildProcess;
 
   beforeEach(() => {
@@ -43,13 +43,13 @@ describe.skipIf(process.platform !== 'linux')('what is left of a run on a host',
     rmSync(folder, { recursive: true, force: true });
   });
 
-  it("is nobody's business while its controller is connected", async () => {
+  it('is left alone while its controller is connected', async () => {
     writeFileSync(join(folder, FOLDER.attached), '');
     expect(await sweep({ dryRun: false, runId })).toEqual({ removed: [], failed: [] });
     expect(existsSync(folder)).toBe(true);
   });
 
-  it('is removed by its keeper when the controller is gone, which is waited for', async () => {
+  it('is removed by its keeper when the controller is gone, and the sweep waits for that', async () => {
     const line = `run ${runId} in ${folder}, which had lost its controller`;
     expect(await sweep({ dryRun: true, runId })).toEqual({ removed: [`would remove ${line}`], failed: [] });
     const swept = sweep({ dryRun: false, runId });
@@ -64,7 +64,7 @@ describe.skipIf(process.platform !== 'linux')('what is left of a run on a host',
     expect(existsSync(folder)).toBe(false);
   });
 
-  it('is removed with the shared memory that clocks of its programs left', async () => {
+  it('is removed along with the shared memory of its fake clocks', async () => {
     const { pid } = spawnSync('true');
     const memory = `/dev/shm/faketime_shm_${pid}`;
     writeFileSync(memory, '');
@@ -82,7 +82,7 @@ describe.skipIf(process.platform !== 'linux')('what is left of a run on a host',
   });
 
   it.skipIf(spawnSync('nft', ['list', 'tables']).status !== 0)(
-    'keeps its packet rules as long as its agent for links lives, whoever may look into its folder',
+    'keeps its packet rules while its link agent is alive, even if its folder is inaccessible',
     async () => {
       const { links } = tableNames(runId);
       spawnSync('nft', ['add', 'table', 'inet', links]);

@@ -7,24 +7,24 @@ import { cleanProcesses, forgetEnded } from '../../shared/programs/clean.js';
 import { FOLDER, keeperState, readConfig } from './folder.js';
 import { deviceOf, removeLeft } from './links-left.js';
 
-/** The folders that a run's folder may be made in; the first that can be written to is taken. */
+/** The possible parents of a run's folder. The first writable one is used. */
 export const PLACES = ['/var/tmp', homedir()] as const;
 const FOLDER_NAME = /^\.?faultline-[A-Za-z0-9_-]+$/;
-/** A folder without a keeper belongs to a run that is being set up, if it is younger. */
+/** A folder without a keeper that is younger than this belongs to a run that is still starting. */
 const SETUP_MS = 300_000;
-/** Beyond the time after which a keeper gives up. */
+/** Extra time to wait beyond the keeper's own timeout. */
 const GRACE_MS = 10_000;
 
 export const sweepRequestSchema = z.object({ dryRun: z.boolean(), runId: z.string().exactOptional() });
 export type SweepRequest = z.infer<typeof sweepRequestSchema>;
 
-/** What was removed, and what should be gone and could not be. */
+/** The items that were removed, and those that could not be. */
 export const sweepReportSchema = z.object({ removed: z.array(z.string()), failed: z.array(z.string()) });
 export type SweepReport = z.infer<typeof sweepReportSchema>;
 
 /**
- * Removes what is left on this host of runs whose controller is gone: processes, packet rules, folders. A keeper that
- * lives and has no controller is about to do that itself: it is waited for.
+ * Removes the processes, packet rules and folders of runs whose controller is gone. A live keeper without a controller
+ * is about to clean up by itself, so this waits for it.
  */
 export async function sweep({ dryRun, runId }: SweepRequest): Promise<SweepReport> {
   const [removed, failed]: [string[], string[]] = [[], []];
@@ -47,7 +47,7 @@ export async function sweep({ dryRun, runId }: SweepRequest): Promise<SweepRepor
       onUnchecked: (cause) => failed.push(cause),
     })),
   );
-  // Of programs that were killed with their keeper.
+  // Remove the shared memory of programs that were killed with their keeper.
   for (const folder of folders) if (keeperState(folder) === 'ended') removed.push(...forgetEnded(folder, { dryRun }));
   const devices = folders
     .flatMap((folder) => readConfig(folder) ?? [])

@@ -12,21 +12,21 @@ const SSHD = '/usr/sbin/sshd';
 const PROGRAM = fileURLToPath(new URL('../../../dist/bundle/ssh-host.js', import.meta.url));
 const SYSTEM_PATH = '/usr/local/sbin:/usr/sbin:/sbin:/usr/local/bin:/usr/bin:/bin';
 /**
- * Accounts that only the hosts have, besides root: one may do nothing as root, the other what faults of links need, by
- * sudo without a password. They log in with shells that are not like sh, where those are installed.
+ * Accounts that exist only on the test hosts. One has no privileges, and the other has passwordless sudo for link
+ * faults. They use non-POSIX login shells if those are installed.
  */
 const USERS = [
   { name: 'fl-plain', id: 41_234, shells: ['/usr/bin/fish', '/bin/sh'] },
   { name: 'fl-admin', id: 41_235, shells: ['/usr/bin/tcsh', '/bin/sh'] },
 ] as const;
-/** A login shell that cannot keep quiet, and leaves its line open. */
+/** Makes the login shell print a banner without a final newline. */
 const NOISE = 'printf "Welcome to {$HOSTNAME}"; printf "it is late" >&2\n';
 const SUDOERS = '/etc/sudoers';
 let made = 0;
 
 export type TestUser = 'root' | (typeof USERS)[number]['name'];
 
-/** What is missing for hosts in network namespaces, in one line; undefined: nothing. */
+/** A one-line reason why test hosts cannot be created, or undefined if they can. */
 export function hostsObstacle(): string | undefined {
   const works = (file: string, ...args: readonly string[]): boolean =>
     spawnSync(file, args, { env: { PATH: SYSTEM_PATH } }).status === 0;
@@ -43,8 +43,8 @@ export function hostsObstacle(): string | undefined {
 }
 
 /**
- * One of the hosts: a network namespace with an sshd of its own. Files and processes are shared with this machine, but
- * for who has an account, and for /tmp, which cannot be written to.
+ * A network namespace with its own sshd. It shares files and processes with this machine, except that it has its own
+ * accounts and a read-only /tmp.
  */
 export interface TestHost {
   readonly address: string;
@@ -52,13 +52,10 @@ export interface TestHost {
   readonly sshd: ChildProcess;
 }
 
-/**
- * Some hosts with their own addresses, keys and sshd around a bridge in one more namespace, where the controller is to
- * run.
- */
+/** Test hosts with separate addresses, keys and sshd, joined by a bridge in the namespace where the controller runs. */
 export class TestHosts implements AsyncDisposable {
   readonly hosts: readonly TestHost[];
-  /** With the user's key `client`, and `known_hosts`. */
+  /** Contains the user's key, `client`, and `known_hosts`. */
   readonly folder: string;
   readonly #hub: string;
   #agent: ChildProcess | undefined;
@@ -69,7 +66,7 @@ export class TestHosts implements AsyncDisposable {
     this.#hub = hub;
   }
 
-  /** `without`: paths of programs that the hosts do not have. */
+  /** `without` lists programs to remove from the hosts. */
   static async start(size = 3, { without = [] }: { readonly without?: readonly string[] } = {}): Promise<TestHosts> {
     const prefix = `fls${process.pid}x${made++}`;
     const folder = await mkdtemp(join(tmpdir(), 'faultline-hosts-'));
@@ -89,7 +86,7 @@ export class TestHosts implements AsyncDisposable {
         hosts.map(async ({ address }, i) => `${address} ${await readFile(join(folder, `host${i}.pub`), 'utf8')}`),
       );
       await writeFile(join(folder, 'known_hosts'), known.join(''));
-      // As Debian's ssh writes them.
+      // Hash the names, as Debian's ssh does.
       await exec('ssh-keygen', ['-q', '-H', '-f', join(folder, 'known_hosts')]);
       for (const { address } of hosts) await network.#answers(address);
       return network;
@@ -99,7 +96,7 @@ export class TestHosts implements AsyncDisposable {
     }
   }
 
-  /** The options of faultline that reach them, the file of known hosts last. */
+  /** The faultline options for these hosts, with the known_hosts file last. */
   options(user: TestUser = 'root'): readonly string[] {
     return [
       '--hosts',
@@ -115,7 +112,7 @@ export class TestHosts implements AsyncDisposable {
     return this.hosts.map(({ address }) => `${user}@${address}`);
   }
 
-  /** Starts an ssh agent that has the key. Gives the environment of whoever is to use it and has no key of his own. */
+  /** Starts an SSH agent with the key. Returns an environment that uses the agent and has no key files. */
   async agent(): Promise<Readonly<Record<string, string>>> {
     const socket = join(this.folder, 'agent');
     this.#agent = spawn('ssh-agent', ['-D', '-a', socket], { stdio: 'ignore' });
@@ -134,7 +131,7 @@ export class TestHosts implements AsyncDisposable {
     return ['ip', 'netns', 'exec', this.#hub, ...argv];
   }
 
-  /** Breaks all ssh connections to a host; its sshd takes new ones. */
+  /** Breaks all SSH connections to a host. Its sshd still accepts new ones. */
   async breakConnections(host: TestHost): Promise<number> {
     const { stdout } = await exec('ip', ['netns', 'pids', host.namespace]);
     const sessions = stdout
@@ -193,7 +190,7 @@ async function tries(what: string, works: () => boolean): Promise<void> {
   throw new Error(`${what} does not answer`);
 }
 
-/** Writes the files that tell the hosts who has an account and who may use sudo, and makes the home folders. */
+/** Writes the hosts' passwd and sudoers files and creates the home folders. */
 async function makeAccounts(folder: string): Promise<void> {
   const home = (name: string): string => join(folder, `home-${name}`);
   await mkdir(home('root'), { mode: 0o700 });
@@ -220,7 +217,7 @@ async function makeAccounts(folder: string): Promise<void> {
   );
 }
 
-/** `ip netns exec` gives a mount namespace too: what is mounted here is seen by this host only, and gone with it. */
+/** `ip netns exec` also creates a mount namespace, so these mounts are private to the host and vanish with it. */
 const HOST_SCRIPT = `
 folder=$1 layer=$2 config=$3; shift 3
 mount --bind "$folder/passwd" /etc/passwd
@@ -314,6 +311,6 @@ function tryKill(pid: number): void {
   try {
     process.kill(pid, 'SIGKILL');
   } catch {
-    // It has ended by itself.
+    // It has already exited.
   }
 }
