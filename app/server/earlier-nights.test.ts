@@ -73,3 +73,10 @@ it('shows the copy of a killed run as unfinished, and finds it as the latest wit
     expect((await app.request(path)).headers.get('location')).toBe('/runs/s/1');
   expect((await app.request('/runs/other/latest')).status).toBe(404);
 });
+
+it('does not count a pass at an earlier revision as a pass of the latest one', async () => {
+  using folder = new TestResults();
+  artifact(folder, { verdict: 'valid', entry: 'lost', dir: 'nightly/old', revision: 'rev0', started: '2026-01-01' });
+  const text = artifact(folder, { verdict: 'valid' });
+  expect(await text('/trends')).toContain('1 of 2 tests did not run at the latest revision');
+});

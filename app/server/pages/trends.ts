@@ -107,6 +107,12 @@ function summary(shown: readonly ShownSeries[], isIncomplete: boolean): Markup {
   if (isIncomplete && first.concern === undefined)
     return html`<h1>The latest run of the suite has not finished</h1>
       <p>It was stopped or is still running, so some verdicts below may be from earlier nights.</p>`;
+  // Tests of a lost shard, or beyond the budget, still have the verdict of an earlier revision.
+  const { revision } = first.latest;
+  const outdated = judged.filter(({ latest }) => first.concern === undefined && latest?.revision !== revision).length;
+  if (outdated > 0)
+    return html`<h1>${outdated} of ${plural(shown.length, 'test')} did not run at the latest revision</h1>
+      <p>The others passed. Some verdicts below are from earlier nights.</p>`;
   const count = judged.filter(({ concern }) => concern === first.concern).length;
   const subject = shown.length === 1 ? 'This test' : `${count} of ${plural(shown.length, 'test')}`;
   return html`<h1>${subject} ${first.concern ?? 'passed in the latest run'}</h1>
