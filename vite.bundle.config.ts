@@ -15,9 +15,9 @@ const publicApi: Plugin = {
 };
 
 /**
- * Puts what was compiled into few files: the command starts in half the time of some three hundred modules, and so does
- * every node of the bundled service. One graph for all entries: the command and a plug-in that imports the package
- * share one copy of everything. Entries stand where their relative URLs look for them.
+ * Bundles the compiled code into a few files, which halves the start-up time of the command and of the bundled nodes.
+ * All entries share one module graph, so the command and a plug-in that imports the package use the same copy of
+ * everything. Each entry is placed where its relative URLs expect it.
  */
 const ENTRIES = {
   faultline: 'dist/app/cli/process.js',
@@ -32,8 +32,8 @@ const ENTRIES = {
 };
 
 /**
- * What the bundled systems run on their nodes: `main` in a folder of theirs, whose name no other system may take.
- * Clusters find it by that name.
+ * The programs that the bundled systems run on their nodes. Each is a `main` module in a folder with a unique name, by
+ * which clusters find it.
  */
 function systemPrograms(): Readonly<Record<string, string>> {
   const programs = readdirSync('dist/systems', { recursive: true, encoding: 'utf8' }).filter((path) =>
@@ -74,8 +74,7 @@ export default defineConfig({
     rollupOptions: {
       input: ENTRIES,
       external: EXTERNAL,
-      // None of our modules does anything when it is loaded, but for the entries: what an entry does not use is not
-      // loaded with it.
+      // Only the entries have side effects when they are loaded, so unused modules can be dropped.
       treeshake: { moduleSideEffects: (id) => !id.startsWith(join(import.meta.dirname, 'dist')) },
       output: {
         entryFileNames: '[name].js',

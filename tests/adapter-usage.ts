@@ -1,4 +1,4 @@
-/** What an adapter in TypeScript looks like: compiled against the published types, so that what they promise holds. */
+/** A TypeScript adapter that is compiled against the published types. */
 import {
   defineClient,
   defineModel,

@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
-/** Nothing is installed in it. */
+/** This folder has no node_modules. */
 const folder = mkdtempSync(join(tmpdir(), 'faultline-adapter-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
@@ -23,7 +23,7 @@ function faultline(...argv: readonly string[]) {
 
 const hasPython = spawnSync('python3', ['--version']).status === 0;
 
-describe("an adapter of one's own", () => {
+describe("a user's adapter", () => {
   it.skipIf(!hasPython)(
     `may have a client in Python${hasPython ? '' : ' (skipped: there is no python3)'}`,
     async () => {
@@ -45,7 +45,7 @@ describe("an adapter of one's own", () => {
     110_000,
   );
 
-  it('may bring its own workload with its own model, which finds what is wrong', async () => {
+  it('can bring a workload and a model that find a violation', async () => {
     writeFileSync(
       join(folder, 'theatre.mjs'),
       `import { defineModel, defineSystem, defineWorkload, gen } from 'faultline';
@@ -84,7 +84,7 @@ describe("an adapter of one's own", () => {
     expect(greedy.stderr).toContain('not linearizable as theatre');
   }, 110_000);
 
-  it('ends the run in order, as a crash, when its client emits an error and nobody listens', async () => {
+  it('ends the run cleanly, as a crash, when its client emits an unhandled error', async () => {
     writeFileSync(
       join(folder, 'emits.mjs'),
       `import { defineSystem } from 'faultline';
@@ -142,7 +142,7 @@ describe("an adapter of one's own", () => {
     expect(run.stderr).toContain('mydb keeps nothing when its program ends');
   }, 110_000);
 
-  it('is refused where the client cannot do what a workload wants', async () => {
+  it('is refused if the client lacks an operation of the workload', async () => {
     writeFileSync(
       join(folder, 'half.mjs'),
       `import { defineSystem } from 'faultline';

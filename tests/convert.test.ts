@@ -79,7 +79,7 @@ describe('faultline convert', () => {
     expect(await opsOf(text)).toEqual(await opsOf(STALE.ndjson));
   });
 
-  it('writes the same again from what it wrote', async () => {
+  it('converts its own output to the same text', async () => {
     for (const to of ['ndjson', 'edn']) {
       const once = (await run(['convert', '-', '--to', to], STALE.edn)).out;
       expect((await run(['convert', '-', '--to', to], once)).out).toBe(once);
@@ -96,11 +96,11 @@ describe('faultline convert', () => {
     const back = (await run(['convert', '-', '--to', 'edn'], keyed)).out;
     expect(back.split('\n')[1]).toBe('{:type :ok, :f :read, :value ["x" [1 2]], :process 0, :time 1, :index 1}');
     expect(await opsOf(back, { keyed: true })).toEqual(await opsOf(keyed));
-    // Nobody but the user knows that it is a tuple.
+    // Only the user knows that the value is a tuple.
     expect((await opsOf(back))[1]).toMatchObject({ value: ['x', [1, 2]] });
   });
 
-  it('replaces a file only if it is told to', async () => {
+  it('replaces a file only on request', async () => {
     const out = file('there.ndjson', 'mine');
     const refused = await run(['convert', '-', '--out', out], STALE.edn);
     expect(refused).toMatchObject({ code: 254, out: '' });
@@ -159,7 +159,7 @@ describe('faultline convert', () => {
     expect(readdirSync(folder)).toEqual(before);
   });
 
-  it('leaves a file alone that was to be replaced by what is malformed', async () => {
+  it('keeps the existing output file if the input is malformed', async () => {
     const out = file('kept.ndjson', STALE.ndjson);
     expect((await run(['convert', '-', '--out', out, '--force'], `${STALE.edn}]`)).code).toBe(254);
     expect(readFileSync(out, 'utf8')).toBe(STALE.ndjson);
@@ -240,7 +240,7 @@ describe.each(CORPORA)('recorded histories of %s', (prefix, most, model) => {
       expect(chosen.length).toBeGreaterThan(1);
       const flags = ['--model', model];
       for (const row of chosen) {
-        // Where nothing succeeded, nothing is proved.
+        // A history without a successful operation proves nothing.
         const expected = row.expected !== 'valid' ? 1 : /:ok\b/.test(readFileSync(DATA + row.file, 'utf8')) ? 0 : 2;
         expect([row.file, (await run(['check', DATA + row.file, ...flags])).code]).toEqual([row.file, expected]);
         for (const to of ['ndjson', 'edn']) {
@@ -289,10 +289,7 @@ describe('a signal', () => {
       5000,
     );
 
-  /**
-   * Starts the command on a history that does not end, and sends the signal once it has taken more of it than a pipe
-   * holds.
-   */
+  /** Starts the command on an endless history, and sends the signal once it has read more than a pipe can buffer. */
   async function interrupted(
     args: readonly string[],
   ): Promise<{ readonly code: number | null; readonly signal: NodeJS.Signals | null }> {

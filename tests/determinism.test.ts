@@ -16,7 +16,7 @@ import type { StoredPlan } from '../app/store/schema.js';
 
 const never = new AbortController().signal;
 
-/** Seeds that together have every nemesis, every workload and every order of messages; that they do is tested. */
+/** Seeds that together cover every nemesis, workload and message order. A test checks this. */
 const SEEDS = [20, 12, 26, 22, 11, 15];
 const PLANS = SEEDS.map((seed, number): StoredPlan =>
   planRun(
@@ -32,11 +32,10 @@ const PLANS = SEEDS.map((seed, number): StoredPlan =>
 );
 
 /**
- * What came of the first of these plans when this was written: hashes of their histories, by seed. They hold on any
- * machine and with any version of Node.js; where one does not, the simulation depends on something that it must not
- * depend on. An intended change of the simulation, or of anything that takes part in a run (what a seed decides, the
- * system, its client, a workload, a nemesis, the runner) changes them as well: look whether the new histories are as
- * they should be, then copy the hashes that the failing test shows.
+ * Hashes of the first three runs, by seed (see `courseOf`). They must hold on every machine and Node.js version;
+ * otherwise the simulation is not deterministic. A deliberate change to the simulation, the plan, a system, a workload,
+ * a nemesis or the runner also changes them. In that case, review the new histories and copy the hashes from the
+ * failing test.
  */
 const GOLDEN: Readonly<Record<number, string>> = {
   12: 'a85aeee119c795cfefd0d69f8ba85a3e',
@@ -44,7 +43,7 @@ const GOLDEN: Readonly<Record<number, string>> = {
   26: '283272131e08b3373403acccb14df07d',
 };
 
-/** For what a plain action of the clock may have overlooked: every nemesis and both systems, some seeds. */
+/** Plans that would reveal a promise for which the clock does not wait. They cover every nemesis and both systems. */
 const PATIENCE = Array.from({ length: 48 }, (_, seed): StoredPlan =>
   planRun(
     parseFlags(TEST_OPTIONS, {
@@ -59,10 +58,7 @@ const PATIENCE = Array.from({ length: 48 }, (_, seed): StoredPlan =>
   ),
 );
 
-/**
- * A hash of the history and all that happened inside, with a clock that lets promises go on after every action
- * (`patient`), or with the usual one.
- */
+/** Hashes the history and the trace. With `patient`, the clock lets promises settle after every action. */
 async function insideOf(plan: StoredPlan, patient: boolean): Promise<string> {
   const parts = partsOf(plan);
   const virtual = parts.provider.virtual;
@@ -80,7 +76,7 @@ async function insideOf(plan: StoredPlan, patient: boolean): Promise<string> {
 
 interface Hashes {
   readonly history: string;
-  /** Of every message, role and end of a program, and of the abstract states that were seen. */
+  /** The hash of all messages, role changes, program exits and abstract states. */
   readonly inside: string;
 }
 
@@ -93,10 +89,9 @@ async function hashesOf(plan: StoredPlan): Promise<Hashes> {
   return { history: hash(ops), inside: hash([trace, states]) };
 }
 
-/** What was built. */
 const BUILT = new URL('../dist/app/', import.meta.url);
 
-/** The same in another thread or process, by what was built: of `plans`, told to `tell`. */
+/** A script for another thread or process. It runs `plans` with the built code and passes their hashes to `tell`. */
 const ELSEWHERE = `
   const { createHash } = await import('node:crypto');
   const { runInMemory } = await import('${BUILT.href}run/run.js');
@@ -127,7 +122,7 @@ async function inProcess<T>(plans: readonly StoredPlan[], program: string): Prom
   return JSON.parse(stdout) as T;
 }
 
-/** Keeps the event loop busy at random, so that whoever waits for it waits longer. */
+/** Blocks the event loop for random periods. */
 const BUSY = `
   const work = (ms) => { const end = performance.now() + ms; while (performance.now() < end); };
   setInterval(() => work(Math.random() * 20), 1);
@@ -135,8 +130,8 @@ const BUSY = `
   setImmediate(now);`;
 
 /**
- * Tells what a run asks of Node.js that comes back asynchronously: promises, timers, files, sockets ... With `event` as
- * what is done at every event of the history.
+ * Returns a script that counts the asynchronous resources of a run, such as promises, timers, files and sockets.
+ * `event` is code that runs at every event.
  */
 function askedOfNode(event: string): string {
   return `
@@ -157,7 +152,7 @@ function askedOfNode(event: string): string {
 }
 
 describe('a seed in virtual time', { timeout: 120_000 }, () => {
-  it('was chosen so that all of them have everything', () => {
+  it('is one of a set that covers every feature', () => {
     expect(existsSync(new URL('run/run.js', BUILT)), 'npm run build').toBe(true);
     expect(new Set(PLANS.flatMap((plan) => plan.nemeses))).toEqual(new Set(Object.keys(nemeses)));
     expect(new Set(PLANS.map(({ workload }) => workload))).toEqual(new Set(systems['paxos']?.workloads));
@@ -168,7 +163,7 @@ describe('a seed in virtual time', { timeout: 120_000 }, () => {
     expect(new Set(PLANS.map(({ core }) => core))).toEqual(new Set([true, false]));
   });
 
-  it('is one history: in this process, in a thread, in another process, and with a busy event loop', async () => {
+  it('gives the same history in this process, a thread, another process and a busy event loop', async () => {
     const first: Hashes[] = [];
     for (const plan of PLANS) first.push(await hashesOf(plan));
     expect(new Set(first.map(({ history }) => history)).size).toBe(PLANS.length);
@@ -180,12 +175,12 @@ describe('a seed in virtual time', { timeout: 120_000 }, () => {
     expect(await inProcess(PLANS, BUSY + ELSEWHERE), 'with a busy event loop').toEqual(first);
   });
 
-  it('is one history when several go on at once', async () => {
+  it('gives the same history when several runs overlap', async () => {
     const together = await Promise.all(PLANS.slice(0, 3).map(hashesOf));
     for (const [i, plan] of PLANS.slice(0, 3).entries()) expect(await hashesOf(plan)).toEqual(together[i]);
   });
 
-  it('does not depend on whether anybody follows what happens inside', async () => {
+  it('gives the same history with and without tracing', async () => {
     const [plan] = PLANS;
     if (plan === undefined) throw new Error('no plan');
     expect(hash((await runInMemory(plan, never)).ops)).toBe((await hashesOf(plan)).history);

@@ -101,7 +101,7 @@ describe.skipIf(obstacle !== undefined)(
         env: { PATH: path, DOCKER_HOST: 'ssh://root@engine-of-tests' },
       });
 
-    it('runs nodes whose ports are reached at the host that the alias stands for, and leaves nothing', async () => {
+    it('reaches the nodes through an ssh alias, and leaves nothing behind', async () => {
       const { stderr } = await faultline(
         'test',
         '--cluster',
@@ -139,7 +139,7 @@ describe.skipIf(obstacle !== undefined)(
       expect(stdout).not.toContain(id);
     });
 
-    it('is examined by doctor, and a host key that nobody knows is an error', async () => {
+    it('is examined by doctor, and an unknown host key is an error', async () => {
       expect((await faultline('doctor', '--cluster', 'docker', '--verbose')).stdout).toContain(
         'ssh://root@engine-of-tests',
       );

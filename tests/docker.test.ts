@@ -71,7 +71,7 @@ function history(
     .map((line) => JSON.parse(line) as { process: unknown; type: string; f: string; value: unknown });
 }
 
-/** What the engine holds of a run, by its label. */
+/** The engine's resources that carry a run's label. */
 async function leftOf(suite: string): Promise<readonly string[]> {
   const { id } = read<{ id: string }>(suite, 'run.json');
   const docker = new Docker();
@@ -108,41 +108,39 @@ describe.skipIf(obstacle !== undefined)('runs on a Docker engine', { timeout: 17
     nodeImage = stdout.split(' ')[0] ?? '';
   }, 300_000);
 
-  // In two halves: with all at once some begin too few faults to be sure of one that is seen.
+  // The nemeses are split into two runs. In a single run, some would inject too few faults for one to take effect
+  // reliably.
   it.each([
     ['links', 'partition,slow,packet,clock,disk,members,transfer'],
     ['programs', 'kill,pause,terminate,memory,power'],
-  ])(
-    'is valid under every fault that the engine can make, each of them seen, and leaves nothing: %s',
-    async (name, half) => {
-      const { exitCode, stderr } = await faultline(onDocker(name, '--time', '45s', '--nemesis', half));
-      expect([exitCode, stderr]).toEqual([0, expect.stringContaining('VALID')]);
-      const { faults, nodes, troubles } = resultsOf(name);
-      expect(troubles).toEqual([]);
-      expect(nodes.flatMap(({ unexpectedExits }) => unexpectedExits)).toEqual([]);
-      const seen = new Set(faults.flatMap(({ nemesis, effect }) => (effect?.observed === true ? [nemesis] : [])));
-      expect([...seen].sort()).toEqual(half.split(',').sort());
-      expect(readFileSync(join(results, name, 'latest', 'nodes', 'n1', 'log', 'paxos.log'), 'utf8')).toContain(
-        '"serving"',
-      );
-      expect(await leftOf(name)).toEqual([]);
-      if (name !== 'links') return;
+  ])('is valid under every supported fault, each taking effect, and leaves nothing behind: %s', async (name, half) => {
+    const { exitCode, stderr } = await faultline(onDocker(name, '--time', '45s', '--nemesis', half));
+    expect([exitCode, stderr]).toEqual([0, expect.stringContaining('VALID')]);
+    const { faults, nodes, troubles } = resultsOf(name);
+    expect(troubles).toEqual([]);
+    expect(nodes.flatMap(({ unexpectedExits }) => unexpectedExits)).toEqual([]);
+    const seen = new Set(faults.flatMap(({ nemesis, effect }) => (effect?.observed === true ? [nemesis] : [])));
+    expect([...seen].sort()).toEqual(half.split(',').sort());
+    expect(readFileSync(join(results, name, 'latest', 'nodes', 'n1', 'log', 'paxos.log'), 'utf8')).toContain(
+      '"serving"',
+    );
+    expect(await leftOf(name)).toEqual([]);
+    if (name !== 'links') return;
 
-      // A partition is applied to all nodes at once, and it is said by what and when.
-      const starts = history(name).filter(
-        ({ process, type, f, value }) =>
-          process === 'nemesis/partition' && type === 'info' && f === 'start' && value !== null,
-      );
-      expect(starts.length).toBeGreaterThan(0);
-      for (const { value } of starts) {
-        const { by, interval } = value as { readonly by: string; readonly interval: readonly [number, number] };
-        expect([by, interval[1] > interval[0]]).toEqual(['nftables', true]);
-      }
-      for (const { by, appliedMs: [from, to] = [0, 0] } of faults.filter(({ nemesis }) => nemesis === 'partition'))
-        expect([by, to > from]).toEqual(['nftables', true]);
-      expect(readFileSync(join(results, name, 'latest', 'report.html'), 'utf8')).toMatch(/nftables, in \d/);
-    },
-  );
+    // A partition is applied to all nodes at once, and the results record how and when.
+    const starts = history(name).filter(
+      ({ process, type, f, value }) =>
+        process === 'nemesis/partition' && type === 'info' && f === 'start' && value !== null,
+    );
+    expect(starts.length).toBeGreaterThan(0);
+    for (const { value } of starts) {
+      const { by, interval } = value as { readonly by: string; readonly interval: readonly [number, number] };
+      expect([by, interval[1] > interval[0]]).toEqual(['nftables', true]);
+    }
+    for (const { by, appliedMs: [from, to] = [0, 0] } of faults.filter(({ nemesis }) => nemesis === 'partition'))
+      expect([by, to > from]).toEqual(['nftables', true]);
+    expect(readFileSync(join(results, name, 'latest', 'report.html'), 'utf8')).toMatch(/nftables, in \d/);
+  });
 
   it('finds a stale read, and two runs at once do not disturb each other or leave volumes', async () => {
     await using image = await volumeImage(docker, nodeImage, 'correct');
@@ -171,7 +169,7 @@ describe.skipIf(obstacle !== undefined)('runs on a Docker engine', { timeout: 17
     await expectNothingLeft('correct', image);
   });
 
-  it('ends in order at Ctrl-C, and leaves no volumes', async () => {
+  it('stops cleanly at Ctrl-C, and leaves no volumes', async () => {
     await using image = await volumeImage(docker, nodeImage, 'interrupt');
     const run = faultline(onDocker('interrupt', '--nodes', '3', '--time', '60s', '--image', image.tag));
     await until('operations', () => existsSync(join(results, 'interrupt')) && history('interrupt').length > 50);
@@ -181,7 +179,7 @@ describe.skipIf(obstacle !== undefined)('runs on a Docker engine', { timeout: 17
     expect(existsSync(join(results, 'interrupt', 'latest', 'report.html'))).toBe(true);
   });
 
-  it('that was killed loses its rules by itself, and clean removes the rest and nothing of a live run', async () => {
+  it('drops its rules after SIGKILL, and clean removes the rest without touching a live run', async () => {
     await using image = await volumeImage(docker, nodeImage, 'killed');
     const run = faultline(
       onDocker('killed', '--nodes', '3', '--time', '60s', '--nemesis', 'partition', '--image', image.tag),
@@ -280,7 +278,7 @@ async function rulesOf(suite: string): Promise<readonly string[]> {
   );
 }
 
-describe('an engine that is not there', () => {
+describe('an unreachable engine', () => {
   it('is one clear message and exit code 255', async () => {
     const { exitCode, stderr } = await faultline(onDocker('down', '--time', '2s'), {
       DOCKER_HOST: 'unix:///nowhere/docker.sock',
@@ -289,7 +287,7 @@ describe('an engine that is not there', () => {
     expect(stderr).not.toMatch(/\n\s+at /);
   });
 
-  it('that is misspelt is a usage error that names the variable', async () => {
+  it('is a usage error that names the variable if its address is malformed', async () => {
     const { exitCode, stderr } = await faultline(onDocker('misspelt', '--time', '2s'), {
       DOCKER_HOST: 'tpc://localhost',
     });

@@ -28,7 +28,7 @@ createServer(async (request, response) => {
   response.end(JSON.stringify(totals[key] ?? null));
 }).listen(Number(port), host);`;
 
-/** An adapter that makes the mistake that it is told to make. */
+/** An adapter with an option that selects a mistake. */
 const ADAPTER = `import { connect } from 'node:net';
 import { defineSystem, failed, neverConnected } from 'faultline';
 const ask = async ({ host, port }, key, method, body, signal) =>
@@ -210,13 +210,13 @@ describe('faultline doctor --system', () => {
     });
   }, 120_000);
 
-  it.concurrent('tells a program that ended by itself from a client at fault, and quotes its last words', async () => {
+  it.concurrent('blames a crashed program instead of the client, and quotes its last output', async () => {
     const { findings } = await doctor('--plugin', './totals.mjs', '--system', 'totals', '-o', 'mistake=ends');
     const detail = expect.stringMatching(/^n1 ended by itself \(exit code 1\)\. [^]*time was lost/) as string;
     expect(findings.find(({ status }) => status === 'failed')).toMatchObject({ check: 'time-outs', detail });
   }, 120_000);
 
-  it.concurrent('names the promise that replicas keep which lag behind, and judges the rest by it', async () => {
+  it.concurrent('names the promise that lagging replicas keep, and uses it for the other checks', async () => {
     const { findings } = await doctor('--plugin', './replicas.mjs', '--system', 'replicas');
     expect(findings.find(({ check }) => check === 'answers')).toMatchObject({
       status: 'failed',
@@ -225,7 +225,7 @@ describe('faultline doctor --system', () => {
     expect(findings.find(({ check }) => check === 'restart')).toMatchObject({ status: 'ok' });
   }, 120_000);
 
-  it.concurrent('knows a backup that refuses writes, and names the part of the documentation that helps', async () => {
+  it.concurrent('recognizes a backup that refuses writes, and points to the manual', async () => {
     const { findings } = await doctor('--plugin', './replicas.mjs', '--system', 'replicas', '-o', 'refuses=true');
     const answers = findings.find(({ check }) => check === 'answers');
     expect(answers).toMatchObject({
@@ -237,7 +237,7 @@ describe('faultline doctor --system', () => {
     expect(readFileSync(new URL(`../${page}`, import.meta.url), 'utf8')).toContain(`### ${part}\n`);
   }, 120_000);
 
-  it.concurrent('knows nodes that have nothing to do with each other', async () => {
+  it.concurrent('recognizes nodes that do not share their data', async () => {
     const { findings } = await doctor('--plugin', './replicas.mjs', '--system', 'replicas', '-o', 'apart=true');
     expect(findings.find(({ check }) => check === 'answers')).toMatchObject({
       status: 'failed',

@@ -161,7 +161,7 @@ describe('faultline test on real processes', () => {
     },
   );
 
-  it('ends in order at SIGINT: 130, no process left, a history that can be read', { timeout: 120_000 }, async () => {
+  it('stops cleanly at SIGINT, with exit code 130 and a readable history', { timeout: 120_000 }, async () => {
     const running = faultline(testArguments('interrupted', '--time', '60s'));
     await until('the load phase', () => historyLines('interrupted') > 50);
     running.kill('SIGINT');
@@ -172,7 +172,7 @@ describe('faultline test on real processes', () => {
     expect(checked.exitCode, checked.stderr).toBe(0);
   });
 
-  it('goes on to its verdict when nobody reads what it says any more', { timeout: 120_000 }, async () => {
+  it('reaches its verdict after its output is closed', { timeout: 120_000 }, async () => {
     const running = faultline(testArguments('unread', '--time', '2s', '--nemesis', 'none'));
     await until('the load phase', () => historyLines('unread') > 20);
     running.stderr.destroy();
@@ -180,7 +180,7 @@ describe('faultline test on real processes', () => {
     expect(readResults('unread').verdict).toBe('valid');
   });
 
-  it('is survived by its history when it is killed, and clean removes what is left', { timeout: 120_000 }, async () => {
+  it('keeps its history when it is killed, and clean removes the leftovers', { timeout: 120_000 }, async () => {
     const running = faultline(testArguments('killed', '--time', '60s', '--nemesis', 'pause'));
     await until('the load phase', () => historyLines('killed') > 50);
     running.kill('SIGKILL');
@@ -208,7 +208,7 @@ describe('faultline test on real processes', () => {
     expect(stderr).not.toMatch(/\n\s+at .*:\d+:\d+/);
   });
 
-  it('refuses quorums that need not meet, before anything is started', { timeout: 120_000 }, async () => {
+  it('refuses quorums that do not intersect, before it starts anything', { timeout: 120_000 }, async () => {
     const { exitCode, stderr } = await faultline(testArguments('quorums', '-o', 'q1=1', '-o', 'q2=2'));
     expect(exitCode, stderr).toBe(254);
     expect(stderr).toMatch(/q1 \+ q2 more than 3/);

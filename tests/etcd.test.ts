@@ -26,7 +26,7 @@ const present = isInstalled('etcd');
 describe.skipIf(!present)(
   `etcd itself${present ? '' : ' (skipped: there is no etcd on PATH; on Debian: apt-get install etcd-server)'}`,
   () => {
-    it('runs on local nodes, whose links a partition cuts, and is not accused', async () => {
+    it('runs on partitioned local nodes without a false alarm', async () => {
       const argv = [
         'test',
         '--system',

@@ -7,7 +7,7 @@ it('heals a fault again once a crashed node is back, and then expects that node 
   const plan = planRun({ cluster: 'sim', nodes: 3, time: 3000, nemesis: ['none'] }, 1, 0);
   const seen: Op[] = [];
   const leave: boolean[] = [];
-  /** Ends only while all nodes run, as a member is taken in only by a majority. */
+  /** This fault can be healed only while all nodes run, just as adding a member needs a majority. */
   const needy: Nemesis = {
     name: 'needy',
     description: 'test',

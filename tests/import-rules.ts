@@ -1,14 +1,13 @@
 import { posix } from 'node:path';
 
 /**
- * Who may import whom (docs/inside/architecture.md). A row gives a layer by the prefix of its files, and the prefixes
- * that it may import; its own prefix always. The first row that fits a file counts. npm packages and Node's modules are
- * free, except where `pure` says none.
+ * An import rule (see docs/inside/architecture.md). Files with the prefix `from` may import each other and the prefixes
+ * in `to`. The first matching rule applies. npm packages and Node.js modules are allowed unless `pure` is set.
  */
 export interface ImportRule {
   readonly from: string;
   readonly to: readonly string[];
-  /** No npm packages, and of Node's modules only these. */
+  /** Forbids npm packages and all Node.js modules except these. */
   readonly pure?: readonly string[];
 }
 

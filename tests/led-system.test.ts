@@ -10,7 +10,7 @@ const BIN = fileURLToPath(new URL('../bin/faultline.js', import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), 'faultline-led-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** Registers in memory, each node its own. */
+/** Each node keeps its own registers in memory. */
 const SERVER = `import { createServer } from 'node:http';
 const [port, host] = process.argv.slice(2);
 const values = {};
@@ -21,7 +21,7 @@ createServer(async (request, response) => {
   response.end(JSON.stringify(values[request.url] ?? null));
 }).listen(Number(port), host);`;
 
-/** Clients talk to n2, which leads; how it is known depends on the option. */
+/** Clients talk to n2, the leader. An option selects how the adapter reports it. */
 const ADAPTER = `import { defineSystem, neverConnected } from 'faultline';
 const ask = async ({ host, port }, key, signal, value) => {
   const write = value === undefined ? {} : { method: 'PUT', body: JSON.stringify(value) };
@@ -82,7 +82,7 @@ describe('a fault at the leader', () => {
     ['nobody', 'the leader was never found: no node leads now'],
     ['strangers', 'the leader was never found: db-2 leads, which is no node of the run'],
   ])(
-    'is none, and the run no pass, where the leader is not found: %s',
+    'does not count, and the run is not valid, if the leader is not found: %s',
     async (known, why) => {
       const { exitCode, stderr, results, report } = await run('led', 'pause/leader', known);
       expect([exitCode, stderr.replaceAll(/\s+/g, ' ')]).toEqual([2, expect.stringContaining(why)]);
@@ -92,7 +92,7 @@ describe('a fault at the leader', () => {
     140_000,
   );
 
-  it('is aimed by primaries, which also tells of changes of leader if status does not', async () => {
+  it('is aimed by primaries, which also reports leader changes if status does not', async () => {
     const { exitCode, stderr, results } = await run('elected', 'pause');
     expect(exitCode, stderr).toBe(0);
     expect(results.leaderChanges).toBe(1);

@@ -1,6 +1,4 @@
-/**
- * What a user of faultline/checkers may write, and may not: tests/library.test.ts compiles it against the built types.
- */
+/** Valid and invalid uses of faultline/checkers. tests/library.test.ts compiles this file against the built types. */
 import {
   checkLinearizable,
   checkPromise,

@@ -46,7 +46,7 @@ async function test(tells: string) {
   return { exitCode, stderr, results };
 }
 
-/** What doctor finds of the links. */
+/** Returns doctor's findings about the links. */
 async function links(
   tells: string,
   command: readonly [string, ...string[]] = [process.execPath, BIN],
@@ -59,13 +59,13 @@ async function links(
 }
 
 describe('nodes that tell each other where they are', () => {
-  it('pass the test if they announce the address behind which the links are', async () => {
+  it('pass if they announce the address that goes through the links', async () => {
     const { exitCode, stderr } = await test('announced');
     expect(exitCode, stderr).toBe(0);
   }, 120_000);
 
   it.skipIf(process.platform !== 'linux')(
-    'leave it undecided if they announce their real ports, also when it is judged again',
+    'get an unknown verdict from test and check if they announce their real ports',
     async () => {
       const { exitCode, results } = await test('real');
       expect([exitCode, results.kind, results.cause]).toEqual([
@@ -103,7 +103,7 @@ describe('nodes that tell each other where they are', () => {
 });
 
 /**
- * A network of its own, in which everything but its neighbours of 192.0.2.0/24 is behind a router that is not there.
+ * A private network namespace whose default route leads to a router that does not exist. Only 192.0.2.0/24 is local.
  */
 const ALONE = [
   'ip link set lo up',

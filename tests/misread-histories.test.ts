@@ -4,7 +4,9 @@ import { lines, run, scratchFolder } from './command.js';
 
 const { file } = scratchFolder();
 
-/** The same events in every format: `write` a and then b, and a read that sees a; all three as the format has them. */
+/**
+ * The same history in every format: a write of a, a write of b, and a read of a. The values use the format's syntax.
+ */
 function rewritten(a: string, b: string): Readonly<Record<HistoryFormat, string>> {
   const events = [
     ['invoke', 'write', a],
@@ -25,7 +27,7 @@ function rewritten(a: string, b: string): Readonly<Record<HistoryFormat, string>
   };
 }
 
-/** Events of a register in every format that has places: [process, type, f, value, index, time]. */
+/** Register events, given as [process, type, f, value, index, time], in every format that records indices or times. */
 function placed(
   events: readonly (readonly [
     number | string,
@@ -52,7 +54,7 @@ function placed(
   ];
 }
 
-describe('events whose order contradicts what they say of it', () => {
+describe('events whose order contradicts their indices or times', () => {
   const written = [
     [0, 'invoke', 'write', 1],
     [0, 'ok', 'write', 1],
@@ -83,7 +85,7 @@ describe('events whose order contradicts what they say of it', () => {
     }
   });
 
-  it('are told by dates, too', async () => {
+  it('are also detected by their dates', async () => {
     const dates = [
       '2026-01-31T12:00:01Z',
       '2026-01-31T12:00:09.5Z',
@@ -179,7 +181,7 @@ describe('clients that have names', () => {
     }
   });
 
-  it('have keys, and get the argument of what failed back', async () => {
+  it('can use keys, and a failed operation keeps its argument', async () => {
     const history =
       '["w" :invoke :write [7 1]]["w" :ok :write [7 1]]["v" :invoke :write [7 2]]["v" :info :write :timeout]["w" ' +
       ':invoke :read [7 nil]]["w" :ok :read [7 2]]';
@@ -189,7 +191,7 @@ describe('clients that have names', () => {
     );
   });
 
-  it('are called by numbers that the message explains, however great their own are', async () => {
+  it('get numbers that the message explains, even beside very large process numbers', async () => {
     const stale = named('alice', '140735340871680', 1).ndjson;
     expect(await run(['check', '-', '--model', 'register'], stale)).toMatchObject({
       code: 1,
@@ -274,7 +276,7 @@ describe('numbers', () => {
     }
   });
 
-  it('that no double holds tell keys apart, and may be an initial value', async () => {
+  it('too large for a double work as keys and as initial values', async () => {
     const keyed = (key: string): string =>
       `{"process":0,"type":"invoke","f":"write","value":1,"key":${key}}\n` +
       `{"process":0,"type":"ok","f":"write","value":1,"key":${key}}\n`;

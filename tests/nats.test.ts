@@ -10,7 +10,7 @@ const BIN = fileURLToPath(new URL('../bin/faultline.js', import.meta.url));
 const results = mkdtempSync(join(tmpdir(), 'faultline-nats-'));
 afterAll(() => rmSync(results, { recursive: true, force: true }));
 
-/** Why a real cluster cannot be tested here; undefined: it can. */
+/** The reason for skipping the tests on a real cluster, if any. */
 const obstacle =
   process.platform !== 'linux'
     ? 'who dials can only be told on Linux'
@@ -21,7 +21,7 @@ const obstacle =
 describe.skipIf(obstacle !== undefined)(
   `NATS JetStream${obstacle === undefined ? '' : ` (skipped: ${obstacle})`}`,
   () => {
-    it('replicates a stream over links that a partition cuts, and is not accused', async () => {
+    it('replicates a stream under partitions without a false alarm', async () => {
       const argv = [
         'test',
         '--system',

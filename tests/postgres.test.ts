@@ -10,7 +10,7 @@ const ROOT = fileURLToPath(new URL('..', import.meta.url));
 const results = mkdtempSync(join(tmpdir(), 'faultline-postgres-'));
 afterAll(() => rmSync(results, { recursive: true, force: true }));
 
-/** Why the example cannot be run here; undefined: it can. */
+/** The reason for skipping the example, if any. */
 function obstacleOf(): string | undefined {
   if (!existsSync('/usr/lib/postgresql') && spawnSync('postgres', ['--version']).status !== 0)
     return 'there is no PostgreSQL; on Debian: apt-get install postgresql';
@@ -46,7 +46,7 @@ describe.skipIf(obstacle !== undefined)(
         { cwd: ROOT, reject: false, timeout: 90_000, killSignal: 'SIGKILL', all: true },
       );
 
-    it('counts right though it is killed and paused, and loses what careless transactions add', async () => {
+    it('counts correctly under kills and pauses, and loses updates in careless transactions', async () => {
       const [right, careless] = [
         await run('--nemesis', 'kill,pause', '--time', '6s'),
         await run('--nemesis', 'none', '--time', '2s', '--concurrency', '8', '-o', 'careless=true'),

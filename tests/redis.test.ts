@@ -11,7 +11,7 @@ const ROOT = fileURLToPath(new URL('..', import.meta.url));
 const results = mkdtempSync(join(tmpdir(), 'faultline-redis-'));
 afterAll(() => rmSync(results, { recursive: true, force: true }));
 
-/** Why real servers cannot be tested here; undefined: they can. */
+/** The reason for skipping the tests on real servers, if any. */
 const obstacle =
   process.platform !== 'linux'
     ? 'who dials can only be told on Linux'
@@ -66,7 +66,7 @@ async function test(
   };
 }
 
-/** What a run must find whose master was cut off from the others. */
+/** Checks the findings of a run in which the master was cut off. */
 function expectLoss({ exitCode, results: { verdict, checkers } }: Awaited<ReturnType<typeof test>>): void {
   const lost = checkers.find(({ name }) => name === 'lost');
   expect([exitCode, verdict, lost?.valid]).toEqual([1, 'invalid', false]);
@@ -104,7 +104,7 @@ describe.skipIf(noEngine !== undefined)(
       });
     }, 600_000);
 
-    it('loses the same, and nothing ends that should not', async () => {
+    it('loses writes in the same way, and no program crashes', async () => {
       const run = await test('containers', '--cluster', 'docker', ...CUT);
       expectLoss(run);
       expect(run.results.nodes.flatMap(({ unexpectedExits }) => unexpectedExits)).toEqual([]);

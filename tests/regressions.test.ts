@@ -9,8 +9,8 @@ const CASES = readdirSync(FOLDER).filter((name) => name.endsWith('.json'));
 const caseSchema = z.strictObject({ why: z.string(), plan: planSchema });
 
 /**
- * Plans with which the correct services, or the tool, once went wrong: with everything that the seed had decided then,
- * so that they stay what they are.
+ * Plans that once exposed a bug in a correct service or in faultline. They are stored in full, so they do not depend on
+ * what a seed generates today.
  */
 it.each(CASES.sort())('%s does not fail any more', { timeout: 60_000 }, async (name) => {
   const { why, plan } = caseSchema.parse(JSON.parse(readFileSync(new URL(name, FOLDER), 'utf8')));

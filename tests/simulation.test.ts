@@ -51,7 +51,7 @@ describe('faultline test --cluster sim', { timeout: 120_000 }, () => {
     expect(stored('again', 'history.ndjson')).toBe(history);
   });
 
-  it('has the leader hand over, to whom it likes and to a node that is named, and others lead afterwards', async () => {
+  it('transfers leadership to any node and to a named node', async () => {
     const { exitCode, stdout, stderr } = await faultline(
       'transfer',
       '--nodes',
@@ -114,7 +114,7 @@ describe('faultline test --cluster sim', { timeout: 120_000 }, () => {
     });
   });
 
-  it('does what it found again, to the byte, and makes it small', async () => {
+  it('replays a failure byte for byte, and shrinks it', async () => {
     const again = (command: string, ...argv: readonly string[]) =>
       execa(process.execPath, [BIN, command, join(results, 'bug', 'latest'), '--results', results, ...argv], {
         reject: false,
@@ -165,7 +165,7 @@ describe('faultline test --cluster sim', { timeout: 120_000 }, () => {
     expect(stored('interrupted', 'report.html').length).toBeGreaterThan(0);
   });
 
-  it('searches the correct service in vain', async () => {
+  it('finds no failure in the correct service', async () => {
     const { exitCode, stdout, stderr } = await faultline(
       'search',
       '--runs',
@@ -202,7 +202,7 @@ describe('faultline test --cluster sim', { timeout: 120_000 }, () => {
     expect(runs).toBeLessThan(500);
   });
 
-  it('refuses what is said of a search where there is none', async () => {
+  it('refuses search options if there is no search', async () => {
     const { exitCode, stderr } = await faultline('budget', '--jobs', '2', '--keep-going');
     expect([exitCode, stderr]).toEqual([
       254,

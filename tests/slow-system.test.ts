@@ -10,7 +10,7 @@ const BIN = fileURLToPath(new URL('../bin/faultline.js', import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), 'faultline-slow-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** Registers that are on disk before a write is acknowledged. Takes its time to start, the first time and later. */
+/** Registers that are written to disk before a write is acknowledged. The server starts and restarts slowly. */
 const SERVER = `import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 const [port, host, file, firstMs, laterMs] = process.argv.slice(2);
@@ -64,7 +64,7 @@ writeFileSync(join(folder, 'slow.mjs'), ADAPTER);
 
 interface Output {
   readonly exitCode: number | undefined;
-  /** All that it printed, on one line. */
+  /** Returns the whole output as one line. */
   readonly text: string;
 }
 
@@ -86,7 +86,7 @@ describe('the length of faults', () => {
     return JSON.parse(text) as StoredPlan;
   };
 
-  it('follows from how soon the system notices that a member is lost, and the load phase from that', async () => {
+  it('follows from detectionMs, and determines the length of the load phase', async () => {
     expect(await plan('--nemesis', 'pause')).toMatchObject({ faultLengthMs: 7000, timeMs: 30_000 });
     expect(await plan('--nemesis', 'none')).not.toHaveProperty('faultLengthMs');
   }, 90_000);
@@ -96,7 +96,7 @@ describe('the length of faults', () => {
     expect(text).toMatch(/(downMs|stepMs)\W+4\d{3}\b/);
   });
 
-  it('is an option before that, on the command line, in the environment, a file and a suite', async () => {
+  it('can be overridden by a flag, a variable, a file or a suite', async () => {
     const withFlag = await plan('--nemesis', 'pause', '--fault-length', '20s');
     expect(withFlag).toMatchObject({ faultLengthMs: 20_000, timeMs: 80_000 });
     expect(withFlag.command).toContain('--fault-length 20s');
@@ -113,7 +113,7 @@ describe('the length of faults', () => {
     }
   }, 90_000);
 
-  it('is told before the run, also if the load phase is too short for it', async () => {
+  it('is printed before the run, with a warning if the load phase is too short', async () => {
     const { text } = await faultline('test', 'unaware', 'first=0', '--nemesis', 'pause/one', '--time', '2s');
     expect(text).toContain('faults: pause/one, each for 7 s to 8.8 s, in 2 s of load');
     const short = /load phase of 2 s is too short for a fault of 7 s.* --time 10s/;
@@ -125,14 +125,14 @@ describe('the length of faults', () => {
   }, 90_000);
 });
 
-describe('a system that needs long', () => {
-  it('to start is told from one that cannot be reached, by the limit and how to change it', async () => {
+describe('a slow system', () => {
+  it('gets a message that names the start limit and how to raise it', async () => {
     const { exitCode, text } = await faultline('test', 'hasty', 'first=30000', '--nemesis', 'none', '--time', '1s');
     expect(exitCode).toBe(255);
     expect(text).toMatch(/n1 cannot be reached at \S+ within 1\.5 s after its start: .* startMs: 3000 gives it 3 s/);
   }, 90_000);
 
-  it('to start again is not said to lose its data', async () => {
+  it('is not accused of losing data when it restarts slowly', async () => {
     const { exitCode, text } = await faultline('doctor', 'hasty', 'later=4000');
     expect(exitCode).toBe(1);
     expect(text).toMatch(/^Not ready: hasty/);
@@ -140,7 +140,7 @@ describe('a system that needs long', () => {
     expect(text).not.toMatch(/los[te]\w* (its )?data/);
   }, 90_000);
 
-  it('has the time that it states, also after a fault', async () => {
+  it('gets the start time that it declares, also after a fault', async () => {
     const argv = ['test', 'patient', 'first=3000,later=3000,status=700'] as const;
     const { exitCode, text } = await faultline(...argv, '--nemesis', 'kill', '--time', '3s', '--seed', '1');
     expect(exitCode, text).toBe(0);
@@ -148,13 +148,13 @@ describe('a system that needs long', () => {
     expect(text).not.toContain('gave no status');
   }, 90_000);
 
-  it('to say who leads is told so by the doctor, before a fault at the leader finds none', async () => {
+  it('gets a warning from doctor if it names its leader too slowly', async () => {
     const { text } = await faultline('doctor', 'unaware', 'status=700');
     expect(text).toContain('FAILED leader unaware did not say within 500 ms who leads (statusMs in the system allows');
     expect((await faultline('doctor', 'unaware', 'status=0', '--verbose')).text).toMatch(/ok leader n[12] leads/);
   }, 90_000);
 
-  it('for its status is told so, once', async () => {
+  it('gets one warning if its status is too slow', async () => {
     const { exitCode, text } = await faultline('test', 'hasty', 'status=700', '--nemesis', 'none', '--time', '3s');
     expect(exitCode, text).toBe(0);
     expect(text.split('n1 gave no status within 500 ms: statusMs in the system hasty allows more')).toHaveLength(2);

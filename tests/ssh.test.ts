@@ -9,8 +9,8 @@ import { hostsObstacle, TestHosts } from '../clusters/ssh/testing/hosts.js';
 import { realClock, waitUntil } from '../src/index.js';
 
 /**
- * The command as a user runs it, against hosts with an sshd each. Every test has hosts of its own: most of their time
- * is waiting, and they wait at once.
+ * Runs the command against hosts that each have an sshd. Every test has its own hosts, so the tests can run
+ * concurrently; they spend most of their time waiting.
  */
 const BIN = fileURLToPath(new URL('../bin/faultline.js', import.meta.url));
 const results = mkdtempSync(join(tmpdir(), 'faultline-ssh-results-'));
@@ -107,7 +107,7 @@ describe.skipIf(obstacle !== undefined)(
       expect(await hosts.leftovers(await idOf('etcd'))).toEqual([]);
     });
 
-    it('show that reads of etcd are stale which it answers from its own copy', async () => {
+    it('show that the local reads of etcd are stale', async () => {
       await using hosts = await TestHosts.start();
       const { exitCode, stderr } = await test(
         hosts,
@@ -167,7 +167,7 @@ describe.skipIf(obstacle !== undefined)(
       );
     });
 
-    it('need no root for kills, nor to be reached but through another; and say what they cannot do', async () => {
+    it('support kills without root and through a jump host, and report missing capabilities', async () => {
       await using hosts = await TestHosts.start();
       const nodes = hosts.names('fl-plain');
       const access = [
@@ -206,7 +206,7 @@ describe.skipIf(obstacle !== undefined)(
 
     it('end the run as void when the keeper of one is killed, and nothing is left', async () => {
       await using hosts = await TestHosts.start();
-      // The agent for links runs as root, though its user does not: it has to heal also when nobody can signal it.
+      // The link agent runs as root, so the user cannot signal it. It must heal the links by itself.
       const run = test(
         hosts,
         'void',
@@ -229,7 +229,7 @@ describe.skipIf(obstacle !== undefined)(
       expect(await hosts.leftovers(id)).toEqual([]);
     });
 
-    it('are not trusted unless their keys are known, and nobody is asked', async () => {
+    it('are refused without a prompt if their keys are unknown', async () => {
       await using hosts = await TestHosts.start(2);
       const right = readFileSync(join(hosts.folder, 'known_hosts'), 'utf8')
         .trim()
@@ -254,7 +254,7 @@ describe.skipIf(obstacle !== undefined)(
       expect(withdrawn).toMatch(/its key \(SHA256:\S+\) is revoked in .*revoked:\d/);
     });
 
-    it('say what is not installed, and how it gets there', async () => {
+    it('report missing programs and how to install them', async () => {
       await using hosts = await TestHosts.start(2, { without: ['/usr/bin/etcd', '/usr/sbin/nft'] });
       const run = (nemesis: string) =>
         test(hosts, 'lacking', '--system', 'etcd', '--nodes', '2', '--nemesis', nemesis, '--time', '3s');

@@ -9,7 +9,7 @@ it('a run in which messages multiply ends, and says why', { timeout: 120_000 }, 
   const parts = partsOf(plan);
   const simulate = parts.system.simulate;
   if (simulate === undefined) throw new Error('paxos is simulated');
-  // Every node answers whatever it gets, answers included, by two copies to whoever sent it.
+  // Every node answers each message twice, including answers.
   const run: typeof simulate.run = (file, argv, machine) =>
     simulate.run(
       file,

@@ -10,15 +10,14 @@ import { registerWorkload } from '../workloads/register/index.js';
 import { setWorkload } from '../workloads/set/index.js';
 
 /**
- * How a run is loaded, and how long its clients take to connect: until then an operation that is decided on has not
- * begun.
+ * The load of a run, and the time that its clients need to connect. A generated operation does not start until then.
  */
 interface Load {
   readonly seed: number;
   readonly threads: number;
   readonly together: number;
   readonly openMs: number;
-  /** Of so many answers one is lost, and with it the client. */
+  /** One in this many answers is lost, which retires the client. */
   readonly lostEvery: number;
 }
 
@@ -32,7 +31,7 @@ const LOADS = fc.record<Load>({
 
 const OPERATIONS = 300;
 
-/** What the interpreter makes of load and final phase, in virtual time, at a service that says yes to everything. */
+/** Runs the load and final phases in virtual time against a service that accepts every operation. */
 async function historyOf(
   workload: Workload,
   { seed, threads, together, openMs, lostEvery }: Load,
@@ -66,13 +65,13 @@ async function historyOf(
   return ops;
 }
 
-/** What the operations of a name bring into the system. */
+/** Returns the values that the operations with this name write. */
 const brought = (ops: readonly Op[], f: string): readonly unknown[] =>
   ops
     .filter((op) => op.type === 'invoke' && op.f === f)
     .map(({ value }) => (f === 'cas' ? (value as readonly unknown[])[1] : value));
 
-describe('what a workload promises to use once', () => {
+describe('a value that a workload promises to be unique', () => {
   it.each<[Workload, readonly string[]]>([
     [registerWorkload, ['write', 'cas']],
     [appendWorkload, ['append']],

@@ -9,7 +9,7 @@ vi.mock('../app/registry/built-ins.js', async (original) => {
   return { ...registry, systems: { ...registry.systems, bare } };
 });
 
-describe('a system that does not say how it runs in a simulation', () => {
+describe('a system without a simulation', () => {
   it.each([
     ['one run', []],
     ['a search', ['--runs', '10']],

@@ -19,9 +19,8 @@ export default defineSystem({
   ports: ['client', 'peer'],
   nodes: 3,
   durable: false,
-  // tells: what a node tells the others of itself. It may be a mistake: `real` is the port that it listens on, where no
-  // link is; `alias` takes a proxy, of which the program knows nothing.
-  // `nothing`: each node is alone.
+  // `tells` selects the address that a node announces. Three values are mistakes: `real` is its listening port, which
+  // bypasses the links; `alias` needs a proxy that the program does not use; with `nothing`, each node stays alone.
   options: { tells: 'announced', agents: 'lasting' },
   start: (node, { cluster, systemOptions: { tells, agents } }) => {
     const { port } = node.listen('peer');

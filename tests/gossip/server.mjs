@@ -1,5 +1,5 @@
-// A node that tells the others where it is, and learns from them where the rest are. n1 holds the registers; all send
-// each other a sign of life.
+// A node that announces its address and learns those of the others by gossip. n1 holds the registers. All nodes
+// exchange heartbeats.
 import { Agent, createServer, request } from 'node:http';
 import { setInterval } from 'node:timers';
 
