@@ -6,6 +6,7 @@ import {
   checkLinearizable,
   checkLinearizableParallel,
   checkPromise,
+  counterModel,
   defineModel,
   Recorder,
   registerModel,
@@ -311,3 +312,16 @@ function operation(
   const type = completion.type as 'ok' | 'fail' | 'info';
   return { f, value, start, end: completion.index, type, ...(type === 'ok' ? { result: completion.value } : {}) };
 }
+
+describe("a custom model's own algorithm", () => {
+  it.each([
+    [{ operations: [0], brief: 'The read is wrong.' }, 'The read is wrong.'],
+    [{ operations: [0] }, 'No order of the operations explains why the system returned 5.'],
+    [{ operations: [] }, 'Nothing was added.'],
+  ])('gets a brief for %j', (fields, brief) => {
+    const violation = { kind: 'custom', message: 'Nothing was added.', ...fields };
+    const model = { ...counterModel, quick: () => ({ kind: 'invalid' as const, violation }) };
+    const { anomalies } = checkLinearizable([{ f: 'read', result: 5, start: 0, end: 1 }], model);
+    expect(anomalies).toMatchObject([{ kind: 'custom', message: 'Nothing was added.', brief }]);
+  });
+});

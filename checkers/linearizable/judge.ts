@@ -1,5 +1,5 @@
 import type { Anomaly, Key, Operation, OpTable, Verdict } from '../../src/index.js';
-import type { Finding } from '../shared/brief.js';
+import { givenBrief, noOrder, type Finding } from '../shared/brief.js';
 import { atMost, expired, remainingMs, type Budget, type Limit } from '../shared/budget.js';
 import { count, eventsOf, grouped } from '../shared/words.js';
 import { coreAmong, coreBefore, type Core } from './core.js';
@@ -11,7 +11,14 @@ import { shortProof } from './short-proof.js';
 import { staleReads, staleWords } from './stale-reads.js';
 import { Kinds } from './kinds.js';
 import type { AnyModel } from './models/index.js';
-import { operationOf, type ObjectHistory, type Quick, type Results, type Violation } from './object-history.js';
+import {
+  operationOf,
+  TOGETHER,
+  type ObjectHistory,
+  type Quick,
+  type Results,
+  type Violation,
+} from './object-history.js';
 import { States } from './states.js';
 import type { UniqueFault } from './unique-blocks.js';
 import { UniqueChecker } from './unique.js';
@@ -124,7 +131,7 @@ export class Judge {
     const base = { ...keyed(object.key), algorithm: 'quick' as const, operations };
     if (result.kind === 'valid' || !this.#explains) return { finding: { ...base, valid: result.kind === 'valid' } };
     const { violation, others = [] } = result;
-    return 'message' in violation
+    return violation.kind !== TOGETHER
       ? this.#violatedBy(object, base, [violation, ...others])
       : this.#impossibleTogether(object, base, violation.operations);
   }
@@ -144,11 +151,11 @@ export class Judge {
   #violatedBy(object: ObjectHistory, base: BaseFinding, violations: readonly Violation[]): Judged {
     const sorted = inOrder(violations.map((found) => ({ ...found, ops: eventsOf(operationsOf(object, found)) })));
     const reported = this.#draws ? [sorted.reduce((a, b) => (b.ops.length < a.ops.length ? b : a))] : sorted;
-    const anomalies = reported.map(({ kind, message, brief, ops }) => ({
-      kind,
-      message,
-      brief,
-      ops,
+    const anomalies = reported.map((violation) => ({
+      kind: violation.kind,
+      message: violation.message,
+      brief: briefOf(object, violation),
+      ops: violation.ops,
       ...keyed(object.key),
     }));
     const first = reported[0] as Violation;
@@ -284,6 +291,13 @@ function operationsOf(
 ): readonly Operation[] {
   const recorded = [...new Set(operations)].map((op) => operationOf(object, op));
   return recorded.concat(failed ?? []).sort((a, b) => a.invoke.index - b.invoke.index);
+}
+
+/** A custom model's algorithm may supply no brief, and may even name no operations. */
+function briefOf(object: ObjectHistory, violation: Violation): Finding['brief'] {
+  if (violation.brief !== undefined) return givenBrief(violation.brief);
+  const operations = operationsOf(object, violation);
+  return operations.length > 0 ? noOrder(operations) : givenBrief(violation.message);
 }
 
 /** The earliest finding of an invalid register, unless a later one needs fewer operations. */

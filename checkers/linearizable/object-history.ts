@@ -47,7 +47,8 @@ export interface Violation {
   readonly kind: string;
   /** Plain English, with operations formatted by showOperation. */
   readonly message: string;
-  readonly brief: Brief;
+  /** The violation in one sentence of at most 120 characters. Defaults to a generic one about `operations`. */
+  readonly brief?: string;
   /** The indexes of operations that are impossible together. */
   readonly operations: readonly number[];
   /**
@@ -59,20 +60,19 @@ export interface Violation {
   readonly failed?: Operation;
 }
 
-/** The generic kind of violation, used when all we know is that some operations cannot all be right. */
-export const TOGETHER = 'not-linearizable';
-
-/** Operations that cannot all be right. Judge shrinks them to a core and describes that. */
-export interface Suspects {
-  readonly kind: typeof TOGETHER;
-  readonly operations: readonly number[];
+/** A violation from a built-in algorithm, which always has a brief. */
+export interface BuiltInViolation extends Violation {
+  readonly brief: Brief;
 }
+
+/** The generic kind of violation. Judge shrinks its operations to a core and writes the message for that. */
+export const TOGETHER = 'not-linearizable';
 
 /** The result of a quick algorithm. It may be inapplicable, for example because a value was written twice. */
 export type Quick =
   | { readonly kind: 'not-applicable'; readonly reason: string }
   | { readonly kind: 'valid' }
-  | { readonly kind: 'invalid'; readonly violation: Violation | Suspects; readonly others?: readonly Violation[] };
+  | { readonly kind: 'invalid'; readonly violation: Violation; readonly others?: readonly Violation[] };
 
 /** Returns an operation in the form that models take. */
 export function modelOp(history: ObjectHistory, op: number): ModelOp {

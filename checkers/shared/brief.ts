@@ -8,7 +8,7 @@ const MAX_PART = 40;
 
 declare const fitted: unique symbol;
 
-/** A sentence of at most 120 characters. Only `brief` makes one. */
+/** A sentence of at most 120 characters. Only this module creates one. */
 export type Brief = string & { readonly [fitted]: true };
 
 /** An anomaly of a built-in safety checker, which always has a brief. */
@@ -51,6 +51,11 @@ export function brief(operation: Operation, template: string, ...values: readonl
       i % 2 === 0 ? part : (names[part] ?? canonical(part in named ? named[part] : values[Number(part)])),
     );
   return fit(parts).replace(/^(the|node) /, (word) => word.charAt(0).toUpperCase() + word.slice(1)) as Brief;
+}
+
+/** Accepts a finished sentence as a brief, shortening it if necessary. */
+export function givenBrief(sentence: string): Brief {
+  return shorten(sentence, MAX_LENGTH) as Brief;
 }
 
 /** The brief of operations (at least one) that cannot all be right. It names the last of them to succeed. */

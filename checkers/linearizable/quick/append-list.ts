@@ -7,7 +7,7 @@ import {
   PENDING,
   type ObjectHistory,
   type Quick,
-  type Violation,
+  type BuiltInViolation,
 } from '../object-history.js';
 import { fillSlots } from './counter-slots.js';
 import { about, argumentId, argumentOf, invalidIfAny, notApplicable, showOp, together } from './shared.js';
@@ -103,8 +103,8 @@ function unreadAppends({ history, reads, appends }: List): readonly Append[] {
 }
 
 /** Elements that a read contains twice, each reported once. */
-function duplicates({ history, reads, appends }: List): Iterable<Violation> {
-  const found = new Map<number, Violation>();
+function duplicates({ history, reads, appends }: List): Iterable<BuiltInViolation> {
+  const found = new Map<number, BuiltInViolation>();
   // Shared by all reads: an entry counts only if the current read has the element there.
   const positions = new Map<number, number>();
   for (const { op, elements } of reads) {
@@ -136,7 +136,7 @@ function duplicates({ history, reads, appends }: List): Iterable<Violation> {
 }
 
 /** Elements that were read although they cannot have been appended, each reported once. */
-function phantoms({ history, reads, appends, initial }: List): readonly Violation[] {
+function phantoms({ history, reads, appends, initial }: List): readonly BuiltInViolation[] {
   const possible = new Set([...initial, ...appends.keys()]);
   const readers = new Map<number, number>();
   for (const { op, elements } of reads)
@@ -162,7 +162,7 @@ function phantoms({ history, reads, appends, initial }: List): readonly Violatio
 }
 
 /** Reads that do not extend the initial list, or are not prefixes of the longest one. */
-function* forks({ history, reads, initial, longest }: List): Iterable<Violation> {
+function* forks({ history, reads, initial, longest }: List): Iterable<BuiltInViolation> {
   const wrongStart = reads.find(({ elements }) => firstDifference(initial, elements) >= 0);
   if (wrongStart !== undefined) {
     const message = `${showOp(history, wrongStart.op)} does not begin with what the list held at first.`;
@@ -214,11 +214,11 @@ function layersOf({ reads, appends, longest }: List, placed: readonly Append[], 
 }
 
 /** Scans the layers, tracking the latest invocation so far. A stale read is reported once, however much it misses. */
-function timingViolations(list: List, layers: readonly Layered[][], hasGaps: boolean): Violation[] {
+function timingViolations(list: List, layers: readonly Layered[][], hasGaps: boolean): BuiltInViolation[] {
   const { history } = list;
   const began = (entry: Layered | undefined): number => (entry === undefined ? -1 : (history.inv[entry.op] as number));
   const staleReads = new Set<number>();
-  const violations: Violation[] = [];
+  const violations: BuiltInViolation[] = [];
   let latest: Layered | undefined;
   let latestRead: Layered | undefined;
   for (const layer of layers) {
@@ -242,12 +242,12 @@ function timingViolations(list: List, layers: readonly Layered[][], hasGaps: boo
 }
 
 /** `later` follows `earlier` in the list's order, but had ended before `earlier` began. */
-function outOfOrder(list: List, earlier: Layered, later: Layered): Violation {
+function outOfOrder(list: List, earlier: Layered, later: Layered): BuiltInViolation {
   const { history, longest } = list;
   // The order of two appends shows only in a read or in the lengths that they returned.
   const witness =
     earlier.kind === 'append' && later.kind !== 'read' ? firstRead(list, longest.indexOf(earlier.element) + 1) : [];
-  const violation = (kind: string, message: string): Violation => ({
+  const violation = (kind: string, message: string): BuiltInViolation => ({
     kind,
     brief: outOfOrderBrief(history, earlier, later),
     message,
@@ -300,7 +300,7 @@ function firstRead({ reads }: List, length: number): readonly number[] {
 }
 
 /** Returned lengths that contradict the reads, or each other. */
-function wrongLengths(list: List, placed: readonly AppendWithLength[]): readonly Violation[] {
+function wrongLengths(list: List, placed: readonly AppendWithLength[]): readonly BuiltInViolation[] {
   const { history, appends, longest } = list;
   const wrong: [Append, reason: string, rival?: Append][] = [];
   for (const [at, element] of longest.entries()) {

@@ -1,5 +1,5 @@
 import { showValue } from '../../shared/words.js';
-import { operationOf, PENDING, type ObjectHistory, type Quick, type Violation } from '../object-history.js';
+import { operationOf, PENDING, type ObjectHistory, type Quick, type BuiltInViolation } from '../object-history.js';
 import { about, againstTime, invalid, NONE, OpHeap, showOp } from './shared.js';
 
 /** A counter's operations as numbers. */
@@ -127,7 +127,7 @@ function outOfOrder(history: ObjectHistory, layer: Int32Array): Quick | undefine
 }
 
 /** `begun` saw a smaller total than `ended`, which precedes it. */
-export function goesBack(history: ObjectHistory, ended: number, begun: number): Violation {
+export function goesBack(history: ObjectHistory, ended: number, begun: number): BuiltInViolation {
   const message =
     `${showOp(history, begun)} goes back: ${showOp(history, ended)} had ended before it began, ` +
     'and nothing is ever subtracted.';

@@ -1,6 +1,6 @@
 import { isNumber } from '../../../src/index.js';
 import { count } from '../../shared/words.js';
-import { PENDING, type ObjectHistory, type Quick, type Violation } from '../object-history.js';
+import { PENDING, type ObjectHistory, type Quick, type BuiltInViolation } from '../object-history.js';
 import { fillSlots, goesBack, type CounterEvents } from './counter-slots.js';
 import { about, argumentId, invalidIfAny, nameOf, NONE, notApplicable, resultId, showOp } from './shared.js';
 
@@ -71,14 +71,14 @@ function counterEvents(history: ObjectHistory, initial: number): CounterEvents |
  * count if it was invoked before that operation ended. Makes one chronological pass, summing positive and negative
  * amounts separately.
  */
-function outOfBounds(history: ObjectHistory, events: CounterEvents): readonly Violation[] {
+function outOfBounds(history: ObjectHistory, events: CounterEvents): readonly BuiltInViolation[] {
   const { seen, amounts, initial } = events;
   const add = nameOf(history, 'add');
   const begun = { plus: 0, minus: 0 };
   const ended = { plus: 0, minus: 0 };
   // The value of `ended` when each operation was invoked.
   const before = { plus: new Float64Array(history.size), minus: new Float64Array(history.size) };
-  const violations: Violation[] = [];
+  const violations: BuiltInViolation[] = [];
   for (const event of history.events) {
     const op = event >> 1;
     const amount = amounts[op] as number;
@@ -110,7 +110,7 @@ function boundViolation(
   { seen, amounts }: CounterEvents,
   op: number,
   bounds: Bounds,
-): Violation {
+): BuiltInViolation {
   const { acknowledged, certain, low, high } = bounds;
   const total = seen[op] as number;
   const operations = [...witnesses(history, amounts, op, (total < low ? low : high) - total), op];
@@ -164,10 +164,10 @@ function witnesses({ inv, ret }: ObjectHistory, amounts: Float64Array, op: numbe
  * Finds totals that are smaller than one seen earlier, in one chronological pass. An addition that returns a total also
  * reveals the total before it, which is smaller by its amount.
  */
-function goingDown(history: ObjectHistory, { seen, amounts }: CounterEvents): readonly Violation[] {
+function goingDown(history: ObjectHistory, { seen, amounts }: CounterEvents): readonly BuiltInViolation[] {
   let greatest = NONE;
   const before = new Int32Array(history.size);
-  const violations: Violation[] = [];
+  const violations: BuiltInViolation[] = [];
   for (const event of history.events) {
     const op = event >> 1;
     const total = seen[op] as number;

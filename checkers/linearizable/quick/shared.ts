@@ -1,6 +1,6 @@
 import { brief, type Brief } from '../../shared/brief.js';
 import { showOperation } from '../../shared/words.js';
-import { operationOf, TOGETHER, type ObjectHistory, type Quick, type Violation } from '../object-history.js';
+import { operationOf, TOGETHER, type ObjectHistory, type Quick, type BuiltInViolation } from '../object-history.js';
 
 /** No operation, or no value. */
 export const NONE = -1;
@@ -52,7 +52,8 @@ export function argumentOf(history: ObjectHistory, op: number): unknown {
 
 /** An invalid verdict that says only that these operations cannot all be right. */
 export function together(operations: readonly number[]): Quick {
-  return { kind: 'invalid', violation: { kind: TOGETHER, operations: operations.filter((op) => op >= 0) } };
+  const message = 'These operations cannot all be right.';
+  return { kind: 'invalid', violation: { kind: TOGETHER, message, operations: operations.filter((op) => op >= 0) } };
 }
 
 /** An invalid verdict. Operations that are NONE are omitted. */
@@ -64,7 +65,7 @@ export function invalid(kind: string, brief: Brief, message: string, operations:
 }
 
 /** An invalid verdict with all of these violations, or undefined if there are none. */
-export function invalidIfAny([violation, ...others]: readonly Violation[]): Quick | undefined {
+export function invalidIfAny([violation, ...others]: readonly BuiltInViolation[]): Quick | undefined {
   return violation === undefined ? undefined : { kind: 'invalid', violation, others };
 }
 
