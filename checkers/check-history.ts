@@ -39,7 +39,7 @@ export async function checkHistory(
   const isKnown = promises.undecided.length < LEVELS.length;
   return {
     ...result,
-    summary: isKnown ? `${result.summary}; what it keeps: ${promises.summary}` : result.summary,
+    summary: isKnown ? `${result.summary}; weaker promises that hold: ${promises.summary}` : result.summary,
     details: { ...result.details, promises },
   };
 }

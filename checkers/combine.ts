@@ -68,9 +68,13 @@ async function outcomeOf(checker: Checker, history: History, context: CheckConte
   try {
     const result = await unlessMistyped(() => checker.check(history, context));
     if (result.valid !== true && result.valid !== false && result.valid !== 'unknown') {
-      throw new FaultlineError('bad-checker', `the checker ${name} gave the verdict ${String(result.valid)}`, {
-        hint: 'A verdict is true, false or "unknown".',
-      });
+      throw new FaultlineError(
+        'bad-checker',
+        `the checker ${name} returned the unsupported verdict ${String(result.valid)}`,
+        {
+          hint: 'Set `valid` to true, false or "unknown".',
+        },
+      );
     }
     return { name, judges, status: 'judged', result };
   } catch (error) {

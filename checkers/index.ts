@@ -26,7 +26,7 @@ export type CheckerFactory = (options?: unknown) => Checker;
 
 const MODEL = z.custom<string | AnyModel>(
   (model) => typeof model === 'string' || (typeof model === 'object' && model !== null && 'step' in model),
-  'the name of a model is needed, or what defineModel gives',
+  'expected a model name or the result of defineModel',
 );
 
 // The schemas are created once, because building and first using one takes longer than checking a short history.
@@ -64,7 +64,7 @@ export function checkerOf(ref: CheckerRef): Checker {
   if (factory !== undefined) return factory(ref.options);
   throw new FaultlineError('unknown-checker', `there is no checker "${ref.checker}"`, {
     kind: 'usage',
-    hint: `Known are: ${Object.keys(checkers).join(', ')}.`,
+    hint: `Use one of: ${Object.keys(checkers).join(', ')}.`,
   });
 }
 
@@ -84,7 +84,7 @@ function parsed<T extends z.ZodType>(name: string, schema: T, options: unknown):
     `checker ${name}: ${[...(issue?.path ?? []), issue?.message ?? 'bad options'].join(': ')}`,
     {
       kind: 'usage',
-      hint: 'See the reference of checkers for its options.',
+      hint: 'Only the checkers linearizable (model, init) and consistency (level, init) take options.',
     },
   );
 }

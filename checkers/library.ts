@@ -109,13 +109,13 @@ export function checkPromise(level: Level, history: GivenHistory, options: Libra
   if (!Object.hasOwn(PROMISES, level))
     throw new FaultlineError('unknown-level', `there is no promise "${String(level)}"`, {
       kind: 'usage',
-      hint: `Known are: ${Object.keys(PROMISES).join(', ')}.`,
+      hint: `Use one of: ${Object.keys(PROMISES).join(', ')}.`,
     });
   const input = acceptHistory(history, (f) => Object.hasOwn(casRegisterModel.operations, f));
   if (!input.hasProcesses)
     throw new FaultlineError(
       'history-input',
-      'operation 0: it has no process, and a weaker promise is made to sessions',
+      'operation 0: it has no process, but weaker promises are checked per process',
       { kind: 'usage', hint: 'Give every operation the process that it belongs to.' },
     );
   const { valid, summary, anomalies } = judgeLevel(level, input.operations, { ...LIMITS, ...limitsOf(options) });
@@ -137,7 +137,7 @@ function accepted(
     .join('; ');
   const where = `${input.noun} ${input.at([strange.invoke.index])[0]}`;
   const message = `${where}: the model ${chosen.name} has no operation ${JSON.stringify(strange.invoke.f)}`;
-  const hint = `It knows ${known}. ${whoKnows(input.operations.map(({ invoke }) => invoke.f))}`;
+  const hint = `It supports ${known}. ${whoKnows(input.operations.map(({ invoke }) => invoke.f))}`;
   throw new FaultlineError('model-operation', message, { kind: 'usage', hint });
 }
 

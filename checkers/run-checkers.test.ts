@@ -44,9 +44,9 @@ describe('liveness', () => {
       context,
     );
     expect(result.valid).toBe(false);
-    expect(result.summary).toBe('stuck: within 1 s after healing no success of write at n2');
+    expect(result.summary).toBe('stuck: write at n2 had no success within 1 s after healing');
     expect(result.anomalies[0]?.message).toBe(
-      'write at n2: no success for 2.78 s after healing was done (#8), in 2 attempts (0 failed, ' +
+      'write at n2: no success for 2.78 s after healing finished (#8), in 2 attempts (0 failed, ' +
         '1 unknown, 1 never completed).',
     );
   });
@@ -66,7 +66,7 @@ describe('liveness', () => {
     const reads = [0, 1, 2].flatMap((process) => op(210 + 10 * process, process, 'read', 'ok'));
     expect(await liveness.check(run([...reads, ...op(300, 3, 'write', 'info')]), context)).toMatchObject({
       valid: false,
-      summary: 'stuck: within 1 s after healing no success of write at n1',
+      summary: 'stuck: write at n1 had no success within 1 s after healing',
     });
   });
 
@@ -77,7 +77,7 @@ describe('liveness', () => {
     expect((await liveness.check(run([...ofNode, ...failing]), { ...context, concurrency: 3 })).valid).toBe(true);
     expect(await liveness.check(run([...ofNode, ...failing]), { ...context, concurrency: 6 })).toMatchObject({
       valid: false,
-      summary: 'stuck: within 1 s after healing no success of client 3 at n1',
+      summary: 'stuck: client 3 at n1 had no success within 1 s after healing',
     });
   });
 
@@ -136,7 +136,7 @@ describe('liveness', () => {
     );
     expect(await liveness.check(hanging, context)).toMatchObject({
       valid: false,
-      summary: 'stuck: within 1 s after healing no success of anything at n2',
+      summary: 'stuck: anything at n2 had no success within 1 s after healing',
     });
   });
 });
@@ -162,14 +162,14 @@ describe('coverage', () => {
   });
 
   it.each([
-    ['never began a fault', []],
+    ['never injected a fault', []],
     ['n1: out of reach', nemesis(30, 'stop', { ...cut, effect: unseen, healed: unseen, obstacle: 'n1: out of reach' })],
     [
-      'began 1 fault, none with an effect',
+      'injected 1 fault with no observed effect',
       [...nemesis(10, 'start', cut), ...nemesis(30, 'stop', { ...cut, effect: unseen, healed: seen })],
     ],
     [
-      'none of 1 operation succeeded while faults were in force',
+      'none of 1 operation succeeded during the faults',
       [...nemesis(10, 'start', cut), ...op(20, 1, 'write', 'info'), ...nemesis(1010, 'stop', cutEnd)],
     ],
     ['was never ended', [...nemesis(5, 'start', cut), ...nemesis(6, 'stop', cutEnd), ...nemesis(10, 'start', cut)]],
@@ -219,7 +219,10 @@ describe('coverage', () => {
     const among = (nemeses: readonly string[]) => coverage.check(events, { ...context, nemeses });
     const borne = await among(['kill', 'pause', 'disk', 'clock', 'transfer']);
     expect(borne).toMatchObject({ valid: true, anomalies: [{ kind: 'no-effect' }] });
-    expect(borne.summary).toContain('nemesis transfer never began a fault');
+    expect(borne.anomalies[0]?.brief).toBe(
+      'No transfer fault took effect, but other kinds did. A longer run helps to test this kind too.',
+    );
+    expect(borne.summary).toContain('nemesis transfer never injected a fault');
     expect((await among(['kill', 'pause', 'disk', 'transfer'])).valid).toBe('unknown');
     expect((await among(['kill', 'pause', 'disk', 'clock', 'transfer', 'members'])).valid).toBe('unknown');
   });
@@ -331,7 +334,7 @@ describe('coverage', () => {
   it('is not required without nemeses', async () => {
     expect(await coverage.check(load(), { ...context, nemeses: [] })).toMatchObject({
       valid: true,
-      summary: 'no faults were asked for',
+      summary: 'no faults were requested',
     });
   });
 });

@@ -117,7 +117,7 @@ function consumedTwice({ consumers, value }: Version, steps: readonly Step[], re
   return anomalyOf(
     'consumed-twice',
     brief(b, '{node} {did}, although another cas replaced the same {0}.', value),
-    `${showOperation(a)} and ${showOperation(b)} both replaced ${showValue(value)}, which was there once only.`,
+    `${showOperation(a)} and ${showOperation(b)} both replaced ${showValue(value)}, which existed only once.`,
     [a, b],
     register,
   );
@@ -143,7 +143,7 @@ function casCycle({ steps, versions }: Steps, register: Register): readonly Find
         anomalyOf(
           'cas-cycle',
           brief(cycle[0] as Step['operation'], '{node} {did}, although only that cas could have led to {from}.'),
-          `${listOf(cycle.map(showOperation))} each need the value of another one of them.`,
+          `${listOf(cycle.map(showOperation))} depend on each other's values in a cycle.`,
           cycle,
           register,
         ),

@@ -67,11 +67,12 @@ function backwards({ steps, versions }: Steps, register: Register, earlier: numb
   const older =
     b.role === 'read' && a.needs !== b.makes
       ? `${seen} had been replaced by then`
-      : 'that can only have come before it';
+      : 'the values require the opposite order';
   return anomalyOf(
     'backwards-in-session',
     afterInSession(versions, a, b, b.role === 'read' ? 'the newer value {0}' : '{0}, which depends on it'),
-    `After ${showOperation(a.operation)} the same session did ${showOperation(b.operation)}, but ${older}.`,
+    `A session went back in time. It ran ${showOperation(a.operation)} ` +
+      `and then ${showOperation(b.operation)}, but ${older}.`,
     [a.operation, b.operation],
     register,
   );
@@ -90,8 +91,8 @@ function crossed({ steps, versions }: Steps, register: Register, pairs: readonly
   const reasons = pairs.map(({ earlier, later, from, to }) => {
     const [a, b] = [steps[earlier] as Step, steps[later] as Step];
     return (
-      `after ${showOperation(a.operation)} the same session did ${showOperation(b.operation)}, ` +
-      `so the time of ${name(from)} was before that of ${name(to)}`
+      `one session ran ${showOperation(a.operation)} and then ${showOperation(b.operation)}, ` +
+      `so ${name(from)} came before ${name(to)}`
     );
   });
   const last = pairs.find(({ to }) => to.head < 0) ?? pairs.reduce((a, b) => (b.later > a.later ? b : a));
@@ -110,7 +111,7 @@ function crossed({ steps, versions }: Steps, register: Register, pairs: readonly
       steps[last.later] as Step,
       last.to.head < 0 ? '{0}' : '{0}; no order of writes fits',
     ),
-    `${capital([...reasons, ...start].join('; and '))}: that cannot all be.${sources}`,
+    `No order of the writes fits. ${capital([...reasons, ...start].join('; and '))}.${sources}`,
     [...operations, ...writes],
     register,
   );

@@ -145,7 +145,7 @@ describe('session guarantees', () => {
     expect(found.levels['read-your-writes'].anomalies[0]?.message).toMatch(
       new RegExp(
         String.raw`^read 1 \(#2–#3, process 1\) saw 1, but its only writer, write 1 \(#0–#1, ` +
-          String.raw`process 0, failed\), had failed, which is to say that it took no effect\.`,
+          String.raw`process 0, failed\), had failed, so it should have had no effect\.`,
       ),
     );
   });
@@ -159,7 +159,7 @@ describe('explanations', () => {
     expect(anomaly?.ops).toEqual([0, 1, 2, 3, 4, 5, 6, 7]);
     expect(anomaly?.message).toContain(
       'write 1 on x (#0–#1, process 0), then in the same session read null on y (#2–#3, process 0); ' +
-        'the initial value null of y was over before write 2 on y',
+        'the initial value null of y was last seen before write 2 on y',
     );
   });
 
@@ -167,8 +167,7 @@ describe('explanations', () => {
     const [anomaly] = judge('0: write x 1', '1: write x 2', '2: read x 1', '2: read x 2', '3: read x 2', '3: read x 1')
       .levels.cache.anomalies;
     expect(anomaly?.message).toContain(
-      'After read 1 (#4–#5, process 2) the same session did read 2 (#6–#7, process 2), ' +
-        'so the time of 1 was before that of 2',
+      'One session ran read 1 (#4–#5, process 2) and then read 2 (#6–#7, process 2), ' + 'so 1 came before 2',
     );
   });
 });
@@ -194,7 +193,7 @@ describe('values that repeat', () => {
       judge('0: write x 1', '1: write x 1', '2: read x 1', '2: read x null').levels['monotonic-reads'],
     ).toMatchObject({
       valid: 'unknown',
-      summary: 'undecided: key x: not applicable, as the value 1 is written more than once',
+      summary: 'undecided: key x: not applicable because the value 1 is written more than once',
     });
     expect(judge('0: write x 1', '1: write x 1', '2: read x 1').strongest).toBe('sequential');
   });
@@ -219,7 +218,7 @@ describe('values that repeat', () => {
     const clock = { ...realClock(), now: () => (now += 1e6) };
     const found = judgeLevel('sequential', history.clientOperations(), { timeLimitMs: 5, clock });
     expect(found.valid).toBe('unknown');
-    expect(found.summary).toMatch(/^undecided: the time limit was hit with \d+ of 28 operations in order$/);
+    expect(found.summary).toMatch(/^undecided: the time limit was hit after ordering \d+ of 28 operations$/);
   });
 });
 
@@ -240,7 +239,7 @@ describe('weakerPromises', () => {
   });
 
   it('rejects operations that a register does not have', () => {
-    expect(() => judge('0: append x 1')).toThrow('not an operation of a register: append 1');
+    expect(() => judge('0: append x 1')).toThrow('not a register operation: append 1');
   });
 });
 
@@ -261,6 +260,6 @@ describe('the consistency checker', () => {
   });
 
   it('refuses an unknown level', () => {
-    expect(() => consistency({ level: 'causal' as Level })).toThrow('there is no level of consistency "causal"');
+    expect(() => consistency({ level: 'causal' as Level })).toThrow('there is no consistency level "causal"');
   });
 });

@@ -21,7 +21,7 @@ export function explainCycle(cycle: readonly number[], graph: Digraph, history: 
     const { from, to } = teller.blocksOf(edge);
     const path = graph.path(from.head, teller.endOf(to), (e) => e < edge) ?? [];
     if (proofs.length < MAX_PROOFS)
-      proofs.push(`${teller.name(from)} was there before ${teller.name(to)}: ${teller.tell(path)}`);
+      proofs.push(`${teller.name(from)} came before ${teller.name(to)}: ${teller.tell(path)}`);
     else more++;
     for (const used of path) {
       if (graph.label(used) !== EDGE.apart || seen.has(used)) continue;
@@ -30,11 +30,11 @@ export function explainCycle(cycle: readonly number[], graph: Digraph, history: 
     }
   }
   if (more > 0) proofs.push(`and ${more} more of this kind`);
-  const because = proofs.length === 0 ? '' : ` Why one value was over before another came: ${proofs.join('; ')}.`;
+  const because = proofs.length === 0 ? '' : ` The values must be in that order because ${proofs.join('; ')}.`;
   return anomalyOf(
     'no-order-of-operations',
     noOrder([...teller.mentioned]),
-    `Each of these comes before the next, and the last before the first: ${story}.${because}`,
+    `No order fits, because these operations must precede each other in a cycle: ${story}.${because}`,
     teller.mentioned,
   );
 }
@@ -44,15 +44,15 @@ export function explainExhausted({ steps }: Steps, placed: number, of: number, s
   const operations = stuck.map((id) => (steps[id] as Step).operation);
   const next =
     operations.length === 0
-      ? 'nothing could follow'
-      : `the sessions would go on with ${listOf(operations.map(showOperation))}, and no choice among them leads on`;
+      ? 'no operation can follow'
+      : `the next candidates are ${listOf(operations.map(showOperation))}, and each leads to a dead end`;
   return anomalyOf(
     'no-order-of-operations',
     brief(
       operations[0] ?? (steps.at(-1) as Step).operation,
       'No order fits all operations; the longest ends before {node} {did}.',
     ),
-    `Every order was tried. At best ${placed} of ${of} operations could be put in order; then ${next}.`,
+    `No order fits all operations. At most ${placed} of ${of} can be ordered. After that, ${next}.`,
     operations,
   );
 }
@@ -82,7 +82,7 @@ class Teller {
     const { steps, versions, registers } = this.#history;
     const { key, versions: versionIds } = registers[register] as (typeof registers)[number];
     const value = showValue(versions[head < 0 ? (versionIds[0] as number) : (steps[head] as Step).makes]?.value);
-    const more = members.some((id) => steps[id]?.role === 'cas') ? ' (with what cas made of it)' : '';
+    const more = members.some((id) => steps[id]?.role === 'cas') ? ' (and its cas successors)' : '';
     return `${head < 0 ? 'the initial value ' : ''}${value}${key === undefined ? '' : ` of ${key}`}${more}`;
   }
 
@@ -111,7 +111,7 @@ class Teller {
         return undefined;
       default: {
         const block = this.#blocks.blocks[from - this.#history.steps.length] as Block;
-        return `${this.name(block)} was over before ${this.#show(to)}`;
+        return `${this.name(block)} was last seen before ${this.#show(to)}`;
       }
     }
   }

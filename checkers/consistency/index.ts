@@ -27,9 +27,9 @@ export interface ConsistencyOptions {
  */
 export function consistency({ level, init }: ConsistencyOptions): Checker {
   if (!LEVELS.includes(level))
-    throw new FaultlineError('unknown-level', `there is no level of consistency "${String(level)}"`, {
+    throw new FaultlineError('unknown-level', `there is no consistency level "${String(level)}"`, {
       kind: 'usage',
-      hint: `Known are: ${LEVELS.join(', ')}.`,
+      hint: `Use one of: ${LEVELS.join(', ')}.`,
     });
   return {
     name: `consistency/${level}`,

@@ -16,8 +16,8 @@ export const PROMISES: Readonly<Record<Level, string>> = {
   cache: 'The operations on each key fit into one order that keeps the order of each session on that key.',
   'read-your-writes': 'A session that wrote a value never reads an older one.',
   'monotonic-reads': 'A session that read a value never reads an older one later.',
-  'monotonic-writes': 'The writes of a session are ordered as it made them.',
-  'writes-follow-reads': 'What a session writes is ordered after what it had read.',
+  'monotonic-writes': 'The writes of a session take effect in the order in which it made them.',
+  'writes-follow-reads': 'Each write of a session is ordered after the values that the session read earlier.',
 };
 
 /** The result for one level. The verdicts `true` and `false` are both proven. */

@@ -59,7 +59,7 @@ export function guaranteeLevel(guarantee: Guarantee, history: Steps, cache: read
       register.repeated === undefined ? guaranteeFault(guarantee, history, register) : fromNowhere(history, register);
     if (fault !== undefined) return { register, valid: false, anomalies: [fault] };
     if (register.repeated === undefined) return { register, valid: true, anomalies: [] };
-    return { register, valid: 'unknown', anomalies: [], why: `not applicable, as ${register.repeated}` };
+    return { register, valid: 'unknown', anomalies: [], why: `not applicable because ${register.repeated}` };
   });
   return levelOf(keys, guarantee);
 }

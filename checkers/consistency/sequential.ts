@@ -35,7 +35,7 @@ export function sequential(history: Steps, budget: Budget): LevelResult {
   if (incoherent.length > 0)
     return {
       valid: false,
-      summary: `not sequentially consistent: ${count(incoherent.length, 'key')} not even alone`,
+      summary: `not sequentially consistent: cache consistency already fails on ${count(incoherent.length, 'key')}`,
       anomalies: incoherent,
     };
   return byStages(history, blocks, budget);
@@ -66,7 +66,7 @@ function byStages(history: Steps, blocks: Blocks, budget: Budget): LevelResult {
     if (cycle !== undefined) {
       return {
         valid: false,
-        summary: 'not sequentially consistent: demands on the order contradict each other',
+        summary: 'not sequentially consistent: the ordering constraints contradict each other',
         anomalies: [explainCycle(cycle, graph, history, blocks)],
         detail,
       };
@@ -76,22 +76,22 @@ function byStages(history: Steps, blocks: Blocks, budget: Budget): LevelResult {
     if (found.kind === 'valid')
       return {
         valid: true,
-        summary: `sequentially consistent (${count(history.steps.length, 'operation')} in order)`,
+        summary: `sequentially consistent (${count(history.steps.length, 'operation')})`,
         anomalies: [],
         detail,
       };
     if (found.kind === 'invalid') {
       return {
         valid: false,
-        summary: 'not sequentially consistent: every order was tried',
+        summary: 'not sequentially consistent: an exhaustive search found no legal order',
         anomalies: [explainExhausted(history, found.placed, of, found.stuck)],
         detail,
       };
     }
-    const reached = `${grouped(found.placed)} of ${count(of, 'operation')} in order`;
+    const reached = `${grouped(found.placed)} of ${count(of, 'operation')}`;
     open = {
       valid: 'unknown',
-      summary: `undecided: the ${found.limit} limit was hit with ${reached}`,
+      summary: `undecided: the ${found.limit} limit was hit after ordering ${reached}`,
       anomalies: [],
       detail: { ...detail, placed: found.placed },
     };

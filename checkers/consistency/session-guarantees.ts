@@ -51,7 +51,7 @@ function inWords(guarantee: Guarantee, { steps }: Steps, register: Register, dem
     if (earlier < 0) return `${showValue(older.value)} is the initial value`;
     const a = step(earlier);
     if (earlier === later)
-      return `${showOperation(a.operation)} made ${showValue(younger.value)} of ${showValue(older.value)}`;
+      return `${showOperation(a.operation)} replaced ${showValue(older.value)} with ${showValue(younger.value)}`;
     const b = step(later);
     const firstAct = act(a, older, guarantee !== 'monotonic-writes');
     const secondAct = act(b, younger, guarantee !== 'writes-follow-reads' && guarantee !== 'monotonic-writes');
@@ -64,8 +64,9 @@ function inWords(guarantee: Guarantee, { steps }: Steps, register: Register, dem
   );
   const message =
     rest.length === 0
-      ? `${because(first)}: it saw its own write before it was made.`
-      : `${because(first)}, so ${showValue(first.older.value)} should be older than ` +
+      ? `A session saw its own write before making it: ${because(first)}.`
+      : `A session violated ${guarantee}: ${because(first)}, ` +
+        `so ${showValue(first.older.value)} should be older than ` +
         `${showValue(first.younger.value)}; but ${contrary.join(', and ')}.`;
   const operations = demands.flatMap(({ earlier, later }) =>
     earlier < 0 ? [] : [step(earlier).operation, step(later).operation],

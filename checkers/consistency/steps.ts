@@ -145,10 +145,10 @@ function callOf({ invoke, completion }: Operation): Call {
     return { role: 'cas', needs: { value: pair[0] as unknown }, makes: { value: pair[1] as unknown } };
   throw new FaultlineError(
     'model-operation',
-    `event ${invoke.index}: not an operation of a register: ${invoke.f} ${canonical(invoke.value)}`,
+    `event ${invoke.index}: not a register operation: ${invoke.f} ${canonical(invoke.value)}`,
     {
       kind: 'usage',
-      hint: 'The checker consistency knows read (null), write (a value) and cas ([from, to]).',
+      hint: 'The consistency checker supports read (null), write (a value) and cas ([from, to]).',
     },
   );
 }

@@ -78,7 +78,7 @@ function judgeAll(operations: readonly Operation[], options: PromiseOptions): Re
       ? {
           ...whole,
           valid: false,
-          summary: 'not sequentially consistent, as not cache consistent',
+          summary: 'not sequentially consistent, because it is not cache consistent',
           anomalies: cache.anomalies,
         }
       : whole;
@@ -95,7 +95,7 @@ function budgetFor({ timeLimitMs, memoryLimitBytes = MEMORY_BYTES, clock }: Prom
 
 function implied<L extends Level>(by: string, levels: readonly L[]): Readonly<Record<L, LevelResult>> {
   const stronger = by === 'linearizable' ? by : `${by === 'sequential' ? 'sequentially' : 'cache'} consistent`;
-  const result: LevelResult = { valid: true, summary: `holds, as the history is ${stronger}`, anomalies: [] };
+  const result: LevelResult = { valid: true, summary: `holds because the history is ${stronger}`, anomalies: [] };
   return Object.fromEntries(levels.map((level) => [level, result])) as Record<L, LevelResult>;
 }
 
@@ -109,10 +109,10 @@ function strongestOf(levels: Readonly<Record<Level, LevelResult>>, linearizable:
 
 function inWords(strongest: Strongest, undecided: readonly Level[]): string {
   const open = undecided.length === 0 ? '' : `; undecided: ${listOf(undecided)}`;
-  if (strongest === 'linearizable') return 'linearizable, which implies every weaker promise';
-  if (strongest === 'sequential') return `sequentially consistent${open}`;
-  if (strongest === 'cache') return `cache consistent: each key alone is sequentially consistent${open}`;
-  if (strongest === 'all-session-guarantees')
-    return `all session guarantees hold, and nothing stronger is known to${open}`;
-  return strongest.length === 0 ? `no promise is known to hold${open}` : `only ${listOf(strongest)}${open}`;
+  if (strongest === 'linearizable') return 'linearizability, which implies every weaker promise';
+  if (strongest === 'sequential') return `sequential consistency${open}`;
+  if (strongest === 'cache') return `cache consistency (each key by itself is sequentially consistent)${open}`;
+  if (strongest === 'all-session-guarantees') return `all session guarantees${open}`;
+  if (strongest.length > 0) return `only ${listOf(strongest)}${open}`;
+  return undecided.length === 0 ? 'none' : `none proven${open}`;
 }

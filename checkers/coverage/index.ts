@@ -43,10 +43,10 @@ const linksNote = z.looseObject({
 export const coverage: Checker = {
   name: 'coverage',
   description: [
-    'Unknown if a requested nemesis never had an observed effect (of five or more, ' +
-      'up to one in five is only noted), if',
-    'nodes bypassed the links on which faults were requested, or if nothing was answered before healing, or under any',
-    'fault that leaves a majority and lasts a second.',
+    'Checks that the faults tested something. The verdict is unknown if a requested nemesis never took effect',
+    '(with five or more nemeses, up to one in five only causes a warning), or if the nodes bypassed the links on',
+    'which faults were requested. It is also unknown if no operation was answered before healing, or during any',
+    'fault that spared a majority and lasted at least a second.',
   ].join(' '),
   judges: 'coverage',
   check: async (history, context) => check(history, context),
@@ -54,13 +54,15 @@ export const coverage: Checker = {
 
 function check(history: History, context: CheckContext): CheckResult {
   const { faults, failed } = faultsOf(history);
-  const without = unproven(faults, history, context);
+  const untested = unproven(faults, history, context);
+  const without = untested.map(({ finding }) => finding);
   const aimless = astray(faults, without);
   const tolerated = without.length * TOLERATE_ONE_IN <= context.nemeses.length;
   const past = pastLinks(history);
   const others = [...idle(faults, history, context), ...unserved(history, context), ...unended(faults)];
   const gaps = [...past.slice(0, 1), ...(tolerated ? [] : without), ...others];
-  const notes = [...(tolerated ? without : []), ...aimless, ...ineffective(faults), ...unhealed(faults)];
+  const warnings = tolerated ? untested.map(asWarning) : [];
+  const notes = [...warnings, ...aimless, ...ineffective(faults), ...unhealed(faults)];
   const failures = failed.map(({ nemesis, index, message }): Anomaly => ({
     kind: 'nemesis-failed',
     message: `nemesis ${nemesis} failed at #${index}: ${message}`,
@@ -74,12 +76,11 @@ function check(history: History, context: CheckContext): CheckResult {
       gaps.length > 0
         ? gaps.map(({ message }) => message).join('; ')
         : context.nemeses.length === 0 && faults.length === 0
-          ? 'no faults were asked for'
+          ? 'no faults were requested'
           : [
-              `${count(effective.length, 'fault')} of ${faults.length} had an effect that was seen ` +
-                `(${kindsIn(effective)})`,
+              `${effective.length} of ${count(faults.length, 'fault')} took effect (${kindsIn(effective)})`,
               count(leaders, 'leader change'),
-              ...[...(tolerated ? without : []), ...aimless].map(({ message }) => message),
+              ...[...warnings, ...aimless].map(({ message }) => message),
             ].join('; '),
     anomalies: [...gaps, ...past.slice(1), ...notes, ...failures],
     details: {
@@ -100,29 +101,46 @@ function check(history: History, context: CheckContext): CheckResult {
  */
 const TOLERATE_ONE_IN = 5;
 
+/** A requested nemesis that had no observed effect, and the finding that says so. */
+interface Untested {
+  readonly nemesis: string;
+  readonly finding: Anomaly;
+}
+
+/** Rewords a tolerated finding so that it does not read like the reason for an unknown verdict. */
+function asWarning({ nemesis, finding }: Untested): Anomaly {
+  const start = `No ${shorten(nemesis, 28)} fault took effect, but other kinds did.`;
+  if (finding.kind === 'no-effect') return { ...finding, brief: `${start} A longer run helps to test this kind too.` };
+  if (finding.kind === 'fault-impossible')
+    return { ...finding, brief: `${start} This kind cannot work in this setup.` };
+  return finding;
+}
+
 /** Reports the requested nemeses that had no observed effect. */
 function unproven(
   faults: readonly RecordedFault[],
   history: History,
   { nemeses, kinds = {} }: CheckContext,
-): readonly Anomaly[] {
-  return nemeses.flatMap((nemesis): readonly Anomaly[] => {
+): readonly Untested[] {
+  return nemeses.flatMap((nemesis): readonly Untested[] => {
     const started = faults.filter((fault) => fault.nemesis === nemesis);
     const effective = started.filter(({ effect }) => effect?.observed === true);
     // If only faults at the leader were requested, a fault that hit another node does not count.
     const counted = kinds[nemesis] === undefined ? effective : effective.filter((fault) => fault.astray === undefined);
     if (counted.length > 0) return [];
     const ops = started.map(({ startIndex }) => startIndex);
-    if (effective.length > 0) return [neverHit(effective, `nemesis ${nemesis}: `)];
+    if (effective.length > 0) return [{ nemesis, finding: neverHit(effective, `nemesis ${nemesis}: `) }];
     const why =
       started.length === 0
-        ? 'never began a fault'
-        : `began ${count(started.length, 'fault')}, none with an effect that was seen`;
+        ? 'never injected a fault'
+        : `injected ${count(started.length, 'fault')} with no observed effect`;
     const brief = `No ${shorten(nemesis, 28)} fault took effect, so that kind of fault was not tested.`;
     const obstacle = obstacleOf(nemesis, history);
     if (obstacle !== undefined)
-      return [{ kind: 'fault-impossible', message: `nemesis ${nemesis}: ${obstacle}`, brief, ops }];
-    return [{ kind: 'no-effect', message: `nemesis ${nemesis} ${why}`, brief, ops }];
+      return [
+        { nemesis, finding: { kind: 'fault-impossible', message: `nemesis ${nemesis}: ${obstacle}`, brief, ops } },
+      ];
+    return [{ nemesis, finding: { kind: 'no-effect', message: `nemesis ${nemesis} ${why}`, brief, ops } }];
   });
 }
 
@@ -149,7 +167,7 @@ function pastLinks(history: History): readonly Anomaly[] {
 
 const UNUSED = [
   'the nodes sent nothing over the links between them, so no fault on links could affect them.',
-  'Each node must dial the others at node.peer(...), on the local cluster over TCP; ' +
+  'Each node must dial the others at node.peer(...), using TCP on the local cluster; ' +
     'faultline doctor --system checks this',
 ].join(' ');
 
@@ -190,8 +208,8 @@ function idle(faults: readonly RecordedFault[], history: History, { nodes }: Che
   )
     return [];
   const message =
-    `none of ${count(tried.length, 'operation')} succeeded while faults were in force that left a majority alone ` +
-    'for a second or more';
+    `none of ${count(tried.length, 'operation')} succeeded during the faults that spared a majority ` +
+    'and lasted at least a second';
   return [{ kind: 'idle-under-faults', message, brief: UNSERVED, ops: bearable.map(({ startIndex }) => startIndex) }];
 }
 
@@ -227,7 +245,7 @@ function ineffective(faults: readonly RecordedFault[]): readonly Anomaly[] {
     .filter(({ effect }) => effect?.observed === false)
     .map((fault) => ({
       kind: 'no-effect',
-      message: `${name(fault)} had no effect that was seen: ${fault.effect?.evidence ?? ''}`,
+      message: `${name(fault)} had no observed effect: ${fault.effect?.evidence ?? ''}`,
       ops: events(fault),
     }));
 }
@@ -237,7 +255,7 @@ function unhealed(faults: readonly RecordedFault[]): readonly Anomaly[] {
     .filter(({ healed }) => healed?.observed === false)
     .map((fault) => ({
       kind: 'healing-not-seen',
-      message: `${name(fault)} was ended, but was not seen to be gone: ${fault.healed?.evidence ?? ''}`,
+      message: `${name(fault)} was stopped, but healing was not confirmed: ${fault.healed?.evidence ?? ''}`,
       ops: events(fault),
     }));
 }

@@ -76,7 +76,7 @@ const EVENT =
   "'write', value: null}.";
 const OPERATION =
   "An operation is {f: 'write', value: 3, result: null, start: 10, end: " +
-  '12}, without end if nobody knows whether it took effect.';
+  '12}, with no end if its outcome is unknown.';
 
 /**
  * Validates a history of either form. `isOperation` is used to decide which named processes are clients. Throws
@@ -111,9 +111,9 @@ function acceptEvents(items: readonly unknown[], isOperation: IsOperation): Acce
   ) {
     throw inputError(
       'event 0',
-      `process: ${JSON.stringify(parsed[0]?.process)} is a name, and so are all others, none of which completes an ` +
+      `process: ${JSON.stringify(parsed[0]?.process)} is a name, like all other processes, and none completes an ` +
         'operation of the model',
-      'Give every client a whole number. Names are for those that are not judged, such as a nemesis.',
+      'Give every client a whole number. Names are for processes that are not checked, such as a nemesis.',
     );
   }
   const numbers = numbersFor(
@@ -132,7 +132,7 @@ function acceptEvents(items: readonly unknown[], isOperation: IsOperation): Acce
       throw inputError(
         `event ${completion.index}`,
         `process ${completion.process} completes ${completion.f}, but it invoked ${invoke.f} (event ${invoke.index})`,
-        'A completion has the name f of its invocation.',
+        'Give a completion the same f as its invocation.',
       );
   }
   return {
@@ -147,7 +147,7 @@ function eventOf(fields: Fields, index: number): Op {
   const where = `event ${index}`;
   const { process, type, node } = fields;
   if ('start' in fields)
-    throw inputError(where, 'has a start, but event 0 has none', 'Give all events, or all operations.');
+    throw inputError(where, 'has a start, but event 0 has none', 'Pass either events or operations, not a mix.');
   if (!TYPES.includes(type))
     throw inputError(where, `type: expected invoke, ok, fail or info, found ${shown(type)}`, EVENT);
   if (typeof process !== 'string' && !isNumber(process))
@@ -157,7 +157,7 @@ function eventOf(fields: Fields, index: number): Op {
     throw inputError(
       where,
       `time: expected a number, found ${shown(time)}`,
-      'Leave it out: the order of the array counts.',
+      'You can omit it, because only the order of the array matters.',
     );
   return {
     index,
@@ -221,7 +221,7 @@ function draftsOf(fields: Fields, item: number): readonly Draft[] {
     throw inputError(
       where,
       `start: expected a number, found ${shown(start)}`,
-      `${OPERATION} Times are numbers of one clock, as performance.now gives them.`,
+      `${OPERATION} Take all times from one clock, such as performance.now.`,
     );
   if (end !== undefined && !isTime(end))
     throw inputError(where, `end: expected a number, or nothing, found ${shown(end)}`, OPERATION);
@@ -241,12 +241,12 @@ function draftsOf(fields: Fields, item: number): readonly Draft[] {
   if (type !== 'ok' && type !== 'fail' && type !== 'info')
     throw inputError(where, `type: expected ok, fail or info, found ${shown(type)}`, OPERATION);
   if (end === undefined && type !== 'info')
-    throw inputError(where, `it is ${type}, but has no end`, 'Give the time at which its answer came.');
+    throw inputError(where, `it is ${type}, but has no end`, 'Set end to the time when it completed.');
   if (end === undefined && (fields.result ?? null) !== null)
     throw inputError(
       where,
       'it has a result, but no end',
-      'Give the time at which the result came; leave both out if none came.',
+      'Set end to the time when the result arrived, or omit both if there was no result.',
     );
   const common = { process, f: nameIn(fields, where), ...keyIn(fields, where) };
   const value = dataIn(fields, 'value', where);
@@ -267,11 +267,7 @@ function fieldsOf(item: unknown, where: string, form: string): Fields {
 
 function nameIn({ f }: Fields, where: string): string {
   if (typeof f === 'string' && f !== '') return f;
-  throw inputError(
-    where,
-    `f: expected the name of an operation, found ${shown(f)}`,
-    'f says what is done, such as "read".',
-  );
+  throw inputError(where, `f: expected the name of an operation, found ${shown(f)}`, 'Set f to a name such as "read".');
 }
 
 function keyIn({ key }: Fields, where: string): { readonly key?: Key } {
@@ -288,9 +284,8 @@ function dataIn(fields: Fields, name: 'value' | 'result', where: string): unknow
   const data = fields[name];
   const wrong = notData(data);
   if (wrong === undefined) return withoutBigints(data ?? null);
-  const hint =
-    'Give what tells one value from another as null, true, false, numbers, strings, arrays and plain objects';
-  throw inputError(where, `${name}: ${wrong}`, `${hint} of them: [...set], Object.fromEntries(map).`);
+  const hint = 'Use only null, booleans, numbers, strings, arrays and plain objects';
+  throw inputError(where, `${name}: ${wrong}`, `${hint}, for example [...set] or Object.fromEntries(map).`);
 }
 
 function isNumber(value: unknown): value is number {

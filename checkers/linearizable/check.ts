@@ -1,7 +1,7 @@
 import { mergeVerdicts, tableOf, type CheckResult, type Clock, type Operation, type OpTable } from '../../src/index.js';
 import { budgetOf } from '../shared/budget.js';
 import { typeSlips } from '../shared/type-slips.js';
-import { count, listOf } from '../shared/words.js';
+import { count, grouped, listOf } from '../shared/words.js';
 import { ignoredResults, resultsOf, objectsOf, type ObjectHistory } from './object-history.js';
 import { inOrder, Judge, type CheckOptions, type Judged, type KeyFinding } from './judge.js';
 import { modelOf, type AnyModel } from './models/index.js';
@@ -109,13 +109,16 @@ function resultOf(judged: readonly Judged[], model: AnyModel, operations: number
   const limits = judged.flatMap(({ limit }) => limit ?? []);
   const scope = judged.length === 1 && judged[0]?.finding.key === undefined ? '' : `${count(judged.length, 'key')}, `;
   const size = `${scope}${count(operations, 'operation')}`;
-  const where = bad.length === 1 ? badKey(bad) : `${bad.length} of ${count(judged.length, 'key')}`;
+  const where =
+    bad.length === 1
+      ? `${badKey(bad)} (${size})`
+      : `${grouped(bad.length)} of ${count(judged.length, 'key')} affected (${count(operations, 'operation')})`;
   const summary =
     valid === true
       ? `linearizable as ${model.name} (${size})`
       : valid === 'unknown'
         ? `undecided: ${listOf(limits, 3)}`
-        : `not linearizable as ${model.name}: ${where} (${size})`;
+        : `not linearizable as ${model.name}: ${where}`;
   const byAlgorithm = (algorithm: KeyFinding['algorithm']): number =>
     judged.filter(({ finding }) => finding.algorithm === algorithm).length;
   return {

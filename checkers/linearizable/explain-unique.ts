@@ -74,7 +74,7 @@ export function explainUnique(
     operations.add(entry(by).operation);
     reasons.push(
       `${showCall(operation)}, whose outcome is unknown, must have happened, ` +
-        `as ${showOperation(entry(by).operation)} saw its value`,
+        `because ${showOperation(entry(by).operation)} saw its value`,
     );
   }
   const message =
@@ -185,8 +185,8 @@ function consumedTwice({
   return explanation(
     'lost-update',
     although(second, 'another cas replaced the same {0} with {1}', value, made(first)),
-    `${name(first)} and ${name(second)} both replaced the value ${showValue(value)}, which was there only once: ` +
-      `${origin(writer)}. After the first of them it was gone.`,
+    `${name(first)} and ${name(second)} both replaced the value ${showValue(value)}, but only one of them can have ` +
+      `found it: ${origin(writer)}.`,
     [...(writer === undefined ? [] : [writer.operation]), first.operation, second.operation],
   );
 }
@@ -195,7 +195,7 @@ function casCycle({ cas }: Extract<UniqueFault, { kind: 'cas-cycle' }>): Explana
   return explanation(
     'cyclic-cas',
     although(cas[0] as Entry, 'only that cas could have led to {from}'),
-    `${listOf(cas.map(name))} need each other's values in a circle: none of them can have been the first.`,
+    `${listOf(cas.map(name))} depend on each other's values in a cycle, so none of them can have come first.`,
     cas.map((entry) => entry.operation),
   );
 }
@@ -219,7 +219,7 @@ function tooEarly({ earlier, later, chain }: Extract<UniqueFault, { kind: 'too-e
       : `a value that came only after ${name(earlier)} (by ${forced.join(', ')})`;
   const depends = forced.length === 0 ? '' : ', which derives from {0},';
   const early = brief(later.operation, `{node} {did}${depends} before the write of {0} began.`, made(earlier));
-  return explanation('future-read', early, `${name(later)} built on ${link}, but it ${ended}.`, operations);
+  return explanation('future-read', early, `${name(later)} depends on ${link}, but it ${ended}.`, operations);
 }
 
 /** Explains two blocks that must each precede the other as an old value coming back. */
@@ -228,7 +228,8 @@ function crossed({ a, b }: Extract<UniqueFault, { kind: 'crossed' }>): Explanati
   const late = old.lastBegin;
   const sentence = crossedBrief(old, other);
   const was = firstEvidence(old, other);
-  const gone = `${nameOf(other.firstEnd)} had ended at #${other.firstEnd?.ret ?? 0} before that began`;
+  const newer = showValue(other.firstValue);
+  const gone = `${nameOf(other.firstEnd)}, which ended at #${other.firstEnd?.ret ?? 0}`;
   if (
     late.op.f === 'read' &&
     old.firstEnd === undefined &&
@@ -272,9 +273,10 @@ function crossed({ a, b }: Extract<UniqueFault, { kind: 'crossed' }>): Explanati
   return explanation(
     kind,
     sentence,
-    `${name(late)} ${late.op.f === 'write' ? 'put' : 'found'} ${showValue(needed(late, old))} in place, ` +
-      `but ${gone}, with ${showValue(other.firstValue)} in place, which came after ${showValue(old.firstValue)}: ` +
-      `${was}. ${runs([old, other])}A value that was overwritten does not come back, as each was written once.`,
+    `${name(late)} ${late.op.f === 'write' ? 'wrote' : 'saw'} ${showValue(needed(late, old))} too late. ` +
+      `Before it began, the register already held ${newer}, as shown by ${gone}. ` +
+      `${newer} is newer than ${showValue(old.firstValue)}, because ${was}. ` +
+      `${runs([old, other])}Each value was written once, so an overwritten value cannot come back.`,
     [...new Set(operations)].sort((x, y) => x.invoke.index - y.invoke.index),
   );
 }
@@ -311,8 +313,8 @@ function runs(blocks: readonly BlockEnds[]): string {
     .map(({ firstValue, lastValue, chain }) => {
       const cas = chain.filter((entry) => entry.op.f === 'cas').map((entry) => showCall(entry.operation));
       return (
-        `${showValue(firstValue)} and ${showValue(lastValue)} belong to one run of cas (${listOf(cas, 4)}), ` +
-        'which no write can enter. '
+        `${showValue(firstValue)} and ${showValue(lastValue)} are linked by a chain of cas (${listOf(cas, 4)}), ` +
+        'which no write can interrupt. '
       );
     })
     .join('');
@@ -330,7 +332,9 @@ function needed(late: Entry, block: BlockEnds): unknown {
 }
 
 function origin(writer: Entry | undefined): string {
-  return writer === undefined ? 'it is the initial value, which was not written again' : `written by ${name(writer)}`;
+  return writer === undefined
+    ? 'it is the initial value, which was not written again'
+    : `it was written only by ${name(writer)}`;
 }
 
 function nameOf(entry: Entry | undefined): string {

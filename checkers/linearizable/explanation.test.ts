@@ -121,7 +121,7 @@ describe('when values repeat constantly', () => {
       prefix: { end: 81, completions: 40, states: ['1'] },
     });
     expect(explained?.message).toMatch(
-      /^Unless another operation took effect after it had ended, these two cannot both/,
+      /^These two operations cannot both be right, unless another operation took effect after it had ended/,
     );
     expect(explained?.without.map(({ operation }) => operation)).toEqual([78, 80]);
   });

@@ -348,8 +348,7 @@ export function explainCore(history: ObjectHistory, core: Core | undefined, endi
   const end = ending === undefined ? undefined : operationOf(history, ending.stuck.op).completion?.index;
   const what = core === undefined ? 'No order of the operations explains their results.' : inWords(operations, core);
   const before = count(ending?.stuck.steps ?? 0, 'completion');
-  const where =
-    end === undefined ? '' : ` ${before} before #${end} can be put in order, but not with the one at #${end}.`;
+  const where = end === undefined ? '' : ` The ${before} before #${end} can be ordered, but no order includes #${end}.`;
   const ops = core === undefined && end !== undefined ? [end] : eventsOf(operations);
   const brief = noOrder(operations.length > 0 ? operations : [operationOf(history, ending?.stuck.op ?? 0)]);
   return { anomaly: { kind: TOGETHER, message: what + where, brief, ops }, operations };
@@ -359,12 +358,12 @@ function inWords(operations: readonly Operation[], { minimal, onTimeSince }: Cor
   const names = listOf(operations.map(showOperation));
   const anyway =
     onTimeSince === undefined
-      ? 'Whatever came of the other operations,'
-      : 'Unless another operation took effect after it had ended,';
-  if (operations.length === 1) return `${anyway} this one is impossible: ${names}.`;
+      ? 'whatever the other operations did'
+      : 'unless another operation took effect after it had ended';
+  if (operations.length === 1) return `This operation is impossible, ${anyway}: ${names}.`;
   const [all, alone] =
     operations.length === 2
-      ? ['these two cannot both be right', 'Each of them could be without the other.']
-      : [`these ${operations.length} cannot all be right`, 'Without any one of them the rest could be.'];
-  return `${anyway} ${all}: ${names}.${minimal ? ` ${alone}` : ''}`;
+      ? ['These two operations cannot both be right', 'Each is possible without the other.']
+      : [`These ${operations.length} operations cannot all be right`, 'If any one is removed, the rest are possible.'];
+  return `${all}, ${anyway}: ${names}.${minimal ? ` ${alone}` : ''}`;
 }

@@ -233,7 +233,7 @@ export class Judge {
     if (expired(budget))
       return {
         finding: { ...base, valid: 'unknown', visited: 0 },
-        limit: `${inKey(object.key)}not begun within ${budget.timeMs / 1000} s`,
+        limit: `${inKey(object.key)}the search had not begun within ${budget.timeMs / 1000} s`,
       };
     const thorough = this.#searchesOnly
       ? undefined
@@ -328,13 +328,13 @@ function simplestFinding(
 
 function limitInWords(key: Key | undefined, decision: Extract<Decision, { valid: 'unknown' }>, budget: Budget): string {
   return (
-    `${inKey(key)}${limitOf(decision.limit, budget)} was hit with ${grouped(decision.ordered)} of ` +
-    `${count(decision.completions, 'completion')} in order, after ${count(decision.visited, 'configuration')}`
+    `${inKey(key)}${limitOf(decision.limit, budget)} was hit after ordering ${grouped(decision.ordered)} of ` +
+    `${count(decision.completions, 'completion')} and visiting ${count(decision.visited, 'configuration')}`
   );
 }
 
 function limitOf(limit: Limit, { timeMs, memoryBytes }: Budget): string {
-  if (limit === 'heap') return "Node's own limit for objects (NODE_OPTIONS=--max-old-space-size=MIB raises it)";
+  if (limit === 'heap') return "Node's heap limit (raise it with NODE_OPTIONS=--max-old-space-size=MIB)";
   return limit === 'time'
     ? `the time limit of ${timeMs / 1000} s`
     : `the memory limit of ${Math.round(memoryBytes / 2 ** 20)} MiB`;

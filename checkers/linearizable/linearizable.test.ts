@@ -74,7 +74,7 @@ describe.each(MACHINES)('linearizable as %s, %s', (model, _kind, machine) => {
         const result = checkOperations(operations, model, { ...LIMITS, algorithm: 'search' });
         if (result.valid !== false) return;
         const anomaly = result.anomalies[0];
-        expect(anomaly?.message).toMatch(/^Whatever came of the other operations, (these|this)/);
+        expect(anomaly?.message).toMatch(/^(These|This) [^:]+, whatever the other operations did:/);
         const events = new Set(anomaly?.ops);
         const core = ({ invoke }: Operation): boolean => events.has(invoke.index);
         expect(bruteForce(operations, modelOf(model), undefined, core)).toBe(false);
@@ -216,7 +216,7 @@ describe('limits', () => {
     });
     expect(result.valid).toBe('unknown');
     expect(result.summary).toMatch(
-      /memory limit of 4 MiB was hit with .* of 41 completions in order, after [\d,]+ configurations/,
+      /memory limit of 4 MiB was hit after ordering .* of 41 completions and visiting [\d,]+ configurations/,
     );
     expect(
       checkOperations(operationsOf(ops), 'counter', { algorithm: 'search', timeLimitMs: 1, memoryLimitBytes: 2 ** 30 })
@@ -264,7 +264,7 @@ describe('messages', () => {
       op.type === 'fail' ? { ...op, error: { code: 'econnreset', message: 'read ECONNRESET' } } : op,
     );
     expect(checkOperations(operationsOf(ops), 'register', LIMITS).anomalies[0]?.message).toMatch(
-      /write 5 .*, had failed with "read ECONNRESET", .* the client was wrong to call it failed/,
+      /write 5 .*, had failed with "read ECONNRESET", .* the client wrongly reported it as failed/,
     );
   });
 
@@ -302,8 +302,8 @@ describe('messages', () => {
     });
     expect(result.anomalies[0]?.message).toMatch(
       new RegExp(
-        String.raw`these 3 cannot all be right: write 7 \(#60–#61, process 1\), write 8 \(#122–#123, ` +
-          String.raw`process 1\) and read 7 .* 62 completions before #125 can be put in order`,
+        String.raw`These 3 operations cannot all be right, [^:]+: write 7 \(#60–#61, process 1\), write 8 \(#122–#123, ` +
+          String.raw`process 1\) and read 7 .* 62 completions before #125 can be ordered`,
       ),
     );
     expect(result.anomalies[0]?.ops).toEqual([60, 61, 122, 123, 124, 125]);

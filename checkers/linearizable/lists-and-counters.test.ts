@@ -87,7 +87,7 @@ describe('append', () => {
         brief: 'The system returned a list without 6, although its append had been acknowledged.',
         message:
           '6 is lost: append 6 → 2 (#2–#3, process 0) had been acknowledged before the read (#4–#5, ' +
-          'process 1) began, which does not have it; nor does any read.',
+          'process 1) began, but no read contains it.',
         ops: [2, 3, 4, 5],
       },
     ]);
@@ -118,7 +118,7 @@ describe('append', () => {
 
   it('rejects a read that returns no list as a usage error', async () => {
     await expect(checkList(script('1 read null', '1 ok 5'))).rejects.toThrow(
-      /events 0 and 1: .*a read of a list gives an array/,
+      /events 0 and 1: .*a read of a list must return an array/,
     );
   });
 });
@@ -198,8 +198,9 @@ describe('counter', () => {
   it('shows the arithmetic in its message', async () => {
     const result = await checkCounter(script('0 add 2', '0 ok null', '1 add 5', '2 read null', '2 ok 9', '1 ok null'));
     expect(result.anomalies[0]?.message).toBe(
-      'read 9 (#3–#4, process 2): too much. 1 addition had been acknowledged before it began, which make 2, ' +
-        'or 7 with every addition that may have happened: 2 was never added, or was added twice.',
+      'read 9 (#3–#4, process 2) is too high by 2. ' +
+        '1 addition had been acknowledged before it began, for a total of 2, ' +
+        'or 7 with every addition that may have happened. The excess was either never added or added twice.',
     );
   });
 

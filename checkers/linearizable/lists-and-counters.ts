@@ -35,8 +35,8 @@ interface KeyResults {
 export const append: Checker = {
   name: 'append',
   description:
-    'Lists of unique elements: nothing acknowledged is lost, doubled, out of order or out of nowhere, ' +
-    'and every list is linearizable.',
+    'Every list of unique elements is linearizable. No acknowledged element is lost, duplicated or reordered, ' +
+    'and no element appears without being appended.',
   judges: 'safety',
   check: async (history, context) => {
     const { valid, anomalies, keys, undecided, resultsJudged, size } = checkKeys(history, 'append-list', context);
@@ -61,8 +61,8 @@ export const append: Checker = {
 export const counter: Checker = {
   name: 'counter',
   description:
-    'Counters: every total is one that the additions can make, in an order that real time allows; ' +
-    'nothing is lost or added twice.',
+    'Every counter total is explained by the additions, in an order that respects real time. ' +
+    'No addition is lost or applied twice.',
   judges: 'safety',
   check: async (history, context) => {
     const { valid, anomalies, keys, undecided, resultsJudged, size } = checkKeys(history, 'counter', context);

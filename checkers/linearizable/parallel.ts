@@ -87,7 +87,7 @@ async function inThreads(script: string, task: SearchTask, threads: number): Pro
           worker.on('error', (error) =>
             reject(new Error(`a search thread failed: ${messageOf(error)}`, { cause: error })),
           );
-          worker.on('exit', (code) => reject(new Error(`a search thread ended with code ${code}`)));
+          worker.on('exit', (code) => reject(new Error(`a search thread exited with code ${code}`)));
         });
       }),
     );

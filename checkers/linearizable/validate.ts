@@ -37,7 +37,7 @@ function assertFits(history: ObjectHistory, op: number, asked: ModelOp, model: A
   if (question !== undefined)
     throw new MistypedAnswer({
       kind: 'mistyped-answer',
-      message: `${showOperation(operation)}: ${question} By the model ${model.name} ${complaint}`,
+      message: `${showOperation(operation)}: ${question} In the model ${model.name}, ${complaint}`,
       brief: brief(operation, `{node} {did}: ${question}`),
       ops: eventsOf([operation]),
     });
@@ -46,10 +46,12 @@ function assertFits(history: ObjectHistory, op: number, asked: ModelOp, model: A
   const known = Object.entries(model.operations)
     .map(([f, shape]) => `${f} (${shape})`)
     .join('; ');
-  const instead = isKnown ? 'Choose another model or give keyed values as such.' : whoKnows(history.names);
+  const instead = isKnown
+    ? 'Choose another model, or read the history as keyed if its values are [key, value] pairs.'
+    : whoKnows(history.names);
   throw new FaultlineError('model-operation', `${events}: not an operation of the model ${model.name}: ${complaint}`, {
     kind: 'usage',
-    hint: `It knows ${known}. ${instead}`,
+    hint: `It supports ${known}. ${instead}`,
   });
 }
 
@@ -60,7 +62,7 @@ class MistypedAnswer extends FaultlineError {
   constructor(finding: Finding) {
     super('model-operation', finding.message, {
       kind: 'usage',
-      hint: 'Let the client return values of the type that they were given with.',
+      hint: 'Make the client return values with the type they were written with.',
     });
     this.finding = finding;
   }

@@ -110,7 +110,7 @@ function check(history: History, context: CheckContext): CheckResult {
       tried,
       recoveryMs,
       context,
-    )}${partly.map(({ f, at }) => `; ${f} succeeded at ${listOf(at)} only, in the whole run`).join('')}`,
+    )}${partly.map(({ f, at }) => `; in the whole run, ${f} succeeded only at ${listOf(at)}`).join('')}`,
     anomalies: stuck.map((finding) => ({ ...anomalyOf(finding, partly), brief: briefOf(finding, tried, context) })),
     details: { recoveryMs, boundMs: context.livenessBoundMs, availability },
   };
@@ -204,18 +204,18 @@ function summaryOf(
   const bound = `${context.livenessBoundMs / 1000} s`;
   if (stuck.length > 0) {
     const nothing = !tried.some(({ completion }) => completion?.type === 'ok');
-    const what = nothing ? 'nothing succeeded at all' : `no success of ${listOf(stuck.map(({ name }) => name))}`;
-    return `stuck: within ${bound} after healing ${what}`;
+    const what = nothing ? 'no operation succeeded' : `${listOf(stuck.map(({ name }) => name))} had no success`;
+    return `stuck: ${what} within ${bound} after healing`;
   }
   if (tried.length === 0) return 'no operation was tried after healing';
   if (open.length > 0)
     return (
       `the history ends before the bound of ${bound} after healing, ` +
-      `without a success of ${listOf(open.map(({ name }) => name))}`
+      `with no success yet for ${listOf(open.map(({ name }) => name))}`
     );
   if (untried.length > 0) return `no operation was tried at ${listOf(untried)} after healing`;
   return (
-    `everything was served again within ${Math.max(0, ...Object.values(recoveryMs)) / 1000} s after ` +
+    `all clients and nodes succeeded again within ${Math.max(0, ...Object.values(recoveryMs)) / 1000} s after ` +
     `healing (bound ${bound})`
   );
 }
@@ -256,7 +256,7 @@ function phasesOf(history: History): Phases | undefined {
     final: final.time,
     finalIndex: final.index,
     end: history.ops.at(-1)?.time ?? final.time,
-    what: 'healing was done',
+    what: 'healing finished',
   };
 }
 
@@ -282,7 +282,7 @@ function aloneIn(
     final: note.time,
     finalIndex: note.index,
     end: over?.time ?? history.ops.at(-1)?.time ?? note.time,
-    what: `${plan.data.core.join(', ')} were left alone (${sick})`,
+    what: `${plan.data.core.join(', ')} became the only healthy nodes (${sick})`,
     isQuorum: true,
   };
   const until = over?.index ?? Infinity;
@@ -292,8 +292,7 @@ function aloneIn(
   const clients = groupBy(atQuorum, ({ invoke: { process, node } }) =>
     typeof process !== 'number'
       ? undefined
-      : `client ${concurrency === undefined ? process : process % concurrency} at ${node}, ` +
-        'in a quorum that was left alone',
+      : `client ${concurrency === undefined ? process : process % concurrency} at ${node} in the healthy quorum`,
   );
   return [...clients].map(([name, tried]) => {
     // An operation that completed after the phase proves nothing about it.

@@ -49,7 +49,7 @@ function alone(events: readonly Event[], untilMs = 1300, plan: unknown = LEFT_AL
 
 const first = op(210, 0, 'ok');
 
-describe('liveness of a quorum that was left alone', () => {
+describe('liveness of a healthy quorum', () => {
   it('holds when each of its clients succeeds within the bound', async () => {
     expect(
       await liveness.check(alone([...first, ...op(220, 1, 'info', 600), ...op(610, 4, 'ok', 700)]), context),
@@ -60,14 +60,14 @@ describe('liveness of a quorum that was left alone', () => {
     const result = await liveness.check(alone([...first, ...op(220, 1, 'info', 700), ...op(710, 4, 'fail')]), context);
     expect(result).toMatchObject({
       valid: false,
-      summary: 'stuck: within 1 s after healing no success of client 1 at n2, in a quorum that was left alone',
+      summary: 'stuck: client 1 at n2 in the healthy quorum had no success within 1 s after healing',
     });
     expect(result.anomalies).toMatchObject([
       {
         kind: 'stuck',
         message:
-          'client 1 at n2, in a quorum that was left alone: no success for 1.08 s after n1, ' +
-          'n2 were left alone (n3 cut) (#3), in 2 attempts (1 failed, 1 unknown, 0 never completed).',
+          'client 1 at n2 in the healthy quorum: no success for 1.08 s after n1, ' +
+          'n2 became the only healthy nodes (n3 cut) (#3), in 2 attempts (1 failed, 1 unknown, 0 never completed).',
       },
     ]);
     expect(result.anomalies[0]?.ops).toContain(3);
@@ -124,7 +124,7 @@ describe('liveness of a node that refuses one function', () => {
       context,
     );
     expect(summary).toBe(
-      'stuck: within 1 s after healing no success of write at n2; write succeeded at n1 only, in the whole run',
+      'stuck: write at n2 had no success within 1 s after healing; in the whole run, write succeeded only at n1',
     );
     expect(anomalies[0]?.message).toContain(
       'In the whole run write succeeded at n1 and never at n2, where other operations did. ' +
@@ -137,7 +137,7 @@ describe('liveness of a node that refuses one function', () => {
       pair((ms) => ms > 100),
       context,
     );
-    expect(summary).toBe('stuck: within 1 s after healing no success of write at n2');
+    expect(summary).toBe('stuck: write at n2 had no success within 1 s after healing');
     expect(anomalies[0]?.message).not.toContain('primary takes');
   });
 });

@@ -31,8 +31,8 @@ export interface LostElement {
 export const lost: Checker = {
   name: 'lost',
   description:
-    'Sets and lists that only grow: no acknowledged element is missing in the end. ' +
-    'Says who had acknowledged what is lost, when, and under which fault.',
+    'No acknowledged element is missing from the final reads of a grow-only set or list. ' +
+    'For each loss, reports the node that acknowledged it, the time, and the active fault.',
   judges: 'safety',
   check: async (history, context) => check(history, context),
 };
@@ -54,7 +54,7 @@ function check(history: History, { nemesisTraits }: CheckContext): CheckResult {
       elements.length === 0
         ? `no acknowledged element was lost (${count(additions.length, 'element')})`
         : `${elements.length} of ${count(additions.length, 'acknowledged element')} ` +
-          `${elements.length === 1 ? 'is' : 'are'} gone in the end`,
+          `${elements.length === 1 ? 'is' : 'are'} missing from the final reads`,
     anomalies,
     details: { acknowledged: additions.length, lost: elements.length },
   };

@@ -75,7 +75,7 @@ export function tellLoss({ elements, node, fault, successor }: Loss): string {
   const when = from === to ? `at ${from}` : `between ${from} and ${to}`;
   const who = `${one ? 'It was' : 'All were'} acknowledged${node === undefined ? '' : ` by ${node}`} ${when}`;
   const under = fault === undefined ? ', before any fault' : `, ${sufferedBy(node, fault, times[0] ?? 0)}`;
-  const next = successor === undefined ? '' : ` ${successor.node} led from ${seconds(successor.time)} on.`;
+  const next = successor === undefined ? '' : ` ${successor.node} became the leader at ${seconds(successor.time)}.`;
   const read = elements.filter(({ wasRead }) => wasRead).length;
   const seen =
     read === 0
@@ -83,7 +83,7 @@ export function tellLoss({ elements, node, fault, successor }: Loss): string {
       : one
         ? ' It had been read before.'
         : ` ${read === elements.length ? 'All' : read} of them had been read before.`;
-  return `${what}: no node has ${one ? 'it' : 'them'} in the end. ${who}${under}.${next}${seen}`;
+  return `${what}: no final read contains ${one ? 'it' : 'them'}. ${who}${under}.${next}${seen}`;
 }
 
 /**
@@ -113,8 +113,8 @@ function sufferedBy(node: string | undefined, fault: RecordedFault, time: number
   if (fault.ending < time)
     return `after ${cut === undefined ? 'a fault' : `a time when ${cut}`} (${name}, until ${seconds(fault.ending)})`;
   return (
-    `while ${cut ?? 'a fault was in force'} (${name}, ` +
-    `${seconds(fault.from)} ${fault.ending === Infinity ? 'on' : `to ${seconds(fault.ending)}`})`
+    `while ${cut ?? 'a fault was active'} (${name}, ` +
+    `${seconds(fault.from)} ${fault.ending === Infinity ? 'onward' : `to ${seconds(fault.ending)}`})`
   );
 }
 
@@ -123,8 +123,8 @@ function cutOff(node: string, { grudge = {} }: RecordedFault): string | undefine
   const unheard = grudge[node] ?? [];
   const deaf = Object.keys(grudge).filter((other) => grudge[other]?.includes(node) === true);
   if (unheard.length === 0 && deaf.length === 0) return undefined;
-  if (deaf.length === 0) return `it did not hear ${listOf(unheard)}`;
-  if (unheard.length === 0) return `${listOf(deaf)} did not hear it`;
+  if (deaf.length === 0) return `it could not receive from ${listOf(unheard)}`;
+  if (unheard.length === 0) return `${listOf(deaf)} could not receive from it`;
   return `it was cut off from ${listOf([...new Set([...unheard, ...deaf])].sort())}`;
 }
 

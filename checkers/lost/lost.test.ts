@@ -76,12 +76,12 @@ describe('a loss', () => {
       client(1, 'ok', 'read', [1], 6),
     );
     const { valid, summary, anomalies } = await lost.check(events, CONTEXT);
-    expect([valid, summary]).toEqual([false, '3 of 4 acknowledged elements are gone in the end']);
+    expect([valid, summary]).toEqual([false, '3 of 4 acknowledged elements are missing from the final reads']);
     expect(anomalies.map(({ message }) => message)).toEqual([
-      '2 acknowledged elements are gone: no node has them in the end. ' +
+      '2 acknowledged elements are gone: no final read contains them. ' +
         'All were acknowledged by n1 between 2.5 s and 3.5 s, while it was cut off from n2 and n3 (partition leader, ' +
-        '2.0 s to 5.0 s). n3 led from 4.0 s on. 1 of them had been read before.',
-      'The acknowledged element 4 is gone: no node has it in the end. It was acknowledged by n1 at 5.5 s, ' +
+        '2.0 s to 5.0 s). n3 became the leader at 4.0 s. 1 of them had been read before.',
+      'The acknowledged element 4 is gone: no final read contains it. It was acknowledged by n1 at 5.5 s, ' +
         'after a time when it was cut off from n2 and n3 (partition leader, until 5.0 s).',
     ]);
   });

@@ -31,17 +31,17 @@ describe('a client that changes the types of values is suspected:', () => {
     [
       'register',
       ['0 write 2', '0 ok null', '0 read null', '0 ok "2"'],
-      'saw "2", a text, which was never written; 2, a number, was written: does the client return numbers as text?',
+      'saw "2", a string, which was never written; 2, a number, was written: does the client return numbers as text?',
     ],
     [
       'register',
       ['0 write "2"', '0 ok null', '0 read null', '0 ok 2'],
-      'saw 2, a number, which was never written; "2", a text, was written: does the client return text as numbers?',
+      'saw 2, a number, which was never written; "2", a string, was written: does the client return text as numbers?',
     ],
     [
       'register',
       ['0 write 2.5', '0 ok null', '0 read null', '0 ok "2.50"'],
-      'saw "2.50", a text, which was never written; 2.5, a number, was written: ' +
+      'saw "2.50", a string, which was never written; 2.5, a number, was written: ' +
         'does the client return numbers as text?',
     ],
     [
@@ -57,12 +57,12 @@ describe('a client that changes the types of values is suspected:', () => {
     [
       'register',
       ['0 read null', '0 ok "null"'],
-      'saw "null", a text, which was never written; null is another value: does the client return null as text?',
+      'saw "null", a string, which was never written; null is a different value: does the client return null as text?',
     ],
     [
       'register',
       ['0 write "null"', '0 ok "OK"', '0 read null', '0 ok null'],
-      'Seen was null; "null", a text, was written: does the client return text as null?',
+      'The client returned null; "null", a string, was written: does the client return text as null?',
     ],
     [
       'register',
@@ -77,12 +77,13 @@ describe('a client that changes the types of values is suspected:', () => {
     [
       'set',
       ['0 add 3', '0 ok null', '0 read null', '0 ok ["3"]'],
-      'has "3", a text, which was never added; 3, a number, was added: does the client return numbers as text?',
+      'contains "3", a string, which was never added; 3, a number, was added: does the client return numbers as text?',
     ],
     [
       'fifo-queue',
       ['0 enqueue 3', '0 ok null', '0 dequeue null', '0 ok "3"'],
-      'gives "3", a text, which was never enqueued; 3, a number, was enqueued: does the client return numbers as text?',
+      'returned "3", a string, which was never enqueued; 3, a number, was enqueued: ' +
+        'does the client return numbers as text?',
     ],
     [
       'unordered-queue',
@@ -125,17 +126,18 @@ describe('a client that changes the types of values is suspected:', () => {
     expect(
       (await judged('append', undefined, script('0 append 3', '0 ok 1', '0 read null', '0 ok ["3"]')))[1],
     ).toContain(
-      'has "3", a text, which was never appended; 3, a number, was appended: does the client return numbers as text?',
+      'contains "3", a string, which was never appended; 3, a number, was appended: ' +
+        'does the client return numbers as text?',
     );
     expect((await judged('lost', undefined, script('0 add 3', '0 ok null', '0 read null', '0 ok ["3"]')))[1]).toContain(
-      'Seen was "3", a text; 3, a number, was added: does the client return numbers as text?',
+      'The client returned "3", a string; 3, a number, was added: does the client return numbers as text?',
     );
     const promised = await consistency({ level: 'read-your-writes' }).check(
       History.from(script('0 write 2', '0 ok null', '0 read null', '0 ok "2"')),
       CONTEXT,
     );
     expect(promised.anomalies[0]?.message).toContain(
-      'saw "2", a text, which was never written; 2, a number, was written: does the client return numbers as text?',
+      'saw "2", a string, which was never written; 2, a number, was written: does the client return numbers as text?',
     );
   });
 
@@ -157,7 +159,7 @@ describe('a client that changes the types of values is suspected:', () => {
 
   it('when it returns the initial value of a key', async () => {
     expect((await judged('linearizable', 'register', script('0 read null', '0 ok "0"'), 0))[1]).toContain(
-      '0, a number, was there at first: does the client return numbers as text?',
+      '0, a number, was in the initial state: does the client return numbers as text?',
     );
   });
 

@@ -68,11 +68,12 @@ export function otherTypesOf(value: unknown): readonly unknown[] {
 function withCause(message: string, seen: unknown, meant: unknown, how: string): string {
   const named = (value: unknown): string => (value === null ? 'null' : `${showValue(value)}, ${typeOf(value).one}`);
   const cause =
-    `; ${meant === null ? 'null is another value' : `${named(meant)}, was ${how}`}: ` + `${typeQuestion(seen, meant)}`;
+    `; ${meant === null ? 'null is a different value' : `${named(meant)}, was ${how}`}: ` +
+    `${typeQuestion(seen, meant)}`;
   const clause = `${showValue(seen)}, which was never `;
   const at = message.indexOf(clause);
   const end = message.indexOf('.', at + clause.length);
-  if (at < 0 || end < 0) return `${message} Seen was ${named(seen)}${cause}`;
+  if (at < 0 || end < 0) return `${message} The client returned ${named(seen)}${cause}`;
   return (
     `${message.slice(0, at)}${named(seen)}${message.slice(at + showValue(seen).length, end)}${cause}` +
     `${message.slice(end + 1)}`
@@ -87,7 +88,7 @@ function originsIn(table: OpTable, initial: unknown): Origins {
    * values, so only compound ones get a more expensive entry.
    */
   const taken = new Uint8Array(values.size);
-  const parts = new Map(partsOf(initial).map((value) => [canonical(value), 'there at first']));
+  const parts = new Map(partsOf(initial).map((value) => [canonical(value), 'in the initial state']));
   const add = (value: unknown, how: string): void => {
     for (const part of partsOf(value)) if (!parts.has(canonical(part))) parts.set(canonical(part), how);
   };
@@ -133,7 +134,7 @@ function partsOf(value: unknown): readonly unknown[] {
 
 function typeOf(value: unknown): { readonly one: string; readonly all: string } {
   if (value === null) return { one: 'null', all: 'null' };
-  if (typeof value === 'string') return { one: 'a text', all: 'text' };
+  if (typeof value === 'string') return { one: 'a string', all: 'text' };
   if (typeof value === 'boolean') return { one: 'a boolean', all: 'booleans' };
   if (Array.isArray(value)) return { one: 'a list', all: 'lists' };
   return isNumber(value) ? { one: 'a number', all: 'numbers' } : { one: 'an object', all: 'objects' };

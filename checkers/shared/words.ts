@@ -47,8 +47,8 @@ export function showRefusal({ completion }: Operation): string {
   const error = completion?.error;
   const why = error === undefined ? '' : ` with "${(error.message ?? error.code).slice(0, ERROR_LENGTH)}"`;
   return (
-    `had failed${why}, which is to say that it took no effect. Either it did all the same, ` +
-    `or the client was wrong to call it failed (\`failed\` or \`isDefinite\` of the adapter)`
+    `had failed${why}, so it should have had no effect. Either the system applied it anyway, ` +
+    `or the client wrongly reported it as failed (check \`failed\` or \`isDefinite\` in the adapter)`
   );
 }
 

@@ -190,7 +190,7 @@ describe('a run', () => {
     const echoing = History.from(script('0 add 2', '0 ok 2', '0 add 1', '0 ok 1', '0 read null', '0 ok 3'));
     const { outcomes } = await judge([checkerOf({ checker: 'counter' }), stats], echoing, CONTEXT);
     expect(outcomes[1]).toMatchObject({
-      result: { valid: true, summary: expect.stringContaining('results of add are not judged') as string },
+      result: { valid: true, summary: expect.stringContaining('results of add are not checked') as string },
     });
   });
 

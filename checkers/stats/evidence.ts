@@ -134,7 +134,9 @@ export function unansweredWords(unanswered: readonly Unanswered[]): string {
 
 /** Says which results are not checked, and why. Empty if all are checked. */
 export function unjudgedWords(echoes: readonly string[]): readonly string[] {
-  return echoes.length === 0 ? [] : [`results of ${listOf(echoes)} are not judged: they only repeat the argument`];
+  return echoes.length === 0
+    ? []
+    : [`results of ${listOf(echoes)} are not checked, because they only repeat the argument`];
 }
 
 /** Formats the most common error as the likely reason: `: mostly "timeout"`. */

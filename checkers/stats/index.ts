@@ -23,9 +23,8 @@ export interface Figures extends Outcomes {
 export const stats: Checker = {
   name: 'stats',
   description: [
-    'Counts and latencies by function, outcome and node. Unknown if the history proves nothing: ' +
-      'no operation succeeded,',
-    'an operation was tried five times or more and never answered, or nothing was read.',
+    'Reports counts and latencies by operation, outcome and node. The verdict is unknown if no operation succeeded,',
+    'if an operation was tried at least five times and never answered, or if nothing was read.',
   ].join(' '),
   judges: 'coverage',
   check: async (history, context) => check(history, context),

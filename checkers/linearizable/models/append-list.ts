@@ -19,10 +19,10 @@ export interface ListNode {
 /** A list with appends and whole-list reads. If an append returns a length, that is checked too. */
 export const appendList: Model<ListNode> = {
   name: 'append-list',
-  description: 'A list: appends of elements, reads of the whole list.',
+  description: 'A list that is appended to and read as a whole.',
   operations: {
     read: 'null -> the list; null counts as the empty list',
-    append: 'an element -> the new length, or anything else; not judged if every append only repeats its element',
+    append: 'an element -> the new length, or anything else; not checked if every append only repeats its element',
   },
   init: (initial) => {
     return (Array.isArray(initial) ? (initial as readonly unknown[]) : []).reduce<ListNode>(
@@ -31,7 +31,9 @@ export const appendList: Model<ListNode> = {
     );
   },
   complaint: (op) =>
-    op.f === 'read' && op.known && !Array.isArray(op.result ?? []) ? 'a read of a list gives an array' : undefined,
+    op.f === 'read' && op.known && !Array.isArray(op.result ?? [])
+      ? 'a read of a list must return an array'
+      : undefined,
   step: (state, op) => {
     if (op.f === 'read') return holds(state, (op.result ?? []) as readonly unknown[]) ? state : undefined;
     if (typeof op.result === 'number' && op.result !== state.length + 1) return undefined;

@@ -6,7 +6,7 @@ import type { Model, ModelOp } from '../model.js';
  */
 export const appendString: Model<string> = {
   name: 'append-string',
-  description: 'A string: put replaces it, append grows it at its end, get reads it.',
+  description: 'A string: put replaces it, append extends it, and get reads it.',
   operations: {
     get: 'null -> the string; null counts as empty',
     put: 'a string -> anything',
@@ -15,7 +15,7 @@ export const appendString: Model<string> = {
   init: (initial) => (typeof initial === 'string' ? initial : ''),
   complaint: (op) => {
     const value = op.f === 'get' ? (op.result ?? '') : op.argument;
-    return typeof value === 'string' ? undefined : `the value of a ${op.f} is a string`;
+    return typeof value === 'string' ? undefined : `the value of ${op.f} must be a string`;
   },
   step: (state, op) => {
     if (op.f === 'get') return textOf(op) === state ? state : undefined;

@@ -10,14 +10,14 @@ import { about, argumentId, invalid, NONE, notApplicable, resultId, showOp } fro
  */
 export const consensus: Model<string> = {
   name: 'consensus',
-  description: 'An object that is decided once: by the first proposal, and all are told the decision.',
+  description: 'A value that the first proposal decides. Every proposal returns that decision.',
   operations: { propose: 'a value other than null -> the value that is decided' },
   init: (initial) => (initial === undefined || initial === null ? '' : canonical(initial)),
   complaint: ({ argument, result }) =>
     argument === null || argument === undefined
       ? 'propose needs a value other than null'
       : result === null
-        ? 'propose is told a value, not null'
+        ? 'propose must return a value, not null'
         : undefined,
   step: (decided, { argument, result }) => {
     const decision = decided === '' ? canonical(argument) : decided;
@@ -52,7 +52,7 @@ function consensusQuick(history: ObjectHistory, initial: unknown): Quick {
           '{node} said that {result} was decided {for key}, but another answer said {0}.',
           values.value(resultId(history, first)),
         ),
-        `Two decisions: ${showOp(history, first)}, and ${showOp(history, op)}.`,
+        `Two different values were decided: ${showOp(history, first)} and ${showOp(history, op)}.`,
         [first, op],
       );
   }
@@ -69,7 +69,7 @@ function consensusQuick(history: ObjectHistory, initial: unknown): Quick {
         first,
         '{node} said that {result} was decided {for key}, although it was never successfully proposed.',
       ),
-      `${showOp(history, first)} gives ${words}, which was never proposed.`,
+      `${showOp(history, first)} returned ${words}, which was never proposed.`,
       [first],
     );
   // Operations are numbered in order of invocation, so `proposer` is the earliest proposal of the value.
@@ -82,7 +82,7 @@ function consensusQuick(history: ObjectHistory, initial: unknown): Quick {
         '{node} answered a proposal {for key} before the decided value {0} had been proposed.',
         values.value(decision),
       ),
-      `${words} was decided, and not proposed before another proposal had ended: ${showOp(history, ended)}; ` +
+      `${words} was decided before it was proposed: ${showOp(history, ended)} had ended before it was ` +
         `first proposed by ${showOp(history, proposer)}.`,
       [ended, proposer, first],
     );

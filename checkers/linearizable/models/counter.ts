@@ -12,15 +12,17 @@ export type Total = number | bigint;
  */
 export const counterModel: Model<Total> = {
   name: 'counter',
-  description: 'A counter: additions of numbers, reads of the total.',
+  description: 'A counter: add changes the total, and read returns it.',
   operations: {
     read: 'null -> the total; null counts as 0',
-    add: 'a number -> the new total, or anything else; not judged if every add only repeats its number',
+    add: 'a number -> the new total, or anything else; not checked if every add only repeats its number',
   },
   init: (initial) => (isNumber(initial) ? totalOf(initial) : 0),
   complaint: (op) => {
-    if (op.f === 'add' && !isNumber(op.argument)) return 'the value of an add is a number';
-    return op.f === 'read' && op.known && !isNumber(op.result ?? 0) ? 'a read of a counter gives a number' : undefined;
+    if (op.f === 'add' && !isNumber(op.argument)) return 'the value of an add must be a number';
+    return op.f === 'read' && op.known && !isNumber(op.result ?? 0)
+      ? 'a read of a counter must return a number'
+      : undefined;
   },
   step: (state, op) => {
     const answer = op.f === 'read' ? (op.result ?? 0) : op.result;
@@ -61,16 +63,15 @@ function isWhole(total: Total): boolean {
 export const growOnlyCounter: Model<Total> = {
   ...counterModel,
   name: 'grow-only-counter',
-  description: 'A counter that only grows: additions of numbers that are not negative, reads of the total.',
+  description: 'A counter that only grows: add takes a non-negative number, and read returns the total.',
   operations: {
     read: 'null -> the total; null counts as 0',
     add:
-      'a number that is not negative -> the new total, or anything else; ' +
-      'not judged if every add only repeats its number',
+      'a non-negative number -> the new total, or anything else; ' + 'not checked if every add only repeats its number',
   },
   complaint: (op) =>
     counterModel.complaint?.(op) ??
     (op.f === 'add' && (op.argument as number) < 0
-      ? 'a counter that only grows takes no negative numbers; the model counter does'
+      ? 'a grow-only counter takes no negative numbers; use the counter model instead'
       : undefined),
 };

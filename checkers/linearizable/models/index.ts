@@ -49,15 +49,15 @@ export function modelOf(model: string | AnyModel): AnyModel {
   if (found !== undefined) return found;
   throw new FaultlineError('unknown-model', `there is no model "${model}"`, {
     kind: 'usage',
-    hint: `Known are: ${Object.keys(models).join(', ')}.`,
+    hint: `Use one of: ${Object.keys(models).join(', ')}.`,
   });
 }
 
 /** Returns a sentence that lists the models that support all of the named operations. */
 export function whoKnows(names: readonly string[]): string {
   const knowing = Object.values(models).filter(({ operations }) => names.every((f) => Object.hasOwn(operations, f)));
-  if (knowing.length === 0) return 'No built-in model knows all operations of this history.';
-  return `Models that know all operations of this history: ${knowing.map(({ name }) => name).join(', ')}.`;
+  if (knowing.length === 0) return 'No built-in model supports all operations of this history.';
+  return `Models that support all operations of this history: ${knowing.map(({ name }) => name).join(', ')}.`;
 }
 
 /** Erases the type of a model's states. */

@@ -17,7 +17,7 @@ export interface Lists {
 /** Lists that atomic transactions read and append to (strict serializability). This is Elle's list-append workload. */
 export const listAppend: Model<Lists> = {
   name: 'list-append',
-  description: 'Many lists: a transaction reads some of them and appends to some, at once.',
+  description: 'Lists that transactions read and append to atomically.',
   operations: {
     txn:
       'a list of ["r", key, null] and ["append", key, element] -> the same with the lists read; ' +
@@ -26,13 +26,13 @@ export const listAppend: Model<Lists> = {
   init: () => ({ lists: {}, roots: new Map() }),
   complaint: ({ argument, result }) => {
     if (microOpsOf(argument, CHANGES) === undefined)
-      return 'the value of a txn is a list of ["r", key, null] and ["append", key, element]';
+      return 'the value of a txn must be a list of ["r", key, null] and ["append", key, element]';
     if (result === undefined) return undefined;
     if (!answersWhatWasAsked(argument, result, CHANGES))
-      return 'a txn answers the list that it was given, with the lists read';
+      return 'a txn must return the steps that it was given, with the reads filled in';
     return readsOf(result as readonly MicroOp[]).every(([, , list]) => Array.isArray(list ?? []))
       ? undefined
-      : 'a read of a list gives an array';
+      : 'a read of a list must return an array';
   },
   step: (state, op) => {
     const known = op.result !== undefined;

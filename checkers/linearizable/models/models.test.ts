@@ -142,7 +142,7 @@ describe('violations', () => {
     const ops = script('0 enqueue 1', '0 ok 1', '1 enqueue 2', '1 ok 2', '2 dequeue null', '2 ok 2');
     expect(checkOperations(operationsOf(ops), modelOf('fifo-queue'), LIMITS).anomalies[0]?.message).toBe(
       '1 is lost: enqueue 1 (#0–#1, process 0) had ended before enqueue 2 (#2–#3, process 1) began, ' +
-        'which came out by dequeue 2 (#4–#5, process 2); no dequeue can have taken it.',
+        'and dequeue 2 (#4–#5, process 2) returned the later element. No dequeue can have taken the earlier one.',
     );
   });
 });
@@ -221,9 +221,9 @@ describe('numbers that a double cannot hold', () => {
 
 describe('operations that a model does not know', () => {
   it.each([
-    ['register', ['0 write 1', '1 cas [1,2]'], 'Models that know all operations of this history: cas-register.'],
-    ['register', ['0 Write 3', '0 ok 3'], 'It knows read (null -> the value'],
-    ['mutex', ['0 acquire 1', '1 launch 1'], 'No built-in model knows all operations of this history.'],
+    ['register', ['0 write 1', '1 cas [1,2]'], 'Models that support all operations of this history: cas-register.'],
+    ['register', ['0 Write 3', '0 ok 3'], 'It supports read (null -> the value'],
+    ['mutex', ['0 acquire 1', '1 launch 1'], 'No built-in model supports all operations of this history.'],
   ])('of a %s: %j produces a list of the models that do', (name, lines, hint) => {
     const errorWithHint = expect.objectContaining({ hint: expect.stringContaining(hint) as string }) as Error;
     expect(() => checkOperations(operationsOf(script(...lines)), name, LIMITS)).toThrow(errorWithHint);

@@ -16,7 +16,7 @@ export interface Registers {
  */
 export const multiRegister: Model<Registers> = {
   name: 'multi-register',
-  description: 'Many registers: a transaction reads and writes some of them at once.',
+  description: 'Registers that transactions read and write atomically.',
   operations: {
     txn: 'a list of ["read" or "r", key, null] and ["write" or "w", key, value] -> the same with the values read',
   },
@@ -33,10 +33,10 @@ export const multiRegister: Model<Registers> = {
   },
   complaint: ({ argument, result }) => {
     if (microOpsOf(argument) === undefined)
-      return 'the value of a txn is a list of ["read", key, null] and ["write", key, value]';
+      return 'the value of a txn must be a list of ["read", key, null] and ["write", key, value]';
     return result === undefined || answersWhatWasAsked(argument, result)
       ? undefined
-      : 'a txn answers the list that it was given, with the values read';
+      : 'a txn must return the steps that it was given, with the reads filled in';
   },
   step: ({ first, values }, op) => {
     const known = op.result !== undefined;

@@ -33,7 +33,8 @@ export const ownerMutex: Model<string> = {
     release: 'an owner (string or number) -> anything',
   },
   init: (initial) => (isOwner(initial) ? canonical(initial) : ''),
-  complaint: (op) => (isOwner(op.argument) ? undefined : `the value of ${op.f} is an owner, a string or a number`),
+  complaint: (op) =>
+    isOwner(op.argument) ? undefined : `the value of ${op.f} must be an owner (a string or a number)`,
   step: (holder, op) => {
     const owner = canonical(op.argument);
     if (op.f === 'acquire') return holder === '' ? owner : undefined;
@@ -63,7 +64,7 @@ export const fencedMutex: Model<Fenced> = {
   name: 'fenced-mutex',
   description: 'A lock whose grants carry strictly increasing fencing tokens.',
   operations: {
-    acquire: 'anything -> the token, an integer greater than all before; null: it is not known',
+    acquire: 'anything -> the token, an integer greater than all earlier ones; null if unknown',
     release: 'the token, [token] or null -> anything',
   },
   init: (initial) => ({ token: null, last: tokenIn(initial) ?? -Infinity }),
@@ -71,8 +72,8 @@ export const fencedMutex: Model<Fenced> = {
     const tokenValue = op.f === 'acquire' ? op.result : released(op);
     if ((tokenValue ?? null) === null || tokenIn(tokenValue) !== undefined) return undefined;
     return op.f === 'acquire'
-      ? 'a granted acquire answers its token, an integer, or null'
-      : 'the value of a release is a token, [token] or null';
+      ? 'a granted acquire must return its token (an integer) or null'
+      : 'the value of a release must be a token, [token] or null';
   },
   step: ({ token, last }, op) => {
     if (op.f === 'acquire') {

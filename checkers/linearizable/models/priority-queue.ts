@@ -16,15 +16,15 @@ type Content = readonly string[];
  */
 export const priorityQueue: Model<readonly Content[]> = {
   name: 'priority-queue',
-  description: 'A priority queue: elements are inserted, and the least is taken.',
+  description: 'A priority queue: the element with the smallest priority comes out first.',
   operations: {
     insert: 'a number, which is its own priority, or [priority, value] -> anything',
-    'extract-min': 'null -> an element with the least priority of those that are there; null if there are none',
+    'extract-min': 'null -> an element with the smallest priority; null if the queue is empty',
   },
   init: (initial) => [(Array.isArray(initial) ? initial.map(canonical) : []).sort()],
   complaint: (op) => {
     if (op.f !== 'insert' || priorityOf(op.argument) !== undefined) return undefined;
-    return 'an element of a priority queue is a number or [number, value], where a fraction has at most 15 digits';
+    return 'an element of a priority queue must be a number or [number, value], with at most 15 digits in a fraction';
   },
   step: (state, op) => {
     if (op.f === 'insert') return distinct(state.map((content) => [...content, canonical(op.argument)].sort()));

@@ -6,7 +6,7 @@ import { bagQuick, fifoQuick } from '../quick/queue.js';
 
 const OPERATIONS = {
   enqueue: 'a value other than null -> anything',
-  dequeue: 'null -> the element taken; null: it was empty',
+  dequeue: 'null -> the element taken; null if the queue is empty',
 };
 
 /** A first-in, first-out queue. The state holds the elements as canonical text, and the initial state is a list. */
@@ -90,7 +90,7 @@ function elementsOf(initial: unknown): readonly string[] {
 
 function complaint(op: ModelOp): string | undefined {
   return op.f === 'enqueue' && (op.argument ?? null) === null
-    ? 'null cannot be enqueued: it stands for an empty queue'
+    ? 'null cannot be enqueued, because it stands for an empty queue'
     : undefined;
 }
 

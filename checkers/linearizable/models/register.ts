@@ -11,7 +11,7 @@ const CAS = { cas: '[from, to] -> anything; ok only if the value was `from`' };
 /** A register, whose reads return the last value written. */
 export const register: Model<unknown> = registerModel(
   'register',
-  'A register: reads give the last value written.',
+  'A register: reads return the last value written.',
   OPERATIONS,
 );
 
@@ -32,7 +32,7 @@ function registerModel(
     operations,
     init: (initial = null) => initial,
     complaint: (op) =>
-      op.f === 'cas' && pairOf(op) === undefined ? 'the value of a cas is a pair [from, to]' : undefined,
+      op.f === 'cas' && pairOf(op) === undefined ? 'the value of a cas must be a pair [from, to]' : undefined,
     step: (state, op) => {
       if (op.f === 'write') return op.argument;
       const [expected, next] = op.f === 'read' ? [op.result ?? null, state] : (pairOf(op) ?? []);

@@ -12,7 +12,7 @@ import { nameOf, notApplicable, startsFilled } from '../quick/shared.js';
  */
 export const setModel: Model<readonly string[]> = {
   name: 'set',
-  description: 'A set: additions and removals of elements, questions for one of them, reads of the whole.',
+  description: 'A set with additions, removals, membership tests and reads of the whole set.',
   operations: {
     add: 'an element -> whether it was new, or anything else',
     remove: 'an element -> whether it was there, or anything else',
@@ -22,8 +22,8 @@ export const setModel: Model<readonly string[]> = {
   init: (initial) => (Array.isArray(initial) ? [...new Set(initial.map(canonical))].sort() : []),
   complaint: (op) => {
     if (!op.known || op.result === undefined) return undefined;
-    if (op.f === 'contains' && typeof op.result !== 'boolean') return 'contains answers true or false';
-    return op.f === 'read' && !Array.isArray(op.result ?? []) ? 'a read of a set gives a list' : undefined;
+    if (op.f === 'contains' && typeof op.result !== 'boolean') return 'contains must return true or false';
+    return op.f === 'read' && !Array.isArray(op.result ?? []) ? 'a read of a set must return a list' : undefined;
   },
   step: (set, op) => {
     if (op.f === 'read')
@@ -59,7 +59,7 @@ function sameElements(set: readonly string[], read: readonly unknown[]): boolean
  * left to the search.
  */
 function setQuick(history: ObjectHistory, initial: unknown): Quick {
-  if (startsFilled(initial)) return notApplicable('it was filled at the start');
+  if (startsFilled(initial)) return notApplicable('the set is not empty initially');
   const [read, remove, contains] = [nameOf(history, 'read'), nameOf(history, 'remove'), nameOf(history, 'contains')];
   let [reads, others] = [false, false];
   for (const f of history.f) {
@@ -67,5 +67,5 @@ function setQuick(history: ObjectHistory, initial: unknown): Quick {
     else if (f === remove || f === contains) others = true;
   }
   if (!others) return readsQuick(history);
-  return reads ? notApplicable('whole reads beside removals or questions for one element') : membersQuick(history);
+  return reads ? notApplicable('full reads are mixed with removals or membership tests') : membersQuick(history);
 }

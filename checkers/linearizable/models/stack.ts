@@ -13,12 +13,12 @@ export const stack: Model<readonly unknown[]> = {
   description: 'A stack: elements are pushed, and popped in the reverse order.',
   operations: {
     push: 'any value but null -> anything',
-    pop: 'null -> the element pushed last of those that are there; null if there are none',
+    pop: 'null -> the top element; null if the stack is empty',
   },
   init: (initial) => (Array.isArray(initial) ? (initial as readonly unknown[]) : []),
   complaint: (op) =>
     op.f === 'push' && (op.argument === null || op.argument === undefined)
-      ? 'null cannot be pushed: a pop that answers null found the stack empty'
+      ? 'null cannot be pushed, because it stands for an empty stack'
       : undefined,
   step: (state, op) => {
     if (op.f === 'push') return [...state, op.argument];

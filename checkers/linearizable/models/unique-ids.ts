@@ -7,7 +7,7 @@ import { about, invalid, LocalIds, NONE, notApplicable, resultId, showOp, starts
 /** A generator of unique IDs. The state, including the initial state, is the list of IDs already issued. */
 export const uniqueIds: Model<readonly string[]> = {
   name: 'unique-ids',
-  description: 'A generator of identifiers: no two are alike.',
+  description: 'A generator that never returns the same identifier twice.',
   operations: { generate: 'anything -> the identifier' },
   init: (initial) => (Array.isArray(initial) ? initial.map(canonical).sort() : []),
   step: (issued, op) => {
@@ -37,7 +37,8 @@ function uniqueIdsQuick(history: ObjectHistory, initial: unknown): Quick {
       return invalid(
         'duplicate-id',
         about(history, op, '{node} issued the identifier {result} {for key}, which another request also got.'),
-        `${showValue(history.values.value(id))} was given twice: ${showOp(history, first)} and ${showOp(history, op)}.`,
+        `${showValue(history.values.value(id))} was issued twice: ` +
+          `${showOp(history, first)} and ${showOp(history, op)}.`,
         [first, op],
       );
     }

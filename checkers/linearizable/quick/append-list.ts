@@ -115,7 +115,7 @@ function duplicates({ history, reads, appends }: List): Iterable<BuiltInViolatio
         const append = appends.get(element);
         const once = append === undefined ? '' : `, though it was appended once: ${showOp(history, append.op)}`;
         const message =
-          `${showElement(history, element)} stands at positions ${before + 1} and ${at + 1} of ` +
+          `${showElement(history, element)} appears at positions ${before + 1} and ${at + 1} of ` +
           `${showOp(history, op)}${once}. The append was executed twice.`;
         const brief = about(
           history,
@@ -145,7 +145,7 @@ function phantoms({ history, reads, appends, initial }: List): readonly BuiltInV
   const failedAppends = failedOperations(history).filter(({ invoke }) => invoke.f === 'append');
   const byElement = new Map(failedAppends.map((append) => [history.values.id(append.invoke.value), append]));
   return [...readers].map(([element, op]) => {
-    const seen = `${showOp(history, op)} has ${showElement(history, element)}`;
+    const seen = `${showOp(history, op)} contains ${showElement(history, element)}`;
     const failed = byElement.get(element);
     const why = failed === undefined ? 'which was never appended' : 'although its append was reported as failed';
     const brief = about(
@@ -165,7 +165,7 @@ function phantoms({ history, reads, appends, initial }: List): readonly BuiltInV
 function* forks({ history, reads, initial, longest }: List): Iterable<BuiltInViolation> {
   const wrongStart = reads.find(({ elements }) => firstDifference(initial, elements) >= 0);
   if (wrongStart !== undefined) {
-    const message = `${showOp(history, wrongStart.op)} does not begin with what the list held at first.`;
+    const message = `${showOp(history, wrongStart.op)} does not begin with the list's initial elements.`;
     const brief = about(
       history,
       wrongStart.op,
@@ -182,7 +182,7 @@ function* forks({ history, reads, initial, longest }: List): Iterable<BuiltInVio
       `${showOp(history, op)} has ${showElement(history, elements[at] as number)}`;
     const message =
       `The list forked: at position ${at + 1} ${show(read)}, but ${show(rival)}. ` +
-      'One append was written over the other, or two copies went apart.';
+      'One append overwrote the other, or two replicas diverged.';
     const [first, last] = read.op < rival.op ? [read, rival] : [rival, read];
     const brief = about(
       history,
@@ -256,20 +256,23 @@ function outOfOrder(list: List, earlier: Layered, later: Layered): BuiltInViolat
   const [first, second] = [showOp(history, earlier.op), showOp(history, later.op)];
   if (later.kind === 'read') {
     if (earlier.kind === 'read')
-      return violation('stale-read', `${first} shows less than ${second}, which had ended before that began.`);
+      return violation('stale-read', `${first} has fewer elements than the earlier ${second}.`);
     const element = showElement(history, earlier.element);
-    return violation('future-read', `${second} already has ${element}, but had ended before ${first} began.`);
+    return violation('future-read', `${second} already contains ${element}, but had ended before ${first} began.`);
   }
   const element = showElement(history, later.element);
   const acknowledged = `${second} had been acknowledged`;
   if (earlier.kind !== 'read')
-    return violation('reordered', `${acknowledged} before ${first} began, but stands behind it in the list.`);
+    return violation(
+      'reordered',
+      `Two appends are out of order: ${acknowledged} before ${first} began, but comes after it in the list.`,
+    );
   if (later.kind === 'append')
-    return violation('stale-read', `${first} lacks ${element}: ${acknowledged} before that read began.`);
+    return violation('stale-read', `${first} is missing ${element}, although ${acknowledged} before that read began.`);
   const span = showSpan(operationOf(history, earlier.op));
   return violation(
     'lost-append',
-    `${element} is lost: ${acknowledged} before the read (${span}) began, which does not have it; nor does any read.`,
+    `${element} is lost: ${acknowledged} before the read (${span}) began, but no read contains it.`,
   );
 }
 
@@ -306,14 +309,14 @@ function wrongLengths(list: List, placed: readonly AppendWithLength[]): readonly
   for (const [at, element] of longest.entries()) {
     const append = appends.get(element);
     if (append?.length !== undefined && append.length !== at + 1)
-      wrong.push([append, `reads have it as element ${at + 1}`]);
+      wrong.push([append, `reads show it as element ${at + 1}`]);
   }
   let previous: Append | undefined;
   for (const append of placed) {
     const { length } = append;
-    if (length <= longest.length || !Number.isInteger(length)) wrong.push([append, 'reads have another one there']);
+    if (length <= longest.length || !Number.isInteger(length)) wrong.push([append, 'reads show another element there']);
     else if (previous?.length === length)
-      wrong.push([append, `${showOp(history, previous.op)} answered the same`, previous]);
+      wrong.push([append, `${showOp(history, previous.op)} returned the same length`, previous]);
     else previous = append;
   }
   return wrong.slice(0, MAX_REPORTED).map(([{ op, element, length = 0 }, reason, rival]) => {
@@ -331,7 +334,7 @@ function wrongLengths(list: List, placed: readonly AppendWithLength[]): readonly
     return {
       kind: 'wrong-length',
       brief: about(history, op, `{node} said that {argument} became element {result} {of key}, but ${clause}.`, value),
-      message: `${showOp(history, op)} answered that ${answer}, but ${reason}.`,
+      message: `${showOp(history, op)} reported that ${answer}, but ${reason}.`,
       operations: [op, ...witness],
     };
   });

@@ -92,7 +92,7 @@ function layOut(history: ObjectHistory, events: CounterEvents, amount: number): 
           amount,
           initial,
         ),
-        `${showOp(history, op)}: no number of additions of ${amount} to ${initial} makes that total.`,
+        `${showOp(history, op)} returned a total that steps of ${amount} from ${initial} cannot reach.`,
         [op],
       );
     const adds = (amounts[op] as number) > 0;
@@ -112,7 +112,7 @@ function layOut(history: ObjectHistory, events: CounterEvents, amount: number): 
           op,
           '{node} answered an addition {to key} with the total {result}, which another addition also got.',
         ),
-        `Two additions answered the same total: ${showOp(history, other)} and ${showOp(history, op)}.`,
+        `Two additions returned the same total: ${showOp(history, other)} and ${showOp(history, op)}.`,
         [other, op],
       );
     taken[at >> 1] = op;
@@ -129,7 +129,7 @@ function outOfOrder(history: ObjectHistory, layer: Int32Array): Quick | undefine
 /** `begun` saw a smaller total than `ended`, which precedes it. */
 export function goesBack(history: ObjectHistory, ended: number, begun: number): BuiltInViolation {
   const message =
-    `${showOp(history, begun)} goes back: ${showOp(history, ended)} had ended before it began, ` +
+    `${showOp(history, begun)} saw the total decrease: ${showOp(history, ended)} had ended before it began, ` +
     'and nothing is ever subtracted.';
   const after = operationOf(history, begun).invoke.f === 'add' ? ' after adding {argument}' : '';
   const template = `{node} returned a total of {result} {for key}${after}, although it had already reached {0}.`;
@@ -172,7 +172,7 @@ function noPlace(history: ObjectHistory, op: number): Quick {
       op,
       '{node} acknowledged adding {argument} {to key}, but the totals leave no room for that addition.',
     ),
-    `${showOp(history, op)} is lost: the totals seen before it began and after it ended leave no place for it among ` +
+    `${showOp(history, op)} is lost: the totals seen before it began and after it ended leave no room for it among ` +
       'the other additions.',
     [op],
   );
@@ -193,8 +193,8 @@ function nothingFor(history: ObjectHistory, { seen }: CounterEvents, total: numb
       witness,
       '{node} returned a total of {result} {for key}, which is more than the additions can explain.',
     ),
-    `${showOp(history, witness)}: too much. No addition can have made the total ${showValue(total)}: ` +
-      'those that began in time are needed for others, or for later totals.',
+    `${showOp(history, witness)} is too high. No addition can have produced the total ${showValue(total)}, because ` +
+      'those that began in time are needed for other totals.',
     [witness],
   );
 }

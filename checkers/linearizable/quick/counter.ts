@@ -114,10 +114,10 @@ function boundViolation(
   const { acknowledged, certain, low, high } = bounds;
   const total = seen[op] as number;
   const operations = [...witnesses(history, amounts, op, (total < low ? low : high) - total), op];
-  const sum = `${count(acknowledged, 'addition')} had been acknowledged before it began, which make ${certain}`;
+  const sum = `${count(acknowledged, 'addition')} had been acknowledged before it began, for a total of ${certain}`;
   if (total < low) {
     const open = low === certain ? '' : `, or ${low} with every subtraction that may have happened`;
-    const message = `${showOp(history, op)}: too little. ${sum}${open}: ${low - total} is lost.`;
+    const message = `${showOp(history, op)} is too low by ${low - total}. ${sum}${open}.`;
     const brief = about(
       history,
       op,
@@ -127,8 +127,9 @@ function boundViolation(
     );
     return { kind: 'lost-add', brief, message, operations };
   }
-  const open = high === certain ? ' and no other was open' : `, or ${high} with every addition that may have happened`;
-  const excess = `${total - high} was never added, or was added twice`;
+  const open =
+    high === certain ? ', and no other was pending' : `, or ${high} with every addition that may have happened`;
+  const excess = 'The excess was either never added or added twice';
   const brief = about(
     history,
     op,
@@ -139,7 +140,7 @@ function boundViolation(
   return {
     kind: 'over-count',
     brief,
-    message: `${showOp(history, op)}: too much. ${sum}${open}: ${excess}.`,
+    message: `${showOp(history, op)} is too high by ${total - high}. ${sum}${open}. ${excess}.`,
     operations,
   };
 }

@@ -33,7 +33,7 @@ const MAX_STEPS = 1_000_000;
  */
 export function replayEqual(history: ObjectHistory, initial: unknown, container: Container, budget: Budget): Quick {
   const contents = contentsOf(history, initial, container);
-  if (contents === undefined) return notApplicable('a removal succeeded, but it is not known with what');
+  if (contents === undefined) return notApplicable('a removal succeeded, but its result is unknown');
   const discipline = container.discipline(history, contents);
   // With a single value, every container is a bag.
   const bag = leastFirst(history, contents);

@@ -37,7 +37,7 @@ export function fencedQuick(history: ObjectHistory, initial: unknown): Quick {
           '{node} granted token {result} {for key}, although token {0} was never released.',
           token,
         ),
-        `${showOp(history, acquire)} was never released, but ${showOp(history, next.acquire)} was granted after it.`,
+        `${showOp(history, next.acquire)} was granted, although ${showOp(history, acquire)} was never released.`,
         [acquire, next.acquire],
       );
     }
@@ -50,8 +50,8 @@ export function fencedQuick(history: ObjectHistory, initial: unknown): Quick {
   return invalid(
     'tokens-against-time',
     againstTimeBrief(history, grants, layer, pair),
-    `By their tokens ${showOp(history, begun)} comes before ${showOp(history, ended)}, ` +
-      `but that had ended before it began.`,
+    `The tokens contradict real time. They put ${showOp(history, begun)} first, ` +
+      `but ${showOp(history, ended)} had ended before it began.`,
     involved(grants, pair),
   );
 }
@@ -81,7 +81,7 @@ function grantsOf(history: ObjectHistory, last: number | bigint): Grant[] | Quic
       return invalid(
         'stale-token',
         about(history, op, '{node} granted token {result} {for key}, although tokens had already reached {0}.', last),
-        `${showOp(history, op)}: the token ${last} had been granted before all.`,
+        `${showOp(history, op)} returned a stale token. Token ${last} had been granted before the history began.`,
         [op],
       );
     grants.push({ acquire: op, token, release: NONE, released: false });
@@ -93,7 +93,7 @@ function grantsOf(history: ObjectHistory, last: number | bigint): Grant[] | Quic
   return invalid(
     'duplicate-token',
     about(history, second.acquire, '{node} granted token {result} {for key}, which another grant also got.'),
-    `Two grants have one token: ${showOp(history, first.acquire)} and ${showOp(history, second.acquire)}.`,
+    `Two grants have the same token: ${showOp(history, first.acquire)} and ${showOp(history, second.acquire)}.`,
     [first.acquire, second.acquire],
   );
 }
@@ -116,14 +116,14 @@ function addReleases(history: ObjectHistory, grants: readonly Grant[]): Quick | 
         return invalid(
           'never-granted',
           about(history, op, '{node} accepted the release of token {0} {for key}, which was never granted.', value),
-          `${showOp(history, op)}: that token was never granted.`,
+          `${showOp(history, op)} released a token that was never granted.`,
           [op],
         );
     } else if (certain && grant.released) {
       return invalid(
         'double-release',
         about(history, op, '{node} accepted a second release of token {0} {for key}.', value),
-        `${showOp(history, grant.release)} and ${showOp(history, op)} both succeeded.`,
+        `A token was released twice: ${showOp(history, grant.release)} and ${showOp(history, op)}.`,
         [grant.acquire, grant.release, op],
       );
     } else if (certain || grant.release === NONE) {

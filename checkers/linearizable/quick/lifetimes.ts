@@ -161,7 +161,7 @@ function readRemovals(
         `never-${words.inserted}`,
         about(history, op, `{node} {did}, although it was never successfully ${words.inserted}.`),
         [op],
-        ([text]) => `${text} answered an element that was never ${words.inserted}.`,
+        ([text]) => `${text} returned an element that was never ${words.inserted}.`,
       );
     const before = remove[element] as number;
     if (before >= 0) {
@@ -176,8 +176,8 @@ function readRemovals(
         ),
         [before, op, by],
         ([one, two, come]) =>
-          `${one} and ${two} both answered an element that was ${words.inserted} ` +
-          `once${come === '' ? ', from the beginning' : `, by ${come}`}.`,
+          `${one} and ${two} both returned an element that was ${words.inserted} ` +
+          `once${come === '' ? ', before the history began' : `, by ${come}`}.`,
       );
     }
     remove[element] = op;
@@ -224,7 +224,7 @@ function boundsOf(
         `${words.removed}-too-early`,
         about(history, remove, `{node} {did} before it was ${words.inserted}.`),
         [remove, insert],
-        ([went, came]) => `${went} answered an element before ${came} began.`,
+        ([went, came]) => `${went} returned an element before ${came} began.`,
       );
     const completed = insert < 0 ? comesFrom + 1 : ret[insert] === PENDING ? goneBy : start + (ret[insert] as number);
     made.cameBy[i] = Math.min(completed, goneBy);

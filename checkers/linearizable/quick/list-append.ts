@@ -142,7 +142,7 @@ class Lists {
             name,
             element,
           ),
-          `${reads()} in ${showValue(name)} ${showValue(element)}, which was never appended there.`,
+          `${reads()} list ${showValue(name)} with ${showValue(element)}, which was never appended to it.`,
           [reader],
         );
       order.push(append);
@@ -159,7 +159,7 @@ class Lists {
           name,
           longest[repeated],
         ),
-        `${reads()} an element of ${showValue(name)} twice that was appended once.`,
+        `${reads()} an element of ${showValue(name)} twice, although it was appended once.`,
         [reader],
       );
     for (const [i, { op, previous, next }] of order.entries()) {
@@ -168,7 +168,7 @@ class Lists {
         (next === undefined || i + 1 === order.length || order[i + 1] === next)
       )
         continue;
-      const what = `what ${showOp(this.#history, op)} appended to ${showValue(name)} at once`;
+      const what = `the elements that ${showOp(this.#history, op)} appended to ${showValue(name)}`;
       return invalid(
         'torn-transaction',
         about(
@@ -178,7 +178,7 @@ class Lists {
           name,
           longest[i],
         ),
-        `${reads()} ${what} in another order, or not in one piece.`,
+        `${reads()} ${what} out of order or with gaps.`,
         [op, reader],
       );
     }
@@ -232,7 +232,7 @@ class Lists {
       return invalid(
         'incompatible-order',
         say('with {1} where another read found {2}', read[differs], longest[differs]),
-        `${who} and ${showOp(this.#history, reader)} read lists in ${list} of which neither begins with the other.`,
+        `${who} and ${showOp(this.#history, reader)} disagree on ${list}. Neither read is a prefix of the other.`,
         [op, reader],
       );
     const there = read.length - appended.length;
@@ -240,14 +240,14 @@ class Lists {
       return invalid(
         'internal',
         say("without the transaction's own appends at its end"),
-        `${who} does not read at the end of ${list} what it has just appended.`,
+        `${who} does not see its own appends at the end of ${list}.`,
         [op],
       );
     if (found !== NONE && found !== there)
       return invalid(
         'internal',
         say('twice in one transaction, and it had changed in between'),
-        `${who} reads ${list} twice and finds different elements of others.`,
+        `${who} reads ${list} twice and sees different elements from other transactions.`,
         [op],
       );
     const last = order[there - 1];
@@ -255,14 +255,14 @@ class Lists {
       return invalid(
         'internal',
         say('with {1} before the same transaction appended it', read[there - 1]),
-        `${who} reads in ${list} what it appends only afterwards.`,
+        `${who} reads an element of ${list} before appending it.`,
         [op],
       );
     if (last?.next !== undefined)
       return invalid(
         'torn-transaction',
         say('with {1} but without the next append of that transaction', read[there - 1]),
-        `${who} reads only a part of what ${showOp(this.#history, last.op)} appended to ${list} at once.`,
+        `${who} reads only some of the elements that ${showOp(this.#history, last.op)} appended to ${list}.`,
         [last.op, op],
       );
     dealing.found = there;

@@ -152,7 +152,7 @@ class Registers {
 
   #faultOf(op: number, { name, writers }: Register, { found, left }: Dealing, value: number): Quick | undefined {
     const seen = showValue(this.#values.value(value));
-    const reads = (): string => `${showOp(this.#history, op)} reads from ${showValue(name)} ${seen}`;
+    const reads = (): string => `${showOp(this.#history, op)} reads register ${showValue(name)} as ${seen}`;
     if (left !== NONE)
       return left === value
         ? undefined
@@ -175,7 +175,7 @@ class Registers {
       return invalid(
         'internal',
         this.#brief(op, name, ' before the same transaction wrote it', value),
-        `${reads()}, which it writes only afterwards.`,
+        `${reads()}, which it writes only later.`,
         [op],
       );
     if (writer === undefined)
@@ -189,7 +189,7 @@ class Registers {
     return invalid(
       'future-read',
       this.#brief(op, name, ' before the transaction that wrote it began', value),
-      `${reads()}, but had ended before ${showOp(this.#history, writer)} began, the first that writes it.`,
+      `${reads()}, but had ended before the value's first writer, ${showOp(this.#history, writer)}, began.`,
       [writer, op],
     );
   }
@@ -213,7 +213,7 @@ class Registers {
   #torn(op: number, { name, writers }: Register, found: number): Quick {
     const writer = writers.get(found)?.[0] ?? NONE;
     const reads = `${showOp(this.#history, op)} reads ${showValue(this.#values.value(found))} from ${showValue(name)}`;
-    const message = `${reads}, which ${showOp(this.#history, writer)} overwrote at once.`;
+    const message = `${reads}, but ${showOp(this.#history, writer)} overwrote that value before it committed.`;
     return invalid(
       'torn-transaction',
       this.#brief(op, name, ', a value that its writer overwrote in the same transaction', found),

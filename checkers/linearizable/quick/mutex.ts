@@ -60,8 +60,8 @@ function refused(history: ObjectHistory, op: number, acquires: boolean, last: nu
       ? acquires
         ? 'it was held from the start'
         : 'it was free from the start'
-      : `the last before that was ${showOp(history, last)}`;
-  const sometimes = history.ret.includes(PENDING) ? ', those of unknown outcome among them,' : '';
+      : `the previous operation was ${showOp(history, last)}`;
+  const sometimes = history.ret.includes(PENDING) ? ', including those with an unknown outcome,' : '';
   return acquires
     ? invalid(
         'double-grant',

@@ -154,9 +154,10 @@ function tooMany(
     const begun =
       removals.length === 0
         ? `No ${unknown} had begun by then`
-        : `Only ${count(removals.length, unknown, `operations ${unknown}`)} had begun by then: ${parts[2]}`;
-    const evidence = `${parts[0]}; see ${parts[1]}`;
-    return `${subject} never ${removed} and yet must have been gone before others: ${evidence}. ${begun}.`;
+        : `Only ${count(removals.length, unknown, `${remove} operations of unknown outcome`)} ` +
+          `had begun by then: ${parts[2]}`;
+    const evidence = `${parts[0]}. The loss shows in ${parts[1]}`;
+    return `${subject} lost without being ${removed}: ${evidence}. ${begun}.`;
   });
 }
 

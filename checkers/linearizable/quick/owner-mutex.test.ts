@@ -57,7 +57,7 @@ describe('a lock that is held twice is described in lock terms', () => {
       anomaliesOf('2 acquire 7', '2 ok 7', '2 release 7', '2 fail 7', '2 acquire 9', '2 ok 9')[0]?.message,
     ).toMatch(
       new RegExp(
-        '^k1 was granted twice with no release between: process 2 acquired it as 7 .* never ' +
+        '^k1 was granted twice with no release in between: process 2 acquired it as 7 .* never ' +
           String.raw`released it: its release was refused at #3 \(3.000 s\); process 2 acquired it as 9 at #5`,
       ),
     );

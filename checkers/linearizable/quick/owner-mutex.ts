@@ -74,7 +74,7 @@ function heldTwice(history: ObjectHistory, holder: number, other: number, end: n
     second.invoke.f === 'acquire' ? 'granted the lock {on key} to' : 'accepted a release of the lock {on key} by';
   const head =
     first.invoke.process === second.invoke.process
-      ? `${history.key ?? 'The lock'} was granted twice with no release between`
+      ? `${history.key ?? 'The lock'} was granted twice with no release in between`
       : `Two clients held ${history.key ?? 'the lock'} at once`;
   return invalid(
     'double-grant',

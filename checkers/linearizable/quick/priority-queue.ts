@@ -179,7 +179,8 @@ function notLeast(history: ObjectHistory, lifetimes: Lifetimes, element: number,
     about(history, remove, `{node} {did}, although ${smaller}.`, value),
     operations,
     ([text, ...texts]) =>
-      `${text} did not give the least element, at any time of it: ${listOf(texts.filter((other) => other !== ''))}.`,
+      `${text} did not return the smallest element. A smaller one was present throughout: ` +
+      `${listOf(texts.filter((other) => other !== ''))}.`,
   );
 }
 
@@ -189,6 +190,6 @@ function notEmpty(history: ObjectHistory, lifetimes: Lifetimes, extraction: numb
     'not-empty',
     notEmptyBrief(history, lifetimes, extraction, there),
     [extraction, ...operationsOf(lifetimes, there)],
-    ([text, ...texts]) => `${text} found nothing, but at no time of it was nothing there: ${listOf(texts)}.`,
+    ([text, ...texts]) => `${text} found nothing, but the queue was never empty while it ran: ${listOf(texts)}.`,
   );
 }

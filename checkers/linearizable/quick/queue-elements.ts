@@ -44,7 +44,7 @@ export function elementsOf(history: ObjectHistory): Elements | Quick {
   for (let op = 0; op < size; op++) {
     if (f[op] === enqueues) continue;
     const value = resultId(history, op);
-    if (value === NONE && ret[op] !== PENDING) return notApplicable('a dequeue succeeded, but nobody knows with what');
+    if (value === NONE && ret[op] !== PENDING) return notApplicable('a dequeue succeeded, but its result is unknown');
     if (value === NONE || value === nothing) {
       (value === NONE ? unknown : empties).push(op);
       continue;
@@ -55,7 +55,7 @@ export function elementsOf(history: ObjectHistory): Elements | Quick {
       return invalid(
         'never-added',
         about(history, op, '{node} {did}, although it was never successfully enqueued.'),
-        `${showOp(history, op)} gives ${name}, which was never enqueued.`,
+        `${showOp(history, op)} returned ${name}, which was never enqueued.`,
         [op],
       );
     const [enqueue, other] = [put[id] as number, taken[id] as number];
@@ -71,7 +71,7 @@ export function elementsOf(history: ObjectHistory): Elements | Quick {
       return invalid(
         'too-early',
         about(history, op, '{node} {did} before it was enqueued.'),
-        `${showOp(history, op)} had ended before ${showOp(history, enqueue)} began.`,
+        `${name} was dequeued too early: ${showOp(history, op)} had ended before ${showOp(history, enqueue)} began.`,
         [enqueue, op],
       );
     taken[id] = op;

@@ -45,8 +45,8 @@ export function outOfOrder(history: ObjectHistory, elements: Elements): Quick | 
         '{node} {did}, although {0} was enqueued first and was still waiting.',
         argumentOf(history, putA),
       ),
-      `${nameOf(history, putA)} went in before ${nameOf(history, putB)} (${showOp(history, putA)} ${proof} before ` +
-        `${showOp(history, putB)} began), but came out after it: ` +
+      `${nameOf(history, putB)} overtook ${nameOf(history, putA)} in the queue: ` +
+        `${showOp(history, putA)} ${proof} before ${showOp(history, putB)} began, but ` +
         `${showOp(history, takenB)} had ended before ${showOp(history, takenA)} began.`,
       [putA, putB, takenB, takenA],
     );
@@ -84,8 +84,8 @@ export function tooManyGone(history: ObjectHistory, elements: Elements): Quick |
   const skipped = missing === 0 ? '{0}' : '{0} or another element';
   const spare =
     missing === 0
-      ? 'no dequeue can have taken it'
-      : 'the dequeues of unknown result that can have taken it are needed for others';
+      ? 'No dequeue can have taken the earlier one'
+      : 'The dequeues with an unknown outcome are too few to account for all missing elements';
   return invalid(
     'lost-element',
     about(
@@ -95,7 +95,7 @@ export function tooManyGone(history: ObjectHistory, elements: Elements): Quick |
       argumentOf(history, put),
     ),
     `${nameOf(history, put)} is lost: ${showOp(history, put)} had ended before ${showOp(history, later)} began, ` +
-      `which came out by ${showOp(history, taken)}; ${spare}.`,
+      `and ${showOp(history, taken)} returned the later element. ${spare}.`,
     [
       put,
       later,

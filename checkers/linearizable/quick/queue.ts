@@ -49,7 +49,7 @@ export function bagQuick(history: ObjectHistory, initial: unknown): Quick {
 }
 
 function judge(history: ObjectHistory, initial: unknown, fifo: boolean): Quick {
-  if (startsFilled(initial)) return notApplicable('it was filled at the start');
+  if (startsFilled(initial)) return notApplicable('the queue is not empty initially');
   const elements = elementsOf(history);
   if ('kind' in elements) return elements;
   const order = fifo ? (outOfOrder(history, elements) ?? tooManyGone(history, elements)) : undefined;
@@ -130,12 +130,12 @@ function explain(history: ObjectHistory, elements: Elements, empty: number): Qui
   const names = listOf(
     named.map((element) => showValue(history.values.value(argumentId(history, enqueue[element] as number)))),
   );
-  const takers = stays > 1 ? ', more than dequeues of unknown result can have taken' : '';
+  const takers = stays > 1 ? '. The dequeues with an unknown outcome cannot have taken them all' : '';
   const operations = named.flatMap((element) => [enqueue[element] as number, dequeue[element] as number]);
   return invalid(
     'false-empty',
     foundNothing(history, empty, named.length, argumentOf(history, operations[0] as number)),
-    `${showOp(history, empty)} found nothing, but at every moment of it something was in: ${names}${takers}.`,
+    `${showOp(history, empty)} found nothing, but the queue was never empty while it ran. It held ${names}${takers}.`,
     [...operations, ...unknown.slice(0, Math.max(0, stays - 1)), empty],
   );
 }

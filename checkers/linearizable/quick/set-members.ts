@@ -142,9 +142,9 @@ function explain(history: ObjectHistory, member: Member): Quick {
   const words = operations.map((op) => showOp(history, op)).join('; ');
   const why =
     kind === 'never-added'
-      ? 'it was never added'
-      : 'there is no order of its addition, its removal and the questions for it that real time allows';
-  return invalid(kind, briefOf(history, member, operations), `Element ${name}: ${why}: ${words}.`, operations);
+      ? 'was never added'
+      : 'has results that no real-time order of its addition, removal and lookups explains';
+  return invalid(kind, briefOf(history, member, operations), `Element ${name} ${why}: ${words}.`, operations);
 }
 
 function briefOf(history: ObjectHistory, member: Member, operations: readonly number[]): Brief {

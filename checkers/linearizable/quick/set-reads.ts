@@ -118,7 +118,7 @@ function additionsOf(history: ObjectHistory): Additions | Quick {
     const first = ops[ids.find(argumentId(history, op))] as number;
     if (first === op) continue;
     again[op] = 1;
-    const refused = `${showOp(history, op)}: the element was there already, it says,`;
+    const refused = `${showOp(history, op)} found the element already present,`;
     if (first === NONE)
       return invalid(
         'wrong-answer',
@@ -129,7 +129,7 @@ function additionsOf(history: ObjectHistory): Additions | Quick {
     if ((history.ret[op] as number) > (history.inv[first] as number)) continue;
     const why =
       resultId(history, op) === no
-        ? `${refused} but had ended before the first that can have added it began: ${showOp(history, first)}.`
+        ? `${refused} but had ended before the first possible addition began: ${showOp(history, first)}.`
         : `${showOp(history, first)} found that the element was new, ` +
           `but ${showOp(history, op)} had ended before it began.`;
     const brief =
@@ -154,7 +154,7 @@ function readOf(history: ObjectHistory, op: number, ids: LocalIds): WholeRead | 
   return invalid(
     'never-added',
     about(history, op, '{node} returned a set {for key} with {0}, which was never successfully added.', value),
-    `${showOp(history, op)} has ${showValue(value)}, which was never added.`,
+    `${showOp(history, op)} contains ${showValue(value)}, which was never added.`,
     [op],
   );
 }
@@ -180,7 +180,7 @@ function inLayers(history: ObjectHistory, additions: Additions, reads: readonly 
             '{node} returned a set {for key} that contains {0} twice.',
             argumentOf(history, ops[element] as number),
           ),
-          `${showOp(history, op)} has an element twice.`,
+          `${showOp(history, op)} contains an element twice.`,
           [op],
         );
       if (lastIn[element] !== NONE) common++;
@@ -214,9 +214,9 @@ function noChain(history: ObjectHistory, ops: readonly number[], a: WholeRead, b
       argumentOf(history, addB),
       argumentOf(history, addA),
     ),
-    `${showOp(history, a.op)} has ${element(history, addA)} and not ${element(history, addB)}; ` +
-      `${showOp(history, b.op)} has ${element(history, addB)} and not ${element(history, addA)}. ` +
-      'One of them was added first.',
+    'Two reads disagree on which element was added first: ' +
+      `${showOp(history, a.op)} has ${element(history, addA)} but not ${element(history, addB)}; ` +
+      `${showOp(history, b.op)} has ${element(history, addB)} but not ${element(history, addA)}.`,
     [addA, addB, a.op, b.op],
   );
 }
@@ -259,8 +259,8 @@ function explain(
         argumentOf(history, begun),
         argumentOf(history, ended),
       ),
-      `${x} had ended before ${y} began, but ${showOp(history, witness)} has ${element(history, begun)} and not ` +
-        `${element(history, ended)}.`,
+      `${showOp(history, witness)} has ${element(history, begun)} but not ${element(history, ended)}, ` +
+        `although ${x} had ended before ${y} began.`,
       [ended, begun, witness],
     );
   }
@@ -270,18 +270,18 @@ function explain(
   return invalid(
     'stale-read',
     lacks(history, begun, missing, 'an earlier read had seen it'),
-    `${y} shows less than ${x}, which had ended before it began, and nothing is ever removed.`,
+    `${y} has fewer elements than ${x}, which had ended before it began, and nothing is ever removed.`,
     [ended, begun],
   );
 }
 
 function missedAddition(history: ObjectHistory, ended: number, begun: number, lost: boolean): Quick {
   const [x, y] = [showOp(history, ended), showOp(history, begun)];
-  const nor = lost ? '; nor does any other' : '';
+  const nor = lost ? '. No other read contains it either' : '';
   return invalid(
     lost ? 'lost-element' : 'stale-read',
     lacks(history, begun, ended, 'its addition had been acknowledged'),
-    `${y} lacks ${element(history, ended)}, though ${x} had ended before it began${nor}.`,
+    `${y} is missing ${element(history, ended)}, although ${x} had ended before it began${nor}.`,
     [ended, begun],
   );
 }

@@ -81,7 +81,7 @@ function notEmpty(history: ObjectHistory, lifetimes: Lifetimes, pop: number, the
     'not-empty',
     notEmptyBrief(history, lifetimes, pop, there),
     [pop, ...others],
-    ([text, ...texts]) => `${text} found the stack empty, but at no time of it can it have been: ${listOf(texts)}.`,
+    ([text, ...texts]) => `${text} found the stack empty, but it was never empty while the pop ran: ${listOf(texts)}.`,
   );
 }
 
@@ -104,7 +104,7 @@ function outOfOrder(history: ObjectHistory, lifetimes: Lifetimes, elements: read
   const why =
     elements.length === 2
       ? 'were in the stack at the same time, and neither can have been below the other'
-      : 'were in the stack without a moment at which it was empty, and none can have been at its bottom all the time';
+      : 'kept the stack from ever being empty, but none can have been at the bottom the whole time';
   const operations = operationsOf(lifetimes, elements);
   const kind = lost ? 'lost-element' : 'out-of-order';
   return violation(
@@ -112,7 +112,9 @@ function outOfOrder(history: ObjectHistory, lifetimes: Lifetimes, elements: read
     kind,
     noOrder(operations.map((op) => operationOf(history, op))),
     operations,
-    (texts) => `${elements.length} elements ${why}${lost ? '; one of them was never popped' : ''}: ${listOf(texts)}.`,
+    (texts) =>
+      `The pops are out of order. ${elements.length} elements ${why}` +
+      `${lost ? '; one of them was never popped' : ''}: ${listOf(texts)}.`,
   );
 }
 
