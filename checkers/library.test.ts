@@ -150,7 +150,7 @@ describe('checkLinearizable', () => {
   it('rejects states that it cannot distinguish', () => {
     const model = defineModel({ ...light, init: () => new Set<number>(), apply: (state: Set<number>) => ({ state }) });
     expect(() => checkLinearizable([toggled(true, 0)], model)).toThrow(
-      /the model light: its state holds what cannot be compared: a Set/,
+      /the model light: its state contains a value that cannot be compared: a Set/,
     );
   });
 
@@ -242,7 +242,7 @@ describe('checkLinearizable', () => {
     ],
     ['no such model', [], 'regster', /^there is no model "regster"/],
     ['no model', [], undefined, /^a model needs a name/],
-    ['half a model', [], { name: 'x', operations: {} }, /^the model x needs init\(\), a function/],
+    ['half a model', [], { name: 'x', operations: {} }, /^the model x needs the function init\(\)/],
   ])('says what is wrong, where, and what to do: %s', (_, history, model, message) => {
     const check = (): unknown => checkLinearizable(history as GivenHistory, model as string);
     expect(check).toThrow(message);

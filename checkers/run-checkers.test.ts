@@ -246,7 +246,7 @@ describe('coverage', () => {
       expect(await judged(value)).toMatchObject({ valid: true, anomalies: [] });
     });
 
-    const named = /^n2 is connected to n1 at 127\.0\.0\.1:7001, past the links, .*\. Dial elsewhere$/;
+    const named = /^n2 is connected to n1 at 127\.0\.0\.1:7001, which bypasses the links .*\. Dial elsewhere$/;
     it.each([
       ['the nodes sent nothing over them', { used: false, detours: [] }, 1, /^the nodes sent nothing over the links/],
       ['some also talk past them', { used: true, detours: [detour, { ...detour, from: 'n3' }] }, 2, named],

@@ -133,8 +133,9 @@ describe('session guarantees', () => {
       kind: 'not-monotonic-reads',
       key: 'x',
       message:
+        'A session violated monotonic-reads: ' +
         'process 3 read 7 (#4–#5) and later read 5 (#6–#7), so 7 should be older than 5; ' +
-        'but 5 is older than 7 (cas 5 → 7 (#2–#3, process 3) made 7 of 5).',
+        'but 5 is older than 7 (cas 5 → 7 (#2–#3, process 3) replaced 5 with 7).',
       ops: [2, 3, 4, 5, 6, 7],
     });
   });

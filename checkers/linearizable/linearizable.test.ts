@@ -302,7 +302,8 @@ describe('messages', () => {
     });
     expect(result.anomalies[0]?.message).toMatch(
       new RegExp(
-        String.raw`These 3 operations cannot all be right, [^:]+: write 7 \(#60–#61, process 1\), write 8 \(#122–#123, ` +
+        String.raw`These 3 operations cannot all be right, [^:]+: ` +
+          String.raw`write 7 \(#60–#61, process 1\), write 8 \(#122–#123, ` +
           String.raw`process 1\) and read 7 .* 62 completions before #125 can be ordered`,
       ),
     );
