@@ -2,11 +2,12 @@ import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
 /**
- * Files that take minutes, as they wait for real nodes or a browser. They begin first, so that none is left alone at
- * the end: two at a time, of which only one asks much of the processors.
+ * Slow test files, which wait for real nodes or a browser. They start first, so that none runs alone at the end. The
+ * order pairs a file that needs the processor with one that mostly waits.
  */
 const LONG = [
   'tests/ssh',
+  'tests/install',
   'tests/doctor-system',
   'tests/adapter',
   'tests/docker',
@@ -37,7 +38,7 @@ export default defineConfig({
     testTimeout: 30_000,
     hookTimeout: 30_000,
     maxWorkers: 2,
-    /** Tests of one file that run at once: some have three nodes each. */
+    /** The number of concurrent tests in a file. Some start three nodes each. */
     maxConcurrency: 3,
     sequence: { sequencer: LongestFirst },
   },

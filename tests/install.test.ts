@@ -1,0 +1,49 @@
+import { existsSync, mkdirSync, readFileSync, realpathSync, symlinkSync } from 'node:fs';
+import { delimiter, join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { execa } from 'execa';
+import { expect, it } from 'vitest';
+import { scratchFolder } from './command.js';
+import { readPage } from './doc-commands.js';
+
+const ROOT = resolve(import.meta.dirname, '..');
+const { folder } = scratchFolder();
+symlinkSync(ROOT, join(folder, 'faultline'));
+
+const sections = readFileSync(join(ROOT, 'docs/start/install.md'), 'utf8').split(/^## /m).slice(1);
+const [packed = [], fromGit = [], check = []] = sections.map((text) => readPage(text).commands);
+
+/** The environment of a user's shell, without the traces of `npm test`. npm uses its cache where it can. */
+const env = {
+  ...Object.fromEntries(
+    Object.entries(process.env).filter(
+      ([name]) => !/^npm_(?!config_)|^npm_config_local_prefix|^GITHUB_|^NODE_ENV/.test(name),
+    ),
+  ),
+  PATH: (process.env['PATH'] ?? '')
+    .split(delimiter)
+    .filter((entry) => !entry.startsWith(ROOT))
+    .join(delimiter),
+  REPOSITORY: pathToFileURL(ROOT).href,
+  npm_config_prefer_offline: 'true',
+  npm_config_audit: 'false',
+  npm_config_update_notifier: 'false',
+  npm_config_yes: 'false',
+};
+
+it.each([
+  ['file', packed],
+  ['repository', fromGit],
+])('installs from a %s as the manual says, and runs there', { timeout: 600_000 }, async (name, install) => {
+  const cwd = join(folder, name);
+  mkdirSync(cwd);
+  const imports = `node --input-type=module -e 'import { defineSystem } from "faultline"; import "faultline/checkers"'`;
+  for (const { command, exitCode } of [...install, ...check, { command: imports, exitCode: 0 }]) {
+    const ran = await execa(command, { cwd, env, extendEnv: false, shell: true, reject: false, all: true });
+    expect(ran.exitCode, `${command}\n${ran.all}`).toBe(exitCode);
+  }
+  const installed = realpathSync(join(cwd, 'node_modules/faultline'));
+  expect(installed).toContain(realpathSync(cwd));
+  expect(['LICENSE', 'docs/index.md'].filter((file) => !existsSync(join(installed, file)))).toEqual([]);
+  expect(readFileSync(join(cwd, 'results/latest/report.html'), 'utf8')).toContain('stale read');
+});
