@@ -1,7 +1,5 @@
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { referenceText } from '../app/cli/reference.js';
 import { run, scratchFolder } from './command.js';
 
 const { folder, file } = scratchFolder();
@@ -30,7 +28,7 @@ describe('faultline check of a bare history', () => {
     expect(document.anomalies.length).toBeGreaterThan(0);
   });
 
-  it('accepts it with another initial value that nobody contradicts', async () => {
+  it('accepts the history with a matching initial value', async () => {
     const { code } = await run(
       ['check', '-', '--model', 'register', '--init', 'null'],
       STALE.replace('"value":0', '"value":1'),
@@ -59,7 +57,7 @@ describe('faultline check of a bare history', () => {
     expect(err).toMatch(/line 5 was cut off/);
   });
 
-  it('is unknown within no time', async () => {
+  it('is unknown if the time limit is reached', async () => {
     const ops = Array.from({ length: 400 }, (_, i) =>
       ['invoke', 'info'].map((type) => JSON.stringify({ process: i, type, f: 'write', value: i % 3 })).join('\n'),
     );
@@ -77,7 +75,7 @@ describe('faultline check of a bare history', () => {
   });
 });
 
-describe('faultline check judges only what is evidence:', () => {
+describe('faultline check counts only evidence:', () => {
   const lines = (...events: readonly object[]): string => events.map((event) => `${JSON.stringify(event)}\n`).join('');
   const done = (f: string, value: unknown, result: unknown = null, process = 0): readonly object[] => [
     { process, type: 'invoke', f, value },
@@ -121,7 +119,7 @@ describe('faultline check judges only what is evidence:', () => {
       const argv = ['check', '-', '--model', 'cas-register', ...promise];
       const { code, out } = await run(argv, stdin);
       expect([code, out]).toEqual([expected, expect.stringMatching(message)]);
-      // A file is read by other means than standard input.
+      // Files and standard input are read by different code.
       const json = await run(['check', file('evidence.ndjson', stdin), ...argv.slice(2), '--json']);
       expect([json.code, (JSON.parse(json.out) as { readonly valid: unknown }).valid]).toEqual([
         expected,
@@ -143,7 +141,7 @@ describe('faultline check judges only what is evidence:', () => {
     });
   });
 
-  it('says that additions which repeat what was added are not judged by that', async () => {
+  it('says that results which only echo their argument are not checked', async () => {
     const { code, out } = await run(
       ['check', '-', '--model', 'counter'],
       lines(...done('add', 2, 2), ...done('add', 1, 1), ...done('read', null, 3)),
@@ -155,7 +153,7 @@ describe('faultline check judges only what is evidence:', () => {
   });
 });
 
-describe('faultline check takes no option without effect:', () => {
+describe('faultline check never ignores an option:', () => {
   const results = join(folder, 'results');
   const latest = join(results, 'latest');
   beforeAll(async () => {
@@ -203,7 +201,7 @@ describe('faultline check takes no option without effect:', () => {
     });
   });
 
-  it('--init is refused if the model makes nothing of it', async () => {
+  it('--init is refused if the model cannot use it', async () => {
     expect(await run(['check', '-', '--model', 'counter', '--init', '"5"'], STALE)).toMatchObject({
       code: 254,
       err: expect.stringMatching(/--init: "5" is not a state of the model counter/) as string,
@@ -213,7 +211,7 @@ describe('faultline check takes no option without effect:', () => {
     expect((await run(['check', '-', '--model', 'fifo-queue', '--init', '[1]'], dequeue)).code).toBe(1);
   });
 
-  it('--keyed takes keys out of values in ndjson too, and is asked for where it is missing', async () => {
+  it('--keyed also works for ndjson, and is suggested when it is missing', async () => {
     const keyed = file('keyed.ndjson', STALE.replaceAll(/"value":(\w+)/g, '"value":[8,$1]').replace('[8,0]', '[8,1]'));
     expect((await run(['check', keyed, '--model', 'register', '--keyed'])).out).toMatch(/1 key[^]*✓ VALID/);
     expect((await run(['check', keyed, '--model', 'register'])).err).toMatch(
@@ -280,7 +278,7 @@ describe('mistakes end with one clear message, no stack trace, and exit code 254
 });
 
 describe('faultline', () => {
-  it('shows its help without an error, and usage with one when nothing was asked', async () => {
+  it('shows its help, and exits with a usage error if there is no command', async () => {
     expect((await run(['--help'])).code).toBe(0);
     expect((await run(['test', '--help'])).out).toMatch(/--nemesis/);
     expect((await run([])).code).toBe(254);
@@ -316,19 +314,15 @@ describe('faultline', () => {
     expect((await run(['test', '--dry-run', '--seed', '7'])).out).toBe((await run(['plan', '--seed', '7'])).out);
   });
 
-  it('notices a variable that is no option', async () => {
+  it('warns about an unknown environment variable', async () => {
     expect((await run(['plan', '--seed', '1', '--time', '2s'], '', { FAULTLINE_NODSE: '3' })).err).toMatch(
       /FAULTLINE_NODSE/,
     );
   });
-
-  it('has a reference page that is not stale (node bin/faultline.js reference > docs/reference/options.md)', () => {
-    expect(readFileSync(new URL('../docs/reference/options.md', import.meta.url), 'utf8')).toBe(referenceText());
-  });
 });
 
 describe('faultline doctor', () => {
-  it('says which faults need a system that helps, and who does', async () => {
+  it('says which faults need support from the system, and which systems have it', async () => {
     const { out } = await run(['doctor', '--cluster', 'local', '--verbose']);
     expect(out.replace(/\s+/g, ' ')).toMatch(
       /if +fault transfer +the system itself can hand leadership over to another node, as paxos and etcd can/,

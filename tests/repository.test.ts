@@ -13,8 +13,8 @@ function tracked(): readonly string[] {
 }
 
 /**
- * Places where time and chance enter: everywhere else they are handed in, so that a seed decides and a simulation can
- * replace them.
+ * The only files that may read a clock or draw random numbers. All others receive both as arguments, so that a seed
+ * determines the run and a simulation can replace them.
  */
 const CLOCKS = [
   /^src\/(time|random)\//,
@@ -37,10 +37,8 @@ describe('the repository', () => {
     expect(culprits).toEqual([]);
   });
 
-  it('has no file longer than 400 lines, except the generated reference', () => {
-    expect(withoutData.filter((name) => name !== 'docs/reference/options.md' && linesOf(name).length > 400)).toEqual(
-      [],
-    );
+  it('has no file longer than 400 lines', () => {
+    expect(withoutData.filter((name) => linesOf(name).length > 400)).toEqual([]);
   });
 
   it('has every file and folder that the docs name', () => {
@@ -51,7 +49,7 @@ describe('the repository', () => {
     expect(paths.filter((path) => !existsSync(join(ROOT, path)))).toEqual([]);
   });
 
-  it('reads no clock and rolls no dice outside src/time and src/random', () => {
+  it('uses clocks and randomness only through src/time and src/random', () => {
     const culprits = tracked()
       .filter((name) => name.endsWith('.ts') && !CLOCKS.some((place) => place.test(name)))
       .filter((name) =>
@@ -62,14 +60,14 @@ describe('the repository', () => {
     expect(culprits).toEqual([]);
   });
 
-  it('sets no deadline that the garbage collector may take away: within() instead of AbortSignal.timeout', () => {
+  it('uses within() instead of AbortSignal.timeout, whose timer can be garbage collected', () => {
     const culprits = tracked()
       .filter((name) => name.endsWith('.ts') && !/^src\/time\/within\.ts$|\.test\.ts$|\/testing\//.test(name))
       .filter((name) => /\bAbortSignal\.timeout\(/.test(readFileSync(join(ROOT, name), 'utf8')));
     expect(culprits).toEqual([]);
   });
 
-  it('takes deadlines of a run from its clock: within() alone is real time, which a simulation has none of', () => {
+  it('takes the deadlines of a run from its clock, so that they work in a simulation', () => {
     const culprits = tracked()
       .filter(
         (name) =>

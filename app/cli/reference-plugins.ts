@@ -1,0 +1,108 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { formatDuration } from '../../src/options/option-spec.js';
+import { TEST_OPTIONS } from '../../src/options/test-options.js';
+import type { ClientParts } from '../../src/plugin/define-client.js';
+import type { SystemDraft } from '../../src/plugin/define-system.js';
+import { leaderLimitMs, recoveryLimitMs, startLimitMs } from '../../src/plugin/limits.js';
+import { HEAL_MS } from '../run/record/heal-phase.js';
+import { CALL_MS } from '../run/record/recording.js';
+import { DEFAULT_LIMITS } from '../registry/models.js';
+import { packageFolder } from '../shared/package-folder.js';
+
+/** The fields of `defineSystem`, the most common first. The type keeps the list complete. */
+export const SYSTEM_FIELDS: Readonly<Record<keyof SystemDraft, string>> = {
+  name: 'Required. The name for `--system`: lowercase letters, digits and dashes.',
+  workloads: 'Required. The names of the workloads that the client supports.',
+  install: '`(node, run)` prepares a node before its first start, for example with `node.upload` or `node.exec`.',
+  start: "Required. `(node, run)` returns the command line of a node's program, which must stay in the foreground.",
+  ready:
+    '`(node, run, signal)` throws until the node answers, and is retried. By default, a node is ready when its ' +
+    'first port accepts connections.',
+  client: 'Required. An object with the fields below, or the result of `defineCommandClient`.',
+  options:
+    "The system's options with their defaults, such as `{ fsync: true }`, or a zod schema. An array lists " +
+    'the allowed values, of which the first is the default. Set an option with ' +
+    '`-o fsync=false`, and read it from `run.systemOptions`.',
+  nodes: 'The number of nodes. Defaults to 5, and to 3 for `faultline doctor`.',
+  ports: "The names of the ports that a node listens on. Defaults to `['client']`.",
+  peerPorts:
+    "The ports that nodes use among themselves, which network faults affect. Use `['client']` if one port serves " +
+    'both clients and peers. Defaults to `peer` if `ports` has it.',
+  durable: '`false` if the system loses its data when its program exits. Faults that stop programs are then skipped.',
+  stopSignal: 'The signal that stops the program gracefully. Defaults to `SIGTERM`.',
+  promise:
+    '`(options)` returns a [promise](workloads.md#promises) that is weaker than linearizability, such as ' +
+    "`'monotonic-reads'` for replicas that lag behind.",
+  recoveryMs: 'The time after the last fault within which every client must succeed again.',
+  startMs: 'The time within which a node must answer after it starts or restarts.',
+  detectionMs: 'The longest time that the system needs to notice a lost member. Faults last longer than this.',
+  unbearable:
+    "Faults that the system is not designed to survive, each with a reason: `{ 'disk lost-directory': '...' }`. " +
+    'They are skipped.',
+  packages: "Debian packages to add to faultline's Docker image. On other clusters, install them yourself.",
+  image: "A Docker image to use instead of faultline's.",
+  description: 'One line for lists. Defaults to the name.',
+  quorum: '`(options, nodes)` returns how many nodes suffice to serve every operation. Defaults to a majority.',
+  status:
+    '`(node, run, signal)` returns what a node reports about itself. All fields are optional: `leader` (a node ' +
+    'name), `term` (changes with each new leader) and `role` (`leader`, `primary` or `master` if the node leads). ' +
+    'It is used to aim faults at the leader, never for a verdict. One node that knows the leader is enough.',
+  primaries:
+    '`(run, signal)` returns the names of the current leaders, the newest first. Defaults to what `status` reports. ' +
+    'If both are defined, faults use `primaries`, and leader changes are counted from `status` if it names a leader.',
+  statusMs: 'The timeout of `status` and `primaries`.',
+  capabilities: 'The faults that the adapter itself implements: `membership`, `transfer` or `power-loss`.',
+  members: 'Functions that remove and add members, for `--nemesis members`.',
+  transfer: '`(leader, to, run, signal)` transfers leadership, for `--nemesis transfer`. Throws if that is refused.',
+  powerLoss: '`(node, run)` discards the writes that were not synced, for `--nemesis power`.',
+  appendOnlyFiles: '`(files)` returns the files that the program only appends to, in which writes may be torn.',
+  simulate: 'An implementation of the system for the simulation.',
+  bugs: 'Bugs that `--bug` can switch on.',
+  controls: 'Settings in which one of these bugs must not cause a violation.',
+};
+
+/** The fields of a system's `client`. */
+export const CLIENT_FIELDS: Readonly<Record<keyof ClientParts<unknown>, string>> = {
+  setup: '`(run, signal)` runs once, after all nodes are ready and before any client connects. Create tables here.',
+  connect: "Required. `({ node }, run, signal)` returns one client's connection to its node.",
+  operations:
+    'Required. A function `(connection, { key, value }, signal)` for each operation, which returns the result or ' +
+    'throws. The signal aborts when the operation times out.',
+  isDefinite:
+    '`(error)` returns true if the operation had no effect and never will. By default, only errors created with ' +
+    '`failed` are definite.',
+  readOnly: "The operations that change nothing, so that any error counts as failed. Defaults to `['read']`.",
+  close: '`(connection)` closes a connection.',
+};
+
+/** Rows of: what is limited, the default, and how to change it. */
+export const TIME_LIMITS: readonly (readonly string[])[] = [
+  ['A node starts or restarts', formatDuration(startLimitMs({})), '`startMs`'],
+  ['A client connects, or performs an operation', TEST_OPTIONS.callTimeout.defaultText, '`--call-timeout`'],
+  ['`status` or `primaries` answers', formatDuration(leaderLimitMs({})), '`statusMs`'],
+  ['A fault lasts', TEST_OPTIONS.faultLength.defaultText, '`detectionMs`, `--fault-length`'],
+  ['A nemesis starts or stops a fault', formatDuration(CALL_MS), 'grows with `startMs`'],
+  ['A nemesis heals its faults at the end', formatDuration(HEAL_MS), 'grows with `startMs`'],
+  ['Every client succeeds after healing', formatDuration(recoveryLimitMs({})), '`recoveryMs`, `--liveness-bound`'],
+  ['A checker decides', formatDuration(DEFAULT_LIMITS.timeLimitMs), '`faultline check --time-limit`'],
+];
+
+/** The members of an interface with their doc comments, read from the type declarations that the package ships. */
+export function membersOf(module: string, name: string): Readonly<Record<string, string>> {
+  const text = readFileSync(join(packageFolder(), 'dist/src', `${module}.d.ts`), 'utf8');
+  const body = new RegExp(`^export interface ${name}\\b.*?\\{\\n(.*?)^\\}`, 'ms').exec(text)?.[1] ?? '';
+  // A member is one line, or continues on lines that are indented further or start with a brace.
+  const members = body.matchAll(/^ {4}(?:\/\*\*([^]*?)\*\/\s+)?(\w.*(?:\n {4}[ }].*)*)/gm);
+  const oneLine = (lines: string): string =>
+    lines
+      .replace(/^\s*\*/gm, '')
+      .replace(/\s+/g, ' ')
+      .trim();
+  return Object.fromEntries(
+    [...members].map(([, doc = '', member = '']) => [
+      oneLine(member.replace(/\/\*[^]*?\*\/|readonly |;$/g, '')),
+      oneLine(doc),
+    ]),
+  );
+}
