@@ -13,7 +13,7 @@ export const stackless = workload('stackless', () => { throw 'no generator'; });
 export default defineSystem({
   name: 'mydb',
   workloads: ['register', 'broken', 'stackless'],
-  options: { reads: 'quorum' },
+  options: { reads: 'quorum', log: ['sync', 'lazy'] },
   promise: ({ reads }) => { if (reads !== 'quorum') throw new Error('bad reads'); },
   start: () => ['true'],
   client: { connect: () => ({}), operations: { read: () => null, write: () => null } },
@@ -22,6 +22,7 @@ export default defineSystem({
 
 it.each([
   ['-o reads=snyc', 254, /system "mydb": promise: bad reads \(my.*db\.mjs:10\)/],
+  ['-o log=lzay', 254, /not an allowed value\. Did you mean lazy\?/],
   ['-o raeds=sync', 254, /faultline\S* reference --plugin '.*my db\.mjs' lists/],
   ['--workload broken', 255, /no generator\n.*comes from the plug-in .*my db\.mjs/],
   ['--workload stackless', 255, /no generator\n.*may come from a plug-in \(.*my db\.mjs\)/],
