@@ -78,7 +78,7 @@ async function optionsPage(context: CliContext): Promise<Blocks> {
 
 function commandBlocks(command: Command, parent: string): Blocks {
   const name = `${parent} ${command.name()}`;
-  const bugs = parent === 'faultline explore' ? explorations[command.name()]?.bugs : undefined;
+  const explored = command.name() === 'explore' ? Object.values(explorations) : [];
   return [
     `## ${code(name)}`,
     command
@@ -92,7 +92,10 @@ function commandBlocks(command: Command, parent: string): Blocks {
         ...command.options.map(({ flags, description }) => [code(flags), description]),
       ],
     ),
-    bugs === undefined ? '' : `Bugs for \`--bug\`: ${bugs.map((bug) => code(bug.name)).join(', ')}.`,
+    ...explored.map(
+      (model) =>
+        `${code(model.name)}: ${model.description} Bugs: ${model.bugs.map((bug) => code(bug.name)).join(', ')}.`,
+    ),
     ...command.commands.flatMap((child) => commandBlocks(child, name)),
   ];
 }
