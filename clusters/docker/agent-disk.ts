@@ -133,7 +133,7 @@ async function trace(spec: AgentDiskSpec, injection: string, mark: string, effec
       );
       const calls = callsIn(await logs());
       await remove();
-      end = { observed: calls > 0, evidence: `${calls} calls of fsync ${effect}` };
+      end = { observed: calls > 0, evidence: `${calls} ${calls === 1 ? 'call' : 'calls'} of fsync ${effect}` };
       return end;
     },
   };

@@ -116,7 +116,7 @@ describe.skipIf(obstacle !== undefined)(
       await expect.poll(synced, { timeout: 10_000 }).toBeGreaterThan(before + 1);
       expect(await fault?.end()).toMatchObject({
         observed: true,
-        evidence: expect.stringMatching(/^[1-9]\d* calls of fsync took 20 ms longer$/) as unknown,
+        evidence: expect.stringMatching(/^[1-9]\d* calls? of fsync took 20 ms longer$/) as unknown,
       });
     }, 60_000);
 
