@@ -130,7 +130,7 @@ describe('a violation in a priority queue', () => {
     const quick = quickPriorityQueue(historyColumns(script(...lines)), undefined);
     if (quick.kind !== 'invalid') expect.fail(quick.kind);
     expect([quick.violation.kind, quick.violation.operations.length]).toEqual([kind, size]);
-    expect('message' in quick.violation && quick.violation.message).toMatch(/^\S.*\.$/);
+    expect(quick.violation.message).toMatch(/^\S.*\.$/);
   });
 
   it.each([

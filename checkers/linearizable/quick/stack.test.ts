@@ -122,7 +122,7 @@ describe('a violation in a stack', () => {
     const quick = quickStack(historyColumns(script(...lines)), undefined);
     if (quick.kind !== 'invalid') expect.fail(quick.kind);
     expect([quick.violation.kind, quick.violation.operations.length]).toEqual([kind, size]);
-    expect('message' in quick.violation && quick.violation.message).toMatch(/^\S.*\.$/);
+    expect(quick.violation.message).toMatch(/^\S.*\.$/);
   });
 
   it.each([
