@@ -63,6 +63,7 @@ export default defineSystem({
         if (mistake === 'fills' && ++added > 20) throw failed('53100', 'the disk is full');
         if (mistake === 'retries') return add(AbortSignal.any([signal, AbortSignal.timeout(1500)]))
           .catch((error) => (signal.aborted || neverConnected(error) ? Promise.reject(error) : add(signal)));
+        if (mistake === 'mistypes') throw failed('busy', { cause: 1 });
         if (mistake === 'sleeps') return add();
         if (mistake === 'queues') return add(signal)
           .catch((error) => (neverConnected(error) ? waiting(signal) : Promise.reject(error)));

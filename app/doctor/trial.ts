@@ -1,4 +1,5 @@
 import type { Cluster } from '../../src/control/cluster.js';
+import { FaultlineError } from '../../src/errors.js';
 import { clients, timeLimit, type Generator } from '../../src/generator/index.js';
 import { canonical } from '../../src/history/canonical.js';
 import { commonestError } from '../../src/history/commonest-error.js';
@@ -160,7 +161,11 @@ export class Trial {
       signal: this.#signal,
     });
     this.#signal.throwIfAborted();
-    return this.#ops.slice(first).filter(({ type }) => type !== 'invoke');
+    const completions = this.#ops.slice(first).filter(({ type }) => type !== 'invoke');
+    const bad = completions.find(({ error }) => error?.code === 'bad-outcome');
+    if (bad === undefined) return completions;
+    const hint = 'Fix this in the adapter. A run has to record such an outcome as unknown.';
+    throw new FaultlineError('bad-client', `${bad.f}: ${bad.error?.message ?? ''}`, { hint });
   }
 
   /** Closes the remaining clients. */

@@ -14,25 +14,20 @@ export class Failed extends Error {
 
 /**
  * Creates the error that an operation throws when it definitely had no effect: `throw failed('cas-mismatch')`. Use a
- * short, stable, kebab-case code. Throws FaultlineError `bad-client` (usage) if an argument is not a string.
+ * short, stable, kebab-case code. If an argument is not a string, the outcome is unknown, and its error says why.
  */
 export function failed(code: string, message?: string): Error {
-  if (typeof code !== 'string') throw new BadFailure('first', code);
+  if (typeof code !== 'string') return new BadFailure('first', code);
   // A message taken from a server's JSON may be null.
   if (message === undefined || message === null) return new Failed({ code });
-  if (typeof message !== 'string') throw new BadFailure('second', message);
+  if (typeof message !== 'string') return new BadFailure('second', message);
   return new Failed({ code, message });
 }
 
-/** Thrown when `failed` is called with an argument that is not a string. */
-export class BadFailure extends FaultlineError {
-  declare readonly hint: string;
-
+/** The result of calling `failed` with an argument that is not a string. */
+export class BadFailure extends Error {
   constructor(position: 'first' | 'second', value: unknown) {
-    super('bad-client', `the ${position} argument of failed(code, message) must be a string, not ${typeName(value)}`, {
-      kind: 'usage',
-      hint: "Pass a short code and an optional message, as in throw failed('not-leader', error.message).",
-    });
+    super(`the ${position} argument of failed(code, message) must be a string, not ${typeName(value)}`);
   }
 }
 

@@ -128,10 +128,11 @@ describe('failed', () => {
     ['write', [], 'first', 'undefined'],
   ])('names the wrong argument in a %s: %j', async (f, args, position, type) => {
     const outcome = invoke(f, () => Promise.reject(untyped(...args)));
-    await expect(outcome).rejects.toMatchObject({ code: 'bad-client', exitCode: 254 });
-    await expect(outcome).rejects.toThrow(
-      `the client of mydb: ${f}: the ${position} argument of failed(code, message) must be a string, not ${type}`,
-    );
+    const message = `the ${position} argument of failed(code, message) must be a string, not ${type}`;
+    expect(await outcome).toEqual({
+      type: 'info',
+      error: { code: 'bad-outcome', message: expect.stringContaining(message) as unknown },
+    });
   });
 
   it('treats a null message as absent', async () => {
@@ -140,6 +141,6 @@ describe('failed', () => {
   });
 
   it('is not recorded as a success when it is returned instead of thrown', async () => {
-    await expect(invoke('write', () => failed('busy'))).rejects.toThrow('instead of throwing it');
+    await expect(invoke('write', () => failed('busy'))).resolves.toEqual({ type: 'fail', error: { code: 'busy' } });
   });
 });

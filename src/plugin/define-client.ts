@@ -161,18 +161,17 @@ class PartedClient<C> implements Client {
     let result: unknown;
     try {
       result = await operation(this.connection, call, signal);
+      // `return failed(...)` must not be recorded as a success.
+      if (result instanceof Failed || result instanceof BadFailure) throw result;
     } catch (thrown) {
       if (thrown instanceof Failed) return { type: 'fail', error: thrown.error };
       if (thrown instanceof BadFailure)
-        throw mistake(this.system, call.f, messageWithPlace(thrown), thrown.hint, thrown);
+        return { type: 'info', error: { code: 'bad-outcome', message: messageWithPlace(thrown) } };
       if (isSlip(thrown) && !this.worked.has(call.f))
         throw mistake(this.system, call.f, messageWithPlace(thrown), 'Fix this error in the adapter.', thrown);
       const definite = reads || (!signal.aborted && this.parts.isDefinite?.(thrown) === true);
       return { type: definite ? 'fail' : 'info', error: opErrorOf(signal.aborted ? signal.reason : thrown) };
     }
-    // The result of a write is ignored, so a failure that is returned would be recorded as a success.
-    if (result instanceof Failed)
-      throw mistake(this.system, call.f, 'it returned failed(...) instead of throwing it', 'Write throw failed(...).');
     this.worked.add(call.f);
     if (call.f === 'cas' && result === false) return { type: 'fail', error: { code: 'cas-mismatch' } };
     if (ECHOES.has(call.f)) return { type: 'ok', value: call.value };
