@@ -35,9 +35,9 @@ const MARKS = { ok: 'ok', failed: 'FAILED', 'not-checked': 'skipped' } as const;
 export async function examineAdapter(asked: AdapterOptions, context: CliContext): Promise<number> {
   const { cluster = ['local'], json = false, verbose = false } = asked;
   const provider = lookUp('cluster', cluster[0] ?? 'local', clusters);
-  if (cluster.length !== 1 || provider.virtual !== undefined)
+  if (cluster.length !== 1 || provider.virtual !== undefined || provider.hosts === true)
     throw usageError(
-      `--cluster ${cluster.join(',')}: checking an adapter needs exactly one cluster of real nodes`,
+      `--cluster ${cluster.join(',')}: checking an adapter needs exactly one cluster of processes or containers`,
       'Use --cluster local or docker.',
     );
   const system = lookUp('system', asked.system, systems);
