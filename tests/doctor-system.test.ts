@@ -201,6 +201,11 @@ describe('faultline doctor --system', () => {
     120_000,
   );
 
+  it.concurrent('names a wrong argument of failed', async () => {
+    const { findings } = await doctor('--plugin', './totals.mjs', '--system', 'totals', '-o', 'mistake=mistypes');
+    expect(findings.find(({ status }) => status === 'failed')?.detail).toMatch(/^add: the second argument of failed/);
+  }, 120_000);
+
   it.concurrent('finds changes that are refused again and again, and quotes the error', async () => {
     const { findings } = await doctor('--plugin', './totals.mjs', '--system', 'totals', '-o', 'mistake=fills');
     expect(findings.find(({ check }) => check === 'answers')).toMatchObject({
