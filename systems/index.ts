@@ -5,9 +5,9 @@ import { paxosSystem } from './paxos/index.js';
 import { redisSystem } from './redis/index.js';
 import { synodSystem } from './synod/index.js';
 
-/** The built-in systems under test. One with switchable bugs is also listed in bugs.ts. */
+/** The built-in systems under test. Systems with switchable bugs must also be listed in bugs.ts. */
 export const SYSTEMS: readonly System[] = [paxosSystem, synodSystem, etcdSystem, redisSystem, natsSystem];
 
-/** What can be explored exhaustively. */
+/** The models for exhaustive exploration. */
 export { replicaExploration } from './paxos/explore/replica/index.js';
 export { synodExploration } from './paxos/explore/single-decree/index.js';

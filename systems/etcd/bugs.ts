@@ -1,6 +1,6 @@
 import type { BugInfo } from '../../src/index.js';
 
-/** Ways to use etcd that break what a user may take for granted. etcd itself does as it says. */
+/** Ways of using etcd that break guarantees a user may take for granted. etcd itself behaves as documented. */
 export const ETCD_BUGS = [
   {
     name: 'serializable-reads',

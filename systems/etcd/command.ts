@@ -1,15 +1,15 @@
 import { FaultlineError, type Node, type ProgramSpec, type Run } from '../../src/index.js';
 import { etcdOptions } from './etcd-options.js';
 
-/** A member as the others are told of it. */
+/** A member as it is advertised to the others. */
 export interface MemberAddress {
   readonly name: string;
   readonly peerUrl: string;
 }
 
 /**
- * The one address under which all members know a node. Where every node dials another address to reach it, which is how
- * links are cut without root, it is the node's alias.
+ * Returns the single address by which all members know a node. If each peer dials a different address to reach it
+ * (which is how links are cut without root), this is the node's alias.
  */
 export function addressOf(node: Node, run: Run): MemberAddress {
   const { port } = node.listen('peer');
@@ -18,7 +18,10 @@ export function addressOf(node: Node, run: Run): MemberAddress {
   return { name: node.name, peerUrl: `http://${host}:${port}` };
 }
 
-/** How etcd is started on a node. `members`: all first ones; or those that it joins, itself among them. */
+/**
+ * Builds the etcd command for a node. `members` lists the initial cluster, or the cluster that the node joins,
+ * including itself.
+ */
 export function etcdProgram(
   node: Node,
   run: Run,

@@ -8,7 +8,7 @@ interface Asked {
   readonly path: string;
   readonly body: Readonly<Record<string, unknown>>;
 }
-/** What the node does: answers with a status and a body, never, or by breaking the connection. */
+/** The node answers with a status and a body, hangs, or breaks the connection. */
 type Reply = readonly [status: number, body: unknown] | 'hang' | 'break';
 
 const servers: Server[] = [];
@@ -19,7 +19,7 @@ afterEach(() => {
   }
 });
 
-/** A client of a node that does what the script says, and what the node was asked. */
+/** Returns a client of a scripted node, and the requests that the node receives. */
 async function clientOf(
   script: (asked: Asked, count: number) => Reply,
   setting: { readonly options?: unknown; readonly workload?: string } = {},
@@ -69,7 +69,7 @@ function invoke(client: Client, f: string, value: unknown = null, ms = 2000): Pr
   return client.invoke({ f, key: 'k', value } satisfies Call, realClock().within(ms));
 }
 
-describe('what becomes of a write', () => {
+describe("the outcome of a write", () => {
   it.each<[string, Reply, Outcome['type'], string]>([
     ['a time-out of etcd', refused('etcdserver: request timed out'), 'info', 'etcd-error'],
     [
@@ -94,7 +94,7 @@ describe('what becomes of a write', () => {
     expect(asked).toHaveLength(1);
   });
 
-  it('is not known when its time is up, and is known when nobody listened', async () => {
+  it("is unknown after a timeout, and failed if the connection was refused", async () => {
     const { client } = await clientOf(() => 'hang');
     expect(await invoke(client, 'write', 5, 100)).toMatchObject({ type: 'info' });
     expect(await invoke(await open(1), 'write', 5)).toMatchObject({ type: 'fail', error: { code: 'not-connected' } });
@@ -102,7 +102,7 @@ describe('what becomes of a write', () => {
 });
 
 describe('an operation', () => {
-  it('cas is one transaction on the value, and fails where that was another one', async () => {
+  it("cas is a single transaction that fails if the value differs", async () => {
     const { client, asked } = await clientOf((_, count) => done(count === 1 ? { succeeded: true } : {}));
     expect(await invoke(client, 'cas', [1, 2])).toEqual({ type: 'ok', value: [1, 2] });
     expect(await invoke(client, 'cas', [1, 2])).toMatchObject({ type: 'fail', error: { code: 'cas-mismatch' } });
@@ -115,7 +115,7 @@ describe('an operation', () => {
     });
   });
 
-  it('append changes what it has read, unless somebody was quicker', async () => {
+  it("append updates the value it read, unless another client changed it first", async () => {
     const { client, asked } = await clientOf(({ path }, count) =>
       done(path === '/v3/kv/range' ? { kvs: [entry([3], 5)] } : { succeeded: count === 2 }),
     );
@@ -127,12 +127,12 @@ describe('an operation', () => {
     expect(await invoke(client, 'append', 4)).toMatchObject({ type: 'fail', error: { code: 'conflict' } });
   });
 
-  it('append had no effect if it could not read', async () => {
+  it("append fails if its initial read fails", async () => {
     const { client } = await clientOf(() => 'break');
     expect(await invoke(client, 'append', 4)).toMatchObject({ type: 'fail', error: { code: 'not-read' } });
   });
 
-  it('add is an element for a set and an amount for a counter', async () => {
+  it("add inserts an element into a set, or increments a counter", async () => {
     const set = await clientOf(({ path }) => done(path === '/v3/kv/range' ? { kvs: [entry(4), entry('x')] } : {}), {
       workload: 'set',
     });
@@ -146,7 +146,7 @@ describe('an operation', () => {
     expect(await invoke(counter.client, 'add', 4)).toEqual({ type: 'ok', value: 7 });
   });
 
-  it('acquire and release need a free lock and its own grant', async () => {
+  it("acquire requires a free lock, and release requires the matching grant", async () => {
     const { client, asked } = await clientOf((_, count) => done({ succeeded: count % 2 === 1 }, 12), {
       workload: 'lock',
     });
@@ -176,13 +176,13 @@ describe('a read', () => {
   it.each([
     [{ reads: 'serializable' }, { type: 'fail', error: { code: 'behind' } }],
     [{}, { type: 'ok', value: null }],
-  ])('with %j from a node that came back with less than the client has seen is %j', async (options, outcome) => {
+  ])("with %j from a node that restarted at an older revision is %j", async (options, outcome) => {
     const { client } = await clientOf((_, count) => done({}, count === 1 ? 9 : 8), { options });
     await invoke(client, 'write', 1);
     expect(await invoke(client, 'read')).toMatchObject(outcome);
   });
 
-  it('never leaves anything in doubt', async () => {
+  it("never has an unknown outcome", async () => {
     const { client } = await clientOf(() => refused('etcdserver: request timed out'));
     expect(await invoke(client, 'read')).toMatchObject({
       type: 'fail',

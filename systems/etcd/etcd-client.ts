@@ -13,28 +13,27 @@ import { Gateway } from './gateway.js';
 import { LeaseKeeper } from './lease.js';
 import { changeIf, get, getAll, put } from './store.js';
 
-/** What a client has of its node. */
+/** A client's connection to its node. */
 interface Connection {
   readonly http: Exchanger;
   readonly gateway: Gateway;
   /** Whether the workload's keys are sets. */
   readonly sets: boolean;
   readonly serializable: boolean;
-  /** Whether reads may be old, but not older than what the client has seen. */
+  /** Whether reads may be stale, as long as they are no older than the revision the client has seen. */
   readonly session: boolean;
-  /** Keeps the locks that hang on leases, where they do. */
+  /** Renews the lock's lease. Set only with the bug lease-lock. */
   readonly leases: LeaseKeeper | undefined;
-  /** The greatest revision that an answer had. */
+  /** The highest revision in any response so far. */
   seen: number;
 }
 
 /**
- * Clients that stay with their node and try nothing twice: a transaction whose condition does not hold had no effect
- * and fails.
+ * Clients that stay with their node and never retry. A transaction whose condition is false has no effect and fails.
  *
- * A list or a counter is one value, read and then changed unless somebody else was quicker. A set is a key for each
- * element, read as one range. A lock is a key with the name of the grant, made if there is none and removed by that
- * name; it never expires, so that it is a lock also for a client that is slow or cut off.
+ * A list or counter is a single value, updated by a read followed by a conditional write. A set has one key per element
+ * and is read as a range. A lock is a key that holds the name of the grant: it is created only if absent, and deleted
+ * only if the name matches. It never expires, so it stays exclusive even if its holder is slow or partitioned.
  */
 export const etcdClients: ClientAdapter = defineClient({
   connect: async ({ node, process }, run): Promise<Connection> => {
@@ -111,8 +110,8 @@ async function read(connection: Connection, { key }: Call, signal: AbortSignal):
 }
 
 /**
- * A node that was killed may come back with an older copy. Where reads are served from that a session does not go on
- * with less than it has seen; where they must be the latest, an older one is to be shown.
+ * A killed node may restart with an older copy of the data. With serializable reads, the session rejects revisions
+ * older than it has seen. With linearizable reads, the stale value goes into the history for the checker to find.
  */
 function refuseOlder(connection: Connection, revision: number): void {
   if (connection.session && revision < connection.seen)
@@ -124,7 +123,7 @@ function saw(connection: Connection, revision: number): void {
   connection.seen = Math.max(connection.seen, revision);
 }
 
-/** Reads a value and puts another in its place, if it is still there. Gives the new one. */
+/** Reads a value and replaces it, provided it has not changed in between. Returns the new value. */
 async function modify<T>(
   gateway: Gateway,
   key: Key | undefined,

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { ETCD_BUGS } from './bugs.js';
 
-/** The options of etcd, as `faultline test -o name=value` gives them. */
+/** The etcd options, set with `faultline test -o name=value`. */
 export const etcdOptions = z.strictObject({
   reads: z
     .enum(['linearizable', 'serializable'])

@@ -1,10 +1,9 @@
 import { failed, FaultlineError, isRecord, type Endpoint, type Exchanger } from '../../src/index.js';
 
 /**
- * Refusals that come before a request is proposed, or from Raft when it does not take the proposal: it had no effect
- * and never will. By etcd's sources (etcdserver/v3_server.go, raft/raft.go in 3.4). Not among them: "request timed out"
- * in all its forms, "server stopped", and "database space exceeded", which etcd also says of a write that it has
- * carried out.
+ * Errors that etcd returns before it proposes a request, or when Raft drops the proposal. Such a request never takes
+ * effect (see etcdserver/v3_server.go and raft/raft.go in etcd 3.4). The list deliberately omits all forms of "request
+ * timed out", "server stopped", and "database space exceeded", which etcd also returns for writes that it has applied.
  */
 const REFUSALS: ReadonlyMap<string, string> = new Map([
   ['etcdserver: too many requests', 'too-many-requests'],
@@ -13,15 +12,15 @@ const REFUSALS: ReadonlyMap<string, string> = new Map([
   ['raft proposal dropped', 'proposal-dropped'],
 ]);
 
-/** The signal ends an exchange before that, milliseconds. */
+/** Upper bound for a request, in milliseconds. The caller's signal normally aborts it sooner. */
 const LONGEST_MS = 60_000;
 
-/** What every answer begins with. */
+/** The header of every response. */
 export interface Header {
-  /** Of the node's store: grows by one with every change. */
+  /** The revision of the node's store, which increases by one with every change. */
   readonly revision: number;
   readonly term: number;
-  /** Number of the node that answered, in decimal. */
+  /** The ID of the responding member, in decimal. */
   readonly member: string;
 }
 
@@ -30,7 +29,7 @@ export interface Answer {
   readonly body: Readonly<Record<string, unknown>>;
 }
 
-/** etcd's v3 API as JSON over HTTP, at one node. */
+/** A client for one node's v3 API, as JSON over HTTP. */
 export class Gateway {
   readonly #http: Exchanger;
   readonly #endpoint: Endpoint;
@@ -41,8 +40,8 @@ export class Gateway {
   }
 
   /**
-   * Asks once. Throws what `failed` makes if the request certainly had no effect, and FaultlineError (`timeout`,
-   * `connection-lost`, `bad-answer`, `etcd-error`) if nobody knows.
+   * Sends a request once. Throws a `failed` error if it definitely had no effect, or a FaultlineError (`timeout`,
+   * `connection-lost`, `bad-answer`, `etcd-error`) if the outcome is unknown.
    */
   async ask(path: string, body: unknown, signal: AbortSignal): Promise<Answer> {
     const answer = await this.post(path, body, signal);
@@ -81,7 +80,7 @@ function headerOf(header: unknown): Header {
   };
 }
 
-/** A number of 64 bits as JSON has it: a text. */
+/** Reads a 64-bit number, which the JSON API encodes as a string. */
 export function textOf(value: unknown): string {
   return typeof value === 'string' || typeof value === 'number' ? String(value) : '0';
 }

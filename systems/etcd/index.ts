@@ -6,11 +6,11 @@ import { etcdOptions } from './etcd-options.js';
 import { etcdMembers, transferLeadership } from './members.js';
 import { askStatus, leadersOf, nodeStatusOf } from './status.js';
 
-/** etcd, as it is installed on the nodes: 3.4 or newer. */
+/** The adapter for etcd 3.4 or newer, which must be installed on the nodes. */
 export const etcdSystem = defineSystem({
   name: 'etcd',
   description: 'etcd 3.4 or newer, as it is installed: a replicated store of keys.',
-  // The third answers before the node has found the others.
+  // The metrics port responds even before the node has found its peers.
   ports: ['client', 'peer', 'metrics'],
   peerPorts: ['peer'],
   options: etcdOptions,
@@ -19,8 +19,8 @@ export const etcdSystem = defineSystem({
   workloads: ['register', 'append', 'set', 'counter', 'lock'],
   packages: ['etcd-server'],
   capabilities: ['membership', 'transfer'],
-  // One that finds an empty disk, and nobody to ask, begins anew under its old name: what it had acknowledged is gone,
-  // and no majority may count on it.
+  // A member with an empty disk and no reachable peer starts over under its old name. It has lost entries that it
+  // acknowledged, so it must not count toward a majority.
   unbearable: { 'disk lost-directory': 'a member of etcd that has lost its data must be replaced' },
   members: etcdMembers,
   transfer: transferLeadership,

@@ -2,8 +2,8 @@ import { FaultlineError, type Clock } from '../../src/index.js';
 import { textOf, type Gateway } from './gateway.js';
 
 /**
- * Keeps one lease alive at a time, as etcd's client library does: it asks again every third of its life, and goes on
- * doing so when that fails.
+ * Keeps one lease alive at a time. Like etcd's client library, it renews after each third of the TTL and keeps trying
+ * when a renewal fails.
  */
 export class LeaseKeeper {
   readonly #gateway: Gateway;
@@ -17,7 +17,7 @@ export class LeaseKeeper {
     this.#clock = clock;
   }
 
-  /** A new lease; it runs out by itself unless it is kept. */
+  /** Obtains a new lease, which expires unless it is passed to `keep`. */
   async grant(signal: AbortSignal): Promise<string> {
     const { body } = await this.#gateway.ask('/v3/lease/grant', { TTL: String(this.#seconds) }, signal);
     const id = textOf(body['ID']);
@@ -32,7 +32,7 @@ export class LeaseKeeper {
     void this.#renew(id, keeping.signal);
   }
 
-  /** Lets the lease run out. Idempotent. */
+  /** Lets the lease expire. Idempotent. */
   drop(): void {
     this.#keeping?.abort();
     this.#keeping = undefined;
@@ -41,7 +41,7 @@ export class LeaseKeeper {
   async #renew(id: string, signal: AbortSignal): Promise<void> {
     const pauseMs = (this.#seconds * 1000) / 3;
     while (!signal.aborted) {
-      // Whoever cannot renew it is not told that the lock is lost: that is the bug.
+      // This is the bug: a client that cannot renew its lease is not notified that it has lost the lock.
       await this.#gateway
         .ask('/v3/lease/keepalive', { ID: id }, this.#clock.within(pauseMs, signal))
         .catch(() => undefined);

@@ -4,15 +4,14 @@ import type { Gateway } from './gateway.js';
 import { askStatus, membersAt, withGateway, type EtcdMember } from './status.js';
 import { put } from './store.js';
 
-/** How long one node is given to answer: a change that Raft has to agree on, milliseconds. */
+/** How long a node has to commit a change through Raft and respond, in milliseconds. */
 const ANSWER_MS = 2000;
 const PAUSE_MS = 100;
-/** Nobody waits longer; the signal ends it before, milliseconds. */
+/** Upper bound for waiting, in milliseconds. The caller's signal normally aborts sooner. */
 const LONGEST_MS = 60_000;
 
 /**
- * Members come and go by etcd's own commands, one at a time. A node that comes back does so as a new member, on an
- * empty disk.
+ * Adds and removes members one at a time through etcd's API. A returning node joins as a new member with an empty disk.
  */
 export const etcdMembers: Members = {
   remove: async (nodes, run, signal) => {
@@ -20,8 +19,8 @@ export const etcdMembers: Members = {
   },
   add: async (node, run, signal) => {
     const members = await enlist(node, run, signal);
-    // Not before: the others counted on what it had, and whoever started it meanwhile would have started a member that
-    // had forgotten that.
+    // Wipe only now. Until this point the others relied on the node's data, and a restart would have brought back a
+    // member that had lost it.
     await node.wipe();
     const present = run.cluster.nodes.filter(
       ({ name }) => name === node.name || members.some((member) => member.node === name),
@@ -33,7 +32,7 @@ export const etcdMembers: Members = {
       'existing',
     );
     const joined = async (): Promise<boolean> => {
-      // It ends by itself where it cannot ask the others who they are.
+      // etcd exits if it cannot fetch the member list from its peers.
       if ((await node.state()) === 'stopped') {
         await node
           .start(program)
@@ -89,14 +88,14 @@ export async function transferLeadership(
   });
 }
 
-/** Makes the node's address one of a new member. Gives the members as they are then. */
+/** Registers the node's address as a new member, and returns the resulting member list. */
 async function enlist(node: Node, run: Run, signal: AbortSignal): Promise<readonly EtcdMember[]> {
   const { peerUrl } = addressOf(node, run);
   let expelled = false;
   return atAnyOther(node, run, signal, async (gateway, bounded) => {
     const members = await membersAt(gateway, run, bounded);
-    // The answer to an attempt was lost. One from before may have acknowledged something, though it was never known to
-    // have started.
+    // An earlier attempt succeeded, but its response was lost. A member that predates this call is never reused: it may
+    // have acknowledged entries even if it is not listed as started.
     if (expelled && members.some((member) => member.node === node.name && !member.started)) return members;
     await expel(gateway, node, run, bounded);
     expelled = true;
@@ -106,14 +105,14 @@ async function enlist(node: Node, run: Run, signal: AbortSignal): Promise<readon
 }
 
 async function remove(node: Node, run: Run, signal: AbortSignal): Promise<void> {
-  // It ends by itself when it hears of it.
+  // etcd exits when it learns that it has been removed.
   node.expectEnd(true);
   await atAnyOther(node, run, signal, (gateway, bounded) => expel(gateway, node, run, bounded));
 }
 
 /**
- * Takes a node out if it is a member, and waits for a change that the others have agreed on without it: a majority of
- * them has all that came before.
+ * Removes the node if it is a member, then waits for a write to commit without it. That proves that a majority of the
+ * remaining members has all earlier entries.
  */
 async function expel(gateway: Gateway, node: Node, run: Run, signal: AbortSignal): Promise<void> {
   const current = (await membersAt(gateway, run, signal)).find((member) => member.node === node.name);
@@ -122,8 +121,8 @@ async function expel(gateway: Gateway, node: Node, run: Run, signal: AbortSignal
 }
 
 /**
- * Asks the other nodes in turn until one has done it. Throws FaultlineError `members-unchanged` with what the last one
- * said.
+ * Tries the other nodes in turn until one succeeds. Once the signal aborts, throws a FaultlineError `members-unchanged`
+ * with the last error.
  */
 async function atAnyOther<T>(
   node: Node | undefined,

@@ -2,13 +2,13 @@ import { exchangerFor, isRecord, type Node, type NodeStatus, type Run } from '..
 import { addressOf } from './command.js';
 import { Gateway, textOf } from './gateway.js';
 
-/** Nobody waits longer for a status, milliseconds. */
+/** Timeout for a status request, in milliseconds. */
 const STATUS_MS = 2000;
 
-/** What a node says of itself, and whom it takes for members. Numbers of members are texts. */
+/** A node's status and its view of the membership. Member IDs are strings. */
 export interface EtcdStatus {
   readonly member: string;
-  /** `0`: it knows of none. */
+  /** `0` if the node knows of no leader. */
   readonly leader: string;
   readonly term: number;
   readonly revision: number;
@@ -19,19 +19,19 @@ export interface EtcdStatus {
 
 export interface EtcdMember {
   readonly id: string;
-  /** The node that it lives on; undefined: none of the run's. */
+  /** The node that the member runs on, or undefined if it is not part of this run. */
   readonly node: string | undefined;
   /** Whether it has ever started. */
   readonly started: boolean;
 }
 
-/** Does something with the API of a node. */
+/** Calls `use` with a client for the node's API. */
 export async function withGateway<T>(node: Node, run: Run, use: (gateway: Gateway) => Promise<T>): Promise<T> {
   using http = exchangerFor(run.cluster);
   return await use(new Gateway(http, node.endpoint('client')));
 }
 
-/** The node's status, or undefined if it gives none in time. */
+/** Returns the node's status, or undefined if it does not respond in time. */
 export async function askStatus(node: Node, run: Run, signal: AbortSignal): Promise<EtcdStatus | undefined> {
   const bounded = run.clock.within(STATUS_MS, signal);
   return withGateway(node, run, async (gateway) => {
@@ -49,7 +49,7 @@ export async function askStatus(node: Node, run: Run, signal: AbortSignal): Prom
   }).catch(() => undefined);
 }
 
-/** The members as one node knows them. */
+/** Returns one node's view of the membership. */
 export async function membersAt(gateway: Gateway, run: Run, signal: AbortSignal): Promise<readonly EtcdMember[]> {
   const { body } = await gateway.ask('/v3/cluster/member/list', {}, signal);
   const nodes = new Map(run.cluster.nodes.map((node) => [addressOf(node, run).peerUrl, node.name]));
@@ -64,7 +64,7 @@ export async function membersAt(gateway: Gateway, run: Run, signal: AbortSignal)
   });
 }
 
-/** For the monitor. */
+/** Converts a status to the monitor's format. */
 export function nodeStatusOf(status: EtcdStatus): NodeStatus {
   const { member, leader, term, revision, raftIndex, appliedIndex, members } = status;
   const believed = members.find(({ id }) => id === leader)?.node;
@@ -76,7 +76,7 @@ export function nodeStatusOf(status: EtcdStatus): NodeStatus {
   };
 }
 
-/** Names of the nodes that lead, newest term first. */
+/** Returns the names of the nodes that claim to be leader, highest term first. */
 export async function leadersOf(run: Run, signal: AbortSignal): Promise<readonly string[]> {
   const answers = await Promise.all(
     run.cluster.nodes.map(async ({ name }, i) => ({

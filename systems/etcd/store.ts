@@ -1,7 +1,7 @@
 import { FaultlineError, isRecord } from '../../src/index.js';
 import type { Answer, Gateway } from './gateway.js';
 
-/** A key with what it holds: any JSON. */
+/** A key's value, which can be any JSON. */
 export interface Entry {
   readonly value: unknown;
   /** Revision of its last change. */
@@ -14,7 +14,7 @@ export type Condition =
   | { readonly key: string; readonly is: 'unchanged'; readonly since: number }
   | { readonly key: string; readonly is: 'value'; readonly value: unknown };
 
-/** A change of a transaction. */
+/** The write that a transaction performs. */
 export type Change =
   | { readonly put: string; readonly value: unknown; readonly lease?: string }
   | { readonly remove: string };
@@ -30,7 +30,7 @@ export async function get(
   return { entry: entriesOf(answer)[0], revision: answer.header.revision };
 }
 
-/** All entries whose key begins so, as they were at one moment. */
+/** Returns all entries with the given key prefix, read at a single revision. */
 export async function getAll(
   gateway: Gateway,
   prefix: string,
@@ -45,12 +45,12 @@ export async function getAll(
   return { entries: entriesOf(answer), revision: answer.header.revision };
 }
 
-/** Gives the revision of the change. */
+/** Writes a value and returns the revision of the write. */
 export async function put(gateway: Gateway, key: string, value: unknown, signal: AbortSignal): Promise<number> {
   return (await gateway.ask('/v3/kv/put', { key: encoded(key), value: encodedValue(value) }, signal)).header.revision;
 }
 
-/** Makes the change if the condition holds, in one transaction. Gives whether it did, and the revision of that. */
+/** Applies the change atomically if the condition holds. Returns whether it was applied, and the revision. */
 export async function changeIf(
   gateway: Gateway,
   condition: Condition,
@@ -96,7 +96,7 @@ function entriesOf({ body }: Answer): readonly Entry[] {
   });
 }
 
-/** The first key after all that begin so. The prefix ends in an ASCII character. */
+/** Returns the first key after all keys with this prefix. The prefix must end in an ASCII character. */
 function after(prefix: string): string {
   return prefix.slice(0, -1) + String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1);
 }

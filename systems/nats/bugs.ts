@@ -1,6 +1,6 @@
 import type { BugInfo } from '../../src/index.js';
 
-/** Ways to use JetStream that break what a user may take for granted. */
+/** Ways of using JetStream that break guarantees a user may take for granted. */
 export const NATS_BUGS = [
   {
     name: 'direct-reads',

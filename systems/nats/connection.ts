@@ -2,7 +2,7 @@ import { connect, type Socket } from 'node:net';
 import { failed, FaultlineError, messageOf, type Clock, type Endpoint } from '../../src/index.js';
 import { encodeMessage, LineParser, type Message, type ServerLine } from './wire.js';
 
-/** Who we are, and what we know of the protocol. */
+/** The CONNECT options, which identify the client and the protocol features it supports. */
 const HELLO = {
   verbose: false,
   pedantic: false,
@@ -13,32 +13,32 @@ const HELLO = {
   version: '1',
 };
 
-/** Name of the subscription for all answers. */
+/** The name of the subscription that receives all replies. */
 const ANSWERS = 'answers';
 
 /**
- * While a stream has no leader, which may take ten seconds, every request is answered at once that nobody listens.
- * Whoever asks is held back for so long, so as not to ask without a pause, milliseconds.
+ * Delay before reporting "no responders", in milliseconds. While a stream has no leader, which can last ten seconds,
+ * every request fails immediately, and clients would otherwise spin.
  */
 const NOBODY_MS = 100;
 const NOBODY = failed('no-responders', 'nobody listens to that subject');
 
-/** Who waits for messages. */
+/** A caller that is waiting for messages. */
 interface Listener {
   readonly take: (message: Message) => void;
   readonly end: (error: Error) => void;
 }
 
 /**
- * A connection of a client to its server. It dials when it is first needed, and again after it broke, but never sends
- * anything twice. Every request is answered at a subject of its own, so that an answer that comes late is nobody's.
+ * A client's connection to its server. It connects on first use and reconnects after a failure, but never resends. Each
+ * request has its own reply subject, so a late reply cannot be matched to another request.
  */
 export class NatsConnection implements Disposable {
   readonly #endpoint: Endpoint;
   readonly #clock: Clock;
-  /** Begins the subjects at which it is answered; nobody else has it. */
+  /** The prefix of the reply subjects, unique to this connection. */
   readonly #inbox: string;
-  /** By a subject of ours, or by the name of a subscription. */
+  /** Keyed by reply subject or subscription name. */
   readonly #listeners = new Map<string, Listener>();
   #socket: Socket | undefined;
   #asked = 0;
@@ -50,8 +50,9 @@ export class NatsConnection implements Disposable {
   }
 
   /**
-   * Publishes a message and gives the body of the one answer. Throws what `failed` makes if it reached nobody
-   * (`not-connected`, `no-responders`), and FaultlineError `connection-lost` or the signal's reason if nobody knows.
+   * Publishes a message and returns the body of its reply. Throws a `failed` error (`not-connected`, `no-responders`)
+   * if it was not delivered. If the outcome is unknown, throws a FaultlineError `connection-lost` or the signal's
+   * reason.
    */
   async request(
     subject: string,
@@ -71,8 +72,8 @@ export class NatsConnection implements Disposable {
   }
 
   /**
-   * Publishes a request for messages of a stream, and gives those that come, up to the first that is `last`. Throws
-   * like `request`.
+   * Requests messages from a stream and returns them, up to the first one that satisfies `last`. Throws the same errors
+   * as `request`.
    */
   async gather(
     subject: string,
@@ -81,7 +82,7 @@ export class NatsConnection implements Disposable {
     signal: AbortSignal,
   ): Promise<readonly Message[]> {
     const socket = this.#socket ?? (await this.#dial(signal));
-    // They come with their own subjects: only the subscription tells whose they are.
+    // Stream messages keep their original subjects, so only the subscription identifies the request.
     const [inbox, subscription] = [`${this.#inbox}.messages.${this.#asked}`, `s${this.#asked++}`];
     const ask = (): unknown => socket.write(`SUB ${inbox} ${subscription}\r\n${encodeMessage(subject, inbox, body)}`);
     try {
@@ -95,7 +96,7 @@ export class NatsConnection implements Disposable {
     this.#break(new FaultlineError('closed', 'the connection was closed'));
   }
 
-  /** Asks, and gives the messages that come for a subject or subscription of ours. */
+  /** Calls `ask`, then collects the messages for the named reply subject or subscription. */
   async #listen(
     name: string,
     ask: () => unknown,
@@ -110,7 +111,7 @@ export class NatsConnection implements Disposable {
           if (message.status === 503) return reject(NOBODY);
           messages.push(message);
           if (!last(message)) return;
-          // What comes after it, perhaps with it, is nobody's.
+          // Ignore later messages, even if they arrive in the same chunk.
           this.#listeners.delete(name);
           resolve(messages);
         };
@@ -129,8 +130,8 @@ export class NatsConnection implements Disposable {
   }
 
   /**
-   * A socket whose subscription the server knows. Nothing has been asked of it before, so that whatever goes wrong is a
-   * failure.
+   * Connects and waits until the server has registered the subscription. No request has been sent yet, so any error is
+   * a definite failure.
    */
   async #dial(signal: AbortSignal): Promise<Socket> {
     const socket = connect({ ...this.#endpoint, noDelay: true });

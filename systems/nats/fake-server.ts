@@ -1,6 +1,6 @@
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 
-/** What a client has published. */
+/** A message that a client has published. */
 export interface Published {
   readonly subject: string;
   readonly inbox: string;
@@ -9,8 +9,8 @@ export interface Published {
 }
 
 /**
- * What becomes of a request: the body of the answer, or bytes as they are; nobody listens; no answer; the connection
- * breaks.
+ * How the server handles a request: it replies with a body or raw bytes, reports no responders, stays silent, or breaks
+ * the connection.
  */
 export type Behaviour = (
   published: Published,
@@ -20,10 +20,7 @@ export const NO_RESPONDERS = Symbol('no responders');
 export const SILENCE = Symbol('silence');
 export const BREAK = Symbol('break');
 
-/**
- * For tests: speaks as much of the protocol of NATS as clients need, answers as it is told, and notes what it was
- * asked.
- */
+/** A scripted server for tests. It implements just enough of the NATS protocol for the client, and records requests. */
 export class FakeNats implements AsyncDisposable {
   readonly asked: Published[] = [];
   behaviour: Behaviour = () => SILENCE;

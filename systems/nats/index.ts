@@ -4,7 +4,7 @@ import { natsClients } from './nats-client.js';
 import { natsOptions, replicasOf } from './nats-options.js';
 import { leadersOf, statusOf } from './status.js';
 
-/** NATS with JetStream, as it is installed on the nodes: 2.9 or newer. */
+/** The adapter for NATS 2.9 or newer with JetStream, which must be installed on the nodes. */
 export const natsSystem = defineSystem({
   name: 'nats',
   description: 'NATS 2.9 or newer with JetStream, as it is installed: replicated streams of messages.',
@@ -15,10 +15,10 @@ export const natsSystem = defineSystem({
   promise: (options) => (natsOptions.parse(options).reads === 'confirmed' ? undefined : 'monotonic-reads'),
   quorum: (options, nodes) => {
     const replicas = replicasOf(natsOptions.parse(options), nodes);
-    // The others may be those that have no replica.
+    // In the worst case, the available nodes include every node that has no replica.
     return Math.max(majoritySize(nodes), nodes - replicas + majoritySize(replicas));
   },
-  // Its elections take four to nine seconds, and one may fail.
+  // Elections take four to nine seconds, and the first one may fail.
   recoveryMs: 60_000,
   workloads: ['register', 'set', 'append', 'counter', 'lock'],
   packages: ['nats-server'],
@@ -30,8 +30,8 @@ export const natsSystem = defineSystem({
 });
 
 /**
- * How a server is started: it dials all others, and tells everybody the one address at which it is reached, so that no
- * way between two nodes goes round their link.
+ * Builds the server command. Each server dials all others and advertises a single address, so no route between two
+ * nodes bypasses their link.
  */
 function natsProgram(node: Node, run: Run): CommandLine {
   const { nodes } = run.cluster;
@@ -47,7 +47,7 @@ function natsProgram(node: Node, run: Run): CommandLine {
     cluster_name: 'faultline',
     cluster: `nats://${peer.host}:${peer.port}`,
     cluster_advertise: `${announced.host}:${announced.port}`,
-    // Itself among them: by their number the first leader knows how many servers it has to wait for.
+    // Include the node itself, because the first leader counts the routes to know how many servers to wait for.
     routes: nodes.map((other) => routeTo(other === node ? peer : node.peer(other.name, 'peer'))).join(','),
   };
   return ['nats-server', '--jetstream', ...Object.entries(flags).map(([name, value]) => `--${name}=${value}`)];

@@ -14,26 +14,26 @@ import { natsOptions, replicasOf, type NatsOptions } from './nats-options.js';
 import { ask, lastAnywhere, lastAtLeader, messagesUpTo, publish, STREAM, subjectOf, type Entry } from './stream.js';
 
 /**
- * The stream is there, and all its replicas are up to date, within so long after the start, milliseconds. Elections
- * take up to nine seconds.
+ * Time allowed for the stream to be created and all replicas to catch up, in milliseconds. Elections take up to nine
+ * seconds.
  */
 const SETUP_MS = 60_000;
 const ATTEMPT_MS = 5000;
 
-/** What a client has of its node. */
+/** A client's connection to its node. */
 interface Connection {
   readonly nats: NatsConnection;
   readonly reads: NatsOptions['reads'];
   readonly workload: string;
 }
 
-/** Workloads whose keys are all their messages; of the others a key is its last message. */
+/** Workloads in which a key's value consists of all its messages. In the others, it is the last message. */
 const LOGS: ReadonlySet<string> = new Set(['set', 'append']);
 
 /**
- * Clients that stay with their node and publish nothing twice. A register, a counter or a lock is the last message of a
- * subject, changed by publishing on condition that it is still the last; an element of a set or a list is a message of
- * its own.
+ * Clients that stay with their node and never retry. A register, counter or lock is the last message of a subject, and
+ * is updated by a publish that succeeds only if that message is still the last. Each element of a set or list is a
+ * separate message.
  */
 export const natsClients: ClientAdapter = defineClient({
   connect: ({ node, process }, run): Connection => {
@@ -47,7 +47,7 @@ export const natsClients: ClientAdapter = defineClient({
   setup: createStream,
   operations: {
     read: async ({ nats, reads, workload }, { key }, signal) => {
-      // An empty message marks what was there when the read began.
+      // An empty message marks the end of the stream at the start of the read.
       if (LOGS.has(workload)) return messagesUpTo(nats, key, await publish(nats, key, undefined, signal), signal);
       if (reads === 'direct') return lastAnywhere(nats, key, signal);
       return (await (reads === 'leader' ? lastAtLeader : confirmed)(nats, key, signal)).value;
@@ -74,7 +74,7 @@ export const natsClients: ClientAdapter = defineClient({
     release: async ({ nats }, { key, value }, signal) => {
       const last = await seen(nats, key, signal);
       if (last.value === value) return void (await publish(nats, key, null, signal, last.sequence));
-      // The answer may be an old one: what it says counts if nothing has changed since.
+      // The read may have been stale, so confirm it with a conditional publish.
       await publish(nats, key, last.value, signal, last.sequence);
       throw failed('not-held', 'that grant does not hold the lock');
     },
@@ -82,22 +82,20 @@ export const natsClients: ClientAdapter = defineClient({
   close: ({ nats }) => nats[Symbol.dispose](),
 });
 
-/**
- * The last message at one moment between question and answer: the same is published once more, if it is still the last.
- */
+/** Reads the last message linearizably, by republishing it on the condition that it is still the last. */
 async function confirmed(nats: NatsConnection, key: Key | undefined, signal: AbortSignal): Promise<Entry> {
   const { sequence, value } = await lastAtLeader(nats, key, signal);
   return { sequence: await publish(nats, key, value, signal, sequence), value };
 }
 
-/** The last message, for a change of it that is published on condition. Without it nothing is changed. */
+/** Reads the last message before a conditional publish. If this read fails, the operation has had no effect. */
 async function seen(nats: NatsConnection, key: Key | undefined, signal: AbortSignal): Promise<Entry> {
   return lastAtLeader(nats, key, signal).catch((error: unknown) => {
     throw failed('not-read', messageOf(error));
   });
 }
 
-/** Makes the stream, and waits until all its replicas are up to date. */
+/** Creates the stream and waits until all its replicas are up to date. */
 async function createStream(run: Run, signal: AbortSignal): Promise<void> {
   const { nodes } = run.cluster;
   const options = natsOptions.parse(run.systemOptions);
@@ -108,7 +106,7 @@ async function createStream(run: Run, signal: AbortSignal): Promise<void> {
     num_replicas: replicasOf(options, nodes.length),
     max_msgs_per_subject: LOGS.has(run.workload) ? -1 : 1,
     allow_direct: true,
-    // Nothing is ever published twice, so that nothing has to be recognized.
+    // Clients never retry, so deduplication is not needed.
     duplicate_window: 100_000_000,
   };
   using nats = new NatsConnection((nodes[0] ?? missing()).endpoint('client'), `${run.id}-setup`, run.clock);

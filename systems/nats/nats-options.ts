@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { NATS_BUGS } from './bugs.js';
 
-/** The options of NATS, as `faultline test --system nats -o name=value` gives them. */
+/** The NATS options, set with `faultline test --system nats -o name=value`. */
 export const natsOptions = z.strictObject({
   replicas: z.int().min(1).max(5).optional().describe('copies of the stream (all nodes, at most 5)'),
   storage: z.enum(['file', 'memory']).default('file').describe('where a node keeps the stream'),
@@ -20,7 +20,7 @@ export const natsOptions = z.strictObject({
 
 export type NatsOptions = z.infer<typeof natsOptions>;
 
-/** Copies of the stream on so many nodes. */
+/** Returns the number of stream replicas in a cluster of the given size. */
 export function replicasOf({ replicas }: Pick<NatsOptions, 'replicas'>, nodes: number): number {
   return Math.min(replicas ?? 5, nodes);
 }

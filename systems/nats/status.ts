@@ -1,12 +1,12 @@
 import { exchangerFor, isRecord, type Node, type NodeStatus, type Run } from '../../src/index.js';
 import { STREAM } from './stream.js';
 
-/** Nobody waits longer for a status, milliseconds. */
+/** Timeout for a status request, in milliseconds. */
 const STATUS_MS = 2000;
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** How a node sees the stream, by its monitoring port; undefined if it does not answer. */
+/** Reads a node's view of the stream from its monitoring port. Returns undefined if the node does not respond. */
 export async function statusOf(node: Node, run: Run, signal: AbortSignal): Promise<NodeStatus | undefined> {
   using http = exchangerFor(run.cluster);
   const exchange = await http.exchange('GET', node.endpoint('monitor'), '/jsz?accounts=true&streams=true', undefined, {
@@ -32,8 +32,8 @@ export async function statusOf(node: Node, run: Run, signal: AbortSignal): Promi
 }
 
 /**
- * Nodes that take themselves to lead the stream, the one with the latest message first: one that was cut off may not
- * know yet that another was elected.
+ * Returns the nodes that claim to lead the stream, highest sequence number first. A partitioned leader may not know yet
+ * that it has been replaced.
  */
 export async function leadersOf(run: Run, signal: AbortSignal): Promise<readonly string[]> {
   const answers = await Promise.all(

@@ -2,28 +2,28 @@ import { failed, FaultlineError, isRecord, type Key } from '../../src/index.js';
 import type { NatsConnection } from './connection.js';
 import type { Message } from './wire.js';
 
-/** The one stream of a run. */
+/** The name of the run's only stream. */
 export const STREAM = 'faultline';
 
-/** An error code of JetStream's API: there is no message like that. */
+/** JetStream's error code for "no message found". */
 const NO_MESSAGE = 10037;
 /**
- * Refusals that come before a message is proposed to the other replicas, or that all of them agree on: it is not in the
- * stream and never will be. The second is of 2.11 and later, where another one is on its way.
+ * Rejections that happen before a message is proposed, or that all replicas agree on, so the message is never stored.
+ * NATS 2.11 and later use the second code when another message is in flight.
  */
 const WRONG_LAST_SEQUENCE = [10071, 10164];
 const NOT_LEADER = 'raft: not leader';
 
-/** A request for more messages than a stream of ours ever has, nanoseconds and messages. */
+/** A pull request for more messages than any test stream holds. `expires` is in nanoseconds. */
 const EVERYTHING = { batch: 1_000_000, expires: 60_000_000_000 };
-/** A consumer that nobody deletes goes by itself after so long, nanoseconds. */
+/** How long an abandoned consumer lasts before the server deletes it, in nanoseconds. */
 const FORGOTTEN_NS = 10_000_000_000;
 
 /** The last message of a subject. */
 export interface Entry {
-  /** Its number in the stream; 0: there is none. */
+  /** The sequence number in the stream, or 0 if there is no message. */
   readonly sequence: number;
-  /** Any JSON; null if there is none. */
+  /** Any JSON value, or null if there is no message. */
   readonly value: unknown;
 }
 
@@ -32,7 +32,9 @@ export function subjectOf(key: Key | undefined): string {
   return `${STREAM}.${key ?? ''}`;
 }
 
-/** Asks JetStream's API, and gives its answer. Throws FaultlineError `nats-error` with what it says is wrong. */
+/**
+ * Calls the JetStream API and returns the response. Throws a FaultlineError `nats-error` if the API reports an error.
+ */
 export async function ask(
   connection: NatsConnection,
   request: string,
@@ -46,9 +48,9 @@ export async function ask(
 }
 
 /**
- * Adds a message and gives its number, once the replicas have agreed on it. `after`: only if the last one of the
- * subject has that number (0: if there is none); throws `failed('conflict')` otherwise. `value` undefined: an empty
- * message.
+ * Publishes a message and returns its sequence number once it is committed. With `after`, the subject's last message
+ * must have that sequence number (0 for none), or this throws `failed('conflict')`. An undefined `value` publishes an
+ * empty message.
  */
 export async function publish(
   connection: NatsConnection,
@@ -70,7 +72,7 @@ export async function publish(
   return seq;
 }
 
-/** The last message of a key, as the node that leads the stream has it, or takes itself to. */
+/** Reads a key's last message from a node that considers itself the stream leader. */
 export async function lastAtLeader(
   connection: NatsConnection,
   key: Key | undefined,
@@ -84,7 +86,7 @@ export async function lastAtLeader(
   return { sequence: seq, value: valueIn(Buffer.from(data, 'base64').toString('utf8')) };
 }
 
-/** The last message of a key, as any replica has it. */
+/** Reads a key's last message from any replica. */
 export async function lastAnywhere(
   connection: NatsConnection,
   key: Key | undefined,
@@ -94,8 +96,8 @@ export async function lastAnywhere(
 }
 
 /**
- * The messages of a key in their order, up to the one with that number: by a consumer, which a replica serves from its
- * own copy as soon as it has them all.
+ * Returns a key's messages in order, up to the given sequence number. It uses a consumer, which a replica serves from
+ * its local copy once it has them all.
  */
 export async function messagesUpTo(
   connection: NatsConnection,
@@ -125,7 +127,9 @@ export async function messagesUpTo(
   return messages.flatMap(({ body }) => (body === '' ? [] : [valueIn(body)]));
 }
 
-/** The number of a message that a consumer sent: `$JS.ACK.<stream>.<consumer>.<deliveries>.<number>...` */
+/**
+ * Extracts the sequence number from a delivery's reply subject: `$JS.ACK.<stream>.<consumer>.<deliveries>.<number>...`
+ */
 function sequenceOf({ reply }: Message): number {
   return Number(reply?.split('.')[5]);
 }

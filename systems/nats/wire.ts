@@ -1,4 +1,4 @@
-/** What a server sends. */
+/** A protocol line from the server. */
 export type ServerLine =
   | { readonly kind: 'message'; readonly message: Message }
   | { readonly kind: 'ping' }
@@ -8,21 +8,21 @@ export type ServerLine =
 
 /** A message that was published. */
 export interface Message {
-  /** What it was published to. A consumer hands on messages of a stream with their first subject. */
+  /** The subject it was published to. A consumer delivers stream messages under their original subject. */
   readonly subject: string;
-  /** Name of the subscription that it came by. */
+  /** The name of the subscription that received it. */
   readonly subscription: string;
-  /** Where an answer is expected; the server uses it for what it knows of a message of a stream. */
+  /** The reply subject. For stream messages, the server encodes metadata in it. */
   readonly reply: string | undefined;
-  /** The status in its headers, if there is one: 503 says that nobody listens to the subject. */
+  /** The status code in the headers, if any. 503 means that the subject has no responders. */
   readonly status: number | undefined;
   readonly body: string;
 }
 
-/** What was read, and where the next line begins; undefined: its end has not come yet. */
+/** A parsed line and the offset of the next one, or undefined if the line is incomplete. */
 type Read = { readonly line: ServerLine; readonly end: number } | undefined;
 
-/** A message as a client publishes it, with headers. */
+/** Encodes a publish command with headers. */
 export function encodeMessage(
   subject: string,
   reply: string,
@@ -36,14 +36,11 @@ export function encodeMessage(
   return `HPUB ${subject} ${reply} ${length} ${length + Buffer.byteLength(body)}\r\n${head}${body}\r\n`;
 }
 
-/**
- * Makes lines and messages of the bytes of a connection, wherever these are cut. Throws TypeError for what is not the
- * protocol of NATS.
- */
+/** Parses a byte stream into lines and messages, however it is split. Throws a TypeError on a protocol violation. */
 export class LineParser {
   #bytes = Buffer.alloc(0);
 
-  /** Takes more bytes, and gives what is whole now. */
+  /** Consumes more bytes and returns the lines that are now complete. */
   feed(bytes: Uint8Array): readonly ServerLine[] {
     this.#bytes = this.#bytes.length === 0 ? Buffer.from(bytes) : Buffer.concat([this.#bytes, bytes]);
     const lines: ServerLine[] = [];
@@ -82,7 +79,7 @@ function lineAt(bytes: Buffer, start: number): Read {
   }
 }
 
-/** `words`: subject, name of the subscription, perhaps where to answer, and a length. */
+/** `words` holds the subject, the subscription name, an optional reply subject, and a length. */
 function messageAt(
   bytes: Buffer,
   start: number,

@@ -29,8 +29,8 @@ describe('honest controls', () => {
 });
 
 /**
- * Whether a leader that hears nobody answers a read by its lease: at once, and a minute later, when its wall clock has
- * been set back by as much.
+ * Whether an isolated leader serves a lease read, first immediately and then a minute later, after its wall clock has
+ * been set back by a minute.
  */
 function leaseReads(bugs: readonly string[]): readonly boolean[] {
   let monotonic = 5000;
@@ -52,12 +52,12 @@ function leaseReads(bugs: readonly string[]): readonly boolean[] {
     return solo.replies.has(solo.request(read));
   };
   const first = answered();
-  // A minute goes by; the wall clock, set back by one, shows what it did.
+  // A minute passes, but the wall clock has been set back and shows the same time.
   monotonic += 60_000;
   return [first, answered()];
 }
 
-it('lease-wall-clock: a lease ends, whatever the wall clock is set to', () => {
+it("lease-wall-clock: a lease expires regardless of the wall clock", () => {
   const [right, wrong] = [leaseReads([]), leaseReads(['lease-wall-clock'])];
   expect([right, wrong]).toEqual([
     [true, false],

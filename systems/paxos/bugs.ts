@@ -2,10 +2,7 @@ import type { ControlInfo } from '../../src/index.js';
 import type { CoreBug } from './core/rules/bug.js';
 import { CORE_BUGS } from './core/rules/catalogue.js';
 
-/**
- * The switchable bugs of the server around the core: what a careless implementation would leave out between the core
- * and the disk.
- */
+/** The switchable bugs of the server that hosts the core: mistakes in its use of the disk and the clock. */
 const SERVER_BUGS = [
   {
     name: 'skip-fsync',
@@ -24,7 +21,7 @@ const SERVER_BUGS = [
     part: 'durability',
     faults: ['power'],
     workloads: ['register', 'append', 'counter'],
-    // Every snapshot begins a piece: until the first all goes to one that was there at the start.
+    // Each snapshot starts a new log segment. Until then, all records go to the segment created at startup.
     setting: { snapshotEvery: 25 },
     symptom:
       'Acknowledged writes are lost when the power of several nodes fails: whole files with them. ' +
@@ -60,7 +57,7 @@ const SERVER_BUGS = [
     part: 'durability',
     faults: ['disk', 'partition', 'kill'],
     workloads: ['register', 'append'],
-    // One long log is hit more often than many files.
+    // Disk faults hit one long log more often than many short ones.
     setting: { snapshotEvery: 0 },
     symptom: 'A node whose disk was damaged has forgotten what it promised and accepted: acknowledged writes are lost.',
     kind: 'safety',
@@ -101,13 +98,13 @@ const SERVER_BUGS = [
   },
 ] as const satisfies readonly CoreBug[];
 
-/** All bugs of the service, those of the core first. */
+/** All bugs of the service, starting with the core's. */
 export const PAXOS_BUGS = [...CORE_BUGS, ...SERVER_BUGS] as const;
 
-/** Faults in which every program goes on, and with it all that it has in memory. */
+/** Faults that never terminate a process, so no in-memory state is lost. */
 const NOBODY_ENDS = ['partition', 'pause', 'slow', 'packet', 'clock'] as const;
 
-/** Bugs in settings that hide them: what fails there is a false alarm. */
+/** Bugs in settings where they are harmless. Any failure in such a run is a false alarm. */
 export const PAXOS_CONTROLS: readonly ControlInfo[] = [
   {
     name: 'ack-before-fsync-without-an-end',
@@ -127,23 +124,23 @@ export const PAXOS_CONTROLS: readonly ControlInfo[] = [
   },
 ];
 
-/** What clocks a program has, milliseconds. */
+/** The clocks available to a program, in milliseconds. */
 export interface Clocks {
   monotonicMs(): number;
   wallMs(): number;
   every(ms: number, run: () => void): unknown;
 }
 
-/** The clock of leases and timers, milliseconds, as the bugs that are switched on would have it. */
+/** Returns the clock for leases and timers, in milliseconds, with any enabled clock bugs applied. */
 export function clockFor(bugs: readonly string[], clocks: Clocks): () => number {
   const clock = bugs.includes('lease-wall-clock') ? () => clocks.wallMs() : () => clocks.monotonicMs();
   return bugs.includes('lease-cached-clock') ? cached(clock, clocks) : clock;
 }
 
-/** How often a clock is read that is not read for every event, milliseconds. */
+/** The refresh interval of the cached clock, in milliseconds. */
 const CACHE_MS = 100;
 
-/** A clock that is read at intervals only, where a bug does so. */
+/** Caches a clock's reading, for the bug lease-cached-clock. */
 function cached(clock: () => number, clocks: Clocks): () => number {
   let now = clock();
   clocks.every(CACHE_MS, () => {

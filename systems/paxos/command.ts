@@ -6,7 +6,7 @@ import { paxosOptions, type PaxosOptions } from './paxos-options.js';
 /** The compiled server program. */
 export const PROGRAM = new URL('./server/main.js', import.meta.url);
 
-/** Starts the program on its disk, which knows the node's number. */
+/** Starts the server, which reads its node ID from its data folder. */
 export async function startNode(node: Node, run: Run): Promise<void> {
   await node.start({ argv: commandOf(node, run), logFile: 'paxos.log' });
 }
@@ -18,7 +18,7 @@ function commandOf(node: Node, run: Run): [string, ...string[]] {
   const others = nodes.filter((other) => other !== node);
   return [
     ...serveCommand(PROGRAM, node, run, options.bugs),
-    // Only a node that does not go by its disk has to be told.
+    // Only this bug needs --id, because it cannot rely on the ID on disk.
     ...(options.bugs.includes('wiped-disk-rejoins') ? ['--id', String(node.index + 1)] : []),
     ...['--places', others.map((other) => `${other.name}=${addressText(node.peer(other.name, 'peer'))}`).join(',')],
     ...['--peers', others.map((other) => `${other.index + 1}=${other.name}`).join(',')],
@@ -35,8 +35,8 @@ function commandOf(node: Node, run: Run): [string, ...string[]] {
 }
 
 /**
- * The sizes of both quorums. Throws FaultlineError for such as need not meet: the server refuses them as well, but here
- * the message names the option as it was given.
+ * Returns both quorum sizes. Throws a FaultlineError if the quorums might not intersect. The server rejects them too,
+ * but this message names the options as the user typed them.
  */
 export function quorumsOf(
   { quorums, q1: explicitQ1, q2: explicitQ2 }: Pick<PaxosOptions, 'quorums' | 'q1' | 'q2'>,

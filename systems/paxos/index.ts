@@ -47,7 +47,7 @@ export const paxosSystem: System = {
   client: paxosClients,
 };
 
-/** A node that has won an election counts as leading once its first command is chosen: before, nobody depends on it. */
+/** An elected node is reported as the leader only once its barrier is chosen. Until then, nothing depends on it. */
 function nodeStatusOf(status: PaxosStatus): NodeStatus {
   const { role, ballot, leader, established, member, membership } = status;
   const { commit, applied, leaseMs, snapshot, incarnation, counters, wallMs } = status;
@@ -64,7 +64,7 @@ function nodeStatusOf(status: PaxosStatus): NodeStatus {
   };
 }
 
-/** For order: by epoch, then by round. */
+/** Returns a sort key that orders ballots by epoch, then by round. */
 function roundOf(ballot: string): number {
   const [epoch, round] = ballot.includes(':') ? ballot.split(':') : ['0', ballot];
   return Number(epoch) * 1e9 + Number(round?.split('.')[0]);

@@ -13,18 +13,18 @@ import { PROGRAM, quorumsOf, startNode } from './command.js';
 import { paxosOptions } from './paxos-options.js';
 import { askStatus, placeOf, type PaxosStatus } from './status.js';
 
-/** How long one node is given to answer. */
+/** Timeout for a request to one node. */
 const ANSWER_MS = 1500;
 const PAUSE_MS = 100;
 
 const refusalSchema = z.object({ error: z.object({ code: z.string(), message: z.string() }) });
 
-/** Members come and go by POST /members. A node that was taken out comes back under a new number, on an empty disk. */
+/** Changes the membership through POST /members. A removed node rejoins with a new ID and an empty disk. */
 export const paxosMembers: Members = {
   remove: async (nodes, run, signal) => {
     const names = nodes.map(({ name }) => name);
     const epoch = await change(run, signal, (membership) => ({ add: [], remove: idsAt(membership, names) }));
-    // Until a leader of the new epoch is established, what was chosen may be on the disks of those that go alone.
+    // Until the new epoch has an established leader, some chosen values may exist only on the removed nodes.
     await waitUntil(
       'a leader of the new members',
       async () => (await statusesOf(run, signal)).some((status) => leadsIn(status, epoch)),
@@ -40,8 +40,8 @@ export const paxosMembers: Members = {
       add: membership.voters.some((voter) => voter.id === id) ? [] : [{ id, at: node.name }],
       remove: idsAt(membership, [node.name]).filter((other) => other !== id),
     }));
-    // And until the new one knows all that was chosen before it became a member: it may be asked to make up for the
-    // next that loses its disk.
+    // Also wait until the new member has learned all earlier values. It may have to cover for the next node that loses
+    // its disk.
     const arrived = async (): Promise<boolean> => {
       const [newcomer, statuses] = await Promise.all([
         askStatus(node, run, { timeoutMs: ANSWER_MS, signal }),
@@ -77,7 +77,7 @@ export const paxosMembers: Members = {
   },
 };
 
-/** The highest number that was given in a run: who is asked may not know of it yet. */
+/** The highest ID assigned in each run, which the nodes may not know about yet. */
 const highestIds = new WeakMap<Run, number>();
 
 function nextId(run: Run, highest: number): number {
@@ -92,8 +92,8 @@ interface Change {
 }
 
 /**
- * Asks the nodes in turn for what is still to be changed, until nothing is; gives the epoch that it is done in. Throws
- * FaultlineError for what will never do.
+ * Sends the remaining change to each node in turn until it is complete, and returns the resulting epoch. Throws a
+ * FaultlineError if the signal aborts first.
  */
 async function change(
   run: Run,
@@ -126,7 +126,7 @@ function refusalText(exchange: Exchange): string {
   return refusalSchema.safeParse(exchange.body).data?.error.message ?? `status ${exchange.status}`;
 }
 
-/** Whether a node leads the members of an epoch, or of a later one, and knows all that was chosen before. */
+/** Whether a node is an established leader in this epoch or a later one. */
 function leadsIn({ role, established, membership }: PaxosStatus, epoch: number): boolean {
   return role === 'leader' && established && membership.epoch >= epoch;
 }
@@ -135,7 +135,7 @@ function idsAt(membership: PaxosStatus['membership'], names: readonly string[]):
   return membership.voters.flatMap(({ id }) => (names.includes(placeOf(membership, id)) ? [id] : []));
 }
 
-/** What the node says that knows most. Throws when nobody says anything before the signal. */
+/** Returns the latest membership that any node reports. Throws if no node responds before the signal aborts. */
 async function knownMembership(run: Run, signal: AbortSignal): Promise<PaxosStatus['membership']> {
   return waitUntil(
     'a node that says who the members are',
@@ -151,7 +151,7 @@ async function statusesOf(run: Run, signal: AbortSignal): Promise<readonly Paxos
   ).filter((status) => status !== undefined);
 }
 
-/** Asks the leader by POST /transfer. Rejects unless the leader confirms that it has handed over. */
+/** Sends POST /transfer to the leader. Rejects unless the leader confirms the transfer. */
 export async function transferLeadership(
   leader: string,
   to: Node | undefined,
@@ -176,7 +176,7 @@ export async function transferLeadership(
   return answer;
 }
 
-/** The number under which a node is a member, as another one knows it. */
+/** Returns a node's member ID according to the node `asked`. */
 async function idOf({ name }: Node, asked: Node, run: Run, signal: AbortSignal): Promise<number | undefined> {
   const status = await askStatus(asked, run, { timeoutMs: ANSWER_MS, signal });
   return status?.membership.voters.find(({ id }) => placeOf(status.membership, id) === name)?.id;

@@ -15,31 +15,28 @@ import {
 } from '../../src/index.js';
 import { paxosOptions, type PaxosOptions } from './paxos-options.js';
 
-/** All that promise linearizability. */
+/** The linearizable read modes. */
 const MIXED_READS = ['read-index', 'lease', 'quorum', 'log'] as const;
 
-/** Pause before an attempt is repeated, milliseconds. */
+/** Delay before a retry, in milliseconds. */
 const PAUSE_MS = 30;
 
 const sessionId = z.int();
 
-/** What a single attempt tells about the operation. */
+/** The result of a single attempt. */
 export type Attempt =
   | { readonly kind: 'done'; readonly value: unknown; readonly at?: number }
-  /**
-   * It was carried out, or never will be, and this is the answer for good: also for a retry, which gets the answer of
-   * the first execution.
-   */
+  /** A final rejection. A retry would get the same reply as the first execution. */
   | { readonly kind: 'refused'; readonly error: OpError }
-  /** This attempt had no effect; earlier ones may have had. */
+  /** This attempt had no effect, although earlier ones may have. */
   | { readonly kind: 'not-taken'; readonly error: OpError; readonly leader?: number }
   /** This attempt may have had, or may still have, an effect. */
   | { readonly kind: 'doubtful'; readonly error: OpError };
 
-/** Answers that come from carrying the operation out in its session; a retry gets the same one. */
+/** Errors that result from executing the operation in its session. A retry gets the same error. */
 const EXECUTED: ReadonlySet<string> = new Set(['cas-mismatch', 'wrong-type']);
 
-/** What an exchange says about an operation. */
+/** Classifies an HTTP exchange. */
 export function attemptOf(exchange: Exchange): Attempt {
   if (exchange.kind === 'not-sent')
     return { kind: 'not-taken', error: { code: 'connection-refused', message: exchange.message } };
@@ -56,7 +53,7 @@ export function attemptOf(exchange: Exchange): Attempt {
   return { kind: 'not-taken', error, ...(leader === undefined ? {} : { leader }) };
 }
 
-// By hand, since every operation passes here: a schema takes as long as all the rest of a client's work.
+// Validates by hand, because this runs for every operation and a schema would double the client's work.
 
 function isSuccess(body: unknown): body is { readonly value?: unknown; readonly at?: number } {
   return isObject(body) && isMissingOrNumber(body['at']);
@@ -93,15 +90,15 @@ export const paxosClients: ClientAdapter = {
   open: async (context, run) => new PaxosClient(context, run, paxosOptions.parse(run.systemOptions)),
 };
 
-/** What a client needs of a run. */
+/** The parts of a run that a client needs. */
 export interface PaxosClientSetting {
   /** The nodes' client addresses; the first is the one it is pinned to. */
   readonly endpoints: readonly Endpoint[];
-  /** The nodes' names in the same order: an answer says which of them gave it, if it was not the first. */
+  /** The node names, in the same order. An outcome names the responding node unless it is the first. */
   readonly names?: readonly string[];
-  /** Index in `endpoints` of a node by its number from 1. */
+  /** Maps a node ID, starting at 1, to its index in `endpoints`. */
   readonly indexOf: (node: number) => number;
-  /** Whether it turns to other nodes when its own does not serve it. */
+  /** Whether the client tries other nodes when its own fails. */
   readonly roams: boolean;
   readonly options: Pick<PaxosOptions, 'reads' | 'attemptTimeoutMs'>;
   readonly clock: Clock;
@@ -109,8 +106,8 @@ export interface PaxosClientSetting {
 }
 
 /**
- * Half of the clients stay with their node whatever happens, so that what a cut-off node answers is seen; the other
- * half roam, as the library of a real service would.
+ * Half of the clients are pinned to their node, so that the history includes replies from partitioned nodes. The others
+ * fail over, as a real client library would.
  */
 function settingOf({ node, thread, process }: ClientContext, run: Run, options: PaxosOptions): PaxosClientSetting {
   const { nodes } = run.cluster;
@@ -142,13 +139,13 @@ class PaxosClient implements Client {
   }
 }
 
-/** One session with the service. After an outcome `info` it must not be used again. */
+/** One session with the service. It must not be reused after an unknown (`info`) outcome. */
 export class SessionClient implements Disposable {
   readonly #setting: PaxosClientSetting;
   #session: number | undefined;
   #seq = 0;
   #reads = 0;
-  /** How far in the log it has seen. */
+  /** The highest log slot that this client has seen. */
   #seen = 0;
   /** Index of the node to try next. */
   #at = 0;
@@ -161,7 +158,7 @@ export class SessionClient implements Disposable {
     if (call.f === 'read') return this.#read(call, signal);
     if (this.#session === undefined) {
       const opened = await this.#attempts('/session', {}, signal);
-      // A session that was opened without our knowing it does no harm.
+      // If the session was opened but the reply was lost, it is simply never used.
       if (opened.type !== 'ok')
         return { type: 'fail', error: { code: `session-${opened.error.code}`, message: opened.error.message ?? '' } };
       this.#session = sessionId.parse(opened.value);
@@ -184,11 +181,11 @@ export class SessionClient implements Disposable {
       { f: 'read', key: String(call.key), via, ...(via === 'stale' ? { after: this.#seen } : {}) },
       signal,
     );
-    // A read has no effect: whatever is not an answer is a failure.
+    // A read has no effect, so an unknown outcome counts as a failure.
     return outcome.type === 'info' ? { type: 'fail', error: outcome.error } : outcome;
   }
 
-  /** Repeats the same request until it has an answer that counts, or the signal. */
+  /** Retries the request until it gets a conclusive reply or the signal aborts. */
   async #attempts(path: string, body: unknown, signal: AbortSignal): Promise<Outcome> {
     let doubt: OpError | undefined;
     for (let attempt = 0; ; attempt++) {
@@ -198,12 +195,12 @@ export class SessionClient implements Disposable {
         return { type: 'ok', value: result.value, ...this.#elsewhere() };
       }
       if (result.kind === 'refused') return { type: 'fail', error: result.error, ...this.#elsewhere() };
-      // What a node said of it tells more than that the time was up in the middle of a later attempt.
+      // Prefer a node's own error to a timeout that interrupts a later attempt.
       if (result.kind === 'doubtful' && result.error.code === 'session-expired')
         return { type: 'info', error: result.error };
       if (result.kind === 'doubtful' && (doubt === undefined || !signal.aborted)) doubt = result.error;
       const choices = this.#setting.roams ? this.#setting.endpoints.length : 1;
-      // Nothing was taken anywhere: that is an answer. A doubt can only be settled by trying on.
+      // If every node rejected the request, it has failed. An unknown outcome can be resolved only by retrying.
       if (doubt === undefined && attempt + 1 >= choices) return { type: 'fail', error: result.error };
       this.#turn(result);
       const paused = await this.#setting.clock.sleep(PAUSE_MS, signal).then(
@@ -214,7 +211,7 @@ export class SessionClient implements Disposable {
     }
   }
 
-  /** The node that was asked last, if it is not its own. */
+  /** Names the last node contacted, unless it is the client's own. */
   #elsewhere(): { readonly node?: string } {
     const name = this.#at === 0 ? undefined : this.#setting.names?.[this.#at];
     return name === undefined ? {} : { node: name };
@@ -239,7 +236,7 @@ export class SessionClient implements Disposable {
   }
 }
 
-/** The request of an update in a session, of which every earlier one has been answered. */
+/** Builds an update request. All earlier requests of the session must have been answered. */
 function operationOf({ f, key, value }: Call, session: number, seq: number): Readonly<Record<string, unknown>> {
   if (f !== 'cas') return { f, key: String(key), value, session, seq, firstUnacked: seq };
   if (!Array.isArray(value) || value.length !== 2)
@@ -248,7 +245,7 @@ function operationOf({ f, key, value }: Call, session: number, seq: number): Rea
   return { f, key: String(key), from, to, session, seq, firstUnacked: seq };
 }
 
-/** A write and a cas give back what they wrote; append and add what they made of it. */
+/** Write and cas return their argument. Append and add return the server's result. */
 function resultOf(call: Call, answer: unknown): unknown {
   return call.f === 'append' || call.f === 'add' ? answer : call.value;
 }

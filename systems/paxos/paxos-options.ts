@@ -2,14 +2,13 @@ import { z } from 'zod';
 import { PAXOS_BUGS } from './bugs.js';
 import { READ_MODES } from './core/index.js';
 
-/** The options of the bundled system, as `faultline test -o name=value` gives them. */
+/** The options of the bundled system, set with `faultline test -o name=value`. */
 export const paxosOptions = z.strictObject({
-  /** `flexible`: phase 2 needs two nodes only, phase 1 all but one: q1=4, q2=2 with five nodes. */
   quorums: z
     .enum(['majority', 'flexible'])
     .default('majority')
     .describe('flexible: q2=2 and q1=N-1, as 4 and 2 of five nodes: writes need one other node, elections nearly all'),
-  /** Quorum sizes of phase 1 and phase 2; by `quorums` if left out. q1 + q2 must be more than the number of nodes. */
+  /** q1 + q2 must exceed the number of nodes. */
   q1: z.int().min(1).optional().describe('phase-1 quorum (by quorums)'),
   q2: z.int().min(1).optional().describe('phase-2 quorum (by quorums)'),
   reads: z

@@ -4,7 +4,7 @@ import { ballotText, type Command, type Message, type Request, type Slot } from 
 import { paxosOptions } from './paxos-options.js';
 import { paxosServer } from './server/program.js';
 
-/** The service in a simulation: the same core, storage and requests, on a simulated machine. */
+/** Runs the service's real core, storage and request handling on a simulated machine. */
 export const paxosSimulation: Simulation = {
   run: (_file, argv, machine) => runSimulated(paxosServer, argv, machine),
   clockErrorRate: (options) => paxosOptions.parse(options).clockError,
@@ -32,7 +32,7 @@ export const paxosSimulation: Simulation = {
   sortOf,
 };
 
-/** What a message between nodes says, for diagrams. */
+/** Describes a peer message for diagrams. */
 export function describeMessage(envelope: unknown): MessageWords {
   const { message } = envelope as Envelope<Message>;
   const detail = detailOf(message);

@@ -18,7 +18,7 @@ const statusSchema = z.object({
     voters: z.array(z.object({ id: z.number(), at: z.string() })),
     highestId: z.number(),
   }),
-  // Half of a run's statuses would be the copying of these.
+  // Validated in place, because copying the counters would take half of the time spent on statuses.
   counters: z.custom<Readonly<Record<string, number>>>(areNumbers),
   wallMs: z.number().optional(),
 });
@@ -29,15 +29,15 @@ function areNumbers(counters: unknown): boolean {
   return true;
 }
 
-/** What GET /status says, as far as faultline looks at it. */
+/** The fields of GET /status that faultline uses. */
 export type PaxosStatus = z.infer<typeof statusSchema>;
 
-/** The node's status, or undefined if it gives none within the limit. */
+/** Returns the node's status, or undefined if it does not respond in time. */
 export const askStatus = statusReader(statusSchema);
 
 /**
- * The node of the run that a member lives on, by the member's number. The first members were given the nodes' own
- * numbers, those who came later say where they are.
+ * Returns the name of the node that a member runs on. Initial members have their node's number as their ID, and later
+ * members carry the name in `at`.
  */
 export function placeOf({ voters }: PaxosStatus['membership'], id: number): string {
   const at = voters.find((voter) => voter.id === id)?.at ?? '';

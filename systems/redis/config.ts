@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { announcedBy, majoritySize, type Endpoint, type Node, type Run } from '../../src/index.js';
 import { redisOptions, type RedisOptions } from './redis-options.js';
 
-/** What the sentinels call the one group of nodes that they watch. */
+/** The name of the single master group that the sentinels monitor. */
 export const GROUP = 'faultline';
 
 /** The configuration of a node's server. The first node begins as the master; later the sentinels rewrite the file. */
@@ -23,7 +23,7 @@ export function serverConfig(node: Node, run: Run): string {
     ['save', '""'],
     ['min-replicas-to-write', options.minReplicas],
     ['min-replicas-max-lag', options.minReplicasLagS],
-    // Times that suit faults of seconds, not of minutes.
+    // Short intervals, because faults last seconds instead of minutes.
     ['repl-diskless-sync-delay', 0],
     ['repl-ping-replica-period', 1],
     ['repl-timeout', 3],
@@ -31,7 +31,7 @@ export function serverConfig(node: Node, run: Run): string {
   ]);
 }
 
-/** The configuration of a node's sentinel: it knows everybody from the beginning. */
+/** The configuration of a node's sentinel, which lists all replicas and sentinels up front. */
 export function sentinelConfig(node: Node, run: Run): string {
   const options = redisOptions.parse(run.systemOptions);
   const { nodes } = run.cluster;
@@ -77,7 +77,7 @@ function placeOf({ host, port }: Endpoint): readonly [string, number] {
   return [host, port];
 }
 
-/** Forty hexadecimal digits, as sentinels have them. */
+/** Returns a sentinel ID of 40 hexadecimal digits. */
 function idOf(node: Node, run: Run): string {
   return createHash('sha1').update(`${run.id} ${node.name}`).digest('hex');
 }

@@ -3,8 +3,8 @@ import { FaultlineError, messageOf, type Endpoint } from '../../src/index.js';
 import { encodeCommand, ReplyParser, type Reply } from './resp.js';
 
 /**
- * What became of commands that were sent together. `not-sent`: no byte left us. `lost`: they may have been carried out,
- * all, some or none.
+ * The result of a pipeline of commands. With `not-sent`, nothing was written. With `lost`, any of them may have
+ * executed.
  */
 export type Exchange =
   | { readonly kind: 'answered'; readonly replies: readonly Reply[] }
@@ -17,8 +17,8 @@ interface Waiting {
 }
 
 /**
- * A connection to a Redis server or sentinel. One exchange at a time; it dials when it is first needed, and again after
- * it broke, but never sends anything twice.
+ * A connection to a Redis server or sentinel, with one exchange at a time. It connects on first use and reconnects
+ * after a failure, but never resends.
  */
 export class RedisConnection implements Disposable {
   readonly #endpoint: Endpoint;
@@ -29,7 +29,7 @@ export class RedisConnection implements Disposable {
     this.#endpoint = endpoint;
   }
 
-  /** Sends the commands in one piece and waits for all their replies, until the signal. Never rejects. */
+  /** Pipelines the commands and waits for all replies, or until the signal aborts. Never rejects. */
   async exchange(commands: readonly (readonly string[])[], signal: AbortSignal): Promise<Exchange> {
     if (this.#waiting !== undefined)
       return { kind: 'not-sent', code: 'busy', message: 'the connection is waiting for another answer' };
@@ -54,7 +54,7 @@ export class RedisConnection implements Disposable {
     this.#break('closed', 'the connection was closed');
   }
 
-  /** A socket that is connected, or why there is none. */
+  /** Returns a connected socket, or a `not-sent` result. */
   async #dial(signal: AbortSignal): Promise<Socket | Exchange> {
     const socket = connect({ ...this.#endpoint, noDelay: true });
     const failure = await new Promise<Error | undefined>((resolve) => {
@@ -96,7 +96,7 @@ export class RedisConnection implements Disposable {
     if (socket === this.#socket) this.#break(code, message);
   }
 
-  /** Breaks off at once: an answer that comes later must not be taken for that of the next command. */
+  /** Resets the connection, so that a late reply is not mistaken for the next command's. */
   #break(code: string, message: string): void {
     this.#socket?.resetAndDestroy();
     this.#socket = undefined;
@@ -104,7 +104,7 @@ export class RedisConnection implements Disposable {
   }
 }
 
-/** Asks one thing on a connection of its own; undefined if there is no answer. */
+/** Sends commands on a new connection. Returns undefined if there is no reply. */
 export async function askOnce(
   endpoint: Endpoint,
   commands: readonly (readonly string[])[],

@@ -7,8 +7,8 @@ import { primariesOf, statusOf, viewOf } from './status.js';
 import type { Supervised } from './supervisor/main.js';
 
 /**
- * Times of a sentinel, milliseconds, that suit faults of seconds. It takes them from Redis 7 on, and older ones do
- * without.
+ * Sentinel intervals in milliseconds, shortened for faults that last seconds. Versions before Redis 7 keep their
+ * defaults.
  */
 const SENTINEL_TIMES = {
   'INFO-PERIOD': 200,
@@ -20,7 +20,7 @@ const SENTINEL_TIMES = {
   'ELECTION-TIMEOUT': 1000,
 };
 
-/** How long a node is given to answer each time it is asked whether it is ready. */
+/** Timeout for each readiness probe. */
 const ANSWER_MS = 2000;
 
 /** Redis with asynchronous replication, and a sentinel on every node that takes part in its failover. */
@@ -51,8 +51,8 @@ export const redisSystem: System = {
 };
 
 /**
- * Both programs under one, so that a fault meets them together. The files that the sentinels rewrite are written where
- * they are missing.
+ * Runs the server and the sentinel under one supervisor, so that a fault hits both. Configuration files are created
+ * only if missing, because the sentinels rewrite them.
  */
 async function startNode(node: Node, run: Run): Promise<void> {
   const supervised: Supervised = {

@@ -2,19 +2,19 @@ import type { Call, OpError, Outcome } from '../../src/index.js';
 import type { RedisOptions } from './redis-options.js';
 import { ReplyError, type Reply } from './resp.js';
 
-/** A command, and what its answer says of the operation. Values are kept as JSON. */
+/** A Redis command and how to interpret its reply. Values are stored as JSON. */
 export interface RedisOperation {
   readonly command: readonly string[];
-  /** It changes nothing: whatever is not an answer had no effect. */
+  /** A read-only command without a reply counts as failed. */
   readonly readOnly: boolean;
-  /** The result, or why there is none and the operation had no effect. */
+  /** Returns the result, or an error that means the operation had no effect. */
   readonly result: (reply: Reply) => { readonly value: unknown } | OpError;
 }
 
-/** Sets the value if it is the one that is expected: one command, so that nothing comes between. */
+/** Compare-and-set as a script, which Redis runs atomically. */
 const CAS = "if redis.call('GET', KEYS[1]) == ARGV[1] then redis.call('SET', KEYS[1], ARGV[2]) return 1 end return 0";
 
-/** What the calls of a workload are to Redis. Throws TypeError for one that it does not know. */
+/** Maps a workload call to a Redis command. Throws a TypeError for an unknown call. */
 export function operationOf(workload: string, { f, key, value }: Call): RedisOperation {
   const place = String(key);
   const change = (
@@ -54,16 +54,16 @@ export function operationOf(workload: string, { f, key, value }: Call): RedisOpe
 }
 
 /**
- * What was answered says of an operation. `wait` is how many replicas must have confirmed a change; WAIT's answer is
- * the second.
+ * Derives an operation's outcome from the replies. `wait` is the number of replicas that must confirm a write, and the
+ * second reply is from WAIT.
  */
 export function outcomeOf(
   operation: RedisOperation,
   [reply, confirmed]: readonly Reply[],
   { wait, waitMs }: Pick<RedisOptions, 'wait' | 'waitMs'>,
 ): Outcome {
-  // Redis checks before it begins: a command that is refused has done nothing (READONLY, NOREPLICAS, LOADING, MISCONF
-  // ...).
+  // Redis rejects a command before executing it, so an error (READONLY, NOREPLICAS, LOADING, MISCONF, ...) means no
+  // effect.
   if (reply === undefined || reply instanceof ReplyError)
     return { type: 'fail', error: { code: reply?.code ?? 'no-answer', message: reply?.message ?? 'no answer' } };
   const result = operation.result(reply);

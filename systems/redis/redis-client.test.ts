@@ -12,10 +12,10 @@ import {
 import { redisClients } from './redis-client.js';
 import { ReplyParser } from './resp.js';
 
-/** What a server does with a command: its answer as it goes over the wire, or the word `silence` or `break`. */
+/** Returns the raw reply to a command, or the word `silence` or `break`. */
 type Behaviour = (words: readonly string[]) => string;
 
-/** A server that answers as it is told, and notes what it was asked. */
+/** A scripted server that records its commands. */
 class FakeServer implements AsyncDisposable {
   readonly asked: string[] = [];
   behaviour: Behaviour = () => '+OK\r\n';
@@ -23,7 +23,7 @@ class FakeServer implements AsyncDisposable {
   readonly #server: Server = createServer((socket) => {
     this.#sockets.add(socket);
     socket.on('error', () => undefined);
-    // A command is written like a reply.
+    // Commands use the same encoding as replies.
     const parser = new ReplyParser();
     socket.on('data', (bytes) => {
       for (const command of parser.feed(bytes)) this.#answer(socket, (command as readonly string[]).map(String));
@@ -133,7 +133,7 @@ describe('a client', () => {
     ['write', 'break', 'info', 'econnreset'],
     ['cas', 'break', 'info', 'econnreset'],
     ['read', 'break', 'fail', 'econnreset'],
-  ])('takes a %s that is answered %j for %s (%s), and sends it once', async (f, answer, type, code) => {
+  ])("sends a %s once, and reports the reply %j as %s (%s)", async (f, answer, type, code) => {
     servers[0].behaviour = () => answer;
     expect(await invoke(f, f === 'cas' ? [1, 2] : 1)).toMatchObject({ type, error: { code } });
     expect(servers[0].asked.filter((command) => command !== 'ROLE')).toHaveLength(1);
@@ -143,14 +143,14 @@ describe('a client', () => {
     ['master', {}, 'ok'],
     ['slave', {}, 'fail'],
     ['slave', { reads: 'own' }, 'ok'],
-  ])('takes what a %s says it has, with the options %j, for %s', async (role, options, type) => {
+  ])("reports a read from a %s with the options %j as %s", async (role, options, type) => {
     servers[0].behaviour = ([name]) => (name === 'ROLE' ? `*1\r\n+${role}\r\n` : '$1\r\n5\r\n');
     expect(await invoke('read', null, { options })).toMatchObject(
       type === 'ok' ? { type, value: 5 } : { type, error: { code: 'not-master' } },
     );
   });
 
-  it('does not know what became of a change that is not answered in time', async () => {
+  it("reports an unknown outcome for a write that times out", async () => {
     for (const [f, type] of [
       ['write', 'info'],
       ['read', 'fail'],
@@ -165,7 +165,7 @@ describe('a client', () => {
     }
   });
 
-  it('knows that nothing was done where nobody listens', async () => {
+  it("reports a failure if the connection is refused", async () => {
     await servers[0][Symbol.asyncDispose]();
     expect(await invoke('write', 1)).toMatchObject({ type: 'fail', error: { code: 'econnrefused' } });
   });
@@ -173,7 +173,7 @@ describe('a client', () => {
   it.each([
     [1, 'ok'],
     [0, 'info'],
-  ])('that waits for a replica and hears of %i ends with %s', async (replicas, type) => {
+  ])("that waits for a replica and gets %i confirmations reports %s", async (replicas, type) => {
     servers[0].behaviour = ([name]) => (name === 'WAIT' ? `:${replicas}\r\n` : '+OK\r\n');
     expect((await invoke('write', 1, { options: { wait: 1 } })).type).toBe(type);
     expect(servers[0].asked).toEqual(['SET k0 1', 'WAIT 1 500']);

@@ -15,16 +15,15 @@ import { redisOptions, type RedisOptions } from './redis-options.js';
 import type { Reply } from './resp.js';
 import { ASK_MASTER, beliefIn, viewOf, type Belief } from './status.js';
 
-/** A sentinel that does not say within so long who is the master is passed over, milliseconds. */
+/** Timeout for asking a sentinel for the master, in milliseconds. */
 const SENTINEL_MS = 500;
-/** All replicas follow the master within so long after the start, milliseconds. */
+/** Time allowed for all replicas to connect to the master after startup, in milliseconds. */
 const FOLLOWING_MS = 15_000;
 
 /**
- * Clients that ask a sentinel before each operation who is the master, and talk to that. Half of them believe the
- * sentinel of their own node, as an application beside it would; the other half go round all sentinels and keep to the
- * newest configuration they have heard of. What a server answers that is no master is not taken for a read. Nothing is
- * ever sent twice.
+ * Clients that ask a sentinel for the master before each operation. Half of them use only their own node's sentinel,
+ * like a colocated application. The others rotate through all sentinels and follow the newest configuration. A read
+ * meant for the master fails if it reaches a replica. Commands are never resent.
  */
 export const redisClients: ClientAdapter = {
   open: async (context, run) => new RedisClient(context, run, redisOptions.parse(run.systemOptions)),
@@ -44,7 +43,7 @@ export const redisClients: ClientAdapter = {
   },
 };
 
-/** By the answer to ROLE, whose first word it is. */
+/** Checks the first element of the reply to ROLE. */
 function isMaster(role: Reply | undefined): boolean {
   return Array.isArray(role) && (role as readonly Reply[])[0] === 'master';
 }
@@ -53,7 +52,7 @@ class RedisClient implements Client {
   readonly #run: Run;
   readonly #home: Node;
   readonly #options: RedisOptions;
-  /** Whose sentinels it asks, in turn. */
+  /** The nodes whose sentinels this client asks, in turn. */
   readonly #advisers: readonly Node[];
   readonly #connections = new Map<string, RedisConnection>();
   #asked = 0;
@@ -77,7 +76,7 @@ class RedisClient implements Client {
     if (server === undefined)
       return { type: 'fail', error: { code: 'no-master', message: 'no sentinel said who is the master' } };
     const { wait, waitMs } = this.#options;
-    // A replica refuses changes by itself; whether it is one that a read went to, a client has to ask.
+    // A replica rejects writes but serves reads, so the client must check the role after a read.
     const more = operation.readOnly
       ? atHome
         ? []
@@ -108,7 +107,7 @@ class RedisClient implements Client {
     for (const connection of this.#connections.values()) connection[Symbol.dispose]();
   }
 
-  /** The master by what the next sentinel says, or by what an earlier one said of a newer configuration. */
+  /** Asks the next sentinel for the master, but keeps an earlier answer if it had a newer configuration. */
   async #master(signal: AbortSignal): Promise<Node | undefined> {
     const adviser = this.#advisers[this.#asked++ % this.#advisers.length] ?? this.#home;
     const exchange = await this.#connection(adviser.endpoint('sentinel')).exchange(

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 
-/** The options of the Redis system, as `faultline test --system redis -o name=value` gives them. */
+/** The Redis options, set with `faultline test --system redis -o name=value`. */
 export const redisOptions = z.strictObject({
   wait: z
     .int()

@@ -1,4 +1,4 @@
-/** An error that the server answered, such as `READONLY You can't write against a read only replica.` */
+/** An error reply, such as `READONLY You can't write against a read only replica.` */
 export class ReplyError {
   readonly message: string;
 
@@ -6,28 +6,28 @@ export class ReplyError {
     this.message = message;
   }
 
-  /** Its first word, in small letters: `readonly`, `noreplicas`, `err`. */
+  /** The first word in lowercase, such as `readonly`, `noreplicas` or `err`. */
   get code(): string {
     return (/^[A-Z]+/.exec(this.message)?.[0] ?? 'err').toLowerCase();
   }
 }
 
-/** What a command is answered: text, a whole number, nothing, an error, or several of these. */
+/** A parsed RESP2 reply. */
 export type Reply = string | number | null | ReplyError | readonly Reply[];
 
-/** A command as the server reads it (RESP2): an array of strings. */
+/** Encodes a command as a RESP2 array of strings. */
 export function encodeCommand(words: readonly string[]): string {
   return `*${words.length}\r\n${words.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`).join('')}`;
 }
 
-/** What was read, and where the next reply begins; undefined: its end has not come yet. */
+/** A parsed reply and the offset of the next one, or undefined if the reply is incomplete. */
 type Read = { readonly reply: Reply; readonly end: number } | undefined;
 
-/** Makes replies of the bytes of a connection, wherever these are cut. Throws TypeError for what is not RESP2. */
+/** Parses a byte stream into replies, however it is split. Throws a TypeError if the input is not RESP2. */
 export class ReplyParser {
   #bytes = Buffer.alloc(0);
 
-  /** Takes more bytes, and gives the replies that are whole now. */
+  /** Consumes more bytes and returns the replies that are now complete. */
   feed(bytes: Uint8Array): readonly Reply[] {
     this.#bytes = this.#bytes.length === 0 ? Buffer.from(bytes) : Buffer.concat([this.#bytes, bytes]);
     const replies: Reply[] = [];
@@ -65,7 +65,7 @@ function replyAt(bytes: Buffer, start: number): Read {
   }
 }
 
-/** A length of -1 says that there is nothing. */
+/** A length of -1 means null. */
 function bulkAt(bytes: Buffer, start: number, length: number): Read {
   if (length < 0) return { reply: null, end: start };
   const end = start + length + 2;

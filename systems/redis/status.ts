@@ -3,17 +3,17 @@ import { GROUP } from './config.js';
 import { askOnce } from './connection.js';
 import type { Reply } from './resp.js';
 
-/** Asks a sentinel for all that it knows of the master. */
+/** The command that asks a sentinel for details of the master. */
 export const ASK_MASTER = ['SENTINEL', 'MASTER', GROUP] as const;
 
-/** Whom a sentinel takes for the master. */
+/** The master according to one sentinel. */
 export interface Belief {
   readonly master: Node;
-  /** The newer of two configurations has the higher one. */
+  /** The configuration epoch. Higher is newer. */
   readonly epoch: number;
 }
 
-/** What a sentinel's answer to ASK_MASTER says; undefined if it knows no node of the run as the master. */
+/** Parses the reply to ASK_MASTER. Returns undefined unless it names one of the run's nodes. */
 export function beliefIn(reply: Reply | undefined, run: Run): Belief | undefined {
   const fields = pairsIn(reply);
   const { nodes } = run.cluster;
@@ -24,29 +24,29 @@ export function beliefIn(reply: Reply | undefined, run: Run): Belief | undefined
   return master === undefined ? undefined : { master, epoch: Number(fields.get('config-epoch') ?? 0) };
 }
 
-/** Names and values that take turns. */
+/** Parses an array of alternating names and values. */
 function pairsIn(reply: Reply | undefined): ReadonlyMap<string, string> {
   if (!Array.isArray(reply)) return new Map();
   const words = (reply as readonly Reply[]).map(String);
   return new Map(words.flatMap((word, i) => (i % 2 === 0 ? [[word, words[i + 1] ?? ''] as const] : [])));
 }
 
-/** How long a node is given to answer. */
+/** Timeout for a status request. */
 const ANSWER_MS = 2000;
 
-/** How a node sees things: its server, and its sentinel. */
+/** The state that a node's server and sentinel report. */
 export interface RedisView {
   readonly role: string;
-  /** A replica whose link to its master is up. */
+  /** Whether this is a replica whose link to its master is up. */
   readonly following: boolean;
-  /** What INFO says of replication and of the server, by name. */
+  /** The fields of INFO's replication and server sections. */
   readonly info: ReadonlyMap<string, string>;
   readonly belief?: Belief;
   /** The server's wall clock, milliseconds since 1970. */
   readonly wallMs: number;
 }
 
-/** Asks both programs of a node; undefined if its server does not answer in time. */
+/** Queries a node's server and sentinel. Returns undefined if the server does not respond in time. */
 export async function viewOf(node: Node, run: Run, signal: AbortSignal): Promise<RedisView | undefined> {
   const bounded = run.clock.within(ANSWER_MS, signal);
   const [server, sentinel] = await Promise.all([
@@ -67,7 +67,7 @@ export async function viewOf(node: Node, run: Run, signal: AbortSignal): Promise
   };
 }
 
-/** What the monitor gets: a master leads if its own sentinel knows it as such. */
+/** Converts a view to the monitor's format. A master counts as the leader if its own sentinel agrees. */
 export function statusOf({ role, following, info, belief, wallMs }: RedisView): NodeStatus {
   const number = (name: string): number => Number(info.get(name) ?? 0);
   const offset = role === 'master' ? number('master_repl_offset') : number('slave_repl_offset');
@@ -81,8 +81,7 @@ export function statusOf({ role, following, info, belief, wallMs }: RedisView): 
 }
 
 /**
- * Nodes whose server is a master, the one of the newest configuration first: after a failover that was not heard of
- * everywhere there are two.
+ * Returns the nodes that act as master, newest configuration first. There can be two until a failover has propagated.
  */
 export async function primariesOf(run: Run, signal: AbortSignal): Promise<readonly string[]> {
   const views = await Promise.all(

@@ -1,7 +1,7 @@
 /** Exit codes of the server program. */
 export const SERVER_EXIT = { usage: 64, data: 65, io: 74, config: 78, defect: 70 } as const;
 
-/** What ends the server: one line for people, and an exit code. */
+/** A fatal server error, with a one-line message and an exit code. */
 export class ServerError extends Error {
   readonly exitCode: number;
 
@@ -13,9 +13,9 @@ export class ServerError extends Error {
 }
 
 /**
- * What ends a node whose disk did not do what it was told. Space is waited for by what is written again as it was; not
- * by an fsync: after one that failed, whatever for, the next succeeds without having written anything ("fsyncgate",
- * 2018). The next start writes it again, or cuts it off.
+ * Returns the fatal error for a failed disk operation. Writes can wait for space and retry, but an fsync cannot: after
+ * it fails for any reason, the next one succeeds without writing anything ("fsyncgate", 2018). The next startup
+ * rewrites or truncates the data.
  */
 export function diskFailure(error: Error): ServerError {
   const why = isFull(error)
@@ -25,7 +25,7 @@ export function diskFailure(error: Error): ServerError {
   return new ServerError(SERVER_EXIT.io, `${why}; this node stops.`);
 }
 
-/** What is said of an error that ends the program, and its exit code. */
+/** Returns the message and exit code for a fatal error. */
 export function lastWords(error: unknown): { readonly text: string; readonly exitCode: number } {
   if (error instanceof ServerError) return { text: error.message, exitCode: error.exitCode };
   if (isFull(error))
@@ -41,27 +41,27 @@ export function lastWords(error: unknown): { readonly text: string; readonly exi
   };
 }
 
-/** How often a write is tried again for which there is no space, milliseconds. */
+/** The retry interval for writes to a full disk, in milliseconds. */
 const RETRY_MS = 100;
 
-/** Whether an error says that the disk, or what its owner may have of it, is full. */
+/** Whether an error means that the disk is full or the quota is exceeded. */
 export function isFull(error: unknown): boolean {
   const { code } = error as NodeJS.ErrnoException;
   return code === 'ENOSPC' || code === 'EDQUOT';
 }
 
-/** What waits for space. */
+/** Callbacks for an operation that waits for disk space. */
 export interface Waiter {
-  /** The disk is full: told once. */
+  /** Called once when the disk is found to be full. */
   readonly onFull: () => void;
-  /** Whether nobody needs the space any more. */
+  /** Whether to stop waiting. */
   readonly over: () => boolean;
   readonly sleep: (ms: number) => Promise<void>;
 }
 
 /**
- * Does it, and does it again while the disk is full. Anything else that goes wrong, and what is still without space
- * when `over` says so, is thrown. `failed`: what a first try, made already, has thrown.
+ * Runs `work`, retrying while the disk is full. Rethrows other errors, and the disk-full error once `over` returns
+ * true. Pass `failed` if a first attempt has already thrown.
  */
 export async function whenThereIsSpace<T>(
   work: () => Promise<T> | T,

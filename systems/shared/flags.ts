@@ -44,7 +44,7 @@ export function addressText({ host, port }: Endpoint): string {
   return `${host}:${port}`;
 }
 
-/** Where a member is: HOST:PORT, or the name of a place. Undefined: neither. */
+/** Resolves HOST:PORT or a place name. Returns undefined if `at` is neither. */
 export function addressOf(at: string, places: ReadonlyMap<string, Endpoint>): Endpoint | undefined {
   const match = /^(.+):(\d{1,5})$/.exec(at);
   return places.get(at) ?? (match === null ? undefined : { host: match[1] ?? '', port: Number(match[2]) });

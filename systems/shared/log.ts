@@ -1,6 +1,6 @@
 import type { Machine } from '../../src/index.js';
 
-/** One line of JSON an event on standard output. */
+/** Writes one line of JSON per event to standard output. */
 export interface Log {
   debug(message: string, fields?: Readonly<Record<string, unknown>>): void;
   info(message: string, fields?: Readonly<Record<string, unknown>>): void;
@@ -11,7 +11,7 @@ export interface Log {
 const LEVELS = ['debug', 'info', 'warn', 'error'] as const;
 export type LogLevel = (typeof LEVELS)[number];
 
-/** A log that leaves out what is below the level. */
+/** Creates a logger that omits events below the given level. */
 export function makeLog(level: LogLevel, node: number, machine: Pick<Machine, 'wallMs' | 'write'>): Log {
   const at =
     (severity: LogLevel) =>

@@ -7,26 +7,26 @@ import type { Log } from './log.js';
 export interface Program {
   /** Prefix of the message when it fails to start. */
   readonly name: string;
-  /** Returns the exit code, or undefined if it goes on serving. Throws ServerError. */
+  /** Returns the exit code, or undefined if the program keeps serving. Throws ServerError. */
   main(argv: readonly string[], machine: ServerMachine): number | undefined;
 }
 
 /**
- * All that a server program uses of the world: a Machine whose network has addresses. `connect` and `serve` take
- * callbacks because a simulated program starts within one step. If an address is taken, they end the program.
+ * A server program's entire environment: a Machine whose network has addresses. `connect` and `serve` take callbacks
+ * because a simulated program starts within one step. They terminate the program if an address is in use.
  */
 export interface ServerMachine extends Omit<Machine, 'node' | 'send' | 'receive' | 'serve'>, DataFolderTools {
   readonly simulated: boolean;
   sleep(ms: number): Promise<void>;
   onTerminate(run: (signal: string) => void): void;
   onStdinEnd(run: (why: string) => void): void;
-  /** Joins the network of the nodes. */
+  /** Joins the peer network. */
   connect<M>(options: TransportOptions<M>, connected: (transport: PeerTransport<M>) => void): void;
-  /** Starts to answer clients. */
+  /** Starts serving clients. */
   serve(api: ClientApi, listening: () => void): void;
 }
 
-/** What a host needs to run a protocol core. `server` is the parsed command line. */
+/** The dependencies of a protocol host. `server` is the parsed command line. */
 export interface HostOptions<Options> {
   readonly server: Options;
   readonly machine: ServerMachine;
@@ -51,14 +51,14 @@ export interface Answer extends SimulatedAnswer {
   readonly contentType?: string;
 }
 
-/** Who a node is among its peers, and who gets their messages. Nodes are numbered from 1. */
+/** A node's identity, its peers, and the handler for their messages. Node IDs start at 1. */
 export interface TransportOptions<M> {
   readonly self: number;
   readonly cluster: string;
-  /** What the members were at first, as text: the same for all nodes. */
+  /** The initial membership as text, which must be identical on all nodes. */
   readonly genesis: string;
   readonly listen: Endpoint;
-  /** Where to reach other nodes, to begin with. */
+  /** The initial peer addresses. */
   readonly peers: ReadonlyMap<number, Endpoint>;
   readonly log: Log;
   /** The shape of a message. */
@@ -66,16 +66,16 @@ export interface TransportOptions<M> {
   readonly onMessages: (from: number, messages: readonly M[]) => void;
 }
 
-/** How messages of the type M get to the other nodes. */
+/** Sends messages of type M to other nodes. */
 export interface PeerTransport<M> {
-  /** Connects to a node, unless that is done already. */
+  /** Connects to a node, unless a link already exists. */
   reach(peer: number, address: Endpoint): void;
   send(to: number, message: M): void;
-  /** Whether what is sent waits for `flush`, so that the messages of a turn go together. */
+  /** Whether messages are buffered until `flush`, so that each turn sends one batch. */
   readonly batches: boolean;
-  /** Lets go what was sent in this turn. */
+  /** Writes the messages buffered in this turn. */
   flush(now: number): void;
-  /** Messages dropped because a peer took nothing for too long. */
+  /** The number of messages dropped because a peer's queue overflowed. */
   readonly dropped: number;
   close(): void;
 }

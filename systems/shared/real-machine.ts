@@ -14,7 +14,7 @@ export function runAsProcess(program: Program): void {
     process.stderr.write(`${program.name}: ${text}\n`);
     process.exit(exitCode);
   };
-  // A log that nobody reads any more is no reason to stop serving.
+  // Keep serving even if the log's reader has gone away.
   process.stdout.on('error', () => undefined);
   try {
     process.exitCode = program.main(process.argv.slice(2), realMachine(fail));

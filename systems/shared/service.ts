@@ -1,4 +1,4 @@
-/** The tester's side of a bundled service: how its nodes are installed, started and asked for their status. */
+/** Adapter helpers for the bundled services, which install and start nodes and read their status. */
 import type { z } from 'zod';
 import {
   exchangerFor,
@@ -13,13 +13,13 @@ import { pieceName, piecesAmong } from './disk/files.js';
 import { COPY, powerLoss } from './disk/power-loss.js';
 import { addressText } from './flags.js';
 
-/** Nobody waits longer for a status, milliseconds. */
+/** Timeout for a status request, in milliseconds. */
 export const STATUS_MS = 5000;
 
-/** Asks a node for its status; undefined if it gives none within the limit. */
+/** Returns a node's status, or undefined if it does not respond in time. */
 export type StatusReader<T> = (node: Node, run: Run, limit: ExchangeLimit) => Promise<T | undefined>;
 
-/** Reads GET /status by a schema. */
+/** Creates a reader that validates GET /status against a schema. */
 export function statusReader<T>(schema: z.ZodType<T>): StatusReader<T> {
   return async (node, run, limit) => {
     using http = exchangerFor(run.cluster);
@@ -28,7 +28,7 @@ export function statusReader<T>(schema: z.ZodType<T>): StatusReader<T> {
   };
 }
 
-/** The members of System that are the same for every service built on this folder. */
+/** The System properties that all bundled services share. */
 export function serviceDefaults(
   askStatus: StatusReader<object>,
 ): Pick<System, 'ports' | 'peerPorts' | 'appendOnlyFiles' | 'powerLoss' | 'ready'> {
@@ -44,7 +44,7 @@ export function serviceDefaults(
   };
 }
 
-/** Makes a node's disk, under a number that no node has had before. Throws FaultlineError. */
+/** Initializes a node's data folder with an ID that has never been used. Throws FaultlineError. */
 export async function initNode(program: URL, node: Node, run: Run, id: number): Promise<void> {
   const flags = ['--id', String(id), '--cluster', run.id, '--data', node.dataDir];
   const { exitCode, stderr } = await node.exec([...node.javascript(program), 'init', ...flags]);

@@ -2,7 +2,7 @@ import type { Endpoint, Machine } from '../../src/index.js';
 import { lastWords } from './failure.js';
 import type { PeerTransport, Program, ServerMachine, TransportOptions } from './machine.js';
 
-/** A message on its way, with what a connection's greeting would say. */
+/** A message in transit, with the fields of a real connection's hello. */
 export interface Envelope<M> {
   readonly from: number;
   readonly to: number;
@@ -11,7 +11,7 @@ export interface Envelope<M> {
   readonly message: M;
 }
 
-/** Runs a program until it waits for something. Returns its exit code if it has ended. */
+/** Runs a program until it first waits. Returns its exit code if it has exited. */
 export function runSimulated(program: Program, argv: readonly string[], machine: Machine): number | undefined {
   try {
     return program.main(argv, simulatedMachine(machine));
@@ -22,7 +22,7 @@ export function runSimulated(program: Program, argv: readonly string[], machine:
   }
 }
 
-/** What sort of message is in an envelope. */
+/** Returns the type of the message in an envelope. */
 export function sortOf(envelope: unknown): string {
   return (envelope as Envelope<{ readonly type: string }>).message.type;
 }
@@ -60,7 +60,7 @@ function simulatedMachine(machine: Machine): ServerMachine {
   };
 }
 
-/** Messages between nodes over simulated links. What is meant for another number or another cluster is not taken. */
+/** A transport over simulated links. It drops messages addressed to another node ID or cluster. */
 class SimTransport<M> implements PeerTransport<M> {
   readonly dropped = 0;
   readonly batches = false;
@@ -93,7 +93,7 @@ class SimTransport<M> implements PeerTransport<M> {
   }
 
   flush(): void {
-    // Every message goes its own way at once.
+    // Messages are sent immediately, so there is nothing to flush.
   }
 
   close(): void {

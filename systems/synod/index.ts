@@ -13,9 +13,8 @@ import { initNode, serveCommand, serviceDefaults, STATUS_MS, statusReader } from
 import { SYNOD_BUGS } from './core/index.js';
 import { synodSimulation } from './simulation.js';
 
-/** The options of the system, as `faultline test -o name=value` gives them. Times in milliseconds. */
+/** The synod options, set with `faultline test -o name=value`. Times are in milliseconds. */
 const synodOptions = z.strictObject({
-  /** The unit of retransmissions and of the pauses of proposers that were preempted. */
   retryMs: z
     .int()
     .min(5)
@@ -45,10 +44,13 @@ const answerSchema = z.object({ value: z.unknown() });
 const refusalSchema = z.object({ error: z.object({ code: z.string(), message: z.string(), definite: z.boolean() }) });
 
 const PROGRAM = new URL('./synod-server/main.js', import.meta.url);
-/** The call's own deadline ends it long before. */
+/** An upper bound only. The operation's own timeout expires much earlier. */
 const CALL_MS = 60_000;
 
-/** The smallest target: Paxos Made Simple alone. Every key is decided once, without leader and log. */
+/**
+ * The smallest bundled system, which implements only "Paxos Made Simple". Each key is decided once, with no leader or
+ * log.
+ */
 export const synodSystem: System = {
   name: 'synod',
   description:
@@ -87,7 +89,7 @@ function commandOf(node: Node, run: Run): [string, ...string[]] {
   ];
 }
 
-/** Proposes at one node, once: what is lost sight of may be decided or not. */
+/** Proposes at one node and never retries. A proposal without a reply has an unknown outcome. */
 class SynodClient implements Client {
   readonly #node: Node;
   readonly #http: Exchanger;

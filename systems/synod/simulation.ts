@@ -4,12 +4,10 @@ import { runSimulated, sortOf, type Envelope } from '../shared/sim-machine.js';
 import type { SynodMessage, Vote } from './core/index.js';
 import { synodServer } from './synod-server/program.js';
 
-/**
- * No promise of the single decree depends on a clock; so wrong may those be that only retransmissions and pauses go by.
- */
+/** The clock drift to simulate. Clocks affect only retransmission and backoff here, never safety. */
 const CLOCK_ERROR = 0.1;
 
-/** The service in a simulation: the same core, log and requests, on a simulated machine. */
+/** Runs the service's real core, log and request handling on a simulated machine. */
 export const synodSimulation: Simulation = {
   run: (_file, argv, machine) => runSimulated(synodServer, argv, machine),
   clockErrorRate: () => CLOCK_ERROR,
@@ -22,7 +20,7 @@ export const synodSimulation: Simulation = {
   sortOf,
 };
 
-/** What a message between nodes says, for diagrams. */
+/** Describes a peer message for diagrams. */
 function describeMessage(envelope: unknown): MessageWords {
   const { message } = envelope as Envelope<SynodMessage>;
   return { sort: message.type, detail: `${message.key}: ${detailOf(message)}` };

@@ -1,6 +1,6 @@
 /**
- * The acceptor (paxos.md 1.2): one promise for all slots, the accepted values, and answers that wait until what they
- * tell is durable.
+ * The acceptor. It keeps one promise for all slots, stores accepted values, and replies only once the state it reports
+ * is durable.
  */
 import { compareBallots, epochOf, sameBallot } from './ballot.js';
 import { isAhead, isVoter } from './epochs.js';
@@ -15,7 +15,7 @@ import { reportedChosenPrefix } from './rules/snapshots.js';
 import { diskHangs, ensure, type ReplicaState } from './state.js';
 import type { Ballot, Command, NodeId, Slot } from './types.js';
 
-/** Promises the ballot for all slots, and reports what was accepted in slots that are not known to be chosen here. */
+/** Promises the ballot for all slots, and reports the accepted values above the local chosen prefix. */
 export function onPrepare(state: ReplicaState, from: NodeId, { ballot, from: firstOpen }: Prepare): void {
   if (isAhead(state, from, ballot, firstOpen - 1)) return;
   if (!mayPromise(state, ballot)) return refuseBallot(state, from, ballot);
@@ -40,14 +40,14 @@ export function onPrepare(state: ReplicaState, from: NodeId, { ballot, from: fir
 /** Accepts the values and acknowledges them when they are durable. */
 export function onAccept(state: ReplicaState, from: NodeId, { ballot, slot, commands, commit }: Accept): void {
   if (isAhead(state, from, ballot, commit)) return;
-  // A disk that hangs must not fill the memory: the leader sends again what is not acknowledged.
+  // Drop the message so that a stalled disk cannot exhaust memory. The leader retransmits unacknowledged slots.
   if (diskHangs(state)) return;
   const below = rank(state, ballot, state.promised) < 0;
   if (below && refusesLowerBallots(state)) return refuseBallot(state, from, ballot);
   const preempted = yieldTo(state, ballot);
   let lsn = 0;
   commands.forEach((command, i) => {
-    // What is compacted is chosen, and no other value can be proposed for it: it counts as accepted in every ballot.
+    // A compacted slot is chosen and no other value can be proposed for it, so it counts as accepted in any ballot.
     if (slot + i < state.log.first) {
       lsn = Math.max(lsn, compareBallots(ballot, state.promised) > 0 ? promise(state, ballot) : state.promisedLsn);
       return;
@@ -92,7 +92,7 @@ export function onHeartbeat(
   if (preempted) scheduleRetry(state);
 }
 
-/** Raises the own promise; gives the lsn of the write that makes it durable. */
+/** Raises this node's promise. Returns the LSN of the write that makes it durable. */
 export function promise(state: ReplicaState, ballot: Ballot): number {
   ensure(state, compareBallots(ballot, state.promised) > 0, 'a promise must not be lowered or repeated');
   state.promised = ballot;
@@ -100,7 +100,7 @@ export function promise(state: ReplicaState, ballot: Ballot): number {
   return state.promisedLsn;
 }
 
-/** Stores a value as accepted in the ballot, which is a promise as well; gives the lsn that makes it durable. */
+/** Accepts a value, which also promises its ballot. Returns the LSN of the write that makes it durable. */
 export function acceptValue(state: ReplicaState, ballot: Ballot, slot: Slot, command: Command): number {
   const held = state.log.get(slot);
   ensure(state, held === undefined || compareBallots(held.ballot, ballot) < 0, `the ballot of slot ${slot} must rise`);
@@ -110,7 +110,7 @@ export function acceptValue(state: ReplicaState, ballot: Ballot, slot: Slot, com
   return storeAccepted(state, ballot, slot, command);
 }
 
-/** The lease is granted before its acknowledgement leaves, which may have to wait for the disk. */
+/** Grants the lease before sending the acknowledgment, which may have to wait for the disk. */
 function confirm(state: ReplicaState, to: NodeId, ack: HeartbeatAck): void {
   const lsn = grantLease(state, ack.ballot, ack.leaseMs, ack.sentAt);
   state.out.whenDurable(lsn, () => {
@@ -124,7 +124,7 @@ function refuseBallot(state: ReplicaState, to: NodeId, ballot: Ballot, leaseMs =
   state.out.send(to, { type: 'nack', ballot, promised: state.promised, ...(leaseMs > 0 ? { leaseMs } : {}) });
 }
 
-/** Collects the acknowledgement for the next flush, joined to its neighbours. */
+/** Queues an acknowledgment for the next flush, merging adjacent slot ranges. */
 function acknowledge(state: ReplicaState, ballot: Ballot, first: Slot, last: Slot): void {
   const group = state.acks.at(-1);
   if (group === undefined || !sameBallot(group.ballot, ballot)) {

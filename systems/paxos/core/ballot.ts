@@ -1,12 +1,11 @@
 import type { Ballot } from './types.js';
 
-/** Below every ballot that a proposer can choose: what an acceptor has promised before its first promise. */
+/** An acceptor's initial promise, lower than any ballot a proposer can choose. */
 export const NO_BALLOT: Ballot = { round: 0, node: 0 };
 
 /**
- * Rounds of an epoch: those of a later epoch are higher than all of an earlier one. What was accepted in an earlier
- * epoch, after the command that ended it, so never outranks what is accepted there in a later one, whoever has seen how
- * much of it.
+ * The number of rounds per epoch. Every round of a later epoch is higher than all rounds of earlier ones, so a value
+ * accepted after an epoch's stop-sign never outranks one accepted in the same slot in a later epoch.
  */
 const EPOCH_ROUNDS = 2 ** 32;
 
@@ -15,12 +14,12 @@ export function epochOf({ round }: Ballot): number {
   return Math.floor(round / EPOCH_ROUNDS);
 }
 
-/** The round after another one, or the first of an epoch. */
+/** Returns the round after `round`, or the first round of the epoch if that is higher. */
 export function nextRound(epoch: number, round: number): number {
   return Math.max(round, epoch * EPOCH_ROUNDS) + 1;
 }
 
-/** Negative, zero or positive as a is lower than, equal to or higher than b: by round, then by node. */
+/** Compares by round, then by node. The result is negative if a < b, zero if they are equal, and positive if a > b. */
 export function compareBallots(a: Ballot, b: Ballot): number {
   return a.round - b.round || a.node - b.node;
 }
@@ -30,7 +29,7 @@ export function sameBallot(a: Ballot, b: Ballot): boolean {
   return a.round === b.round && a.node === b.node;
 }
 
-/** `round.node`, in later epochs `epoch:round.node`, for people and for status. */
+/** Formats a ballot as `round.node`, or `epoch:round.node` after the first epoch. */
 export function ballotText(ballot: Ballot): string {
   const epoch = epochOf(ballot);
   return `${epoch === 0 ? '' : `${epoch}:`}${ballot.round - epoch * EPOCH_ROUNDS}.${ballot.node}`;

@@ -4,7 +4,7 @@ import type { CoreConfig } from './types.js';
 
 const KNOWN_BUGS: ReadonlySet<string> = new Set(CORE_BUGS.map(({ name }) => name));
 
-/** What is wrong with a configuration, in one sentence with the remedy, or undefined. */
+/** Returns a sentence that explains what is wrong with the configuration, or undefined if it is valid. */
 export function configProblem(config: CoreConfig): string | undefined {
   const { self, nodes, q1, q2 } = config;
   const n = nodes.length;

@@ -1,4 +1,4 @@
-/** What a replica counts. Monotonic since it was created. */
+/** A replica's event counters, which only increase during an incarnation. */
 export type Counters = ReturnType<typeof zeroCounters>;
 
 /** All counters at zero. */
@@ -21,12 +21,12 @@ export function zeroCounters() {
     forwarded: 0,
     readIndexServed: 0,
     leaseReads: 0,
-    /** Reads by lease that found none. */
+    /** Lease reads that arrived while the leader held no valid lease. */
     leaseMissed: 0,
-    /** Prepares, pre-votes and own elections that a lease held up. */
+    /** Prepares, pre-votes and local campaigns that a lease delayed. */
     leasesRespected: 0,
     quorumReads: 0,
-    /** Quorum reads that had to wait for what was accepted and not known to be chosen, and those that gave it up. */
+    /** Quorum reads that had to wait for an accepted value to be chosen. The next counter is for reads that gave up. */
     quorumReadsRinsed: 0,
     quorumReadsGivenUp: 0,
     followerReads: 0,
@@ -35,19 +35,19 @@ export function zeroCounters() {
     snapshotsTaken: 0,
     snapshotsInstalled: 0,
     snapshotPartsSent: 0,
-    /** Parts that did not arrive as they were sent. */
+    /** Snapshot parts that arrived corrupted. */
     snapshotPartsBad: 0,
     slotsCompacted: 0,
     /**
-     * Epochs entered, by log or by snapshot; nodes added that had to be brought up before; requests refused because
-     * this node is no member.
+     * Epochs entered through the log or a snapshot. The next two count learners that caught up and were added, and
+     * requests rejected because this node is not a member.
      */
     membershipChanges: 0,
     learnersCaughtUp: 0,
     notMember: 0,
     unknownReplies: 0,
     refused: 0,
-    /** Counted by the machine, whichever it is: told by `status`. */
+    /** Counted by the current state machine and filled in by `status`. */
     dedupeHits: 0,
   };
 }

@@ -1,10 +1,10 @@
 /**
- * A map that can be kept as it is at one moment, at no cost then, while it goes on changing: what changes after
- * `freeze` is put beside it until `thaw`. Values must not be changed in place.
+ * A copy-on-write map with constant-time snapshots. Between `freeze` and `thaw`, changes go to an overlay. Values must
+ * not be mutated.
  */
 export class CowMap<K, V> {
   readonly #base = new Map<K, V>();
-  /** What has changed since it was frozen; undefined: deleted. */
+  /** The changes since `freeze`. An undefined value marks a deletion. */
   #changes: Map<K, V | undefined> | undefined;
   #size = 0;
 
@@ -28,21 +28,21 @@ export class CowMap<K, V> {
     else this.#changes.set(key, undefined);
   }
 
-  /** The entries as they are now, in no particular order. */
+  /** Iterates over the current entries, in no particular order. */
   *[Symbol.iterator](): IterableIterator<[K, V]> {
     const changes = this.#changes;
     for (const entry of this.#base) if (changes?.has(entry[0]) !== true) yield entry;
     for (const [key, value] of changes ?? []) if (value !== undefined) yield [key, value];
   }
 
-  /** The map as it is now and, in the view that is given, stays until `thaw`. There is one such view at a time. */
+  /** Returns a view that does not change until `thaw`. Only one view can exist at a time. */
   freeze(): ReadonlyMap<K, V> {
     if (this.#changes !== undefined) throw new Error('the map is frozen already');
     this.#changes = new Map();
     return this.#base;
   }
 
-  /** Ends the view; takes as long as there were changes meanwhile. */
+  /** Releases the view. Takes time proportional to the number of changes since `freeze`. */
   thaw(): void {
     const changes = this.#changes;
     this.#changes = undefined;

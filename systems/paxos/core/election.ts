@@ -1,4 +1,4 @@
-/** Pre-vote, phase 1, and its retries (paxos.md 1.2, 1.3). */
+/** Pre-vote, phase 1, and their retries. */
 import { promise } from './acceptor.js';
 import { epochOf, nextRound, sameBallot } from './ballot.js';
 import { isAhead, isVoter, learnOfEpoch, noteRound } from './epochs.js';
@@ -13,10 +13,10 @@ import { votesNeeded } from './rules/quorums.js';
 import { diskHangs, ensure, type Candidate, type ReplicaState } from './state.js';
 import type { Command, NodeId, Slot } from './types.js';
 
-/** A prepare without answer is sent again after this many heartbeat intervals. */
+/** An unanswered prepare is resent after this many heartbeat intervals. */
 const PREPARE_RETRY_HEARTBEATS = 2;
 
-/** Starts an attempt to lead when the election timeout has passed. */
+/** Starts an election once the election timeout has expired. */
 export function checkElectionTimer(state: ReplicaState): void {
   if (!isVoter(state)) return;
   if (state.succeedsItself) {
@@ -33,8 +33,8 @@ export function checkElectionTimer(state: ReplicaState): void {
 }
 
 /**
- * Without a stable leader: stands for election for the sake of the requests that wait here, after a random pause that
- * doubles with every failure.
+ * Without a stable leader, a node campaigns whenever it has pending requests, after a random backoff that doubles with
+ * each failure.
  */
 function campaignForHeldRequests(state: ReplicaState): void {
   const { role, config, failedAttempts } = state;
@@ -53,7 +53,7 @@ function campaignForHeldRequests(state: ReplicaState): void {
   campaign(state);
 }
 
-/** Repeats what a candidate has not got an answer to. */
+/** Resends a candidate's unanswered prepares. */
 export function tickCandidate(state: ReplicaState, candidate: Candidate): void {
   const patience = PREPARE_RETRY_HEARTBEATS * state.config.heartbeatMs;
   if (!candidate.prepared || state.now - candidate.preparedAt < patience) return;
@@ -62,7 +62,8 @@ export function tickCandidate(state: ReplicaState, candidate: Candidate): void {
 }
 
 /**
- * Whether an election makes sense as far as this node can tell: it leads itself, or has heard a leader lately, or not.
+ * Grants a pre-vote unless this node leads, has recently heard from a leader, is bound by a lease, or is in a later
+ * epoch.
  */
 export function onPreVote(state: ReplicaState, from: NodeId, { attempt, epoch = 0 }: PreVote): void {
   const outdated = epoch < state.membership.epoch;
@@ -80,7 +81,7 @@ export function onPreVote(state: ReplicaState, from: NodeId, { attempt, epoch = 
   });
 }
 
-/** Counts the nodes that miss a leader as well; with enough for phase 1 the real election starts. */
+/** Counts granted pre-votes, and starts the real election once they form a phase-1 quorum. */
 export function onPreVoteReply(state: ReplicaState, from: NodeId, message: PreVoteReply): void {
   noteRound(state, message.promised);
   if (message.ahead !== undefined && message.ahead > state.log.chosenUpTo) learnOfEpoch(state, from, message.ahead);
@@ -91,7 +92,7 @@ export function onPreVoteReply(state: ReplicaState, from: NodeId, message: PreVo
   if (role.granted.size >= votesNeeded(state)) campaign(state);
 }
 
-/** Keeps a promise for this candidate's ballot, and ends phase 1 when there are enough. */
+/** Records a promise for this candidate's ballot, and completes phase 1 once there is a quorum. */
 export function onPromise(state: ReplicaState, from: NodeId, message: PromiseMessage): void {
   const { role } = state;
   if (role.kind !== 'candidate' || !sameBallot(role.ballot, message.ballot) || !state.bits.has(from)) return;
@@ -99,14 +100,14 @@ export function onPromise(state: ReplicaState, from: NodeId, message: PromiseMes
   finishPhaseOne(state);
 }
 
-/** Gives way to a higher ballot, and backs off for a random time that doubles with every failure. */
+/** Yields to a higher ballot, with a random backoff that doubles with each failure. */
 export function onNack(state: ReplicaState, from: NodeId, message: Nack): void {
   const { role } = state;
   noteRound(state, message.promised);
   isAhead(state, from, message.promised, state.log.chosenUpTo + 1);
   if (role.kind !== 'leader' && role.kind !== 'candidate') return;
   if (!sameBallot(role.ballot, message.ballot)) return;
-  // Somebody holds a lease for a moment: the prepare is repeated until then.
+  // Another node holds a lease. Keep resending the prepare until it expires.
   if (message.leaseMs !== undefined) return;
   state.counters.preemptions++;
   stepDown(state);
@@ -119,7 +120,7 @@ export function onNack(state: ReplicaState, from: NodeId, message: Nack): void {
   scheduleRetry(state);
 }
 
-/** Ends phase 1 if enough promises are here and everything that they know to be chosen is known here too. */
+/** Completes phase 1 once a quorum has promised and this node has learned every slot that they report as chosen. */
 export function finishPhaseOne(state: ReplicaState): void {
   const candidate = state.role;
   if (candidate.kind !== 'candidate' || !candidate.prepared) return;
@@ -144,8 +145,8 @@ function askForVotes(state: ReplicaState): void {
 }
 
 /**
- * Phase 1 with a ballot that was never used: its round is above every round seen, and the own promise to it is durable
- * before anybody hears of it.
+ * Starts phase 1 with a fresh ballot. Its round exceeds every round seen, and this node's own promise is durable before
+ * any prepare is sent.
  */
 export function campaign(state: ReplicaState): void {
   if (!isVoter(state)) return;
@@ -189,8 +190,8 @@ function sendPrepare(state: ReplicaState, candidate: Candidate): void {
 }
 
 /**
- * The values to propose from slot `from` on: of what the promises and this node report for a slot, the one that was
- * accepted in the highest ballot; undefined where nobody reports anything.
+ * Returns the values to propose, starting at slot `from`. Each slot gets the value accepted in the highest ballot among
+ * the promises and the local log, or undefined if there is none.
  */
 function chooseValues(state: ReplicaState, candidate: Candidate, from: Slot): readonly (Command | undefined)[] {
   if (!adoptsAcceptedValues(state)) return [];
@@ -199,7 +200,7 @@ function chooseValues(state: ReplicaState, candidate: Candidate, from: Slot): re
     .flatMap(({ accepted }) => accepted)
     .filter(({ slot }) => heedsReportFor(state, slot));
   for (const accepted of [...state.log.acceptedFrom(from), ...reports]) {
-    // What an earlier epoch has left after its end was never chosen.
+    // Values that an earlier epoch left after its stop-sign were never chosen.
     if (epochOf(accepted.ballot) < state.membership.epoch) continue;
     const index = accepted.slot - from;
     if (index < 0) continue;

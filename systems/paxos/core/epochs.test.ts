@@ -7,7 +7,7 @@ import { Solo } from './testing/solo.js';
 describe('a candidate', () => {
   const report = (slot: Slot, ballot: Ballot, command: Command): AcceptedSlot => ({ slot, ballot, command });
 
-  it('that finds the end of its epoch proposes that, and nothing after it', () => {
+  it("that finds a stop-sign proposes it, and nothing after it", () => {
     const solo = new Solo();
     const ballot = solo.campaign();
     solo.receive(2, {
@@ -29,10 +29,10 @@ describe('a candidate', () => {
     expect([solo.state.membership.epoch, solo.state.role.kind]).toEqual([1, 'candidate']);
   });
 
-  it('takes nothing for chosen that an earlier epoch has left after its end', () => {
+  it("ignores values that an earlier epoch left after its stop-sign", () => {
     const solo = new Solo();
     const ballot = solo.campaign();
-    // Another node leads, ends the epoch, and is gone.
+    // Another node becomes leader, ends the epoch, and disappears.
     solo.receive(2, { type: 'accept', ballot: b(0, 9, 2), slot: 1, commands: [end(next(FIRST, [], [2]))], commit: 0 });
     solo.sync();
     solo.receive(2, { type: 'heartbeat', ballot: b(0, 9, 2), nonce: 1, commit: 1, sentAt: 0, leaseMs: 0 });
@@ -50,7 +50,7 @@ describe('a candidate', () => {
     expect(solo.take('accept')[0]?.message.commands).toEqual([{ kind: 'noop' }, write(8), { kind: 'noop' }]);
   });
 
-  it('counts no promise of a node that is no member (the bug removed-node-votes does)', () => {
+  it("ignores promises from non-members, except with removed-node-votes", () => {
     for (const bugs of [[], ['removed-node-votes']]) {
       const solo = new Solo({ bugs: new Set(bugs) }, inSecondEpoch(next(FIRST, [4, 5], [3])));
       solo.wait(5);
@@ -72,7 +72,7 @@ describe('a candidate', () => {
     }
   });
 
-  it('of an epoch that has ended without it stands for nothing any more', () => {
+  it("stops campaigning if its epoch has ended without it", () => {
     const solo = new Solo();
     const ballot = solo.campaign();
     solo.receive(2, { type: 'promise', ballot, chosenUpTo: 1, accepted: [] });
@@ -94,8 +94,8 @@ describe('a candidate', () => {
 describe('a node in an earlier epoch', () => {
   const second = next(FIRST, [4], []);
 
-  // Found by simulation (seed 42: a new node, links that lose a fifth of their rounds, two changes of members before).
-  it('asks again whom it hears from a later one, though it was configured with others', () => {
+  // Found by simulation (seed 42: a new node, 20% loss on the links, and two earlier membership changes).
+  it("retries its fetch from a later-epoch node that is not in its configuration", () => {
     const solo = new Solo();
     const beat = (): void =>
       solo.receive(9, {
@@ -109,7 +109,7 @@ describe('a node in an earlier epoch', () => {
       });
     beat();
     expect(solo.take('fetch').map(({ to }) => to)).toEqual([9]);
-    // The answer is lost; the question is repeated when time passes, before the next sign of life comes.
+    // The reply is lost. The fetch is retried on a timer, before the next heartbeat arrives.
     for (let turn = 0; turn < 12; turn++) {
       solo.wait(45);
       beat();
@@ -124,7 +124,7 @@ describe('a node in an earlier epoch', () => {
     ['an accept', { type: 'accept', ballot: b(1, 1, 2), slot: 2, commands: [write(1)], commit: 1 }],
     ['a heartbeat', { type: 'heartbeat', ballot: b(1, 1, 2), nonce: 1, commit: 1, sentAt: 0, leaseMs: 100 }],
   ] as const)(
-    'answers %s of a later one only when it knows that its own has ended, and has that on disk before',
+    "answers %s from a later epoch only once the end of its own is durable",
     (_, message) => {
       const solo = new Solo();
       solo.receive(2, message);
@@ -160,7 +160,7 @@ describe('a node in an earlier epoch', () => {
       solo.sync();
       solo.sync();
       expect([...solo.take('promise'), ...solo.take('accepted'), ...solo.take('heartbeat-ack')].length).toBe(1);
-      // Whatever of it a start finds: it does not hold a promise of an epoch that it is not in.
+      // Whichever prefix of the log survives a restart, the node holds no promise for an epoch it has not entered.
       for (let count = 0; count <= solo.written.length; count++) {
         const { promised, membership } = new Solo({}, solo.written.slice(0, count)).state;
         expect(epochOf(promised)).toBeLessThanOrEqual(membership.epoch);
@@ -168,7 +168,7 @@ describe('a node in an earlier epoch', () => {
     },
   );
 
-  it('gets the addresses of new members with each heartbeat until it has answered in the ballot', () => {
+  it("receives new members' addresses with each heartbeat until it replies in that ballot", () => {
     const solo = new Solo();
     const members = [{ id: 4, at: 'place-4' }];
     solo.receive(4, { type: 'heartbeat', ballot: b(1, 1, 4), nonce: 1, commit: 1, sentAt: 0, leaseMs: 0, members });
@@ -194,7 +194,7 @@ describe('a node in an earlier epoch', () => {
     ]);
   });
 
-  it('is told when it asks whether to stand for election, and by a refusal', () => {
+  it("learns of the later epoch from a pre-vote reply or a nack", () => {
     const solo = new Solo({}, inSecondEpoch(second));
     solo.wait(2000);
     solo.sent.length = 0;
@@ -218,7 +218,7 @@ describe('a node in an earlier epoch', () => {
     expect(candidate.take('fetch').map(({ to }) => to)).toEqual([2]);
   });
 
-  it('lets go of the lease that it has granted when the epoch has ended', () => {
+  it("releases the lease it granted when the epoch ends", () => {
     const solo = new Solo();
     solo.receive(2, { type: 'accept', ballot: b(0, 1, 2), slot: 1, commands: [end(second)], commit: 0 });
     solo.sync();
@@ -233,7 +233,7 @@ describe('a node in an earlier epoch', () => {
     expect(solo.take('promise').map(({ message }) => message.ballot)).toEqual([b(1, 1, 3)]);
   });
 
-  it('asks the new members about reads that waited for its end', () => {
+  it("polls the new members for reads that were waiting for the stop-sign", () => {
     const solo = new Solo();
     const asked = solo.request({ kind: 'operation', op: { f: 'read', key: 'x' }, via: 'quorum' });
     const [poll] = solo.take('quorum-read');
@@ -254,8 +254,8 @@ describe('a node in an earlier epoch', () => {
   });
 });
 
-describe('a node that is no member', () => {
-  it('learns, says how far it is, and does not stand for election; when it is one, it does', () => {
+describe("a non-member", () => {
+  it("learns and reports its progress, but campaigns only once it is a member", () => {
     const solo = new Solo({ self: 4 });
     solo.wait(3000);
     expect(solo.take('pre-vote')).toEqual([]);

@@ -1,4 +1,4 @@
-/** Passing from one epoch to the next, and what nodes do that are in different ones. */
+/** Epoch transitions, and communication between nodes in different epochs. */
 import { epochOf } from './ballot.js';
 import { catchUp } from './learner.js';
 import { initialMembership } from './membership.js';
@@ -15,10 +15,11 @@ export function isVoter(state: ReplicaState): boolean {
 }
 
 /**
- * Takes the members over that the applied commands name, if they are others than before. The end of the epoch is on
- * disk before anything of the next: a node that has promised a ballot of an epoch knows, after a start as well, that
- * the epoch has begun. Leases end with their epoch: whoever knows that it has ended was told by its leader, which
- * relies on none any more, or by one that came after that lease.
+ * Switches to the membership in the state machine, if it has changed.
+ *
+ * The end of the old epoch is logged before any record of the new one, so a node that has promised a ballot knows that
+ * its epoch has begun, even after a restart. Leases end with their epoch. This is safe because a node learns of the end
+ * either from the old leader, which no longer relies on its lease, or from a leader elected after that lease.
  */
 export function enterEpoch(state: ReplicaState): void {
   const { role, machine } = state;
@@ -27,7 +28,7 @@ export function enterEpoch(state: ReplicaState): void {
   state.counters.membershipChanges++;
   state.out.record({ type: 'chosen', upTo: state.log.chosenUpTo });
   state.recordedChosen = state.log.chosenUpTo;
-  // The old members, and who was brought up to be one, learn from the leader that the epoch has ended.
+  // Notify the old members and the learners that the epoch has ended.
   if (role.kind === 'leader') sendHeartbeats(state, role);
   if (role.kind === 'leader' && !electsInEachEpoch(state)) return goBy(state, membership);
   const heard =
@@ -46,8 +47,9 @@ export function enterEpoch(state: ReplicaState): void {
 }
 
 /**
- * Whether a ballot is of an epoch that this node is not in yet. Then it may promise and accept nothing in it, or all
- * might have to wait for somebody who knows that the last epoch has ended: it asks the sender, which knows.
+ * Returns whether the ballot belongs to an epoch that this node has not entered, and if so starts catching up from the
+ * sender. The node must not promise or accept such a ballot yet. Otherwise the whole cluster could end up waiting for a
+ * node that knows that the previous epoch has ended.
  */
 export function isAhead(state: ReplicaState, from: NodeId, ballot: Ballot, upTo: Slot): boolean {
   if (epochOf(ballot) <= state.membership.epoch) return false;
@@ -55,25 +57,22 @@ export function isAhead(state: ReplicaState, from: NodeId, ballot: Ballot, upTo:
   return true;
 }
 
-/** Somebody is in a later epoch, and knows what is chosen up to a slot. */
+/** Starts catching up from a node that is in a later epoch and knows the chosen values up to `upTo`. */
 export function learnOfEpoch(state: ReplicaState, from: NodeId, upTo: Slot): void {
-  // Whoever led in this epoch leads no more.
+  // The leader of the current epoch no longer leads.
   if (state.leader !== from) state.leader = undefined;
   state.informant = { node: from, heardAt: state.now };
   catchUp(state, from, Math.max(upTo, state.log.chosenUpTo + 1));
 }
 
-/**
- * Notes the round of a ballot that somebody told of: the next own one must be higher. Those of later epochs are not
- * this node's to exceed.
- */
+/** Records an observed round, which this node's next ballot must exceed. Rounds of later epochs are ignored. */
 export function noteRound(state: ReplicaState, ballot: Ballot): void {
   if (epochOf(ballot) <= state.membership.epoch) state.highestRound = Math.max(state.highestRound, ballot.round);
 }
 
 /**
- * Quorum reads that are not answered yet ask the new members: the end of the epoch was accepted by enough of the old
- * ones to be among the answers, so that the read waits for it; but what came after it was not.
+ * Restarts pending quorum reads with the new members. A quorum of the old members reports the stop-sign, so the reads
+ * waited for it, but that quorum need not know of any later slot.
  */
 function askAgain(state: ReplicaState): void {
   const waiting = state.readsToApply.filter(({ patience }) => patience !== undefined);
@@ -84,7 +83,7 @@ function askAgain(state: ReplicaState): void {
     for (const waiter of waiters) if (!waiter.settled) hold(state, waiter);
 }
 
-/** A leader that is a member no more tells one of the others to stand for election at once. */
+/** A leader that has been removed asks one of the members to campaign immediately. */
 function nominate(state: ReplicaState, { ballot }: Leader, heard: readonly NodeId[]): void {
   const to = heard.find((node) => state.bits.has(node)) ?? state.peers[0];
   for (const peer of state.peers)
@@ -92,8 +91,8 @@ function nominate(state: ReplicaState, { ballot }: Leader, heard: readonly NodeI
 }
 
 /**
- * For bugs: goes by these members without a new election; a leader goes on among them as if they had promised it their
- * votes.
+ * Switches membership without an election. A leader continues as if the new members had promised its ballot. Only bugs
+ * use this.
  */
 export function goBy(state: ReplicaState, membership: Membership): void {
   setMembers(state, membership);

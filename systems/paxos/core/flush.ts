@@ -1,14 +1,14 @@
-/** The end of a batch of events: what was collected for it goes out together. */
+/** Emits the messages and records collected during a batch of events. */
 import { checkElectionTimer } from './election.js';
 import { flushLeader } from './leader.js';
 import { flushRequests } from './requests.js';
 import { recordsChosenPrefix } from './rules/durability.js';
 import type { ReplicaState } from './state.js';
 
-/** How many slots the chosen prefix on disk may lag behind; it only saves work at the next start. */
+/** How many slots the chosen prefix on disk may lag behind. The record only saves work after a restart. */
 const CHOSEN_RECORD_EVERY = 64;
 
-/** Lets everything go that waits for the end of the batch. */
+/** Performs all work that was deferred to the end of the batch. */
 export function flush(state: ReplicaState): void {
   checkElectionTimer(state);
   flushRequests(state);
@@ -24,7 +24,7 @@ export function flush(state: ReplicaState): void {
   state.acks = [];
 }
 
-/** Whether a flush would do anything now. Most events leave nothing for it, and a host may spare itself the turn. */
+/** Whether a flush has any work to do. Most events leave none, so a host can skip it. */
 export function wantsFlush(state: ReplicaState): boolean {
   const { acks, out, role, held, readsToAsk, readsToPoll, succeedsItself, now, electionDeadline } = state;
   if (acks.length > 0 || out.hasRecords || held.length > 0 || readsToAsk.length > 0 || readsToPoll.length > 0)

@@ -2,15 +2,15 @@ import { patienceOf } from './quorum-reads.js';
 import type { ReplicaState } from './state.js';
 
 /**
- * The core is told the time so often at least, as a part of the election timeout: long before that it would take itself
- * to have stood still.
+ * The longest gap between ticks, as a fraction of the election timeout. It is well below the gap at which the core
+ * assumes that the process was paused.
  */
 const LEAST_PART = 0.25;
 
 /**
- * Until when a tick would do nothing unless something else happens before: a host need not tell the time earlier. Not
- * after now where a tick may do something at any time: a leader, a candidate, and whoever has to catch up or to save a
- * snapshot; and with bugs, which are not to depend on it.
+ * Returns the time until which the host can skip ticks, provided no other event occurs. Returns the current time if any
+ * tick may have work: for a leader, a candidate, or a node that is catching up or saving a snapshot. It does the same
+ * when bugs are enabled, so that they do not depend on this optimization.
  */
 export function idleUntil(state: ReplicaState): number {
   const { now, config, role, held, readsToApply, waiters, polled, lent } = state;
@@ -30,7 +30,7 @@ export function idleUntil(state: ReplicaState): number {
   )
     return now;
   let until = Math.min(state.electionDeadline, now + config.electionTimeoutMs * LEAST_PART);
-  // The oldest of each is the first that is due.
+  // In each collection, the oldest entry expires first.
   if (waiters.size > 0) until = Math.min(until, waiters.values().next().value?.deadline ?? until);
   if (polled.size > 0) until = Math.min(until, patienceOf(state, polled.values().next().value?.since ?? now));
   for (const { patience } of readsToApply) if (patience !== undefined) until = Math.min(until, patience);

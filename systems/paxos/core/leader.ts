@@ -1,4 +1,4 @@
-/** Phase 2: proposing, counting acknowledgements, retransmission, and giving up without a quorum. */
+/** Phase 2: proposing, counting acknowledgments, retransmitting, and stepping down without a quorum. */
 import { acceptValue } from './acceptor.js';
 import { compareBallots, sameBallot } from './ballot.js';
 import { applyChosen } from './learner.js';
@@ -33,14 +33,14 @@ import { advanceTransfer } from './transfer.js';
 import type { Ballot, Command, NodeId, Slot } from './types.js';
 import { isRead, settle } from './waiters.js';
 
-/** What was not acknowledged is sent again after this many heartbeat intervals. */
+/** Unacknowledged slots are resent after this many heartbeat intervals. */
 const RESEND_HEARTBEATS = 2;
-/** What is proposed and not chosen has so many characters at most: a promise tells of all of it in one message. */
+/** Maximum total size of the proposals in flight, in characters. A promise must report them all in one message. */
 const PIPELINE_CHARACTERS = 8 * 1024 * 1024;
 
 /**
- * Starts to lead with the values that phase 1 found for the open slots (the first is `from`; a slot without value is
- * filled with a no-op), followed by a no-op as barrier. Clients' values come after it is chosen.
+ * Becomes leader and proposes the values that phase 1 found, starting at slot `from`. Gaps are filled with no-ops, and
+ * a final no-op serves as the barrier. Client commands wait until the barrier is chosen.
  */
 export function becomeLeader(
   state: ReplicaState,
@@ -49,7 +49,7 @@ export function becomeLeader(
   found: readonly (Command | undefined)[],
 ): void {
   const { config, counters } = state;
-  // What ends the epoch is the last of it, and does as a barrier.
+  // A stop-sign is the last command of its epoch and doubles as the barrier.
   const end = found.findIndex((command) => command?.kind === 'reconfigure');
   const open = end < 0 ? found : found.slice(0, end + 1);
   const barrier = end < 0 ? from + open.length : from + end;
@@ -92,7 +92,7 @@ export function becomeLeader(
   sendHeartbeats(state, leader);
 }
 
-/** For the bug no-gap-fill: leaves slots without a value as they are. */
+/** Skips empty slots, for the bug no-gap-fill. */
 function proposeAround(state: ReplicaState, leader: Leader, open: readonly (Command | undefined)[]): void {
   for (const command of open) {
     if (command === undefined) leader.nextSlot++;
@@ -100,7 +100,7 @@ function proposeAround(state: ReplicaState, leader: Leader, open: readonly (Comm
   }
 }
 
-/** Takes a request that this leader is to carry out. */
+/** Handles a request at the leader. */
 export function submit(state: ReplicaState, leader: Leader, waiter: Waiter): void {
   const { request } = waiter;
   if (request.kind === 'operation') {
@@ -119,7 +119,7 @@ export function submit(state: ReplicaState, leader: Leader, waiter: Waiter): voi
   leader.queue.push(waiter);
 }
 
-/** Proposes what waits, as far as the pipeline has room, and asks for confirmation of new reads. */
+/** Proposes as many queued commands as the pipeline allows, and starts confirming new reads. */
 export function flushLeader(state: ReplicaState, leader: Leader): void {
   if (
     leader.queue.length > 0 &&
@@ -134,7 +134,7 @@ export function flushLeader(state: ReplicaState, leader: Leader): void {
   startReadRound(state, leader);
 }
 
-/** From the head of the queue what the pipeline has room for: by number, and by size, but one at least. */
+/** Dequeues as many commands as the pipeline's count and size limits allow. An empty pipeline always takes one. */
 function nextBatch(
   state: ReplicaState,
   leader: Leader,
@@ -160,7 +160,7 @@ function nextBatch(
   return batch;
 }
 
-/** Counts an acknowledgement: by node, slot and ballot. */
+/** Counts an acknowledgment once per node, slot and ballot. */
 export function onAccepted(state: ReplicaState, from: NodeId, { ballot, slots }: Accepted): void {
   const leader = state.role;
   if (leader.kind !== 'leader' || !countsAckOf(state, leader, ballot)) return;
@@ -171,7 +171,7 @@ export function onAccepted(state: ReplicaState, from: NodeId, { ballot, slots }:
   advance(state, leader);
 }
 
-/** Notes that a node still holds the promise to this leader's ballot, and grants it a lease. */
+/** Records that a peer still holds its promise to this ballot and has granted a lease. */
 export function onHeartbeatAck(
   state: ReplicaState,
   from: NodeId,
@@ -189,7 +189,7 @@ export function onHeartbeatAck(
   finishReadRounds(state, leader);
 }
 
-/** Heartbeats, retransmission, and stepping down without a quorum or with a disk that hangs. */
+/** Sends heartbeats and retransmissions. Steps down if the quorum is lost or the disk has stalled. */
 export function tickLeader(state: ReplicaState, leader: Leader): void {
   if (lostQuorum(state, leader)) return stepDown(state);
   if (state.now - leader.heartbeatAt >= state.config.heartbeatMs) sendHeartbeats(state, leader);
@@ -211,7 +211,10 @@ function lostQuorum(state: ReplicaState, leader: Leader): boolean {
   return heard < Math.max(q2, bits.size - q1 + 1);
 }
 
-/** Gives the values the next slots: sends them, writes them, and counts this node itself only when they are durable. */
+/**
+ * Assigns the next slots to the commands, then sends and logs them. The leader's own vote counts only once they are
+ * durable.
+ */
 export function propose(
   state: ReplicaState,
   leader: Leader,
@@ -241,7 +244,7 @@ export function propose(
   });
 }
 
-/** Sends new values to all that have answered lately; the others get them when they answer again. */
+/** Sends new values to peers that have responded recently. The others receive them when they respond again. */
 function sendAccepts(state: ReplicaState, leader: Leader, slot: Slot, commands: readonly Command[]): void {
   const commit = state.log.chosenUpTo;
   for (let start = 0; start < commands.length;) {
@@ -268,7 +271,7 @@ function count(state: ReplicaState, leader: Leader, node: NodeId, first: Slot, l
   }
 }
 
-/** Moves the commit index over what enough nodes have accepted, in slot order. */
+/** Advances the commit index, in order, over the slots that a quorum has accepted. */
 function advance(state: ReplicaState, leader: Leader): void {
   const { log } = state;
   const before = log.chosenUpTo;
@@ -282,7 +285,7 @@ function advance(state: ReplicaState, leader: Leader): void {
   applyChosen(state);
 }
 
-/** Sends again, in one message, the first run of slots that the node should have acknowledged by now. */
+/** Resends the first contiguous range of slots whose acknowledgment is overdue, in one message. */
 function resend(state: ReplicaState, leader: Leader, node: NodeId, peer: Peer): void {
   const bit = state.bits.get(node) ?? 0;
   const commands: Command[] = [];
@@ -307,7 +310,7 @@ function resend(state: ReplicaState, leader: Leader, node: NodeId, peer: Peer): 
   });
 }
 
-/** Whether what this node has accepted in a slot is on its disk. */
+/** Whether the value that this node accepted in a slot is durable. */
 function isDurable({ log, out }: ReplicaState, slot: Slot): boolean {
   return (log.get(slot)?.lsn ?? 0) <= out.durableLsn;
 }

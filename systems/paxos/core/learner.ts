@@ -1,4 +1,6 @@
-/** Learning what is chosen, applying it in slot order, and catching up on chosen values from other nodes. */
+/**
+ * The learner. It finds out which values are chosen, applies them in slot order, and fetches missing ones from peers.
+ */
 import { compareBallots } from './ballot.js';
 import { enterEpoch, goBy } from './epochs.js';
 import { BATCH_LIMIT, batchLength } from './log.js';
@@ -17,12 +19,12 @@ import { ensure, replyName, type Leader, type ReplicaState } from './state.js';
 import type { Ballot, Command, Json, NodeId, Reply, Slot } from './types.js';
 import { loseSight, settle } from './waiters.js';
 
-/** A question for chosen values is repeated after this many heartbeat intervals. */
+/** An unanswered fetch is resent after this many heartbeat intervals. */
 const FETCH_RETRY_HEARTBEATS = 2;
 
 /**
- * Takes over the commit index of the leader of `ballot`: a slot is chosen with what this node holds only if that was
- * accepted in the same ballot; anything else has to be fetched.
+ * Adopts the commit index of the leader of `ballot`. A local value counts as chosen only if it was accepted in that
+ * ballot. All other slots must be fetched.
  */
 export function learnCommit(state: ReplicaState, ballot: Ballot, commit: Slot): void {
   const { log } = state;
@@ -38,7 +40,7 @@ export function learnCommit(state: ReplicaState, ballot: Ballot, commit: Slot): 
   if (log.chosenUpTo < commit) catchUp(state, ballot.node, commit);
 }
 
-/** Executes what is chosen and not yet applied, and answers who waits for it. */
+/** Applies newly chosen commands and answers the requests that were waiting for them. */
 export function applyChosen(state: ReplicaState): void {
   const { log } = state;
   while (state.applied < log.chosenUpTo) {
@@ -58,28 +60,28 @@ export function applyChosen(state: ReplicaState): void {
   serveAppliedReads(state);
 }
 
-/** Answers who proposed what is applied now. */
+/** Answers the request whose slot has just been applied. */
 function answerProposal(state: ReplicaState, leader: Leader, slot: Slot, command: Command, reply: Reply): void {
   if (command.kind === 'operation' && command.session !== undefined && !replicatesReplies(state.config))
     leader.replies.set(replyName(command.session), reply);
   const proposal = leader.proposals.get(slot);
   if (proposal === undefined) return;
   leader.proposals.delete(slot);
-  // An end of the epoch that was none: somebody else had changed the members before.
+  // The stop-sign had no effect, because another membership change came first.
   if (leader.stopAt === slot && !reply.ok) leader.stopAt = undefined;
   if (proposal.waiter === undefined) return;
-  // Without a stable leader it is this that ends a duel.
+  // Without a stable leader, a chosen command ends the duel, so reset the backoff.
   state.failedAttempts = 0;
   if (command === proposal.command)
     settle(state, proposal.waiter, reply.ok ? { ok: true, value: reply.value, at: slot } : reply);
   else loseSight(state, proposal.waiter, 'another command was chosen in the slot');
 }
 
-/** Asks a node for the chosen values that are missing here, or for its snapshot, one question at a time. */
+/** Fetches missing chosen values, or a snapshot, from a node. At most one fetch is outstanding. */
 export function catchUp(state: ReplicaState, node: NodeId, upTo: Slot): void {
   state.catchUpTo = Math.max(state.catchUpTo, upTo);
   const { fetching } = state;
-  // A snapshot is here, and about to be the state.
+  // A snapshot has arrived and is about to be installed.
   if (state.received !== undefined || state.saving?.machine !== undefined) return;
   const patience = FETCH_RETRY_HEARTBEATS * state.config.heartbeatMs;
   if (
@@ -92,7 +94,7 @@ export function catchUp(state: ReplicaState, node: NodeId, upTo: Slot): void {
   state.out.send(node, nextQuestion(state));
 }
 
-/** Answers with chosen values, as many as fit; or with the snapshot, if the log begins later. */
+/** Replies with as many chosen values as fit in a message, or with the snapshot if the slots are compacted. */
 export function onFetch(state: ReplicaState, from: NodeId, message: Fetch): void {
   const { log, snapshot } = state;
   if (message.from < log.first && snapshot !== undefined) return sendParts(state, from, snapshot, 0);
@@ -108,7 +110,7 @@ export function onFetch(state: ReplicaState, from: NodeId, message: Fetch): void
   state.out.send(from, { type: 'learn', from: message.from, values: fitting, chosenUpTo: log.chosenUpTo });
 }
 
-/** Takes over chosen values that extend the known prefix, and asks for more if there are. */
+/** Adopts values that extend the chosen prefix, and fetches more if there are any. */
 export function onLearn(state: ReplicaState, from: NodeId, message: Learn): void {
   const { log } = state;
   const before = log.chosenUpTo;
@@ -120,7 +122,7 @@ export function onLearn(state: ReplicaState, from: NodeId, message: Learn): void
     adopt(state, slot, value);
     log.chosenUpTo = slot;
     state.counters.learned++;
-    // That an epoch has ended is on its way to the disk before anything of the next.
+    // Log the end of the epoch before any record of the next one.
     if (value.command.kind === 'reconfigure') applyChosen(state);
   });
   if (preempted) scheduleRetry(state);
@@ -131,7 +133,7 @@ export function onLearn(state: ReplicaState, from: NodeId, message: Learn): void
   const { fetching } = state;
   if (fetching?.from !== from) return;
   if (log.chosenUpTo === before) {
-    // A candidate would ask at once again, at every copy of the answer: where the network makes copies, without end.
+    // Otherwise a candidate would refetch on every copy of this reply, endlessly if the network duplicates messages.
     state.fetching = { from, sentAt: fetching.sentAt, vain: true };
     state.catchUpTo = log.chosenUpTo;
     return;
@@ -141,8 +143,8 @@ export function onLearn(state: ReplicaState, from: NodeId, message: Learn): void
 }
 
 /**
- * Stores a chosen value. What is held already in the same or a higher ballot stays: an entry's ballot never sinks, and
- * the value is the same, since the learned ballot is not lower than the one in which the value was first chosen.
+ * Stores a chosen value. An existing entry with the same or a higher ballot is kept, since an entry's ballot never
+ * decreases. Its value must be the same, because the learned ballot is at least the one in which it was first chosen.
  */
 function adopt(state: ReplicaState, slot: Slot, value: AcceptedValue): void {
   const held = state.log.get(slot);
@@ -153,7 +155,7 @@ function adopt(state: ReplicaState, slot: Slot, value: AcceptedValue): void {
   storeAccepted(state, value.ballot, slot, value.command);
 }
 
-/** Puts a value into the log and on its way to the disk; its ballot is promised with it. Gives the lsn of the write. */
+/** Stores a value in the log, queues it for the disk, and promises its ballot. Returns the LSN of the write. */
 export function storeAccepted(state: ReplicaState, ballot: Ballot, slot: Slot, command: Command): number {
   const lsn = state.out.record({ type: 'accepted', slot, ballot, command });
   state.log.set(slot, ballot, command, lsn);
@@ -166,7 +168,7 @@ export function storeAccepted(state: ReplicaState, ballot: Ballot, slot: Slot, c
   return lsn;
 }
 
-/** Whether two commands are the same, member by member. */
+/** Whether two commands are deeply equal. */
 export function sameCommand(a: Command, b: Command): boolean {
   return a === b || jsonEqual(a as unknown as Json, b as unknown as Json);
 }

@@ -1,14 +1,16 @@
 /**
- * Leader leases by withheld promises (paxos.md 1.4, variant A; Chubby, Paxos Made Live, Quorum Leases). An acceptor
- * that confirms a heartbeat promises to nobody else for the lease's length L by its own clock. The leader counts from
- * the moment before it sent the heartbeat, for less than L by its own clock: clocks are taken to run wrong by at most
- * the rate e, so a grant lasts at least L/(1+e) of true time, and L(1-e)/(1+e) on the leader's clock are at most that.
- * While so many grants stand that every phase-1 quorum has a grantor in it (N - Q1 + 1, the leader one of them), nobody
- * else can have become leader, and what the leader has applied is all that was ever acknowledged.
+ * Leader leases based on withheld promises (Chubby, Paxos Made Live, Quorum Leases).
  *
- * A grant is kept in memory only: after a start an acceptor promises to nobody for the longest lease that it ever
- * granted, which is on its disk. A leader never takes up a lease again: a new life means a new ballot. Monotonic clocks
- * only; one that stands still while the process goes on (a suspended machine) is outside the bound.
+ * An acceptor that acknowledges a heartbeat makes no promise to another node for the lease duration L, by its own
+ * clock. The leader starts counting before it sends the heartbeat, and relies on less than L. If clocks drift at a rate
+ * of at most e, a grant lasts at least L/(1+e) in real time, and L(1-e)/(1+e) on the leader's clock is no longer than
+ * that. While N - Q1 + 1 grants are valid, counting the leader's, every phase-1 quorum contains a grantor. No other
+ * node can then become leader, so the leader has applied every acknowledged write.
+ *
+ * Grants are kept only in memory. After a restart, an acceptor withholds all promises for the longest lease it has ever
+ * granted, which is stored on disk. A restarted leader never resumes a lease, because it needs a new ballot.
+ *
+ * Only monotonic clocks are used. A clock that stops, as on a suspended machine, violates the drift bound.
  */
 import { sameBallot } from './ballot.js';
 import { honoursLeases, reliableLeaseMs, silentUntil, transferEndsLease } from './rules/leases.js';
@@ -16,17 +18,17 @@ import { knowsAllChosen } from './rules/reads.js';
 import type { Leader, ReplicaState } from './state.js';
 import type { Ballot, NodeId } from './types.js';
 
-/** A promise to promise nobody else. */
+/** A commitment to make no promise to any other node. */
 export interface Grant {
   readonly to: NodeId;
   readonly until: number;
-  /** The leader's clock when it asked for it. */
+  /** When the leader requested the lease, by the leader's clock. */
   readonly askedAt: number;
 }
 
 /**
- * Grants the leader of the promised ballot a lease from now on. Gives the write that has to be durable before the
- * leader is told: that of a length which this node has not granted before.
+ * Grants the ballot's leader a lease that starts now. Returns the LSN that must be durable before the reply is sent:
+ * the record of the longest lease this node has granted.
  */
 export function grantLease(state: ReplicaState, ballot: Ballot, leaseMs: number, askedAt: number): number {
   if (leaseMs <= 0) return 0;
@@ -38,7 +40,7 @@ export function grantLease(state: ReplicaState, ballot: Ballot, leaseMs: number,
   return state.longestGrantLsn;
 }
 
-/** For how long, ms, this node may promise nothing to that one; 0: it may. */
+/** Returns how long this node must still withhold promises from `node`, in milliseconds, or 0 if it may promise. */
 export function withheldFor(state: ReplicaState, node: NodeId): number {
   if (!honoursLeases(state)) return 0;
   const { grant, role } = state;
@@ -48,16 +50,13 @@ export function withheldFor(state: ReplicaState, node: NodeId): number {
   return Math.max(0, held - state.now, granted - state.now, silentUntil(state) - state.now);
 }
 
-/**
- * Takes a grant back on which the leader has said at a time that it no longer relies; one that it has asked for later
- * stands.
- */
+/** Releases a grant that the leader gave up at `saidAt`. A grant requested after that time remains valid. */
 export function releaseGrant(state: ReplicaState, ballot: Ballot, saidAt: number): void {
   const { grant } = state;
   if (grant?.to === ballot.node && grant.askedAt <= saidAt) state.grant = undefined;
 }
 
-/** Until when by its own clock the leader may answer reads by itself; -Infinity: it holds no lease. */
+/** Returns when the leader's lease expires by its own clock, or -Infinity if it has none. */
 export function leaseUntil(state: ReplicaState, leader: Leader): number {
   if (leader.leaseMs <= 0 || (leader.transfer !== undefined && transferEndsLease(state))) return -Infinity;
   const others = state.bits.size - state.q1;
@@ -67,8 +66,8 @@ export function leaseUntil(state: ReplicaState, leader: Leader): number {
 }
 
 /**
- * Until when a read may be answered here and now; undefined: not by lease. All that earlier ballots chose must be
- * known, and no higher ballot seen.
+ * Returns the lease's expiry if a lease read is safe now, or undefined. The leader must know all values chosen in
+ * earlier ballots, and must not have seen a higher ballot.
  */
 export function readableUntil(state: ReplicaState, leader: Leader): number | undefined {
   if (!knowsAllChosen(state, leader) || !sameBallot(state.promised, leader.ballot)) return undefined;

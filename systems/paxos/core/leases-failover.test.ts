@@ -5,8 +5,8 @@ import { SimCluster, type SimOptions } from './testing/sim-cluster.js';
 import { read, write } from './testing/solo.js';
 
 /**
- * What a client reads by lease at a leader that is cut off after another was elected and has written `new`; undefined:
- * no answer.
+ * Returns the result of a lease read at an isolated leader after its successor has written `new`, or undefined if there
+ * is no reply.
  */
 function readAtOldLeader(
   options: Omit<SimOptions, 'nodes'>,
@@ -84,7 +84,7 @@ describe('a leader that is cut off and replaced', () => {
     ],
   ];
 
-  it.each(cases)('%s: answers with what was, and not without the bug', (bug, options, isolate) => {
+  it.each(cases)("%s: serves a stale read, but only with the bug", (bug, options, isolate) => {
     const outcomes = (bugs: readonly string[], changes: Partial<SimOptions>): Set<string | undefined> =>
       new Set(SEEDS.map((seed) => readAtOldLeader({ seed, bugs, ...options, ...changes }, isolate)));
     const ofCore = bug !== 'lease-cached-clock';

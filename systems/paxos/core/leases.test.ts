@@ -2,11 +2,11 @@ import { describe, expect, it } from 'vitest';
 import { createReplica, type Message, type NodeId, type Request } from './index.js';
 import { b, read, Solo, soloConfig, write } from './testing/solo.js';
 
-/** Lease and clock error of Solo: it relies on L(1 - e)/(1 + e) - 1. */
+/** Solo's lease duration. With clock error e, a leader relies on L(1 - e)/(1 + e) - 1. */
 const LEASE_MS = 150;
 const RELIED_MS = (LEASE_MS * 0.98) / 1.02 - 1;
 
-/** A replica that has granted node 2 its lease at the time it has now. */
+/** A replica that has just granted node 2 a lease. */
 function granter(changes: Parameters<typeof soloConfig>[0] = {}): Solo {
   const solo = new Solo(changes);
   solo.receive(2, beat(b(1, 2)));
@@ -25,7 +25,7 @@ function beat(
 }
 
 describe('an acceptor that has granted a lease', () => {
-  it('promises to nobody else until it has ended by its own clock, and says how long that is', () => {
+  it("withholds promises from other nodes until it expires, and reports the time left", () => {
     const solo = granter();
     solo.wait(100);
     solo.receive(3, { type: 'prepare', ballot: b(5, 3), from: 1 });
@@ -38,13 +38,13 @@ describe('an acceptor that has granted a lease', () => {
     expect(solo.state.promised).toEqual(b(5, 3));
   });
 
-  it('promises to its holder all the same', () => {
+  it("still promises to the leaseholder", () => {
     const solo = granter();
     solo.receive(2, { type: 'prepare', ballot: b(2, 2), from: 1 });
     expect(solo.state.promised).toEqual(b(2, 2));
   });
 
-  it('does not stand for election itself, and grants no pre-vote, although it has heard nothing for long', () => {
+  it("neither campaigns nor grants a pre-vote, even after a long silence", () => {
     const solo = granter({ electionTimeoutMs: 50, nodes: [1, 2, 3], leaseMs: 400 });
     solo.receive(2, beat(b(1, 2), { nonce: 3, leaseMs: 400 }));
     solo.sync();
@@ -65,7 +65,7 @@ describe('an acceptor that has granted a lease', () => {
     expect(solo.take('pre-vote-reply')[0]?.message.granted).toBe(true);
   });
 
-  it('has it on disk how long leases may be before it says so, once for each length that is longer', () => {
+  it("persists each new maximum lease duration before acknowledging it", () => {
     const solo = new Solo();
     solo.receive(2, beat(b(1, 2)));
     solo.sync();
@@ -86,7 +86,7 @@ describe('an acceptor that has granted a lease', () => {
   });
 
   it.each([false, true])(
-    'after a restart promises nothing to anybody for the longest lease (with the bug: %s)',
+    "withholds all promises for the longest lease after a restart (with the bug: %s)",
     (bug) => {
       const records = [
         { type: 'promised', ballot: b(1, 2) },
@@ -106,7 +106,7 @@ describe('an acceptor that has granted a lease', () => {
     },
   );
 
-  it('promises nothing new for a leader of a lower ballot that asks again', () => {
+  it("does not renew it for a leader with a lower ballot", () => {
     const solo = granter();
     solo.receive(3, { type: 'accept', ballot: b(4, 3), slot: 1, commands: [{ kind: 'noop' }], commit: 0 });
     solo.receive(2, beat(b(1, 2), { nonce: 9 }));
@@ -116,7 +116,7 @@ describe('an acceptor that has granted a lease', () => {
 });
 
 describe('a leader', () => {
-  /** Leads; its heartbeat of now is acknowledged by the given nodes after a delay. */
+  /** A leader whose latest heartbeat is acknowledged by the given nodes after a delay. */
   function leader(
     ackAfterMs: number,
     from: readonly NodeId[] = [2],
@@ -137,7 +137,7 @@ describe('a leader', () => {
     return { solo, sentAt };
   }
 
-  /** Until when, after the heartbeat left, it answers at once. */
+  /** How long after sending the heartbeat the leader still serves reads immediately. */
   function answersFor({ solo, sentAt }: ReturnType<typeof leader>): number {
     for (;;) {
       const id = solo.request(read('lease'));
@@ -147,7 +147,7 @@ describe('a leader', () => {
     }
   }
 
-  it('answers by itself for less than was granted, counted from before the heartbeat left', () => {
+  it("serves local reads for less than the granted time, counted from sending the heartbeat", () => {
     for (const delay of [0, 30, 100]) expect(answersFor(leader(delay))).toBe(Math.ceil(RELIED_MS));
     const { solo } = leader(0);
     expect(solo.request(read('lease'))).toBeDefined();
@@ -155,7 +155,7 @@ describe('a leader', () => {
     expect(solo.state.counters).toMatchObject({ leaseReads: 1, leaseMissed: 0 });
   });
 
-  it('asks for confirmation when its lease has ended', () => {
+  it("confirms reads with a quorum once its lease has expired", () => {
     const { solo } = leader(0);
     solo.now += LEASE_MS;
     const id = solo.request(read('lease'));
@@ -182,7 +182,7 @@ describe('a leader', () => {
     for (let granted = 0; granted < n; granted++) expect(holds(granted)).toBe(granted >= needed);
   });
 
-  it('holds no lease before its barrier is chosen, nor of acknowledgements that grant none', () => {
+  it("has no lease before its barrier is chosen, or if acknowledgments grant none", () => {
     const solo = new Solo();
     const ballot = solo.campaign();
     solo.receive(2, { type: 'promise', ballot, chosenUpTo: 0, accepted: [] });
@@ -195,7 +195,7 @@ describe('a leader', () => {
     expect(other.replies.has(other.request(read('lease')))).toBe(false);
   });
 
-  it('promises to nobody else while it relies on its lease, and holds none in a new life', () => {
+  it("withholds promises while it relies on its lease, and has no lease after a restart", () => {
     const { solo } = leader(0);
     solo.receive(3, { type: 'prepare', ballot: b(9, 3), from: 1 });
     expect(solo.take('nack')[0]?.message.leaseMs).toBeGreaterThan(0);
@@ -203,7 +203,7 @@ describe('a leader', () => {
     expect(createReplica(soloConfig(), { records: solo.written }, solo.now).role.kind).toBe('follower');
   });
 
-  it('answers a follower by its lease too, and the follower reads when it has applied that', () => {
+  it("uses its lease for a follower's read, which waits until the index is applied", () => {
     const { solo } = leader(0);
     solo.receive(2, { type: 'read-index', id: 4, epoch: 'e', lease: true });
     expect(solo.take('read-index-reply')).toMatchObject([{ to: 2, message: { id: 4, index: 1 } }]);
@@ -220,7 +220,7 @@ describe('a leader', () => {
     expect(answersFor(leader(delay, [2], { bugs: new Set([bug]) }))).toBe(Math.ceil(ms));
   });
 
-  it('that is campaigning waits for a lease of another to end, and is not put off by it', () => {
+  it("keeps campaigning until another node's lease expires", () => {
     const solo = new Solo();
     const ballot = solo.campaign();
     solo.receive(2, { type: 'nack', ballot, promised: b(0, 0), leaseMs: 70 });
@@ -230,7 +230,7 @@ describe('a leader', () => {
   });
 });
 
-describe('handing over', () => {
+describe("leadership transfer", () => {
   const handOver: Request = { kind: 'transfer', to: 3 };
 
   function leading(): { readonly solo: Solo; readonly ballot: ReturnType<typeof b> } {
@@ -243,7 +243,7 @@ describe('handing over', () => {
     return { solo, ballot };
   }
 
-  it('first lets what is under way be chosen, takes in nothing more, and relies on no lease from the beginning', () => {
+  it("drains proposals in flight, makes no new ones, and gives up the lease immediately", () => {
     const { solo, ballot } = leading();
     solo.request(write('under way'));
     const id = solo.request(handOver);
@@ -268,7 +268,7 @@ describe('handing over', () => {
     expect(solo.state.promised).toEqual(b(9, 3));
   });
 
-  it('goes on leading if nobody takes over, by leases that are granted anew only', () => {
+  it("resumes leading if no node takes over, using only newly granted leases", () => {
     const { solo, ballot } = leading();
     const id = solo.request(handOver);
     solo.wait(20);
@@ -296,7 +296,7 @@ describe('handing over', () => {
     expect(other.replies.has(other.request(read('lease')))).toBe(false);
   });
 
-  it('lets the acceptors go, but not from a lease that was granted later', () => {
+  it("releases the acceptors' grants, except for later ones", () => {
     const solo = granter();
     solo.receive(2, beat(b(1, 2), { nonce: 3, sentAt: 70 }));
     solo.receive(2, { type: 'hand-over', ballot: b(1, 2), to: 3, sentAt: 60 });
@@ -307,14 +307,14 @@ describe('handing over', () => {
     expect(solo.state.promised).toEqual(b(5, 3));
   });
 
-  it('makes the one that is named stand for election at once', () => {
+  it("makes the target campaign immediately", () => {
     const solo = granter();
     solo.receive(2, { type: 'hand-over', ballot: b(1, 2), to: 1, sentAt: 80 });
     solo.sync();
     expect(solo.take('prepare').map(({ message }) => message.ballot)).toEqual([b(2, 1), b(2, 1)]);
   });
 
-  it('is refused with a reason where it makes no sense', () => {
+  it("is rejected with a reason if it is not possible", () => {
     const { solo } = leading();
     expect(solo.replies.get(solo.request({ kind: 'transfer', to: 7 }))).toMatchObject({
       ok: false,

@@ -1,22 +1,22 @@
 import type { AcceptedSlot, AcceptedValue } from './messages.js';
 import type { Ballot, Command, Json, Slot } from './types.js';
 
-/** What an acceptor holds in a slot. */
+/** The value that an acceptor holds in a slot. */
 export interface LogEntry extends AcceptedValue {
-  /** The persist effect that makes it durable; 0 if it was read from disk. */
+  /** The LSN of the write that makes the entry durable, or 0 if it was read from disk. */
   readonly lsn: number;
-  /** Size of the command, JSON characters, roughly. */
+  /** The approximate size of the command, in JSON characters. */
   readonly characters: number;
 }
 
 /**
- * The slots of one node: what it has accepted, and how far it knows the log to be chosen. An entry's ballot is the one
- * it was accepted in; for chosen slots it is never lower than the ballot in which the value was first chosen.
+ * One node's accepted values and chosen prefix. Each entry carries the ballot in which it was accepted. For a chosen
+ * slot, that ballot is never lower than the one in which the value was first chosen.
  */
 export class Log {
-  /** The lowest slot that is kept; all below are chosen, and compacted. */
+  /** The lowest retained slot. All earlier slots are chosen and compacted. */
   first: Slot = 1;
-  /** Everything up to here is chosen, and the entries up to here hold the chosen values. */
+  /** The end of the chosen prefix. All entries up to this slot hold chosen values. */
   chosenUpTo: Slot = 0;
   #entries: (LogEntry | undefined)[] = [];
 
@@ -38,7 +38,7 @@ export class Log {
     this.#entries[index] = { ballot, command, lsn, characters: sizeOf(command) };
   }
 
-  /** Forgets the slots up to one that is chosen; gives the number of those that it held. */
+  /** Discards all slots up to `upTo`, which must be chosen. Returns how many of them the log held. */
   compact(upTo: Slot): number {
     const dropped = upTo + 1 - this.first;
     if (dropped <= 0) return 0;
@@ -48,12 +48,12 @@ export class Log {
     return held;
   }
 
-  /** Forgets everything above what is compacted. */
+  /** Discards all entries above the compacted prefix. */
   clear(): void {
     this.#entries = [];
   }
 
-  /** The entries from a slot on that exist, in slot order, as a promise reports them. */
+  /** Returns the entries at or after `from` in slot order, as a promise reports them. */
   acceptedFrom(from: Slot): AcceptedSlot[] {
     const found: AcceptedSlot[] = [];
     for (let slot = Math.max(from, this.first); slot <= this.last; slot++) {
@@ -64,10 +64,10 @@ export class Log {
   }
 }
 
-/** Limits of one message that carries commands: their number, and their size in JSON characters, roughly. */
+/** The maximum number of commands in one message, and their approximate maximum size in JSON characters. */
 export const BATCH_LIMIT = { commands: 512, characters: 1 << 20 } as const;
 
-/** How many of the commands from `start` on fit into one message: one at least, however large it is. */
+/** Returns how many commands, beginning at `start`, fit in one message. The first always fits, however large. */
 export function batchLength(commands: readonly Command[], start: number): number {
   let characters = 0;
   let count = 0;
@@ -80,8 +80,8 @@ export function batchLength(commands: readonly Command[], start: number): number
 }
 
 /**
- * JSON characters of a command without its small fixed parts, roughly; cheap for numbers and strings, which are the
- * rule.
+ * Estimates a command's size in JSON characters, ignoring small fixed fields. This is cheap for numbers and strings,
+ * the common case.
  */
 export function sizeOf(command: Command): number {
   if (command.kind === 'reconfigure') return JSON.stringify(command).length;

@@ -1,35 +1,31 @@
 /**
- * The replicated state machine: keys with JSON values, and client sessions. Everything in it is a function of the
- * commands applied and their slots, so that equal prefixes give equal states on every node.
+ * The replicated state machine, which holds keys with JSON values, and client sessions. Its state depends only on the
+ * applied commands and their slots, so equal log prefixes produce equal states on every node.
  *
- * Sessions make retries exactly-once (Ongaro, dissertation, 6.3): a session's id is the slot of the command that opened
- * it; the reply to every update is kept until the client says that it has it, and a command whose sequence number was
- * executed before gets the first reply again. That is decided here, when a command is applied, since copies of one
- * command may stand in several slots.
+ * Sessions give retries exactly-once semantics (Ongaro, dissertation, 6.3). A session's ID is the slot of the command
+ * that opened it. The reply to each update is stored until the client acknowledges it, and a repeated sequence number
+ * gets the original reply. Duplicates are detected at apply time, because one command may be chosen in several slots.
  */
 import { CowMap } from './cow-map.js';
 import type { Command, Json, Membership, Operation, Reply, SessionRef, Slot } from './types.js';
 
 /**
- * Replies that a session may have outstanding; more are refused, so that no client can fill the memory of all nodes.
+ * Maximum unacknowledged replies per session. Further commands are rejected, so that one client cannot exhaust the
+ * memory of every node.
  */
 export const MAX_STORED_REPLIES = 1024;
 
-/**
- * Sessions that are open at a time: opening one more closes those that were not used for longest. A closed session's
- * number is never given again.
- */
+/** Maximum open sessions. Opening another evicts the least recently used ones. Session IDs are never reused. */
 export const MAX_SESSIONS = 16_384;
-/** The part of them that is closed at once. */
+/** The fraction of sessions evicted at a time. */
 const CLOSED_AT_ONCE = 1 / 8;
 
 /**
- * What a key holds; never changed in place. A list that appends have made is shared by the cells of one key, each of
- * which sees it up to its length.
+ * A key's immutable value. Successive cells of a key share an appended list, and each sees its first `length` elements.
  */
 export type Cell = { readonly value: Json } | { readonly list: Json[]; readonly length: number };
 
-/** A client's session; never changed in place. */
+/** An immutable client session. */
 export interface Session {
   /** The slot of its latest command. */
   readonly usedAt: Slot;
@@ -38,16 +34,16 @@ export interface Session {
 }
 
 /**
- * How retries are treated: their first reply is given again; or, with bugs, they are executed again, or answered by
- * what their execution would say now.
+ * How retries are handled. `first-reply` returns the original reply. The others are bugs: `none` executes the command
+ * again, and `reply-of-now` recomputes the reply from the current state.
  */
 export type DedupeMode = 'first-reply' | 'none' | 'reply-of-now';
 
-/** The state, and how often a retry was recognized. */
+/** The replicated state, and a count of detected retries. */
 export interface Machine {
   readonly cells: CowMap<string, Cell>;
   readonly sessions: CowMap<number, Session>;
-  /** The members, if they have ever changed. */
+  /** The membership, or undefined if it has never changed. */
   members: Membership | undefined;
   readonly dedupe: DedupeMode;
   dedupeHits: number;
@@ -58,7 +54,7 @@ export function createMachine(dedupe: DedupeMode = 'first-reply'): Machine {
   return { cells: new CowMap(), sessions: new CowMap(), members: undefined, dedupe, dedupeHits: 0 };
 }
 
-/** Executes the command of a slot. To be called once for every slot, in order. */
+/** Executes a slot's command. Call this exactly once per slot, in order. */
 export function applyCommand(machine: Machine, slot: Slot, command: Command): Reply {
   switch (command.kind) {
     case 'noop':
@@ -78,24 +74,24 @@ export function applyCommand(machine: Machine, slot: Slot, command: Command): Re
   }
 }
 
-/** What the key holds now, as a value that later commands do not change. */
+/** Returns a key's current value. Later commands do not affect the result. */
 export function readKey(machine: Machine, key: string): Extract<Reply, { ok: true }> {
   const cell = machine.cells.get(key);
   return { ok: true, value: cell === undefined ? null : contentOf(cell) };
 }
 
-/** What a cell holds, as a value that later commands do not change. */
+/** Returns a cell's value. Later commands do not affect the result. */
 export function contentOf(cell: Cell): Json {
   return 'list' in cell ? cell.list.slice(0, cell.length) : cell.value;
 }
 
-/** The reply that the session's command got when it was applied, if it was and the reply is still kept. */
+/** Returns the original reply to a session's command, if it has been applied and the reply is still stored. */
 export function storedReply(machine: Machine, session: SessionRef): Reply | undefined {
   if (machine.dedupe !== 'first-reply') return undefined;
   return machine.sessions.get(session.id)?.replies.get(session.seq);
 }
 
-/** The whole state as text, equal for equal states: for comparing replicas in tests. */
+/** Serializes the state canonically, so that tests can compare replicas. */
 export function machineText(machine: Machine): string {
   const cells = [...machine.cells]
     .map(([key, cell]) => [key, contentOf(cell)] as const)
@@ -135,16 +131,16 @@ function applyOnce(machine: Machine, slot: Slot, op: Operation, ref: SessionRef)
     return refusal('unknown', `the client has acknowledged the reply to ${ref.seq}; it is no longer kept`, false);
   }
   if (replies.size >= MAX_STORED_REPLIES) {
-    // That answer is not kept either: another copy of the command may be executed when there is room.
+    // This reply is not stored, so another copy of the command may still execute once there is room.
     return refusal('overloaded', `session ${ref.id} has ${MAX_STORED_REPLIES} unacknowledged replies`, false);
   }
   const reply = execute(machine, op);
-  // The session holds this very map, which nobody else has seen yet.
+  // Mutating is safe here, because the session's map was just created and is not shared yet.
   replies.set(ref.seq, reply);
   return reply;
 }
 
-/** By slots, not by anybody's clock: so all nodes close the same. */
+/** Evicts by slot of last use instead of by time, so that all nodes evict the same sessions. */
 function closeUnused(machine: Machine): void {
   const byUse = [...machine.sessions].sort(([, a], [, b]) => a.usedAt - b.usedAt);
   for (const [id] of byUse.slice(0, Math.ceil(MAX_SESSIONS * CLOSED_AT_ONCE))) machine.sessions.delete(id);
@@ -172,7 +168,7 @@ function compareAndSet(machine: Machine, key: string, from: Json, to: Json): Rep
   return reply;
 }
 
-/** What a compare-and-set would say now. */
+/** Computes the reply to a compare-and-set without applying it. */
 function casReply(machine: Machine, key: string, from: Json): Reply {
   const cell = machine.cells.get(key);
   const found = cell === undefined ? null : 'list' in cell ? cell.list : cell.value;
@@ -211,7 +207,7 @@ function refusal(
   return { ok: false, code, message, definite };
 }
 
-/** Deep equality of JSON values; the order of an object's members does not count. */
+/** Deep equality of JSON values, ignoring the order of object properties. */
 export function jsonEqual(a: Json, b: Json): boolean {
   if (a === b) return true;
   if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return false;

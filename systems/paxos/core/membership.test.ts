@@ -18,7 +18,7 @@ describe('members', () => {
     change: fc.array(fc.tuple(fc.boolean(), fc.nat()), { maxLength: 12 }),
   });
 
-  it('have quorums that meet, after any changes, and majorities stay majorities', () => {
+  it("have intersecting quorums after any change, and majorities stay majorities", () => {
     fc.assert(
       fc.property(sizes, ({ n, q1: a, q2: c, change }) => {
         const q1 = 1 + (a % n);
@@ -45,7 +45,7 @@ describe('members', () => {
       [3, 2],
       [2, 1],
     ]);
-    // With three members the quorums look like majorities; with five again they are what they were.
+    // With three members the quorums look like majorities. With five, they return to their original sizes.
     const three = next(flexible, [], [4, 5]);
     expect([three, next(three, [6], []), next(next(three, [6], []), [7], [])].map(({ q1, q2 }) => [q1, q2])).toEqual([
       [2, 2],
@@ -78,7 +78,7 @@ describe('members', () => {
     expect(nextMembership(FIRST, { add, remove })).toMatch(message);
   });
 
-  it('know a number that was removed: it is not given again', () => {
+  it("never reuse the ID of a removed node", () => {
     const without = next(next(FIRST, [4], []), [], [4]);
     expect(nextMembership(without, { add: [{ id: 4, at: 'x' }], remove: [] })).toMatch(/highest so far is 4/);
     expect(isMade(without, { add: [], remove: [4] })).toBe(true);
@@ -86,11 +86,11 @@ describe('members', () => {
     expect(isMade(next(FIRST, [4], []), { add: [{ id: 4, at: 'elsewhere' }], remove: [] })).toBe(false);
   });
 
-  it('are in the state machine, once for each epoch, and in its snapshots', () => {
+  it("are stored in the state machine and its snapshots, and change once per epoch", () => {
     const machine = createMachine();
     const second = next(FIRST, [4], []);
     expect(applyCommand(machine, 1, end(second))).toMatchObject({ ok: true });
-    // Made for the first epoch, chosen in the second.
+    // Proposed for the first epoch, but chosen in the second.
     expect(applyCommand(machine, 2, end(next(FIRST, [], [1])))).toMatchObject({ ok: false, definite: true });
     expect(machine.members).toEqual(second);
     const copy = machineOf({ slot: 2, parts: [...takeParts(machine, 2)] }, 'first-reply');
@@ -98,7 +98,7 @@ describe('members', () => {
     expect(machineText(copy)).toBe(machineText(machine));
   });
 
-  it('of later epochs have higher ballots than all of earlier ones', () => {
+  it("of later epochs have higher ballots than those of any earlier epoch", () => {
     expect(compareBallots(b(1, 1, 1), b(0, 1_000_000, 9))).toBeGreaterThan(0);
     expect([epochOf(b(0, 7, 1)), epochOf(b(3, 7, 1))]).toEqual([0, 3]);
     expect([ballotText(b(0, 7, 2)), ballotText(b(3, 7, 2))]).toEqual(['7.2', '3:7.2']);
@@ -106,7 +106,7 @@ describe('members', () => {
   });
 });
 
-/** A leader with clock and disk in order, that is asked to change the members. */
+/** A leader with a healthy clock and disk, ready for a membership change. */
 function leading(bugs: readonly string[] = []): { readonly solo: Solo; readonly ballot: Ballot } {
   const solo = new Solo({ bugs: new Set(bugs) });
   return { solo, ballot: solo.lead() };
@@ -121,12 +121,12 @@ const change = (
   readonly remove: readonly NodeId[];
 } => ({ kind: 'reconfigure', add: add.map((id) => ({ id, at: `place-${id}` })), remove });
 
-/** The learner says how far it is. */
+/** The learner reports its progress. */
 function caughtUp(solo: Solo, ballot: Ballot, learner: NodeId, upTo: Slot): void {
   solo.receive(learner, { type: 'heartbeat-ack', ballot, nonce: 1, sentAt: 0, leaseMs: 0, upTo });
 }
 
-describe('a leader that changes the members', () => {
+describe("a leader that changes the membership", () => {
   it('proposes nothing after the stop-sign, announces that it is chosen, and campaigns in the next epoch', () => {
     const { solo, ballot } = leading();
     const asked = solo.request(change([], [3]));
@@ -142,7 +142,7 @@ describe('a leader that changes the members', () => {
       ok: true,
       value: { epoch: 1, voters: [{ id: 1 }, { id: 2 }], q1: 2, q2: 2 },
     });
-    // Who goes is told as well.
+    // The removed node is notified too.
     expect(solo.take('heartbeat').map(({ to, message }) => [to, message.commit, epochOf(message.ballot)])).toEqual([
       [2, 2, 0],
       [3, 2, 0],
@@ -155,12 +155,12 @@ describe('a leader that changes the members', () => {
     solo.receive(2, { type: 'promise', ballot: b(1, 1, 1), chosenUpTo: 2, accepted: [] });
     solo.receive(2, { type: 'accepted', ballot: b(1, 1, 1), slots: [[3, 3]] });
     solo.sync();
-    // What came too late for the old epoch is carried out in the new one.
+    // A request that missed the old epoch is executed in the new one.
     expect(solo.take('accept').at(-1)?.message).toMatchObject({ slot: 4, commands: [write(1)] });
     expect(solo.replies.has(late)).toBe(false);
   });
 
-  it('brings a new node up first, and counts it for nothing before', () => {
+  it("lets a new node catch up first, and does not count its votes until then", () => {
     const { solo, ballot } = leading();
     const asked = solo.request(change([4], []));
     expect(solo.reached).toEqual([{ id: 4, at: 'place-4' }]);
@@ -190,7 +190,7 @@ describe('a leader that changes the members', () => {
     expect(solo.state.counters.learnersCaughtUp).toBe(1);
   });
 
-  it('counts the votes of a learner with the bug learner-counts, and loses what it acknowledged', () => {
+  it("counts a learner's votes with learner-counts, and loses acknowledged writes", () => {
     for (const bugs of [[], ['learner-counts']]) {
       const { solo, ballot } = leading(bugs);
       solo.request(change([4], []));
@@ -201,7 +201,7 @@ describe('a leader that changes the members', () => {
     }
   });
 
-  it('gives it up when the node is not brought up in time, and takes another; one at a time', () => {
+  it("handles one change at a time, and abandons it if the node does not catch up", () => {
     const { solo } = leading();
     const asked = solo.request(change([4], []));
     const second = solo.request(change([], [2]));
@@ -222,7 +222,7 @@ describe('a leader that changes the members', () => {
     expect(solo.take('accept').at(-1)?.message.commands).toMatchObject([{ kind: 'reconfigure' }]);
   });
 
-  it('answers what was done before, and refuses what cannot be done', () => {
+  it("confirms a change that is already applied, and rejects an invalid one", () => {
     const { solo } = leading();
     expect(solo.replies.get(solo.request(change([], [9])))).toMatchObject({ ok: true, value: { epoch: 0 } });
     expect(solo.replies.get(solo.request(change([3], [])))).toMatchObject({
@@ -232,7 +232,7 @@ describe('a leader that changes the members', () => {
     });
   });
 
-  it('hands over to one of the others when it goes itself', () => {
+  it("hands over to another member when it removes itself", () => {
     const { solo, ballot } = leading();
     solo.request(change([], [1]));
     solo.sync();
@@ -259,7 +259,7 @@ describe('a leader that changes the members', () => {
     expect(solo.take('pre-vote')).toEqual([]);
   });
 
-  it('relies on no lease any more when the epoch has ended', () => {
+  it("stops relying on its lease when the epoch ends", () => {
     const { solo, ballot } = leading();
     solo.wait(20);
     const nonce = solo.take('heartbeat').at(-1)?.message;
@@ -295,7 +295,7 @@ describe('a leader that changes the members', () => {
   });
 });
 
-it('counts the changes of members that it sees, not those that its log tells of at a start', () => {
+it("does not count membership changes that it replays at startup", () => {
   const solo = new Solo({}, inSecondEpoch(next(FIRST, [4], [])));
   expect([solo.state.membership.epoch, solo.state.counters.membershipChanges, solo.state.counters.applied]).toEqual([
     1, 0, 0,

@@ -1,26 +1,26 @@
 /**
- * Who the members are (paxos.md 1.7). The log is cut into epochs: a command that names the next members, the stop-sign,
- * is the last of its epoch, and everything after it is decided by the members that it names, in ballots of the new
- * epoch. So every slot has the members that the chosen commands before it say, on every node; and whoever knows of an
- * epoch knows everything that was chosen before it.
+ * Cluster membership. The log is divided into epochs. The last command of an epoch is a stop-sign, which names the next
+ * members. They decide all later slots, using ballots of the new epoch. Every node therefore derives a slot's
+ * membership from the commands chosen before it, and a node that has entered an epoch knows everything chosen in
+ * earlier ones.
  */
 import type { CoreConfig, Member, Membership, NodeId, SmallerQuorum } from './types.js';
 
-/** Members that a replica can count: it keeps a tally as the bits of one small integer. */
+/** Maximum number of members. Votes are tallied in the bits of one small integer. */
 export const MAX_NODES = 30;
 
-/** A change that is asked for. */
+/** A requested membership change. */
 export interface MemberChange {
   readonly add: readonly Member[];
   readonly remove: readonly NodeId[];
 }
 
-/** The members of the first epoch: those that all nodes were configured with. */
+/** Returns the membership of the first epoch, which comes from the configuration. */
 export function initialMembership({ nodes, q1, q2 }: Pick<CoreConfig, 'nodes' | 'q1' | 'q2'>): Membership {
   return { epoch: 0, voters: nodes.map((id) => ({ id, at: '' })), q1, q2, highestId: Math.max(0, ...nodes) };
 }
 
-/** Whether the change is made already: an answer that got lost is asked for again. */
+/** Whether the change has already been applied, as happens when a client retries after a lost reply. */
 export function isMade({ voters }: Membership, { add, remove }: MemberChange): boolean {
   return (
     add.every(({ id, at }) => voters.some((voter) => voter.id === id && voter.at === at)) &&
@@ -28,7 +28,7 @@ export function isMade({ voters }: Membership, { add, remove }: MemberChange): b
   );
 }
 
-/** The members after a change, or in one sentence why it cannot be made. */
+/** Returns the membership after a change, or a sentence that explains why the change is invalid. */
 export function nextMembership(current: Membership, { add, remove }: MemberChange): Membership | string {
   const ids = new Set(current.voters.map(({ id }) => id));
   if (add.length + remove.length === 0) return 'a change adds or removes somebody';
@@ -53,16 +53,16 @@ export function nextMembership(current: Membership, { add, remove }: MemberChang
   };
 }
 
-/** The smaller quorum, if the quorums are no majorities. */
+/** Returns the smaller quorum, or undefined if both are majorities. */
 function smallerOf({ voters, q1, q2 }: Membership): SmallerQuorum | undefined {
   if (q1 === majorityOf(voters.length) && q2 === q1) return undefined;
   return q1 < q2 ? { phase: 1, size: q1 } : { phase: 2, size: q2 };
 }
 
 /**
- * Majorities stay majorities. Else the smaller quorum keeps its size, as far as there are nodes, and the other is as
- * large as it then has to be. By what was wanted at first, not by what the members before had: with three members 2 and
- * 2 look like majorities, and a cluster of five with 4 and 2 that loses two nodes for a while is to have 4 and 2 again.
+ * Majority quorums stay majorities. Otherwise the smaller quorum keeps its size as far as the cluster allows, and the
+ * other is sized to intersect it. This uses the original configuration instead of the previous epoch's: five nodes with
+ * quorums 4 and 2 may shrink to three, where 2 and 2 look like majorities, and must later return to 4 and 2.
  */
 function quorumsFor(smaller: SmallerQuorum | undefined, n: number): { readonly q1: number; readonly q2: number } {
   if (smaller === undefined) return { q1: majorityOf(n), q2: majorityOf(n) };

@@ -1,10 +1,10 @@
 /**
- * Messages between nodes. Every one is plain JSON. The transport may lose, delay, repeat and reorder them; it must not
- * change them, and `from` of a message event must be the true sender.
+ * Messages between nodes, all plain JSON. The transport may drop, delay, duplicate and reorder them. It must not alter
+ * them, and the `from` field of a message event must be the true sender.
  */
 import type { Ballot, Command, Member, NodeId, Reply, Request, Slot } from './types.js';
 
-/** A value with the ballot it was accepted at. */
+/** A value and the ballot in which it was accepted. */
 export interface AcceptedValue {
   readonly ballot: Ballot;
   readonly command: Command;
@@ -15,7 +15,7 @@ export interface AcceptedSlot extends AcceptedValue {
   readonly slot: Slot;
 }
 
-/** First and last slot of a run of slots, both included. */
+/** An inclusive range of slots. */
 export type SlotRange = readonly [first: Slot, last: Slot];
 
 /**
@@ -24,9 +24,9 @@ export type SlotRange = readonly [first: Slot, last: Slot];
  */
 export interface PreVote {
   readonly type: 'pre-vote';
-  /** Tells the attempts of the sender apart; comes back in the reply. */
+  /** Identifies the sender's attempt. Echoed in the reply. */
   readonly attempt: number;
-  /** The sender's epoch; left out in the first. */
+  /** The sender's epoch. Omitted in the first epoch. */
   readonly epoch?: number;
 }
 
@@ -34,15 +34,15 @@ export interface PreVote {
 export interface PreVoteReply {
   readonly type: 'pre-vote-reply';
   readonly attempt: number;
-  /** No leader was heard of lately. */
+  /** True if the sender has not heard from a leader recently. */
   readonly granted: boolean;
-  /** What the sender has promised, so that the asker's next ballot is high enough. */
+  /** The sender's promise, which the requester's next ballot must exceed. */
   readonly promised: Ballot;
-  /** The sender is in a later epoch than the asker, and knows what is chosen up to here. */
+  /** The end of the sender's chosen prefix. Set only if the sender is in a later epoch than the requester. */
   readonly ahead?: Slot;
 }
 
-/** Phase 1a for all slots from `from` on. */
+/** Phase 1a, for all slots starting at `from`. */
 export interface Prepare {
   readonly type: 'prepare';
   readonly ballot: Ballot;
@@ -54,30 +54,30 @@ export interface Prepare {
 export interface PromiseMessage {
   readonly type: 'promise';
   readonly ballot: Ballot;
-  /** Everything up to here is chosen and can be fetched from the sender; `accepted` tells nothing about these slots. */
+  /** All slots up to this one are chosen and can be fetched from the sender. `accepted` omits them. */
   readonly chosenUpTo: Slot;
-  /** All that the sender has accepted in slots >= from that are above chosenUpTo, in slot order. */
+  /** The sender's accepted values in slots >= from and > chosenUpTo, in slot order. */
   readonly accepted: readonly AcceptedSlot[];
 }
 
-/** Refusal of a prepare, accept or heartbeat: the sender has promised a higher ballot. */
+/** Rejects a prepare, accept or heartbeat because the sender has promised a higher ballot. */
 export interface Nack {
   readonly type: 'nack';
-  /** The ballot that was refused. */
+  /** The rejected ballot. */
   readonly ballot: Ballot;
   readonly promised: Ballot;
-  /** The ballot is high enough, but another leader holds a lease for so long, ms. */
+  /** Set if the ballot is high enough but another leader holds a lease. The time remaining, in milliseconds. */
   readonly leaseMs?: number;
 }
 
-/** Phase 2a for one or more neighbouring slots. */
+/** Phase 2a, for one or more consecutive slots. */
 export interface Accept {
   readonly type: 'accept';
   readonly ballot: Ballot;
-  /** The slot of commands[0]; the others follow without gap. Never empty. */
+  /** The slot of commands[0]. The other commands follow consecutively, and there is always at least one. */
   readonly slot: Slot;
   readonly commands: readonly Command[];
-  /** Everything up to here is chosen, as far as the leader knows. */
+  /** The leader's commit index. */
   readonly commit: Slot;
 }
 
@@ -88,42 +88,39 @@ export interface Accepted {
   readonly slots: readonly SlotRange[];
 }
 
-/** A leader's sign of life; also carries the commit index and confirms the leadership for reads. */
+/** Shows that the leader is alive, carries its commit index, and confirms its leadership for reads. */
 export interface Heartbeat {
   readonly type: 'heartbeat';
   readonly ballot: Ballot;
-  /** Grows by one with every round of heartbeats of a ballot. */
+  /** Increases by one with each round of heartbeats in a ballot. */
   readonly nonce: number;
   readonly commit: Slot;
-  /** The sender's clock, read before sending; comes back in the acknowledgement. */
+  /** The sender's clock just before sending. Echoed in the acknowledgment. */
   readonly sentAt: number;
-  /** The length of the lease that is asked for; 0: none. */
+  /** The requested lease duration, or 0 for no lease. */
   readonly leaseMs: number;
-  /**
-   * Where members are reached that not all nodes were configured with: for one that may have to ask them what it has
-   * missed.
-   */
+  /** The addresses of members added after the initial configuration, which the receiver may need to catch up. */
   readonly members?: readonly Member[];
 }
 
-/** The sender's promise is exactly `ballot`, and durable; and it grants the lease that it was asked for. */
+/** Confirms that the sender's durable promise is exactly `ballot`, and grants the requested lease. */
 export interface HeartbeatAck {
   readonly type: 'heartbeat-ack';
   readonly ballot: Ballot;
   readonly nonce: number;
   readonly sentAt: number;
   readonly leaseMs: number;
-  /** From a node that is no member (yet): it knows what is chosen up to here. */
+  /** The end of the sender's chosen prefix. Set only by non-members, such as learners. */
   readonly upTo?: Slot;
 }
 
-/** Asks for chosen values from a slot on. */
+/** Requests chosen values, starting at a slot. */
 export interface Fetch {
   readonly type: 'fetch';
   readonly from: Slot;
 }
 
-/** Chosen values from `from` on without gap, a bounded number of them; empty when the sender knows no more. */
+/** A bounded batch of consecutive chosen values, starting at `from`. Empty if the sender knows of none. */
 export interface Learn {
   readonly type: 'learn';
   readonly from: Slot;
@@ -132,14 +129,14 @@ export interface Learn {
   readonly chosenUpTo: Slot;
 }
 
-/** A part of the sender's snapshot: the answer to a fetch of slots that it has compacted. */
+/** One part of the sender's snapshot, sent in reply to a fetch of compacted slots. */
 export interface SnapshotPart {
   readonly type: 'snapshot-part';
-  /** Name of the snapshot. */
+  /** Identifies the snapshot. */
   readonly digest: string;
-  /** It holds everything up to here. */
+  /** The last slot that the snapshot includes. */
   readonly slot: Slot;
-  /** Number of this part, from 0, and of all parts. */
+  /** The zero-based index of this part. `of` is the total number of parts. */
   readonly part: number;
   readonly of: number;
   readonly data: string;
@@ -148,8 +145,8 @@ export interface SnapshotPart {
 }
 
 /**
- * Asks for the parts of a snapshot from one on, a bounded number of them. A node that has it not, or no more, answers
- * as to a Fetch from the slot on.
+ * Requests a bounded number of snapshot parts, starting at `part`. A node that does not have this snapshot treats the
+ * message as a Fetch starting at `from`.
  */
 export interface FetchSnapshot {
   readonly type: 'fetch-snapshot';
@@ -158,14 +155,14 @@ export interface FetchSnapshot {
   readonly from: Slot;
 }
 
-/** A client's request passed on to the leader. Never passed on again. */
+/** A client request forwarded to the leader. It is never forwarded a second time. */
 export interface Forward {
   readonly type: 'forward';
-  /** Chosen by the sender; comes back in the reply. Unique in the life of the sender's process. */
+  /** Unique within the sender's incarnation. Echoed in the reply. */
   readonly id: number;
-  /** Tells the lives of the sender's process apart, so that no old reply is taken for a new one. */
+  /** Identifies the sender's incarnation, so that an old reply is not mistaken for a new one. */
   readonly epoch: string;
-  /** The ballot in which the receiver leads, as the sender believes; in any other it refuses. */
+  /** The ballot in which the sender believes the receiver leads. In any other ballot, the request is rejected. */
   readonly ballot: Ballot;
   readonly request: Request;
 }
@@ -178,36 +175,36 @@ export interface ForwardReply {
   readonly reply: Reply;
 }
 
-/** Asks the leader up to which slot a read that arrived before this message must see the log. */
+/** Asks the leader for the slot that must be applied before serving reads that arrived before this message. */
 export interface ReadIndex {
   readonly type: 'read-index';
-  /** Like in Forward. */
+  /** See Forward. */
   readonly id: number;
   readonly epoch: string;
-  /** Whether a lease will do as confirmation. */
+  /** Whether a lease is sufficient confirmation. */
   readonly lease: boolean;
 }
 
-/** Answer to ReadIndex: sent when the leadership was confirmed after the question arrived, or under a lease. */
+/** Answer to ReadIndex. Sent under a lease, or once leadership has been confirmed after the request arrived. */
 export interface ReadIndexReply {
   readonly type: 'read-index-reply';
   readonly id: number;
   readonly epoch: string;
-  /** Everything up to here must be applied before the read; null: the sender does not lead. */
+  /** The slot that must be applied before the read, or null if the sender is not the leader. */
   readonly index: Slot | null;
   /** The ballot in which the sender led, or its promise if it does not lead. */
   readonly ballot: Ballot;
-  /** Who may lead, where the sender does not. */
+  /** The presumed leader, if it is not the sender. */
   readonly leader?: NodeId;
 }
 
 /**
- * Asks an acceptor how far the log may be chosen (Charapko, Ailijiang, Demirbas: Linearizable Quorum Reads in Paxos,
- * HotStorage 2019).
+ * Asks an acceptor for the highest slot that may be chosen (Charapko, Ailijiang, Demirbas: Linearizable Quorum Reads in
+ * Paxos, HotStorage 2019).
  */
 export interface QuorumRead {
   readonly type: 'quorum-read';
-  /** Like in Forward. */
+  /** See Forward. */
   readonly id: number;
   readonly epoch: string;
 }
@@ -221,16 +218,16 @@ export interface QuorumReadReply {
   readonly last: Slot;
 }
 
-/** The leader hands over: the acceptors may promise to others again, and one of them is to stand for election now. */
+/** Transfers leadership. Acceptors release their grants, and the node `to` campaigns immediately. */
 export interface HandOver {
   readonly type: 'hand-over';
   readonly ballot: Ballot;
   readonly to: NodeId;
-  /** The leader's clock: grants that it asked for until then are no longer relied on. */
+  /** The leader's clock. The leader no longer relies on grants that it requested up to this time. */
   readonly sentAt: number;
 }
 
-/** Everything that nodes say to each other. */
+/** Any message between nodes. */
 export type Message =
   | PreVote
   | PreVoteReply

@@ -1,6 +1,6 @@
 /**
- * Bugs of reads, sessions, replies and recovery beside the rules that they drop, each by the interleaving that tells
- * them apart. The others are in mutants.test.ts.
+ * Tests the bugs in reads, sessions, replies and recovery, each with an interleaving that distinguishes the bug from
+ * the correct rule. The other bugs are in mutants.test.ts.
  */
 import { describe, expect, it } from 'vitest';
 import type { Ballot, Command, Request, WalRecord } from './index.js';
@@ -22,7 +22,7 @@ function confirm(solo: Solo, ballot: Ballot): void {
   solo.receive(2, { type: 'heartbeat-ack', ballot, nonce: beat.nonce, sentAt: beat.sentAt, leaseMs: beat.leaseMs });
 }
 
-describe('recovery: the rule, and what comes of dropping it', () => {
+describe("recovery rules, with and without their bugs", () => {
   it('own-value-after-prepare: a new leader proposes what the promises report', () => {
     const { right, wrong } = both('own-value-after-prepare', (make) => {
       const solo = make();
@@ -39,7 +39,7 @@ describe('recovery: the rule, and what comes of dropping it', () => {
     expect(wrong).toEqual([{ kind: 'noop' }]);
   });
 
-  it('forget-accepted: what was accepted outlives a restart, and is reported', () => {
+  it("forget-accepted: accepted values survive a restart and are reported", () => {
     const { right, wrong } = both('forget-accepted', (make) => {
       const solo = make({}, [{ type: 'accepted', slot: 1, ballot: b(1, 2), command: put('chosen') }]);
       solo.receive(3, { type: 'prepare', ballot: b(2, 3), from: 1 });
@@ -50,8 +50,8 @@ describe('recovery: the rule, and what comes of dropping it', () => {
   });
 });
 
-describe('reads: the rule, and what comes of dropping it', () => {
-  it('local-read: a node that was not told the latest does not answer by itself', () => {
+describe("read rules, with and without their bugs", () => {
+  it("local-read: a lagging node does not serve reads from local state", () => {
     const { right, wrong } = both('local-read', (make) => {
       const solo = make({}, [
         { type: 'accepted', slot: 1, ballot: b(1, 2), command: put('old') },
@@ -64,7 +64,7 @@ describe('reads: the rule, and what comes of dropping it', () => {
     expect(wrong).toMatchObject({ ok: true, value: 'old' });
   });
 
-  it('leader-read-unchecked: a leader that may be one no more asks first', () => {
+  it("leader-read-unchecked: a leader confirms its leadership before a read", () => {
     const { right, wrong } = both('leader-read-unchecked', (make) => {
       const solo = make();
       const ballot = solo.lead();
@@ -81,7 +81,7 @@ describe('reads: the rule, and what comes of dropping it', () => {
     ]);
   });
 
-  it('read-index-old-acks: a confirmation that was asked for before the read proves nothing about it', () => {
+  it("read-index-old-acks: a heartbeat sent before a read does not confirm it", () => {
     const { right, wrong } = both('read-index-old-acks', (make) => {
       const solo = make();
       const ballot = solo.lead();
@@ -92,11 +92,11 @@ describe('reads: the rule, and what comes of dropping it', () => {
     expect([right, wrong]).toEqual([false, true]);
   });
 
-  it('read-before-barrier: a new leader reads nothing before it knows all that was chosen', () => {
+  it("read-before-barrier: a new leader serves no reads until it knows all chosen values", () => {
     const { right, wrong } = both('read-before-barrier', (make) => {
       const solo = make();
       const ballot = solo.campaign();
-      // What was acknowledged by the leader before, and is not known to be chosen here.
+      // The previous leader acknowledged this write, but this node does not know that it is chosen.
       solo.receive(2, {
         type: 'promise',
         ballot,
@@ -115,7 +115,7 @@ describe('reads: the rule, and what comes of dropping it', () => {
     expect(wrong).toMatchObject({ ok: true, value: null });
   });
 
-  it('read-index-no-apply-wait: a follower waits until it has applied what the leader names', () => {
+  it("read-index-no-apply-wait: a follower waits until it has applied the read index", () => {
     const { right, wrong } = both('read-index-no-apply-wait', (make) => {
       const solo = make();
       solo.receive(2, heartbeat(b(1, 2), 0));
@@ -138,8 +138,8 @@ describe('reads: the rule, and what comes of dropping it', () => {
   });
 });
 
-describe('replies: the rule, and what comes of dropping it', () => {
-  it('preempted-means-failed: what was proposed may be chosen by the next leader', () => {
+describe("reply rules, with and without their bugs", () => {
+  it("preempted-means-failed: a proposal may still be chosen under the next leader", () => {
     const { right, wrong } = both('preempted-means-failed', (make) => {
       const solo = make();
       const ballot = solo.lead();
@@ -173,8 +173,8 @@ describe('replies: the rule, and what comes of dropping it', () => {
   });
 });
 
-describe('elections: the rule, and what comes of dropping it', () => {
-  it('no-backoff: who was preempted does not stand again at once', () => {
+describe("election rules, with and without their bugs", () => {
+  it("no-backoff: a preempted proposer does not campaign again immediately", () => {
     const { right, wrong } = both('no-backoff', (make) => {
       const solo = make();
       const ballot = solo.campaign();
@@ -186,11 +186,11 @@ describe('elections: the rule, and what comes of dropping it', () => {
   });
 });
 
-describe('sessions: the rule, and what comes of dropping it', () => {
+describe("session rules, with and without their bugs", () => {
   const op = { f: 'cas', key: 'x', from: null, to: 1 } as const;
   const session = { id: 2, seq: 1, firstUnacked: 1 };
 
-  /** A single node that opens a session in slot 2, and executes a command of it twice over the log. */
+  /** A single node opens a session in slot 2, then commits the same command of that session twice. */
   function twice(solo: Solo): readonly unknown[] {
     solo.wait(401);
     for (let i = 0; i < 3; i++) solo.sync();
@@ -209,7 +209,7 @@ describe('sessions: the rule, and what comes of dropping it', () => {
     expect(wrong).toMatchObject({ ok: false, code: 'cas-mismatch' });
   });
 
-  it("dedupe-leader-memory: a successor knows the retries of its predecessor's commands", () => {
+  it("dedupe-leader-memory: a new leader detects retries of its predecessor's commands", () => {
     const { right, wrong } = both('dedupe-leader-memory', (make) => {
       const add: Command = {
         kind: 'operation',

@@ -1,7 +1,7 @@
 /**
- * What leaves the core: sends and replies at once, records for the disk collected until the flush, and what may be said
- * only once those records are durable. Host contract: persist effects are written in the order of their lsn, and
- * `persisted {upTo}` is given when all up to there would survive a crash.
+ * The core's output. Messages and replies are emitted immediately, disk records are batched until the flush, and
+ * actions that depend on those records wait until they are durable. The host must write persist effects in order of
+ * their log sequence number (LSN), and deliver `persisted {upTo}` once all writes up to that LSN would survive a crash.
  */
 import type { Effect, Member, NodeId, Reply, Slot, WalRecord } from './types.js';
 import type { Message } from './messages.js';
@@ -18,35 +18,35 @@ interface PendingWrite {
 
 const NO_EFFECTS: readonly Effect[] = [];
 
-/** The effects of the current step, and the bookkeeping of durability. */
+/** Collects the effects of the current step, and tracks which writes are durable. */
 export class Outbox {
   #effects: Effect[] = [];
   #records: WalRecord[] = [];
-  /** The lsn that the collected records will get. */
+  /** The LSN that the pending records will get. */
   #nextLsn = 1;
   #durableLsn = 0;
   #deferred: Deferred[] = [];
   #pending: PendingWrite[] = [];
 
-  /** `hasty` is the bug ack-before-fsync: what is to be said when a write is durable is said at once. */
+  /** `hasty` enables the bug ack-before-fsync, which runs actions without waiting for their writes. */
   constructor(readonly hasty = false) {}
 
-  /** The lsn up to which all records are durable. */
+  /** The LSN up to which all records are durable. */
   get durableLsn(): number {
     return this.#durableLsn;
   }
 
-  /** The lsn of the newest record, collected or emitted; everything recorded so far is durable when this is. */
+  /** The LSN of the newest record, pending or emitted. Once it is durable, so is every record so far. */
   get newestLsn(): number {
     return this.#records.length > 0 ? this.#nextLsn : this.#nextLsn - 1;
   }
 
-  /** Since when the oldest unfinished write is on its way, or undefined. */
+  /** When the oldest unfinished write was issued, or undefined if there is none. */
   get oldestWriteSince(): number | undefined {
     return this.#pending[0]?.since;
   }
 
-  /** Says something that depends on no write of this step. */
+  /** Sends a message that does not depend on any write of this step. */
   send(to: NodeId, message: Message): void {
     this.#effects.push({ kind: 'send', to, message });
   }
@@ -61,7 +61,7 @@ export class Outbox {
     if (members.length > 0) this.#effects.push({ kind: 'reach', members });
   }
 
-  /** Collects a record for the next persist effect and gives that effect's lsn. */
+  /** Queues a record for the next persist effect, and returns that effect's LSN. */
   record(record: WalRecord): number {
     this.#records.push(record);
     return this.#nextLsn;
@@ -72,7 +72,10 @@ export class Outbox {
     return this.#records.length > 0;
   }
 
-  /** Runs an action now if the lsn is durable, else as soon as it is; actions run in the order of their lsn. */
+  /**
+   * Runs an action as soon as the LSN is durable, which may be immediately. Actions that become ready together run in
+   * the order they were added.
+   */
   whenDurable(lsn: number, run: () => void): void {
     if (lsn <= this.#durableLsn || this.hasty) run();
     else this.#deferred.push({ lsn, run });
@@ -88,8 +91,8 @@ export class Outbox {
   }
 
   /**
-   * Emits what is collected, and then records that begin a new piece of the log: those before are of no use once the
-   * snapshot that is begun with them is durable.
+   * Emits the pending records, then starts a new log segment with `records`. Earlier segments become obsolete once the
+   * accompanying snapshot is durable.
    */
   checkpoint(records: readonly WalRecord[], now: number): void {
     this.emitRecords(now);
@@ -98,12 +101,12 @@ export class Outbox {
     this.#pending.push({ lsn, since: now });
   }
 
-  /** Gives the host more of the snapshot that belongs to the latest checkpoint. */
+  /** Passes the host more parts of the snapshot for the latest checkpoint. */
   saveSnapshot(slot: Slot, parts: readonly string[], last: boolean): void {
     this.#effects.push({ kind: 'save-snapshot', slot, parts, last });
   }
 
-  /** Notes durability and runs what waited for it. Refuses what was never emitted. */
+  /** Marks writes as durable and runs the actions that were waiting for them. Throws if the LSN was never emitted. */
   persisted(upTo: number): void {
     if (upTo >= this.#nextLsn)
       throw new Error(`persisted up to ${upTo}, but only ${this.#nextLsn - 1} writes were asked for`);
@@ -116,7 +119,7 @@ export class Outbox {
     for (const deferred of ready) deferred.run();
   }
 
-  /** Whether there are effects that no step has given yet: what a start leaves. */
+  /** Whether there are effects that no step has returned yet, as happens after startup. */
   get hasEffects(): boolean {
     return this.#effects.length > 0;
   }

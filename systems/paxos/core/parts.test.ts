@@ -29,7 +29,7 @@ describe('jsonEqual', () => {
         ? Object.fromEntries(Object.entries(part).sort(([a], [b]) => (a < b ? -1 : 1)))
         : part,
     );
-  it('agrees with the text, whatever the order of members', () => {
+  it("agrees with the serialized form, regardless of property order", () => {
     fc.assert(
       fc.property(json, json, (a, b) => {
         expect(jsonEqual(a, b)).toBe(normal(a) === normal(b));
@@ -40,7 +40,7 @@ describe('jsonEqual', () => {
 });
 
 describe('the log', () => {
-  it('gives back the last value of every slot, in order', () => {
+  it("returns the latest value of every slot, in order", () => {
     fc.assert(
       fc.property(
         fc.array(fc.tuple(fc.integer({ min: 1, max: 30 }), fc.nat(9)), { maxLength: 40 }),
@@ -60,7 +60,7 @@ describe('the log', () => {
     );
   });
 
-  it('cuts batches by number and size, and lets a giant pass alone', () => {
+  it("limits batches by count and size, and sends an oversized command alone", () => {
     const put = (value: Json): Command => ({ kind: 'operation', op: { f: 'write', key: 'k', value } });
     const third = 'x'.repeat(BATCH_LIMIT.characters / 3);
     expect(batchLength(Array<Command>(2000).fill(put(1)), 100)).toBe(BATCH_LIMIT.commands);
@@ -71,7 +71,7 @@ describe('the log', () => {
 });
 
 describe('the outbox', () => {
-  it('holds back what depends on a write until that write is durable', () => {
+  it("defers an action until the write it depends on is durable", () => {
     const out = new Outbox();
     const ran: string[] = [];
     const first = out.record({ type: 'chosen', upTo: 1 });
@@ -91,7 +91,7 @@ describe('the outbox', () => {
 });
 
 describe('seen ids', () => {
-  it('let every id pass once, in whatever order, and nothing that is very late', () => {
+  it("admit each ID once in any order, and reject very late ones", () => {
     fc.assert(
       fc.property(fc.array(fc.nat(300), { maxLength: 300 }), (ids) => {
         const seen = new SeenIds();
@@ -140,11 +140,11 @@ describe('configuration', () => {
     else expect(create).toThrow(RangeError);
   });
 
-  it('refuses unknown bugs by name', () => {
+  it("rejects unknown bugs by name", () => {
     expect(() => createReplica(soloConfig({ bugs: new Set(['no-bug']) }), { records: [] }, 0)).toThrow(/no-bug/);
   });
 
-  it('leads alone at once', () => {
+  it("lets a single node lead immediately", () => {
     const solo = new Solo({ nodes: [1], q1: 1, q2: 1 });
     solo.wait(401);
     solo.sync();
@@ -155,7 +155,7 @@ describe('configuration', () => {
     expect(solo.replies.get(id)).toMatchObject({ ok: true, value: 2 });
   });
 
-  it('refuses the news that something is durable which it never wrote', () => {
+  it("rejects a durability notice for a write that was never issued", () => {
     const { state } = new Solo();
     expect(() => step(state, { kind: 'persisted', now: 0, upTo: 1 })).toThrow(/asked for/);
   });

@@ -1,12 +1,11 @@
 /**
- * Reads without the leader (Charapko, Ailijiang, Demirbas: "Linearizable Quorum Reads in Paxos", HotStorage 2019).
- * Whatever was acknowledged before the read came was accepted by Q2 nodes, so N - Q2 + 1 nodes have one among them that
- * accepted it: the highest slot that they name is as far as the read must see. It waits until that slot is known to be
- * chosen and is applied here (the rinse): what is accepted may still be replaced, and a value seen too early might be
- * gone in the next read.
+ * Reads that bypass the leader (Charapko, Ailijiang, Demirbas: "Linearizable Quorum Reads in Paxos", HotStorage 2019).
+ * Any write acknowledged before the read was accepted by Q2 nodes, so any N - Q2 + 1 nodes include one that accepted
+ * it. The read takes the highest slot they report and waits until that slot is chosen and applied locally (the rinse
+ * phase). It must wait because an accepted value can still be replaced, and could then vanish from the next read.
  *
- * That a slot is chosen is learned from the leader alone, which has applied it before: so no quorum read sees what a
- * lease read after it would not.
+ * Nodes learn that a slot is chosen only from the leader, which applies it first. A quorum read therefore never sees a
+ * value that a later lease read would miss.
  */
 import type { QuorumRead, QuorumReadReply } from './messages.js';
 import { serveAppliedReads } from './reads.js';
@@ -15,10 +14,10 @@ import type { PolledReads, ReplicaState } from './state.js';
 import type { NodeId } from './types.js';
 import { hold } from './waiters.js';
 
-/** Answers and the rinse may take so many heartbeat intervals together; then the leader is asked. */
+/** Polling and rinsing together may take this many heartbeat intervals before the read falls back to the leader. */
 const PATIENCE_HEARTBEATS = 3;
 
-/** Asks all acceptors once for all own reads that have come since the last flush. */
+/** Sends a single poll to the acceptors for all local reads since the last flush. */
 export function pollAcceptors(state: ReplicaState): void {
   if (state.readsToPoll.length === 0) return;
   const waiters = state.readsToPoll.filter((waiter) => !waiter.settled);
@@ -36,7 +35,7 @@ export function pollAcceptors(state: ReplicaState): void {
   finishPoll(state, id, polled);
 }
 
-/** Says how far the log may be chosen as far as this acceptor can tell. */
+/** Reports the highest slot that this acceptor has accepted or knows to be chosen. */
 export function onQuorumRead(state: ReplicaState, from: NodeId, { id, epoch }: QuorumRead): void {
   state.out.send(from, { type: 'quorum-read-reply', id, epoch, last: lastKnown(state) });
 }
@@ -50,7 +49,7 @@ export function onQuorumReadReply(state: ReplicaState, from: NodeId, { id, epoch
   finishPoll(state, id, polled);
 }
 
-/** Lets quorum reads that got too few answers, or wait for a slot that is not chosen, ask the leader instead. */
+/** Falls back to the leader for quorum reads that timed out waiting for replies or for their slot to be chosen. */
 export function tickQuorumReads(state: ReplicaState): void {
   for (const [id, polled] of state.polled) {
     if (state.now < patienceOf(state, polled.since)) break;
@@ -85,7 +84,7 @@ function lastKnown({ log }: ReplicaState): number {
   return Math.max(log.last, log.chosenUpTo);
 }
 
-/** When a quorum read that has begun at a time gives up. */
+/** Returns the deadline of a quorum read that started at `since`. */
 export function patienceOf(state: ReplicaState, since: number): number {
   return since + PATIENCE_HEARTBEATS * state.config.heartbeatMs;
 }

@@ -1,8 +1,11 @@
-/** The core's own random numbers (mulberry32): for election timeouts and backoff only, where quality hardly matters. */
+/**
+ * The core's random number generator (mulberry32). It is used only for election timeouts and backoff, where quality
+ * hardly matters.
+ */
 export class CoreRandom {
   #state: number;
 
-  /** The same seed gives the same numbers; only its lower 32 bits count. */
+  /** The same seed produces the same sequence. Only its low 32 bits are used. */
   constructor(seed: number) {
     this.#state = seed >>> 0;
   }

@@ -1,7 +1,7 @@
 /**
- * Reads by read-index (Ongaro, dissertation, 6.4, for Paxos quorums: paxos.md 1.4 b). The leader notes its commit
- * index, then sends heartbeats, and counts who still holds its promise: with more than N - Q1 of them no other ballot
- * can have finished phase 1 before the read came, so nothing unknown to this leader was chosen by then.
+ * Read-index reads (Ongaro, dissertation, 6.4, adapted to Paxos quorums). The leader records its commit index, sends
+ * heartbeats, and counts the nodes that still hold their promise to it. If there are more than N - Q1, no higher ballot
+ * completed phase 1 before the read arrived, so the leader knows every value chosen by then.
  */
 import { compareBallots } from './ballot.js';
 import { learnCommit } from './learner.js';
@@ -13,7 +13,7 @@ import type { Leader, ReadTicket, ReplicaState, Waiter } from './state.js';
 import type { NodeId } from './types.js';
 import { hold, settle } from './waiters.js';
 
-/** Answers a read from the state as it is here and now, whatever that is worth. */
+/** Serves a read from local state, without checking that the state is current. */
 export function serveRead(state: ReplicaState, waiter: Waiter): void {
   const { request } = waiter;
   if (request.kind !== 'operation') throw new Error('only operations read');
@@ -22,7 +22,7 @@ export function serveRead(state: ReplicaState, waiter: Waiter): void {
   settle(state, waiter, { ok: true, value, at: state.applied });
 }
 
-/** Takes a read that this leader is to make safe: by its lease at once, or with the next round of heartbeats. */
+/** Confirms a read at the leader, either immediately under its lease or with the next round of heartbeats. */
 export function takeRead(state: ReplicaState, leader: Leader, ticket: ReadTicket, lease: boolean): void {
   if (!lease || leader.leaseMs <= 0) {
     leader.freshReads.push(ticket);
@@ -37,7 +37,7 @@ export function takeRead(state: ReplicaState, leader: Leader, ticket: ReadTicket
   answerTicket(state, leader, ticket, state.applied);
 }
 
-/** Gives a read that this node no longer can make safe back to whoever wants it. */
+/** Returns a read to its requester when this node can no longer confirm it. */
 export function returnTicket(state: ReplicaState, ticket: ReadTicket): void {
   if (ticket.kind === 'own') return hold(state, ticket.waiter);
   const { node, id, epoch } = ticket;
@@ -66,17 +66,15 @@ export function sendHeartbeats(state: ReplicaState, leader: Leader): void {
     sentAt: state.now,
     leaseMs: leader.transfer === undefined ? leader.leaseMs : 0,
   };
-  // Who has answered in this ballot is in its epoch, and knows the members. A node that is brought up, or has missed an
-  // epoch, may know none of those that could tell it more.
+  // A peer that has replied in this ballot is in its epoch and knows the members. A learner, or a node that missed an
+  // epoch, may not know any member that it could catch up from.
   const members = state.membership.voters.filter(({ at }) => at !== '');
   const introduction: Heartbeat = members.length === 0 ? message : { ...message, members };
   for (const [peer, { nonceAcked }] of leader.peers) state.out.send(peer, nonceAcked === 0 ? introduction : message);
   for (const learner of leader.learners.keys()) state.out.send(learner, introduction);
 }
 
-/**
- * Serves the reads whose round, or a later one, is acknowledged by N - Q1 other nodes; the leader itself is one more.
- */
+/** Serves the reads whose round, or a later one, has been acknowledged by N - Q1 nodes besides the leader. */
 export function finishReadRounds(state: ReplicaState, leader: Leader): void {
   if (leader.readRounds.length === 0) return;
   const others = state.bits.size - state.q1;
@@ -92,14 +90,14 @@ export function finishReadRounds(state: ReplicaState, leader: Leader): void {
   if (done > 0) leader.readRounds.splice(0, done);
 }
 
-/** A follower's question: joins the reads that wait for the next round. */
+/** Handles a follower's read-index request like a local read. */
 export function onReadIndex(state: ReplicaState, from: NodeId, { id, epoch, lease }: ReadIndex): void {
   if (state.role.kind === 'leader') return takeRead(state, state.role, { kind: 'peer', node: from, id, epoch }, lease);
   const refusal = { type: 'read-index-reply', id, epoch, index: null, ballot: state.promised } as const;
   state.out.send(from, state.leader === undefined ? refusal : { ...refusal, leader: state.leader });
 }
 
-/** Asks the leader once for all own reads that have come since the last flush. */
+/** Requests a read index from the leader for all local reads since the last flush. */
 export function askForIndex(state: ReplicaState, leader: NodeId): void {
   const all = state.readsToAsk.filter((waiter) => !waiter.settled);
   state.readsToAsk = [];
@@ -112,7 +110,7 @@ export function askForIndex(state: ReplicaState, leader: NodeId): void {
   }
 }
 
-/** The leader's answer: the reads wait until the index is applied here, or for another leader. */
+/** Handles the leader's reply. The reads wait until the index is applied locally or, if rejected, for a new leader. */
 export function onReadIndexReply(state: ReplicaState, message: ReadIndexReply): void {
   const asked = state.asked.get(message.id);
   if (message.epoch !== state.epoch || asked === undefined) return;
@@ -128,7 +126,7 @@ export function onReadIndexReply(state: ReplicaState, message: ReadIndexReply): 
   serveAppliedReads(state);
 }
 
-/** Serves own reads whose index is applied. */
+/** Serves the local reads whose index has been applied. */
 export function serveAppliedReads(state: ReplicaState): void {
   if (state.readsToApply.length === 0) return;
   const ready = state.readsToApply.filter((read) => read.index <= state.applied);

@@ -1,7 +1,6 @@
 /**
- * Changing the members, at the leader (paxos.md 1.7): those that are to be added are brought up first, as learners that
- * do not vote; then the stop-sign is proposed, and nothing after it. When it is chosen the epoch has ended. One change
- * at a time.
+ * The leader's side of a membership change. New nodes first catch up as non-voting learners. The leader then proposes
+ * the stop-sign and nothing after it. The epoch ends when the stop-sign is chosen. Only one change runs at a time.
  */
 import { propose } from './leader.js';
 import { isMade, nextMembership, type MemberChange } from './membership.js';
@@ -10,15 +9,15 @@ import { newPeer, type Leader, type ReplicaState, type Waiter } from './state.js
 import type { Json, NodeId, Slot } from './types.js';
 import { failure, refuse, settle } from './waiters.js';
 
-/** A learner is brought up when it lacks no more slots than this, which it gets while the others go on. */
+/** A learner counts as caught up when it is at most this many slots behind. It fetches the rest as a member. */
 const LAG = 64;
 /**
- * A learner for which nobody asks is forgotten after so many election timeouts: who asks for a change has to ask again
- * when a large state takes longer than a request may.
+ * A learner is dropped after this many election timeouts without a request to add it. If a large state takes longer to
+ * transfer than the request timeout, the client must repeat the request.
  */
 const LEARNER_TIMEOUTS = 10;
 
-/** Takes a change in, unless it is made already, cannot be made, or another is under way. */
+/** Starts a change, unless it is already applied, it is invalid, or another one is in progress. */
 export function beginChange(state: ReplicaState, leader: Leader, waiter: Waiter, { add, remove }: MemberChange): void {
   const { membership } = state;
   if (isMade(membership, { add, remove }))
@@ -39,7 +38,7 @@ export function beginChange(state: ReplicaState, leader: Leader, waiter: Waiter,
   if (!excludesLearners(state)) countLearners(state, leader);
 }
 
-/** Proposes the end of the epoch as soon as all that are to be added are brought up. */
+/** Proposes the stop-sign as soon as all new nodes have caught up. */
 export function advanceChange(state: ReplicaState, leader: Leader): void {
   for (const [id, { expiresAt }] of leader.learners) if (state.now >= expiresAt) leader.learners.delete(id);
   const { change } = leader;
@@ -59,7 +58,7 @@ export function advanceChange(state: ReplicaState, leader: Leader): void {
   propose(state, leader, [{ command: { kind: 'reconfigure', membership: next }, waiter: change.waiter }]);
 }
 
-/** A node that is no voter says how far it is. */
+/** Records a learner's progress. */
 export function hearLearner(state: ReplicaState, leader: Leader, from: NodeId, upTo: Slot): void {
   const learner = leader.learners.get(from);
   if (learner === undefined) return;
@@ -67,7 +66,7 @@ export function hearLearner(state: ReplicaState, leader: Leader, from: NodeId, u
   learner.heardAt = state.now;
 }
 
-/** This node leads no more: a change that was not proposed is refused. */
+/** Rejects a change that has not been proposed yet, when the leader steps down. */
 export function finishChange(state: ReplicaState, { change }: Leader): void {
   if (change !== undefined) refuse(state, change.waiter);
 }
@@ -81,7 +80,7 @@ function isBroughtUp(state: ReplicaState, leader: Leader, id: NodeId): boolean {
   );
 }
 
-/** The bug learner-counts: what a learner has accepted counts like the vote of a member. */
+/** Counts learners as voters, for the bug learner-counts. */
 function countLearners(state: ReplicaState, leader: Leader): void {
   const bits = new Map(state.bits);
   for (const id of leader.learners.keys()) {

@@ -1,6 +1,6 @@
 /**
- * The replica as a pure state machine: `createReplica` from what the disk holds, then `step` for every event. Nothing
- * in here reads a clock, draws from a shared source of randomness or touches a socket or a disk.
+ * The replica as a pure state machine. Call `createReplica` with the contents of the disk, then `step` for each event.
+ * This code never uses a clock, a shared source of randomness, a socket or a disk.
  */
 import { onAccept, onHeartbeat, onPrepare } from './acceptor.js';
 import { compareBallots } from './ballot.js';
@@ -35,9 +35,8 @@ import type { CoreConfig, Effect, Event, NodeId, Recovered, WalRecord } from './
 import { expireWaiters } from './waiters.js';
 
 /**
- * A replica as it is after a start: all it knows is the snapshot and the records of its disk. Throws RangeError for a
- * configuration that cannot work (see configProblem), Error for records that contradict each other, or a snapshot that
- * is none.
+ * Recovers a replica from the snapshot and records on its disk. Throws a RangeError for an invalid configuration (see
+ * configProblem), and an Error for contradictory records or a malformed snapshot.
  */
 export function createReplica(config: CoreConfig, { snapshot, records }: Recovered, now: number): ReplicaState {
   const problem = configProblem(config);
@@ -49,7 +48,7 @@ export function createReplica(config: CoreConfig, { snapshot, records }: Recover
   state.highestRound = roundToExceed(state);
   state.promisedBefore = state.promised;
   applyChosen(state);
-  // What is applied again at a start has happened in an earlier life.
+  // Replayed commands belong to an earlier incarnation, so do not count them.
   Object.assign(state.counters, zeroCounters());
   state.recordedChosen = state.log.chosenUpTo;
   state.out.reach(state.membership.voters.filter(({ at }) => at !== ''));
@@ -78,7 +77,7 @@ function replay(state: ReplicaState, record: WalRecord): void {
   else if (record.slot >= state.log.first) state.log.set(record.slot, record.ballot, record.command, 0);
 }
 
-/** Takes in one event and gives what is to be done, in order. Changes the state in place. */
+/** Processes one event and returns the effects to perform, in order. Mutates the state. */
 export function step(state: ReplicaState, event: Event): readonly Effect[] {
   noticeStandstill(state, event.now);
   state.now = Math.max(state.now, event.now);
@@ -109,8 +108,8 @@ export function step(state: ReplicaState, event: Event): readonly Effect[] {
 }
 
 /**
- * A process that was stopped finds its timers expired although the others' messages wait to be read. It gives them a
- * moment before it draws conclusions from silence.
+ * A process that resumes from a pause finds its timers expired while messages are still waiting to be read. It allows a
+ * grace period before treating its peers as silent.
  */
 function noticeStandstill(state: ReplicaState, now: number): void {
   const { electionTimeoutMs, heartbeatMs } = state.config;
@@ -133,19 +132,18 @@ function tick(state: ReplicaState): void {
   }
 }
 
-/** One that speaks from a later epoch, and was heard lately: a new node may know no other that is still there. */
+/** Returns a node of a later epoch that was heard from recently. It may be the only live peer that a new node knows. */
 function informant({ informant, now, config }: ReplicaState): NodeId | undefined {
   return informant !== undefined && now - informant.heardAt < config.electionTimeoutMs ? informant.node : undefined;
 }
 
-/** Without a leader to ask, one voter after the other. */
+/** Cycles through the voters when there is no leader to fetch from. */
 function another({ peers }: ReplicaState, asked: NodeId | undefined): NodeId | undefined {
   return asked === undefined ? undefined : (peers[(peers.indexOf(asked) + 1) % peers.length] ?? asked);
 }
 
 /**
- * Forgets questions, and reads that wait for a slot, whose waiters are all answered otherwise, so that lost answers
- * leave nothing behind.
+ * Drops forwards, read-index requests and pending reads whose waiters are all settled, so lost replies leak no memory.
  */
 function dropSettledAsks(state: ReplicaState): void {
   for (const [id, { waiter }] of state.forwarded) {

@@ -1,4 +1,4 @@
-/** The way of a request: carried out here, passed on to the leader once, or held until a leader is known. */
+/** Request routing. A request is executed locally, forwarded to the leader once, or held until a leader is known. */
 import { compareBallots, sameBallot } from './ballot.js';
 import { isVoter } from './epochs.js';
 import { submit } from './leader.js';
@@ -12,7 +12,7 @@ import { beginTransfer } from './transfer.js';
 import type { NodeId, Request } from './types.js';
 import { admit, failure, hold, isRead, loseSight, refuse, settle } from './waiters.js';
 
-/** A request of a client that is connected to this node. */
+/** Handles a request from a client connected to this node. */
 export function onRequest(state: ReplicaState, requestId: number, request: Request): void {
   const waiter = admit(state, { kind: 'client', requestId }, request);
   if (waiter === undefined) return;
@@ -23,10 +23,11 @@ export function onRequest(state: ReplicaState, requestId: number, request: Reque
 }
 
 /**
- * A request that another node passed to this one as the leader of a ballot; it is never passed on again. A copy that
- * the network made must not be carried out as well, nor carried out after this node refused the first, nor be refused
- * after the first was carried out: so each counts once in the life of this node, and in no other ballot. Of a ballot
- * that an earlier life may have led in, nobody can say what became of it.
+ * Handles a request forwarded to this node as the leader of a ballot. It is never forwarded again.
+ *
+ * A network duplicate must not be executed twice, executed after the original was rejected, or rejected after the
+ * original was executed. Each request is therefore handled once per incarnation, and executed only in its own ballot.
+ * If an earlier incarnation may have led in that ballot, the outcome is unknown.
  */
 export function onForward(state: ReplicaState, from: NodeId, { id, epoch, ballot, request }: Forward): void {
   const { role } = state;
@@ -40,7 +41,7 @@ export function onForward(state: ReplicaState, from: NodeId, { id, epoch, ballot
   else refuse(state, waiter);
 }
 
-/** The leader's reply to a request of a client of this node. */
+/** Handles the leader's reply to a forwarded request. */
 export function onForwardReply(state: ReplicaState, { id, epoch, reply }: ForwardReply): void {
   const forwarded = state.forwarded.get(id);
   if (epoch !== state.epoch || forwarded === undefined) return;
@@ -55,7 +56,7 @@ export function onForwardReply(state: ReplicaState, { id, epoch, reply }: Forwar
   hold(state, waiter);
 }
 
-/** Sends held requests on their way when a leader is known, and asks it, or the acceptors, about reads. */
+/** Routes held requests once a leader is known, and sends pending reads to the leader or the acceptors. */
 export function flushRequests(state: ReplicaState): void {
   const { leader } = state;
   pollAcceptors(state);
@@ -72,7 +73,7 @@ export function flushRequests(state: ReplicaState): void {
   for (const waiter of waiters) hold(state, waiter);
 }
 
-/** This node is none of the members, so that it knows neither what holds now nor who leads. */
+/** Rejects a request at a non-member, which knows neither the current state nor the leader. */
 function refuseAsStranger(state: ReplicaState, waiter: Waiter): void {
   const { epoch, voters } = state.membership;
   state.counters.notMember++;
@@ -81,7 +82,7 @@ function refuseAsStranger(state: ReplicaState, waiter: Waiter): void {
   settle(state, waiter, failure('not-member', `node ${state.config.self} is no member; ${belief}`, true));
 }
 
-/** A stale read: from what this node has, as soon as that is what the client has seen already. */
+/** Serves a stale read from local state, once this node has applied the slot that the client has seen. */
 function readHere(state: ReplicaState, waiter: Waiter): void {
   const after = localReadSlot(state, waiter.request);
   state.counters.staleReads++;
@@ -110,7 +111,7 @@ function route(state: ReplicaState, waiter: Waiter): void {
   state.out.send(leader, { type: 'forward', id, epoch, ballot, request: explicit(waiter) });
 }
 
-/** The request as it is to be carried out elsewhere: how a read is served is this node's matter. */
+/** Makes the read mode explicit before forwarding, because this node's default applies instead of the leader's. */
 function explicit({ request, via }: Waiter): Request {
   return request.kind === 'operation' && request.op.f === 'read' ? { ...request, via } : request;
 }

@@ -1,4 +1,4 @@
-/** Giving up a role, and following a leader. Taking a role up is in election.ts. */
+/** Stepping down and following a leader. For campaigning, see election.ts. */
 import { sameBallot } from './ballot.js';
 import { noteRound } from './epochs.js';
 import { returnTicket } from './reads.js';
@@ -10,7 +10,7 @@ import { finishTransfer } from './transfer.js';
 import type { Ballot } from './types.js';
 import { answerDeposed, hold } from './waiters.js';
 
-/** Stops leading or campaigning; what waits for this node as leader is answered or waits for the next one. */
+/** Stops leading or campaigning. Pending requests are answered or held for the next leader. */
 export function stepDown(state: ReplicaState): void {
   const { role } = state;
   state.role = { kind: 'follower' };
@@ -28,7 +28,7 @@ export function stepDown(state: ReplicaState): void {
   dropReads(state, role);
 }
 
-/** Steps down if the ballot is higher than the own one. Whether it did. */
+/** Steps down if the ballot is higher than this node's. Returns whether it did. */
 export function yieldTo(state: ReplicaState, ballot: Ballot): boolean {
   noteRound(state, ballot);
   const { role } = state;
@@ -41,12 +41,14 @@ export function yieldTo(state: ReplicaState, ballot: Ballot): boolean {
   return true;
 }
 
-/** When to try again after a preemption: normally an election timeout later, since the other is probably alive. */
+/**
+ * Schedules the next campaign after a preemption, normally an election timeout later, as the rival is probably alive.
+ */
 export function scheduleRetry(state: ReplicaState): void {
   if (!backsOff(state)) state.electionDeadline = state.now;
 }
 
-/** Notes a sign of life of the leader of a ballot that is at least the promised one. */
+/** Records contact with a leader whose ballot is at least the promised one. */
 export function followLeader(state: ReplicaState, ballot: Ballot): void {
   state.lastContact = state.now;
   state.electionDeadline = state.now + state.electionTimeoutMs;
@@ -57,7 +59,7 @@ export function followLeader(state: ReplicaState, ballot: Ballot): void {
   restartElectionTimer(state);
 }
 
-/** Notes who leads; what was asked of the leader before is lost sight of, reads are asked again. */
+/** Records the leader. If it has changed, forwarded updates get an unknown outcome and reads are retried. */
 export function noteLeader(state: ReplicaState, ballot: Ballot): void {
   const changed = !sameBallot(ballot, state.leaderBallot);
   state.leader = ballot.node;

@@ -1,20 +1,22 @@
-/** Ids remembered in one generation. */
+/** The number of IDs per generation. */
 const GENERATION = 4096;
-/** Sources remembered: the lives of other nodes. Of more the oldest is forgotten. */
+/** Maximum number of sources (incarnations of other nodes). Beyond this, the oldest is evicted. */
 const SOURCES = 256;
 
 interface Source {
   recent: Set<number>;
   previous: Set<number>;
-  /** Ids up to here are no longer remembered one by one, and count as seen. */
+  /** IDs up to this one are no longer stored individually and count as seen. */
   floor: number;
 }
 
-/** Tells copies of numbered messages from first arrivals, in bounded memory: what is very late counts as seen. */
+/** Detects duplicates of numbered messages in bounded memory. Very late messages count as duplicates. */
 export class SeenIds {
   readonly #sources = new Map<string, Source>();
 
-  /** Notes an id of a source whose ids grow; false if it was seen before, or is thousands behind the newest. */
+  /**
+   * Records an ID from a source with increasing IDs. Returns false if it is a duplicate or thousands behind the newest.
+   */
   add(sourceName: string, id: number): boolean {
     let source = this.#sources.get(sourceName);
     if (source === undefined) {

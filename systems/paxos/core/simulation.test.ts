@@ -46,7 +46,7 @@ const scenarios: fc.Arbitrary<ScenarioOptions> = fc
   }));
 
 describe('simulated clusters', { timeout: 120_000 }, () => {
-  it('keep every invariant, look linearizable, converge and live after healing, whatever happens', () => {
+  it("keep all invariants, stay linearizable, and converge and make progress after healing", () => {
     fc.assert(
       fc.property(scenarios, (options) => {
         const { violations, anomalies, live, converged } = runScenario(options);
@@ -61,7 +61,7 @@ describe('simulated clusters', { timeout: 120_000 }, () => {
     );
   });
 
-  it('keep them while members come and go, whatever else happens', () => {
+  it("keep these properties during membership changes", () => {
     fc.assert(
       fc.property(scenarios, fc.subarray<FaultKind>([...ALL_FAULTS], { minLength: 1 }), (options, faults) => {
         const { violations, anomalies, live, converged } = runScenario({
@@ -94,7 +94,7 @@ describe('simulated clusters', { timeout: 120_000 }, () => {
     expect(changes.reduce((sum, n) => sum + n, 0)).toBeGreaterThan(8);
   });
 
-  it('elect the only node that reaches a quorum; a node that hears nobody deposes nobody', () => {
+  it("elect the only node that reaches a quorum, and a deaf node deposes no leader", () => {
     const write = { kind: 'operation', op: { f: 'add', key: 'k', value: 1 } } as const;
     for (const hub of [1, 3, 5]) {
       const cluster = new SimCluster({ nodes: 5, seed: hub });
@@ -116,7 +116,7 @@ describe('simulated clusters', { timeout: 120_000 }, () => {
     expect(askUntil(cluster, leader, write, cluster.now + 1000)?.ok).toBe(true);
   });
 
-  it('are all replaced, whoever leads: a new node learns the addresses that it was not configured with', () => {
+  it("can replace every member, because new nodes learn addresses they were not configured with", () => {
     const cluster = new SimCluster({ nodes: 3, seed: 1 });
     cluster.run(1000);
     for (let i = 0; i < 6; i++) {
@@ -137,7 +137,7 @@ describe('simulated clusters', { timeout: 120_000 }, () => {
     expect(cluster.members().every((id) => id > 3)).toBe(true);
   });
 
-  it('keep them without a stable leader too, when every proposer stands for itself', () => {
+  it("keep these properties without a stable leader", () => {
     const results = [1, 2, 3, 4, 5, 6, 7, 8].map((seed) =>
       runScenario({
         nodes: 5,
@@ -150,12 +150,12 @@ describe('simulated clusters', { timeout: 120_000 }, () => {
     );
     for (const { violations, anomalies, live } of results)
       expect({ violations, anomalies, live }).toEqual({ violations: [], anomalies: [], live: true });
-    // Leadership changes with every few requests, and is fought for.
+    // Leadership is contested and changes every few requests.
     const leaders = results.reduce((sum, result) => sum + result.leaders, 0);
     expect(leaders).toBeGreaterThan(200);
   });
 
-  it('duel without a stable leader: a random pause ends it, and without one next to nothing is chosen', () => {
+  it("resolve duels with random backoff, and make almost no progress without it", () => {
     const duel = (bugs: readonly string[]): { readonly ok: number; readonly elections: number } => {
       const { operations, cluster } = runScenario({
         nodes: 5,
@@ -175,7 +175,7 @@ describe('simulated clusters', { timeout: 120_000 }, () => {
     expect(headlong.elections).toBeGreaterThan(5 * paused.elections);
   });
 
-  it('do the work and meet the faults that the properties are about', () => {
+  it("exercise the operations and faults that the properties cover", () => {
     const results = [1, 2, 3, 4, 5, 6].map((seed) =>
       runScenario({ nodes: 5, seed, faults: ALL_FAULTS, durationMs: 3000, config: { leaseMs: 400 } }),
     );
@@ -207,7 +207,7 @@ describe('simulated clusters', { timeout: 120_000 }, () => {
     ).toBeGreaterThan(0);
   });
 
-  it('repeat to the letter for a seed', () => {
+  it("are deterministic for a seed", () => {
     const once = (): string => {
       const { cluster, operations } = runScenario({ nodes: 5, seed: 11, faults: ALL_FAULTS, durationMs: 1500 });
       return JSON.stringify([
@@ -219,7 +219,7 @@ describe('simulated clusters', { timeout: 120_000 }, () => {
   });
 });
 
-/** Seeds after which a bug must have shown itself to clients. */
+/** The number of seeds within which clients must observe a bug. */
 const TRIES = 12;
 
 const ROUGH = { cut: 'stall', ordered: false, loss: 0.03, duplication: 0.05, delayMs: [0.2, 8] } as const;
@@ -232,7 +232,7 @@ const OFTEN: Partial<ScenarioOptions> = {
   faultEveryMs: [50, 300],
 };
 
-/** Members that come and go, of whom some are cut off. */
+/** Membership changes combined with partitions. */
 const CHANGING: Partial<ScenarioOptions> = { faults: ['members', 'partition', 'crash'], faultEveryMs: [50, 250] };
 
 const SETTINGS: Readonly<Record<string, Partial<ScenarioOptions>>> = {
@@ -247,7 +247,7 @@ const SETTINGS: Readonly<Record<string, Partial<ScenarioOptions>>> = {
   'quorums-do-not-intersect': { faults: ['partition'], faultEveryMs: [100, 500], config: { q1: 4, q2: 2 } },
   'forget-accepted': { faults: ['crash'] },
   'ack-before-fsync': { faults: ['crash'], faultEveryMs: [50, 300], diskMs: [10, 40] },
-  // Proposers that duel often choose the same round.
+  // Dueling proposers often choose the same round.
   'ballot-without-node-id': { faults: ['partition', 'slow'], config: { stableLeader: false } },
   'accept-below-promise': { faults: ['partition', 'pause'] },
   'leader-read-unchecked': { faults: ['partition', 'pause'] },
@@ -259,9 +259,8 @@ const SETTINGS: Readonly<Record<string, Partial<ScenarioOptions>>> = {
 };
 
 /**
- * Those that need several things to come together in time, or whose symptom these scenarios do not judge:
- * leases.test.ts, membership.test.ts, mutants.test.ts and snapshots.test.ts and requests.test.ts have the
- * interleavings.
+ * Bugs that need precise timing, or whose symptom these scenarios do not check. Their interleavings are in
+ * leases.test.ts, membership.test.ts, mutants.test.ts, snapshots.test.ts and requests.test.ts.
  */
 const DIRECTED: ReadonlySet<string> = new Set([
   ...[
@@ -277,7 +276,7 @@ const DIRECTED: ReadonlySet<string> = new Set([
     'apply-before-chosen',
   ],
   'learner-counts',
-  // They end with the fault that brings them out.
+  // These symptoms end when the fault heals.
   ...['never-steps-down', 'faux-leader', 'prepare-disrupts', 'no-pre-vote'],
   ...[
     'lease-forgotten-on-restart',
@@ -288,12 +287,12 @@ const DIRECTED: ReadonlySet<string> = new Set([
   ],
 ]);
 
-describe('switched-on bugs', () => {
+describe("enabled bugs", () => {
   it.each(
     CORE_BUGS.filter((bug) => !DIRECTED.has(bug.name) && !('survives' in bug)).map(
       ({ name, kind }) => [name, kind] as const,
     ),
-  )('%s shows itself to clients', (name, kind) => {
+  )("%s is visible to clients", (name, kind) => {
     const shown = (seed: number): boolean => {
       const { anomalies, live } = runScenario({
         nodes: 5,
@@ -324,7 +323,7 @@ describe('switched-on bugs', () => {
     }
   });
 
-  it('leave a quiet cluster without backoff at work', () => {
+  it("no-backoff does not stall a fault-free cluster", () => {
     const live = [1, 2, 3, 4, 5].filter(
       (seed) => runScenario({ nodes: 5, seed, bugs: ['no-backoff'], faults: [], durationMs: 1500 }).live,
     );

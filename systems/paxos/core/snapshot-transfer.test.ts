@@ -6,7 +6,7 @@ import { checksum, digestOf, takeParts, type Snapshot } from './snapshot.js';
 import { add, feed, heartbeat, list, upTo } from './testing/snapshot-fixtures.js';
 import { b, noop, Solo } from './testing/solo.js';
 
-/** A snapshot of a list with so many elements. */
+/** A snapshot of a list with the given number of elements. */
 function listOf(slot: Slot, elements = slot): Snapshot {
   const machine = createMachine();
   for (let i = 1; i <= elements; i++) applyCommand(machine, i, add('x', i));
@@ -26,14 +26,14 @@ function partsOf({ slot, parts, digest }: Snapshot): SnapshotPart[] {
   }));
 }
 
-/** A node that follows node 2 and has applied so many appends to x. */
+/** A follower of node 2 that has applied `slots` appends to x. */
 function follower(slots: number, changes: ConstructorParameters<typeof Solo>[0] = {}): Solo {
   const solo = new Solo(changes);
   feed(solo, 1, slots);
   return solo;
 }
 
-/** Two snapshots, so that the log is shortened to the first. */
+/** Takes two snapshots, so that the log is compacted up to the first. */
 function compacted(changes: ConstructorParameters<typeof Solo>[0] = {}): Solo {
   const solo = follower(0, { snapshotEvery: 10, ...changes });
   for (const last of [10, 20]) {
@@ -46,7 +46,7 @@ function compacted(changes: ConstructorParameters<typeof Solo>[0] = {}): Solo {
 }
 
 describe('a node whose slots are compacted', () => {
-  it('answers a fetch with its snapshot, some parts at a time, and one that lags a little with the log', () => {
+  it("answers a fetch with batches of snapshot parts, or from the log if the lag is small", () => {
     const solo = compacted();
     expect(solo.state.log.first).toBe(11);
     solo.receive(3, { type: 'fetch', from: 11 });
@@ -61,7 +61,7 @@ describe('a node whose slots are compacted', () => {
     expect(solo.take('snapshot-part').map(({ message }) => message.part)).toEqual([1]);
   });
 
-  it('goes on with the snapshot that a node is reading when it has a newer one, for a while', () => {
+  it("keeps serving a snapshot in transfer for a while after taking a newer one", () => {
     const solo = compacted();
     const { digest = '' } = solo.state.snapshot ?? {};
     feed(solo, 21, 30);
@@ -93,13 +93,13 @@ describe('a node whose slots are compacted', () => {
     expect(solo.state.lent.map(({ snapshot }) => snapshot.slot)).toEqual([50, 20]);
   });
 
-  it('answers with the log who asks for parts of a snapshot that it does not have', () => {
+  it("answers from the log when asked for a snapshot that it does not have", () => {
     const solo = compacted();
     solo.receive(3, { type: 'fetch-snapshot', digest: 'of another node', part: 3, from: 15 });
     expect(solo.take('learn').map(({ message }) => [message.from, message.values.length])).toEqual([[15, 6]]);
   });
 
-  it('tells in its promise up to where the log is chosen, so that nobody takes compacted slots for empty', () => {
+  it("reports its chosen prefix in a promise, so compacted slots do not look empty", () => {
     const promised = (solo: Solo) => {
       solo.receive(3, { type: 'prepare', ballot: b(9, 3), from: 1 });
       solo.sync();
@@ -111,14 +111,14 @@ describe('a node whose slots are compacted', () => {
       0,
       [11, 12, 13, 14, 15, 16, 17, 18, 19, 20],
     ]);
-    // With it, a candidate that lags fills what was chosen with no-ops.
+    // With the bug, a lagging candidate fills chosen slots with no-ops.
     const candidate = new Solo();
     const ballot = candidate.campaign();
     candidate.receive(2, { type: 'promise', ballot, chosenUpTo: bug?.chosenUpTo ?? 0, accepted: bug?.accepted ?? [] });
     expect(candidate.take('accept')[0]?.message.commands.slice(0, 10)).toEqual(Array(10).fill(noop));
   });
 
-  it('acknowledges what is proposed for a compacted slot, when the promise that lies in it is durable', () => {
+  it("acknowledges a proposal for a compacted slot once the implied promise is durable", () => {
     const solo = compacted();
     solo.receive(3, {
       type: 'accept',
@@ -176,7 +176,7 @@ describe('a node that lags behind a snapshot', () => {
     expect(solo.state.counters.snapshotsInstalled).toBe(1);
   });
 
-  it('asks again for parts that got lost or were damaged, and takes each once', () => {
+  it("refetches lost or corrupted parts, and accepts each part once", () => {
     const machine = createMachine();
     for (let i = 1; i <= 40; i++)
       applyCommand(machine, i, { kind: 'operation', op: { f: 'write', key: `k${i}`, value: 'x'.repeat(70_000) } });
@@ -194,7 +194,7 @@ describe('a node that lags behind a snapshot', () => {
     expect(solo.take('fetch-snapshot').map(({ message }) => message.part)).toEqual([3]);
     for (const i of [3, 4, 5, 6]) send(i);
     expect(solo.take('fetch-snapshot')).toEqual([]);
-    // The eighth was the last of those that were asked for.
+    // The eighth part was the last one requested.
     send(7);
     expect(solo.take('fetch-snapshot').map(({ message }) => message.part)).toEqual([8]);
     for (let i = 8; i < messages.length; i++) send(i);
@@ -203,7 +203,7 @@ describe('a node that lags behind a snapshot', () => {
     expect(machineText(solo.state.machine)).toBe(machineText(machine));
   });
 
-  it('goes on with what it has of it when another node is asked, which has the same', () => {
+  it("resumes the transfer from another node that has the same snapshot", () => {
     const [first, second] = partsOf(listOf(20));
     if (first === undefined || second === undefined) throw new Error('two parts');
     const solo = lagging();
@@ -217,7 +217,7 @@ describe('a node that lags behind a snapshot', () => {
     expect([solo.state.applied, list(solo)]).toEqual([20, upTo(20)]);
   });
 
-  it('takes none that is older than what it has applied, or that it did not ask for', () => {
+  it("ignores a snapshot that is outdated or was not requested", () => {
     const late = (changes: ConstructorParameters<typeof Solo>[0] = {}): Solo => {
       const solo = lagging(changes);
       const [first, second] = partsOf(listOf(10));
@@ -241,7 +241,7 @@ describe('a node that lags behind a snapshot', () => {
       undefined,
       undefined,
     ]);
-    // The bug: the state goes back, and slots 11 and 12 are not executed again.
+    // With the bug, the state rolls back and slots 11 and 12 are not reapplied.
     const careless = late({ bugs: new Set(['install-older-snapshot']) });
     expect([careless.state.applied, list(careless)]).toEqual([12, upTo(10)]);
     const stranger = lagging();
@@ -249,7 +249,7 @@ describe('a node that lags behind a snapshot', () => {
     expect([stranger.state.receiving, stranger.state.received]).toEqual([undefined, undefined]);
   });
 
-  it('drops one that was overtaken while it went to the disk', () => {
+  it("discards a snapshot that became outdated while it was being saved", () => {
     const solo = lagging();
     for (const part of partsOf(listOf(10))) solo.receive(2, part);
     solo.wait(5);
@@ -263,7 +263,7 @@ describe('a node that lags behind a snapshot', () => {
     expect([solo.state.applied, list(solo), solo.state.snapshot?.slot]).toEqual([12, upTo(12), 10]);
   });
 
-  it('as a candidate leaves phase 1 only with what a promise says to be chosen, by snapshot if need be', () => {
+  it("completes phase 1 only after learning the reported chosen prefix, by snapshot if needed", () => {
     const solo = follower(3);
     const ballot = solo.campaign();
     solo.receive(3, {

@@ -1,8 +1,8 @@
 /**
- * Bringing a snapshot to a node that asks for slots which are compacted here. The receiver asks for a few parts at a
- * time, so that what is lost is asked for again and nothing piles up before a slow node. Each part has a checksum, the
- * whole a digest that is its name as well; the receiver reads parts as they come, and nothing of them is its state
- * before all are there and durable.
+ * Sends a snapshot to a node that fetches compacted slots. The receiver requests a few parts at a time, so lost parts
+ * are refetched and a slow node is not flooded. Each part has a checksum, and the whole snapshot has a digest that also
+ * identifies it. The receiver parses parts as they arrive, but installs the snapshot only once it is complete and
+ * durable.
  */
 import { onFetch } from './learner.js';
 import type { Fetch, FetchSnapshot, SnapshotPart } from './messages.js';
@@ -13,10 +13,10 @@ import { borrow } from './snapshots.js';
 import type { ReplicaState } from './state.js';
 import type { NodeId, Slot } from './types.js';
 
-/** Parts sent for one question. */
+/** The number of parts sent per request. */
 const WINDOW = 8;
 
-/** A snapshot of which some parts are here. */
+/** A partially received snapshot. */
 export interface Receiving {
   readonly digest: string;
   readonly slot: Slot;
@@ -27,8 +27,8 @@ export interface Receiving {
 }
 
 /**
- * What to ask a node next, to get on. A snapshot that was begun is asked for whoever is asked: nodes often hold the
- * same, and one that does not says what it has instead.
+ * Returns the next catch-up request. A partial snapshot is resumed from any peer, because nodes often hold the same
+ * one. A peer without it replies with its own data instead.
  */
 export function nextQuestion(state: ReplicaState): Fetch | FetchSnapshot {
   const { receiving } = state;
@@ -38,7 +38,7 @@ export function nextQuestion(state: ReplicaState): Fetch | FetchSnapshot {
   return { type: 'fetch', from };
 }
 
-/** Sends parts of a snapshot from one on. */
+/** Sends one window of snapshot parts, starting at `from`. */
 export function sendParts(state: ReplicaState, to: NodeId, { slot, parts, digest }: Snapshot, from: number): void {
   for (let part = from; part < Math.min(parts.length, from + WINDOW); part++) {
     const data = parts[part] as string;
@@ -47,7 +47,7 @@ export function sendParts(state: ReplicaState, to: NodeId, { slot, parts, digest
   }
 }
 
-/** Goes on with the snapshot that is asked for; without it, answers as if it were asked for what the other lacks. */
+/** Continues the requested snapshot. If this node does not have it, handles the request as a plain fetch. */
 export function onFetchSnapshot(state: ReplicaState, to: NodeId, { digest, part, from }: FetchSnapshot): void {
   const { snapshot } = state;
   if (snapshot?.digest === digest) return sendParts(state, to, snapshot, part);
@@ -56,7 +56,7 @@ export function onFetchSnapshot(state: ReplicaState, to: NodeId, { digest, part,
   else onFetch(state, to, { type: 'fetch', from });
 }
 
-/** Takes the next part of what was asked for. */
+/** Handles the next part of a requested snapshot. */
 export function onSnapshotPart(state: ReplicaState, from: NodeId, message: SnapshotPart): void {
   if (state.received !== undefined || state.saving?.machine !== undefined) return;
   if (message.slot <= state.applied && ignoresLateSnapshots(state)) {

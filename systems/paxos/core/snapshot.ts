@@ -1,23 +1,23 @@
 /**
- * A snapshot: what the chosen commands up to a slot have made of the state machine, as texts of bounded size (its
- * parts), so that no step has to write or read all of it at once. The first part says what there is; the last is told
- * by its number. Content: the slot, all keys, all sessions with the replies that their clients may ask for again.
+ * The snapshot format. A snapshot is the state machine as of one slot, split into strings of bounded size (parts) so
+ * that no step has to read or write all of it. The first part is a header, and the part count identifies the last. A
+ * snapshot contains its slot, all keys, and all sessions with their stored replies.
  */
 import { createMachine, type Cell, type DedupeMode, type Machine, type Session } from './machine.js';
 import type { Json, Membership, Reply, Slot } from './types.js';
 
-/** The format of the parts. */
+/** The format version. */
 const FORMAT = 1;
-/** A part is closed when it has so many characters. */
+/** A part is closed once it reaches this many characters. */
 const PART_CHARACTERS = 64 * 1024;
-/** Longer lists are cut into pieces. */
+/** Lists with more elements are split into pieces. */
 const LIST_PIECE = 1000;
 
-/** A whole snapshot. */
+/** A complete snapshot. */
 export interface Snapshot {
   readonly slot: Slot;
   readonly parts: readonly string[];
-  /** Of the slot and all parts: names the snapshot. */
+  /** A digest of the slot and all parts, which identifies the snapshot. */
   readonly digest: string;
 }
 
@@ -26,11 +26,11 @@ interface Header {
   readonly slot: Slot;
   readonly keys: number;
   readonly sessions: number;
-  /** If they have ever changed. */
+  /** Present only if the membership has ever changed. */
   readonly members?: Membership;
 }
 
-/** A part after the first holds some of these. Pieces of a list follow each other. */
+/** The contents of a part after the header. The pieces of a list are consecutive. */
 interface Part {
   readonly cells?: readonly (readonly [key: string, value: Json])[];
   readonly lists?: readonly (readonly [key: string, elements: readonly Json[]])[];
@@ -43,16 +43,16 @@ interface Part {
 }
 
 /**
- * The name of a snapshot whose parts have these checksums. They are given, and not the parts: whoever has all parts has
- * had them one after another, and must not stand still for all of them at once.
+ * Computes a snapshot's digest from the checksums of its parts. Callers checksum each part as they handle it, so a node
+ * never blocks to hash the whole snapshot.
  */
 export function digestOf(slot: Slot, sums: readonly string[]): string {
   return checksum(JSON.stringify([slot, sums]));
 }
 
 /**
- * Freezes the machine, and gives its parts as it is now, one after another, while it goes on. With the last it is
- * thawed. `replies` false: without those of the sessions (a bug).
+ * Freezes the machine and yields the parts of its current state, while commands continue to be applied. The machine is
+ * thawed after the last part. Setting `replies` to false omits the stored replies, which is a bug.
  */
 export function takeParts(machine: Machine, slot: Slot, replies = true): Iterable<string> & Iterator<string> {
   const header: Header = {
@@ -64,11 +64,11 @@ export function takeParts(machine: Machine, slot: Slot, replies = true): Iterabl
   };
   const cells = machine.cells.freeze();
   const sessions = machine.sessions.freeze();
-  // Nothing of a generator runs before it is asked for its first value: the freezing is not left to it.
+  // Freeze before creating the generator, whose body does not run until the first value is requested.
   return partsOf(machine, header, cells, sessions, replies);
 }
 
-/** Builds a machine from the parts of a snapshot, one after another. */
+/** Builds a machine incrementally from the parts of a snapshot. */
 export class SnapshotReader {
   readonly #machine: Machine;
   readonly #slot: Slot;
@@ -79,7 +79,7 @@ export class SnapshotReader {
     this.#machine = createMachine(dedupe);
   }
 
-  /** Takes the next part. Throws Error for what is no part of a snapshot of the slot. */
+  /** Consumes the next part. Throws if it does not belong to a snapshot of this slot. */
   take(text: string): void {
     if (this.#header === undefined) {
       const header = JSON.parse(text) as Partial<Header>;
@@ -96,7 +96,7 @@ export class SnapshotReader {
       this.#machine.sessions.set(id, { usedAt, firstUnacked, replies: new Map(replies) });
   }
 
-  /** The machine, when all parts are taken. Throws Error if something is missing. */
+  /** Returns the machine after the last part. Throws if the snapshot is incomplete. */
   finish(): Machine {
     const { cells, sessions } = this.#machine;
     if (this.#header?.keys !== cells.size || this.#header.sessions !== sessions.size) {
@@ -116,7 +116,7 @@ export class SnapshotReader {
   }
 }
 
-/** The machine that a snapshot holds. Throws Error if it holds none. */
+/** Restores a machine from a snapshot. Throws if the snapshot is malformed. */
 export function machineOf({ slot, parts }: Pick<Snapshot, 'slot' | 'parts'>, dedupe: DedupeMode): Machine {
   const reader = new SnapshotReader(slot, dedupe);
   for (const part of parts) reader.take(part);
@@ -138,7 +138,7 @@ function* partsOf(
   machine.sessions.thaw();
 }
 
-/** Joins texts to parts of the usual size, each a JSON object with one member. */
+/** Joins JSON strings into parts of the target size. Each part is an object with a single property. */
 function* joined(name: keyof Part, texts: Iterable<string>): Generator<string, void, undefined> {
   let batch: string[] = [];
   let size = 0;
@@ -178,8 +178,8 @@ function* sessionTexts(
 }
 
 /**
- * A checksum of a text, sixteen hexadecimal digits: two runs of FNV-1a over its UTF-16 code units (Fowler, Noll, Vo),
- * with different primes and mixed at the end. Tells damage, not malice.
+ * Returns a checksum of 16 hexadecimal digits. It combines two FNV-1a hashes (Fowler, Noll, Vo) of the UTF-16 code
+ * units, with different primes and a final mixing step. It detects corruption, but not tampering.
  */
 export function checksum(text: string): string {
   let a = 0x811c9dc5;

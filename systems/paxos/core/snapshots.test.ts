@@ -7,8 +7,8 @@ import { checksum, digestOf, machineOf, takeParts } from './snapshot.js';
 import { add, feed, heartbeat, list, upTo } from './testing/snapshot-fixtures.js';
 import { b, Solo } from './testing/solo.js';
 
-describe('a map that is frozen', () => {
-  it('keeps its view as it was, and goes on like any map', () => {
+describe("a frozen map", () => {
+  it("keeps its view unchanged while it continues to accept changes", () => {
     type Action = readonly ['set' | 'delete' | 'freeze' | 'thaw', number];
     const action: fc.Arbitrary<Action> = fc.tuple(fc.constantFrom('set', 'set', 'delete', 'freeze', 'thaw'), fc.nat(6));
     fc.assert(
@@ -68,7 +68,7 @@ describe('a snapshot', () => {
   const apply = (machine: Machine, commands: readonly Command[], from: Slot): void =>
     commands.forEach((each, i) => void applyCommand(machine, from + i, each));
 
-  it('is what the commands before it have made, whatever comes while its parts are taken', () => {
+  it("reflects only earlier commands, even if more are applied while it is taken", () => {
     fc.assert(
       fc.property(fc.array(command, { maxLength: 40 }), fc.array(command, { maxLength: 40 }), (before, after) => {
         const machine = createMachine();
@@ -84,14 +84,14 @@ describe('a snapshot', () => {
         for (const part of source) parts.push(part);
         const read = machineOf({ slot: before.length + 1, parts }, 'first-reply');
         expect(machineText(read)).toBe(then);
-        // Both go on alike.
+        // Both machines behave the same from here on.
         apply(read, after, before.length + 1);
         expect(machineText(read)).toBe(machineText(machine));
       }),
     );
   });
 
-  it('comes in parts of bounded size, long lists in pieces', () => {
+  it("has parts of bounded size, and splits long lists", () => {
     const machine = createMachine();
     for (let i = 1; i <= 20_000; i++) applyCommand(machine, i, add('long', i));
     for (let i = 1; i <= 5000; i++)
@@ -105,7 +105,7 @@ describe('a snapshot', () => {
     expect(machineText(machineOf({ slot: 25_000, parts }, 'first-reply'))).toBe(machineText(machine));
   });
 
-  it('comes in parts of bounded size when the elements of a list are large', () => {
+  it("has parts of bounded size even if list elements are large", () => {
     const machine = createMachine();
     for (let i = 1; i <= 30; i++)
       applyCommand(machine, i, { kind: 'operation', op: { f: 'append', key: 'long', value: 'x'.repeat(40_000) } });
@@ -114,7 +114,7 @@ describe('a snapshot', () => {
     expect(machineText(machineOf({ slot: 30, parts }, 'first-reply'))).toBe(machineText(machine));
   });
 
-  it('is not read from something else, or from a part of it', () => {
+  it("is rejected if it is malformed or incomplete", () => {
     const machine = createMachine();
     applyCommand(machine, 1, add('x', 1));
     const parts = [...takeParts(machine, 1)];
@@ -123,7 +123,7 @@ describe('a snapshot', () => {
     expect(() => machineOf({ slot: 1, parts: [] }, 'first-reply')).toThrow(/not whole/);
   });
 
-  it('has a name that changes with every part, and their order', () => {
+  it("has a digest that depends on every part and on their order", () => {
     fc.assert(
       fc.property(fc.array(fc.string(), { minLength: 2, maxLength: 5 }), fc.nat(), fc.string(), (parts, at, other) => {
         const i = at % parts.length;
@@ -138,7 +138,7 @@ describe('a snapshot', () => {
 });
 
 describe('taking a snapshot', () => {
-  it('begins a new piece of the log with what is still needed, and shortens the log when it is durable', () => {
+  it("starts a log segment with a checkpoint, and compacts the log once it is durable", () => {
     const solo = new Solo({ snapshotEvery: 10 });
     solo.receive(2, { ...heartbeat(0, b(3, 2)), leaseMs: 70 });
     const accept = (first: Slot, last: Slot, commit: Slot): void => {
@@ -168,7 +168,7 @@ describe('taking a snapshot', () => {
     const saved = solo.saved();
     expect(readKey(machineOf(saved, 'first-reply'), 'x').value).toEqual(upTo(10));
     expect([solo.state.snapshot?.slot, solo.state.log.first]).toEqual([10, 1]);
-    // With the next one the log goes back to the one before: a node that lags a little needs no snapshot.
+    // The next snapshot compacts the log only up to the previous one, so a slightly lagging node needs no snapshot.
     accept(23, 23, 23);
     solo.wait(5);
     solo.saved();
@@ -176,7 +176,7 @@ describe('taking a snapshot', () => {
     expect(list(solo)).toEqual(upTo(23));
   });
 
-  it('is found at the next start: snapshot and the records since the checkpoint are the whole state', () => {
+  it("lets a restart recover the whole state from it and the records since the checkpoint", () => {
     const solo = new Solo({ snapshotEvery: 10 });
     feed(solo, 1, 12);
     solo.wait(5);
@@ -188,13 +188,13 @@ describe('taking a snapshot', () => {
     expect([again.state.promised, again.state.log.first, again.state.log.last]).toEqual([b(1, 2), 11, 15]);
     again.receive(2, heartbeat(15));
     expect(machineText(again.state.machine)).toBe(machineText(solo.state.machine));
-    // Before it was durable: the log from the beginning.
+    // Until the snapshot is durable, recovery uses the whole log.
     const older = new Solo({}, solo.written);
     older.receive(2, heartbeat(15));
     expect(machineText(older.state.machine)).toBe(machineText(solo.state.machine));
   });
 
-  it('gives few parts at a time', () => {
+  it("emits a few parts at a time", () => {
     const solo = new Solo({ snapshotEvery: 41 });
     const wide = (first: Slot, n: number): void => {
       solo.receive(2, {
@@ -218,12 +218,12 @@ describe('taking a snapshot', () => {
       solo.wait(5);
       had.push(solo.saving.length);
     }
-    // Twenty-odd parts of ninety thousand characters, two in a tick; the first is the header.
+    // About twenty parts of 90,000 characters, two per tick, after the header.
     expect(had.slice(0, 3)).toEqual([3, 5, 7]);
     expect(solo.emitted.parts.length).toBeGreaterThan(13);
   });
 
-  it('is taken early when the commands are large', () => {
+  it("starts early when the commands are large", () => {
     const solo = new Solo({ snapshotEvery: 1_000_000 });
     for (let slot = 1; slot <= 35; slot++) {
       solo.receive(2, {
@@ -243,7 +243,7 @@ describe('sessions and slots in a snapshot', () => {
   const session = { id: 1, seq: 1, firstUnacked: 1 };
   const commands: readonly Command[] = [{ kind: 'open-session', nonce: 'n' }, add('x', 1, session), add('x', 2)];
 
-  /** What a node that starts from a snapshot taken of these commands makes of a retry. */
+  /** The result of a retry at a node that has restarted from a snapshot of these commands. */
   function afterRestart(bugs: ReadonlySet<string>): Json {
     const solo = new Solo({ snapshotEvery: 3, bugs });
     solo.receive(2, { type: 'accept', ballot: b(1, 2), slot: 1, commands, commit: 0 });
@@ -259,7 +259,7 @@ describe('sessions and slots in a snapshot', () => {
     return list(again);
   }
 
-  it('make a retry after a start from it what it was before: no second execution', () => {
+  it("prevent a retry from executing twice after a restart", () => {
     expect(afterRestart(new Set())).toEqual([1, 2]);
     expect(afterRestart(new Set(['dedupe-not-in-snapshot']))).toEqual([1, 2, 1]);
     expect(afterRestart(new Set(['snapshot-off-by-one']))).toEqual([1]);

@@ -1,8 +1,8 @@
 /**
- * Taking snapshots, saving them, and shortening the log by what they hold (paxos.md 1.6). A snapshot is begun with a
- * checkpoint: a new piece of the log on disk, which restates what of the old is still needed. When the snapshot is
- * durable, and not before, the host may remove what lies before the checkpoint; of the log in memory, what lies before
- * the snapshot before that one, so that a node that lags a little can do with the log.
+ * Taking and saving snapshots, and compacting the log. A snapshot begins with a checkpoint: a new log segment that
+ * repeats the records that are still needed. The host may delete earlier segments only once the snapshot is durable.
+ * The in-memory log is compacted only up to the previous snapshot, so a slightly lagging node can catch up from the
+ * log.
  */
 import { NO_BALLOT, sameBallot } from './ballot.js';
 import { finishPhaseOne } from './election.js';
@@ -14,42 +14,37 @@ import { checksum, digestOf, takeParts, type Snapshot } from './snapshot.js';
 import { ensure, type ReplicaState } from './state.js';
 import type { Slot, WalRecord } from './types.js';
 
-/** A snapshot is begun as well when the commands since the last have so many characters. */
+/** A snapshot also starts when the commands since the last one reach this many characters. */
 const LOG_CHARACTERS = 32 * 1024 * 1024;
-/**
- * How much is given to the host in one tick, in characters and in parts: a node must not stand still for a snapshot.
- */
+/** Per-tick limits on the characters and parts passed to the host, so that a snapshot never stalls the node. */
 const CHARACTERS_A_TICK = 100_000;
 const PARTS_A_TICK = 4;
-/**
- * A snapshot that has been replaced is kept for a node that is reading it, until it has not asked for so many election
- * timeouts.
- */
+/** A replaced snapshot is kept for its reader until it has gone unrequested for this many election timeouts. */
 const LEND_TIMEOUTS = 5;
-/** So many are kept at most: each is as large as the state. */
+/** Maximum number of replaced snapshots to keep. Each is as large as the state. */
 const MAX_LENT = 3;
 
-/** A snapshot that is not the newest any more. */
+/** A replaced snapshot that a peer may still be reading. */
 export interface Lent {
   readonly snapshot: Snapshot;
-  /** Whether somebody has asked for it since it is not the newest. */
+  /** Whether a peer has requested it since it was replaced. */
   readonly read: boolean;
   readonly until: number;
 }
 
-/** A snapshot on its way to the disk. */
+/** A snapshot that is being written to disk. */
 export interface Saving {
   readonly slot: Slot;
   readonly source: Iterator<string>;
   readonly parts: string[];
   readonly sums: string[];
-  /** Of another node's: what is to become this node's state when it is durable. */
+  /** For a received snapshot, the state to install once it is durable. */
   readonly machine: Machine | undefined;
   /** Whether the host has all parts. */
   emitted: boolean;
 }
 
-/** Begins a snapshot if enough has been applied since the last. */
+/** Starts a snapshot if enough commands have been applied since the last one. */
 export function considerSnapshot(state: ReplicaState): void {
   const { snapshotEvery } = state.config;
   if (snapshotEvery === 0 || state.saving !== undefined || state.received !== undefined) return;
@@ -59,7 +54,7 @@ export function considerSnapshot(state: ReplicaState): void {
   begin(state, state.applied, takeParts(state.machine, state.applied, snapshotsReplies(state)), undefined);
 }
 
-/** Gives the host more of the snapshot that is being saved; begins with one that was received when there is none. */
+/** Passes the host more parts of the snapshot being saved. If there is none, starts saving a received snapshot. */
 export function advanceSnapshots(state: ReplicaState): void {
   const { received } = state;
   if (received !== undefined && state.saving === undefined) {
@@ -71,21 +66,21 @@ export function advanceSnapshots(state: ReplicaState): void {
   if (state.lent.length > 0) state.lent = state.lent.filter(({ until }) => state.now < until);
 }
 
-/** The snapshot is durable: it replaces the one before, and another node's becomes the state. */
+/** Makes a newly durable snapshot the current one, and installs it if it came from another node. */
 export function onSnapshotSaved(state: ReplicaState, slot: Slot): void {
   const { saving, snapshot: previous } = state;
   if (saving?.slot !== slot || !saving.emitted)
     throw new Error(`node ${state.config.self}: a snapshot of slot ${slot} was saved that it did not ask for`);
   state.saving = undefined;
   state.snapshot = { slot, parts: saving.parts, digest: digestOf(slot, saving.sums) };
-  // Of older ones, those that somebody is reading.
+  // Keep the previous snapshot, and any older ones that are being read.
   if (previous !== undefined)
     state.lent = [lending(state, previous, false), ...state.lent.filter(({ read }) => read)].slice(0, MAX_LENT);
   if (saving.machine !== undefined) install(state, slot, saving.machine);
   state.counters.slotsCompacted += state.log.compact(Math.min(previous?.slot ?? 0, state.log.chosenUpTo));
 }
 
-/** The snapshot of this digest, if it is kept; it is kept on for whoever asks. */
+/** Returns the retained snapshot with this digest, if any, and extends its retention. */
 export function borrow(state: ReplicaState, digest: string): Snapshot | undefined {
   const at = state.lent.findIndex(({ snapshot }) => snapshot.digest === digest);
   const found = state.lent[at]?.snapshot;
@@ -104,8 +99,8 @@ function begin(state: ReplicaState, slot: Slot, source: Iterator<string>, machin
 }
 
 /**
- * What of the log on disk a start from a snapshot of the slot needs: the promise, the longest lease, and what is
- * accepted in later slots.
+ * Returns the records that recovery needs besides a snapshot of this slot: the promise, the longest lease, and the
+ * values accepted in later slots.
  */
 function stillNeeded(state: ReplicaState, slot: Slot): WalRecord[] {
   const accepted = state.log.acceptedFrom(slot + 1);
@@ -132,9 +127,8 @@ function give(state: ReplicaState, saving: Saving): void {
 }
 
 /**
- * Another node's snapshot becomes the state, as a whole; nothing of the old state is merged into it. What is accepted
- * in later slots stays, and so does the promise. A leader goes on with its own log: it is about to have all that the
- * snapshot holds.
+ * Replaces the entire state machine with a received snapshot. The promise and the values accepted in later slots are
+ * kept. A leader ignores the snapshot, because its own log is about to cover the same slots.
  */
 function install(state: ReplicaState, slot: Slot, machine: Machine): void {
   const { log } = state;

@@ -1,4 +1,4 @@
-/** The state of a replica: the acceptor's durable part, what is rebuilt from it, and the role of the moment. */
+/** A replica's state: the durable acceptor state, the state derived from it, and the current role. */
 import { NO_BALLOT } from './ballot.js';
 import { zeroCounters, type Counters } from './counters.js';
 import type { Grant } from './lease.js';
@@ -29,27 +29,27 @@ import type {
   Slot,
 } from './types.js';
 
-/** Who waits for the result of a request. */
+/** The client or peer that a request came from. */
 export type Origin =
   | { readonly kind: 'client'; readonly requestId: number }
   | { readonly kind: 'peer'; readonly node: NodeId; readonly id: number; readonly epoch: string };
 
-/** A request without reply, and how far it has come. */
+/** A pending request and its progress. */
 export interface Waiter {
   readonly origin: Origin;
   readonly request: Request;
-  /** For a read: how it is to be served, which may change while it waits. */
+  /** The mode of a read, which may change while it waits. */
   via: ReadMode;
-  /** After this nobody waits for a leader any more: the request is refused. */
+  /** The request is rejected if no leader is known by this time. */
   readonly holdUntil: number;
-  /** After this it is answered as it stands: unknown, if it may have been proposed. */
+  /** When the request times out. Its outcome is unknown if it may have been proposed. */
   readonly deadline: number;
   /** Whether it may take effect: it was proposed, or forwarded to a node that may have proposed it. */
   exposed: boolean;
   settled: boolean;
 }
 
-/** Reads that wait for the leadership to be confirmed: this node's own, or a follower's question. */
+/** A local read or a follower's read-index request, waiting for leadership to be confirmed. */
 export type ReadTicket =
   | { readonly kind: 'own'; readonly waiter: Waiter }
   | { readonly kind: 'peer'; readonly node: NodeId; readonly id: number; readonly epoch: string };
@@ -66,20 +66,20 @@ export interface Proposal {
   readonly command: Command;
   readonly waiter: Waiter | undefined;
   readonly proposedAt: number;
-  /** Who has durably accepted it in the leader's ballot: a set of nodes as bits. */
+  /** A bit set of the nodes that have durably accepted it in the leader's ballot. */
   acks: number;
 }
 
-/** What a leader knows of another node. */
+/** The leader's view of a peer. */
 export interface Peer {
   lastAckAt: number;
   resentAt: number;
   nonceAcked: number;
-  /** When, by the leader's clock, the latest heartbeat was sent that it has granted a lease for. */
+  /** The send time, by the leader's clock, of the latest heartbeat for which this peer granted a lease. */
   leasedAt: number;
 }
 
-/** One that has just been heard. */
+/** Creates the state of a peer that counts as just heard from. */
 export function newPeer(now: number): Peer {
   return { lastAckAt: now, resentAt: now, nonceAcked: 0, leasedAt: -Infinity };
 }
@@ -89,7 +89,7 @@ export interface Follower {
   readonly kind: 'follower';
 }
 
-/** Asks whether an election makes sense. */
+/** Holds a pre-vote. */
 export interface PreCandidate {
   readonly kind: 'pre-candidate';
   readonly attempt: number;
@@ -100,33 +100,33 @@ export interface PreCandidate {
 export interface Candidate {
   readonly kind: 'candidate';
   readonly ballot: Ballot;
-  /** Own promise is durable and the prepare is sent. */
+  /** Whether this node's own promise is durable and the prepare has been sent. */
   prepared: boolean;
   preparedAt: number;
   readonly from: Slot;
   readonly promises: Map<NodeId, PromiseMessage>;
 }
 
-/** A leader's attempt to hand over. */
+/** A leadership transfer in progress. */
 export interface Transfer {
   readonly to: NodeId;
   readonly waiter: Waiter;
   readonly until: number;
-  /** Whether the others know. */
+  /** Whether the hand-over message has been sent. */
   announced: boolean;
 }
 
-/** A node that is brought up to be a member. */
+/** A node that is catching up to become a member. */
 export interface Learner {
   readonly at: string;
-  /** How far it is, and when it last said so. */
+  /** The end of its chosen prefix, last reported at `heardAt`. */
   upTo: Slot;
   heardAt: number;
-  /** Nobody wants it to be a member any more after this. */
+  /** When the learner is dropped, unless the change is requested again. */
   expiresAt: number;
 }
 
-/** A leader's attempt to change the members. */
+/** A membership change in progress. */
 export interface Change extends MemberChange {
   readonly waiter: Waiter;
 }
@@ -135,9 +135,12 @@ export interface Change extends MemberChange {
 export interface Leader {
   readonly kind: 'leader';
   readonly ballot: Ballot;
-  /** The no-op after the open slots: when it is chosen, everything chosen in earlier ballots is known here. */
+  /**
+   * The slot of the no-op after the open slots. Once it is chosen, this node knows all values chosen in earlier
+   * ballots.
+   */
   readonly barrier: Slot;
-  /** Accepts that make a value chosen. */
+  /** The number of acceptors needed to choose a value. */
   acksNeeded: number;
   nextSlot: Slot;
   readonly proposals: Map<Slot, Proposal>;
@@ -146,39 +149,39 @@ export interface Leader {
   readonly peers: Map<NodeId, Peer>;
   readonly learners: Map<NodeId, Learner>;
   change: Change | undefined;
-  /** Where it has proposed the end of its epoch: nothing may come after that. */
+  /** The slot of the proposed stop-sign. Nothing may be proposed after it. */
   stopAt: Slot | undefined;
   nonce: number;
   heartbeatAt: number;
-  /** Without a quorum of acknowledgements for so long, the leader steps down. */
+  /** The leader steps down if it hears from no quorum for this long. */
   readonly quorumTimeoutMs: number;
-  /** The process itself stood still: until then silence is not held against the others. */
+  /** After a process pause, peers do not count as silent until this time. */
   graceUntil: number;
-  /** Length of the lease that it asks for. */
+  /** The lease duration to request. */
   readonly leaseMs: number;
-  /** Grants for heartbeats that were sent before this count no more: they may have been released. */
+  /** Grants for heartbeats sent before this time are ignored, because they may have been released. */
   leaseFloor: number;
-  /** Leadership is being handed over: no lease is relied on from then on, and no command taken in. */
+  /** During a transfer, the leader neither relies on its lease nor proposes new commands. */
   transfer: Transfer | undefined;
   freshReads: ReadTicket[];
   readRounds: ReadRound[];
-  /** For the bug dedupe-leader-memory: replies of this leader's time, by session and number. */
+  /** This leader's replies by session and sequence number, for the bug dedupe-leader-memory. */
   readonly replies: Map<string, Reply>;
 }
 
-/** The name of a session's command in `replies`. */
+/** Returns the key of a session's command in `replies`. */
 export function replyName({ id, seq }: SessionRef): string {
   return `${id}/${seq}`;
 }
 
-/** What a replica does besides accepting and learning. */
+/** A replica's role as a proposer. It is always an acceptor and a learner too. */
 export type Role = Follower | PreCandidate | Candidate | Leader;
 
-/** A question for chosen values that is on its way. */
+/** An outstanding fetch of chosen values. */
 export interface Fetching {
   readonly from: NodeId;
   readonly sentAt: number;
-  /** The answer came, and had nothing: the same node is not asked again at once. */
+  /** The reply was empty, so the same node is not asked again immediately. */
   readonly vain?: true;
 }
 
@@ -188,42 +191,42 @@ export interface Forwarded {
   readonly ballot: Ballot;
 }
 
-/** Own reads for which the leader was asked where to read. */
+/** Local reads waiting for a read index from the leader. */
 export interface AskedReads {
   readonly waiters: readonly Waiter[];
   readonly ballot: Ballot;
 }
 
-/** Own reads for which acceptors are asked how far the log may be chosen. */
+/** Local quorum reads waiting for the acceptors' replies. */
 export interface PolledReads {
   readonly waiters: readonly Waiter[];
   readonly since: number;
   readonly heard: Set<NodeId>;
-  /** The highest slot that any has accepted something in. */
+  /** The highest accepted slot reported so far. */
   last: Slot;
 }
 
-/** Own reads that wait until a slot is applied here. */
+/** Local reads waiting for a slot to be applied. */
 export interface IndexedReads {
   readonly index: Slot;
   readonly waiters: readonly Waiter[];
-  /** When a quorum read gives up waiting for the slot; undefined: the slot is known to be chosen. */
+  /** When a quorum read stops waiting for the slot. Undefined if the slot is known to be chosen. */
   readonly patience: number | undefined;
 }
 
-/** Everything a replica knows. Changed in place by `step`; read it through `status`. */
+/** The complete state of a replica. `step` mutates it. Use `status` to inspect it. */
 export interface ReplicaState {
   readonly config: CoreConfig;
-  /** Who votes on the slots that are not chosen yet. Change it by setMembers. */
+  /** The membership for slots that are not chosen yet. Change it with setMembers. */
   membership: Membership;
-  /** Sizes of the quorums that this node goes by. */
+  /** The quorum sizes in effect. */
   q1: number;
   q2: number;
   /** The other voters. */
   peers: readonly NodeId[];
   /** The bit of each voter in a tally. */
   bits: ReadonlyMap<NodeId, number>;
-  /** Names this life of the process in what it asks of others. */
+  /** Identifies this incarnation in requests to other nodes. */
   readonly epoch: string;
   readonly out: Outbox;
   readonly log: Log;
@@ -238,9 +241,9 @@ export interface ReplicaState {
   promisedLsn: number;
   /** The lease that this acceptor has granted. */
   grant: Grant | undefined;
-  /** Before this it promises nothing: it may have granted a lease in an earlier life. */
+  /** The node makes no promises before this time, because an earlier incarnation may have granted a lease. */
   silentUntil: number;
-  /** The longest lease that it has ever granted, and the write that says so. */
+  /** The longest lease that this node has ever granted, and the LSN of its record. */
   longestGrantMs: number;
   longestGrantLsn: number;
   /** Accepts to be acknowledged with the next flush. */
@@ -248,18 +251,18 @@ export interface ReplicaState {
   applied: Slot;
   /** The chosen prefix as last written to disk. */
   recordedChosen: Slot;
-  /** Size of what was applied since the last snapshot was begun. */
+  /** The size of the commands applied since the last snapshot started. */
   appliedCharacters: number;
 
   /** The newest snapshot that is durable here. */
   snapshot: Snapshot | undefined;
-  /** Earlier ones, while somebody may be reading them; the latest first. */
+  /** Earlier snapshots that peers may still be reading, newest first. */
   lent: readonly Lent[];
-  /** On its way to the disk. */
+  /** The snapshot being written to disk. */
   saving: Saving | undefined;
-  /** On its way from another node. */
+  /** The snapshot being received from another node. */
   receiving: Receiving | undefined;
-  /** Here as a whole, and not yet on its way to the disk. */
+  /** A fully received snapshot that is waiting to be saved. */
   received: { readonly snapshot: Snapshot; readonly machine: Machine } | undefined;
 
   role: Role;
@@ -268,39 +271,35 @@ export interface ReplicaState {
   electionTimeoutMs: number;
   electionDeadline: number;
   failedAttempts: number;
-  /** It led the last epoch to its end, and stands for election in this one at once. */
+  /** Whether this node led the previous epoch to its end and should campaign immediately. */
   succeedsItself: boolean;
-  /** Without a stable leader: when this node stands for election for the sake of its requests. */
+  /** When this node campaigns for its pending requests. Used only without a stable leader. */
   proposeAt: number;
-  /** When a live leader, or a candidate that it promised, was last heard. */
+  /** When this node last heard from a leader, or from a candidate that it made a promise to. */
   lastContact: number;
   leader: NodeId | undefined;
   leaderBallot: Ballot;
 
   /** Another node is known to have the chosen values up to here. */
   catchUpTo: Slot;
-  /**
-   * Who last told of a later epoch, and when: that node is there and knows more, whoever this node was configured with.
-   */
+  /** The last node heard from a later epoch. It can serve fetches even if it is not in this node's configuration. */
   informant: { readonly node: NodeId; readonly heardAt: number } | undefined;
   fetching: Fetching | undefined;
 
-  /** All requests without reply, oldest first. */
+  /** All pending requests, oldest first. */
   readonly waiters: Set<Waiter>;
-  /** Those that wait for a leader to be known. */
+  /** The requests that are waiting for a leader. */
   held: Waiter[];
   nextId: number;
   readonly forwarded: Map<number, Forwarded>;
-  /**
-   * Requests that others have forwarded to this node, whatever became of them: a copy that the network made is none.
-   */
+  /** The IDs of all requests forwarded to this node, used to drop network duplicates. */
   readonly forwardsSeen: SeenIds;
-  /** What was promised when this life began: own ballots up to there were led in an earlier one, if at all. */
+  /** The promise at startup. This node's ballots up to that one belong to earlier incarnations. */
   promisedBefore: Ballot;
-  /** Own reads to ask the leader about at the flush. */
+  /** Local reads whose read-index request goes out at the next flush. */
   readsToAsk: Waiter[];
   readonly asked: Map<number, AskedReads>;
-  /** Own reads to ask the acceptors about at the flush. */
+  /** Local quorum reads whose poll goes out at the next flush. */
   readsToPoll: Waiter[];
   readonly polled: Map<number, PolledReads>;
   readsToApply: IndexedReads[];
@@ -358,7 +357,7 @@ export function emptyState(config: CoreConfig, now: number): ReplicaState {
     readsToPoll: [],
     polled: new Map(),
     readsToApply: [],
-    // Members that come after a spread are added one by one, slowly.
+    // Keep the spread last. Properties after a spread are added one at a time, which is slow.
     ...votingIn(config, membership),
   };
 }
@@ -369,14 +368,14 @@ export function diskHangs({ out: { oldestWriteSince }, now, config }: ReplicaSta
 }
 
 /**
- * Asserts what the protocol guarantees; throws an Error that names the node and what is broken. Silent while bugs are
- * switched on: a careless implementation has no such assertions, and the tester has to find the consequences.
+ * Asserts a protocol invariant, throwing an Error that names the node and the violation. It does nothing while bugs are
+ * enabled, because a careless implementation has no such assertions and faultline must find the consequences.
  */
 export function ensure(state: ReplicaState, holds: boolean, broken: string): void {
   if (!holds && state.config.bugs.size === 0) throw new Error(`node ${state.config.self}: ${broken}`);
 }
 
-/** Goes by these members from now on. */
+/** Switches to the given membership. */
 export function setMembers(state: ReplicaState, membership: Membership): void {
   state.membership = membership;
   Object.assign(state, votingIn(state.config, membership));

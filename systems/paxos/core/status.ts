@@ -5,41 +5,41 @@ import { readableUntil } from './lease.js';
 import type { ReplicaState } from './state.js';
 import type { Membership, NodeId, Slot } from './types.js';
 
-/** What a replica says of itself; a snapshot. */
+/** A point-in-time report of a replica's state. */
 export interface ReplicaStatus {
   readonly node: NodeId;
   readonly role: 'follower' | 'pre-candidate' | 'candidate' | 'leader';
-  /** `round.node` of the ballot it leads or campaigns with, else of the leader it follows, or last followed. */
+  /** The ballot (`round.node`) in which it leads or campaigns, or else that of the last leader it followed. */
   readonly ballot: string;
   readonly promised: string;
-  /** Who leads as far as this node knows. */
+  /** The leader, as far as this node knows. */
   readonly leader?: NodeId;
-  /** Whether it leads and its barrier is chosen, so that it carries out requests. */
+  /** Whether it is a leader whose barrier is chosen, and can therefore serve requests. */
   readonly established: boolean;
-  /** As a leader: for how long it may answer reads by itself, ms; 0: it holds no lease. */
+  /** The time left on this leader's lease, in milliseconds, or 0 if it has none. */
   readonly leaseMs: number;
-  /** The lease that it has granted as an acceptor: to whom, and for how long still, ms. */
+  /** The holder of the lease that this acceptor has granted, and the time left in milliseconds. */
   readonly grant?: { readonly to: NodeId; readonly forMs: number };
   readonly commit: Slot;
   readonly applied: Slot;
   /** The lowest slot that the log still has. */
   readonly first: Slot;
-  /** Everything up to here is in the snapshot on its disk; 0: there is none. */
+  /** The last slot in the snapshot on disk, or 0 if there is no snapshot. */
   readonly snapshot: Slot;
   /** The highest slot with an accepted value. */
   readonly last: Slot;
-  /** The epoch, its members, where the others reach them, and its quorums. */
+  /** The epoch, its members and their addresses, and its quorums. */
   readonly membership: Membership;
   /** Whether it is a member. */
   readonly member: boolean;
-  /** Requests without reply. */
+  /** The number of pending requests. */
   readonly inFlight: number;
   readonly sessions: number;
   readonly keys: number;
   readonly counters: Readonly<Counters>;
 }
 
-/** What of a replica others notice when it changes: cheap to look at after every step. */
+/** The externally visible parts of a replica's state. They are cheap enough to compare after every step. */
 export interface Standing {
   readonly role: ReplicaState['role'];
   readonly leader: NodeId | undefined;
@@ -49,7 +49,7 @@ export interface Standing {
   readonly transfers: number;
 }
 
-/** The standing now: the very same object as before, if nothing has changed. */
+/** Returns the current standing, or `before` itself if nothing has changed. */
 export function standing(
   { role, leader, log, membership, counters: { snapshotsInstalled, transfers } }: ReplicaState,
   before: Standing | undefined,
@@ -66,7 +66,7 @@ export function standing(
   return same ? before : { role, leader, established, membership, snapshotsInstalled, transfers };
 }
 
-/** The replica's status now. */
+/** Returns the replica's current status. */
 export function status(state: ReplicaState): ReplicaStatus {
   const { role, leader, grant, now } = state;
   const readable = role.kind === 'leader' ? readableUntil(state, role) : undefined;
@@ -96,7 +96,7 @@ export function status(state: ReplicaState): ReplicaStatus {
   };
 }
 
-/** A copy as it stands, not a spread with a member more: that takes thirty times as long. */
+/** Copies first and assigns afterward, because a spread with an extra property is 30 times slower. */
 function countersOf({ counters, machine }: ReplicaState): Readonly<Counters> {
   const copy = { ...counters };
   copy.dedupeHits = machine.dedupeHits;

@@ -1,8 +1,7 @@
 /**
- * Handing leadership over (Ongaro, dissertation, 3.10): the leader stops relying on its lease and taking in commands,
- * lets what is under way be chosen, releases the acceptors from their grants, and tells one node to stand for election
- * at once. If nobody has taken over after a while, it goes on; a lease is then relied on only as far as it was granted
- * anew.
+ * Leadership transfer (Ongaro, dissertation, 3.10). The leader stops using its lease and proposing commands, waits for
+ * the proposals in flight, releases the acceptors' grants, and asks the target to campaign immediately. If no node
+ * takes over in time, it resumes leading and relies only on leases granted from then on.
  */
 import { sameBallot } from './ballot.js';
 import { campaign } from './election.js';
@@ -13,7 +12,7 @@ import type { Leader, ReplicaState, Waiter } from './state.js';
 import type { NodeId } from './types.js';
 import { failure, refuse, settle } from './waiters.js';
 
-/** Begins to hand over, if this node leads. Without `to` it is the node that was heard last. */
+/** Starts a transfer if this node is the leader. `to` defaults to the peer that responded most recently. */
 export function beginTransfer(state: ReplicaState, waiter: Waiter, to: NodeId | undefined): void {
   const { role: leader } = state;
   if (leader.kind !== 'leader' || state.log.chosenUpTo < leader.barrier) return refuse(state, waiter);
@@ -30,7 +29,7 @@ export function beginTransfer(state: ReplicaState, waiter: Waiter, to: NodeId | 
   leader.transfer = { to: target, waiter, until: state.now + state.config.electionTimeoutMs, announced: false };
 }
 
-/** Tells everybody as soon as nothing is under way; or gives it up when its time has passed. */
+/** Announces the transfer once no proposals are in flight, or abandons it after its deadline. */
 export function advanceTransfer(state: ReplicaState, leader: Leader): void {
   const { transfer } = leader;
   if (transfer === undefined) return;
@@ -42,17 +41,14 @@ export function advanceTransfer(state: ReplicaState, leader: Leader): void {
     state.out.send(peer, { type: 'hand-over', ballot: leader.ballot, to: transfer.to, sentAt: state.now });
 }
 
-/** This node leads no more: by the transfer, if it had come so far. */
+/** Answers the transfer request when the leader steps down. It succeeded if it had been announced. */
 export function finishTransfer(state: ReplicaState, { transfer }: Leader): void {
   if (transfer === undefined) return;
   if (transfer.announced) settle(state, transfer.waiter, { ok: true, value: transfer.to });
   else refuse(state, transfer.waiter);
 }
 
-/**
- * Takes the grant back that stands in the way of the successor; the successor stands for election without asking
- * whether that makes sense.
- */
+/** Releases the grant that would block the successor. The successor campaigns without a pre-vote. */
 export function onHandOver(state: ReplicaState, { ballot, to, sentAt }: HandOver): void {
   if (!sameBallot(ballot, state.promised)) return;
   releaseGrant(state, ballot, sentAt);

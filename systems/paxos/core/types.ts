@@ -1,24 +1,19 @@
-/**
- * The contract between the pure core and whatever hosts it: the server on sockets and a disk, the simulator, a test.
- */
+/** The contract between the pure core and its host, which can be the real server, the simulator, or a test. */
 import type { Message } from './messages.js';
 
-/** 1 .. n; also the tie-breaker of ballots. */
+/** A node's ID, starting at 1. It also breaks ties between ballots. */
 export type NodeId = number;
 
 /**
- * Lexicographic: round, then node. A ballot belongs to one incarnation of one node and is used once in its life. The
- * upper part of a round is the epoch (ballot.ts).
+ * Ballots are ordered by round, then by node. Each is used once, by one incarnation of one node. The high bits of the
+ * round hold the epoch (see ballot.ts).
  */
 export interface Ballot {
   readonly round: number;
   readonly node: NodeId;
 }
 
-/**
- * A node that votes, and where the others reach it: an address or a name for one, as the hosts understand it; empty for
- * those that all were configured with.
- */
+/** A voting node. `at` is its address, or a name that hosts resolve to one. It is empty for the initial members. */
 export interface Member {
   readonly id: NodeId;
   readonly at: string;
@@ -26,27 +21,24 @@ export interface Member {
 
 /** The members of an epoch, and the quorums of both phases among them. */
 export interface Membership {
-  /** From 0. */
+  /** Starts at 0. */
   readonly epoch: number;
   readonly voters: readonly Member[];
   readonly q1: number;
   readonly q2: number;
-  /** The highest number that a member ever had: none is given twice. */
+  /** The highest ID that any member has ever had. IDs are never reused. */
   readonly highestId: NodeId;
-  /**
-   * Where the quorums of the first epoch were no majorities: the phase with the smaller quorum, and its size, which it
-   * keeps as far as there are nodes.
-   */
+  /** Set if the initial quorums were not majorities. The smaller quorum keeps its size as far as the cluster allows. */
   readonly smaller?: SmallerQuorum;
 }
 
-/** The phase that makes do with fewer nodes, and with how many. */
+/** The phase with the smaller quorum, and that quorum's size. */
 export interface SmallerQuorum {
   readonly phase: 1 | 2;
   readonly size: number;
 }
 
-/** Position in the replicated log, from 1. */
+/** A position in the replicated log, starting at 1. */
 export type Slot = number;
 
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [name: string]: Json };
@@ -55,59 +47,64 @@ export type Json = null | boolean | number | string | readonly Json[] | { readon
 export type Operation =
   | { readonly f: 'read'; readonly key: string }
   | { readonly f: 'write'; readonly key: string; readonly value: Json }
-  /** Compares deeply. Replies ok, or `cas-mismatch` with the value found. */
+  /** Uses deep equality. Returns ok, or `cas-mismatch` with the actual value. */
   | { readonly f: 'cas'; readonly key: string; readonly from: Json; readonly to: Json }
-  /** Appends an element to a list; null counts as the empty list. Replies the new length. */
+  /** Appends an element to a list, treating null as empty. Returns the new length. */
   | { readonly f: 'append'; readonly key: string; readonly value: Json }
-  /** Adds to a counter; null counts as 0. Replies the new value. */
+  /** Adds to a counter, treating null as 0. Returns the new value. */
   | { readonly f: 'add'; readonly key: string; readonly value: number };
 
 /**
- * How a read is served. `log`: as a command. `read-index`: the leader makes sure that it still leads, then the node
- * that was asked reads its own state. `lease`: the same, but a leader that holds a lease need not make sure. `quorum`:
- * without the leader, by asking enough acceptors how far the log may be chosen. All those are linearizable. `stale`:
- * from the state of the node that was asked, however old.
+ * How a read is served. All modes except `stale` are linearizable.
+ * - `log`: the read goes through the log as a command.
+ * - `read-index`: the leader confirms its leadership, and the receiving node then reads its local state.
+ * - `lease`: like `read-index`, but a leader with a valid lease skips the confirmation.
+ * - `quorum`: the node bypasses the leader and asks a quorum of acceptors for their highest slot.
+ * - `stale`: the node reads its local state, however old it is.
  */
 export type ReadMode = (typeof READ_MODES)[number];
 
 /** All read modes. */
 export const READ_MODES = ['log', 'read-index', 'lease', 'quorum', 'stale'] as const;
 
-/** What a client asks of the node it is connected to. */
+/** A client's request to the node it is connected to. */
 export type Request =
   /** Opens a session; the reply's value is the session's id. */
   | { readonly kind: 'open-session' }
   /**
-   * Asks a leader to hand over, to a certain node or to any; the reply's value is that node. For the leader itself;
-   * never passed on.
+   * Transfers leadership to `to`, or to any node, and returns the target. Must be sent to the leader, as it is never
+   * forwarded.
    */
   | { readonly kind: 'transfer'; readonly to?: NodeId }
-  /** Changes the members; the reply's value is the new membership. Asked for again, it is answered when it is made. */
+  /** Changes the membership and returns the new one. Repeating a change that is already applied succeeds. */
   | { readonly kind: 'reconfigure'; readonly add: readonly Member[]; readonly remove: readonly NodeId[] }
   | {
       readonly kind: 'operation';
       readonly op: Operation;
-      /** Makes retries exactly-once. Absent: at-most-once at the client's own risk (curl). */
+      /**
+       * Gives retries exactly-once semantics. Without it (as with curl), each attempt executes at most once, so retries
+       * are unsafe.
+       */
       readonly session?: SessionRef;
       /** For reads only. */
       readonly via?: ReadMode;
       /**
-       * For stale reads: the client has seen the log up to here, and the node answers when it has applied as much. So a
-       * client sees its own writes, and never goes back in time.
+       * For stale reads, the highest slot that the client has seen. The node replies once it has applied that slot,
+       * which gives the client read-your-writes and monotonic reads.
        */
       readonly after?: Slot;
     };
 
 export interface SessionRef {
   readonly id: number;
-  /** From 1, one higher for each new operation; the same for a retry. */
+  /** Starts at 1 and increases with each new operation. A retry reuses its number. */
   readonly seq: number;
-  /** The client has the replies of everything below this. */
+  /** The client has received the replies to all lower sequence numbers. */
   readonly firstUnacked: number;
 }
 
 export type Reply =
-  /** `at`: the answer is as of this slot of the log. */
+  /** `at` is the log slot that the reply reflects. */
   | { readonly ok: true; readonly value: Json; readonly at?: Slot }
   | {
       readonly ok: false;
@@ -115,9 +112,9 @@ export type Reply =
       readonly message: string;
       /** Whether the operation certainly did not and will not take effect. */
       readonly definite: boolean;
-      /** With `cas-mismatch`: what was found. */
+      /** The actual value, for `cas-mismatch`. */
       readonly actual?: Json;
-      /** With `not-leader`: who may lead. */
+      /** The presumed leader, for `not-leader`. */
       readonly leader?: NodeId;
     };
 
@@ -125,21 +122,21 @@ export type ReplyErrorCode =
   | 'cas-mismatch'
   | 'wrong-type'
   | 'session-expired'
-  /** Not accepted: nobody known to lead, or the limit of requests in flight is reached. Definite. */
+  /** The request could not be routed to a leader. Definite. */
   | 'not-leader'
-  /** The node does not belong to the cluster, or no more. Definite. */
+  /** The node is not, or is no longer, a member of the cluster. Definite. */
   | 'not-member'
   | 'overloaded'
-  /** Makes no sense here. Definite. */
+  /** The request is invalid. Definite. */
   | 'bad-request'
-  /** Was not possible now. Definite. */
+  /** The request cannot be completed right now. Definite. */
   | 'unavailable'
-  /** Lost sight of after it was proposed or forwarded: it may take effect at any time or never. */
+  /** The request was proposed or forwarded, but no result arrived. It may take effect at any time, or never. */
   | 'unknown';
 
 export interface CoreConfig {
   readonly self: NodeId;
-  /** The voters of the first epoch, the same for all nodes. One that is not among them has to be added later. */
+  /** The voters of the first epoch, identical on all nodes. Other nodes join through a membership change. */
   readonly nodes: readonly NodeId[];
   /** Quorum sizes in the first epoch; q1 + q2 > nodes.length (checked by createReplica). */
   readonly q1: number;
@@ -147,57 +144,52 @@ export interface CoreConfig {
   readonly heartbeatMs: number;
   /** Election timeout is uniform in [electionTimeoutMs, 2 * electionTimeoutMs], drawn again on every attempt. */
   readonly electionTimeoutMs: number;
-  /** A request without result for so long is answered `unknown`. */
+  /** A request that has no result after this long is answered with `unknown`. */
   readonly requestTimeoutMs: number;
   /**
-   * Length of a leader's lease; 0: none are asked for, and reads by lease are served by read-index. Nobody else can be
-   * elected before it ends.
+   * The lease duration. No other leader can be elected until a lease expires. 0 disables leases, and lease reads then
+   * use read-index.
    */
   readonly leaseMs: number;
-  /** By how much the rate of a node's clock may be wrong: 0.01 is a hundredth. */
+  /** The maximum drift of a node's clock rate. For example, 0.01 is 1%. */
   readonly clockErrorRate: number;
   /**
-   * False: there is no leader to whom others leave the proposing. Every node that has requests stands for election at
-   * once, whoever leads: proposers duel, as in Paxos without a distinguished proposer. Leases are of no use then.
+   * If false, there is no distinguished proposer. Every node with pending requests campaigns, even if there is a
+   * leader, so proposers duel and leases are not used.
    */
   readonly stableLeader: boolean;
-  /** How reads are served that do not say. */
+  /** The default read mode. */
   readonly reads: ReadMode;
-  /** A snapshot is taken when so many slots have been applied since the last; 0: none, and the log grows for ever. */
+  /** The number of applied slots between snapshots. With 0, none are taken and the log grows without bound. */
   readonly snapshotEvery: number;
-  /** Limit of requests in flight at a node; above it: `overloaded`. */
+  /** Maximum requests in flight at a node. Further requests are rejected as `overloaded`. */
   readonly maxInFlight: number;
-  /** Limit of slots proposed and not yet chosen. */
+  /** Maximum number of slots that are proposed but not yet chosen. */
   readonly maxPipeline: number;
   /** Seed of the core's own randomness (election timeouts, backoff). */
   readonly seed: number;
-  /** Names from rules/catalogue.ts that are switched on; normally none. */
+  /** The names of the enabled bugs, from rules/catalogue.ts. Normally empty. */
   readonly bugs: ReadonlySet<string>;
 }
 
-/** Everything that is kept on disk, as records of a write-ahead log; replayed in order at boot. Plain JSON. */
+/** A record of the write-ahead log, as plain JSON. Records are replayed in order at startup. */
 export type WalRecord =
   | { readonly type: 'promised'; readonly ballot: Ballot }
   | { readonly type: 'accepted'; readonly slot: Slot; readonly ballot: Ballot; readonly command: Command }
-  /**
-   * An optimisation only: everything up to the slot is chosen and the accepted values up to there are the chosen ones.
-   */
+  /** Marks the accepted values up to this slot as chosen. This is only an optimization. */
   | { readonly type: 'chosen'; readonly upTo: Slot }
-  /** The longest lease that this node has granted: for so long it promises nothing after a start. */
+  /** The longest lease that this node has granted. After a restart, it withholds promises for that long. */
   | { readonly type: 'lease'; readonly longestMs: number };
 
-/** What a start finds on the disk. */
+/** The data recovered from disk at startup. */
 export interface Recovered {
   /** The newest snapshot that is durable. */
   readonly snapshot?: { readonly slot: Slot; readonly parts: readonly string[] };
-  /**
-   * All records from the checkpoint that belongs to it on (without a snapshot: all), in the order in which they were
-   * written.
-   */
+  /** All records since the snapshot's checkpoint, or since the beginning if there is no snapshot, in write order. */
   readonly records: readonly WalRecord[];
 }
 
-/** What a slot holds. */
+/** The value of a slot. */
 export type Command =
   | { readonly kind: 'noop' }
   /** The stop-sign: the last command of its epoch. */
@@ -206,34 +198,34 @@ export type Command =
   | { readonly kind: 'operation'; readonly op: Operation; readonly session?: SessionRef; readonly nonce?: string };
 
 /**
- * Where time enters: `now` is the host's monotonic clock in milliseconds, read after what the event tells has arrived.
- * Reads by lease stand on that: a process may stand still between any two instructions, and a clock that was read
- * before the request came proves nothing of the time when it came.
+ * An input to the core. `now` is the host's monotonic clock in milliseconds, and must be read after the event's data
+ * has arrived. Lease reads depend on this: a process can be paused between any two instructions, so an earlier reading
+ * proves nothing about when the request arrived.
  */
 export type Event =
   | { readonly kind: 'tick'; readonly now: number }
   /**
-   * End of a batch of events: what was collected for it (proposals, acknowledgements) goes out. Hosts give it at the
-   * end of every turn that leaves something for it; a tick is its own.
+   * Ends a batch of events, and emits the queued proposals and acknowledgments. Hosts send it after every turn that
+   * leaves such work. A tick includes a flush.
    */
   | { readonly kind: 'flush'; readonly now: number }
   | { readonly kind: 'message'; readonly now: number; readonly from: NodeId; readonly message: Message }
   | { readonly kind: 'request'; readonly now: number; readonly requestId: number; readonly request: Request }
   /** All persist effects with lsn <= upTo are durable. */
   | { readonly kind: 'persisted'; readonly now: number; readonly upTo: number }
-  /** The snapshot is durable, and a start would find it. */
+  /** The snapshot is durable, and a restart would recover it. */
   | { readonly kind: 'snapshot-saved'; readonly now: number; readonly slot: Slot };
 
 /**
- * What the host is to do. Effects of one step are carried out in order; `send` and `reply` at once, `persist` as soon
- * as the disk can.
+ * An action for the host. The effects of a step are performed in order: `send` and `reply` immediately, and `persist`
+ * as soon as the disk allows.
  */
 export type Effect =
   | { readonly kind: 'send'; readonly to: NodeId; readonly message: Message }
   /**
-   * lsn grows by one each; the host may write several with one fsync, in order, and then gives `persisted`.
-   * `checkpoint`: a snapshot is begun, and these records are the first that are needed besides it. When the snapshot is
-   * durable, records before them may be removed, but not before.
+   * `lsn` increases by one per effect. The host may write several effects in order with one fsync, and then delivers
+   * `persisted`. `checkpoint` marks the first records that are needed in addition to a new snapshot. Earlier records
+   * may be deleted only once that snapshot is durable.
    */
   | {
       readonly kind: 'persist';
@@ -242,8 +234,8 @@ export type Effect =
       readonly checkpoint?: true;
     }
   /**
-   * More parts of the snapshot that the latest checkpoint is for. After the last the host makes it durable as a whole,
-   * and gives `snapshot-saved`.
+   * More parts of the latest checkpoint's snapshot. After the last part, the host makes the whole snapshot durable and
+   * delivers `snapshot-saved`.
    */
   | { readonly kind: 'save-snapshot'; readonly slot: Slot; readonly parts: readonly string[]; readonly last: boolean }
   /** These nodes must be reachable from now on, besides the configured ones. */

@@ -1,15 +1,13 @@
-/**
- * Requests without reply: every one is settled exactly once, by its result, by a refusal, or by being lost sight of.
- */
+/** Pending requests. Each is settled exactly once, with a result, a rejection, or an unknown outcome. */
 import { leaderTimesOut } from './rules/elections.js';
 import { requestsOutliveLeader } from './rules/sessions.js';
 import type { Origin, ReplicaState, Waiter } from './state.js';
 import type { Reply, ReplyErrorCode, Request } from './types.js';
 
-/** How long a request waits for a leader to be known, as a part of the election timeout. */
+/** How long a request waits for a leader, as a fraction of the election timeout. */
 const HOLD_PART = 0.5;
 
-/** Takes a request in, or answers it `overloaded`. */
+/** Admits a request, or rejects it as `overloaded`. */
 export function admit(state: ReplicaState, origin: Origin, request: Request): Waiter | undefined {
   if (state.waiters.size >= state.config.maxInFlight) {
     state.counters.refused++;
@@ -30,7 +28,7 @@ export function admit(state: ReplicaState, origin: Origin, request: Request): Wa
   return waiter;
 }
 
-/** Gives the waiter its reply; without effect if it has one. */
+/** Sends the reply, unless the request is already settled. */
 export function settle(state: ReplicaState, waiter: Waiter, reply: Reply): void {
   if (waiter.settled) return;
   waiter.settled = true;
@@ -38,7 +36,7 @@ export function settle(state: ReplicaState, waiter: Waiter, reply: Reply): void 
   answer(state, waiter.origin, reply);
 }
 
-/** Refuses a request that never was proposed. */
+/** Rejects a request that was never proposed. */
 export function refuse(state: ReplicaState, waiter: Waiter): void {
   if (waiter.settled) return;
   state.counters.refused++;
@@ -47,30 +45,27 @@ export function refuse(state: ReplicaState, waiter: Waiter): void {
   settle(state, waiter, leader === undefined ? reply : { ...reply, leader });
 }
 
-/** Answers a request whose proposal this node has lost sight of. */
+/** Reports an unknown outcome for a request that may have been proposed. */
 export function loseSight(state: ReplicaState, waiter: Waiter, why: string): void {
   if (waiter.settled) return;
   state.counters.unknownReplies++;
   settle(state, waiter, failure('unknown', why, isRead(waiter.request)));
 }
 
-/** Answers a request that was proposed here or given to the leader, when the leader stops leading. */
+/** Answers a proposed or forwarded request whose leader has been deposed. */
 export function answerDeposed(state: ReplicaState, waiter: Waiter, why: string): void {
   if (requestsOutliveLeader(state)) loseSight(state, waiter, why);
   else refuse(state, waiter);
 }
 
-/**
- * Lets a request that never was proposed wait for a leader; one that was forwarded here goes back to where it came
- * from.
- */
+/** Holds an unproposed request until a leader is known. A forwarded request is returned to its sender instead. */
 export function hold(state: ReplicaState, waiter: Waiter): void {
   if (waiter.settled) return;
   if (waiter.origin.kind === 'peer' || state.now >= waiter.holdUntil) refuse(state, waiter);
   else state.held.push(waiter);
 }
 
-/** Answers what has waited too long. Cost: the number of requests that are answered, and of those that are held. */
+/** Answers requests that have timed out. Takes time proportional to the number of expired and held requests. */
 export function expireWaiters(state: ReplicaState): void {
   if (state.held.some((waiter) => waiter.settled || state.now >= waiter.holdUntil)) {
     const held = state.held;
@@ -87,7 +82,7 @@ export function expireWaiters(state: ReplicaState): void {
   }
 }
 
-/** Whether the request certainly changes nothing. */
+/** Whether the request is read-only. */
 export function isRead(request: Request): boolean {
   return request.kind === 'operation' && request.op.f === 'read';
 }

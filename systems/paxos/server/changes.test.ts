@@ -30,13 +30,13 @@ const later = (
 ): ReplicaStatus => ({ ...from, ...more, counters: { ...from.counters, ...counters } });
 const epoch1 = { ...start.membership, epoch: 1, voters: [1, 2, 4].map((id) => ({ id, at: '' })) };
 
-describe('what an operator is told', () => {
-  it('is where a node stands at first, and nothing as long as nothing happens', () => {
+describe("the operator log", () => {
+  it("reports the initial state, then nothing until it changes", () => {
     expect(changesBetween(undefined, start).map(({ message }) => message)).toEqual(['members', 'role']);
     expect(changesBetween(start, later(start, { commit: 9, applied: 9, counters: { applied: 9 } }))).toEqual([]);
   });
 
-  it('is that a snapshot was installed, not taken', () => {
+  it("reports snapshots that are installed, but not those that are taken", () => {
     expect(changesBetween(start, later(start, { snapshot: 40, applied: 40, counters: { snapshotsTaken: 1 } }))).toEqual(
       [],
     );
@@ -46,13 +46,13 @@ describe('what an operator is told', () => {
     ]);
   });
 
-  it('is an epoch and its members, and that a node is none of them', () => {
+  it("reports each epoch, its members, and whether the node is one of them", () => {
     expect(changesBetween(start, later(start, { membership: epoch1, member: false }))).toEqual([
       { message: 'members', fields: { epoch: 1, voters: [1, 2, 4], q1: 2, q2: 2, member: false } },
     ]);
   });
 
-  it('is why a leader leads no more', () => {
+  it("reports why a leader stepped down", () => {
     const leader = later(start, { role: 'leader', ballot: '1.1', leader: 1, established: true });
     const why = (more: Parameters<typeof later>[1]): unknown =>
       changesBetween(leader, later(leader, { role: 'follower', established: false, ...more })).find(

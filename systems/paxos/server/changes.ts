@@ -1,21 +1,17 @@
 import type { ReplicaStatus } from '../core/index.js';
 
-/** A line of the log: what happened, and its details. */
+/** A log line that describes a state change. */
 export interface Change {
   readonly message: 'role' | 'hands over' | 'members' | 'snapshot installed';
   readonly fields: Readonly<Record<string, unknown>>;
 }
 
-/**
- * What an operator should know of from one status of a node to a later one; without an earlier one, where it stands.
- */
+/** Returns the log lines for the changes between two statuses. Without `before`, they describe the initial state. */
 export function changesBetween(before: ReplicaStatus | undefined, now: ReplicaStatus): readonly Change[] {
   return [...installed(before, now), ...members(before, now), ...handsOver(before, now), ...role(before, now)];
 }
 
-/**
- * It lagged behind, and was given the state of another: what it did without was not on this node's disk at any time.
- */
+/** Reports a snapshot from another node. The slots that it skips were never on this node's disk. */
 function installed(
   before: ReplicaStatus | undefined,
   { counters, snapshot, applied }: ReplicaStatus,
@@ -30,7 +26,7 @@ function members(before: ReplicaStatus | undefined, { membership, member }: Repl
   return [{ message: 'members', fields: { epoch, voters: voters.map(({ id }) => id), q1, q2, member } }];
 }
 
-/** Its successor has been told to stand for election, and deposes it a moment later. */
+/** Reports that the leader has asked a successor to campaign, and is about to be deposed. */
 function handsOver(before: ReplicaStatus | undefined, { counters, ballot }: ReplicaStatus): readonly Change[] {
   return before !== undefined && counters.transfers > before.counters.transfers
     ? [{ message: 'hands over', fields: { ballot } }]
@@ -61,7 +57,7 @@ function role(before: ReplicaStatus | undefined, now: ReplicaStatus): readonly C
   ];
 }
 
-/** Why a leader leads no more, as far as its counters tell. What comes first explains what comes after. */
+/** Infers from the counters why a leader stepped down. Causes are checked before their consequences. */
 function whyDeposed(before: ReplicaStatus, now: ReplicaStatus): string {
   if (now.membership.epoch > before.membership.epoch)
     return now.member ? 'its epoch has ended' : 'it is no member any more';

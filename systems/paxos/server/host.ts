@@ -27,20 +27,20 @@ import { changesBetween } from './changes.js';
 import type { ServerOptions } from './paxos-flags.js';
 import { Storage } from './storage.js';
 
-/** How often the core is told the time while it needs that, milliseconds. */
+/** The tick interval while the core is not idle, in milliseconds. */
 const TICK_MS = 10;
 type Answer = (reply: Reply) => void;
 
-/** What a host counts besides the core: see WalCounters and PeerTransport. */
+/** The host's own counters. See WalCounters and PeerTransport. */
 export type HostCounters = Readonly<Record<'walWrites' | 'walFsyncs' | 'walBytes' | 'peerMessagesDropped', number>>;
 
 /**
- * Hosts the core on a disk, a network and a clock. Events of one turn of the event loop are one batch: one flush, and
- * at most one write, for all of them.
+ * Connects the core to a disk, a network and a clock. All events in one turn of the event loop form a batch, with one
+ * flush and at most one write.
  */
 export class Host {
   readonly #options: HostOptions<ServerOptions>;
-  /** The clock of leases and timers, monotonic unless a bug has it otherwise, milliseconds. */
+  /** The clock for leases and timers, in milliseconds. It is monotonic unless a clock bug is enabled. */
   readonly #now: () => number;
   readonly #state: ReplicaState;
   readonly #storage: Storage;
@@ -48,18 +48,18 @@ export class Host {
   #transport: PeerTransport<Message> | undefined;
   #nextRequest = 1;
   #flushing = false;
-  /** Whether something was sent that waits for the end of the turn. */
+  /** Whether sent messages are waiting for the end of the turn. */
   #sent = false;
-  /** Cancels the next tick, which is due at a time of the core's clock. */
+  /** Cancels the next tick, which is due at `#tickAt` on the core's clock. */
   #ticker: (() => void) | undefined;
   #tickAt = Infinity;
   #stopped = false;
   #noted: ReplicaStatus | undefined;
   #standing: Standing | undefined;
-  /** When by the monotonic clock the next tick is due. */
+  /** When the next tick is due, by the monotonic clock. */
   #dueMs: number | undefined;
   #longestStopMs = 0;
-  /** Members whose place means nothing here, and of whom that was said. */
+  /** Members whose address cannot be resolved and that have already been warned about. */
   readonly #lost = new Set<NodeId>();
 
   /** Recovers from the disk. Throws ServerError. */
@@ -92,32 +92,32 @@ export class Host {
     });
   }
 
-  /** Joins the network: what the core says goes out from now on, and time goes on. */
+  /** Attaches the transport and starts ticking. */
   join(transport: PeerTransport<Message>): void {
     this.#transport = transport;
     this.#planTick(this.#now());
   }
 
-  /** What the configured members were at first, as text. */
+  /** The initial membership, as text. */
   get genesis(): string {
     const { core } = this.#options.server;
     return `nodes ${core.nodes.join(', ')}, q1 ${core.q1}, q2 ${core.q2}`;
   }
 
-  /** Gives messages of another node to the core. */
+  /** Passes a peer's messages to the core. */
   receive(from: NodeId, messages: readonly Message[]): void {
     const now = this.#now();
     for (const message of messages) this.#event({ kind: 'message', now, from, message });
   }
 
-  /** Gives a client's request to the core. */
+  /** Passes a client's request to the core. */
   request(request: Request, answer: Answer): void {
     const requestId = this.#nextRequest++;
     this.#answers.set(requestId, answer);
     this.#event({ kind: 'request', now: this.#now(), requestId, request });
   }
 
-  /** Hands leadership over if this node leads; resolves when it leads no more, or cannot help it. */
+  /** Transfers leadership if this node leads. Resolves when the transfer succeeds, fails, or times out. */
   async handOver(timeoutMs: number): Promise<void> {
     const { role, established } = this.status();
     if (role !== 'leader' || !established || this.#stopped) return;
@@ -137,10 +137,7 @@ export class Host {
     return status(this.#state);
   }
 
-  /**
-   * For how long this process has at most stood still since it serves, milliseconds: by its own work, or because it was
-   * kept from working.
-   */
+  /** The longest stall since this process began serving, in milliseconds, whether it was busy or paused. */
   get longestStopMs(): number {
     return Math.round(this.#longestStopMs);
   }
@@ -172,7 +169,7 @@ export class Host {
     this.#planTick(now);
   }
 
-  /** Plans the next tick for when the core needs it, but not sooner than after the usual time. */
+  /** Schedules the next tick for when the core needs it, but at least TICK_MS from now. */
   #planTick(now: number): void {
     if (this.#stopped || this.#transport === undefined) return;
     const { machine } = this.#options;
@@ -187,7 +184,7 @@ export class Host {
   #event(event: Event): void {
     if (this.#stopped) return;
     this.#step(event);
-    // It may need the time earlier than it had said.
+    // The event may have moved the core's next deadline earlier.
     if (this.#tickAt - event.now > TICK_MS) this.#planTick(event.now);
     if (this.#flushing) return;
     if (!this.#sent && !wantsFlush(this.#state)) return this.#noteChanges();
@@ -198,7 +195,7 @@ export class Host {
     });
   }
 
-  /** What the events since the last such have left goes out. */
+  /** Flushes the output of all events since the previous turn. */
   #endTurn(event: Event): void {
     if (this.#stopped) return;
     this.#step(event);
@@ -212,7 +209,7 @@ export class Host {
     try {
       effects = step(this.#state, event);
     } catch (error) {
-      // A broken invariant: going on could break a promise to somebody.
+      // An invariant is broken, so continuing could violate safety.
       this.#fatal(new ServerError(SERVER_EXIT.defect, `the replica stops: ${(error as Error).stack ?? String(error)}`));
       return;
     }
@@ -253,7 +250,7 @@ export class Host {
     }
   }
 
-  /** What waited for this write was collected while it was on its way, and goes out at once. */
+  /** Flushes immediately, because the output that waited for this write is already batched. */
   #onDurable(upTo: number): void {
     if (this.#stopped) return;
     const now = this.#now();
@@ -294,7 +291,7 @@ export class Host {
   }
 }
 
-/** The state that the disk holds. Throws ServerError (data) if what it holds does not belong together. */
+/** Recovers the replica from disk. Throws a ServerError (data) if the log and the snapshot are inconsistent. */
 function restore(config: CoreConfig, recovered: Recovered, now: number): ReplicaState {
   try {
     return createReplica(config, recovered, now);

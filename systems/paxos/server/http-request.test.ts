@@ -9,7 +9,7 @@ const count = fc.oneof(
   fc.constantFrom<unknown>(0, -1, 1.5, '1', null),
 );
 
-/** Bodies of which many are right, and all are near it. */
+/** Request bodies that are valid or nearly valid. */
 const body = fc.oneof(
   {
     weight: 9,
@@ -38,14 +38,14 @@ const body = fc.oneof(
   fc.anything(),
 );
 
-/** The same without what does not belong to its operation, so that it has a chance. */
+/** Removes fields that do not belong to the operation, so that the body is more likely to be valid. */
 function trimmed(input: Readonly<Record<string, unknown>>, sessions: boolean): Readonly<Record<string, unknown>> {
   const fields = input['f'] === 'read' ? ['via'] : input['f'] === 'cas' ? ['from', 'to'] : ['value'];
   const kept = new Set(['f', 'key', ...fields, ...(sessions ? ['session', 'seq', 'firstUnacked'] : [])]);
   return Object.fromEntries(Object.entries(input).filter(([name]) => kept.has(name)));
 }
 
-it('understands a plain operation as the schemas do, to the order of its members, and leaves the rest to them', () => {
+it("parses a plain operation exactly as the schemas do, and leaves other input to them", () => {
   let understood = 0;
   fc.assert(
     fc.property(body, fc.boolean(), fc.boolean(), (input, trims, sessions) => {
@@ -65,6 +65,6 @@ it.each([
   [{ f: 'write', key: 'k', value: 1, session: 7, seq: 2, firstUnacked: 2 }],
   [{ f: 'read', key: 'k', via: 'lease' }],
   [{ f: 'cas', key: 'k', from: null, to: 'x', session: 7, seq: 2, firstUnacked: 1 }],
-])('understands what clients send: %j', (input) => {
+])("parses typical client requests: %j", (input) => {
   expect(plainOperation(input)).toEqual(operation(input));
 });

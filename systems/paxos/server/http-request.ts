@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { READ_MODES, type Operation, type ReadMode, type Request } from '../core/index.js';
 import { MAX_KEY_LENGTH, memberSchema, operationSchema } from './wire.js';
 
-/** A request that will never do: status, code and message for the answer. */
+/** An invalid request, with the status, code and message of its response. */
 export class RequestError extends Error {
   constructor(
     readonly status: number,
@@ -36,13 +36,10 @@ export function parseRequest(method: string, url: string, body: string): Request
   return operation(shorthand(method, keyOf(match[1] ?? ''), match[2], body, new URLSearchParams(query)));
 }
 
-/** Paths whose requests stand in the body. */
+/** Paths that take their arguments from the body. */
 const PLAIN: ReadonlySet<string> = new Set(['/session', '/transfer', '/members', '/op']);
 
-/**
- * The same for a body that has been read already, and a path that says no more than what is asked for. Throws
- * RequestError.
- */
+/** Like parseRequest, for a parsed body and a path without arguments. Throws RequestError. */
 export function requestOf(path: string, body: unknown): Request {
   switch (path) {
     case '/session':
@@ -58,7 +55,7 @@ export function requestOf(path: string, body: unknown): Request {
   }
 }
 
-/** curl's forms: the operation is in the method and the path, and the body is the value alone. */
+/** Parses the curl-friendly routes, where the method and path name the operation and the body is just the value. */
 function shorthand(
   method: string,
   key: string,
@@ -76,7 +73,7 @@ function shorthand(
   throw new RequestError(405, 'wrong-method', `${method} does not go with this path; there are ${ROUTES}`);
 }
 
-/** An operation by the schemas, whatever it looks like. Throws RequestError. */
+/** Validates arbitrary input against the operation schemas. Throws RequestError. */
 export function operation(input: unknown): Request {
   const outer = envelope.safeParse(input);
   if (!outer.success) throw bad(outer.error);
@@ -141,7 +138,7 @@ function bad(error: z.ZodError): RequestError {
   );
 }
 
-/** What a body may hold that is understood here. */
+/** The body fields that the fast path understands. */
 interface Body {
   readonly f?: unknown;
   readonly key?: unknown;
@@ -168,8 +165,8 @@ const MEMBERS: ReadonlySet<string> = new Set<keyof Body>([
 const MODES: ReadonlySet<unknown> = new Set(READ_MODES);
 
 /**
- * The request that a body states, if it is one of those that nearly all are: an operation with a scalar value, all of
- * whose members are as they should be. Undefined: the schemas have to look at it, which take twenty times as long.
+ * The fast path for the common case, a well-formed operation with scalar values. Returns undefined if the input must go
+ * through the schemas, which are 20 times slower.
  */
 export function plainOperation(input: unknown): Request | undefined {
   if (typeof input !== 'object' || input === null || Array.isArray(input)) return undefined;

@@ -8,8 +8,8 @@ import { metricsText } from './metrics.js';
 export const MAX_BODY_BYTES = 1024 * 1024;
 
 /**
- * HTTP status of each refusal: 4xx the request can never work so, 503 it may work elsewhere or later, 504 nobody knows
- * whether it took effect.
+ * The HTTP status for each error. 4xx means that retrying will not help, 503 that it may work later or at another node,
+ * and 504 that the outcome is unknown.
  */
 const STATUS: Readonly<Record<Extract<Reply, { ok: false }>['code'], number>> = {
   'cas-mismatch': 409,
@@ -26,12 +26,12 @@ const STATUS: Readonly<Record<Extract<Reply, { ok: false }>['code'], number>> = 
 /** A node as its clients see it. */
 export interface PaxosService {
   readonly host: Host;
-  /** More for GET /status. */
+  /** Extra fields for GET /status. */
   readonly about: { readonly id: number; readonly cluster: string; readonly incarnation: number };
   readonly wallMs: () => number;
 }
 
-/** Answers a client's request, once. */
+/** Handles a client request and calls `answer` exactly once. */
 export function respond(request: ClientRequest, service: PaxosService, answer: (answer: Answer) => void): void {
   const { method, path } = request;
   if (method === 'GET' && path === '/status') return answer({ status: 200, body: statusBody(service) });
@@ -54,17 +54,17 @@ function metricsAnswer({ host, about }: PaxosService): Answer {
   return { status: 200, contentType: 'text/plain; version=0.0.4', body };
 }
 
-/** What GET /status says. */
+/** Builds the response to GET /status. */
 function statusBody({ about, host, wallMs }: PaxosService): unknown {
   const status = host.status();
-  // This is asked for often. What is spread comes last, and once: to add to it takes twenty times as long.
+  // This is a hot path. Use a single spread and put it last, because adding properties after it is 20 times slower.
   const { walWrites, walFsyncs, walBytes, peerMessagesDropped } = host.counters();
   const counters = { walWrites, walFsyncs, walBytes, peerMessagesDropped, ...status.counters };
   const { id, cluster, incarnation } = about;
   return { id, cluster, incarnation, longestStopMs: host.longestStopMs, wallMs: wallMs(), ...status, counters };
 }
 
-/** How the core's reply is told. */
+/** Converts the core's reply to an HTTP response. */
 function answerOf(reply: Reply): Answer {
   if (reply.ok)
     return {
@@ -86,7 +86,7 @@ function answerOf(reply: Reply): Answer {
   };
 }
 
-/** How a request that cannot be understood is refused. */
+/** Converts a parse error to an HTTP response. */
 function refusalOf(error: unknown): Answer {
   if (error instanceof RequestError) return refusal(error.status, error.code, error.message);
   const message = error instanceof z.ZodError ? (error.issues[0]?.message ?? 'bad request') : String(error);

@@ -1,6 +1,6 @@
 import type { ReplicaStatus } from '../core/index.js';
 
-/** Metrics in the text format of Prometheus (0.0.4): counters of the node since its start, and where it stands. */
+/** Formats the node's gauges, and its counters since startup, in the Prometheus text format (0.0.4). */
 export function metricsText(
   status: ReplicaStatus,
   counters: Readonly<Record<string, number>>,
@@ -50,7 +50,7 @@ export function metricsText(
   return [...gauges.map(([name, help, value]) => lines(name, 'gauge', help, value)), ...counted].join('');
 }
 
-/** Of a ballot as text: `round.node`, or in later epochs `epoch:round.node`. */
+/** Extracts the round from `round.node` or `epoch:round.node`. */
 function roundOf(ballot: string): number {
   return Number(/(?:^|:)(\d+)\./.exec(ballot)?.[1]);
 }

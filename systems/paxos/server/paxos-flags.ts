@@ -6,23 +6,23 @@ import type { LogLevel } from '../../shared/log.js';
 import { PAXOS_BUGS } from '../bugs.js';
 import { configProblem, CORE_BUGS, READ_MODES, type CoreConfig, type NodeId } from '../core/index.js';
 
-/** What the program was told. */
+/** The parsed command line. */
 export interface ServerOptions {
   readonly id: NodeId;
   readonly cluster: string;
   readonly client: Endpoint;
   readonly peer: Endpoint;
-  /** The others, as this node reaches them. */
+  /** The addresses at which this node reaches its peers. */
   readonly peers: ReadonlyMap<NodeId, Endpoint>;
-  /** Names for addresses: where this node reaches what the others may reach elsewhere. */
+  /** Named addresses. The same name may resolve differently on each node. */
   readonly places: ReadonlyMap<string, Endpoint>;
   readonly data: string;
-  /** Where to keep what a power failure would leave of the data, or undefined. */
+  /** The folder for a copy of the data that would survive a power failure, if any. */
   readonly durableCopy: string | undefined;
   readonly logLevel: LogLevel;
   readonly sync: boolean;
   readonly exitWithStdin: boolean;
-  /** All that are switched on; those of the core stand in its configuration too. */
+  /** All enabled bugs. The core's bugs also appear in `core`. */
   readonly bugs: readonly string[];
   readonly core: Omit<CoreConfig, 'seed'>;
 }
@@ -111,8 +111,8 @@ const schema = z.object({
 const initSchema = schema.pick({ cluster: true, data: true }).extend({ id: whole });
 
 /**
- * Reads the command line; 'help' if that was asked for. `nodeIn` tells whose data a folder holds. Throws ServerError
- * (usage) that names the flag.
+ * Parses the command line, or returns 'help' for --help. `nodeIn` reads the node ID from a data folder. Throws a
+ * ServerError (usage) that names the invalid flag.
  */
 export function parseOptions(argv: readonly string[], nodeIn: (data: string) => NodeId): ServerOptions | 'help' {
   const values = readFlags(argv, FLAGS);
@@ -163,7 +163,7 @@ export function parseOptions(argv: readonly string[], nodeIn: (data: string) => 
   };
 }
 
-/** Reads what follows `init`. Throws ServerError (usage). */
+/** Parses the arguments of `init`. Throws ServerError (usage). */
 export function parseInit(argv: readonly string[]): z.infer<typeof initSchema> {
   return checkFlags(initSchema, readFlags(argv, FLAGS));
 }
@@ -204,7 +204,7 @@ function parseVoters(text: string): NodeId[] {
   return ids.map(Number);
 }
 
-/** The parts of a list with commas, each at its first equals sign. */
+/** Splits a comma-separated list, and then each item at its first equals sign. */
 function pairsOf(text: string): readonly (readonly [name: string, value: string | undefined])[] {
   return text
     .split(',')

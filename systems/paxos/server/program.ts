@@ -8,7 +8,7 @@ import { MAX_BODY_BYTES, respond } from './http.js';
 import { parseInit, parseOptions, USAGE, type ServerOptions } from './paxos-flags.js';
 import { messageSchema } from './wire.js';
 
-/** How long an ordered end waits for a successor. */
+/** How long a graceful shutdown waits for a successor. */
 const HAND_OVER_MS = 1000;
 
 /** One node of the register service. */
@@ -29,7 +29,7 @@ function main(argv: readonly string[], machine: ServerMachine): number | undefin
 function serve(options: ServerOptions, machine: ServerMachine): undefined {
   const { id, cluster, data, client, peer, peers, bugs } = options;
   const log = makeLog(options.logLevel, id, machine);
-  // A simulation traces starts and ends itself.
+  // A simulation already traces process starts and exits.
   const processLog = machine.simulated ? undefined : log;
   if (bugs.includes('wiped-disk-rejoins') && !hasIdentity(machine.files, data))
     initDataFolder(machine, data, cluster, id);
@@ -50,7 +50,7 @@ function serve(options: ServerOptions, machine: ServerMachine): undefined {
   const network = { self: id, cluster, genesis: host.genesis, listen: peer, peers, schema: messageSchema, log };
   machine.connect<Message>({ ...network, onMessages }, (transport) => {
     host.join(transport);
-    // Others need not wait for an election timeout, if this one leads.
+    // Transfer leadership first, so that the others do not have to wait for an election timeout.
     machine.onTerminate((signal) => void host.handOver(HAND_OVER_MS).then(() => end(signal)));
     if (options.exitWithStdin) machine.onStdinEnd(end);
     machine.serve(

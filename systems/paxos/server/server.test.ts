@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, describe, expect, it } from 'vitest';
 import { freePorts } from '../../shared/testing/free-ports.js';
 
-/** The program as it is installed; `npm test` builds it first. */
+/** The compiled program, which `npm test` builds first. */
 const PROGRAM = fileURLToPath(new URL('../../../dist/systems/paxos/server/main.js', import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), 'faultline-server-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -79,7 +79,7 @@ async function http(method: string, url: string, body?: unknown): Promise<Answer
   return { status: response.status, body: (await response.json()) as Answer['body'] };
 }
 
-/** Repeats until the node serves: elections take their time. */
+/** Retries until the node serves the request, since elections take time. */
 async function served(method: string, url: string, body?: unknown): Promise<Answer> {
   for (let attempt = 0; attempt < 200; attempt++) {
     const answer = await http(method, url, body).catch(() => undefined);
@@ -111,7 +111,7 @@ describe('three nodes', () => {
     });
   });
 
-  it('execute a retry within a session once, also at another node', { timeout: 60_000 }, async () => {
+  it("execute a retried session command once, even at another node", { timeout: 60_000 }, async () => {
     const { address } = await trio('sessions');
     const session = (await served('POST', `${address(0)}/session`)).body.value;
     const command = { f: 'append', key: 'l', value: 1, session, seq: 1, firstUnacked: 1 };
@@ -120,7 +120,7 @@ describe('three nodes', () => {
     expect(await served('POST', `${address(0)}/op`, { ...command, session: 4_000_000 })).toMatchObject({ status: 410 });
   });
 
-  it('keep what they acknowledged when all are killed and started again', { timeout: 60_000 }, async () => {
+  it("keep acknowledged writes when all are killed and restarted", { timeout: 60_000 }, async () => {
     const { address, start, nodes } = await trio('durable');
     for (let i = 0; i < 20; i++) await served('PUT', `${address(i % 3)}/kv/k${i}`, i);
     for (const node of nodes) node.kill('SIGKILL');
@@ -130,7 +130,7 @@ describe('three nodes', () => {
     expect((await http('GET', `${address(0)}/status`)).body['incarnation']).toBe(2);
   });
 
-  it('read in every mode at every node, and say what was read as of which slot', { timeout: 60_000 }, async () => {
+  it("serve every read mode at every node, and report the slot", { timeout: 60_000 }, async () => {
     const { address } = await trio('reads');
     const { at } = (await served('PUT', `${address(0)}/kv/color`, 'red')).body;
     expect(at).toBeGreaterThan(0);
@@ -155,7 +155,7 @@ describe('three nodes', () => {
   });
 
   it(
-    'hand leadership over when they are told to, and when their leader is ended in order',
+    "transfer leadership on request and on a graceful shutdown",
     { timeout: 60_000 },
     async () => {
       const { address, nodes } = await trio('transfer', '--lease-ms', '2000');
@@ -187,13 +187,13 @@ describe('three nodes', () => {
     },
   );
 
-  it('take a fourth in, by snapshot, let one go, and tell it', { timeout: 60_000 }, async () => {
+  it("add a fourth node by snapshot, then remove one and notify it", { timeout: 60_000 }, async () => {
     const { address, start, nodes } = await trio('members', '--snapshot-every', '20', '--voters', '1,2,3');
     for (let i = 0; i < 60; i++) await served('PUT', `${address(i % 3)}/kv/k${i % 7}`, i);
     const [client, peer] = (await freePorts(2)).map((port) => `127.0.0.1:${port}`) as [string, string];
     const data = join(folder, 'members', 'n4');
     await init(4, data);
-    // Its number is in its folder.
+    // It reads its ID from its data folder.
     const fourth = spawnServer([
       '--client',
       client,
@@ -234,7 +234,7 @@ describe('three nodes', () => {
       status: 503,
       body: { error: { code: 'not-member' } },
     });
-    // The new one is needed and does its part, also after a start.
+    // The new node is now needed for a quorum, and still works after a restart.
     nodes[1]?.kill('SIGKILL');
     expect((await served('PUT', `${client}/kv/b`, 2)).status).toBe(200);
     nodes[0]?.kill('SIGKILL');
@@ -244,7 +244,7 @@ describe('three nodes', () => {
     expect((await http('GET', `${address(0)}/status`)).body).toMatchObject({ member: true, membership: { epoch: 1 } });
   });
 
-  it('do not listen to a node that began with other members', { timeout: 60_000 }, async () => {
+  it("reject a peer with a different initial membership", { timeout: 60_000 }, async () => {
     const { address, start, nodes } = await trio('genesis');
     await served('PUT', `${address(0)}/kv/a`, 1);
     nodes[2]?.kill('SIGKILL');
@@ -308,7 +308,7 @@ describe('the program', () => {
       [...minimal('p'), '--voters', '2,3'],
       /node 1 is not among the nodes 2, 3, and a node that is to be added must have a higher number/,
     ],
-  ])('refuses %j in one line', async (argv, message) => {
+  ])("rejects %j with a one-line error", async (argv, message) => {
     const { exitCode, stderr } = await spawnServer(argv);
     expect(stderr).toMatch(message);
     expect(stderr.split('\n').length).toBeLessThanOrEqual(2);
@@ -335,14 +335,14 @@ describe('the program', () => {
     expect(exitCode).toBe(78);
   });
 
-  it('refuses a folder that was not initialised, with what to do', async () => {
+  it("rejects an uninitialized folder and explains what to do", async () => {
     const { exitCode, stderr } = await spawnServer(minimal('nothing'));
     expect(stderr).toMatch(/this node has lost its disk or was never initialised/);
     expect(exitCode).toBe(65);
     expect(existsSync(join(folder, 'nothing'))).toBe(false);
   });
 
-  it('wiped-disk-rejoins: one that has lost its disk does not serve under its number', async () => {
+  it("wiped-disk-rejoins: a node that lost its disk does not serve under its old ID", async () => {
     const start = async (data: string, ...flags: readonly string[]): Promise<string> => {
       await init(1, join(folder, data));
       rmSync(join(folder, data), { recursive: true });
@@ -357,7 +357,7 @@ describe('the program', () => {
     expect([right, wrong]).toEqual(['ended with 65', 'serves']);
   });
 
-  it.each(['SIGTERM', 'stdin'] as const)('ends in order: %s', async (how) => {
+  it.each(['SIGTERM', 'stdin'] as const)("shuts down gracefully: %s", async (how) => {
     await init(1, join(folder, `end-${how}`));
     const server = spawnServer([...minimal(`end-${how}`), '--exit-with-stdin']);
     running.add(server);

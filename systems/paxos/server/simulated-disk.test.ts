@@ -9,7 +9,7 @@ import { Fuse } from './testing/fuse.js';
 import type { Event } from './testing/simulated-life.js';
 import { trial, type TrialOptions, type Verdict } from './testing/trial.js';
 
-/** Tries many seeds, of which none may show what is forbidden; together they must show what is to be seen. */
+/** Runs many seeds. None may produce a forbidden verdict, and together they must cover the expected events. */
 async function holds(
   options: TrialOptions,
   forbidden: readonly Verdict['kind'][],
@@ -27,7 +27,7 @@ async function holds(
   expect([...seen]).toEqual(expect.arrayContaining([...expected]));
 }
 
-describe("a node's storage, wherever its lives end", () => {
+describe("a node's storage, crashing at any point", () => {
   it.each<[string, TrialOptions, readonly Event[]]>([
     ['killed', {}, ['a snapshot', 'a torn write']],
     ['killed without fsync', { sync: false }, ['a snapshot', 'a torn write']],
@@ -49,19 +49,19 @@ describe("a node's storage, wherever its lives end", () => {
     },
   );
 
-  it('damaged: it keeps all, or says that it cannot', { timeout: 120_000 }, async () => {
+  it("when corrupted, either keeps all data or refuses to start", { timeout: 120_000 }, async () => {
     await holds({ damage: true }, ['lost', 'crashed'], ['damage']);
   });
 
   it.each([
     ['a mark that was torn when it was new', 35],
     ['a data folder that was made, and made again before it was there to stay', 193],
-  ])('starts, where it refused to once: %s (seed %i)', async (_, seed) => {
+  ])("starts in a case that it used to reject: %s (seed %i)", async (_, seed) => {
     expect(await trial(seed, { power: true })).toMatchObject({ kind: 'kept' });
   });
 });
 
-describe('bugs that a disk brings to light', () => {
+describe("bugs that disk faults expose", () => {
   it.each<[string, TrialOptions, readonly Verdict['kind'][]]>([
     ['skip-fsync', { sync: false, power: true }, ['lost', 'refused']],
     ['skip-folder-sync', { bugs: ['skip-folder-sync'], power: true }, ['lost', 'refused']],
@@ -83,7 +83,7 @@ function init(files: FileSystem): void {
   try {
     initDataFolder({ files, lock }, FOLDER, 'c', 1);
   } catch (error) {
-    // The attempt before came far enough.
+    // An earlier attempt already completed the initialization.
     if (!/is the folder of a node already/.test(messageOf(error))) throw error;
   }
 }
@@ -104,7 +104,7 @@ function start(files: FileSystem): void {
   });
 }
 
-/** Makes a node and starts it, as far as the fuse goes; whether it went to the end. */
+/** Initializes and starts a node until the fuse blows. Returns whether it finished. */
 function begin(files: FileSystem, fuse: Fuse): boolean {
   try {
     init(fuse.on(files));
@@ -117,7 +117,7 @@ function begin(files: FileSystem, fuse: Fuse): boolean {
 }
 
 it.each(['a kill', 'a power cut'])(
-  'a node whose making and first start end at any call, by %s, is made and started all the same, and is there to stay',
+  "a node whose init or first start is interrupted at any call by %s still starts, durably",
   (end) => {
     let [calls, whole] = [0, false];
     for (; !whole; calls++) {

@@ -7,12 +7,15 @@ import { encodeRecord, scanLog, TYPE_END, TYPE_PART } from '../../shared/disk/wa
 import { whenThereIsSpace, type Waiter } from '../../shared/failure.js';
 import type { Recovered } from '../core/index.js';
 
-/** The disk gets a large snapshot in doses: one fsync of all of it would hold up those of the log. */
+/** Large snapshots are synced in chunks of this size, because one big fsync would delay the log's fsyncs. */
 const SYNC_BYTES = 1024 * 1024;
 
 const endSchema = z.strictObject({ slot: z.int().min(1), parts: z.int().min(1) });
 
-/** Reads the file of a snapshot: its parts as records with checksums, then the end. A text, if it holds none: why. */
+/**
+ * Reads a snapshot file, which holds checksummed parts and an end record. If it is unusable, returns the reason as a
+ * string.
+ */
 export function readSnapshot(files: FileSystem, path: string): NonNullable<Recovered['snapshot']> | string {
   const scan = scanLog(files.read(path));
   const last = scan.records.at(-1);
@@ -27,18 +30,18 @@ export function readSnapshot(files: FileSystem, path: string): NonNullable<Recov
 
 export interface SnapshotFileOptions {
   readonly files: FileSystem;
-  /** False: no fsync, for measurements only. */
+  /** Set to false to skip fsync. For benchmarks only. */
   readonly sync: boolean;
-  /** True: the folder is not synced when the snapshot has taken its place, which is a bug. */
+  /** Skips the folder sync after the rename, for the bug skip-folder-sync. */
   readonly skipFolderSync: boolean;
-  /** Gets what becomes durable. */
+  /** Receives data as it becomes durable. */
   readonly copy: DurableCopy | undefined;
-  /** The disk is full: what is to be written waits for space. */
+  /** Called when the disk is full and writes are waiting for space. */
   readonly onFull: () => void;
   readonly sleep: (ms: number) => Promise<void>;
 }
 
-/** Writes a snapshot beside its place, and puts it there when it is whole and durable. */
+/** Writes a snapshot to a temporary file, and renames it once it is complete and durable. */
 export class SnapshotFile {
   readonly #path: string;
   readonly #options: SnapshotFileOptions;
@@ -56,7 +59,7 @@ export class SnapshotFile {
     this.#waiter = { onFull, sleep, over: () => this.#abandoned };
     this.#file = whenThereIsSpace(() => files.open(`${path}.tmp`, 'w'), this.#waiter);
     this.#work = this.#file.then(() => undefined);
-    // Whoever finishes it is told.
+    // `finish` reports the error.
     this.#work.catch(() => undefined);
   }
 
@@ -64,7 +67,7 @@ export class SnapshotFile {
     this.#write(parts.map((part) => encodeRecord(++this.#seq, TYPE_PART, part)));
   }
 
-  /** Resolves when the snapshot is durable in its place, which it takes when `ready` resolves. */
+  /** Renames the snapshot into place after `ready` resolves. Resolves once the rename is durable. */
   async finish(slot: number, ready: Promise<void>): Promise<void> {
     this.#write([encodeRecord(this.#seq + 1, TYPE_END, JSON.stringify({ slot, parts: this.#seq }))]);
     await this.#work;
@@ -79,7 +82,7 @@ export class SnapshotFile {
     if (!skipFolderSync) await syncFolderLater(files, dirname(this.#path), copy);
   }
 
-  /** Gives up: closes what was begun. */
+  /** Abandons the snapshot and closes its file. */
   abandon(): void {
     this.#abandoned = true;
     this.#work.then(async () => (await this.#file).close()).catch(() => undefined);

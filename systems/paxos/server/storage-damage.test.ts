@@ -20,7 +20,7 @@ describe('damage to the disk of a node', () => {
       'the last record of the newest snapshot',
       (path: string) => truncateSync(join(path, snapshotName(2)), readFileSync(join(path, snapshotName(2))).length - 1),
     ],
-  ])('%s: it is put aside, said, and does not matter', async (_, damage) => {
+  ])("%s: it is set aside with a warning, and nothing is lost", async (_, damage) => {
     const path = await withSnapshots();
     damage(path);
     const disk = new InUse(path);
@@ -54,9 +54,9 @@ describe('damage to the disk of a node', () => {
     expect(new InUse(path).slots().length).toBe(22);
   });
 
-  it('both snapshots: the log is whole since the beginning, as long as it is', async () => {
+  it("both snapshots: the node recovers as long as the whole log still exists", async () => {
     const path = await withSnapshots();
-    // The third start has its pieces from the first snapshot on only.
+    // The third start has only the segments since the first snapshot.
     for (const generation of [1, 2]) flip(join(path, snapshotName(generation)), 500);
     if (existsSync(join(path, pieceName(0)))) rmSync(join(path, pieceName(0)));
     expect(() => new InUse(path)).toThrow(
@@ -116,14 +116,14 @@ describe('damage to the disk of a node', () => {
     expect(readdirSync(path)).toEqual(before);
   });
 
-  it('removes what is left of a snapshot that was being written', async () => {
+  it("removes a partially written snapshot", async () => {
     const path = await withSnapshots();
     writeFileSync(join(path, `${snapshotName(7)}.tmp`), 'half');
     new InUse(path);
     expect(readdirSync(path)).not.toContain(`${snapshotName(7)}.tmp`);
   });
 
-  it('is what compact-before-snapshot-durable takes for health', async () => {
+  it("goes unnoticed with compact-before-snapshot-durable", async () => {
     const disk = new InUse(fresh(), { bugs: ['compact-before-snapshot-durable'] });
     await disk.accept(4);
     disk.opened.storage.append(5, [{ type: 'promised', ballot: { round: 1, node: 1 } }], true);
@@ -154,7 +154,7 @@ describe('careless starts', () => {
     expect(new InUse(frozen(path), { bugs: ['wal-truncate-on-bad-crc'] }).slots()).toEqual([1, 2]);
   });
 
-  it('with wal-no-crc take a changed bit for what was written', async () => {
+  it("with wal-no-crc accept a flipped bit as valid data", async () => {
     const disk = new InUse(fresh());
     await disk.accept(3);
     const path = frozen(disk.folder);

@@ -12,7 +12,7 @@ import { cleanUp, folder, fresh, frozen, held, InUse, tools, withSnapshots } fro
 afterAll(cleanUp);
 
 describe('the disk of a node', () => {
-  it('gives back snapshot and log, and keeps the two newest snapshots with what belongs to them', async () => {
+  it("recovers the snapshot and log, and keeps the two newest snapshots with their segments", async () => {
     const path = fresh();
     for (let life = 0; life < 3; life++) {
       const disk = new InUse(path);
@@ -36,7 +36,7 @@ describe('the disk of a node', () => {
     ]);
   });
 
-  it('loses nothing that was durable, wherever it ends, and if the power fails there', async () => {
+  it("loses no durable data on a crash or power failure at any point", async () => {
     const path = fresh();
     const copy = DurableCopy.open(join(path, '.durable'), path);
     const disk = new InUse(path, { copy });
@@ -52,7 +52,7 @@ describe('the disk of a node', () => {
     let working = true;
     void work.then(() => (working = false));
     while (working) {
-      // The order matters: what is durable only grows.
+      // Read this before copying, because the durable prefix only grows.
       const durable = accepted;
       ends.push({ path: frozen(path), durable });
       await new Promise((resolve) => setImmediate(resolve));
@@ -62,11 +62,11 @@ describe('the disk of a node', () => {
       expect(new InUse(end.path).slots().length).toBeGreaterThanOrEqual(end.durable);
       expect(new InUse(join(end.path, '.durable')).slots().length).toBeGreaterThanOrEqual(end.durable);
     }
-    // Some of them ended between the beginning of a snapshot and its place on the disk.
+    // Some crashes happened between starting a snapshot and renaming it into place.
     expect(ends.some((end) => (held(end.path).pieces.at(-1) ?? 0) > (held(end.path).snapshots.at(-1) ?? 0))).toBe(true);
   });
 
-  it('goes on after it ended between a checkpoint and its snapshot', async () => {
+  it("recovers from a crash between a checkpoint and its snapshot", async () => {
     const path = fresh();
     const first = new InUse(path);
     await first.accept(3);
@@ -117,7 +117,7 @@ describe.skipIf(tiny === undefined)(
       expect(new InUse(frozen(path)).slots().length).toBe(103);
     });
 
-    it('is waited for where a file is to be made', async () => {
+    it("delays the creation of files until there is space", async () => {
       const path = join(tiny ?? '', 'n2');
       initDataFolder(tools, path, 'c', 1);
       const disk = new InUse(path);
@@ -125,14 +125,14 @@ describe.skipIf(tiny === undefined)(
       const ballast = Array.from({ length: statfsSync(path).ffree }, (_, i) => join(tiny ?? '', `empty${i}`));
       for (const file of ballast) writeFileSync(file, '');
       const done = disk.snapshot();
-      // Once for the new piece of the log, once for the snapshot.
+      // Once for the new log segment, and once for the snapshot.
       await expect.poll(() => disk.warnings, { timeout: 5000 }).toEqual(['full', 'full']);
       for (const file of ballast) rmSync(file);
       await done;
       expect(new InUse(frozen(path)).slots().length).toBe(3);
     });
 
-    it('ends a start, which says so and can be made again', () => {
+    it("makes startup fail with a clear error, and a retry succeeds", () => {
       const path = join(tiny ?? '', 'n3');
       initDataFolder(tools, path, 'c', 1);
       const { bavail, bsize } = statfsSync(path);
@@ -156,7 +156,7 @@ describe.skipIf(tiny === undefined)(
   },
 );
 
-it('an fsync that fails is not tried again: a full disk is told from a broken one', () => {
+it("a failed fsync is not retried, and a full disk is distinguished from a broken one", () => {
   const failed = (code: string): ServerError => diskFailure(Object.assign(new Error(`${code}: fdatasync`), { code }));
   for (const code of ['ENOSPC', 'EDQUOT'])
     expect(failed(code)).toMatchObject({
@@ -166,7 +166,7 @@ it('an fsync that fails is not tried again: a full disk is told from a broken on
   expect(failed('EIO').message).toBe('the disk failed: EIO: fdatasync. What it holds is unknown; this node stops.');
 });
 
-it('skip-fsync: what is acknowledged outlives a power failure, not only a kill', async () => {
+it("skip-fsync: acknowledged writes survive a power failure as well as a kill", async () => {
   const afterFailures = async (
     ...flags: readonly string[]
   ): Promise<{ readonly killed: number; readonly power: number }> => {
@@ -191,8 +191,8 @@ it('skip-fsync: what is acknowledged outlives a power failure, not only a kill',
 
 describe('the fsync of the folder', () => {
   /**
-   * What is left of slots 1 to 3, and of those up to 5 in a new piece, if the power fails; and of many more after
-   * several snapshots, when the old files have been removed.
+   * Returns the slots that survive a power failure at two points: after slots 1 to 3 plus 4 and 5 in a new segment, and
+   * after several more snapshots have deleted the old files.
    */
   async function afterPowerFailures(
     bugs: readonly string[],
@@ -213,13 +213,13 @@ describe('the fsync of the folder', () => {
     return { once, late: new InUse(join(frozen(path), '.durable')).slots().length, files: held(copyFolder) };
   }
 
-  it('skip-folder-sync: what is acknowledged is in a file that a power failure does not take', async () => {
+  it("skip-folder-sync: files with acknowledged writes survive a power failure", async () => {
     const [right, wrong] = [await afterPowerFailures([]), await afterPowerFailures(['skip-folder-sync'])];
     expect(right).toEqual({ once: [1, 2, 3, 4, 5], late: 11, files: { snapshots: [3, 4], pieces: [3, 4] } });
     expect(wrong).toEqual({ once: [1, 2, 3], late: 3, files: { snapshots: [], pieces: [0] } });
   });
 
-  it('at a start makes durable what an earlier life left without it', async () => {
+  it("at startup covers files that an earlier incarnation left unsynced", async () => {
     const path = fresh();
     const copyFolder = join(path, '.durable');
     const careless = new InUse(path, { copy: DurableCopy.open(copyFolder, path), bugs: ['skip-folder-sync'] });
@@ -232,7 +232,7 @@ describe('the fsync of the folder', () => {
     expect(new InUse(join(next, '.durable')).slots().length).toBe(5);
   });
 
-  it('counts for what had come to the folder when it was begun', () => {
+  it("covers only the files that existed when it started", () => {
     const path = fresh();
     const copyFolder = join(path, '.durable');
     const copy = DurableCopy.open(copyFolder, path);
@@ -255,7 +255,7 @@ describe('the fsync of the folder', () => {
   });
 });
 
-it('a data folder with a log in pieces is one that has its log', async () => {
+it("a data folder with a segmented log is not mistaken for one that lost its log", async () => {
   const path = await withSnapshots();
   openDataFolder(tools, path, 'c', 1).release();
   for (const piece of held(path).pieces) rmSync(join(path, pieceName(piece)));

@@ -10,7 +10,7 @@ import { sameBallot, type Recovered, type Slot, type WalRecord } from '../core/i
 import { readSnapshot, SnapshotFile } from './snapshot-file.js';
 import { walRecordsSchema } from './wire.js';
 
-/** So many record texts are remembered, of at most so many characters each. */
+/** The number of serialized records to cache, and the maximum length of each. */
 const REMEMBERED = 256;
 
 const MAX_CHARACTERS = 4096;
@@ -22,7 +22,7 @@ const latest: ({ readonly record: Accepted; readonly text: string } | undefined)
   () => undefined,
 );
 
-/** With the bug ack-before-fsync: how long the log waits for its fsync, which nobody waits for. */
+/** The fsync delay with the bug ack-before-fsync. */
 const IDLE_MS = 100;
 
 export interface StorageOptions {
@@ -30,21 +30,21 @@ export interface StorageOptions {
   readonly sleep: (ms: number) => Promise<void>;
   /** See Machine.stir. */
   readonly stir?: () => void;
-  /** Called with the highest lsn that is durable, and everything below it. */
+  /** Called with the LSN up to which all writes are durable. */
   readonly onDurable: (upTo: number) => void;
-  /** Called when a snapshot is durable and a start would find it. */
+  /** Called when a snapshot is durable and a restart would recover it. */
   readonly onSnapshot: (slot: Slot) => void;
-  /** Called once if the disk fails; nothing is durable from then on. */
+  /** Called once if the disk fails. No later write becomes durable. */
   readonly onFailure: (error: Error) => void;
-  /** The disk is full: what is to be written waits for space. */
+  /** Called when the disk is full and writes are waiting for space. */
   readonly onFull: () => void;
-  /** Something on the disk is not as it should be, but no harm is done. */
+  /** Called for disk problems that lose no acknowledged data. */
   readonly onWarning: (text: string) => void;
-  /** False: no fsync, for measurements only. */
+  /** Set to false to skip fsync. For benchmarks only. */
   readonly sync: boolean;
-  /** Gets what becomes durable. */
+  /** Receives data as it becomes durable. */
   readonly copy: DurableCopy | undefined;
-  /** Bugs that are switched on. */
+  /** The enabled bugs. */
   readonly bugs: readonly string[];
 }
 
@@ -54,9 +54,9 @@ export interface OpenedStorage {
 }
 
 /**
- * A node's disk: the log in pieces, and the two newest snapshots. Each snapshot has the number of the piece that was
- * begun with it, and stands for all pieces before that. The one before the newest is kept with its pieces, so that a
- * damaged snapshot costs nothing (unless it came from another node: the slots between were never here).
+ * A node's storage: a segmented log and the two newest snapshots. Each snapshot has the number of the segment that
+ * started with it, and replaces all earlier segments. The previous snapshot and its segments are kept, so a damaged
+ * snapshot loses no data unless it came from another node, in which case the slots in between were never stored here.
  */
 export class Storage {
   readonly #folder: string;
@@ -72,8 +72,8 @@ export class Storage {
   }
 
   /**
-   * Reads the newest snapshot that is whole, and the log from there on. Throws ServerError (data) if something is
-   * missing or damaged that the node may not do without.
+   * Reads the newest intact snapshot and the log after it. Throws a ServerError (data) if required data is missing or
+   * damaged.
    */
   static open(folder: string, options: StorageOptions): OpenedStorage {
     const { files } = options;
@@ -101,8 +101,8 @@ export class Storage {
   }
 
   /**
-   * Takes records over; `onDurable` tells when they are on disk. `checkpoint`: a snapshot is begun, and what it does
-   * without begins with these.
+   * Queues records, and calls `onDurable` once they are on disk. With `checkpoint`, they start a new segment and
+   * snapshot.
    */
   append(lsn: number, records: readonly WalRecord[], checkpoint: boolean): void {
     this.#wal.append(lsn, records, checkpoint);
@@ -120,10 +120,7 @@ export class Storage {
       this.#inTheBackground(this.#wal.begun(generation).then(() => this.#removeBefore(generation)));
   }
 
-  /**
-   * Takes parts of the snapshot over that the latest checkpoint belongs to; after the last `onSnapshot` tells when it
-   * is durable.
-   */
+  /** Queues parts of the latest checkpoint's snapshot. After the last part, calls `onSnapshot` once it is durable. */
   saveSnapshot(slot: Slot, parts: readonly string[], last: boolean): void {
     if (this.#saving === undefined) throw new Error('a snapshot is saved that no checkpoint was written for');
     const { generation, file } = this.#saving;
@@ -134,7 +131,7 @@ export class Storage {
     this.#inTheBackground(this.#finish(slot, generation, file));
   }
 
-  /** Writes what waits, and closes the log. */
+  /** Abandons any unfinished snapshot and closes the log. */
   close(): void {
     this.#closed = true;
     this.#saving?.file.abandon();
@@ -149,7 +146,8 @@ export class Storage {
   }
 
   /**
-   * Removes what neither of the two newest snapshots needs. Snapshots go first: one without its pieces is of no use.
+   * Deletes files that the two newest snapshots do not need. Snapshots go first, as one is useless without its
+   * segments.
    */
   async #prune(): Promise<void> {
     const { snapshots } = listData(this.#options.files, this.#folder);
@@ -188,13 +186,15 @@ function skipsFolderSync({ bugs }: StorageOptions): boolean {
 
 interface Found {
   readonly snapshot?: NonNullable<Recovered['snapshot']>;
-  /** The first piece of the log that it does not hold. */
+  /** The first log segment that the snapshot does not cover. */
   readonly from: number;
-  /** Newer ones, and what is wrong with them. */
+  /** Newer snapshots that are unusable, with the reasons. */
   readonly damaged: readonly { readonly path: string; readonly why: string }[];
 }
 
-/** The newest snapshot that is whole, or none if the whole log is there. Throws ServerError (data) where neither is. */
+/**
+ * Finds the newest intact snapshot, falling back to the complete log. Throws a ServerError (data) if neither exists.
+ */
 function newestSnapshot(files: FileSystem, folder: string): Found {
   const { snapshots, pieces } = listData(files, folder);
   const damaged: { readonly path: string; readonly why: string }[] = [];
@@ -214,8 +214,8 @@ function newestSnapshot(files: FileSystem, folder: string): Found {
 }
 
 /**
- * The first slot that is known to be chosen and is neither in the snapshot nor in the log: so it is when the snapshot
- * came from another node.
+ * Returns the first chosen slot that is in neither the snapshot nor the log. This happens if the damaged snapshot came
+ * from another node.
  */
 function missingSlot({ snapshot }: Pick<Found, 'snapshot'>, records: readonly WalRecord[]): Slot | undefined {
   const held = new Set(records.flatMap((record) => (record.type === 'accepted' ? [record.slot] : [])));
@@ -225,8 +225,8 @@ function missingSlot({ snapshot }: Pick<Found, 'snapshot'>, records: readonly Wa
 }
 
 /**
- * A damaged snapshot is put aside if there is one before it, or the log, that holds the same: nothing is lost by it.
- * Throws ServerError (data) if there is not, and leaves it as it is.
+ * Sets a damaged snapshot aside if an earlier snapshot or the log holds the same data. Otherwise leaves it in place and
+ * throws a ServerError (data).
  */
 function putAside(
   folder: string,
@@ -249,8 +249,8 @@ function putAside(
 const REPLACE = 'Replace this node by a new node with an empty disk and a new id; keep the file for inspection.';
 
 /**
- * A record as JSON. In a simulation all nodes of a cluster accept the very same command, one soon after the other: it
- * is made into text once.
+ * Serializes a record as JSON. The result is cached, because simulated nodes all accept the same command object in
+ * quick succession.
  */
 function recordText(record: WalRecord): string {
   if (record.type !== 'accepted') return JSON.stringify(record);
@@ -267,7 +267,7 @@ function recordText(record: WalRecord): string {
   return text;
 }
 
-/** The bug wal-truncate-on-bad-crc: whatever comes from the first bad record on counts as a torn write. */
+/** Implements wal-truncate-on-bad-crc by discarding everything from the first bad record onward. */
 function truncateAtDamage(files: FileSystem, folder: string): void {
   const { pieces } = listData(files, folder);
   const bad = pieces.find((piece) => scanLog(files.read(join(folder, pieceName(piece)))).kind !== 'whole');
@@ -279,7 +279,7 @@ function truncateAtDamage(files: FileSystem, folder: string): void {
   files.remove(join(folder, FILES.mark));
 }
 
-/** The bug wal-no-crc: every record is taken for what it says; here its checksum is made to fit. */
+/** Implements wal-no-crc by rewriting every checksum to match its record. */
 function acceptDamage(files: FileSystem, folder: string): void {
   for (const piece of listData(files, folder).pieces) {
     const path = join(folder, pieceName(piece));

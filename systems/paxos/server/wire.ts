@@ -5,7 +5,7 @@ const count = z.int().min(0);
 const slot = z.int().min(1);
 const nodeId = z.int().min(1);
 const ballot = z.strictObject({ round: count, node: count });
-/** A node that is to vote, and where it is reached. */
+/** A voting node and its address. */
 export const memberSchema = z.strictObject({ id: nodeId, at: z.string().max(300) });
 const membership = z.strictObject({
   epoch: count,
@@ -15,11 +15,11 @@ const membership = z.strictObject({
   highestId: nodeId,
   smaller: z.strictObject({ phase: z.literal([1, 2]), size: count.min(1) }).exactOptional(),
 });
-/** The longest name that a key may have, in UTF-16 code units. */
+/** Maximum key length, in UTF-16 code units. */
 export const MAX_KEY_LENGTH = 1024;
 const key = z.string().max(MAX_KEY_LENGTH);
 
-/** Operations as clients and nodes state them. */
+/** The wire format of operations, for both clients and peers. */
 export const operationSchema = z.discriminatedUnion('f', [
   z.strictObject({ f: z.literal('read'), key }),
   z.strictObject({ f: z.literal('write'), key, value: z.json() }),

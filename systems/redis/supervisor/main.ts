@@ -1,19 +1,19 @@
 /**
- * Runs several programs as the one program of a node. It writes the files that are missing from the working directory,
- * starts the programs in its own process group, and ends with the first that ends, or with its standard input. What
- * signals the group signals them all.
+ * Runs several programs as a node's single process. It creates missing files in the working directory and starts the
+ * programs in its own process group, so a signal to the group reaches them all. It exits when any program exits or its
+ * standard input closes.
  */
 import { spawn } from 'node:child_process';
 import { existsSync, writeFileSync } from 'node:fs';
 
-/** Its only argument, as JSON. */
+/** The supervisor's only argument, passed as JSON. */
 export interface Supervised {
-  /** By name: what a file begins as, if it is not there. */
+  /** The initial contents of files to create if missing, by name. */
   readonly files: Readonly<Record<string, string>>;
   readonly programs: readonly (readonly [string, ...string[]])[];
 }
 
-/** How long the other programs may take to end when one has. */
+/** How long the remaining programs have to exit before they are killed. */
 const END_MS = 1000;
 
 const { files, programs } = JSON.parse(process.argv[2] ?? '{}') as Supervised;

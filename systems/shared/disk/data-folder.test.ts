@@ -23,7 +23,7 @@ describe('the data folder', () => {
     return path;
   };
 
-  it('counts the lives of a node', () => {
+  it("counts a node's incarnations", () => {
     const path = init();
     for (let life = 1; life <= 3; life++) {
       const data = open(path);
@@ -59,7 +59,7 @@ describe('the data folder', () => {
     expect(() => initDataFolder(tools, lost, 'c', 1)).toThrow(/has a log but no identity.json/);
   });
 
-  it('is initialised once, also after an attempt that was cut short', () => {
+  it("is initialized only once, even after an interrupted attempt", () => {
     const path = init();
     expect(() => initDataFolder(tools, path, 'c', 1)).toThrow(/is the folder of a node already/);
     rmSync(join(path, 'identity.json'));
@@ -67,7 +67,7 @@ describe('the data folder', () => {
     expect(open(path).identity.incarnation).toBe(1);
   });
 
-  it('refuses an identity of which any bit has changed', () => {
+  it("rejects an identity file with any flipped bit", () => {
     const path = init();
     const text = readFileSync(join(path, 'identity.json'));
     for (let bit = 0; bit < text.length * 8; bit++) {

@@ -17,20 +17,17 @@ const identitySchema = z.object({
   incarnation: z.int().min(0),
 });
 
-/**
- * Who the data belongs to. `incarnation` counts the starts, from 0 after `init`: no two lives of a node are taken for
- * one.
- */
+/** The owner of a data folder. `incarnation` is 0 after `init` and increases with each start, so it is never reused. */
 export interface Identity {
   readonly cluster: string;
   readonly node: number;
   readonly incarnation: number;
 }
 
-/** What a data folder is kept with. */
+/** The dependencies needed to manage a data folder. */
 export interface DataFolderTools {
   readonly files: FileSystem;
-  /** Takes a lock at a path, and gives what releases it. Throws ServerError: another process holds it. */
+  /** Acquires a lock and returns a function that releases it. Throws a ServerError if another process holds it. */
   readonly lock: (path: string) => () => void;
 }
 
@@ -39,16 +36,16 @@ export interface DataFolder {
   readonly files: FileSystem;
   readonly identity: Identity;
   readonly path: string;
-  /** What a power failure would leave of it, if that is kept. */
+  /** A copy of the data that would survive a power failure, if enabled. */
   readonly copy: DurableCopy | undefined;
-  /** Lets go of the lock. */
+  /** Releases the lock. */
   release(): void;
 }
 
 /**
- * Makes the folder of a new node: who it is, and an empty log, all of it durable. Done once in the life of a node: a
- * start on a folder that does not say whose it is is refused, since nobody could tell a new node from one that has lost
- * its disk. Throws ServerError: the folder is in use or taken, or cannot be written.
+ * Durably creates a new node's folder, with its identity and an empty log. This is a separate, one-time step because a
+ * server could not otherwise distinguish a new node from one that has lost its disk. Throws a ServerError if the folder
+ * is in use, already initialized, or not writable.
  */
 export function initDataFolder({ files, lock }: DataFolderTools, path: string, cluster: string, node: number): void {
   try {
@@ -69,7 +66,7 @@ export function initDataFolder({ files, lock }: DataFolderTools, path: string, c
         `${path} has a log but no ${FILES.identity}: part of it was lost. ${REPLACE}`,
       );
     files.open(join(path, pieceName(0)), 'a').close();
-    // The identity last: with it the folder is complete, and nobody makes it again.
+    // Write the identity last, because it marks the folder as initialized.
     replaceDurably(files, join(path, FILES.identity), Buffer.from(identityText({ cluster, node, incarnation: 0 })));
     files.syncFolder(path);
   } finally {
@@ -78,9 +75,9 @@ export function initDataFolder({ files, lock }: DataFolderTools, path: string, c
 }
 
 /**
- * Opens the folder of a node, locks it against a second process, and counts the start. `copyFolder`: where to keep what
- * a power failure would leave. Throws ServerError: the folder is no node's or another's, is in use, has lost its log,
- * is damaged, or cannot be written.
+ * Opens and locks a node's folder, and increments its incarnation. `copyFolder` enables a DurableCopy. Throws a
+ * ServerError if the folder is uninitialized, belongs to another node, is in use, has lost its log, is damaged, or is
+ * not writable.
  */
 export function openDataFolder(
   { files, lock }: DataFolderTools,
@@ -117,12 +114,12 @@ export function openDataFolder(
   }
 }
 
-/** Whether a folder says whose it is. */
+/** Whether a folder has an identity file. */
 export function hasIdentity(files: FileSystem, path: string): boolean {
   return files.exists(join(path, FILES.identity));
 }
 
-/** Whose data a folder holds. Throws ServerError. */
+/** Returns the ID of the node that owns a folder. Throws ServerError. */
 export function nodeIn(files: FileSystem, path: string): number {
   if (!hasIdentity(files, path)) throw new ServerError(SERVER_EXIT.data, noIdentity(files, path));
   return readIdentity(files, join(path, FILES.identity)).node;
@@ -143,8 +140,8 @@ function hasLog(files: FileSystem, path: string): boolean {
 }
 
 /**
- * Makes a folder, and those above it that are missing, each durable before the next: what an attempt that was cut short
- * has made last is made durable by the next.
+ * Creates a folder and any missing parents, syncing each before the next. It also syncs the deepest existing one, which
+ * an interrupted attempt may have left unsynced.
  */
 function makeDurably(files: FileSystem, path: string): void {
   const above = dirname(path);
@@ -155,13 +152,13 @@ function makeDurably(files: FileSystem, path: string): void {
   files.syncFolder(above);
 }
 
-/** The content of identity.json: one line, with a checksum, so that a changed digit is not taken for another number. */
+/** Returns the single line of identity.json. It includes a checksum, so that a corrupted digit is detected. */
 function identityText({ cluster, node, incarnation }: Identity): string {
   const fields = { format: FORMAT, cluster, node, incarnation };
   return `${JSON.stringify({ ...fields, crc: crc32c(Buffer.from(JSON.stringify(fields))) })}\n`;
 }
 
-/** Throws ServerError (data) for a file that is not to the letter what `identityText` writes. */
+/** Throws a ServerError (data) unless the file exactly matches the output of `identityText`. */
 function readIdentity(files: FileSystem, file: string): Identity {
   const text = files.read(file).toString('utf8');
   const parsed = identitySchema.safeParse(parseJson(text));

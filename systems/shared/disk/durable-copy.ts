@@ -18,21 +18,18 @@ import { encodeMark, type Mark } from './mark.js';
 import { nodeFiles } from './node-files.js';
 
 /**
- * A folder that holds what a power failure would leave of the data folder: it gets only what an fsync has made durable
- * there. A new or renamed file is there when the folder has been synced after it, whatever was synced of its content
- * before. Nothing here is synced, since it is read only after the process has been killed. For testers: it makes a
- * missing fsync visible without a file system of its own.
+ * A copy of the data folder that receives only fsynced data, and so holds what would survive a power failure. It
+ * exposes missing fsyncs without a custom file system. A new or renamed file appears only after the folder is synced,
+ * even if its contents were synced earlier. The copy itself is never synced, since it is read only after the process
+ * has been killed.
  */
 export class DurableCopy {
   readonly #folder: string;
   readonly #data: string;
-  /** The piece of the log that is written to, if it is here. */
+  /** The file descriptor of the active log segment, if the copy has it. */
   #log: number | undefined;
   #piece = '';
-  /**
-   * Files that a power failure would take, since the folder has not been synced since they came, and how much of their
-   * content is durable.
-   */
+  /** Files created since the last folder sync, which a power failure would lose, with their synced lengths. */
   readonly #unlinked = new Map<string, number>();
   readonly #removed = new Set<string>();
 
@@ -41,13 +38,13 @@ export class DurableCopy {
     this.#data = data;
   }
 
-  /** Opens the copy of a data folder, or begins one with what that holds: `init` has made it durable. */
+  /** Opens the copy, or creates it from the data folder's contents, which `init` has made durable. */
   static open(folder: string, data: string): DurableCopy {
     const copy = new DurableCopy(folder, data);
     mkdirSync(folder, { recursive: true });
     if (existsSync(join(folder, FILES.identity))) return copy;
     const { pieces, snapshots } = listData(nodeFiles, data);
-    // The identity last: with it the copy is complete.
+    // Copy the identity last, because it marks the copy as complete.
     for (const name of [...pieces.map(pieceName), ...snapshots.map(snapshotName), FILES.mark, FILES.identity])
       if (existsSync(join(data, name))) copy.#replace(name, readFileSync(join(data, name)));
     return copy;
@@ -61,7 +58,7 @@ export class DurableCopy {
     this.#replace(FILES.mark, encodeMark(mark));
   }
 
-  /** The piece that is written to is durable as it is here: after it was recovered. */
+  /** Sets the durable contents of the active segment after recovery. */
   wholePiece(generation: number, bytes: Buffer): void {
     const path = join(this.#folder, pieceName(generation));
     const held = existsSync(path) ? statSync(path).size : 0;
@@ -73,14 +70,14 @@ export class DurableCopy {
     this.#append();
   }
 
-  /** A new piece of the log was made, which is written to from now on. */
+  /** Records that a new log segment has become the active one. */
   newPiece(generation: number): void {
     this.close();
     this.#piece = pieceName(generation);
     this.#unlinked.set(this.#piece, 0);
   }
 
-  /** More of the piece that is written to has become durable. */
+  /** Appends newly durable bytes to the active segment. */
   moreLog(bytes: Buffer): void {
     const unlinked = this.#unlinked.get(this.#piece);
     if (unlinked !== undefined) this.#unlinked.set(this.#piece, unlinked + bytes.length);
@@ -88,14 +85,14 @@ export class DurableCopy {
     else for (let from = 0; from < bytes.length;) from += writeSync(this.#log, bytes, from);
   }
 
-  /** A file whose content is durable as a whole has taken its name. */
+  /** Records that a fully synced file was renamed into place. */
   renamed(name: string): void {
     this.#unlinked.set(name, statSync(join(this.#data, name)).size);
   }
 
   /**
-   * A file was removed. A power failure need not undo that, unless something came before it that is undone: file
-   * systems keep the order of what happens in a folder.
+   * Records a deletion. It survives a power failure unless an earlier change is lost, because file systems keep changes
+   * to a folder in order.
    */
   remove(name: string): void {
     this.#unlinked.delete(name);
@@ -104,8 +101,8 @@ export class DurableCopy {
   }
 
   /**
-   * An fsync of the data folder is begun; call the answer when it is done. What comes to the folder meanwhile may have
-   * missed it.
+   * Call this when a folder fsync starts, and call the result when it completes. Changes made in between are not
+   * covered.
    */
   folderSync(): () => void {
     const [names, removed] = [[...this.#unlinked.keys()], [...this.#removed]];
@@ -117,8 +114,8 @@ export class DurableCopy {
   }
 
   /**
-   * The data folder was synced at a start: whatever an earlier life has left in it is there to stay. What the last
-   * piece of the log holds is another matter.
+   * Records the folder sync at startup, which makes files from earlier incarnations durable. The last log segment is
+   * handled separately.
    */
   folderAtStart(): void {
     const { pieces, snapshots } = listData(nodeFiles, this.#data);

@@ -1,31 +1,31 @@
 import type { FileSystem, OpenFile } from '../../../src/index.js';
 import type { DurableCopy } from './durable-copy.js';
 
-/** Files of a data folder besides the pieces of the log and the snapshots. */
+/** The files in a data folder other than log segments and snapshots. */
 export const FILES = { mark: 'log.mark', identity: 'identity.json' } as const;
 
 const PIECE = /^log-(\d{6,})\.wal$/;
 const SNAPSHOT = /^snapshot-(\d{6,})\.dat$/;
 
 /**
- * A piece of the log. Piece 0 begins with the life of the node, piece n with the checkpoint of snapshot n; with that
- * snapshot it and those after it are all that a start needs.
+ * Returns the file name of a log segment (a "piece"). Segment 0 starts when the node is initialized, and segment n with
+ * the checkpoint of snapshot n. Recovery needs only snapshot n and the segments from n onward.
  */
 export function pieceName(generation: number): string {
   return `log-${String(generation).padStart(6, '0')}.wal`;
 }
 
-/** The snapshot that goes before the piece of the same number. */
+/** Returns the file name of the snapshot that precedes the segment with the same number. */
 export function snapshotName(generation: number): string {
   return `snapshot-${String(generation).padStart(6, '0')}.dat`;
 }
 
-/** Of names, the pieces of the log, ascending. */
+/** Returns the numbers of the log segments among these file names, in ascending order. */
 export function piecesAmong(names: readonly string[]): readonly number[] {
   return generationsOf(names, PIECE);
 }
 
-/** The pieces and the snapshots that a folder holds, ascending. */
+/** Returns the numbers of a folder's segments and snapshots, in ascending order. */
 export function listData(
   files: FileSystem,
   folder: string,
@@ -41,7 +41,9 @@ function generationsOf(names: readonly string[], pattern: RegExp): readonly numb
     .sort((a, b) => a - b);
 }
 
-/** Puts a file in its place when it is whole and durable. That it is there is not, before the folder is synced. */
+/**
+ * Writes and syncs a temporary file, then renames it into place. The rename is not durable until the folder is synced.
+ */
 export function replaceDurably(files: FileSystem, path: string, content: Buffer): void {
   const temporary = `${path}.tmp`;
   withFile(files.open(temporary, 'w'), (file) => {
@@ -51,14 +53,14 @@ export function replaceDurably(files: FileSystem, path: string, content: Buffer)
   files.rename(temporary, path);
 }
 
-/** Makes the folder's entries durable, without holding up the process; the durable copy is told. */
+/** Syncs a folder asynchronously and updates the durable copy. */
 export async function syncFolderLater(files: FileSystem, path: string, copy: DurableCopy | undefined): Promise<void> {
   const done = copy?.folderSync();
   await files.syncFolderLater(path);
   done?.();
 }
 
-/** Uses an open file and closes it, also after an error. */
+/** Calls `work` with an open file and then closes it, even on error. */
 export function withFile(file: OpenFile, work: (file: OpenFile) => void): void {
   try {
     work(file);

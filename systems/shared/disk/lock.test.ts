@@ -14,8 +14,8 @@ const beside = (path: string): readonly string[] =>
   readdirSync(folder).filter((name) => name.startsWith(`${path.slice(folder.length + 1)}.`));
 
 /**
- * Takes the lock under a name; whoever is alive according to the list, or `meanwhile` has something done, is believed
- * to be.
+ * Acquires the lock as `name`. Holders listed in `alive` count as running, and `meanwhile` runs during each liveness
+ * check.
  */
 const take = (
   path: string,
@@ -25,7 +25,7 @@ const take = (
 ): (() => void) => lock(path, { name, isAlive: (other) => (meanwhile(other), alive.includes(other)) });
 
 describe('the lock of a folder', () => {
-  it('is held by one, until it is released or its holder is dead', () => {
+  it("is exclusive until it is released or its holder dies", () => {
     const path = fresh();
     const release = take(path, '1-7', []);
     expect(() => take(path, '2-7', ['1-7'])).toThrow(/process 1 uses this data folder/);
@@ -35,17 +35,17 @@ describe('the lock of a folder', () => {
     expect([readlinkSync(path), beside(path)]).toEqual(['3-7', []]);
   });
 
-  it('has one of two that find the same stale holder', () => {
+  it("goes to only one of two processes that find the same stale holder", () => {
     const path = fresh();
     symlinkSync('1-1', path);
-    // The quicker has been through with it by the time the slower knows that the holder is dead.
+    // The faster process takes over before the slower one learns that the holder is dead.
     expect(() => take(path, '3-3', ['2-2'], (other) => other === '1-1' && take(path, '2-2', []))).toThrow(
       /process 2 uses/,
     );
     expect([readlinkSync(path), beside(path)]).toEqual(['2-2', []]);
   });
 
-  it('goes over from one that died while it took the lock over', () => {
+  it("can be acquired after a process died while taking it over", () => {
     const path = fresh();
     symlinkSync('1-1', path);
     symlinkSync('2-2', `${path}.1-1`);
@@ -55,7 +55,7 @@ describe('the lock of a folder', () => {
     expect([readlinkSync(path), beside(path)]).toEqual(['4-4', []]);
   });
 
-  it('has one holder at most, whoever comes in while others look who is alive, and whoever dies there', () => {
+  it("has at most one holder under any interleaving of takeovers and crashes", () => {
     fc.assert(
       fc.property(fc.array(fc.record({ come: fc.nat(2), dies: fc.boolean() }), { maxLength: 12 }), (looks) => {
         const path = fresh();
@@ -100,7 +100,7 @@ describe('a process that holds a lock', () => {
     readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]?.split(' ')[19] ?? '';
 
   it.skipIf(process.platform !== 'linux')(
-    'is known by its start: not whatever it is called, and not another that has its number now',
+    "is identified by its start time, regardless of its name or PID reuse",
     () => {
       const other = spawn('sleep', ['60']);
       const pid = other.pid ?? 0;
@@ -116,7 +116,7 @@ describe('a process that holds a lock', () => {
   );
 
   it.skipIf(process.platform !== 'linux')(
-    'is dead when it has ended, whether or not anybody has taken note',
+    "counts as dead once it exits, even as a zombie",
     async () => {
       // The shell becomes a program that does not wait for its child.
       const parent = spawn('sh', ['-c', 'sleep 60 & echo $!; exec sleep 60']);

@@ -1,32 +1,33 @@
 import { readFileSync, readlinkSync, renameSync, symlinkSync, unlinkSync } from 'node:fs';
 import { SERVER_EXIT, ServerError } from '../failure.js';
 
-/** How often a lock may change its holder before whoever wants it gives up. */
+/** How many times the lock may change hands before acquiring it fails. */
 const ATTEMPTS = 10;
 
-/** Who holds a lock, or wants it. */
+/** A process that holds or wants a lock. */
 export interface Holder {
-  /** Of this life of this process, and of no other: may stand in the name of a file. */
+  /** Uniquely identifies this process. Must be usable in a file name. */
   readonly name: string;
-  /** Whether another holder still runs, by its name. */
+  /** Whether the holder with this name is still running. */
   isAlive(other: string): boolean;
 }
 
 /**
- * This process, by its number and, where there is /proc, by when it was started: the number alone goes to somebody else
- * in time. In a container it is the same in every life.
+ * Identifies this process by its PID and, if /proc exists, its start time. PIDs alone are reused, and in a container
+ * every incarnation gets the same one.
  */
 export const thisProcess: Holder = { name: nameOf(process.pid, startOf(process.pid)?.time), isAlive };
 
 /**
- * Takes a lock, and gives what releases it: a symbolic link whose target names the holder. It is made in one step, and
- * left behind harmlessly by a killed process.
+ * Acquires a lock and returns a function that releases it. The lock is a symbolic link whose target names the holder.
+ * It is created atomically, and is harmless if a killed process leaves it behind.
  *
- * A stale link is never removed, since what is removed may by then be another's: of two that find the same stale holder
- * X the slower would take the place of the quicker. It is replaced by the one that holds the lock beside it which has
- * the name of X: under that, nobody else replaces X, and X itself is dead. So `lock` is looked at again, and if it
- * still names X it is replaced by one rename, which is also the end of the lock beside it. That one may be stale as
- * well, and is taken in the same way. Throws ServerError: somebody holds it, or it cannot be made.
+ * A stale link is never unlinked: if two processes found the same dead holder X, the slower one could remove the faster
+ * one's new lock. Instead, a process first acquires a secondary lock named after X, which gives it the sole right to
+ * replace X. It then rereads the link and, if it still names X, renames the secondary lock over it. A stale secondary
+ * lock is taken over in the same way.
+ *
+ * Throws a ServerError if the lock is held or cannot be created.
  */
 export function lock(path: string, self: Holder = thisProcess): () => void {
   acquire(path, self, path);
@@ -52,7 +53,7 @@ function acquire(path: string, self: Holder, folderLock: string): void {
   throw new ServerError(SERVER_EXIT.io, `cannot lock ${folderLock}: another process is starting on it`);
 }
 
-/** False: there is one. */
+/** Creates the link. Returns false if it already exists. */
 function make(path: string, self: Holder): boolean {
   try {
     symlinkSync(self.name, path);
@@ -84,15 +85,15 @@ function isAlive(other: string): boolean {
     if ((error as NodeJS.ErrnoException).code !== 'EPERM') return false;
   }
   const now = startOf(Number(pid));
-  // Nothing can be said about it: it is there.
+  // Without start times to compare, assume that it is the same process.
   if (now === undefined || start === undefined) return true;
-  // One that has ended and that nobody has waited for yet still has its number.
+  // A zombie still has its PID.
   return now.time === start && now.state !== 'Z' && now.state !== 'X';
 }
 
 /**
- * When a process was started, in ticks since the machine was (field 22 of /proc/PID/stat), and its state. The name of
- * the program, in brackets before, may hold anything.
+ * Returns a process's state and its start time in ticks since boot (field 22 of /proc/PID/stat). The preceding command
+ * name, in parentheses, can contain any character.
  */
 function startOf(pid: number): { readonly time: string; readonly state: string } | undefined {
   try {

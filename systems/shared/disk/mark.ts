@@ -4,28 +4,28 @@ import { crc32c } from './crc32c.js';
 import { replaceDurably } from './files.js';
 
 /**
- * How much of the log is known to be durable. It is written after each successful fsync of the log, in place and
- * without an fsync of its own, so it costs one small write and is never ahead of the log. A killed process leaves it
- * exact; a power failure may leave an older one, or none, but never a part of one. It tells records that are missing at
- * the end from a write that was torn (Protocol-Aware Recovery, FAST'18, section 3.3.3).
+ * Records how much of the log is durable, so that recovery can distinguish lost records from a torn write
+ * (Protocol-Aware Recovery, FAST'18, section 3.3.3). The mark is overwritten after each successful log fsync and is not
+ * synced itself, so it costs one small write and is never ahead of the log. It is exact after a kill. After a power
+ * failure it may be old or missing, but never partial.
  */
 export interface Mark {
-  /** The piece of the log that is written to; those before it are durable as a whole. */
+  /** The active log segment. All earlier segments are fully durable. */
   readonly generation: number;
-  /** The last durable record of it. */
+  /** The segment's last durable record. */
   readonly seq: number;
-  /** Length of the piece up to its end. */
+  /** The offset of the end of that record. */
   readonly bytes: number;
 }
 
 /**
  * On disk: "mark" | CRC-32C over the rest (u32) | sequence number (u48) | bytes (u48) | generation (u48), big-endian.
- * Less than a sector: it is not torn.
+ * It is smaller than a sector, so it cannot be torn.
  */
 const MARK_BYTES = 26;
 const MAGIC = 0x6d61726b;
 
-/** Encodes a mark, into a buffer of its length if one is given. */
+/** Encodes a mark, optionally into an existing buffer of the right length. */
 export function encodeMark({ generation, seq, bytes }: Mark, buffer = Buffer.allocUnsafe(MARK_BYTES)): Buffer {
   buffer.writeUInt32BE(MAGIC, 0);
   buffer.writeUIntBE(seq, 8, 6);
@@ -63,8 +63,8 @@ export class MarkFile {
   }
 
   /**
-   * Opens the file, and makes it durable with a mark. Where there is none it takes its place as a whole: what a file
-   * gains at its end can be torn.
+   * Opens the file and durably writes a mark. A new file is renamed into place, because a write that extends a file can
+   * be torn.
    */
   static open(files: FileSystem, path: string, mark: Mark): MarkFile {
     if (!files.exists(path) || files.size(path) < MARK_BYTES) {

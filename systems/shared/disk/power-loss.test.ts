@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { Random, type Disk, type Node, type Run } from '../../../src/index.js';
 import { powerLoss } from './power-loss.js';
 
-/** A node whose disk is a table of texts. */
+/** A node whose disk is a map of strings. */
 function nodeWith(files: Map<string, string>): Node {
   const disk: Partial<Disk> = {
     list: async () => [...files].map(([path, text]) => ({ path, bytes: text.length })),
@@ -28,7 +28,7 @@ const folder = (log: string, durable: string): Map<string, string> =>
   ]);
 
 describe('a power failure', () => {
-  it('leaves what was durable, and of the rest a prefix at most', () => {
+  it("keeps the durable data and at most a prefix of the rest", () => {
     const left = new Set<string>();
     return Promise.all(
       Array.from({ length: 40 }, async (_, seed) => {
@@ -47,7 +47,7 @@ describe('a power failure', () => {
     ).then(() => expect(left.size).toBeGreaterThan(3));
   });
 
-  it('takes nothing of a log that was durable, and nothing from a node that has written nothing', async () => {
+  it("loses nothing if the log was durable or nothing was written", async () => {
     const files = folder('all', 'all');
     expect(await powerLoss(nodeWith(files), run(1))).toBe('lost nothing: its whole log was durable');
     expect(files.get('log-000000.wal')).toBe('all');
@@ -59,7 +59,7 @@ describe('a power failure', () => {
     expect(fresh.get('identity.json')).toBe('new');
   });
 
-  it('takes a piece of the log that was begun and not durable, and none that was', async () => {
+  it("loses a new log segment only if it was not durable", async () => {
     const files = new Map([
       ['log-000003.wal', 'whole'],
       ['log-000004.wal', 'LOST'],

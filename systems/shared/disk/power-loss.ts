@@ -4,12 +4,12 @@ import { FILES, pieceName, piecesAmong } from './files.js';
 /** Folder of the durable copy, in the data folder. */
 export const COPY = '.durable';
 
-/** How often a write that was not durable is torn, rather than lost as a whole. */
+/** The probability that an unsynced write is torn instead of lost entirely. */
 const TORN = 0.5;
 
 /**
- * What a power failure leaves of a stopped node: its data folder becomes the durable copy. Of the bytes of the log that
- * were not durable a prefix may have reached the disk all the same; it ends anywhere. Says what was lost.
+ * Simulates a power failure on a stopped node by replacing its data folder with the durable copy. An arbitrary prefix
+ * of the unsynced log bytes may survive. Returns a description of the loss.
  */
 export async function powerLoss({ name, disk }: Node, run: Run): Promise<string> {
   const sizes = new Map((await disk.list()).map(({ path, bytes }) => [path, bytes]));

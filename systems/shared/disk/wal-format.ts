@@ -6,21 +6,18 @@ import { crc32c } from './crc32c.js';
  * as well.
  */
 export const HEADER_BYTES = 16;
-/** A larger payload is never written, so where one is read that says it is larger, there is garbage. */
+/** Maximum payload size. A header with a larger length is corrupt. */
 export const MAX_PAYLOAD_BYTES = 64 * 1024 * 1024;
 
-/**
- * The payload is JSON: an array of what one persist effect writes, or a part of it if all would be too much for one
- * record.
- */
+/** The payload is a JSON array with the records of one persist effect, or with some of them if they do not all fit. */
 export const TYPE_RECORDS = 1;
-/** In the file of a snapshot: a part, as it is; and after all parts the end, JSON. */
+/** Snapshot files hold one record per part, followed by a JSON end record. */
 export const TYPE_PART = 2;
 export const TYPE_END = 3;
 
 /**
- * Encodes one record. Throws RangeError for a payload above MAX_PAYLOAD_BYTES: written and acknowledged it would be
- * garbage to the next start.
+ * Encodes one record. Throws a RangeError if the payload exceeds MAX_PAYLOAD_BYTES, since recovery would treat it as
+ * corrupt after it had been acknowledged.
  */
 export function encodeRecord(seq: number, type: number, payload: string): Buffer {
   const length = Buffer.byteLength(payload);
@@ -36,10 +33,9 @@ export function encodeRecord(seq: number, type: number, payload: string): Buffer
 }
 
 /**
- * The payloads for what is written together, in order: one array, or several where one would be above
- * MAX_PAYLOAD_BYTES. Only a single element can be larger still, and encodeRecord refuses it: nodes send each other no
- * message, and clients no command, of that size. Each element is made into text by itself, as JSON: a string ends at
- * half a gigabyte.
+ * Serializes elements, in order, into JSON arrays of at most MAX_PAYLOAD_BYTES. A single element could exceed the
+ * limit, and encodeRecord would reject it, but no peer message or client command is that large. Elements are serialized
+ * individually because strings are limited to about half a gigabyte.
  */
 export function payloadsOf<T>(
   elements: readonly T[],
@@ -51,7 +47,7 @@ export function payloadsOf<T>(
   let [texts, bytes]: [string[], number] = [[], 0];
   for (const element of elements) {
     const text = textOf(element);
-    // With the bracket or the comma before it, and the bracket that may end it.
+    // Count the preceding bracket or comma here, and the closing bracket below.
     const more = Buffer.byteLength(text) + 1;
     if (texts.length > 0 && bytes + more + 1 > MAX_PAYLOAD_BYTES) {
       payloads.push(`[${texts.join(',')}]`);
@@ -71,7 +67,7 @@ export interface DecodedRecord {
   readonly end: number;
 }
 
-/** The record at an offset, or undefined if there is none that is whole and whose checksum is right. */
+/** Decodes the record at an offset. Returns undefined if it is incomplete or its checksum is wrong. */
 export function decodeRecord(bytes: Buffer, offset: number): DecodedRecord | undefined {
   if (offset + HEADER_BYTES > bytes.length) return undefined;
   const length = bytes.readUInt32BE(offset);
@@ -86,15 +82,12 @@ export function decodeRecord(bytes: Buffer, offset: number): DecodedRecord | und
   };
 }
 
-/** What a log file holds. */
+/** The result of scanning a log file. */
 export type LogScan =
   | { readonly kind: 'whole'; readonly records: readonly DecodedRecord[] }
-  /**
-   * Valid up to `validBytes`; what follows was being written when the process or the machine stopped, and was never
-   * acknowledged.
-   */
+  /** The log is valid up to `validBytes`. The rest was being written during a crash and was never acknowledged. */
   | { readonly kind: 'torn'; readonly records: readonly DecodedRecord[]; readonly validBytes: number }
-  /** A bad place with valid records after it: the disk lost or changed what had been written. */
+  /** A bad record is followed by valid ones, so the disk lost or altered written data. */
   | {
       readonly kind: 'corrupt';
       readonly records: readonly DecodedRecord[];
@@ -103,9 +96,8 @@ export type LogScan =
     };
 
 /**
- * Tells a torn tail from corruption (Protocol-Aware Recovery, FAST'18): a bad record is torn only if nothing valid
- * comes after it. Records that went to the disk with one write may be torn apart anywhere, so the tail is searched byte
- * by byte.
+ * Distinguishes a torn tail from corruption (Protocol-Aware Recovery, FAST'18). A bad record counts as torn only if no
+ * valid record follows it. A write can tear at any offset, so the tail is searched byte by byte.
  */
 export function scanLog(bytes: Buffer): LogScan {
   const records: DecodedRecord[] = [];
@@ -119,7 +111,7 @@ export function scanLog(bytes: Buffer): LogScan {
   if (offset === bytes.length) return { kind: 'whole', records };
   for (let at = offset; at + HEADER_BYTES <= bytes.length; at++) {
     const later = decodeRecord(bytes, at);
-    // At the bad place itself only a wrong sequence number can be: a lost or repeated record.
+    // A valid record at the bad offset itself has the wrong sequence number, so a record was lost or duplicated.
     if (later !== undefined && later.seq > 0)
       return { kind: 'corrupt', records, badOffset: offset, laterSeq: later.seq };
   }

@@ -69,7 +69,7 @@ function reopen(path: string): OpenedWal<WalRecord> {
 }
 
 describe('crc32c', () => {
-  it('gives the check value of the standard', () => {
+  it("returns the standard check value", () => {
     expect(crc32c(Buffer.from('123456789'))).toBe(0xe3069283);
   });
 });
@@ -108,7 +108,7 @@ describe('the write-ahead log', () => {
     expect(reopen(path).records).toEqual(expected);
   });
 
-  it('takes a cut at any byte for a torn tail, keeps every whole record, and goes on from there', () => {
+  it("treats truncation at any byte as a torn tail, keeps complete records, and continues", () => {
     fc.assert(
       fc.property(batches, fc.nat(), (all, at) => {
         const bytes = encode(all);
@@ -125,7 +125,7 @@ describe('the write-ahead log', () => {
     );
   });
 
-  it('never takes a changed bit for data: corruption if whole records follow, torn if none does', () => {
+  it("detects a flipped bit as corruption if valid records follow, and as a torn write otherwise", () => {
     fc.assert(
       fc.property(batches, fc.nat(), fc.integer({ min: 0, max: 7 }), (all, at, bit) => {
         const bytes = encode(all);
@@ -140,7 +140,7 @@ describe('the write-ahead log', () => {
     );
   });
 
-  it('refuses a corrupt file with what to do, and leaves it as it is', () => {
+  it("rejects a corrupt file with advice, and leaves it untouched", () => {
     const path = freshLog();
     const bytes = encode([[{ type: 'chosen', upTo: 1 }], [{ type: 'chosen', upTo: 2 }]]);
     bytes[20] = 0;
@@ -174,7 +174,7 @@ async function write(
   });
 }
 
-describe('more than one record on disk can hold', () => {
+describe("a write that exceeds the record size limit", () => {
   const large = (slot: number): WalRecord => ({
     type: 'accepted',
     slot,
@@ -182,7 +182,7 @@ describe('more than one record on disk can hold', () => {
     command: { kind: 'operation', op: { f: 'write', key: 'k', value: 'x'.repeat(1024 * 1024) } },
   });
 
-  it('goes into several, in order: what was acknowledged is read again', async () => {
+  it("is split into several records and recovered in order", async () => {
     const path = freshLog();
     const effect = Array.from({ length: 70 }, (_, i) => large(i + 1));
     await write(path, [[{ type: 'chosen', upTo: 0 }], effect, [{ type: 'chosen', upTo: 70 }]]);
@@ -196,7 +196,7 @@ describe('more than one record on disk can hold', () => {
     expect(scanLog(readFileSync(fileOf(path))).records.length).toBe(4);
   });
 
-  it('is cut at the limit to the byte, and what cannot be cut is refused', () => {
+  it("is split exactly at the limit, and rejected if it cannot be split", () => {
     const half = (more: number): string => 'x'.repeat(MAX_PAYLOAD_BYTES / 2 + more);
     // Two texts with quotes, brackets and a comma: 7 bytes.
     expect(payloadsOf([half(0), half(-7)]).map((payload) => payload.length)).toEqual([MAX_PAYLOAD_BYTES]);
@@ -207,8 +207,8 @@ describe('more than one record on disk can hold', () => {
   });
 });
 
-describe('what an earlier life wrote and did not sync', () => {
-  it('is written again before it is relied upon: the kernel may hold it without having been able to write it', () => {
+describe("unsynced data from an earlier incarnation", () => {
+  it("is rewritten before use, because it may exist only in the page cache", () => {
     const path = freshLog();
     const promised = (round: number): WalRecord => ({ type: 'promised', ballot: { round, node: 1 } });
     const long: WalRecord = {
@@ -222,7 +222,7 @@ describe('what an earlier life wrote and did not sync', () => {
     reopen(path);
     const before = statSync(fileOf(path), { bigint: true }).mtimeNs;
     reopen(path);
-    // All of it is marked as durable: nothing is written.
+    // Everything is marked as durable, so nothing is rewritten.
     expect(statSync(fileOf(path), { bigint: true }).mtimeNs).toBe(before);
     writeFileSync(fileOf(path), encode(whole));
     const past = new Date(1_000_000_000_000);
@@ -233,8 +233,8 @@ describe('what an earlier life wrote and did not sync', () => {
   });
 });
 
-describe('the mark of what is durable', () => {
-  it('tells lost records from a torn write: damage before it is refused, damage after it is cut off', async () => {
+describe("the durability mark", () => {
+  it("makes recovery reject damage before it and truncate damage after it", async () => {
     await fc.assert(
       fc.asyncProperty(
         batches,
@@ -274,7 +274,7 @@ describe('the mark of what is durable', () => {
     expect(reopen(path).records.length).toBe(2);
   });
 
-  it('is refused when any bit of it is wrong, when it is cut, and when it belongs to another log', async () => {
+  it("is rejected if it is corrupted, truncated, or from another log", async () => {
     const path = freshLog();
     await write(path, [[{ type: 'chosen', upTo: 1 }]]);
     const mark = readFileSync(markOf(path));
@@ -293,7 +293,7 @@ describe('the mark of what is durable', () => {
 });
 
 describe('the durable copy', () => {
-  it('holds what was synced, over several lives, and nothing that was not', async () => {
+  it("holds exactly the synced data across restarts", async () => {
     const data = freshPath();
     const copyFolder = join(data, '.durable');
     const held = (name: string): string => readFileSync(join(copyFolder, name), 'latin1');
@@ -321,7 +321,7 @@ describe('the durable copy', () => {
       expect(held('log-000000.wal')).toBe(real('log-000000.wal'));
       expect(held('identity.json')).toBe(real('identity.json'));
       folder.release();
-      // What a killed life wrote and did not sync, and a torn write after it.
+      // Unsynced data from a killed incarnation, followed by a torn write.
       const unsynced = encodeRecord(2 * life + 2, TYPE_RECORDS, JSON.stringify(batch));
       writeFileSync(log, Buffer.concat([readFileSync(log), unsynced, Buffer.from('torn')]));
       expect(real('log-000000.wal').startsWith(held('log-000000.wal'))).toBe(true);

@@ -8,10 +8,7 @@ import { MarkFile, readMark, type Mark } from './mark.js';
 import { encodeRecord, payloadsOf, scanLog, TYPE_RECORDS, type LogScan } from './wal-format.js';
 
 export interface WalCounters {
-  /**
-   * Persist effects, fsyncs, and bytes written. One fsync serves all effects that came while the one before was under
-   * way.
-   */
+  /** Counts of persist effects, fsyncs and bytes. One fsync covers all effects queued during the previous one. */
   writes: number;
   fsyncs: number;
   bytes: number;
@@ -20,7 +17,7 @@ export interface WalCounters {
 export interface OpenedWal<R> {
   readonly wal: Wal<R>;
   readonly records: readonly R[];
-  /** What was cut off at the end, if the last write was torn: bytes. */
+  /** The number of bytes truncated because the last write was torn. */
   readonly tornBytes: number;
 }
 
@@ -29,34 +26,34 @@ export interface WalOptions<R> {
   readonly sleep: (ms: number) => Promise<void>;
   /** See Machine.stir. */
   readonly stir?: () => void;
-  /** The payload of a record on disk: what was appended together, or a part of it. */
+  /** The schema of a payload, which holds all or part of one append. */
   readonly schema: z.ZodType<R[]>;
-  /** A record as JSON; left out: what JSON.stringify says. */
+  /** Serializes a record. Defaults to JSON.stringify. */
   readonly textOf?: (record: R) => string;
-  /** The first piece that is needed. */
+  /** The first segment to read. */
   readonly from: number;
-  /** Called with the highest lsn that is durable, and everything below it. */
+  /** Called with the LSN up to which all writes are durable. */
   readonly onDurable: (upTo: number) => void;
-  /** Called once if the disk fails; nothing is durable from then on. */
+  /** Called once if the disk fails. No later write becomes durable. */
   readonly onFailure: (error: Error) => void;
-  /** The disk is full: what is to be written waits for space. */
+  /** Called when the disk is full and writes are waiting for space. */
   readonly onFull: () => void;
-  /** False: no fsync, for measurements only. */
+  /** Set to false to skip fsync. For benchmarks only. */
   readonly sync: boolean;
-  /** True: the folder is not synced when a new piece has come to it, which is a bug. */
+  /** Skips the folder sync after creating a segment, for the bug skip-folder-sync. */
   readonly skipFolderSync?: boolean;
-  /** So long what is written waits for its fsync, ms: for the bug ack-before-fsync, where nobody waits for that. */
+  /** Delays each fsync by this many milliseconds, for the bug ack-before-fsync. */
   readonly idleMs?: number;
-  /** Gets what becomes durable. */
+  /** Receives data as it becomes durable. */
   readonly copy?: DurableCopy | undefined;
 }
 
 /** Records that are written together. */
 interface Batch {
   readonly bytes: Buffer[];
-  /** They are the first of a new piece. */
+  /** Whether the batch starts a new segment. */
   readonly begins: boolean;
-  /** Of the last. */
+  /** The LSN and sequence number of the last record. */
   lsn: number;
   seq: number;
 }
@@ -66,10 +63,10 @@ const REMEDY =
   'Replace it by a new node with an empty disk and a new id; keep the file for inspection.';
 
 /**
- * The write-ahead log: checksummed records, appended, with group commit. While one write and its fsync are under way,
- * further records collect; then they go out together. It is in pieces, each of which begins with a checkpoint, so that
- * what lies before a snapshot can be removed; only the last is written to, and it is begun when those before it are
- * durable as a whole.
+ * An append-only write-ahead log with checksummed records and group commit. Records that arrive during a write and its
+ * fsync go out together in the next one. The log is split into segments ("pieces") that each start with a checkpoint,
+ * so that data before a snapshot can be deleted. Only the last segment is written to, and it is created only after all
+ * earlier ones are durable.
  */
 export class Wal<R> {
   readonly counters: WalCounters = { writes: 0, fsyncs: 0, bytes: 0 };
@@ -77,15 +74,15 @@ export class Wal<R> {
   readonly #options: WalOptions<R>;
   readonly #waiter: Waiter;
   #file: OpenFile;
-  /** There is none without fsyncs. */
+  /** Undefined if fsync is disabled. */
   #mark: MarkFile | undefined;
-  /** Where the log ends as far as it is durable. */
+  /** The end of the durable part of the log. */
   #end: Mark;
   #batches: Batch[] = [];
   #begun: { readonly generation: number; readonly done: () => void }[] = [];
-  /** The piece that the records to come belong to. */
+  /** The segment that new records go to. */
   #generation: number;
-  /** The number of the newest record in it. */
+  /** The sequence number of that segment's newest record. */
   #seq: number;
   #busy = false;
   #failed = false;
@@ -98,14 +95,13 @@ export class Wal<R> {
     this.#generation = end.generation;
     this.#seq = end.seq;
     this.#options = options;
-    // Nothing is lost on a full disk: nobody is told that it is written, and a leader that waits for too long steps
-    // down.
+    // Waiting on a full disk is safe. The write is not acknowledged, and a leader that waits too long steps down.
     this.#waiter = { onFull: options.onFull, sleep: options.sleep, over: () => this.#closed };
   }
 
   /**
-   * Opens the pieces of the log and reads them. Throws ServerError (data) for corruption that is no torn tail, and for
-   * pieces that are missing.
+   * Opens and reads the log. Throws a ServerError (data) for a missing segment, or for any damage other than a torn
+   * tail.
    */
   static open<R>(folder: string, options: WalOptions<R>): OpenedWal<R> {
     const { files, from } = options;
@@ -123,7 +119,7 @@ export class Wal<R> {
       const tornBytes = bytes.length - end.bytes;
       if (tornBytes > 0) file.truncate(end.bytes);
       const wal = new Wal(folder, file, end, options);
-      // An earlier life may have written what it did not live to sync, and from here on promises are built upon it.
+      // The previous incarnation may have crashed before syncing these records, and new promises will depend on them.
       if (options.sync) {
         const whole = bytes.subarray(0, end.bytes);
         rewrite(files, path, whole, durable?.generation === last ? durable.bytes : 0);
@@ -136,15 +132,15 @@ export class Wal<R> {
     }
   }
 
-  /** The piece that the records to come belong to. */
+  /** The segment that new records go to. */
   get generation(): number {
     return this.#generation;
   }
 
   /**
-   * Takes records over; `onDurable` tells when they are on disk, all of them. `begins`: they are the first of a new
-   * piece. What is too much for one record on disk goes into several, in order and in one batch. A torn write may then
-   * leave the first of them: like any prefix of what was appended, nobody was told of it.
+   * Queues records, and calls `onDurable` once they are all on disk. `begins` starts a new segment. An oversized append
+   * is split into several disk records within one batch. A torn write may keep only the first few, which is safe
+   * because none of them was acknowledged.
    */
   append(lsn: number, records: readonly R[], begins = false): void {
     if (this.#failed || this.#closed) return;
@@ -164,13 +160,13 @@ export class Wal<R> {
     if (!this.#busy) this.#next(undefined);
   }
 
-  /** Resolves when a piece has been begun, durably. */
+  /** Resolves once the given segment has been durably started. */
   begun(generation: number): Promise<void> {
     if (this.#end.generation >= generation) return Promise.resolve();
     return new Promise((done) => this.#begun.push({ generation, done }));
   }
 
-  /** Writes and syncs what waits, and closes the file. */
+  /** Syncs and closes the files, unless a write is in progress or has failed. Queued records are not written. */
   close(): void {
     if (this.#closed) return;
     this.#closed = true;
@@ -185,7 +181,7 @@ export class Wal<R> {
     this.#file.close();
   }
 
-  /** Writes out the next batch, if one waits. While it is on its way, the one before is told to be durable. */
+  /** Starts writing the next batch, if any, and then reports the previous one as durable. */
   #next(written: Batch | undefined): void {
     const next = this.#closed ? undefined : this.#batches.shift();
     this.#busy = next !== undefined;
@@ -193,7 +189,7 @@ export class Wal<R> {
     if (written !== undefined) this.#tell(written);
   }
 
-  /** By callbacks where that will do, as it nearly always will: promises for every write show. */
+  /** Uses callbacks in the common case, because a promise per write has a measurable cost. */
   #writeOut(batch: Batch): void {
     const { sync, idleMs = 0 } = this.#options;
     const bytes = batch.bytes.length === 1 ? (batch.bytes[0] as Buffer) : Buffer.concat(batch.bytes);
@@ -228,7 +224,7 @@ export class Wal<R> {
     );
   }
 
-  /** After a failed fsync nobody knows what is on disk ("fsyncgate", 2018): never try again, stop. */
+  /** After a failed fsync, the disk contents are unknown ("fsyncgate", 2018). Stop instead of retrying. */
   #fail(error: Error): void {
     this.#busy = false;
     this.#failed = true;
@@ -236,8 +232,8 @@ export class Wal<R> {
   }
 
   /**
-   * A batch that begins a piece, or for which there was no space from an offset on (`failed`), or that is not synced at
-   * once.
+   * The slow path, for a batch that starts a segment, ran out of space at `offset` (`failed`), or is not synced
+   * immediately.
    */
   async #writeInSteps(batch: Batch, bytes: Buffer, offset: number, failed?: Error): Promise<void> {
     const { files, sync, copy, skipFolderSync, sleep, idleMs = 0 } = this.#options;
@@ -261,7 +257,7 @@ export class Wal<R> {
     const before = batch.begins ? { generation: this.#end.generation + 1, bytes: 0 } : this.#end;
     this.#end = { generation: before.generation, seq: batch.seq, bytes: before.bytes + bytes.length };
     if (!sync) return;
-    // Before anyone is told: nothing is acknowledged that the mark, and the copy above, do not cover.
+    // Update the mark first, so that it and the durable copy cover everything that is acknowledged.
     try {
       this.#mark?.write(this.#end);
     } catch (error) {
@@ -273,7 +269,7 @@ export class Wal<R> {
     return whenThereIsSpace(() => this.#mark?.write(this.#end), this.#waiter, failed);
   }
 
-  /** What comes goes to a new file. The one before is durable as a whole. */
+  /** Switches to a new segment file. The previous one is fully durable. */
   #nextPiece(): void {
     const generation = this.#end.generation + 1;
     const file = this.#options.files.open(join(this.#folder, pieceName(generation)), 'ax');
@@ -291,7 +287,7 @@ export class Wal<R> {
     for (const { done } of begun) done();
   }
 
-  /** The last piece as it was recovered becomes durable, and the mark with it. */
+  /** Makes the recovered last segment and its mark durable. */
   #syncAll(bytes: Buffer): void {
     this.#file.sync();
     const { files, copy } = this.#options;
@@ -302,9 +298,7 @@ export class Wal<R> {
   }
 }
 
-/**
- * The highest of the pieces from one on, all of which must be there. Throws ServerError (data) for one that is missing.
- */
+/** Returns the number of the last segment. Throws a ServerError (data) if any segment since `from` is missing. */
 function lastPiece(
   folder: string,
   mark: Mark | undefined,
@@ -320,7 +314,7 @@ function lastPiece(
   );
 }
 
-/** The records of a piece that others follow. */
+/** Reads a segment other than the last, which must be complete. */
 function readWholePiece<R>(
   folder: string,
   generation: number,
@@ -340,7 +334,7 @@ function readWholePiece<R>(
   return recordsOf(path, scan, schema);
 }
 
-/** Throws ServerError (data) unless the piece holds all that was durable. */
+/** Throws a ServerError (data) if the segment has lost durable records. */
 function refuseDamage(path: string, scan: LogScan, end: Mark, mark: Mark | undefined): void {
   if (scan.kind === 'corrupt')
     throw new ServerError(
@@ -377,9 +371,8 @@ function recordsOf<R>(path: string, scan: LogScan, schema: z.ZodType<R[]>): read
 }
 
 /**
- * Writes the same bytes again, from an offset on. After a failed fsync the kernel keeps what it could not write in its
- * cache as clean: it is read as if it were there, and the next fsync would succeed without writing it ("fsyncgate",
- * 2018).
+ * Rewrites the bytes from an offset onward. After a failed fsync, the kernel marks the unwritten pages as clean. Reads
+ * still return them, and the next fsync would succeed without writing them ("fsyncgate", 2018).
  */
 function rewrite(files: FileSystem, path: string, bytes: Buffer, from: number): void {
   if (from < bytes.length) withFile(files.open(path, 'r+'), (file) => file.write(bytes.subarray(from), from));

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 
-/** A frame: length (u32, big-endian) and so many bytes of UTF-8 JSON. A larger one is an error of the sender. */
+/** Maximum frame size. A frame is a length (u32, big-endian) followed by that many bytes of UTF-8 JSON. */
 export const MAX_FRAME_BYTES = 32 * 1024 * 1024;
 const HEADER = 4;
 
@@ -12,12 +12,12 @@ export function encodeFrame(text: string): Buffer {
   return frame;
 }
 
-/** Cuts a stream of chunks into frames. Throws RangeError for a frame above the limit. */
+/** Splits a stream of chunks into frames. Throws a RangeError for an oversized frame. */
 export class FrameReader {
   #chunks: Buffer[] = [];
   #size = 0;
 
-  /** Takes a chunk and gives the texts of the frames that are whole now. */
+  /** Consumes a chunk and returns the text of each frame that is now complete. */
   push(chunk: Buffer): readonly string[] {
     this.#chunks.push(chunk);
     this.#size += chunk.length;
@@ -51,7 +51,7 @@ export class FrameReader {
 /** Bumped when messages change in a way that older nodes do not understand. */
 export const PROTOCOL_VERSION = 6;
 
-/** The first frame on a connection: who speaks to whom, of which cluster, and what its members were at first. */
+/** The first frame on a connection. It names the sender, the recipient, the cluster and its initial membership. */
 export const helloSchema = z.strictObject({
   type: z.literal('hello'),
   version: z.literal(PROTOCOL_VERSION),

@@ -11,7 +11,7 @@ export async function serveHttp({ listen, maxBodyBytes, respond }: ClientApi): P
   await listening(server, listen, '--client');
 }
 
-/** Reads the body of a request. Undefined: it has more than `maxBytes`. Says nothing if the request breaks off. */
+/** Reads a request body, passing undefined if it exceeds `maxBytes`. `done` is not called if the request is aborted. */
 function readBody(request: IncomingMessage, maxBytes: number, done: (body: string | undefined) => void): void {
   const chunks: Buffer[] = [];
   let size = 0;
@@ -23,7 +23,7 @@ function readBody(request: IncomingMessage, maxBytes: number, done: (body: strin
   request.on('end', () => done(size <= maxBytes ? Buffer.concat(chunks).toString('utf8') : undefined));
 }
 
-/** Answers, unless that was done or nobody is there any more. */
+/** Sends the response, unless one was already sent or the client has disconnected. */
 function send(response: ServerResponse, { status, body, contentType }: Answer): void {
   if (response.destroyed || response.headersSent) return;
   const text = contentType === undefined ? `${JSON.stringify(body)}\n` : String(body);

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { makeLog } from '../log.js';
 import { PeerLink } from './peer-link.js';
 
-it('a peer that is lost for long is dialled rarely, until it calls or a connection has held', async () => {
+it("a long-unreachable peer is dialed rarely, until it connects or a connection stays up", async () => {
   let calls = 0;
   let answer = (socket: Socket): unknown => socket.destroy();
   const server = createServer((socket) => {
@@ -26,7 +26,7 @@ it('a peer that is lost for long is dialled rarely, until it calls or a connecti
     await sleep(ms);
     return calls - before;
   };
-  // One that hangs up at once is no better than one that is not there: another node may live at its address.
+  // A peer that hangs up immediately counts as unreachable, since another node may have its address.
   expect(await callsWithin(350)).toBeGreaterThan(2);
   await sleep(600);
   expect(await callsWithin(500)).toBe(0);

@@ -3,23 +3,22 @@ import type { Endpoint } from '../../../src/index.js';
 import type { Log } from '../log.js';
 import { encodeFrame, PROTOCOL_VERSION } from './frames.js';
 
-/** Reconnection backs off from the first to the second, milliseconds. */
+/** The minimum and maximum reconnection backoff, in milliseconds. */
 const RETRY_MS = [20, 200] as const;
 /**
- * To a peer with which no connection has held for the first, it is dialled every so often as the second says,
- * milliseconds. It may have left the cluster, and its number is never given again; but the link is not dropped: a
- * member that is down for long looks the same, only the core knows who is a member where, and one that was removed asks
- * what has become of it and is to be answered.
+ * After `lostMs` without a stable connection, a peer is dialed only every `retryMs`. It may have left the cluster for
+ * good, but the link is kept: a member that is down looks the same, only the core knows the membership, and a removed
+ * node needs a reply to learn of its removal.
  */
 const PATIENCE = { lostMs: 60_000, retryMs: 5000 } as const;
-/** A connection that has held for so long was a good one. */
+/** A connection counts as stable after this long. */
 const STEADY_MS = 1000;
-/** So much may wait for a peer; beyond it the oldest is dropped, which Paxos tolerates. */
+/** Maximum bytes queued per peer. Beyond this, the oldest messages are dropped, which Paxos tolerates. */
 const QUEUE_BYTES = 16 * 1024 * 1024;
-/** A connection on which nothing could be written for so long although something waits is given up. */
+/** A connection is closed if pending data makes no progress for this long. */
 const STALLED_MS = 2000;
 
-/** The way to one peer: messages are sent on a connection that this node dials, and in order as long as it lasts. */
+/** The outgoing connection to one peer. Messages stay in order for as long as a connection lasts. */
 export class PeerLink {
   readonly #hello: Buffer;
   readonly #address: Endpoint;
@@ -33,7 +32,7 @@ export class PeerLink {
   #timer: NodeJS.Timeout | undefined;
   #lastProgress = 0;
   #connectedMs = 0;
-  /** When a connection last was a good one, or when the first was tried. */
+  /** When the link last had a stable connection, or when it was created. */
   #goodMs = performance.now();
   readonly #patience: Readonly<Record<keyof typeof PATIENCE, number>>;
   #closed = false;
@@ -73,14 +72,13 @@ export class PeerLink {
     }
   }
 
-  /** Writes what was sent since the last call, as one piece. `now` is the monotonic clock, milliseconds. */
+  /** Writes all queued messages at once. `now` is the monotonic clock, in milliseconds. */
   flush(now: number): void {
     const socket = this.#socket;
     if (socket === undefined || !this.#ready || this.#queue.length === 0) return;
     if (socket.writableLength === 0) this.#lastProgress = now;
     else if (socket.writableNeedDrain) {
-      // The peer, or the way to it, takes nothing: what waits here may grow old, what is in the socket cannot be taken
-      // back.
+      // The peer or the link is stalled. Keep messages in the queue, where old ones can still be dropped.
       if (now - this.#lastProgress > STALLED_MS) socket.destroy();
       return;
     }
@@ -90,7 +88,7 @@ export class PeerLink {
     socket.write(bytes);
   }
 
-  /** The peer has called: it is there, whatever was found out when it was last dialled. */
+  /** Reconnects immediately, because an incoming connection shows that the peer is up. */
   wake(): void {
     if (this.#timer === undefined || this.#closed) return;
     clearTimeout(this.#timer);
@@ -121,7 +119,7 @@ export class PeerLink {
       this.#connectedMs = performance.now();
       socket.write(this.#hello);
     });
-    // The peer says nothing on this connection; reading notices its end.
+    // The peer sends nothing on this connection, but reading detects when it closes.
     socket.resume();
     socket.on('error', (error) =>
       this.#log.debug('peer connection failed', { peer: this.#name, error: error.message }),
@@ -130,7 +128,7 @@ export class PeerLink {
   }
 
   #reconnect(): void {
-    // Whoever hangs up at once is not asked again at once.
+    // Reset the backoff only after a stable connection.
     const now = performance.now();
     if (this.#ready && now - this.#connectedMs > STEADY_MS) {
       this.#retryMs = RETRY_MS[0];
@@ -138,7 +136,7 @@ export class PeerLink {
     }
     this.#ready = false;
     if (this.#closed) return;
-    // What was meant for the broken connection is old news to whoever answers next.
+    // Messages queued for the broken connection would be stale on the next one.
     this.#queue = [];
     this.#queued = 0;
     this.#timer = setTimeout(() => this.#connect(), this.#retryMs);

@@ -5,7 +5,7 @@ import type { PeerTransport, TransportOptions } from '../machine.js';
 import { FrameReader, helloSchema } from './frames.js';
 import { PeerLink } from './peer-link.js';
 
-/** A stranger must say hello within so long, milliseconds. */
+/** Time allowed for a new connection to send its hello, in milliseconds. */
 const HELLO_MS = 5000;
 
 /** Messages between nodes as length-prefixed JSON frames over TCP: one connection for each direction of each pair. */
@@ -24,7 +24,7 @@ export class Transport<M> implements PeerTransport<M> {
     for (const [peer, address] of options.peers) this.reach(peer, address);
   }
 
-  /** Listens. Throws ServerError if the address is taken. */
+  /** Starts listening. Throws a ServerError if the address is in use. */
   static async open<M>(options: TransportOptions<M>): Promise<Transport<M>> {
     const transport = new Transport(options);
     try {
@@ -36,7 +36,6 @@ export class Transport<M> implements PeerTransport<M> {
     return transport;
   }
 
-  /** Connects to a node, unless that is done already. */
   reach(peer: number, address: Endpoint): void {
     if (peer === this.#options.self || this.#links.has(peer)) return;
     this.#links.set(peer, new PeerLink(this.#options, peer, address, this.#options.log));
@@ -46,12 +45,10 @@ export class Transport<M> implements PeerTransport<M> {
     this.#links.get(to)?.send(message);
   }
 
-  /** Lets go what was sent in this turn. */
   flush(now: number): void {
     for (const link of this.#links.values()) link.flush(now);
   }
 
-  /** Messages dropped because a peer took nothing for too long. */
   get dropped(): number {
     return [...this.#links.values()].reduce((sum, link) => sum + link.dropped, 0);
   }
@@ -88,7 +85,7 @@ export class Transport<M> implements PeerTransport<M> {
           );
       } catch (error) {
         if (error instanceof ServerError) throw error;
-        // One that was here before under another number is looked for until all know that it is gone.
+        // Peers keep dialing this address's previous node ID until they learn that it is gone, so do not warn.
         this.#options.log[error instanceof WrongNumber ? 'debug' : 'warn'](
           'closing a connection for what came in on it',
           { from: from ?? 'unknown', error: (error as Error).message.slice(0, 300) },
@@ -99,8 +96,8 @@ export class Transport<M> implements PeerTransport<M> {
   }
 
   /**
-   * Who speaks. Throws if it is nobody of this cluster, or takes this node for another. It need not be a member: the
-   * core knows who is.
+   * Returns the sender's ID. Throws if it belongs to another cluster or expects another node. Membership is checked by
+   * the core.
    */
   #greet(text: string): number {
     const hello = helloSchema.parse(JSON.parse(text));

@@ -2,7 +2,7 @@ import type { CoreBug } from '../../paxos/core/index.js';
 
 const SPLIT = 'Two values are chosen for one key.';
 
-/** The switchable bugs of the single decree: each drops one clause of the protocol. */
+/** The switchable bugs of single-decree Paxos. Each drops one rule of the protocol. */
 export const SYNOD_BUGS = [
   {
     name: 'own-value-after-prepare',

@@ -35,14 +35,14 @@ class Solo {
     this.#sync();
   }
 
-  /** Proposes, with all that is written at once durable; gives the ballot of the prepare. */
+  /** Proposes a value, making all writes durable immediately. Returns the ballot of the prepare. */
   propose(value: string): Ballot {
     this.#take(this.#synod.step({ kind: 'propose', now: 0, requestId: 1, key: 'k', value }));
     this.#sync();
     return this.taken('prepare')[0]?.ballot ?? b(0, 0);
   }
 
-  /** Lets the time pass in which a proposer that was preempted pauses. */
+  /** Advances time past a preempted proposer's backoff. */
   wait(now: number): void {
     this.#take(this.#synod.step({ kind: 'tick', now }));
     this.#sync();
@@ -73,7 +73,7 @@ class Solo {
   }
 }
 
-/** The same interleaving without and with a bug: what comes out, in each case. */
+/** Runs the same interleaving without and with a bug, and returns both results. */
 function both<T>(
   bug: BugName,
   run: (make: (nodes: number, records?: readonly SynodRecord[]) => Solo) => T,
@@ -89,8 +89,8 @@ function both<T>(
   return [run(maker([])), run(maker([bug]))];
 }
 
-describe('acceptors: the rule, and what comes of dropping it', () => {
-  it('promise-lower-ballot: a promise never sinks', () => {
+describe("acceptor rules, with and without their bugs", () => {
+  it("promise-lower-ballot: the promised ballot never decreases", () => {
     const ran = both('promise-lower-ballot', (make) => {
       const solo = make(3);
       for (const ballot of [b(7, 3), b(5, 2)]) solo.receive(ballot.node, { type: 'prepare', key: 'k', ballot });
@@ -103,7 +103,7 @@ describe('acceptors: the rule, and what comes of dropping it', () => {
     ]);
   });
 
-  it('ballot-without-node-id: of two ballots of one round an acceptor keeps to the higher', () => {
+  it("ballot-without-node-id: the node ID orders ballots of the same round", () => {
     const ran = both('ballot-without-node-id', (make) => {
       const solo = make(3);
       for (const node of [3, 2]) solo.receive(node, { type: 'prepare', key: 'k', ballot: b(5, node) });
@@ -123,7 +123,7 @@ describe('acceptors: the rule, and what comes of dropping it', () => {
   it.each([
     ['in one life', (solo: Solo) => solo],
     ['after a restart', (solo: Solo, make: (records: readonly SynodRecord[]) => Solo) => make(solo.written)],
-  ])('accept-no-promise-bump: to accept is to promise, %s', (_, later) => {
+  ])("accept-no-promise-bump: accepting a value also promises its ballot, %s", (_, later) => {
     const ran = both('accept-no-promise-bump', (make) => {
       const first = make(3);
       first.receive(3, { type: 'accept', key: 'k', ballot: b(5, 3), value: 'new' });
@@ -135,8 +135,8 @@ describe('acceptors: the rule, and what comes of dropping it', () => {
   });
 });
 
-describe('proposers: the rule, and what comes of dropping it', () => {
-  it('ballot-reuse-after-restart: no ballot is used in two lives', () => {
+describe("proposer rules, with and without their bugs", () => {
+  it("ballot-reuse-after-restart: no ballot is used by two incarnations", () => {
     const ran = both('ballot-reuse-after-restart', (make) => {
       const first = make(3);
       const used = first.propose('a');
@@ -159,7 +159,7 @@ describe('proposers: the rule, and what comes of dropping it', () => {
     expect(ran).toEqual([0, 1]);
   });
 
-  it('tally-across-ballots: what was accepted in an earlier ballot may have been another value', () => {
+  it("tally-across-ballots: a vote from an earlier ballot may be for a different value", () => {
     const ran = both('tally-across-ballots', (make) => {
       const solo = make(5);
       const early = solo.propose('a');

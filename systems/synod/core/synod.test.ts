@@ -14,7 +14,7 @@ interface Node {
   readonly id: number;
   synod: Synod | undefined;
   life: number;
-  /** On disk, and on the way there. */
+  /** The durable records, and the writes in progress. */
   disk: SynodRecord[];
   writes: { readonly lsn: number; readonly records: readonly SynodRecord[] }[];
 }
@@ -23,12 +23,12 @@ interface Chaos {
   readonly seed: number;
   readonly nodes?: number;
   readonly bugs?: readonly string[];
-  /** Of a hundred steps, so many are crashes, lost messages, and second copies. */
+  /** The percentage of steps that are crashes, lost messages and duplicates. */
   readonly crashes?: number;
   readonly losses?: number;
   readonly copies?: number;
   readonly steps?: number;
-  /** How many steps a millisecond has: more steps, less time for pauses to pass. */
+  /** Steps per millisecond. With more steps, backoffs take more of the run. */
   readonly stepsPerMs?: number;
 }
 
@@ -39,10 +39,7 @@ interface Outcome {
   readonly preemptions: number;
 }
 
-/**
- * Nodes whose messages arrive in any order, at any time, once, twice or never, and which crash and start again with
- * what is on their disks.
- */
+/** Runs nodes that crash and restart from disk, on a network that delays, reorders, duplicates and drops messages. */
 function chaos({
   seed,
   nodes = 3,
@@ -97,7 +94,7 @@ function chaos({
     const dice = below(100);
     if (dice < crashes) {
       preemptions += node.synod?.counters.preemptions ?? 0;
-      // Of the writes under way some may have come down.
+      // Some of the writes in progress may have reached the disk.
       const left = below(node.writes.length + 1);
       node.disk.push(...node.writes.slice(0, left).flatMap(({ records }) => records));
       node.writes = [];
@@ -126,17 +123,17 @@ function chaos({
   return { answers, proposed, preemptions };
 }
 
-/** Keys for which clients were told different values, or one that nobody proposed. */
+/** Returns the keys for which clients saw different values, or a value that was never proposed. */
 function splits({ answers, proposed }: Outcome): readonly string[] {
   return [...answers]
     .filter(([, values]) => new Set(values).size > 1 || values.some((value) => !proposed.has(value)))
     .map(([key]) => key);
 }
 
-/** Those that need several things to come together: mutants.test.ts has the interleavings. */
+/** Bugs that need a precise interleaving. They are covered in mutants.test.ts. */
 const DIRECTED: ReadonlySet<string> = new Set(['accept-no-promise-bump', 'tally-across-ballots']);
 
-/** Where bugs like to show themselves, unless it is anywhere. */
+/** Settings for bugs that the defaults rarely expose. */
 const SURROUNDINGS: Readonly<Record<string, Partial<Chaos>>> = {
   'forget-promise': { crashes: 4 },
   'forget-accepted': { crashes: 4 },
@@ -148,7 +145,7 @@ const SEEDS = Array.from({ length: 150 }, (_, i) => i + 1);
 
 describe('single-decree Paxos', () => {
   it.each([1, 2, 3, 4, 5])(
-    'of %d nodes decides each key once, whatever is lost, repeated, reordered and crashes',
+    "with %d nodes decides each key once despite loss, duplication, reordering and crashes",
     (nodes) => {
       let decided = 0;
       for (const seed of SEEDS) {
@@ -160,7 +157,7 @@ describe('single-decree Paxos', () => {
     },
   );
 
-  it('is safe, and gets on, when proposers duel', () => {
+  it("stays safe and makes progress when proposers duel", () => {
     const duel = { nodes: 5, crashes: 0, losses: 0, copies: 0, steps: 4000, stepsPerMs: 20 };
     const run = (bugs: readonly string[]): { readonly decided: number; readonly preemptions: number } => {
       const outcomes = SEEDS.slice(0, 40).map((seed) => chaos({ ...duel, seed, bugs }));
@@ -176,7 +173,7 @@ describe('single-decree Paxos', () => {
   });
 
   it.each(SYNOD_BUGS.filter(({ name, kind }) => kind === 'safety' && !DIRECTED.has(name)).map(({ name }) => name))(
-    '%s shows itself to clients',
+    "%s is visible to clients",
     (name) => {
       const shown = Array.from({ length: 3000 }, (_, i) => i + 1).some(
         (seed) =>

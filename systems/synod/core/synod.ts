@@ -1,21 +1,20 @@
 /**
- * Paxos for single decrees, as Lamport's "Paxos Made Simple" has it: every key is decided once, by a run of the
- * protocol of its own. No leader, no log: a node at which a client proposes is a proposer of the key until it is
- * decided. As in the core of Multi-Paxos nothing in here reads a clock, draws from a shared source of randomness or
- * touches a socket or a disk.
+ * Single-decree Paxos, as in Lamport's "Paxos Made Simple". Each key is decided once, by its own instance of the
+ * protocol. There is no leader or log: a node that receives a client's proposal acts as a proposer until the key is
+ * decided. Like the Multi-Paxos core, this code never uses a clock, a shared source of randomness, a socket or a disk.
  */
 import { compareBallots, NO_BALLOT, sameBallot, type Ballot, type Json, type NodeId } from '../../paxos/core/index.js';
 import { CoreRandom } from '../../paxos/core/random.js';
 import type { SynodConfig, SynodEffect, SynodEvent, SynodMessage, SynodRecord, SynodReply, Vote } from './types.js';
 
-/** What a node counts, from its start on. */
+/** A node's event counts since startup. */
 export interface SynodCounters {
   prepares: number;
   nacks: number;
-  /** Own ballots that somebody preempted. */
+  /** This node's ballots that were preempted. */
   preemptions: number;
   retransmissions: number;
-  /** Values of others that a proposer found and had to go on with. */
+  /** Previously accepted values that this proposer had to adopt. */
   adopted: number;
   decided: number;
   unknownReplies: number;
@@ -24,10 +23,10 @@ export interface SynodCounters {
 interface Proposal {
   readonly ballot: Ballot;
   readonly promises: Map<NodeId, Vote | undefined>;
-  /** In phase 2: what is proposed, and who has accepted it. */
+  /** In phase 2, the proposed value and the nodes that have accepted it. */
   value: Json | undefined;
   readonly accepted: Set<NodeId>;
-  /** How many acknowledgements have come, whosever they are: for the bug count-acks-not-nodes. */
+  /** The number of acknowledgments including duplicates, for the bug count-acks-not-nodes. */
   acks: number;
   sentAt: number;
 }
@@ -52,7 +51,7 @@ interface Decree {
   retryAt: number | undefined;
 }
 
-/** A node: acceptor of all keys, proposer of those that its clients propose for. */
+/** A node, which is an acceptor for all keys and a proposer for its clients' keys. */
 export class Synod {
   readonly counters: SynodCounters = {
     prepares: 0,
@@ -66,7 +65,7 @@ export class Synod {
   readonly #config: SynodConfig;
   readonly #random: CoreRandom;
   readonly #decrees = new Map<string, Decree>();
-  /** Keys with waiters: the others need no time. */
+  /** The keys with pending requests. Only these need ticks. */
   readonly #busy = new Set<Decree>();
   #now: number;
   #effects: SynodEffect[] = [];
@@ -74,9 +73,7 @@ export class Synod {
   #durable = 0;
   #deferred: { readonly lsn: number; readonly run: () => void }[] = [];
 
-  /**
-   * A node as it is after a start: all it knows are the records of its disk, in the order in which they were written.
-   */
+  /** Recovers a node from its disk records, given in write order. */
   constructor(config: SynodConfig, records: readonly SynodRecord[], now: number) {
     this.#config = config;
     this.#random = new CoreRandom(config.seed);
@@ -84,7 +81,7 @@ export class Synod {
     for (const record of records) this.#replay(record);
   }
 
-  /** Takes in one event and gives what is to be done, in order. */
+  /** Processes one event and returns the effects to perform, in order. */
   step(event: SynodEvent): readonly SynodEffect[] {
     this.#now = Math.max(this.#now, event.now);
     if (event.kind === 'tick') for (const decree of this.#busy) this.#tick(decree);
@@ -96,7 +93,7 @@ export class Synod {
     return effects;
   }
 
-  /** The number of keys that this node knows the decision of. */
+  /** The number of keys that this node knows to be decided. */
   get decisions(): number {
     return [...this.#decrees.values()].filter(({ decided }) => decided !== undefined).length;
   }
@@ -128,7 +125,7 @@ export class Synod {
     }
   }
 
-  /** An acceptor promises a ballot that is higher than all it has promised. */
+  /** An acceptor promises a ballot unless it has promised a higher one. */
   #onPrepare(decree: Decree, from: NodeId, ballot: Ballot): void {
     if (this.#rank(ballot, decree.promised) < 0 && !this.#has('promise-lower-ballot'))
       return this.#refuse(decree, from, ballot);
@@ -138,7 +135,7 @@ export class Synod {
     );
   }
 
-  /** It accepts in every ballot but those that are lower than its promise. */
+  /** An acceptor accepts a value unless it has promised a higher ballot. */
   #onAccept(decree: Decree, from: NodeId, ballot: Ballot, value: Json): void {
     if (this.#rank(ballot, decree.promised) < 0 && !this.#has('accept-below-promise'))
       return this.#refuse(decree, from, ballot);
@@ -180,7 +177,7 @@ export class Synod {
     if (decree.proposal === undefined && decree.retryAt === undefined) this.#begin(decree);
   }
 
-  /** Phase 1, with a ballot that was never used: the own promise is durable before anybody hears of it. */
+  /** Starts phase 1 with a fresh ballot. This node's own promise is durable before any prepare is sent. */
   #begin(decree: Decree): void {
     const above = this.#has('ballot-reuse-after-restart')
       ? decree.highestRound
@@ -206,7 +203,8 @@ export class Synod {
   }
 
   /**
-   * With promises of a majority: proposes what was accepted in the highest ballot, or else what a client here wants.
+   * Once a majority has promised, proposes the value accepted in the highest ballot, or a client's value if there is
+   * none.
    */
   #onPromise(decree: Decree, from: NodeId, ballot: Ballot, accepted: Vote | undefined): void {
     const { proposal } = decree;
@@ -216,7 +214,7 @@ export class Synod {
     const found = this.#highest([...proposal.promises.values()]);
     const value = found?.value ?? decree.waiters[0]?.value;
     if (value === undefined) return this.#abandon(decree);
-    // Somebody else's prepare came between.
+    // Another proposer's prepare has arrived in the meantime.
     if (this.#rank(ballot, decree.promised) < 0 && !this.#has('accept-below-promise')) return this.#preempted(decree);
     if (found !== undefined) this.counters.adopted++;
     proposal.value = value;
@@ -243,8 +241,7 @@ export class Synod {
   }
 
   /**
-   * Two proposers can preempt each other for ever: a random pause, which doubles with every failure, lets one of them
-   * through.
+   * Two proposers can preempt each other forever. A random backoff that doubles with each failure lets one of them win.
    */
   #preempted(decree: Decree): void {
     this.counters.preemptions++;
@@ -286,7 +283,7 @@ export class Synod {
 
   #resend({ key }: Decree, proposal: Proposal): void {
     const { ballot, value, promises, accepted } = proposal;
-    // Before its own promise is durable nobody has heard of it.
+    // The ballot must not be sent until this node's own promise is durable.
     if (!promises.has(this.#config.self)) return;
     proposal.sentAt = this.#now;
     this.counters.retransmissions++;

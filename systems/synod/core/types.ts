@@ -1,19 +1,16 @@
 import type { Ballot, Json, NodeId } from '../../paxos/core/index.js';
 
-/**
- * Messages of one decree, which is named by a key. Every one is plain JSON. The transport may lose, delay, repeat and
- * reorder them.
- */
+/** The messages for one key's decree, all plain JSON. The transport may drop, delay, duplicate and reorder them. */
 export type SynodMessage =
   /** Phase 1a. */
   | { readonly type: 'prepare'; readonly key: string; readonly ballot: Ballot }
-  /** Phase 1b: sent when the promise is durable; with what was accepted last, if anything. */
+  /** Phase 1b: sent when the promise is durable. Includes the last accepted value, if any. */
   | { readonly type: 'promise'; readonly key: string; readonly ballot: Ballot; readonly accepted?: Vote }
   /** Phase 2a. */
   | { readonly type: 'accept'; readonly key: string; readonly ballot: Ballot; readonly value: Json }
-  /** Phase 2b: sent when what was accepted is durable. */
+  /** Phase 2b: sent when the accepted value is durable. */
   | { readonly type: 'accepted'; readonly key: string; readonly ballot: Ballot }
-  /** Refusal of a prepare or accept: a higher ballot is promised. */
+  /** Rejects a prepare or accept because a higher ballot has been promised. */
   | { readonly type: 'nack'; readonly key: string; readonly ballot: Ballot; readonly promised: Ballot }
   /** The value is chosen. */
   | { readonly type: 'decided'; readonly key: string; readonly value: Json };
@@ -24,7 +21,7 @@ export interface Vote {
   readonly value: Json;
 }
 
-/** What an acceptor keeps on disk. */
+/** An acceptor's disk record. */
 export type SynodRecord =
   | { readonly type: 'promised'; readonly key: string; readonly ballot: Ballot }
   | { readonly type: 'accepted'; readonly key: string; readonly ballot: Ballot; readonly value: Json };
@@ -33,16 +30,16 @@ export interface SynodConfig {
   readonly self: NodeId;
   /** All acceptors, self included. */
   readonly nodes: readonly NodeId[];
-  /** What is not answered is sent again after so long, ms; also the unit of the pauses after a preemption. */
+  /** The retransmission interval, in milliseconds. It is also the base of the backoff after a preemption. */
   readonly retryMs: number;
-  /** A proposal without result for so long is answered `unknown`, ms. */
+  /** A proposal with no result after this many milliseconds is answered with `unknown`. */
   readonly requestTimeoutMs: number;
   readonly seed: number;
   /** Names from bugs.ts. */
   readonly bugs: ReadonlySet<string>;
 }
 
-/** `now` is a monotonic clock, ms. */
+/** `now` is a monotonic clock, in milliseconds. */
 export type SynodEvent =
   | { readonly kind: 'tick'; readonly now: number }
   | { readonly kind: 'message'; readonly now: number; readonly from: NodeId; readonly message: SynodMessage }

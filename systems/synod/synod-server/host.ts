@@ -13,10 +13,10 @@ import {
 import type { SynodServerOptions } from './synod-flags.js';
 import { recordsSchema } from './wire.js';
 
-/** How often the core is told the time, milliseconds. */
+/** The tick interval, in milliseconds. */
 const TICK_MS = 5;
 
-/** Hosts the core on a disk, a network and a clock. */
+/** Connects the core to a disk, a network and a clock. */
 export class SynodHost {
   readonly #options: HostOptions<SynodServerOptions>;
   readonly #synod: Synod;
@@ -59,23 +59,23 @@ export class SynodHost {
     log.info('recovered', { records: records.length, tornBytes });
   }
 
-  /** Joins the network: what the core says goes out from now on, and time goes on. */
+  /** Attaches the transport and starts ticking. */
   join(transport: PeerTransport<SynodMessage>): void {
     this.#transport = transport;
     this.#ticker = this.#options.machine.every(TICK_MS, () => this.#event({ kind: 'tick', now: this.#now() }));
   }
 
-  /** Who the nodes are, as text: the same at all of them. */
+  /** The membership as text, which is identical on all nodes. */
   get genesis(): string {
     return `nodes ${nodesOf(this.#options.server).join(', ')}`;
   }
 
-  /** Gives messages of another node to the core. */
+  /** Passes a peer's messages to the core. */
   receive(from: NodeId, messages: readonly SynodMessage[]): void {
     for (const message of messages) this.#event({ kind: 'message', now: this.#now(), from, message });
   }
 
-  /** Proposes a value for a client; the answer is what is chosen. */
+  /** Proposes a client's value, and answers with the chosen value. */
   propose(key: string, value: Json, answer: (reply: SynodReply) => void): void {
     const requestId = ++this.#requests;
     this.#answers.set(requestId, answer);

@@ -3,7 +3,7 @@ import type { Answer, ClientRequest } from '../../shared/machine.js';
 import type { SynodHost } from './host.js';
 import { respond } from './http.js';
 
-/** What a node answers, and the keys that it was asked to decide. */
+/** Returns a node's response, and the keys that it was asked to decide. */
 function asked(request: ClientRequest): { readonly answer: Answer | undefined; readonly keys: readonly string[] } {
   const keys: string[] = [];
   let answer: Answer | undefined;
@@ -19,7 +19,7 @@ describe('a key in a path', () => {
     expect(asked({ method: 'POST', path: '/decide/a%2Fb', body: 1 }).keys).toEqual(['a/b']);
   });
 
-  it('that is no well-formed encoding is refused, and nothing is proposed', () => {
+  it("with malformed encoding is rejected, and nothing is proposed", () => {
     for (const path of ['/decide/%', '/decide/%E0%A4%A', '/decide/%zz']) {
       const { answer, keys } = asked({ method: 'POST', path, body: 1 });
       expect([path, answer?.status, keys]).toEqual([path, 404, []]);

@@ -2,22 +2,22 @@ import type { Json } from '../../paxos/core/index.js';
 import { refusal, type Answer, type ClientRequest } from '../../shared/machine.js';
 import type { SynodHost } from './host.js';
 
-/** A value may be so large, bytes. */
+/** Maximum size of a value, in bytes. */
 export const MAX_BODY_BYTES = 64 * 1024;
 const BAD_BODY = `the body is the value that is proposed: JSON, but not null, of at most ${MAX_BODY_BYTES} bytes`;
 
 /** A node as its clients see it. */
 export interface SynodService {
   readonly host: SynodHost;
-  /** More for GET /status. */
+  /** Extra fields for GET /status. */
   readonly about: { readonly node: number; readonly incarnation: number };
   /** The wall clock, milliseconds since 1970. */
   readonly wallMs: () => number;
 }
 
 /**
- * Answers a request, once: `POST /decide/KEY` with the value that the key is decided to be, when it is known;
- * `GET /status` at once.
+ * Handles a request and calls `answer` exactly once. `POST /decide/KEY` waits for the chosen value, and `GET /status`
+ * responds immediately.
  */
 export function respond(
   request: ClientRequest,
@@ -53,7 +53,7 @@ function keyIn(path: string): string | undefined {
   }
 }
 
-/** Undefined for a body that is too large, is not JSON, or is null, which is what an undecided key holds. */
+/** Returns undefined if the body is too large, is not JSON, or is null (the value of an undecided key). */
 function proposedValue(request: ClientRequest): Json | undefined {
   try {
     return (('text' in request ? JSON.parse(request.text ?? '') : request.body) as Json) ?? undefined;

@@ -9,7 +9,7 @@ import { MAX_BODY_BYTES, respond } from './http.js';
 import { FLAGS, initSchema, serveSchema, USAGE, type SynodServerOptions } from './synod-flags.js';
 import { messageSchema } from './wire.js';
 
-/** One node that decides keys. `POST /decide/KEY` with a JSON value answers the value that is decided. */
+/** One synod node. `POST /decide/KEY` proposes a JSON value and returns the chosen one. */
 export const synodServer: Program = { name: 'synod-server', main };
 
 function main(argv: readonly string[], machine: ServerMachine): number | undefined {
@@ -28,7 +28,7 @@ function main(argv: readonly string[], machine: ServerMachine): number | undefin
 function serve(options: SynodServerOptions, machine: ServerMachine): undefined {
   const { id, cluster, data, client, peer, peers } = options;
   const log = makeLog('info', id, machine);
-  // A simulation traces starts and ends itself.
+  // A simulation already traces process starts and exits.
   const processLog = machine.simulated ? undefined : log;
   const folder = openDataFolder(machine, data, cluster, id, options['durable-copy']);
   const { incarnation } = folder.identity;

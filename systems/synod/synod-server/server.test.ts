@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, describe, expect, it } from 'vitest';
 import { freePorts } from '../../shared/testing/free-ports.js';
 
-/** The program as it is installed; `npm test` builds it first. */
+/** The compiled program, which `npm test` builds first. */
 const PROGRAM = fileURLToPath(new URL('../../../dist/systems/synod/synod-server/main.js', import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), 'faultline-synod-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -35,7 +35,7 @@ async function decide(
 }
 
 describe('three nodes', () => {
-  it('decide a key once, whoever asks and whoever was killed meanwhile', { timeout: 60_000 }, async () => {
+  it("decide a key once, whichever node is asked or killed", { timeout: 60_000 }, async () => {
     const ports = await freePorts(6);
     const address = (i: number): string => `127.0.0.1:${ports[i]}`;
     const start = (i: number): Running => {
@@ -86,7 +86,7 @@ describe('three nodes', () => {
     });
   });
 
-  it('hold their data folders: no second process comes in, and the next life does', { timeout: 60_000 }, async () => {
+  it("lock their data folders against a second process, but not against a restart", { timeout: 60_000 }, async () => {
     const argv = ['--id', '1', '--client', '127.0.0.1:0', '--peer', '127.0.0.1:0', '--data', join(folder, 'held')];
     const start = (): Running => {
       const server = spawnServer(argv);
@@ -118,7 +118,7 @@ describe('three nodes', () => {
       ['--id', '1', '--data', 'x', '--client', '127.0.0.1:0', '--peer', '127.0.0.1:0', '--peers', '2'],
       /--peers: "2" will not do: not ID=HOST:PORT/,
     ],
-  ])('refuse %j in one line', async (argv, message) => {
+  ])("reject %j with a one-line error", async (argv, message) => {
     const { exitCode, stderr } = await spawnServer(argv);
     expect([stderr, exitCode]).toEqual([expect.stringMatching(message), 64]);
     expect(stderr.split('\n').length).toBeLessThanOrEqual(2);

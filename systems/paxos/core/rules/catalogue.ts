@@ -1,9 +1,9 @@
 /**
- * The rules of the protocol that a switchable bug can drop, one file per part. Each rule is a function that follows the
- * catalogue entry of its bug. A replica with a bug switched on runs without its internal assertions, since those would
- * stop it before a client notices.
+ * The protocol rules that a switchable bug can break, with one file per part. Each rule is a function placed after the
+ * catalog entry of its bug. A replica with a bug enabled runs without internal assertions, which would otherwise stop
+ * it before a client noticed.
  *
- * Apart from types, this folder imports only ballot.ts, so that listing the bugs does not load the core.
+ * Apart from types, this folder imports only ballot.ts, so listing the bugs does not load the core.
  */
 import * as durability from './durability.js';
 import * as elections from './elections.js';

@@ -78,7 +78,7 @@ export const NO_PRE_VOTE = bug('no-pre-vote', {
   setting: { leaseMs: 0 },
 });
 
-/** Before it stands for election, a node asks whether the others also miss a leader. */
+/** Before campaigning, a node checks that its peers have also lost contact with the leader. */
 export function holdsPreVote({ config }: ReplicaState): boolean {
   return !hasBug(config, NO_PRE_VOTE) && !hasBug(config, PREPARE_DISRUPTS) && !hasBug(config, NO_BACKOFF);
 }

@@ -3,7 +3,7 @@ import { bugsIn, hasBug } from './bug.js';
 
 const bug = bugsIn('leases');
 
-/** Subtracted from every lease for what clocks do not resolve, ms. */
+/** A margin for clock resolution, subtracted from every lease, in milliseconds. */
 const GRAIN_MS = 1;
 
 export const LEASE_NOT_HONOURED = bug('lease-not-honoured', {
@@ -26,7 +26,7 @@ export const LEASE_FORGOTTEN_ON_RESTART = bug('lease-forgotten-on-restart', {
   setting: { leaseMs: 8000 },
 });
 
-/** Until when a restarted acceptor promises nothing, because a lease that it granted may still be running. */
+/** A restarted acceptor withholds promises until this time, because a lease that it granted may still be valid. */
 export function silentUntil(state: ReplicaState): number {
   return hasBug(state.config, LEASE_FORGOTTEN_ON_RESTART) ? -Infinity : state.silentUntil;
 }

@@ -50,7 +50,7 @@ export const PHASE1_FROM_OWN_TAIL = bug('phase1-from-own-tail', {
   symptom: 'Acknowledged writes are replaced by what a node that lagged behind had accepted.',
 });
 
-/** What the promises report counts in every open slot, including those where the candidate holds a value. */
+/** Reported values count in every open slot, including slots where the candidate holds a value. */
 export function heedsReportFor(state: ReplicaState, slot: Slot): boolean {
   return !hasBug(state.config, PHASE1_FROM_OWN_TAIL) || slot > state.log.last;
 }

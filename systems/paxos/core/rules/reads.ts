@@ -68,7 +68,7 @@ export const READ_INDEX_OLD_ACKS = bug('read-index-old-acks', {
   symptom: 'Stale reads at a deposed leader.',
 });
 
-/** Only heartbeats sent after a read arrived confirm it: the lowest nonce that counts. */
+/** Returns the lowest nonce that confirms a read. Only heartbeats sent after the read arrived count. */
 export function confirmingNonce(state: ReplicaState, leader: Leader): number {
   return hasBug(state.config, READ_INDEX_OLD_ACKS) ? 0 : leader.nonce;
 }

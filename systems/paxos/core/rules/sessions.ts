@@ -42,7 +42,10 @@ export const PREEMPTED_MEANS_FAILED = bugsIn('replies')('preempted-means-failed'
   symptom: 'A write that was reported as failed is read afterwards.',
 });
 
-/** A change of leader fails no request: a proposed one has an unknown outcome, a refused one awaits the next leader. */
+/**
+ * A leader change fails no request. A proposed one has an unknown outcome, and a rejected one waits for the next
+ * leader.
+ */
 export function requestsOutliveLeader(state: ReplicaState): boolean {
   return !hasBug(state.config, PREEMPTED_MEANS_FAILED);
 }

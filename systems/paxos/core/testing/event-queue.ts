@@ -4,7 +4,7 @@ interface Scheduled {
   readonly run: () => void;
 }
 
-/** Virtual time: actions in the order of their time, those of one time in the order in which they were scheduled. */
+/** Runs actions in virtual time. Actions due at the same time run in the order they were scheduled. */
 export class EventQueue {
   readonly #heap: Scheduled[] = [];
   #scheduled = 0;
@@ -15,7 +15,7 @@ export class EventQueue {
     return this.#now;
   }
 
-  /** Schedules an action, not before now. */
+  /** Schedules an action. A time in the past means now. */
   at(time: number, run: () => void): void {
     const item = { at: Math.max(time, this.#now), order: this.#scheduled++, run };
     const heap = this.#heap;
@@ -30,7 +30,7 @@ export class EventQueue {
     heap[hole] = item;
   }
 
-  /** Runs everything up to a time, and moves the clock there. */
+  /** Runs all actions due by `time`, and advances the clock to it. */
   runUntil(time: number): void {
     for (let next = this.#heap[0]; next !== undefined && next.at <= time; next = this.#heap[0]) {
       this.#removeFirst();

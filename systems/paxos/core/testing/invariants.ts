@@ -1,7 +1,4 @@
-/**
- * The invariants of Multi-Paxos, checked from outside after every step (paxos.md 2; the numbers are those of that
- * list).
- */
+/** The invariants of Multi-Paxos, checked externally after every step. Violations start with a label such as I1. */
 import {
   ballotText,
   compareBallots,
@@ -33,7 +30,7 @@ interface Vote {
 }
 
 interface Acceptor {
-  /** The highest promise on its disk, in memory, and told to others. */
+  /** The highest promise on disk, in memory, and sent to other nodes. */
   durable: Ballot;
   memory: Ballot;
   told: Ballot;
@@ -45,7 +42,7 @@ type PromiseReport = Extract<Message, { type: 'promise' }>;
 
 const LIMIT = 20;
 
-/** Collects violations; knows at every moment what is chosen, from the nodes' disks alone. */
+/** Collects violations. It derives the chosen values from the nodes' disks alone. */
 export class InvariantChecker implements SimObserver {
   readonly violations: string[] = [];
   /** Chosen commands by slot, found by counting durable votes. */
@@ -54,16 +51,16 @@ export class InvariantChecker implements SimObserver {
   readonly ballots = new Set<string>();
   readonly #chosenText = new Map<Slot, string>();
   readonly #chosenUpdates = new Set<string>();
-  /** By epoch: members and quorums, as the chosen commands name them. */
+  /** The membership of each epoch, according to the chosen commands. */
   readonly #memberships: Membership[];
   readonly #acceptors = new Map<NodeId, Acceptor>();
   readonly #votes = new Map<Slot, Map<string, Vote>>();
   readonly #proposed = new Map<string, string>();
   readonly #promises = new Map<string, Map<NodeId, PromiseReport>>();
   readonly #requests = new Map<number, Request>();
-  /** What the chosen commands make, at slots where that was asked for. */
+  /** Cached states produced by the chosen commands, by slot. */
   readonly #folds = new Map<Slot, readonly string[]>();
-  /** Slots that ended the epochs. */
+  /** The slots of the stop-signs. */
   readonly #ends: Slot[] = [];
   #cluster: SimCluster | undefined;
 
@@ -71,7 +68,7 @@ export class InvariantChecker implements SimObserver {
     this.#memberships = [initialMembership(initial)];
   }
 
-  /** Epochs that were begun after the first. */
+  /** The number of epochs after the first. */
   get changes(): number {
     return this.#memberships.length - 1;
   }
@@ -96,7 +93,7 @@ export class InvariantChecker implements SimObserver {
     }
   }
 
-  /** I12: a snapshot holds what the chosen commands up to its slot make. */
+  /** I12: a snapshot equals the state produced by the chosen commands up to its slot. */
   saved(node: NodeId, { slot, parts }: NonNullable<Recovered['snapshot']>): void {
     this.#check(
       machineText(machineOf({ slot, parts }, 'first-reply')) === this.#foldTo(slot),
@@ -104,7 +101,7 @@ export class InvariantChecker implements SimObserver {
     );
   }
 
-  /** Also checks leases, which concern several nodes at a moment. */
+  /** Enables the lease check, which needs to see several nodes at once. */
   watch(cluster: SimCluster): void {
     this.#cluster = cluster;
   }
@@ -124,8 +121,8 @@ export class InvariantChecker implements SimObserver {
   }
 
   /**
-   * I11: while a leader may answer by its lease nobody else leads with a barrier that is chosen. By the nodes' own
-   * clocks, at one moment of true time.
+   * I11: while a leader's lease is valid, no higher ballot has an established leader. Each node's clock is read at the
+   * same instant of real time.
    */
   #checkLease(node: NodeId, state: ReplicaState): void {
     const cluster = this.#cluster;
@@ -180,7 +177,7 @@ export class InvariantChecker implements SimObserver {
     if (record.command.kind === 'operation') this.#chosenUpdates.add(updateName(record.command));
   }
 
-  /** I13: nothing is chosen after the end of an epoch but in a later one. */
+  /** I13: slots after a stop-sign are chosen only in later epochs. */
   #begin(end: Slot, membership: Membership): void {
     this.#ends.push(end);
     this.#memberships.push(membership);
@@ -259,7 +256,7 @@ export class InvariantChecker implements SimObserver {
     );
   }
 
-  /** Whether some phase-1 quorum of promises has this value as that of the highest ballot, or has no value. */
+  /** Whether some phase-1 quorum of promises reports this value with the highest ballot, or reports no value. */
   #isJustified(node: NodeId, ballot: Ballot, slot: Slot, value: string): boolean {
     if (this.#chosenText.get(slot) === value) return true;
     const reports: { ballot: Ballot; value: string | undefined }[] = [];
@@ -284,7 +281,7 @@ export class InvariantChecker implements SimObserver {
   }
 
   #checkApplied(node: NodeId, acceptor: Acceptor, state: ReplicaState): void {
-    // What is compacted came with a snapshot.
+    // The compacted slots came from a snapshot.
     if (state.log.first > acceptor.applied + 1) {
       this.#check(
         machineText(state.machine) === this.#foldTo(state.applied),
@@ -302,7 +299,7 @@ export class InvariantChecker implements SimObserver {
     acceptor.applied = state.applied;
   }
 
-  /** The state that the chosen commands up to a slot make; undefined if one of them is not known to be chosen. */
+  /** Returns the state after the chosen commands up to `slot`, or undefined if any is not known to be chosen. */
   #foldTo(slot: Slot): string | undefined {
     const from = Math.max(0, ...[...this.#folds.keys()].filter((known) => known <= slot));
     const parts = this.#folds.get(from);

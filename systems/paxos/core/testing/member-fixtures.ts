@@ -20,7 +20,7 @@ export function next(current: Membership, add: readonly NodeId[], remove: readon
 
 export const end = (membership: Membership): Command => ({ kind: 'reconfigure', membership });
 
-/** What is on the disk of a node that knows that the first epoch has ended. */
+/** The disk records of a node that knows that the first epoch has ended. */
 export function inSecondEpoch(membership: Membership): readonly WalRecord[] {
   return [
     { type: 'accepted', slot: 1, ballot: b(0, 1, 2), command: end(membership) },

@@ -5,8 +5,8 @@ import type { HistoryOp } from './sim-client.js';
 type Outcome = { readonly ok: true; readonly value: Json } | { readonly ok: false };
 
 /**
- * The log executed once more, as plainly as possible: every session's command at its first place only. What clients
- * were told has to agree with it.
+ * A minimal reference implementation that replays the log, executing only the first copy of each session command. The
+ * replies that clients received must agree with it.
  */
 export class ReferenceModel {
   readonly #values = new Map<string, Json>();
@@ -23,7 +23,7 @@ export class ReferenceModel {
     }
   }
 
-  /** Completed operations of sessions whose reply is not what the log says. */
+  /** Returns the completed session operations whose reply disagrees with the log. */
   disagreements(history: readonly HistoryOp[]): string[] {
     return history.flatMap((entry) => {
       if (entry.session === undefined || entry.op.f === 'read' || entry.outcome === 'info') return [];

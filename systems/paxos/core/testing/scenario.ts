@@ -1,4 +1,4 @@
-/** A random run: clients and faults from one seed, then healing, and everything that can be said about the outcome. */
+/** A random run. It derives clients and faults from one seed, heals the cluster, and checks the result. */
 import type { CoreConfig, Json, NodeId, Operation, ReadMode, Reply, Request } from '../index.js';
 import { jsonEqual, machineText } from '../machine.js';
 import { InvariantChecker } from './invariants.js';
@@ -13,19 +13,19 @@ export interface ScenarioOptions extends Omit<SimOptions, 'observer' | 'config'>
   readonly config?: Partial<CoreConfig>;
   readonly faults: readonly FaultKind[];
   readonly clients?: number;
-  /** How the clients in turn read. */
+  /** The read modes, assigned to the clients in turn. */
   readonly reads?: readonly ReadMode[];
   readonly durationMs?: number;
-  /** Time from one fault, or its healing, to the next; uniform between the two. */
+  /** The range of the uniform delay between one injection or healing and the next. */
   readonly faultEveryMs?: readonly [number, number];
   /** Virtual time within which the healed cluster must serve every client's node. */
   readonly healMs?: number;
 }
 
 export interface ScenarioResult {
-  /** Broken invariants, seen from inside. */
+  /** Violations of internal invariants. */
   readonly violations: readonly string[];
-  /** What clients can prove. */
+  /** Anomalies that clients can observe. */
   readonly anomalies: readonly string[];
   /** Whether writes succeed at every node after healing. */
   readonly live: boolean;
@@ -82,7 +82,7 @@ export function runScenario(options: ScenarioOptions): ScenarioResult {
   };
 }
 
-/** Repeats a request at a node until it succeeds; undefined if it does not until then. */
+/** Retries a request at a node until it succeeds. Returns undefined if it has not succeeded by `untilMs`. */
 export function askUntil(
   cluster: SimCluster,
   id: NodeId,
@@ -129,7 +129,7 @@ function startClients(cluster: SimCluster, history: HistoryOp[], options: Scenar
   }
 }
 
-/** Makes and heals faults at random times until the end. */
+/** Injects and heals faults at random times until `untilMs`. */
 function disturb(
   cluster: SimCluster,
   faults: readonly FaultKind[],
@@ -195,8 +195,8 @@ function makeFault(cluster: SimCluster, fault: FaultKind | undefined, untilMs: n
 }
 
 /**
- * Adds a new node, removes one or two, or both at once; asks again until it is done or was tried nine times. Who is
- * removed goes on for a while, and is then taken away.
+ * Adds a node, removes one or two, or does both, with at most nine attempts. A removed node keeps running for a while
+ * before it is retired.
  */
 function changeMembers(cluster: SimCluster, untilMs: number): void {
   const { random } = cluster;
@@ -228,7 +228,7 @@ function changeMembers(cluster: SimCluster, untilMs: number): void {
   ask(8);
 }
 
-/** As an operator would: when a leader is established among members that this one does not belong to. */
+/** Like an operator, retires the node only once a leader is established in a membership that excludes it. */
 function retireWhenSafe(cluster: SimCluster, id: NodeId): void {
   const leader = cluster.leader();
   const state = leader === undefined ? undefined : cluster.state(leader);

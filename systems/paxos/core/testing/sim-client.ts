@@ -10,7 +10,7 @@ export interface HistoryOp {
   completed: number;
   outcome: 'ok' | 'fail' | 'info';
   value: Json;
-  /** With a session: which command it was. */
+  /** Identifies the command, if it belongs to a session. */
   readonly session?: SessionRef;
   /** The last reply, if one came. */
   reply?: Reply;
@@ -25,18 +25,18 @@ export interface Order {
 export interface ClientOptions {
   readonly id: number;
   readonly home: NodeId;
-  /** Whether it uses a session and sends again, to another node perhaps, what got no definite reply. */
+  /** How often a request without a definite reply is retried, possibly at another node. Retries use a session. */
   readonly retries: number;
   readonly timeoutMs: number;
   readonly pauseMs: number;
-  /** Undefined: as the node is configured. */
+  /** Defaults to the node's read mode. */
   readonly via: ReadMode | undefined;
   readonly nextOp: (random: CoreRandom) => Operation;
   /** When it stops, in virtual ms. */
   readonly untilMs: number;
 }
 
-/** A client that has one operation at a time, and writes down what it sees. */
+/** A client that runs one operation at a time and records the results. */
 export class SimClient {
   readonly #cluster: SimCluster;
   readonly #options: ClientOptions;
@@ -70,7 +70,7 @@ export class SimClient {
     this.#invoke(this.#options.nextOp(this.#cluster.random));
   }
 
-  /** Its node, or another if that was taken away. */
+  /** The client's node, or another one if that has been retired. */
   get #home(): NodeId {
     const { ids } = this.#cluster;
     return ids.includes(this.#options.home) ? this.#options.home : (ids[this.#options.id % ids.length] as NodeId);
@@ -125,7 +125,7 @@ export class SimClient {
     this.#later(() => this.#next());
   }
 
-  /** Gives undefined when the reply does not come in time. */
+  /** Calls back with undefined on a timeout. */
   #ask(node: NodeId, request: Request, onReply: (reply: Reply | undefined) => void): void {
     let answered = false;
     const once = (reply: Reply | undefined): void => {

@@ -1,6 +1,6 @@
 /**
- * A cluster of replicas in virtual time: network, disks, crashes and pauses are simulated, everything is decided by one
- * seed, and an observer sees every step.
+ * A cluster of replicas in virtual time, with a simulated network, disks, crashes and pauses. One seed determines the
+ * whole run, and an observer sees every step.
  */
 import {
   createReplica,
@@ -22,34 +22,32 @@ import { EventQueue } from './event-queue.js';
 import { SimNetwork, type NetworkModel } from './sim-network.js';
 import { newNode, type SimNode } from './sim-node.js';
 
-/** What a simulation is made of; the rest of a node's configuration has defaults that suit virtual time. */
+/** Simulation options. The remaining node settings have defaults that suit virtual time. */
 export interface SimOptions {
   readonly nodes: number;
   readonly seed: number;
   readonly bugs?: readonly string[];
   readonly network?: Partial<NetworkModel>;
-  /** Duration of a disk write, uniform between the two, in ms. */
+  /** The range of the uniform duration of a disk write, in milliseconds. */
   readonly diskMs?: readonly [number, number];
   readonly tickMs?: number;
   readonly config?: Partial<CoreConfig>;
   readonly observer?: SimObserver;
-  /**
-   * Whether every node's clock has a zero and a rate of its own, the rate wrong by up to the configured clockErrorRate.
-   */
+  /** Whether each node's clock has its own offset and rate. The rate drifts by at most clockErrorRate. */
   readonly skewedClocks?: boolean;
-  /** Hosts look at the clock only when they tick (the bug lease-cached-clock). */
+  /** Whether hosts read the clock only on ticks (the bug lease-cached-clock). */
   readonly cachedClocks?: boolean;
 }
 
-/** Sees what happens, at the moment it happens. */
+/** Receives events as they happen. */
 export interface SimObserver {
-  /** After a step; state is the replica's after it. */
+  /** Called after each step, with the resulting state. */
   stepped?(node: NodeId, event: Event, effects: readonly Effect[], state: ReplicaState): void;
   /** Records have become durable at a node. */
   durable?(node: NodeId, records: readonly WalRecord[]): void;
   /** A snapshot has become durable at a node. */
   saved?(node: NodeId, snapshot: NonNullable<Recovered['snapshot']>): void;
-  /** A node has started from its disk, first or again. */
+  /** A node has started or restarted from its disk. */
   started?(node: NodeId, state: ReplicaState): void;
 }
 
@@ -60,7 +58,7 @@ const DEFAULT_NETWORK: NetworkModel = { delayMs: [0.2, 2], loss: 0, duplication:
 export class SimCluster {
   readonly queue = new EventQueue();
   readonly network: SimNetwork;
-  /** For what drives the simulation: faults, clients. */
+  /** The random source for faults and clients. */
   readonly random: CoreRandom;
   readonly #initial: readonly NodeId[];
   readonly #options: SimOptions;
@@ -87,18 +85,18 @@ export class SimCluster {
     for (const id of this.ids) this.restart(id);
   }
 
-  /** All nodes but those that were taken away. */
+  /** All nodes that have not been retired. */
   get ids(): readonly NodeId[] {
     return [...this.#nodes.keys()];
   }
 
-  /** The members as the nodes say that know best. */
+  /** The members of the latest epoch that any running node knows. */
   members(): readonly NodeId[] {
     const memberships = this.ids.flatMap((id) => this.state(id)?.membership ?? []).sort((a, b) => b.epoch - a.epoch);
     return memberships[0]?.voters.map(({ id }) => id) ?? [];
   }
 
-  /** Starts a new node, that is no member yet; gives its number. */
+  /** Starts a new node that is not a member yet, and returns its ID. */
   addNode(): NodeId {
     const id = ++this.#highestId;
     this.#nodes.set(id, newNode(id, this.#drawClock()));
@@ -106,7 +104,7 @@ export class SimCluster {
     return id;
   }
 
-  /** Takes a node away for good. */
+  /** Removes a node permanently. */
   retire(id: NodeId): void {
     if (!this.#nodes.has(id)) return;
     this.crash(id);
@@ -118,9 +116,7 @@ export class SimCluster {
     return this.queue.now;
   }
 
-  /**
-   * Runs until a virtual time, or until a condition holds that is looked at every few milliseconds. Whether it held.
-   */
+  /** Runs until `untilMs`, or until `done`, which is polled every few milliseconds. Returns whether `done` held. */
   run(untilMs: number, done?: () => boolean): boolean {
     while (this.now < untilMs) {
       if (done?.() === true) return true;
@@ -134,13 +130,13 @@ export class SimCluster {
     return this.#nodes.get(id)?.state;
   }
 
-  /** What a node's clock shows now, ms. */
+  /** Reads a node's clock, in milliseconds. */
   clockOf(id: NodeId): number {
     const { zero, rate } = this.#node(id).clock;
     return zero + this.now * rate;
   }
 
-  /** Lets a node's clock go on at another rate from where it is. */
+  /** Changes the rate of a node's clock without making it jump. */
   setClockRate(id: NodeId, rate: number): void {
     const node = this.#node(id);
     node.clock = { zero: this.clockOf(id) - this.now * rate, rate };
@@ -150,19 +146,19 @@ export class SimCluster {
     return this.#node(id).paused;
   }
 
-  /** The established leader of the highest ballot, if there is one. */
+  /** The leader with the highest round, if any. */
   leader(): NodeId | undefined {
     const leaders = this.ids.filter((id) => this.state(id)?.role.kind === 'leader');
     const round = (id: NodeId): number => this.state(id)?.promised.round ?? 0;
     return leaders.sort((a, b) => round(b) - round(a))[0];
   }
 
-  /** What would survive a crash of the node now. */
+  /** Returns the data that would survive if the node crashed now. */
   disk(id: NodeId): Recovered {
     return this.#node(id).disk.recover();
   }
 
-  /** Sends a request to a node; without reply if the node is down or goes down. */
+  /** Sends a request to a node. There is no reply if the node is down or crashes. */
   request(id: NodeId, request: Request, onReply: (reply: Reply) => void): void {
     const node = this.#nodes.get(id);
     if (node?.state === undefined) return;
@@ -171,10 +167,7 @@ export class SimCluster {
     this.#arrive(id, { kind: 'request', now: this.now, requestId, request });
   }
 
-  /**
-   * Kills a node: its memory and what is not durable are gone, except that a write under way may have got part of its
-   * records down.
-   */
+  /** Kills a node. It loses its memory and unsynced writes, although a prefix of the write in progress may survive. */
   crash(id: NodeId): void {
     const node = this.#nodes.get(id);
     if (node?.state === undefined) return;
@@ -199,7 +192,7 @@ export class SimCluster {
     this.network.forget(id);
   }
 
-  /** Starts a node that is down from what its disk holds. */
+  /** Restarts a crashed node from its disk. */
   restart(id: NodeId): void {
     const node = this.#nodes.get(id);
     if (node === undefined || node.state !== undefined) return;
@@ -216,7 +209,7 @@ export class SimCluster {
     this.queue.at(this.now + this.random.between(0, tickMs), tick);
   }
 
-  /** Stops a node's process; what is sent to it waits. */
+  /** Pauses a node. Messages to it are queued. */
   pause(id: NodeId): void {
     this.#node(id).paused = true;
   }
@@ -228,7 +221,7 @@ export class SimCluster {
     if (node.inbox.length > 0) this.#scheduleTurn(node);
   }
 
-  /** Undoes every fault. */
+  /** Heals all faults. */
   healAll(): void {
     this.network.heal();
     for (const id of this.ids) {
@@ -280,7 +273,7 @@ export class SimCluster {
     if (!node.paused) this.#scheduleTurn(node);
   }
 
-  /** Like an event loop: all that has arrived by then is one turn, ended by a flush. */
+  /** Like an event loop, handles all queued events in one turn that ends with a flush. */
   #scheduleTurn(node: SimNode): void {
     if (node.turnScheduled) return;
     node.turnScheduled = true;
@@ -308,7 +301,7 @@ export class SimCluster {
     return this.#options.cachedClocks === true ? node.tickedAt : this.clockOf(node.id);
   }
 
-  /** Whether anything came of it. */
+  /** Returns whether the step had any effects. */
   #step(node: SimNode, state: ReplicaState, event: Event): boolean {
     const effects = step(state, event);
     this.#options.observer?.stepped?.(node.id, event, effects, state);
@@ -338,7 +331,7 @@ export class SimCluster {
     }
   }
 
-  /** Group commit: one write takes all that has collected while the last one was under way. */
+  /** Group commit: each write includes all records queued during the previous one. */
   #startWrite(node: SimNode): void {
     if (node.writing || node.writes.length === 0) return;
     node.writing = true;
@@ -361,8 +354,7 @@ export class SimCluster {
   }
 
   /**
-   * Once all parts are there, a while later, the snapshot is durable. Its checkpoint was written before, since that was
-   * asked for first.
+   * Makes the snapshot durable some time after its last part, and never before its checkpoint, which was issued first.
    */
   #saveSnapshot(node: SimNode, { slot, parts, last }: Extract<Effect, { kind: 'save-snapshot' }>): void {
     node.parts.push(...parts);

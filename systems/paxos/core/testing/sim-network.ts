@@ -4,18 +4,18 @@ import type { EventQueue } from './event-queue.js';
 
 /** How a simulated network treats messages. */
 export interface NetworkModel {
-  /** Delay of a message, uniform between the two, in ms. */
+  /** The range of the uniform message delay, in milliseconds. */
   readonly delayMs: readonly [number, number];
   /** Probabilities of losing a message, and of delivering it twice. */
   readonly loss: number;
   readonly duplication: number;
   /** Whether messages of one link keep their order, as on a TCP connection. */
   readonly ordered: boolean;
-  /** What a cut link does: lose messages, or keep them until it is healed (a relay that stops reading). */
+  /** Whether a cut link drops messages or holds them until it heals, like a relay that stops reading. */
   readonly cut: 'drop' | 'stall';
 }
 
-/** A network in the same virtual time as the nodes: seeded delays, loss, copies and cuts of single directions. */
+/** A network in virtual time, with seeded delay, loss and duplication, and one-way cuts. */
 export class SimNetwork {
   readonly #model: NetworkModel;
   readonly #queue: EventQueue;
@@ -56,19 +56,19 @@ export class SimNetwork {
     });
   }
 
-  /** Delays everything on a direction by so much more, ms. */
+  /** Adds a delay to one direction of a link, in milliseconds. */
   slow(from: NodeId, to: NodeId, byMs: number): void {
     this.#slow.set(link(from, to), byMs);
   }
 
-  /** Heals all links; what stalled on them arrives. */
+  /** Heals all links and delivers the stalled messages. */
   heal(): void {
     this.#cut.clear();
     this.#slow.clear();
     for (const { from, to, message } of this.#stalled.splice(0)) this.#transmit(from, to, message);
   }
 
-  /** Loses what is on its way to a node, or stalled before it: its connections are gone. */
+  /** Drops stalled messages to and from a node whose connections have closed. */
   forget(node: NodeId): void {
     const kept = this.#stalled.filter(({ from, to }) => from !== node && to !== node);
     this.#stalled.splice(0, this.#stalled.length, ...kept);

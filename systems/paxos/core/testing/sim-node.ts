@@ -1,15 +1,12 @@
 import type { Effect, Event, NodeId, Recovered, ReplicaState, Reply, WalRecord } from '../index.js';
 
-/**
- * What of a node survives a crash: pieces of the log, each begun by a checkpoint, and the snapshots that belong to
- * them.
- */
+/** A node's durable data: log segments that each start with a checkpoint, and their snapshots. */
 export class SimDisk {
-  /** By generation: the piece, and the snapshot to start from before it. */
+  /** A segment has the same generation as the snapshot that precedes it. */
   readonly #pieces: { readonly generation: number; readonly records: WalRecord[] }[] = [{ generation: 0, records: [] }];
   #snapshots: { readonly generation: number; readonly snapshot: NonNullable<Recovered['snapshot']> }[] = [];
 
-  /** The latest checkpoint, from 0 for none. */
+  /** The number of the latest checkpoint, or 0 if there is none. */
   get generation(): number {
     return this.#pieces.at(-1)?.generation ?? 0;
   }
@@ -20,14 +17,14 @@ export class SimDisk {
     this.#pieces.at(-1)?.records.push(...records);
   }
 
-  /** Writes a snapshot durably, and removes what is older than the one before it. */
+  /** Writes a snapshot durably, and deletes everything older than the previous snapshot. */
   save(snapshot: NonNullable<Recovered['snapshot']>, generation: number): void {
     const before = this.#snapshots.at(-1)?.generation ?? 0;
     this.#snapshots = [...this.#snapshots.slice(-1), { generation, snapshot }];
     while ((this.#pieces[0]?.generation ?? before) < before) this.#pieces.shift();
   }
 
-  /** What a start finds. */
+  /** Returns the data that a restart would recover. */
   recover(): Recovered {
     const newest = this.#snapshots.at(-1);
     const records = this.#pieces
@@ -42,17 +39,17 @@ export interface SimNode {
   readonly id: NodeId;
   readonly disk: SimDisk;
   state: ReplicaState | undefined;
-  /** Counts the starts, so that nothing of a former life reaches a later one. */
+  /** Identifies the incarnation, so that callbacks from earlier ones are ignored. */
   life: number;
   paused: boolean;
   inbox: Event[];
   turnScheduled: boolean;
   writes: Extract<Effect, { kind: 'persist' }>[];
   writing: boolean;
-  /** Of the snapshot that is being saved: its parts so far. */
+  /** The parts received so far of the snapshot being saved. */
   parts: string[];
   replies: Map<number, (reply: Reply) => void>;
-  /** Whom it knows the way to; what is sent to others is lost. */
+  /** The nodes whose addresses it knows. Messages to others are dropped. */
   reaches: Set<NodeId>;
   /** The clock at the last tick. */
   tickedAt: number;

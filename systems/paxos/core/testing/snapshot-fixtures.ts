@@ -8,7 +8,7 @@ export const add = (key: string, value: Json, session?: SessionRef): Command => 
   ...(session === undefined ? {} : { session }),
 });
 
-/** Node 2, in ballot 1, lets the appends of these slots be accepted and chosen. */
+/** Has node 2 get appends accepted and chosen in these slots, in round 1. */
 export function feed(solo: Solo, first: Slot, last: Slot): void {
   const commands = Array.from({ length: last - first + 1 }, (_, i) => add('x', first + i));
   if (commands.length > 0)

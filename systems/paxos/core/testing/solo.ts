@@ -51,11 +51,11 @@ export class Solo {
   readonly sent: Sent[] = [];
   readonly written: WalRecord[] = [];
   readonly replies = new Map<number, Reply>();
-  /** Where in `written` a checkpoint begins. */
+  /** The indexes in `written` at which checkpoints start. */
   readonly checkpoints: number[] = [];
   readonly reached: Member[] = [];
   readonly saving: string[] = [];
-  /** The snapshot that was given to the disk, and is not durable yet. */
+  /** The snapshot that has been emitted but is not durable yet. */
   emitted: NonNullable<Recovered['snapshot']> | undefined;
   now = 0;
   #lsn = 0;
@@ -81,7 +81,7 @@ export class Solo {
     return requestId;
   }
 
-  /** Moves time in small steps, as a host does. */
+  /** Advances time in small steps, as a host does. */
   wait(ms: number): void {
     for (const end = this.now + ms; this.now < end;) {
       this.now = Math.min(end, this.now + 5);
@@ -89,7 +89,7 @@ export class Solo {
     }
   }
 
-  /** Moves time at once, as for a process that was stopped. */
+  /** Advances time in one jump, as after a process pause. */
   stall(ms: number): void {
     this.now += ms;
     this.#take(step(this.state, { kind: 'tick', now: this.now }));
@@ -101,7 +101,7 @@ export class Solo {
     this.#flush();
   }
 
-  /** The snapshot that was given becomes durable. */
+  /** Makes the emitted snapshot durable. */
   saved(): NonNullable<Recovered['snapshot']> {
     const { emitted } = this;
     if (emitted === undefined) throw new Error('no snapshot was emitted');
@@ -118,7 +118,7 @@ export class Solo {
     return found;
   }
 
-  /** Goes through pre-vote (if there is one) and own promise until the prepare is out; gives its ballot. */
+  /** Runs the pre-vote, if any, and syncs the promise so that the prepare is sent. Returns its ballot. */
   campaign(): { readonly round: number; readonly node: NodeId } {
     this.wait(401);
     const asked = this.take('pre-vote').at(-1);
@@ -136,7 +136,7 @@ export class Solo {
     return prepare.message.ballot;
   }
 
-  /** Leads with an empty log, the barrier chosen by node 2 and itself; gives the ballot. */
+  /** Becomes leader with an empty log, and gets the barrier chosen with node 2. Returns the ballot. */
   lead(): { readonly round: number; readonly node: NodeId } {
     const ballot = this.campaign();
     this.receive(2, { type: 'promise', ballot, chosenUpTo: 0, accepted: [] });
@@ -170,7 +170,7 @@ export class Solo {
 /** Makes a replica that the test drives by hand. */
 export type SoloMaker = (changes?: Parameters<typeof soloConfig>[0], records?: readonly WalRecord[]) => Solo;
 
-/** The same interleaving without and with a bug: what comes out, in each case. */
+/** Runs the same interleaving with and without a bug, and returns both results. */
 export function both<T>(bug: CoreBugName, run: (make: SoloMaker) => T): { readonly right: T; readonly wrong: T } {
   const maker =
     (bugs: readonly string[]): SoloMaker =>

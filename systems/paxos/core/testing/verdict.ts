@@ -1,10 +1,10 @@
-/** What a client can tell: complete checks for histories whose final state shows the order of all updates. */
+/** Client-side checks, which are complete for histories whose final state reveals the order of all updates. */
 import type { Json } from '../index.js';
 import type { HistoryOp } from './sim-client.js';
 
 /**
- * Whether the operations on one list (unique elements appended, the list read, and read finally) are linearizable: the
- * final list gives the order of the appends, so that real time is all that is left to check. Gives the anomalies found.
+ * Checks that the reads and unique appends on one list are linearizable, and returns the anomalies. The final list
+ * fixes the order of the appends, so only the real-time order remains to be checked.
  */
 export function checkList(ops: readonly HistoryOp[], final: readonly Json[]): string[] {
   const anomalies: string[] = [];
@@ -31,7 +31,7 @@ export function checkList(ops: readonly HistoryOp[], final: readonly Json[]): st
   return [...anomalies, ...checkRealTime(placed)];
 }
 
-/** Whether all increments by one of a counter add up. */
+/** Checks a counter's final value against its increments, which must all be 1. */
 export function checkCounter(ops: readonly HistoryOp[], final: number): string[] {
   const adds = ops.filter(({ op }) => op.f === 'add');
   const ok = adds.filter(({ outcome }) => outcome === 'ok').length;
@@ -41,8 +41,8 @@ export function checkCounter(ops: readonly HistoryOp[], final: number): string[]
 }
 
 /**
- * An operation moves the list from length `low` to `high`; none may start after one that ended later in that order has
- * completed.
+ * Each operation takes the list from length `low` to `high`. Its `low` must be at least the `high` of every operation
+ * that completed before it started.
  */
 function checkRealTime(
   placed: readonly { readonly op: HistoryOp; readonly low: number; readonly high: number }[],

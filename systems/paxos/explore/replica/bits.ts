@@ -1,7 +1,7 @@
-/** A set of small numbers: from a certain word of a state on, 31 to a word, without empty words at the end. */
+/** A bit set of small integers, stored at the end of a state with 31 bits per word and no trailing zero words. */
 const BITS = 31;
 
-/** The numbers in the words from `first` on, in order. */
+/** Returns the members of the set that starts at word `first`, in ascending order. */
 export function numbersIn(words: readonly number[], first: number): readonly number[] {
   const numbers: number[] = [];
   for (let word = first; word < words.length; word++) {
@@ -11,12 +11,12 @@ export function numbersIn(words: readonly number[], first: number): readonly num
   return numbers;
 }
 
-/** Whether a number is in the words from `first` on. */
+/** Whether the set that starts at word `first` contains a number. */
 export function hasNumber(words: readonly number[], first: number, number: number): boolean {
   return (((words[first + Math.floor(number / BITS)] ?? 0) >>> (number % BITS)) & 1) === 1;
 }
 
-/** Adds numbers to the words from `first` on, in place. */
+/** Adds numbers, in place, to the set that starts at word `first`. */
 export function addNumbers(words: number[], first: number, numbers: readonly number[]): void {
   for (const number of numbers) {
     const word = first + Math.floor(number / BITS);

@@ -13,7 +13,7 @@ import type { Locals } from './locals.js';
 import { commandNumber, type ReplicaScope } from './scope.js';
 import { commandText } from './text.js';
 
-/** An outcome of voting, and the states of nodes that are known to agree with it. */
+/** The result of a set of votes, and the node states already known to be consistent with it. */
 interface Known {
   readonly election: Election;
   readonly agreeing: Set<number>;
@@ -21,10 +21,10 @@ interface Known {
   readonly commands: ReadonlySet<number | undefined>;
 }
 
-/** What must hold of a cluster as a whole. Counts each set of votes once, however many states have it. */
+/** Checks the cluster-wide invariants. Each set of votes is tallied once, however many states share it. */
 export class ClusterInvariants {
   readonly #known = new Map<string, Known>();
-  /** Which bits of the words are votes, and which answers to clients; of the facts up to `#sorted`. */
+  /** Bit masks that select votes and client replies among the first `#sorted` facts. */
   readonly #votes: number[] = [];
   readonly #answers: number[] = [];
   #sorted = 0;
@@ -36,8 +36,8 @@ export class ClusterInvariants {
   ) {}
 
   /**
-   * What is violated, in one sentence. `nodes`: the numbers of their states are the first words; `first`: the facts are
-   * the words from there on.
+   * Returns a sentence that describes a violation, if any. `words` begins with the node state IDs, and its fact set
+   * starts at `first`.
    */
   violation(words: readonly number[], first: number): string | undefined {
     const { election, agreeing, commands } = this.#knownOf(words, first);
@@ -53,7 +53,7 @@ export class ClusterInvariants {
     return this.#misanswered(words, first, commands) ?? (this.scope.outcomesOnly ? undefined : election.ballot);
   }
 
-  /** What is chosen. */
+  /** Returns the values chosen in a state. */
   electionOf(words: readonly number[], first: number): Election {
     return this.#knownOf(words, first).election;
   }
@@ -75,7 +75,7 @@ export class ClusterInvariants {
     return known;
   }
 
-  /** What was acknowledged is chosen; what was refused for good is not, unless the client has asked again. */
+  /** Checks that acknowledged requests are chosen, and that definitely rejected ones are not (unless clients retry). */
   #misanswered(words: readonly number[], first: number, commands: ReadonlySet<number | undefined>): string | undefined {
     const { retries } = this.scope;
     const answers = this.#answers.map((mask, word) => mask & (words[first + word] ?? 0));
@@ -112,12 +112,12 @@ function misapplied(node: number, applied: ReadonlyMap<Slot, string>, { chosen }
   return undefined;
 }
 
-/** What the votes say. */
+/** The result of tallying the votes. */
 export interface Election {
-  /** By slot, the value that was chosen with the lowest ballot. */
+  /** The value chosen with the lowest ballot in each slot. */
   readonly chosen: ReadonlyMap<Slot, Command>;
   /**
-   * What must not be, in one sentence: `agreement` two values chosen in a slot, `ballot` two values accepted in one
+   * Violation messages. `agreement` reports two values chosen in a slot, and `ballot` two values accepted in one
    * ballot.
    */
   readonly agreement: string | undefined;
@@ -130,7 +130,7 @@ interface Tally {
   readonly values: Map<string, { readonly command: Command; readonly nodes: Set<NodeId> }>;
 }
 
-/** Counts votes. `q2`: how many choose a value. */
+/** Tallies the votes. A value needs `q2` votes to be chosen. */
 export function count(votes: readonly Extract<Fact, { kind: 'vote' }>[], q2: number): Election {
   const tallies: Tally[] = [];
   for (const { node, slot, ballot, command } of votes) {

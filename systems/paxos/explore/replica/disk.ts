@@ -3,9 +3,8 @@ import { compareBallots, NO_BALLOT, type Ballot, type WalRecord } from '../../co
 type Accepted = Extract<WalRecord, { type: 'accepted' }>;
 
 /**
- * Records that a start reads as it would these, as few as possible and in one order: the highest promise, the
- * acceptance of the highest ballot if its slot was written again, the last acceptance of every slot, and how far the
- * log is chosen.
+ * Returns a minimal, canonical log that recovers to the same state. It holds the highest promise, the highest-ballot
+ * acceptance if its slot was overwritten, the last acceptance of each slot, and the chosen prefix.
  */
 export function compact(records: readonly WalRecord[]): readonly WalRecord[] {
   const accepted = records.filter((record): record is Accepted => record.type === 'accepted');
@@ -28,7 +27,7 @@ export function compact(records: readonly WalRecord[]): readonly WalRecord[] {
   ];
 }
 
-/** The highest ballot that the records promise or accept in. */
+/** Returns the highest promised or accepted ballot in the records. */
 export function highestBallot(records: readonly WalRecord[]): Ballot {
   return records.flatMap((record) => ('ballot' in record ? [record.ballot] : [])).reduce(higher, NO_BALLOT);
 }

@@ -1,13 +1,13 @@
 import type { Ballot, Command, Message, NodeId, Slot } from '../../core/index.js';
 import { messageText } from './text.js';
 
-/** What has happened in a cluster, once and for all. */
+/** An event in the cluster that cannot be undone. */
 export type Fact =
-  /** May arrive from now on. */
+  /** A message was sent and can now be delivered. */
   | { readonly kind: 'sent'; readonly from: NodeId; readonly to: NodeId; readonly message: Message }
-  /** Where messages arrive once only: it did. */
+  /** A message was delivered. Recorded only with at-most-once delivery. */
   | { readonly kind: 'arrived'; readonly message: number }
-  /** A node's disk has held an accepted value. */
+  /** An accepted value reached a node's disk. */
   | {
       readonly kind: 'vote';
       readonly node: NodeId;
@@ -17,20 +17,18 @@ export type Fact =
     }
   | { readonly kind: 'asked' | 'acknowledged' | 'refused'; readonly request: number };
 
-/**
- * Gives every fact a number, from 0 in the order in which they are first met, so that a set of facts is a set of bits.
- */
+/** Numbers facts from 0 in order of discovery, so that a set of facts can be a bit set. */
 export class Facts {
   readonly #facts: Fact[] = [];
   readonly #labels: (string | undefined)[] = [];
   readonly #numbers = new Map<string, number>();
 
-  /** How many have been met. */
+  /** The number of facts discovered so far. */
   get size(): number {
     return this.#facts.length;
   }
 
-  /** The number of a fact. */
+  /** Returns a fact's number, assigning one if it is new. */
   numberOf(fact: Fact): number {
     const text = JSON.stringify(fact);
     let number = this.#numbers.get(text);
@@ -42,14 +40,14 @@ export class Facts {
     return number;
   }
 
-  /** The fact of a number that was given. */
+  /** Looks up a fact by its number. */
   at(number: number): Fact {
     const fact = this.#facts[number];
     if (fact === undefined) throw new RangeError(`there is no fact ${number}`);
     return fact;
   }
 
-  /** How a message of a number arrives, in words. */
+  /** Returns the step label for delivering the message with this number. */
   labelOf(number: number): string {
     return (this.#labels[number] ??= arrivalText(this.at(number)));
   }
@@ -61,7 +59,7 @@ function arrivalText(fact: Fact): string {
     : fact.kind;
 }
 
-/** A fact in words, as a change that a step makes; undefined: not worth a line. */
+/** Describes a fact for a counterexample trace. Returns undefined for facts that are not shown. */
 export function factText(fact: Fact): string | undefined {
   switch (fact.kind) {
     case 'sent':

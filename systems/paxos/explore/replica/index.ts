@@ -3,7 +3,7 @@ import { configProblem } from '../../core/index.js';
 import { replicaModel } from './model.js';
 import { configOf, REPLICA_BUGS } from './scope.js';
 
-/** `core`: the replica of the bundled service, as it runs there. */
+/** The `core` model, which runs the actual replica code of the bundled service. */
 export const replicaExploration: Exploration = {
   name: 'core',
   description:

@@ -26,16 +26,13 @@ const SCOPE: ReplicaScope = {
 interface Walk {
   readonly locals: Locals;
   readonly facts: Facts;
-  /** Numbers of the nodes' states at the end. */
+  /** The IDs of the final node states. */
   readonly nodes: readonly number[];
-  /** Every state met, in order, and how many facts there were by then. */
+  /** Every state visited, in order, with the number of facts at that point. */
   readonly met: readonly { readonly number: number; readonly node: number; readonly known: number }[];
 }
 
-/**
- * Inputs that a node may be given, by the draw: any message sent to it so far (or among the first `known` facts), an
- * election, a request.
- */
+/** Picks an input for a node: an election, a request, or a message sent to it among the first `known` facts. */
 function inputFor(facts: Facts, node: number, draw: number, known = facts.size): Input {
   const messages = Array.from({ length: known }, (_, i) => facts.at(i))
     .filter((fact) => fact.kind === 'sent')
@@ -66,8 +63,8 @@ function walk(draws: readonly number[], scope: ReplicaScope = SCOPE): Walk {
 
 const draws = fc.array(fc.nat(1 << 20), { minLength: 5, maxLength: 60 });
 
-describe('a replica that is built again', () => {
-  it('is the one that went on living: the same text, and the same effects of what comes next', () => {
+describe("a rebuilt replica", () => {
+  it("matches the original in its serialization and in later effects", () => {
     fc.assert(
       fc.property(draws, fc.nat(1 << 20), (path, last) => {
         const { locals, facts, nodes } = walk(path);
@@ -78,7 +75,7 @@ describe('a replica that is built again', () => {
           const living = createReplica(config, { records: start.records }, 0);
           for (const input of start.inputs) {
             takeTurn(living, input);
-            // To look at it must not change it.
+            // Serializing it must not change it.
             replicaText(living);
           }
           const again = rebuild(config, start.records, start.inputs);
@@ -92,7 +89,7 @@ describe('a replica that is built again', () => {
     );
   });
 
-  it('goes on alike if its text is the same, whatever way it came there', () => {
+  it("behaves the same for the same serialization, however it was reached", () => {
     fc.assert(
       fc.property(draws, fc.array(fc.nat(1 << 20), { minLength: 1, maxLength: 6 }), (path, next) => {
         const { locals, facts, met } = walk(path);
@@ -100,10 +97,10 @@ describe('a replica that is built again', () => {
         for (const { number, node, known: sent } of met) {
           const { start, life } = locals.at(number);
           if (start === undefined) continue;
-          // The same turn again and again leads to states that are mostly old ones, by another way.
+          // Repeating a turn mostly reaches known states by a different path.
           for (const draw of next) {
-            // Only what had been sent by then: what the turns below make others say belongs to other pasts, in which a
-            // leader may have proposed something else.
+            // Use only messages sent by then. Messages from the turns below belong to other executions, in which a
+            // leader may have proposed a different value.
             const input = inputFor(facts, node, draw, sent);
             const outcome = locals.take(number, input)[0];
             if (outcome === undefined) continue;
@@ -130,8 +127,8 @@ describe('a replica that is built again', () => {
   });
 });
 
-describe('messages that are spent', () => {
-  it('do nothing to the node, now and later, but let it know of rounds', () => {
+describe("spent messages", () => {
+  it("never affect the node, except by revealing rounds", () => {
     let looked = 0;
     fc.assert(
       fc.property(draws, (path) => {
@@ -181,7 +178,7 @@ describe('messages that are spent', () => {
   });
 });
 
-describe('a disk made compact', () => {
+describe("a compacted disk", () => {
   const ballot = fc.record(
     { round: fc.integer({ min: 1, max: 4 }), node: fc.integer({ min: 1, max: 3 }) },
     { noNullPrototype: true },
@@ -199,7 +196,7 @@ describe('a disk made compact', () => {
   );
 
   it.each([undefined, 'forget-promise', 'forget-accepted', 'ballot-reuse-after-restart'])(
-    'starts like the disk that it was (bug: %s)',
+    "recovers to the same state as the original (bug: %s)",
     (bug) => {
       fc.assert(
         fc.property(fc.array(record, { maxLength: 12 }), (records) => {
@@ -214,14 +211,14 @@ describe('a disk made compact', () => {
   );
 });
 
-describe('the text of a replica', () => {
-  it('is refused for what it cannot read', () => {
+describe("serializing a replica", () => {
+  it("fails for unsupported objects", () => {
     const replica = createReplica(configOf(SCOPE, 1, 1), { records: [] }, 0);
     Object.assign(replica, { later: new Date(0) });
     expect(() => replicaText(replica)).toThrow(/holds a Date, which the explorer cannot read/);
   });
 
-  it('is refused while a write is under way', () => {
+  it("fails while a write is in progress", () => {
     const replica = createReplica(configOf(SCOPE, 1, 1), { records: [] }, 0);
     replica.out.record({ type: 'chosen', upTo: 0 });
     expect(() => replicaText(replica)).toThrow(/a write under way/);

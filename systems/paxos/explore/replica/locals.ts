@@ -1,9 +1,8 @@
 /**
- * The nodes of a cluster, each by itself. What a node does depends on its own past alone, so every state that a node
- * can be in gets a number, and every step from there is taken once, by the real core, however many states of the
- * cluster it occurs in. The core changes its state in place and keeps actions for later in closures: nothing of that is
- * ever copied. A replica is built again from what its start found on the disk and the turns since, whenever a new step
- * is to be taken from it.
+ * The local states of individual nodes. A node's behavior depends only on its own past, so each local state gets an ID,
+ * and the real core executes each step from it only once, however many cluster states contain it. The core mutates its
+ * state and keeps deferred actions in closures, so replicas are never copied. To take a new step, a replica is rebuilt
+ * from its disk at startup and its inputs since.
  */
 import {
   compareBallots,
@@ -25,35 +24,35 @@ import { rebuild, takeTurn, type Input, type Stage } from './turn.js';
 /** A state of one node. */
 export interface Local {
   readonly node: NodeId;
-  /** Starts so far. */
+  /** The incarnation number. */
   readonly life: number;
-  /** What the disk held at the start, and the turns since; undefined: the node is down. */
+  /** The disk contents at startup and the inputs since, or undefined if the node is down. */
   readonly start: { readonly records: readonly WalRecord[]; readonly inputs: readonly Input[] } | undefined;
   readonly disk: readonly WalRecord[];
-  /** In a line, for people. */
+  /** A one-line description for traces. */
   readonly summary: string;
-  /** The ballot that it stands for election or leads in. */
+  /** The ballot in which it campaigns or leads. */
   readonly proposer: { readonly kind: 'candidate' | 'leader'; readonly ballot: Ballot } | undefined;
   readonly chosenUpTo: Slot;
-  /** Whether it may stand for election. */
+  /** Whether it can start an election. */
   readonly stands: boolean;
-  /** What it has applied, by slot, as JSON. */
+  /** The applied commands as JSON, by slot. */
   readonly applied: ReadonlyMap<Slot, string>;
-  /** What is wrong with it whatever the others do, in one sentence. */
+  /** Describes a violation of a single-node invariant, if any. */
   readonly broken: string | undefined;
 }
 
 /** One way in which a step of a node may end. */
 export interface Outcome {
-  /** The number of the state after it. */
+  /** The ID of the resulting state. */
   readonly to: number;
-  /** Numbers of the facts that it makes. */
+  /** The numbers of the facts that it produces. */
   readonly facts: readonly number[];
-  /** The node has crashed before a write was done: after so many records of the turn. */
+  /** If the node crashed during a write, the number of the turn's records that reached the disk. */
   readonly crashedAfter: number | undefined;
 }
 
-/** All states of nodes met so far, by number. */
+/** All node states discovered so far, by ID. */
 export class Locals {
   readonly #locals: Local[] = [];
   readonly #numbers = new Map<string, number>();
@@ -63,34 +62,31 @@ export class Locals {
     readonly facts: Facts,
   ) {}
 
-  /** The state of a number that was given. */
+  /** Looks up a state by its ID. */
   at(number: number): Local {
     const local = this.#locals[number];
     if (local === undefined) throw new RangeError(`there is no state ${number}`);
     return local;
   }
 
-  /** A node that has started for the first time. */
+  /** Returns a node's initial state. */
   first(node: NodeId): number {
     return this.#start(node, 1, compact(firstRecords(this.scope)));
   }
 
-  /** The node down: what it knew is what its disk holds. */
+  /** Returns the state after a crash, in which only the disk remains. */
   crash(number: number): number {
     const { node, life, disk } = this.at(number);
     return this.#down(node, life, disk, undefined);
   }
 
-  /** The node started again. */
+  /** Returns the state after a restart. */
   restart(number: number): number {
     const { node, life, disk } = this.at(number);
     return this.#start(node, life + 1, disk);
   }
 
-  /**
-   * Takes an event in: the turn to its end first, then every way in which the node crashes before a write of the turn
-   * is done.
-   */
+  /** Returns all outcomes of an input: first the complete turn, then each possible crash during its writes. */
   take(number: number, input: Input): readonly Outcome[] {
     const local = this.at(number);
     const { node, life, start } = local;
@@ -134,7 +130,7 @@ export class Locals {
     return ways;
   }
 
-  /** The node crashes in the last of these stages, with less on its disk than it was to write. */
+  /** Returns the outcomes in which the node crashes partway through the write of the last stage. */
   #torn({ node, life, disk }: Local, stages: readonly Stage[], broken: string | undefined): readonly Outcome[] {
     const done = stages.slice(0, -1);
     const last = stages.at(-1) as Stage;
@@ -172,7 +168,7 @@ export class Locals {
     const { role, log } = replica;
     const wrong = brokenByNode(replica);
     const broken = wrong.outcome ?? before ?? this.#internal(wrong.internal);
-    // What a leader remembers of requests that were passed on to it cannot be read: those that came tell as much.
+    // The core's set of seen forwards is private, but the forwards received carry the same information.
     const forwards = start.inputs
       .flatMap((input) =>
         input.kind === 'message' && input.message.type === 'forward'
@@ -245,7 +241,7 @@ export class Locals {
     return facts;
   }
 
-  /** Acknowledgements of heartbeats are lost: they matter to reads, leases and time-outs, and there are none. */
+  /** Heartbeat acknowledgments are dropped. They affect only reads, leases and timeouts, which the model omits. */
   #mayArrive(type: string): boolean {
     return type !== 'heartbeat-ack' && (type !== 'heartbeat' || this.scope.heartbeats);
   }

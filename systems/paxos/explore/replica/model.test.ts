@@ -18,7 +18,7 @@ function run({ numbers = {}, switches = [], bug }: Options): ExploreResult {
   return exploreToEnd(begun.run({ maxStates: 500_000 }, { now: () => 0, memoryBytes: () => 0 }));
 }
 
-describe('the core as it is', () => {
+describe("the correct core", () => {
   it.each<[Readonly<Record<string, number>>, readonly string[], readonly number[]]>([
     [{ elections: 1 }, [], [777, 6165, 16]],
     [{ elections: 2, commands: 0 }, [], [1420, 12_756, 18]],
@@ -33,7 +33,7 @@ describe('the core as it is', () => {
   });
 });
 
-/** Steps until clients could notice. */
+/** The number of steps until clients can observe each bug. */
 const SHORTEST: Readonly<Record<string, number>> = {
   'own-value-after-prepare': 11,
   'forget-promise': 13,
@@ -60,7 +60,7 @@ const SHORTEST: Readonly<Record<string, number>> = {
 
 describe('a bug of the core', () => {
   it.each(REPLICA_BUGS.map(({ name }) => name).filter((name) => name in SHORTEST))(
-    '%s: clients could notice, after so many steps and not before',
+    "%s is visible to clients after exactly the expected number of steps",
     (bug) => {
       const { outcome, counterexample } = run({ bug, switches: ['outcomesOnly'] });
       expect([outcome, counterexample?.steps.length]).toEqual(['violated', SHORTEST[bug]]);
@@ -79,7 +79,7 @@ describe('a bug of the core', () => {
     expect(counterexample?.steps.length).toBeLessThanOrEqual(SHORTEST[bug] ?? Infinity);
   });
 
-  it('is told so that it can be followed', () => {
+  it("is reported with a readable trace", () => {
     const { counterexample } = run({ bug: 'own-value-after-prepare', switches: ['outcomesOnly'] });
     const text = counterexample?.steps.map(({ label, changes }) => [label, ...changes].join('\n')).join('\n') ?? '';
     expect(text).toMatch(/node 1 stands for election/);
@@ -94,8 +94,8 @@ describe('a bug of the core', () => {
   });
 });
 
-describe('a scope that cannot work', () => {
-  it('is refused with what to do', () => {
+describe("an invalid scope", () => {
+  it("is rejected with a hint", () => {
     expect(() => run({ numbers: { q1: 1, q2: 1 } })).toThrow(/q1 \+ q2 is 2; it must be more than 3/);
   });
 });

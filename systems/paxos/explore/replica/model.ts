@@ -1,8 +1,7 @@
 /**
- * A cluster of replicas of the real core. A state is what every node is in, by number, and the set of everything that
- * has happened for good: messages sent, values accepted, requests asked and answered. Messages may arrive at any time,
- * in any order, again and again, or never; a node may crash between any two turns, or in one before its write is done,
- * and starts again from its disk.
+ * A model of a cluster that runs the real core. A state consists of each node's local state ID and a set of facts:
+ * messages sent, values accepted, and requests made and answered. Messages can be delayed, reordered, duplicated or
+ * lost. A node can crash between turns or during a write, and restarts from its disk.
  */
 import type { Emit, Fingerprint, Model } from '../../../../src/index.js';
 import { addNumbers, hasNumber, numbersIn } from './bits.js';
@@ -14,10 +13,7 @@ import { SpentMessages } from './spent.js';
 import { commandText } from './text.js';
 import type { Input } from './turn.js';
 
-/**
- * By node the number of its state; then the elections begun and the crashes so far; then the numbers of all facts, as a
- * set of bits.
- */
+/** Each node's state ID, then the election and crash counts, then the facts as a bit set. */
 export type ClusterState = readonly number[];
 
 /** The model for a scope. */
@@ -25,14 +21,14 @@ export function replicaModel(scope: ReplicaScope): Model<ClusterState> {
   return new ReplicaModel(scope);
 }
 
-/** A step of a node: what is taken in, under a name that no other input has, and what happens besides. */
+/** A node's step: its input, a unique name for that input, and any additional fact it produces. */
 interface Step {
   readonly node: number;
   /** The number of a fact (a message, a request) or -1 (an election). */
   readonly name: number;
   readonly input: () => Input;
   readonly label: string;
-  /** A fact that the step makes; -1: none. */
+  /** The fact that the step produces, or -1 for none. */
   readonly makes: number;
 }
 
@@ -41,9 +37,9 @@ class ReplicaModel implements Model<ClusterState> {
   readonly #locals: Locals;
   readonly #invariants: ClusterInvariants;
   readonly #spent: SpentMessages;
-  /** By state of a node and name of a step, plus one: what may come of it. */
+  /** Cached outcomes, indexed by node state and by step name plus one. */
   readonly #outcomes: (readonly Outcome[] | undefined)[][] = [];
-  /** Where in a state the elections, the crashes and the facts are. */
+  /** The offsets of the election count, the crash count and the facts within a state. */
   readonly #elections: number;
   readonly #crashes: number;
   readonly #first: number;
@@ -108,7 +104,7 @@ class ReplicaModel implements Model<ClusterState> {
     ];
   }
 
-  /** What a node does without a message: an election, a crash, a start. */
+  /** Emits the steps that need no message: campaigning, crashing and restarting. */
   #ownSteps(state: ClusterState, node: number, emit: Emit<ClusterState>): void {
     const { elections, crashes, proposers } = this.scope;
     const number = state[node - 1] as number;
@@ -130,7 +126,7 @@ class ReplicaModel implements Model<ClusterState> {
       emit(this.#crashed(this.#settle(replaced(state, node - 1, this.#locals.crash(number)))), `node ${node} crashes`);
   }
 
-  /** A message arrives, if the fact is one. */
+  /** Delivers the fact if it is a message. */
   #arrival(state: ClusterState, name: number, emit: Emit<ClusterState>): void {
     const fact = this.#facts.at(name);
     if (fact.kind !== 'sent') return;
@@ -151,8 +147,8 @@ class ReplicaModel implements Model<ClusterState> {
   }
 
   /**
-   * Clients ask nodes that lead. Commands are alike, so the first is asked for first; a client asks again as often as
-   * the scope allows.
+   * Sends client requests to leaders. Commands are interchangeable, so they are issued in order. Clients retry as often
+   * as the scope allows.
    */
   #requests(state: ClusterState, emit: Emit<ClusterState>): void {
     const { nodes, commands, retries } = this.scope;

@@ -12,15 +12,18 @@ import { highestBallot } from './disk.js';
 import { commandNumber } from './scope.js';
 import type { Stage } from './turn.js';
 
-/** What is wrong with a replica by itself: `outcome` what clients could notice, `internal` what only leads to that. */
+/**
+ * Violations within one replica. Clients could observe an `outcome` violation, while an `internal` one only leads to
+ * that.
+ */
 export interface Wrong {
   readonly outcome: string | undefined;
   readonly internal: string | undefined;
 }
 
 /**
- * Checks that what was applied is a prefix without gap, gave the state that it has to give, and nothing twice; and that
- * every acceptance was a promise.
+ * Checks that the applied commands form a gapless prefix, produce the expected state, and execute only once, and that
+ * no accepted ballot exceeds the promise.
  */
 export function brokenByNode(state: ReplicaState): Wrong {
   const {
@@ -56,7 +59,7 @@ export function brokenByNode(state: ReplicaState): Wrong {
   };
 }
 
-/** Checks that a node tells of no promise and no acceptance before it is on its disk. */
+/** Checks that a node reports promises and acceptances only after they are durable. */
 export function brokenByStage(node: NodeId, disk: readonly WalRecord[], stages: readonly Stage[]): string | undefined {
   let records = disk;
   for (const stage of stages) {

@@ -5,10 +5,12 @@ import { Outbox } from '../../core/outbox.js';
 import { SeenIds } from '../../core/seen-ids.js';
 
 /**
- * What of a replica does not count: what never changes in this model; what only tells (counters); what is drawn at
- * random or counted for time-outs, which never pass while time stands still; numbers of disk writes, all of which are
- * done when a turn ends; and sizes that snapshots go by. Everything else counts, also what may be added to the state
- * later.
+ * Fields left out when comparing replicas:
+ * - values that never change in this model, and counters;
+ * - timeout state, because time does not advance;
+ * - LSNs, because all writes are complete at the end of a turn;
+ * - sizes that only trigger snapshots.
+ * All other fields are included, even ones added later.
  */
 const IGNORED: ReadonlySet<string> = new Set<
   keyof ReplicaState | 'quorumTimeoutMs' | 'lsn' | 'characters' | 'dedupeHits'
@@ -36,13 +38,12 @@ const IGNORED: ReadonlySet<string> = new Set<
 ]);
 
 /**
- * A replica as text: replicas with equal texts, at the end of a turn, take every later event alike. Throws Error for
- * what it cannot read, so that nothing is overlooked: a write that is still under way, or an object that is not plain
- * data.
+ * Serializes a replica at the end of a turn. Replicas with equal serializations handle all later events identically. To
+ * avoid overlooking state, it throws on a write in progress or an object that is not plain data.
  */
 export function replicaText(state: ReplicaState): string {
   const { role, log } = state;
-  // Whether a proposal is still what the log holds is decided by identity in the core.
+  // The core compares a proposal with its log entry by identity, so record where they differ.
   const replaced =
     role.kind === 'leader'
       ? [...role.proposals].filter(([slot, { command }]) => log.get(slot)?.command !== command).map(([slot]) => slot)
@@ -58,7 +59,7 @@ function plain(value: unknown): unknown {
   if (value instanceof Set) return [...(value as ReadonlySet<unknown>)].map(plain);
   if (value instanceof Log) return [value.first, value.chosenUpTo, plain(value.acceptedFrom(value.first))];
   if (value instanceof Outbox) return settled(value);
-  // What a leader was asked for by others is told by the events that the node has had: see Locals.
+  // Locals derives the seen forwards from the node's inputs instead.
   if (value instanceof SeenIds) return 'seen';
   if (Object.getPrototypeOf(value) !== Object.prototype)
     throw new Error(`the state of a replica holds a ${value.constructor.name}, which the explorer cannot read`);

@@ -11,38 +11,37 @@ import {
 /** The bounds of an exploration of the replica core. */
 export interface ReplicaScope {
   readonly nodes: number;
-  /** Nodes 1 to `proposers` stand for election. */
+  /** Only nodes 1 to `proposers` campaign. */
   readonly proposers: number;
-  /** Elections that are begun, by all nodes together. */
+  /** The total number of elections across all nodes. */
   readonly elections: number;
-  /** Commands of clients; the no-ops of new leaders come besides. */
+  /** The number of client commands, not counting the no-ops of new leaders. */
   readonly commands: number;
-  /** How often a client asks again for each command, whatever it has heard; then commands belong to a session. */
+  /** The number of retries per command, regardless of replies. With retries, commands belong to a session. */
   readonly retries: number;
   readonly crashes: number;
   readonly q1: number;
   readonly q2: number;
-  /** Whether every message arrives once at most; else it may arrive again and again. */
+  /** Whether each message is delivered at most once, instead of any number of times. */
   readonly once: boolean;
-  /** Whether heartbeats may arrive; else they are all lost. */
+  /** Whether heartbeats can be delivered. Otherwise they are all dropped. */
   readonly heartbeats: boolean;
-  /** Whether only what clients could notice is checked, and not how acceptors keep what they have promised. */
+  /** Whether to check only client-visible outcomes and skip the acceptor invariants. */
   readonly outcomesOnly: boolean;
   readonly bug?: string;
-  /** For tests: messages that can do nothing any more are kept in the states. */
+  /** Keeps spent messages in the states. For tests. */
   readonly keepSpent?: boolean;
 }
 
 /** The session of all clients' commands, opened before the exploration begins. */
 const SESSION_SLOT = 1;
-/** Beyond what any clock shows here. */
+/** A timeout that never expires in this model. */
 const NEVER_MS = 1e9;
 
 /**
- * A replica's configuration. Time stands still: every event has `now` 0, and no tick is given. So nothing is decided by
- * how much time has passed: what a time-out would do (an election, a message sent again) is either a step of its own or
- * adds nothing, since messages can arrive at any time and again and again. The seed tells the lives of a node apart, as
- * a host's does; what is drawn from it are time-outs only.
+ * Returns a replica's configuration. Time does not advance: every event has `now` = 0, and there are no ticks. Timeouts
+ * are not needed, because elections are explicit steps and duplicate delivery covers retransmission. As on a real host,
+ * the seed distinguishes incarnations. It is otherwise used only for timeouts.
  */
 export function configOf({ nodes, q1, q2, bug }: ReplicaScope, self: NodeId, life: number): CoreConfig {
   return {
@@ -66,8 +65,8 @@ export function configOf({ nodes, q1, q2, bug }: ReplicaScope, self: NodeId, lif
 }
 
 /**
- * What is on every disk at first: nothing, or, if clients ask again, the session that their commands belong to, chosen
- * in a ballot of the last node.
+ * Returns the initial contents of every disk. They are empty unless clients retry, in which case they hold the clients'
+ * session, chosen in a ballot of the last node.
  */
 export function firstRecords({ nodes, retries }: ReplicaScope): readonly WalRecord[] {
   if (retries === 0) return [];
@@ -79,8 +78,8 @@ export function firstRecords({ nodes, retries }: ReplicaScope): readonly WalReco
 }
 
 /**
- * A client's request for command 1, 2 ...: to set x to that number, or, in a session, to add it to x, so that an
- * execution too many shows.
+ * Returns the request for command 1, 2, and so on. It sets x to that number or, in a session, adds it to x so that a
+ * duplicate execution is visible.
  */
 export function requestOf({ retries }: ReplicaScope, command: number): Extract<Request, { kind: 'operation' }> {
   if (retries === 0) return { kind: 'operation', op: { f: 'write', key: 'x', value: command } };
@@ -91,7 +90,7 @@ export function requestOf({ retries }: ReplicaScope, command: number): Extract<R
   };
 }
 
-/** The client's command that a slot holds, from 1; undefined: none. */
+/** Returns the number of a client command, starting at 1, or undefined for other commands. */
 export function commandNumber(command: Command): number | undefined {
   return command.kind === 'operation' &&
     (command.op.f === 'write' || command.op.f === 'add') &&
@@ -100,12 +99,12 @@ export function commandNumber(command: Command): number | undefined {
     : undefined;
 }
 
-/** What a scope must have for a bug to show, where that is more than the default. */
+/** The non-default scope settings needed to expose a bug. */
 export type Needs = Partial<Pick<ReplicaScope, 'nodes' | 'elections' | 'commands' | 'retries' | 'crashes'>>;
 
 /**
- * The bugs of the core that show in this model, and the smallest scope known in which clients could notice them. The
- * others have to do with reads, leases, snapshots, members or time.
+ * The core bugs that this model exposes, each with the smallest known scope in which clients can observe it. The
+ * remaining bugs involve reads, leases, snapshots, membership or time.
  */
 const NEEDS: Partial<Readonly<Record<CoreBugName, Needs>>> = {
   'own-value-after-prepare': {},
@@ -132,7 +131,7 @@ const NEEDS: Partial<Readonly<Record<CoreBugName, Needs>>> = {
   'preempted-means-failed': {},
 };
 
-/** Name, meaning and needs of the bugs that show in this model. */
+/** The name, description and required scope of each bug that this model exposes. */
 export const REPLICA_BUGS = CORE_BUGS.flatMap(({ name, meaning }) => {
   const needs = NEEDS[name];
   return needs === undefined ? [] : [{ name, meaning, needs }];

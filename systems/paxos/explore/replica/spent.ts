@@ -4,7 +4,7 @@ import type { Facts } from './facts.js';
 import type { Local } from './locals.js';
 import type { ReplicaScope } from './scope.js';
 
-/** Bugs under which a node may come back to a ballot, or heed what was said in another. */
+/** Bugs with which a node may reuse a ballot, or count replies from another one. */
 const HEEDFUL: ReadonlySet<string | undefined> = new Set([
   'ballot-reuse-after-restart',
   'tally-across-ballots',
@@ -12,10 +12,9 @@ const HEEDFUL: ReadonlySet<string | undefined> = new Set([
 ]);
 
 /**
- * Whether a message can do nothing any more to a node that is in this state, nor to what becomes of it: an answer in a
- * ballot that the node does not stand or lead in any more, and never will again, or to what is settled. Such messages
- * are taken out of a state, which makes many states one. A refusal of an earlier ballot could still tell a node of a
- * round, and make it skip some: that is given up.
+ * Whether a message can no longer affect a node in this state or any later one. That applies to replies for a ballot
+ * the node has left for good, or for slots already chosen. Removing spent messages merges many states. An old nack
+ * could still make the node skip rounds, but the model does not explore that.
  */
 export function isSpent(
   { node, proposer, chosenUpTo }: Pick<Local, 'node' | 'proposer' | 'chosenUpTo'>,
@@ -39,16 +38,16 @@ export function isSpent(
 }
 
 interface Spent {
-  /** Facts looked at. */
+  /** The number of facts examined so far. */
   upTo: number;
   readonly mask: number[];
 }
 
-/** Knows, by state of a node, which messages to it are spent. */
+/** Caches the spent messages for each node state. */
 export class SpentMessages {
   readonly #spent: (Spent | undefined)[] = [];
   readonly #isOff: boolean;
-  /** Messages by addressee: numbers of the facts, in order. */
+  /** The fact numbers of each recipient's messages, in order. */
   readonly #to = new Map<NodeId, number[]>();
   #sorted = 0;
 
@@ -59,7 +58,7 @@ export class SpentMessages {
     this.#isOff = HEEDFUL.has(scope.bug) || scope.keepSpent === true;
   }
 
-  /** Takes the spent messages to a node out of the words from `first` on, in place. */
+  /** Removes a node's spent messages, in place, from the set that starts at word `first`. */
   remove(words: number[], first: number, number: number, local: Local): void {
     if (this.#isOff) return;
     this.#sort();

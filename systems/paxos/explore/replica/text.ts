@@ -1,6 +1,6 @@
 import { ballotText, type Command, type Message, type ReplicaState, type Slot } from '../../core/index.js';
 
-/** A command in a few words. */
+/** Formats a command briefly. */
 export function commandText(command: Command): string {
   switch (command.kind) {
     case 'noop':
@@ -16,7 +16,7 @@ export function commandText(command: Command): string {
   }
 }
 
-/** A message in a line. */
+/** Formats a message on one line. */
 export function messageText(message: Message): string {
   switch (message.type) {
     case 'prepare':
@@ -54,7 +54,7 @@ export function messageText(message: Message): string {
   }
 }
 
-/** A replica in a line: what it does, has promised, and holds. */
+/** Formats a replica's role, promise and log on one line. */
 export function replicaSummary({ role, promised, log }: ReplicaState): string {
   const part =
     role.kind === 'leader' || role.kind === 'candidate' ? `${role.kind} of ${ballotText(role.ballot)}` : role.kind;

@@ -8,22 +8,22 @@ import {
   type WalRecord,
 } from '../../core/index.js';
 
-/** What a node does between two waits for its disk. */
+/** A node's output between two waits for the disk. */
 export interface Stage {
-  /** Messages and replies: out before the records are durable. */
+  /** The messages and replies sent before the records are durable. */
   readonly said: readonly Extract<Effect, { kind: 'send' | 'reply' }>[];
   /** Empty in the last stage. */
   readonly records: readonly WalRecord[];
 }
 
-/** An event as a node takes it in: what stands for an election has to be made when it comes. */
+/** An input to a node. `stand` starts an election, and is converted to an event on delivery. */
 export type Input =
   | Exclude<Event, { kind: 'tick' | 'flush' | 'persisted' | 'snapshot-saved' }>
   | { readonly kind: 'stand' };
 
 /**
- * Carries out an event to the end: flush, write, acknowledgement of the write, and again until there is nothing to
- * write. So no other event comes to a node while it writes; a crash may.
+ * Processes an input to completion, flushing and persisting until nothing is left to write. No other event reaches a
+ * node during a write, although it can crash.
  */
 export function takeTurn(state: ReplicaState, input: Input): readonly Stage[] {
   const stages: Stage[] = [];
@@ -43,7 +43,7 @@ export function takeTurn(state: ReplicaState, input: Input): readonly Stage[] {
   }
 }
 
-/** The replica that a start from the records and these turns make. */
+/** Rebuilds a replica by recovering from the records and replaying the inputs. */
 export function rebuild(config: CoreConfig, records: readonly WalRecord[], inputs: readonly Input[]): ReplicaState {
   const state = createReplica(config, { records }, 0);
   for (const input of inputs) takeTurn(state, input);
@@ -51,9 +51,8 @@ export function rebuild(config: CoreConfig, records: readonly WalRecord[], input
 }
 
 /**
- * The core stands for election when a leader hands over to it, without waiting for a time-out and without asking
- * whether an election makes sense; the real way (pre-vote) ends in the same place, and changes nothing that lasts on
- * the way.
+ * Triggers an election with a hand-over message, which skips the timeout and the pre-vote. The normal path reaches the
+ * same state, since a pre-vote changes nothing durable.
  */
 function eventOf(state: ReplicaState, input: Input): Event {
   if (input.kind !== 'stand') return input;

@@ -1,7 +1,7 @@
 import { bitsOf, unpackAcceptor, type Layout, type SynodState } from './layout.js';
 import type { SynodScope } from './scope.js';
 
-/** The labels of all steps, made once. */
+/** Precomputed labels for all steps. */
 export interface Labels {
   /** By ballot. */
   readonly prepare: readonly string[];
@@ -68,7 +68,7 @@ function reportText(report: number, values: number): string {
     : `accepted v${(report - 1) % values} in ballot ${Math.floor((report - 1) / values)}`;
 }
 
-/** What a step has changed: acceptors, and values that are chosen by now. */
+/** Describes the acceptors that a step changed, and any newly chosen values. */
 export function changesBetween(
   scope: SynodScope,
   layout: Layout,

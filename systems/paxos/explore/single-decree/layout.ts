@@ -1,27 +1,26 @@
 import { WORD_BITS, type SynodScope } from './scope.js';
 
 /**
- * A state of the single-decree model as 32-bit words. First a word for each acceptor; then the set of all messages ever
- * sent, a bit for each message that is possible. Bits that are looked at together (a field) lie in one word: the
- * promises of one acceptor in one ballot; the values proposed in one ballot; the acceptors that have accepted one
- * proposal.
+ * A state of the single-decree model, packed into 32-bit words. One word per acceptor is followed by the set of sent
+ * messages, with one bit per possible message. Bits that are read together form a field within a single word: an
+ * acceptor's promises in a ballot, the values proposed in a ballot, or the acceptors of a proposal.
  */
 export type SynodState = readonly number[];
 
-/** Where a field lies. */
+/** The position of a field. */
 export interface Field {
   readonly word: number;
   readonly shift: number;
 }
 
-/** An acceptor: ballots from 0, -1 for none; the value is 0 if none. */
+/** An acceptor's state. Ballots start at 0, and -1 means none. `value` is 0 if nothing is accepted. */
 export interface AcceptorState {
   readonly promised: number;
   readonly acceptedIn: number;
   readonly value: number;
 }
 
-/** What a promise reports: nothing, or a value accepted in a ballot. */
+/** The accepted ballot and value that a promise reports, if any. */
 export interface PromiseReport {
   readonly acceptedIn: number;
   readonly value: number;
@@ -43,7 +42,7 @@ export interface Layout {
   readonly acceptances: readonly (readonly Field[])[];
 }
 
-/** Lays the fields out one after another, none across two words. */
+/** Lays out the fields consecutively, so that none spans two words. */
 export function layoutOf({ acceptors, values, ballots }: SynodScope): Layout {
   let word = acceptors;
   let used = 0;
@@ -63,7 +62,7 @@ export function layoutOf({ acceptors, values, ballots }: SynodScope): Layout {
   return { words: word + 1, prepares, promises, proposals, acceptances };
 }
 
-/** The bits of a field from its lowest on; those of later fields in the same word come with them. */
+/** Returns a field shifted down to bit 0. Later fields of the same word are not masked out. */
 export function bitsOf(state: SynodState, { word, shift }: Field): number {
   return (state[word] as number) >>> shift;
 }
@@ -82,7 +81,7 @@ export function withBit(
   return next;
 }
 
-/** An acceptor's word: a byte each, ballots one higher so that none is 0. */
+/** Packs an acceptor into a word, with one byte per field. Ballots are offset by one, so 0 means no ballot. */
 export function packAcceptor(promised: number, acceptedIn: number, value: number): number {
   return (promised + 1) | ((acceptedIn + 1) << 8) | (value << 16);
 }

@@ -1,10 +1,11 @@
 /**
- * Single-decree Paxos as Lamport specifies it (tlaplus/Examples, PaxosHowToWinATuringAward/Paxos.tla): acceptors, and a
- * set of messages that never shrinks. A message in it may be received at any time, again and again, or never: so loss,
- * repetition and any order are covered. Proposers have no state: what they may do is decided by the messages sent.
+ * Single-decree Paxos as Lamport specifies it (tlaplus/Examples, PaxosHowToWinATuringAward/Paxos.tla). The state
+ * consists of the acceptors and a set of messages that never shrinks. A message can be received at any time and any
+ * number of times, which covers loss, duplication and reordering. Proposers are stateless, and the sent messages
+ * determine their possible actions.
  *
- * The steps are counted as TLC counts them: one for each way in which an action's existential quantifiers can be met,
- * also where several lead to the same state.
+ * Steps are counted as in TLC: one for each way to satisfy an action's existential quantifiers, even if several lead to
+ * the same state.
  */
 import type { Emit, Fingerprint, Model } from '../../../../src/index.js';
 import { changesBetween, labelsOf, type Labels } from './labels.js';
@@ -14,8 +15,8 @@ import { scopeProblem, type SynodScope } from './scope.js';
 import { symmetryOf } from './symmetry.js';
 
 /**
- * The model for a scope. `symmetry`: states that differ only by the names of acceptors (and of values, unless ballots
- * own them) count as one. Throws FaultlineError (usage) for a scope that does not fit.
+ * Builds the model for a scope. `symmetry` merges states that differ only in the names of acceptors (and of values,
+ * unless ballots own them). Throws a FaultlineError (usage) if the scope is invalid.
  */
 export function synodModel(scope: SynodScope, symmetry = false): Model<SynodState> {
   const problem = scopeProblem(scope);
@@ -29,7 +30,7 @@ class SynodModel implements Model<SynodState> {
   readonly #labels: Labels;
   readonly #quorums: readonly Quorum[];
   readonly #forgets: ((state: SynodState, acceptor: number) => number) | undefined;
-  /** By number of acceptors that accepted, as bits: whether they are a quorum. */
+  /** Whether each bit set of acceptors is a phase-2 quorum. */
   readonly #isQuorum: readonly boolean[];
 
   constructor(readonly scope: SynodScope) {
@@ -134,7 +135,7 @@ class SynodModel implements Model<SynodState> {
   }
 }
 
-/** What is left of an acceptor's word, with the mutants that lose state. */
+/** For mutants that lose state, returns a function that computes an acceptor's word after a crash. */
 function forgettingOf({
   mutant,
   acceptors,

@@ -4,7 +4,7 @@ import type { SynodScope } from './scope.js';
 /** The members of a quorum. */
 export type Quorum = readonly number[];
 
-/** All sets of `size` acceptors. Larger ones allow a proposer nothing that these do not. */
+/** Returns all sets of exactly `size` acceptors. Larger quorums enable no additional proposals. */
 export function quorumsOf(acceptors: number, size: number): readonly Quorum[] {
   const extend = (members: Quorum, from: number): readonly Quorum[] => {
     if (members.length === size) return [members];
@@ -15,10 +15,7 @@ export function quorumsOf(acceptors: number, size: number): readonly Quorum[] {
   return extend([], 0);
 }
 
-/**
- * Calls `found` for every value that a quorum's promises in a ballot allow: once for each quorum and each promise that
- * says so.
- */
+/** Calls `found` for each value that can be proposed in a ballot, once per quorum and per promise that justifies it. */
 export function proposable(
   scope: SynodScope,
   layout: Layout,
@@ -53,7 +50,7 @@ export function proposable(
   }
 }
 
-/** The reports, as bits of a promise field, whose values may be proposed: those of the highest ballot. */
+/** Returns the bits of the reports with the highest ballot, whose values can be proposed. */
 function heeded({ values, ballots, mutant }: SynodScope, reports: number): readonly number[] {
   const highest = Math.floor((30 - Math.clz32(reports)) / values);
   const lowest = Math.floor((30 - Math.clz32(reports & ~1 & -(reports & ~1))) / values);

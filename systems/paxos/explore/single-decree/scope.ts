@@ -1,6 +1,6 @@
 import { FaultlineError } from '../../../../src/index.js';
 
-/** One clause of single-decree Paxos dropped each; `ballots`: so many are needed until that shows. */
+/** Each mutant drops one rule of single-decree Paxos. `ballots` is the number of ballots needed to expose it. */
 export const SYNOD_MUTANTS = [
   { name: 'own-value', ballots: 2, meaning: 'A proposer proposes its own value whatever the promises report.' },
   {
@@ -40,7 +40,7 @@ export const SYNOD_MUTANTS = [
 /** Name of a mutant of the single-decree model. */
 export type SynodMutant = (typeof SYNOD_MUTANTS)[number]['name'];
 
-/** The bounds of the single-decree model, and what is wrong in it. */
+/** The bounds of the single-decree model, and the enabled mutant. */
 export interface SynodScope {
   readonly acceptors: number;
   readonly values: number;
@@ -49,20 +49,20 @@ export interface SynodScope {
   readonly q1: number;
   readonly q2: number;
   /**
-   * Whether ballot b belongs to proposer b mod `values`, which has value b mod `values` and proposes no other of its
-   * own; else every ballot may begin with every value.
+   * If true, ballot b belongs to proposer b mod `values`, whose only own value has the same number. Otherwise any
+   * ballot can introduce any value.
    */
   readonly owned: boolean;
   readonly mutant?: SynodMutant;
 }
 
-/** Bits of a state's words. */
+/** The number of bits in each word of a state. */
 export const WORD_BITS = 32;
 /** An acceptor's word has a byte for each of promise, accepted ballot and accepted value. */
 const MAX_BALLOTS = 8;
 const MAX_ACCEPTORS = 8;
 
-/** What cannot be explored, as an error with the remedy; undefined: it can. */
+/** Returns an error with a hint if the scope cannot be explored, or undefined. */
 export function scopeProblem({ acceptors, values, ballots, q1, q2 }: SynodScope): FaultlineError | undefined {
   const problem = (message: string, hint: string): FaultlineError =>
     new FaultlineError('bad-option', message, { kind: 'usage', hint });

@@ -1,17 +1,17 @@
 import { bitsOf, packAcceptor, unpackAcceptor, type Field, type Layout, type SynodState } from './layout.js';
 import type { SynodScope } from './scope.js';
 
-/** Where each bit of a state's messages goes, and each acceptor and value. */
+/** A permutation of the acceptors and values, and its effect on the message bits. */
 interface Renaming {
   readonly acceptors: readonly number[];
   readonly values: readonly number[];
-  /** By field: its place now, and by bit the place that it goes to. */
+  /** The source position of each field, and the destination of each of its bits. */
   readonly moves: readonly { readonly from: Field; readonly bits: readonly Field[] }[];
 }
 
 /**
- * Gives, of all states that renaming makes of one, the lexicographically smallest. Acceptors are alike; values are
- * unless every ballot owns one. Cost: acceptors! times values! renamings of the whole state.
+ * Returns a function that maps a state to its lexicographically smallest renaming. Acceptors are interchangeable, and
+ * so are values unless ballots own them. Each call tries acceptors! * values! renamings of the whole state.
  */
 export function symmetryOf(scope: SynodScope, layout: Layout): (state: SynodState) => SynodState {
   const renamings = permutations(scope.acceptors).flatMap((acceptors) =>
@@ -91,7 +91,7 @@ function identity(count: number): readonly number[] {
   return Array.from({ length: count }, (_, i) => i);
 }
 
-/** All orders of 0 .. count - 1, the identity first. */
+/** Returns all permutations of 0 .. count - 1, starting with the identity. */
 function permutations(count: number): readonly (readonly number[])[] {
   const extend = (chosen: readonly number[]): readonly (readonly number[])[] =>
     chosen.length === count

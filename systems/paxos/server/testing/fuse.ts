@@ -2,7 +2,7 @@ import type { FileSystem } from '../../../../src/index.js';
 
 const COUNTED = new Set(['makeFolder', 'open', 'rename', 'remove', 'syncFolder', 'write', 'truncate', 'sync', 'close']);
 
-/** Counts down the blocking calls that change something. */
+/** Counts down the blocking calls that modify the file system. */
 export class Fuse {
   #left: number;
 
@@ -10,7 +10,7 @@ export class Fuse {
     this.#left = calls;
   }
 
-  /** Files that work so many calls long; from then on each throws an error instead, which is the end of the program. */
+  /** Wraps a file system so that every counted call throws once the fuse has blown, which simulates a crash. */
   on(files: FileSystem): FileSystem {
     return this.#wrapped(files);
   }
@@ -19,7 +19,7 @@ export class Fuse {
     return this.#left < 0;
   }
 
-  /** It does not burn any more. */
+  /** Disarms the fuse. */
   remove(): void {
     this.#left = Infinity;
   }

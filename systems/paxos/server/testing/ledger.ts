@@ -2,12 +2,12 @@ import type { Command, Recovered, Slot, WalRecord } from '../../core/index.js';
 
 const BALLOT = { round: 1, node: 1 };
 
-/** What a node was told to keep, and what of it it said that it keeps. */
+/** Tracks the data that a node was asked to store, and how much of it was acknowledged. */
 export class Ledger {
-  /** By slot, from 1 on without gaps. */
+  /** The values of consecutive slots, starting at 1. */
   #values: string[] = [];
   #rounds = 0;
-  /** What was acknowledged. */
+  /** The acknowledged slots and round. */
   #slots = new Set<Slot>();
   #round = 0;
 
@@ -26,12 +26,12 @@ export class Ledger {
     return { type: 'promised', ballot: { round: ++this.#rounds, node: 1 } };
   }
 
-  /** Gets values from elsewhere. */
+  /** Adds values learned from another node. */
   learn(values: readonly string[]): void {
     this.#values.push(...values);
   }
 
-  /** What a start needs besides a snapshot of the slot. */
+  /** Returns the records that recovery needs besides a snapshot of this slot. */
   checkpoint(slot: Slot): readonly WalRecord[] {
     return [this.promise(), ...this.#values.slice(slot).map((_, i) => this.#accepted(slot + 1 + i))];
   }
@@ -40,7 +40,7 @@ export class Ledger {
     return JSON.stringify(this.#values.slice(0, slot));
   }
 
-  /** What tells that everything is acknowledged that was accepted and promised by now. */
+  /** Returns a function that marks everything accepted and promised up to now as acknowledged. */
   acknowledgement(): () => void {
     const [last, round] = [this.last, this.#rounds];
     return () => {
@@ -53,7 +53,7 @@ export class Ledger {
     for (let slot = last; slot > 0 && !this.#slots.has(slot); slot--) this.#slots.add(slot);
   }
 
-  /** What is wrong with what a start has found; undefined: nothing, and from then on it is what there is. */
+  /** Describes any problem with the recovered data. If there is none, adopts that data and returns undefined. */
   problemWith({ snapshot, records }: Recovered): string | undefined {
     const held = new Map<Slot, string>(
       (JSON.parse(snapshot?.parts.join('') ?? '[]') as readonly string[]).map((value, i) => [i + 1, value]),

@@ -32,10 +32,9 @@ export function fresh(): string {
   return path;
 }
 
-/** What a node would find if it ended now. */
+/** Copies the folder as the node would find it after a crash now. */
 export function frozen(path: string): string {
-  // What was given to the operating system goes on while this process stands still, and a copy takes its time: it is
-  // good if nothing has changed meanwhile.
+  // Pending I/O continues while this thread is copying, so retry until nothing has changed during the copy.
   for (;;) {
     const copy = join(folder, `n${folders++}`);
     try {
@@ -54,7 +53,7 @@ function sizesIn(path: string): string {
     .join();
 }
 
-/** A disk in use: record n says that slot n was accepted; a snapshot of slot n holds it and those before. */
+/** An open Storage. Record n accepts slot n, and a snapshot of slot n covers all slots up to n. */
 export class InUse {
   readonly warnings: string[] = [];
   readonly opened: OpenedStorage;
@@ -96,7 +95,7 @@ export class InUse {
     this.#slot = this.slots().length;
   }
 
-  /** The slots that it holds, which must be those from 1 to some number, each known by the snapshot or by the log. */
+  /** Returns the slots recovered from the snapshot and the log, and asserts that they are consecutive from 1. */
   slots(): readonly number[] {
     const { snapshot, records } = this.opened.recovered;
     const held = new Set([
@@ -108,7 +107,7 @@ export class InUse {
     return [...held];
   }
 
-  /** Accepts so many more slots. */
+  /** Accepts `count` more slots. */
   async accept(count: number): Promise<void> {
     for (let i = 0; i < count; i++) {
       const slot = ++this.#slot;
@@ -124,7 +123,7 @@ export class InUse {
     await this.until(() => this.durable === this.#lsn);
   }
 
-  /** Begins a snapshot of what there is, and gives its parts; resolves when it is durable. */
+  /** Saves a snapshot of the current state. Resolves when it is durable. */
   async snapshot(more: readonly WalRecord[] = []): Promise<void> {
     const slot = this.#slot;
     this.opened.storage.append(++this.#lsn, [{ type: 'promised', ballot: { round: 1, node: 1 } }, ...more], true);
@@ -135,7 +134,7 @@ export class InUse {
     await this.until(() => this.saved === slot);
   }
 
-  /** Takes another node's snapshot of a later slot. */
+  /** Installs another node's snapshot of a later slot. */
   async install(slot: number): Promise<void> {
     this.#slot = slot;
     await this.snapshot();
@@ -149,7 +148,7 @@ export class InUse {
 export const textOf = (slot: number): string => `state after ${slot}: ${'x'.repeat(2000)}`;
 export const held = (path: string): ReturnType<typeof listData> => listData(nodeFiles, path);
 
-/** A folder with two snapshots, 4 and 8 of 9 slots. */
+/** Creates a folder with 9 slots, and snapshots at slots 4 and 8. */
 export async function withSnapshots(): Promise<string> {
   const disk = new InUse(fresh());
   for (let round = 0; round < 2; round++) {

@@ -5,10 +5,10 @@ import type { WalRecord } from '../../core/index.js';
 import { Storage } from '../storage.js';
 import type { Ledger } from './ledger.js';
 
-/** Milliseconds between two things that the storage is asked for, on average. */
+/** The mean delay between storage calls, in milliseconds. */
 const GAP_MS = 2;
 
-/** What may happen to a node's storage. */
+/** The events that a trial can cover. */
 export type Event =
   | 'a start cut short'
   | 'a torn write'
@@ -28,31 +28,31 @@ export interface SimulatedLifeOptions {
   readonly random: Random;
   readonly bugs: readonly string[];
   readonly sync: boolean;
-  /** Snapshots come from elsewhere as well. */
+  /** Whether snapshots also arrive from other nodes. */
   readonly learns: boolean;
   readonly seen: (event: Event) => void;
 }
 
-/** A snapshot of which parts are still to be given. */
+/** A snapshot with parts that have not been saved yet. */
 interface Saving {
   readonly slot: number;
   readonly parts: readonly string[];
-  /** It came from elsewhere. */
+  /** Whether it came from another node. */
   readonly learned: boolean;
 }
 
-/** One life of a node's storage, which is asked for what a node asks it for, at random times. */
+/** One incarnation of a node's storage, driven by realistic calls at random times. */
 export class SimulatedLife {
   readonly incarnation: number;
   readonly #options: SimulatedLifeOptions;
   readonly #storage: Storage;
-  /** Of what is not durable yet: by lsn. */
+  /** The callbacks to run when each write is durable, by LSN. */
   readonly #acknowledgements: (() => void)[] = [];
   #lsn = 0;
   #saving: Saving | undefined;
   #failed = false;
 
-  /** Throws what a start throws; and an Error that says what is wrong, if what it found is. */
+  /** Throws any startup error, or Lost if the recovered data is wrong. */
   constructor(options: SimulatedLifeOptions) {
     const { files, folder, host, machine, ledger, bugs, sync, seen } = options;
     this.#options = options;
@@ -75,12 +75,12 @@ export class SimulatedLife {
     if (problem !== undefined) throw new Lost(problem);
   }
 
-  /** The disk has failed it: a server would have ended. */
+  /** Whether the disk has failed, which would make a server exit. */
   get failed(): boolean {
     return this.#failed;
   }
 
-  /** Works on from now on, as long as it lives. */
+  /** Keeps issuing calls until the incarnation ends. */
   work(): void {
     const { machine, host, random } = this.#options;
     machine.after(random.exponential(GAP_MS), () =>
@@ -91,7 +91,7 @@ export class SimulatedLife {
     );
   }
 
-  /** Ends in order. */
+  /** Shuts down gracefully. */
   close(): void {
     this.#storage.close();
   }
@@ -161,5 +161,5 @@ export class SimulatedLife {
   }
 }
 
-/** What was acknowledged is not there, or something else is. */
+/** Acknowledged data is missing or wrong. */
 export class Lost extends Error {}

@@ -9,33 +9,33 @@ import { Lost, SimulatedLife, type Event } from './simulated-life.js';
 
 const FOLDER = '/data';
 const LIVES = 8;
-/** So many things happen in a life at most. */
+/** Maximum number of events per incarnation. */
 const EVENTS = 150;
 
 export interface TrialOptions {
   readonly bugs?: readonly string[];
   readonly sync?: boolean;
-  /** Power cuts end lives as well as kills, also in the middle of a start. */
+  /** Whether to inject power failures as well as kills, even during startup. */
   readonly power?: boolean;
-  /** The disk is full, slow or fails at times. */
+  /** Whether the disk is sometimes full, slow or failing. */
   readonly strains?: boolean;
-  /** A bit of a file is changed, or a file cut, between two lives. */
+  /** Whether to flip a bit or truncate a file between incarnations. */
   readonly damage?: boolean;
 }
 
 export interface Verdict {
-  /** `crashed`: by something that is no ServerError. */
+  /** `crashed` means an error other than a ServerError. */
   readonly kind: 'kept' | 'refused' | 'lost' | 'crashed';
   readonly why: string;
-  /** What has happened in it: a trial of nothing shows nothing. */
+  /** The events that occurred, so that tests can check coverage. */
   readonly seen: ReadonlySet<Event>;
 }
 
 type Problem = Pick<Verdict, 'kind' | 'why'>;
 
 /**
- * Lets a node's storage live and die on a simulated disk, as a seed decides, until its last life or the first start
- * that does not find all that it should.
+ * Repeatedly starts and crashes a node's storage on a simulated disk, as determined by the seed. Stops after the last
+ * incarnation, or at the first failed recovery.
  */
 export async function trial(seed: number, options: TrialOptions): Promise<Verdict> {
   return new Trial(seed, options).run();
@@ -47,7 +47,7 @@ class Trial {
   readonly #machine = new TestMachine();
   readonly #disk: SimDisk;
   readonly #ledger = new Ledger();
-  /** What ended the lives. */
+  /** How each incarnation ended. */
   readonly #ends: string[] = [];
   readonly #strains: DiskFault[] = [];
   readonly #seen = new Set<Event>();
@@ -69,13 +69,13 @@ class Trial {
     return { kind: 'kept', why: '', seen: this.#seen };
   }
 
-  /** One life and its end. What is wrong, or undefined. */
+  /** Runs one incarnation and returns its problem, if any. */
   async #live(): Promise<Problem | undefined> {
     const random = this.#random.fork(`life ${this.#ends.length}`);
     const host = this.#machine.begin();
     const fuse = new Fuse(this.#options.power === true && random.float() < 0.4 ? random.int(40) : Infinity);
     const files = fuse.on(this.#disk.mount(host));
-    // What came from elsewhere may go by damage: nobody counts on it.
+    // Damage trials receive no snapshots from other nodes, since those are not expected to survive damage.
     const { bugs = [], sync = true, damage = false } = this.#options;
     try {
       if (this.#incarnation === 0) this.#init(files);
@@ -111,7 +111,7 @@ class Trial {
     try {
       initDataFolder({ files, lock: () => () => undefined }, FOLDER, 'c', 1);
     } catch (error) {
-      // An attempt before came far enough.
+      // An earlier attempt already completed the initialization.
       if (!/is the folder of a node already/.test(messageOf(error))) throw error;
     }
   }
@@ -135,7 +135,7 @@ class Trial {
 
   #problemOf(error: unknown, fuse: Fuse): Problem | undefined {
     if (fuse.blown) return void this.#seen.add('a start cut short');
-    // A server would have ended, and would be started again.
+    // A real server would exit here and be restarted.
     if (this.#strains.length > 0 && (isFull(error) || (error as NodeJS.ErrnoException).code === 'EIO'))
       return undefined;
     const kind = error instanceof Lost ? 'lost' : error instanceof ServerError ? 'refused' : 'crashed';
