@@ -5,23 +5,23 @@ export const ETCD_BUGS = [
   {
     name: 'serializable-reads',
     meaning:
-      'Clients read with serializable=true and take what they get for the latest state: ' +
-      'the node answers from its own copy, which may be behind.',
+      'Clients read with serializable=true and assume that the result is current, ' +
+      'although the node answers from its local copy, which may lag.',
     part: 'reads',
     faults: ['partition', 'pause'],
     workloads: ['register', 'append', 'counter', 'set'],
-    symptom: 'stale reads at nodes that are cut off or slow',
+    symptom: 'Stale reads at partitioned or slow nodes.',
     kind: 'safety',
   },
   {
     name: 'lease-lock',
     meaning:
-      'Locks hang on leases, and nothing but the lock protects what they guard: ' +
-      'a client that cannot renew its lease goes on as the holder, while another gets the lock.',
+      'Locks expire with their leases, and there is no fencing. A client that cannot renew its ' +
+      'lease keeps acting as the holder while another client acquires the lock.',
     part: 'locks',
     faults: ['partition'],
     workloads: ['lock'],
-    symptom: 'two clients hold one lock at the same time',
+    symptom: 'Two clients hold the same lock at once.',
     kind: 'safety',
     setting: { leaseSeconds: 1, heartbeatMs: 50, electionTimeoutMs: 500 },
   },

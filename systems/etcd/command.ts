@@ -32,7 +32,8 @@ export function etcdProgram(
   if (electionTimeoutMs < 5 * heartbeatMs)
     throw new FaultlineError(
       'bad-option',
-      `electionTimeoutMs=${electionTimeoutMs} is less than five heartbeats of ${heartbeatMs} ms, which etcd refuses`,
+      `electionTimeoutMs=${electionTimeoutMs} is too short; etcd requires ` +
+        `at least five heartbeats of ${heartbeatMs} ms`,
       { kind: 'usage' },
     );
   const client = node.listen('client');

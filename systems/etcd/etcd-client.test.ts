@@ -69,7 +69,7 @@ function invoke(client: Client, f: string, value: unknown = null, ms = 2000): Pr
   return client.invoke({ f, key: 'k', value } satisfies Call, realClock().within(ms));
 }
 
-describe("the outcome of a write", () => {
+describe('the outcome of a write', () => {
   it.each<[string, Reply, Outcome['type'], string]>([
     ['a time-out of etcd', refused('etcdserver: request timed out'), 'info', 'etcd-error'],
     [
@@ -94,7 +94,7 @@ describe("the outcome of a write", () => {
     expect(asked).toHaveLength(1);
   });
 
-  it("is unknown after a timeout, and failed if the connection was refused", async () => {
+  it('is unknown after a timeout, and failed if the connection was refused', async () => {
     const { client } = await clientOf(() => 'hang');
     expect(await invoke(client, 'write', 5, 100)).toMatchObject({ type: 'info' });
     expect(await invoke(await open(1), 'write', 5)).toMatchObject({ type: 'fail', error: { code: 'not-connected' } });
@@ -102,7 +102,7 @@ describe("the outcome of a write", () => {
 });
 
 describe('an operation', () => {
-  it("cas is a single transaction that fails if the value differs", async () => {
+  it('cas is a single transaction that fails if the value differs', async () => {
     const { client, asked } = await clientOf((_, count) => done(count === 1 ? { succeeded: true } : {}));
     expect(await invoke(client, 'cas', [1, 2])).toEqual({ type: 'ok', value: [1, 2] });
     expect(await invoke(client, 'cas', [1, 2])).toMatchObject({ type: 'fail', error: { code: 'cas-mismatch' } });
@@ -115,7 +115,7 @@ describe('an operation', () => {
     });
   });
 
-  it("append updates the value it read, unless another client changed it first", async () => {
+  it('append updates the value it read, unless another client changed it first', async () => {
     const { client, asked } = await clientOf(({ path }, count) =>
       done(path === '/v3/kv/range' ? { kvs: [entry([3], 5)] } : { succeeded: count === 2 }),
     );
@@ -127,12 +127,12 @@ describe('an operation', () => {
     expect(await invoke(client, 'append', 4)).toMatchObject({ type: 'fail', error: { code: 'conflict' } });
   });
 
-  it("append fails if its initial read fails", async () => {
+  it('append fails if its initial read fails', async () => {
     const { client } = await clientOf(() => 'break');
     expect(await invoke(client, 'append', 4)).toMatchObject({ type: 'fail', error: { code: 'not-read' } });
   });
 
-  it("add inserts an element into a set, or increments a counter", async () => {
+  it('add inserts an element into a set, or increments a counter', async () => {
     const set = await clientOf(({ path }) => done(path === '/v3/kv/range' ? { kvs: [entry(4), entry('x')] } : {}), {
       workload: 'set',
     });
@@ -146,7 +146,7 @@ describe('an operation', () => {
     expect(await invoke(counter.client, 'add', 4)).toEqual({ type: 'ok', value: 7 });
   });
 
-  it("acquire requires a free lock, and release requires the matching grant", async () => {
+  it('acquire requires a free lock, and release requires the matching grant', async () => {
     const { client, asked } = await clientOf((_, count) => done({ succeeded: count % 2 === 1 }, 12), {
       workload: 'lock',
     });
@@ -176,13 +176,13 @@ describe('a read', () => {
   it.each([
     [{ reads: 'serializable' }, { type: 'fail', error: { code: 'behind' } }],
     [{}, { type: 'ok', value: null }],
-  ])("with %j from a node that restarted at an older revision is %j", async (options, outcome) => {
+  ])('with %j from a node that restarted at an older revision is %j', async (options, outcome) => {
     const { client } = await clientOf((_, count) => done({}, count === 1 ? 9 : 8), { options });
     await invoke(client, 'write', 1);
     expect(await invoke(client, 'read')).toMatchObject(outcome);
   });
 
-  it("never has an unknown outcome", async () => {
+  it('never has an unknown outcome', async () => {
     const { client } = await clientOf(() => refused('etcdserver: request timed out'));
     expect(await invoke(client, 'read')).toMatchObject({
       type: 'fail',

@@ -81,7 +81,7 @@ export const etcdClients: ClientAdapter = defineClient({
         { put: place(key), value, ...(lease === undefined ? {} : { lease }) },
         signal,
       );
-      if (!done) throw failed('held', 'somebody else holds the lock');
+      if (!done) throw failed('held', 'another client holds the lock');
       if (lease !== undefined) leases?.keep(lease);
       return revision;
     },
@@ -115,7 +115,10 @@ async function read(connection: Connection, { key }: Call, signal: AbortSignal):
  */
 function refuseOlder(connection: Connection, revision: number): void {
   if (connection.session && revision < connection.seen)
-    throw failed('behind', `the node is at revision ${revision}, and the client has seen ${connection.seen}`);
+    throw failed(
+      'behind',
+      `the node is at revision ${revision}, but the client has already seen revision ${connection.seen}`,
+    );
   saw(connection, revision);
 }
 
@@ -139,7 +142,7 @@ async function modify<T>(
       ? ({ key: place(key), is: 'absent' } as const)
       : ({ key: place(key), is: 'unchanged', since: entry.modRevision } as const);
   const { done } = await changeIf(gateway, condition, { put: place(key), value }, signal);
-  if (!done) throw failed('conflict', 'somebody else changed it first');
+  if (!done) throw failed('conflict', 'another client changed the value first');
   return value;
 }
 

@@ -7,28 +7,29 @@ export const etcdOptions = z.strictObject({
     .enum(['linearizable', 'serializable'])
     .default('linearizable')
     .describe(
-      'serializable: nodes answer reads from their own copy; sequential consistency is promised then, and judged',
+      'read mode; with serializable, nodes answer from their local copy and the run checks sequential consistency',
     ),
-  heartbeatMs: z.int().min(10).default(100).describe('pause between heartbeats (--heartbeat-interval)'),
+  heartbeatMs: z.int().min(10).default(100).describe('interval between heartbeats (--heartbeat-interval)'),
   electionTimeoutMs: z
     .int()
     .min(50)
     .default(1000)
-    .describe('silence after which a node stands for election (--election-timeout); at least five heartbeats'),
+    .describe('time without a leader before a node campaigns (--election-timeout); at least five heartbeats'),
   snapshotCount: z
     .int()
     .min(10)
     .default(1000)
     .describe(
-      'entries from one snapshot to the next (--snapshot-count); few, so that nodes that were away are sent snapshots',
+      'log entries between snapshots (--snapshot-count); the default is ' +
+        'low so that lagging nodes receive snapshots',
     ),
   leaseSeconds: z
     .int()
     .min(1)
     .default(2)
-    .describe("life of a lock's lease with the bug lease-lock; etcd grants no less than 1.5 election timeouts"),
+    .describe("TTL of a lock's lease with the bug lease-lock; etcd grants at least 1.5 election timeouts"),
   bugs: z
     .array(z.enum(ETCD_BUGS.map(({ name }) => name)))
     .default([])
-    .describe('switched on with --bug'),
+    .describe('bugs to enable; set with --bug'),
 });

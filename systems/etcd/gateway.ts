@@ -13,7 +13,7 @@ const REFUSALS: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Upper bound for a request, in milliseconds. The caller's signal normally aborts it sooner. */
-const LONGEST_MS = 60_000;
+const MAX_REQUEST_MS = 60_000;
 
 /** The header of every response. */
 export interface Header {
@@ -50,11 +50,15 @@ export class Gateway {
 
   /** Like `ask`, but needs no header: etcd confirms a transfer of leadership without one. */
   async post(path: string, body: unknown, signal: AbortSignal): Promise<Answer['body']> {
-    const exchange = await this.#http.exchange('POST', this.#endpoint, path, body, { timeoutMs: LONGEST_MS, signal });
+    const exchange = await this.#http.exchange('POST', this.#endpoint, path, body, {
+      timeoutMs: MAX_REQUEST_MS,
+      signal,
+    });
     if (exchange.kind === 'not-sent') throw failed('not-connected', exchange.message);
     if (exchange.kind === 'lost') throw new FaultlineError(exchange.code, exchange.message);
     const { status, body: answer } = exchange;
-    if (!isRecord(answer)) throw new FaultlineError('bad-answer', `status ${status} with a body that is no object`);
+    if (!isRecord(answer))
+      throw new FaultlineError('bad-answer', `the response has status ${status}, but its body is not a JSON object`);
     if (status !== 200) throw refusal(status, answer);
     return answer;
   }
@@ -72,7 +76,7 @@ function refusal(status: number, answer: Readonly<Record<string, unknown>>): Err
 }
 
 function headerOf(header: unknown): Header {
-  if (!isRecord(header)) throw new FaultlineError('bad-answer', 'an answer without a header');
+  if (!isRecord(header)) throw new FaultlineError('bad-answer', 'the response has no header');
   return {
     revision: Number(header['revision'] ?? 0),
     term: Number(header['raft_term'] ?? 0),

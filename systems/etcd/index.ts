@@ -9,7 +9,7 @@ import { askStatus, leadersOf, nodeStatusOf } from './status.js';
 /** The adapter for etcd 3.4 or newer, which must be installed on the nodes. */
 export const etcdSystem = defineSystem({
   name: 'etcd',
-  description: 'etcd 3.4 or newer, as it is installed: a replicated store of keys.',
+  description: 'The etcd replicated key-value store (3.4 or newer must be installed).',
   // The metrics port responds even before the node has found its peers.
   ports: ['client', 'peer', 'metrics'],
   peerPorts: ['peer'],
@@ -21,7 +21,7 @@ export const etcdSystem = defineSystem({
   capabilities: ['membership', 'transfer'],
   // A member with an empty disk and no reachable peer starts over under its old name. It has lost entries that it
   // acknowledged, so it must not count toward a majority.
-  unbearable: { 'disk lost-directory': 'a member of etcd that has lost its data must be replaced' },
+  unbearable: { 'disk lost-directory': 'an etcd member that has lost its data must be replaced' },
   members: etcdMembers,
   transfer: transferLeadership,
   start: async (node, run) =>

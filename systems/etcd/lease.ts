@@ -21,7 +21,7 @@ export class LeaseKeeper {
   async grant(signal: AbortSignal): Promise<string> {
     const { body } = await this.#gateway.ask('/v3/lease/grant', { TTL: String(this.#seconds) }, signal);
     const id = textOf(body['ID']);
-    if (id === '0') throw new FaultlineError('bad-answer', 'a lease without a number');
+    if (id === '0') throw new FaultlineError('bad-answer', 'the lease has no ID');
     return id;
   }
 

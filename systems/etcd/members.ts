@@ -8,7 +8,7 @@ import { put } from './store.js';
 const ANSWER_MS = 2000;
 const PAUSE_MS = 100;
 /** Upper bound for waiting, in milliseconds. The caller's signal normally aborts sooner. */
-const LONGEST_MS = 60_000;
+const MAX_WAIT_MS = 60_000;
 
 /**
  * Adds and removes members one at a time through etcd's API. A returning node joins as a new member with an empty disk.
@@ -41,7 +41,7 @@ export const etcdMembers: Members = {
       }
       return (await askStatus(node, run, signal))?.members.some((member) => member.node === node.name) === true;
     };
-    await waitUntil(`${node.name} among the members`, joined, polling(run, signal));
+    await waitUntil(`${node.name} to become a member`, joined, polling(run, signal));
     node.expectEnd(false);
   },
   settled: async (run, signal) => {
@@ -56,7 +56,7 @@ export const etcdMembers: Members = {
           members.length === run.cluster.nodes.length,
       );
     };
-    await waitUntil('nodes that agree on their members', agreed, polling(run, signal));
+    await waitUntil('the nodes to agree on the membership', agreed, polling(run, signal));
   },
   list: (run, signal) =>
     atAnyOther(undefined, run, signal, async (gateway, bounded) =>
@@ -131,7 +131,7 @@ async function atAnyOther<T>(
   act: (gateway: Gateway, signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
   const others = run.cluster.nodes.filter((other) => other !== node);
-  let words = 'nobody was asked';
+  let words = 'no node was contacted';
   for (let turn = 0; !signal.aborted; turn++) {
     const asked = others[turn % others.length] as Node;
     try {
@@ -141,7 +141,7 @@ async function atAnyOther<T>(
       await run.clock.sleep(PAUSE_MS);
     }
   }
-  throw new FaultlineError('members-unchanged', `the members could not be changed in time: ${words}`);
+  throw new FaultlineError('members-unchanged', `the membership change timed out: ${words}`);
 }
 
 function idsOf(members: readonly EtcdMember[]): string {
@@ -152,5 +152,5 @@ function idsOf(members: readonly EtcdMember[]): string {
 }
 
 function polling({ clock }: Run, signal: AbortSignal): Parameters<typeof waitUntil>[2] {
-  return { clock, timeoutMs: LONGEST_MS, intervalMs: PAUSE_MS, signal };
+  return { clock, timeoutMs: MAX_WAIT_MS, intervalMs: PAUSE_MS, signal };
 }

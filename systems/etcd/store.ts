@@ -85,10 +85,10 @@ function request(change: Change): unknown {
 
 function entriesOf({ body }: Answer): readonly Entry[] {
   const entries: unknown = body['kvs'] ?? [];
-  if (!Array.isArray(entries)) throw new FaultlineError('bad-answer', 'a range that is no list');
+  if (!Array.isArray(entries)) throw new FaultlineError('bad-answer', 'the range response does not contain a list');
   return entries.map((entry: unknown) => {
     if (!isRecord(entry) || typeof entry['value'] !== 'string')
-      throw new FaultlineError('bad-answer', 'an entry without a value');
+      throw new FaultlineError('bad-answer', 'an entry in the response has no value');
     return {
       value: JSON.parse(Buffer.from(entry['value'], 'base64').toString('utf8')) as unknown,
       modRevision: Number(entry['mod_revision']),

@@ -5,12 +5,12 @@ export const NATS_BUGS = [
   {
     name: 'direct-reads',
     meaning:
-      'Clients read by direct get, as buckets of NATS do by default, and take what they get for the latest state: ' +
-      'any replica answers from its own copy, which may be behind.',
+      'Clients read with direct get, the default for NATS buckets, and assume that the result is ' +
+      'current, although any replica can answer from its local copy, which may lag.',
     part: 'reads',
     faults: ['partition', 'pause'],
     workloads: ['register'],
-    symptom: 'stale reads at nodes that are cut off or slow',
+    symptom: 'Stale reads at partitioned or slow nodes.',
     kind: 'safety',
   },
 ] as const satisfies readonly BugInfo[];

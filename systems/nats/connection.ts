@@ -20,8 +20,8 @@ const ANSWERS = 'answers';
  * Delay before reporting "no responders", in milliseconds. While a stream has no leader, which can last ten seconds,
  * every request fails immediately, and clients would otherwise spin.
  */
-const NOBODY_MS = 100;
-const NOBODY = failed('no-responders', 'nobody listens to that subject');
+const NO_RESPONDERS_DELAY_MS = 100;
+const NO_RESPONDERS = failed('no-responders', 'the subject has no responders');
 
 /** A caller that is waiting for messages. */
 interface Listener {
@@ -108,7 +108,7 @@ export class NatsConnection implements Disposable {
       return await new Promise((resolve, reject) => {
         const messages: Message[] = [];
         const take = (message: Message): void => {
-          if (message.status === 503) return reject(NOBODY);
+          if (message.status === 503) return reject(NO_RESPONDERS);
           messages.push(message);
           if (!last(message)) return;
           // Ignore later messages, even if they arrive in the same chunk.
@@ -121,7 +121,7 @@ export class NatsConnection implements Disposable {
         ask();
       });
     } catch (error) {
-      if (error === NOBODY) await this.#clock.sleep(NOBODY_MS, signal).catch(() => undefined);
+      if (error === NO_RESPONDERS) await this.#clock.sleep(NO_RESPONDERS_DELAY_MS, signal).catch(() => undefined);
       throw error;
     } finally {
       settled.abort();
@@ -171,7 +171,7 @@ export class NatsConnection implements Disposable {
 
   #take(socket: Socket, line: ServerLine): void {
     if (line.kind === 'ping') socket.write('PONG\r\n');
-    if (line.kind === 'error') throw new TypeError(`the server says ${line.text}`);
+    if (line.kind === 'error') throw new TypeError(`the server reported an error: ${line.text}`);
     if (line.kind !== 'message') return;
     const { subject, subscription } = line.message;
     this.#listeners.get(subscription === ANSWERS ? subject : subscription)?.take(line.message);

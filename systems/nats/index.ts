@@ -7,7 +7,7 @@ import { leadersOf, statusOf } from './status.js';
 /** The adapter for NATS 2.9 or newer with JetStream, which must be installed on the nodes. */
 export const natsSystem = defineSystem({
   name: 'nats',
-  description: 'NATS 2.9 or newer with JetStream, as it is installed: replicated streams of messages.',
+  description: 'Replicated message streams in NATS JetStream (2.9 or newer must be installed).',
   ports: ['client', 'peer', 'monitor'],
   peerPorts: ['peer'],
   options: natsOptions,
@@ -22,7 +22,7 @@ export const natsSystem = defineSystem({
   recoveryMs: 60_000,
   workloads: ['register', 'set', 'append', 'counter', 'lock'],
   packages: ['nats-server'],
-  unbearable: { 'disk lost-directory': 'a NATS server with an empty folder begins anew under its old name' },
+  unbearable: { 'disk lost-directory': 'a NATS server with an empty data folder starts over under its old name' },
   start: natsProgram,
   status: statusOf,
   primaries: leadersOf,

@@ -45,7 +45,7 @@ describe('a message', () => {
     expect(server.asked).toHaveLength(1);
   });
 
-  it("has an unknown outcome after a timeout, and fails if the connection is refused", async () => {
+  it('has an unknown outcome after a timeout, and fails if the connection is refused', async () => {
     await using client = await open();
     expect(await invoke(client, 'write', 5, 200)).toMatchObject({ type: 'info' });
     await server[Symbol.asyncDispose]();
@@ -55,7 +55,7 @@ describe('a message', () => {
 });
 
 describe('a client', () => {
-  it("reads by republishing the value, conditional on its sequence number", async () => {
+  it('reads by republishing the value, conditional on its sequence number', async () => {
     server.behaviour = (asked) => (isRead(asked) ? message(7, [3]) : ack(8));
     await using client = await open();
     expect(await invoke(client, 'read')).toEqual({ type: 'ok', value: [3] });
@@ -66,7 +66,7 @@ describe('a client', () => {
     });
   });
 
-  it("fails on a concurrent change or a value mismatch", async () => {
+  it('fails on a concurrent change or a value mismatch', async () => {
     server.behaviour = (asked) => (isRead(asked) ? message(7, 1) : refusal(10071, 'wrong last sequence: 8'));
     await using client = await open();
     expect(await invoke(client, 'read')).toMatchObject({ type: 'fail', error: { code: 'conflict' } });
@@ -74,13 +74,13 @@ describe('a client', () => {
     expect(await invoke(client, 'cas', [2, 3])).toMatchObject({ type: 'fail', error: { code: 'cas-mismatch' } });
   });
 
-  it("reports a failure if the initial read fails", async () => {
+  it('reports a failure if the initial read fails', async () => {
     server.behaviour = () => BREAK;
     await using client = await open({ workload: 'counter' });
     expect(await invoke(client, 'add', 3)).toMatchObject({ type: 'fail', error: { code: 'not-read' } });
   });
 
-  it("reconnects if the connection is lost between two operations", async () => {
+  it('reconnects if the connection is lost between two operations', async () => {
     server.behaviour = () => ack(1);
     await using client = await open();
     await invoke(client, 'write', 1);
@@ -88,7 +88,7 @@ describe('a client', () => {
     await expect.poll(async () => (await invoke(client, 'write', 2)).type).toBe('ok');
   });
 
-  it("reads a set up to its own marker, and omits the markers", async () => {
+  it('reads a set up to its own marker, and omits the markers', async () => {
     const delivered = (sequence: number, body: string): string =>
       `MSG faultline.k s2 $JS.ACK.faultline.c.1.${sequence}.1.0.0 ${body.length}\r\n${body}\r\n`;
     server.behaviour = ({ subject }) => {

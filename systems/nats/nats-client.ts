@@ -68,7 +68,7 @@ export const natsClients: ClientAdapter = defineClient({
     },
     acquire: async ({ nats }, { key, value }, signal) => {
       const last = await seen(nats, key, signal);
-      if (last.value !== null) throw failed('held', 'somebody else holds the lock');
+      if (last.value !== null) throw failed('held', 'another client holds the lock');
       return publish(nats, key, value, signal, last.sequence);
     },
     release: async ({ nats }, { key, value }, signal) => {
@@ -113,7 +113,7 @@ async function createStream(run: Run, signal: AbortSignal): Promise<void> {
   const current = async (): Promise<boolean> => {
     const { cluster } = await ask(nats, `STREAM.CREATE.${STREAM}`, config, run.clock.within(ATTEMPT_MS, signal)).catch(
       (error: unknown) => {
-        run.log(`the stream is not there yet: ${messageOf(error)}`);
+        run.log(`the stream does not exist yet: ${messageOf(error)}`);
         return { cluster: undefined };
       },
     );
@@ -124,7 +124,7 @@ async function createStream(run: Run, signal: AbortSignal): Promise<void> {
       replicas.every((replica) => isRecord(replica) && replica['current'] === true)
     );
   };
-  await waitUntil('a stream whose replicas are all up to date', current, {
+  await waitUntil('all replicas of the stream to catch up', current, {
     clock: run.clock,
     timeoutMs: SETUP_MS,
     intervalMs: 200,
@@ -133,5 +133,5 @@ async function createStream(run: Run, signal: AbortSignal): Promise<void> {
 }
 
 function missing(): never {
-  throw new FaultlineError('no-such-node', 'a cluster without nodes');
+  throw new FaultlineError('no-such-node', 'the cluster has no nodes');
 }

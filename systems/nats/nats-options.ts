@@ -3,19 +3,19 @@ import { NATS_BUGS } from './bugs.js';
 
 /** The NATS options, set with `faultline test --system nats -o name=value`. */
 export const natsOptions = z.strictObject({
-  replicas: z.int().min(1).max(5).optional().describe('copies of the stream (all nodes, at most 5)'),
-  storage: z.enum(['file', 'memory']).default('file').describe('where a node keeps the stream'),
+  replicas: z.int().min(1).max(5).optional().describe('number of stream replicas; defaults to one per node, at most 5'),
+  storage: z.enum(['file', 'memory']).default('file').describe('storage backend of the stream'),
   reads: z
     .enum(['confirmed', 'leader', 'direct'])
     .default('confirmed')
     .describe(
-      'confirmed: a read is a compare-and-publish that changes nothing; leader: the node that leads the stream ' +
-        'answers; direct: any replica does. Of the last two NATS promises monotonic reads, which are judged then',
+      'read mode: confirmed republishes the value conditionally, leader asks the stream leader, and direct ' +
+        'asks any replica; the last two are checked only for monotonic reads, as NATS promises',
     ),
   bugs: z
     .array(z.enum(NATS_BUGS.map(({ name }) => name)))
     .default([])
-    .describe('switched on with --bug'),
+    .describe('bugs to enable; set with --bug'),
 });
 
 export type NatsOptions = z.infer<typeof natsOptions>;

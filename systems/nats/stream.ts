@@ -17,7 +17,7 @@ const NOT_LEADER = 'raft: not leader';
 /** A pull request for more messages than any test stream holds. `expires` is in nanoseconds. */
 const EVERYTHING = { batch: 1_000_000, expires: 60_000_000_000 };
 /** How long an abandoned consumer lasts before the server deletes it, in nanoseconds. */
-const FORGOTTEN_NS = 10_000_000_000;
+const CONSUMER_TTL_NS = 10_000_000_000;
 
 /** The last message of a subject. */
 export interface Entry {
@@ -68,7 +68,7 @@ export async function publish(
     if (error['description'] === NOT_LEADER) throw failed('not-leader', wordsOf(error));
     throw new FaultlineError('nats-error', wordsOf(error));
   }
-  if (typeof seq !== 'number') throw new FaultlineError('bad-answer', 'an acknowledgement without a number');
+  if (typeof seq !== 'number') throw new FaultlineError('bad-answer', 'the acknowledgment has no sequence number');
   return seq;
 }
 
@@ -82,7 +82,7 @@ export async function lastAtLeader(
   if (!isRecord(message)) return { sequence: 0, value: null };
   const { seq, data = '' } = message;
   if (typeof seq !== 'number' || typeof data !== 'string')
-    throw new FaultlineError('bad-answer', 'a message without a number');
+    throw new FaultlineError('bad-answer', 'the message has no sequence number');
   return { sequence: seq, value: valueIn(Buffer.from(data, 'base64').toString('utf8')) };
 }
 
@@ -112,7 +112,7 @@ export async function messagesUpTo(
     filter_subject: subjectOf(key),
     num_replicas: 1,
     mem_storage: true,
-    inactive_threshold: FORGOTTEN_NS,
+    inactive_threshold: CONSUMER_TTL_NS,
   };
   const { name } = await ask(connection, `CONSUMER.CREATE.${STREAM}`, { stream_name: STREAM, config }, signal);
   const messages = await connection.gather(
@@ -140,7 +140,7 @@ function valueIn(text: string): unknown {
 
 function recordIn(text: string): Readonly<Record<string, unknown>> {
   const answer = JSON.parse(text) as unknown;
-  if (!isRecord(answer)) throw new FaultlineError('bad-answer', 'an answer that is no object');
+  if (!isRecord(answer)) throw new FaultlineError('bad-answer', 'the response is not a JSON object');
   return answer;
 }
 

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { LineParser, type ServerLine } from './wire.js';
 
 describe('LineParser', () => {
-  it("parses the same lines however the input is split", () => {
+  it('parses the same lines however the input is split', () => {
     const text =
       'INFO {"a":1}\r\nMSG a.b s1 5\r\nh\r\nlo\r\nPING\r\nHMSG a s2 re.ply 16 17\r\nNATS/1.0 503\r\n\r\n7\r\n' +
       "MSG ä s 0\r\n\r\n-ERR 'Stale Connection'\r\nPONG\r\n";
@@ -29,7 +29,7 @@ describe('LineParser', () => {
     );
   });
 
-  it.each(['HTTP/1.1 400 Bad Request\r\n', 'MSG a s x\r\n'])("rejects %j", (text) => {
+  it.each(['HTTP/1.1 400 Bad Request\r\n', 'MSG a s x\r\n'])('rejects %j', (text) => {
     expect(() => new LineParser().feed(Buffer.from(text))).toThrow(TypeError);
   });
 });

@@ -75,7 +75,7 @@ function lineAt(bytes: Buffer, start: number): Read {
     case '+OK':
       return { line: { kind: 'other' }, end };
     default:
-      throw new TypeError(`no line begins with ${JSON.stringify(word.slice(0, 20))}`);
+      throw new TypeError(`unknown NATS protocol operation ${JSON.stringify(word.slice(0, 20))}`);
   }
 }
 
@@ -102,6 +102,6 @@ function messageAt(
 }
 
 function lengthIn(word: string | undefined): number {
-  if (word === undefined || !/^\d+$/.test(word)) throw new TypeError(`${JSON.stringify(word)} is no length`);
+  if (word === undefined || !/^\d+$/.test(word)) throw new TypeError(`${JSON.stringify(word)} is not a valid length`);
   return Number(word);
 }

@@ -57,7 +57,7 @@ function leaseReads(bugs: readonly string[]): readonly boolean[] {
   return [first, answered()];
 }
 
-it("lease-wall-clock: a lease expires regardless of the wall clock", () => {
+it('lease-wall-clock: a lease expires regardless of the wall clock', () => {
   const [right, wrong] = [leaseReads([]), leaseReads(['lease-wall-clock'])];
   expect([right, wrong]).toEqual([
     [true, false],

@@ -6,93 +6,93 @@ import { CORE_BUGS } from './core/rules/catalogue.js';
 const SERVER_BUGS = [
   {
     name: 'skip-fsync',
-    meaning: 'The log is written but never synced: what the core takes for durable is in the page cache only.',
+    meaning: 'The log is written but never synced, so data that the node considers durable is only in the page cache.',
     part: 'durability',
     faults: ['power'],
     workloads: ['register', 'append', 'counter'],
-    symptom: 'Acknowledged writes are lost when the power of several nodes fails; killing them loses nothing.',
+    symptom: 'Lost writes when several nodes lose power. Killing the nodes loses nothing.',
     kind: 'safety',
   },
   {
     name: 'skip-folder-sync',
     meaning:
-      'A new piece of the log, and a snapshot that takes its place, are synced, but their folder is not: ' +
-      'new files are never made durable in it as long as the node runs.',
+      'New log segments and snapshots are synced, but their folder is not, so the ' +
+      'files do not become durable until the node restarts.',
     part: 'durability',
     faults: ['power'],
     workloads: ['register', 'append', 'counter'],
     // Each snapshot starts a new log segment. Until then, all records go to the segment created at startup.
     setting: { snapshotEvery: 25 },
     symptom:
-      'Acknowledged writes are lost when the power of several nodes fails: whole files with them. ' +
-      'Killing the nodes loses nothing.',
+      'Lost log files when several nodes lose power, including ' +
+      'acknowledged writes. Killing the nodes loses nothing.',
     kind: 'safety',
     about: 'disks',
   },
   {
     name: 'lease-wall-clock',
-    meaning: 'The clock of leases and timers is the wall clock, which may be set.',
+    meaning: 'Leases and timers use the wall clock, which can jump.',
     part: 'leases',
     faults: ['clock', 'partition'],
     workloads: ['register', 'append', 'counter'],
-    symptom: 'Stale reads at a leader whose clock was set back while it was cut off; elections without need.',
+    symptom: 'Stale reads after a clock is set back on an isolated leader. Also causes unnecessary elections.',
     kind: 'safety',
   },
   {
     name: 'lease-cached-clock',
     meaning:
-      'The clock is read ten times a second and not for every event: ' +
-      'what comes when the process goes on after a standstill is judged by the time before it.',
+      'The clock is read ten times a second instead of for every event, so a process that ' +
+      'resumes from a pause handles requests with the time from before the pause.',
     part: 'leases',
     faults: ['pause'],
     workloads: ['register', 'append'],
-    symptom: 'Stale reads at a leader that stood still and has been replaced meanwhile.',
+    symptom: 'Stale reads at a leader replaced while paused.',
     kind: 'safety',
   },
   {
     name: 'wal-truncate-on-bad-crc',
     meaning:
-      'Whatever follows the first bad record of the log counts as a torn write: ' +
-      'it is cut off, and the node goes on voting.',
+      'Recovery treats the first bad log record as a torn write. It ' +
+      'truncates the log there, and the node keeps voting.',
     part: 'durability',
     faults: ['disk', 'partition', 'kill'],
     workloads: ['register', 'append'],
     // Disk faults hit one long log more often than many short ones.
     setting: { snapshotEvery: 0 },
-    symptom: 'A node whose disk was damaged has forgotten what it promised and accepted: acknowledged writes are lost.',
+    symptom: 'Lost writes after disk corruption, because the node forgets its promises and accepted values.',
     kind: 'safety',
     about: 'disks',
   },
   {
     name: 'wal-no-crc',
-    meaning: 'Records of the log are taken for what they say, without a look at their checksums.',
+    meaning: 'Recovery reads log records without verifying their checksums.',
     part: 'durability',
     faults: ['disk', 'kill'],
     workloads: ['append', 'register', 'counter'],
     setting: { snapshotEvery: 0 },
-    symptom: 'Values are read that nobody wrote, or a start fails on nonsense.',
+    symptom: 'Reads return values that were never written, or a node fails to start.',
     kind: 'safety',
     about: 'disks',
   },
   {
     name: 'wiped-disk-rejoins',
-    meaning: 'A node that finds no data takes itself for a new one, under the number that it is given, and votes.',
+    meaning: 'A node that finds its data folder empty initializes it and votes under the ID on its command line.',
     part: 'durability',
     faults: ['disk', 'partition', 'kill'],
     workloads: ['register', 'append'],
-    symptom: 'A node that has lost its disk has forgotten what it promised and accepted: acknowledged writes are lost.',
+    symptom: 'Lost writes after a node loses its disk, because it forgets its promises and accepted values.',
     kind: 'safety',
   },
   {
     name: 'compact-before-snapshot-durable',
-    meaning: 'The log is shortened when a snapshot is begun, not when it is durable; and a start takes what there is.',
+    meaning:
+      'The log is compacted when a snapshot starts instead of when it is ' +
+      'durable, and recovery accepts whichever files remain.',
     part: 'snapshots',
     faults: ['kill', 'power'],
     workloads: ['append', 'counter'],
     setting: { snapshotEvery: 25 },
-    symptom:
-      'A node that ends at the wrong moment has lost what it had accepted: ' +
-      'acknowledged writes are lost with it, or it cannot start.',
+    symptom: 'Lost writes after a crash during a snapshot. The node loses accepted values, or cannot restart.',
     kind: 'safety',
     about: 'disks',
   },
@@ -102,25 +102,24 @@ const SERVER_BUGS = [
 export const PAXOS_BUGS = [...CORE_BUGS, ...SERVER_BUGS] as const;
 
 /** Faults that never terminate a process, so no in-memory state is lost. */
-const NOBODY_ENDS = ['partition', 'pause', 'slow', 'packet', 'clock'] as const;
+const NON_CRASH_FAULTS = ['partition', 'pause', 'slow', 'packet', 'clock'] as const;
 
 /** Bugs in settings where they are harmless. Any failure in such a run is a false alarm. */
 export const PAXOS_CONTROLS: readonly ControlInfo[] = [
   {
     name: 'ack-before-fsync-without-an-end',
     bug: 'ack-before-fsync',
-    faults: NOBODY_ENDS,
+    faults: NON_CRASH_FAULTS,
     survives:
-      'What was told too early becomes true: as long as no program ends and no power fails, ' +
-      'all that was written is synced in the end.',
+      'Without a crash or power failure, every write is eventually synced, so early acknowledgments do no harm.',
   },
   {
     name: 'no-pre-vote-without-faults',
     bug: 'no-pre-vote',
     faults: [],
     survives:
-      'In a network that delivers, a node hears its leader: nobody stands for election but where there is none, ' +
-      'and then the answer of a pre-vote would be yes.',
+      'On a healthy network, nodes campaign only when there is no ' +
+      'leader, and a pre-vote would then succeed anyway.',
   },
 ];
 

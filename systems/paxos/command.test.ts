@@ -6,7 +6,7 @@ const of = (options: unknown, nodes: number): readonly number[] =>
   Object.values(quorumsOf(paxosOptions.parse(options), nodes));
 
 describe('quorums', () => {
-  it("can be majorities, flexible, or set explicitly", () => {
+  it('can be majorities, flexible, or set explicitly', () => {
     expect([1, 2, 3, 4, 5].map((n) => of({}, n))).toEqual([
       [1, 1],
       [2, 2],
@@ -29,7 +29,7 @@ describe('quorums', () => {
     [{ q1: 2 }, 5],
     [{ q2: 6 }, 5],
     [{ quorums: 'flexible', q1: 3 }, 5],
-  ])("%j of %d nodes are rejected", (options, nodes) => {
-    expect(() => of(options, nodes)).toThrow(/q1 \+ q2 more than 5/);
+  ])('%j of %d nodes are rejected', (options, nodes) => {
+    expect(() => of(options, nodes)).toThrow(/q1 \+ q2 must exceed 5/);
   });
 });

@@ -51,12 +51,12 @@ export function quorumsOf(
   if (q1 <= nodes && q2 <= nodes && q1 + q2 > nodes) return { q1, q2 };
   throw new FaultlineError(
     'bad-option',
-    `-o q1=${q1}, q2=${q2} with ${nodes} nodes: each must be at most ${nodes}, and q1 + q2 more than ${nodes}, ` +
-      'or two leaders could choose different values',
+    `-o q1=${q1}, q2=${q2} is invalid for ${nodes} nodes: each must be at most ${nodes}, and q1 + ` +
+      `q2 must exceed ${nodes}, or two leaders could choose different values`,
     {
       kind: 'usage',
       hint:
-        `For example -o quorums=flexible, or -o q1=${Math.max(majority, nodes - 1)} -o ` +
+        `Try -o quorums=flexible, or -o q1=${Math.max(majority, nodes - 1)} -o ` +
         `q2=${Math.max(2, nodes - Math.max(majority, nodes - 1) + 1)}.`,
     },
   );

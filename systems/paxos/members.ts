@@ -26,7 +26,7 @@ export const paxosMembers: Members = {
     const epoch = await change(run, signal, (membership) => ({ add: [], remove: idsAt(membership, names) }));
     // Until the new epoch has an established leader, some chosen values may exist only on the removed nodes.
     await waitUntil(
-      'a leader of the new members',
+      'the new members to elect a leader',
       async () => (await statusesOf(run, signal)).some((status) => leadsIn(status, epoch)),
       polling(run, signal),
     );
@@ -53,7 +53,7 @@ export const paxosMembers: Members = {
         statuses.some((status) => leadsIn(status, epoch))
       );
     };
-    await waitUntil(`${node.name} among the members, and a leader of theirs`, arrived, polling(run, signal));
+    await waitUntil(`${node.name} to join and a leader to be elected`, arrived, polling(run, signal));
   },
   bearableLosses: (run) => {
     const nodes = run.cluster.nodes.length;
@@ -69,7 +69,7 @@ export const paxosMembers: Members = {
         statuses.every(({ membership, member }) => member && membership.epoch === newest)
       );
     };
-    await waitUntil('nodes that agree on their members', agreed, polling(run, signal));
+    await waitUntil('the nodes to agree on the membership', agreed, polling(run, signal));
   },
   list: async (run, signal) => {
     const membership = await knownMembership(run, signal);
@@ -101,10 +101,9 @@ async function change(
   remaining: (membership: PaxosStatus['membership']) => Change,
 ): Promise<number> {
   using http = exchangerFor(run.cluster);
-  let words = 'nobody was asked';
+  let words = 'no node was contacted';
   for (let turn = 0; ; turn++) {
-    if (signal.aborted)
-      throw new FaultlineError('members-unchanged', `the members could not be changed in time: ${words}`);
+    if (signal.aborted) throw new FaultlineError('members-unchanged', `the membership change timed out: ${words}`);
     const membership = await knownMembership(run, signal);
     const { add, remove } = remaining(membership);
     if (add.length + remove.length === 0) return membership.epoch;
@@ -138,7 +137,7 @@ function idsAt(membership: PaxosStatus['membership'], names: readonly string[]):
 /** Returns the latest membership that any node reports. Throws if no node responds before the signal aborts. */
 async function knownMembership(run: Run, signal: AbortSignal): Promise<PaxosStatus['membership']> {
   return waitUntil(
-    'a node that says who the members are',
+    'a node to report the membership',
     async () =>
       (await statusesOf(run, signal)).map(({ membership }) => membership).sort((a, b) => b.epoch - a.epoch)[0],
     polling(run, signal),
@@ -162,7 +161,7 @@ export async function transferLeadership(
   if (node === undefined) throw new FaultlineError('no-such-node', `there is no node "${leader}"`);
   using http = exchangerFor(run.cluster);
   const id = to === undefined ? undefined : await idOf(to, node, run, signal);
-  if (to !== undefined && id === undefined) throw new Error(`${to.name} is no member, as far as ${leader} says`);
+  if (to !== undefined && id === undefined) throw new Error(`${to.name} is not a member according to ${leader}`);
   const exchange = await http.exchange(
     'POST',
     node.endpoint('client'),

@@ -88,13 +88,13 @@ describe('an attempt', () => {
       'doubtful',
     ],
     [{ kind: 'answer', status: 500, body: 'what?' } as const, 'doubtful'],
-  ])("that returned %j is %s", (exchange, kind) => {
+  ])('that returned %j is %s', (exchange, kind) => {
     expect(attemptOf(exchange).kind).toBe(kind);
   });
 });
 
 describe('a client', () => {
-  it("retries with the same session and sequence number, and uses the reply", async () => {
+  it('retries with the same session and sequence number, and uses the reply', async () => {
     const { endpoint, seen } = await fakeNode(
       afterSession((count) => (count === 1 ? 'break' : count === 2 ? 'hang' : ok(5))),
     );
@@ -107,20 +107,20 @@ describe('a client', () => {
     expect(seen.at(-1)?.body).toMatchObject({ session: 9, seq: 2 });
   });
 
-  it("does not report a failure after a lost attempt, even if the retry is rejected", async () => {
+  it('does not report a failure after a lost attempt, even if the retry is rejected', async () => {
     const { endpoint } = await fakeNode(afterSession((count) => (count === 1 ? 'break' : refused('not-leader', true))));
     using client = clientOf([endpoint]);
     expect((await client.invoke(WRITE, deadline(300))).type).toBe('info');
   });
 
-  it("reports a failure if no node accepted the request", async () => {
+  it('reports a failure if no node accepted the request', async () => {
     const { endpoint, seen } = await fakeNode(afterSession(() => refused('not-leader', true)));
     using client = clientOf([endpoint]);
     expect(await client.invoke(WRITE, deadline())).toMatchObject({ type: 'fail', error: { code: 'not-leader' } });
     expect(seen).toHaveLength(2);
   });
 
-  it("reports a cas mismatch as a definite failure", async () => {
+  it('reports a cas mismatch as a definite failure', async () => {
     const { endpoint } = await fakeNode(afterSession(() => refused('cas-mismatch', true, 409)));
     using client = clientOf([endpoint]);
     expect(await client.invoke({ f: 'cas', key: 'k', value: [1, 2] }, deadline())).toMatchObject({
@@ -129,13 +129,13 @@ describe('a client', () => {
     });
   });
 
-  it("reports an unknown outcome if every reply is unknown", async () => {
+  it('reports an unknown outcome if every reply is unknown', async () => {
     const { endpoint } = await fakeNode(afterSession(() => refused('unknown', false, 504)));
     using client = clientOf([endpoint]);
     expect(await client.invoke(WRITE, deadline(200))).toMatchObject({ type: 'info', error: { code: 'unknown' } });
   });
 
-  it("reports an unknown outcome and stops retrying when its session has expired", async () => {
+  it('reports an unknown outcome and stops retrying when its session has expired', async () => {
     const { endpoint, seen } = await fakeNode(afterSession(() => refused('session-expired', false, 410)));
     expect(await clientOf([endpoint]).invoke(WRITE, deadline())).toMatchObject({
       type: 'info',
@@ -144,7 +144,7 @@ describe('a client', () => {
     expect(seen.length).toBe(2);
   });
 
-  it("never reports an unknown outcome for a read", async () => {
+  it('never reports an unknown outcome for a read', async () => {
     const { endpoint } = await fakeNode(() => 'hang');
     using client = clientOf([endpoint]);
     expect(await client.invoke({ f: 'read', key: 'k', value: null }, deadline(200))).toMatchObject({
@@ -153,7 +153,7 @@ describe('a client', () => {
     });
   });
 
-  it("that is pinned fails immediately if the connection is refused", async () => {
+  it('that is pinned fails immediately if the connection is refused', async () => {
     using client = clientOf([{ host: '127.0.0.1', port: 1 }]);
     expect(await client.invoke(WRITE, deadline())).toMatchObject({
       type: 'fail',
@@ -161,7 +161,7 @@ describe('a client', () => {
     });
   });
 
-  it("that roams tries the next node, and reports which one answered", async () => {
+  it('that roams tries the next node, and reports which one answered', async () => {
     const { endpoint } = await fakeNode(afterSession(() => ok(5)));
     using client = clientOf([{ host: '127.0.0.1', port: 1 }, endpoint], true);
     expect(await client.invoke(WRITE, deadline())).toEqual({ type: 'ok', value: 5, node: 'n2' });

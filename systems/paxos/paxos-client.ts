@@ -45,7 +45,7 @@ export function attemptOf(exchange: Exchange): Attempt {
   if (status === 200 && isSuccess(body))
     return { kind: 'done', value: body.value ?? null, ...(body.at === undefined ? {} : { at: body.at }) };
   if (!isRefusal(body))
-    return { kind: 'doubtful', error: { code: 'bad-answer', message: `status ${status} with an unknown body` } };
+    return { kind: 'doubtful', error: { code: 'bad-answer', message: `status ${status} with an unexpected body` } };
   const { code, message, definite, leader } = body.error;
   const error = { code, message };
   if (!definite) return { kind: 'doubtful', error };
@@ -220,7 +220,7 @@ export class SessionClient implements Disposable {
   async #attempt(path: string, body: unknown, signal: AbortSignal): Promise<Attempt> {
     const endpoint = this.#setting.endpoints[this.#at] ?? this.#setting.endpoints[0];
     if (endpoint === undefined)
-      return { kind: 'not-taken', error: { code: 'no-node', message: 'there is no node to talk to' } };
+      return { kind: 'not-taken', error: { code: 'no-node', message: 'there is no node to connect to' } };
     return attemptOf(
       await this.#setting.http.exchange('POST', endpoint, path, body, {
         timeoutMs: this.#setting.options.attemptTimeoutMs,
@@ -240,7 +240,7 @@ export class SessionClient implements Disposable {
 function operationOf({ f, key, value }: Call, session: number, seq: number): Readonly<Record<string, unknown>> {
   if (f !== 'cas') return { f, key: String(key), value, session, seq, firstUnacked: seq };
   if (!Array.isArray(value) || value.length !== 2)
-    throw new TypeError(`a cas is given what it is to find and what it is to write, not ${JSON.stringify(value)}`);
+    throw new TypeError(`the value of a cas must be [expected, new], not ${JSON.stringify(value)}`);
   const [from, to] = value as readonly unknown[];
   return { f, key: String(key), from, to, session, seq, firstUnacked: seq };
 }

@@ -27,7 +27,7 @@ const ANSWER_MS = 2000;
 export const redisSystem: System = {
   name: 'redis',
   description:
-    'Redis with asynchronous replication and Sentinel failover. It does not promise to keep what it acknowledged.',
+    'Redis with asynchronous replication and Sentinel failover, which can lose acknowledged writes by design.',
   ports: ['redis', 'sentinel'],
   peerPorts: ['redis', 'sentinel'],
   options: redisOptions,
@@ -66,9 +66,9 @@ async function startNode(node: Node, run: Run): Promise<void> {
     .exec(['redis-server', '--version'])
     .then(({ exitCode, stderr }) => (exitCode === 0 ? undefined : stderr.trim() || `exit code ${exitCode}`), messageOf);
   if (why !== undefined) {
-    throw new FaultlineError('no-redis', `redis-server does not run on ${node.name}: ${why}`, {
+    throw new FaultlineError('no-redis', `cannot run redis-server on ${node.name}: ${why}`, {
       kind: 'usage',
-      hint: 'On Debian: apt-get install redis-server redis-sentinel, and keep them from starting by themselves.',
+      hint: 'On Debian, run "apt-get install redis-server redis-sentinel" and disable both services.',
     });
   }
   await node.start({

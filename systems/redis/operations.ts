@@ -49,7 +49,7 @@ export function operationOf(workload: string, { f, key, value }: Call): RedisOpe
       );
     }
     default:
-      throw new TypeError(`there is no ${f} in the workload ${workload} for Redis`);
+      throw new TypeError(`the Redis adapter does not support ${f} in the ${workload} workload`);
   }
 }
 
@@ -73,16 +73,16 @@ export function outcomeOf(
   const message =
     confirmed instanceof ReplyError
       ? confirmed.message
-      : `done at the master, but within ${waitMs} ms only ${Number(confirmed)} of ${wait} replicas had it`;
+      : `the master applied it, but only ${Number(confirmed)} of ${wait} replicas confirmed it within ${waitMs} ms`;
   return { type: 'info', error: { code: 'not-replicated', message } };
 }
 
 function listIn(reply: Reply): readonly unknown[] {
-  if (!Array.isArray(reply)) throw new TypeError('a list was expected');
+  if (!Array.isArray(reply)) throw new TypeError('expected an array reply');
   return (reply as readonly Reply[]).map(valueIn);
 }
 
 function valueIn(reply: Reply): unknown {
-  if (typeof reply !== 'string') throw new TypeError('text was expected');
+  if (typeof reply !== 'string') throw new TypeError('expected a string reply');
   return JSON.parse(reply);
 }

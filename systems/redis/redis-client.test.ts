@@ -133,7 +133,7 @@ describe('a client', () => {
     ['write', 'break', 'info', 'econnreset'],
     ['cas', 'break', 'info', 'econnreset'],
     ['read', 'break', 'fail', 'econnreset'],
-  ])("sends a %s once, and reports the reply %j as %s (%s)", async (f, answer, type, code) => {
+  ])('sends a %s once, and reports the reply %j as %s (%s)', async (f, answer, type, code) => {
     servers[0].behaviour = () => answer;
     expect(await invoke(f, f === 'cas' ? [1, 2] : 1)).toMatchObject({ type, error: { code } });
     expect(servers[0].asked.filter((command) => command !== 'ROLE')).toHaveLength(1);
@@ -143,14 +143,14 @@ describe('a client', () => {
     ['master', {}, 'ok'],
     ['slave', {}, 'fail'],
     ['slave', { reads: 'own' }, 'ok'],
-  ])("reports a read from a %s with the options %j as %s", async (role, options, type) => {
+  ])('reports a read from a %s with the options %j as %s', async (role, options, type) => {
     servers[0].behaviour = ([name]) => (name === 'ROLE' ? `*1\r\n+${role}\r\n` : '$1\r\n5\r\n');
     expect(await invoke('read', null, { options })).toMatchObject(
       type === 'ok' ? { type, value: 5 } : { type, error: { code: 'not-master' } },
     );
   });
 
-  it("reports an unknown outcome for a write that times out", async () => {
+  it('reports an unknown outcome for a write that times out', async () => {
     for (const [f, type] of [
       ['write', 'info'],
       ['read', 'fail'],
@@ -165,7 +165,7 @@ describe('a client', () => {
     }
   });
 
-  it("reports a failure if the connection is refused", async () => {
+  it('reports a failure if the connection is refused', async () => {
     await servers[0][Symbol.asyncDispose]();
     expect(await invoke('write', 1)).toMatchObject({ type: 'fail', error: { code: 'econnrefused' } });
   });
@@ -173,7 +173,7 @@ describe('a client', () => {
   it.each([
     [1, 'ok'],
     [0, 'info'],
-  ])("that waits for a replica and gets %i confirmations reports %s", async (replicas, type) => {
+  ])('that waits for a replica and gets %i confirmations reports %s', async (replicas, type) => {
     servers[0].behaviour = ([name]) => (name === 'WAIT' ? `:${replicas}\r\n` : '+OK\r\n');
     expect((await invoke('write', 1, { options: { wait: 1 } })).type).toBe(type);
     expect(servers[0].asked).toEqual(['SET k0 1', 'WAIT 1 500']);

@@ -74,7 +74,7 @@ class RedisClient implements Client {
     const atHome = operation.readOnly && this.#options.reads === 'own';
     const server = atHome ? this.#home : await this.#master(signal);
     if (server === undefined)
-      return { type: 'fail', error: { code: 'no-master', message: 'no sentinel said who is the master' } };
+      return { type: 'fail', error: { code: 'no-master', message: 'no sentinel named a master' } };
     const { wait, waitMs } = this.#options;
     // A replica rejects writes but serves reads, so the client must check the role after a read.
     const more = operation.readOnly
@@ -94,7 +94,7 @@ class RedisClient implements Client {
         type: 'fail',
         error: {
           code: 'not-master',
-          message: `${server.name} is a replica, though a sentinel said that it is the master`,
+          message: `${server.name} is a replica, although a sentinel named it as the master`,
         },
         ...at,
       };

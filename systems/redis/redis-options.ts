@@ -6,30 +6,37 @@ export const redisOptions = z.strictObject({
     .int()
     .min(0)
     .default(0)
-    .describe('after every change WAIT for so many replicas; if they do not confirm it in time the outcome is unknown'),
-  waitMs: z.int().min(1).default(500).describe('how long WAIT waits'),
+    .describe('number of replicas to WAIT for after each write; if they time out, the outcome is unknown'),
+  waitMs: z.int().min(1).default(500).describe('timeout for WAIT'),
   minReplicas: z
     .int()
     .min(0)
     .default(0)
-    .describe('min-replicas-to-write: a master that hears of fewer refuses changes'),
+    .describe('number of replicas that a master needs to accept writes (min-replicas-to-write)'),
   minReplicasLagS: z
     .int()
     .min(1)
     .default(1)
-    .describe('min-replicas-max-lag: a replica that was silent for more seconds does not count'),
-  quorum: z.int().min(1).optional().describe('sentinels that must agree that the master is down (a majority)'),
-  downAfterMs: z.int().min(50).default(800).describe('a sentinel calls a node down that was silent for so long'),
+    .describe('seconds of silence after which a replica no longer counts (min-replicas-max-lag)'),
+  quorum: z
+    .int()
+    .min(1)
+    .optional()
+    .describe('number of sentinels that must agree that the master is down; defaults to a majority'),
+  downAfterMs: z.int().min(50).default(800).describe('time before a sentinel considers a silent node down'),
   failoverTimeoutMs: z
     .int()
     .min(200)
     .default(2000)
-    .describe('failover-timeout of the sentinels: half the pause between two attempts'),
-  fsync: z.enum(['always', 'everysec', 'no']).default('everysec').describe('appendfsync of the append-only file'),
+    .describe("the sentinels' failover-timeout; a failover is retried after twice this time"),
+  fsync: z
+    .enum(['always', 'everysec', 'no'])
+    .default('everysec')
+    .describe('when to sync the append-only file (appendfsync)'),
   reads: z
     .enum(['master', 'own'])
     .default('master')
-    .describe('where clients read: at the master, or each at its own node, replica or not'),
+    .describe("read from the master, or from the client's own node even if it is a replica"),
 });
 
 export type RedisOptions = z.infer<typeof redisOptions>;

@@ -41,14 +41,14 @@ describe('replies', () => {
     );
   });
 
-  it("are returned as soon as they are complete, and no earlier", () => {
+  it('are returned as soon as they are complete, and no earlier', () => {
     const parser = new ReplyParser();
     expect(parser.feed(Buffer.from('*2\r\n:1\r\n$3\r\nab'))).toEqual([]);
     expect(parser.feed(Buffer.from('c\r\n+OK\r'))).toEqual([[1, 'abc']]);
     expect(parser.feed(Buffer.from('\n'))).toEqual(['OK']);
   });
 
-  it.each(['HTTP/1.1 400 Bad Request\r\n', ':many\r\n'])("are rejected if malformed: %j", (text) => {
+  it.each(['HTTP/1.1 400 Bad Request\r\n', ':many\r\n'])('are rejected if malformed: %j', (text) => {
     expect(() => new ReplyParser().feed(Buffer.from(text))).toThrow(TypeError);
   });
 

@@ -61,7 +61,7 @@ function replyAt(bytes: Buffer, start: number): Read {
     case '*':
       return arrayAt(bytes, end, wholeNumber(line));
     default:
-      throw new TypeError(`no reply begins with ${JSON.stringify(kind)}`);
+      throw new TypeError(`unknown reply type ${JSON.stringify(kind)}`);
   }
 }
 
@@ -86,6 +86,6 @@ function arrayAt(bytes: Buffer, start: number, length: number): Read {
 }
 
 function wholeNumber(text: string): number {
-  if (!/^[+-]?\d+$/.test(text)) throw new TypeError(`${JSON.stringify(text)} is no whole number`);
+  if (!/^[+-]?\d+$/.test(text)) throw new TypeError(`${JSON.stringify(text)} is not an integer`);
   return Number(text);
 }

@@ -19,10 +19,9 @@ export class ServerError extends Error {
  */
 export function diskFailure(error: Error): ServerError {
   const why = isFull(error)
-    ? `the disk is full, and what had been written could not be made durable: ${error.message}. ` +
-      'Make space, and start this node again'
-    : `the disk failed: ${error.message}. What it holds is unknown`;
-  return new ServerError(SERVER_EXIT.io, `${why}; this node stops.`);
+    ? `the disk is full, and written data could not be synced: ${error.message}. Free some space before restarting`
+    : `the disk failed: ${error.message}. Its contents are unknown`;
+  return new ServerError(SERVER_EXIT.io, `${why}; this node is exiting.`);
 }
 
 /** Returns the message and exit code for a fatal error. */
@@ -31,8 +30,8 @@ export function lastWords(error: unknown): { readonly text: string; readonly exi
   if (isFull(error))
     return {
       text:
-        `the disk is full: ${(error as Error).message}. A node that serves waits for space, ` +
-        'but one that starts has to write first that it did. Make some, and start it again.',
+        `the disk is full: ${(error as Error).message}. A running node can wait for space, but ` +
+        'startup requires a write. Free some space and start the node again.',
       exitCode: SERVER_EXIT.io,
     };
   return {

@@ -35,7 +35,7 @@ export function checkFlags<T>(schema: z.ZodType<T>, values: Readonly<Record<stri
   const issue = result.error.issues[0];
   const flag = String(issue?.path[0] ?? '');
   const value = values[flag];
-  const problem = value === undefined ? ' is missing' : `: "${String(value)}" will not do: ${issue?.message ?? ''}`;
+  const problem = value === undefined ? ' is missing' : `: "${String(value)}" is invalid: ${issue?.message ?? ''}`;
   throw new ServerError(SERVER_EXIT.usage, `--${flag}${problem} (--help shows all options)`);
 }
 

@@ -48,7 +48,7 @@ function realMachine(fail: (error: unknown) => void): ServerMachine {
     onTerminate: (run) => void process.on('SIGTERM', run).on('SIGINT', run),
     onStdinEnd: (run) => {
       process.stdin.on('end', () => run('standard input was closed'));
-      process.stdin.on('error', () => run('standard input broke')).resume();
+      process.stdin.on('error', () => run('reading standard input failed')).resume();
     },
     connect: (options, connected) => void Transport.open(options).then(connected).catch(fail),
     serve: (api, listening) => void serveHttp(api).then(listening).catch(fail),

@@ -49,7 +49,7 @@ export async function initNode(program: URL, node: Node, run: Run, id: number): 
   const flags = ['--id', String(id), '--cluster', run.id, '--data', node.dataDir];
   const { exitCode, stderr } = await node.exec([...node.javascript(program), 'init', ...flags]);
   if (exitCode === 0) return;
-  throw new FaultlineError('node-init', `${node.name} cannot be initialised (exit code ${exitCode}): ${stderr.trim()}`);
+  throw new FaultlineError('node-init', `cannot initialize ${node.name} (exit code ${exitCode}): ${stderr.trim()}`);
 }
 
 /** The start of the command line of a serving node; the service appends its own flags. */

@@ -19,18 +19,12 @@ const synodOptions = z.strictObject({
     .int()
     .min(5)
     .default(50)
-    .describe(
-      'what is not answered is sent again after so long; also the unit of the random pauses after a preemption',
-    ),
-  requestTimeoutMs: z
-    .int()
-    .min(50)
-    .default(900)
-    .describe('a proposal without result for so long is answered "unknown"'),
+    .describe('retransmission interval, and the base of the random backoff after a preemption'),
+  requestTimeoutMs: z.int().min(50).default(900).describe('time before a node answers a proposal with "unknown"'),
   bugs: z
     .array(z.enum(SYNOD_BUGS.map(({ name }) => name)))
     .default([])
-    .describe('switched on with --bug'),
+    .describe('bugs to enable; set with --bug'),
 });
 
 const statusSchema = z.object({
@@ -54,7 +48,8 @@ const CALL_MS = 60_000;
 export const synodSystem: System = {
   name: 'synod',
   description:
-    'Single-decree Paxos (Paxos Made Simple) alone: every key is decided once; no leader, no log, any node proposes.',
+    'Single-decree Paxos (Paxos Made Simple), with no leader or log. Any ' +
+    'node can propose, and each key is decided once.',
   ...serviceDefaults(askStatus),
   options: synodOptions,
   bugs: SYNOD_BUGS,
@@ -114,7 +109,10 @@ class SynodClient implements Client {
     if (answer?.success === true) return { type: 'ok', value: answer.data.value };
     const refusal = refusalSchema.safeParse(exchange.body);
     if (!refusal.success)
-      return { type: 'info', error: { code: 'bad-answer', message: `status ${exchange.status} with an unknown body` } };
+      return {
+        type: 'info',
+        error: { code: 'bad-answer', message: `status ${exchange.status} with an unexpected body` },
+      };
     const { code, message, definite } = refusal.data.error;
     return { type: definite ? 'fail' : 'info', error: { code, message } };
   }

@@ -6,8 +6,8 @@ const planOf = (seed: number): ReturnType<typeof calmPlan> =>
   calmPlan({ system: 'synod', workload: 'consensus', seed }, { core: true });
 const never = new AbortController().signal;
 
-describe("single-decree Paxos in simulation", () => {
-  it("is deterministic for a plan, and describes its messages", { timeout: 30_000 }, async () => {
+describe('single-decree Paxos in simulation', () => {
+  it('is deterministic for a plan, and describes its messages', { timeout: 30_000 }, async () => {
     const [once, again] = [
       await runInMemory(planOf(1), never, { trace: true }),
       await runInMemory(planOf(1), never, { trace: true }),
@@ -20,7 +20,7 @@ describe("single-decree Paxos in simulation", () => {
     expect(words).toContainEqual(expect.stringMatching(/^decided k0: \d+$/));
   });
 
-  it("recovers once a quorum is free of faults", { timeout: 60_000 }, async () => {
+  it('recovers once a quorum is free of faults', { timeout: 60_000 }, async () => {
     for (let seed = 1; seed <= 12; seed++) {
       const { results } = await runInMemory(planOf(seed), never);
       expect([seed, results.verdict, results.headline]).toEqual([seed, 'valid', expect.anything()]);

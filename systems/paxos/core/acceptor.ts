@@ -103,7 +103,11 @@ export function promise(state: ReplicaState, ballot: Ballot): number {
 /** Accepts a value, which also promises its ballot. Returns the LSN of the write that makes it durable. */
 export function acceptValue(state: ReplicaState, ballot: Ballot, slot: Slot, command: Command): number {
   const held = state.log.get(slot);
-  ensure(state, held === undefined || compareBallots(held.ballot, ballot) < 0, `the ballot of slot ${slot} must rise`);
+  ensure(
+    state,
+    held === undefined || compareBallots(held.ballot, ballot) < 0,
+    `the ballot of slot ${slot} must increase`,
+  );
   if (held !== undefined && slot <= state.log.chosenUpTo) {
     ensure(state, sameCommand(held.command, command), `another value is proposed for slot ${slot}, which is chosen`);
   }

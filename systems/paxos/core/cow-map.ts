@@ -37,7 +37,7 @@ export class CowMap<K, V> {
 
   /** Returns a view that does not change until `thaw`. Only one view can exist at a time. */
   freeze(): ReadonlyMap<K, V> {
-    if (this.#changes !== undefined) throw new Error('the map is frozen already');
+    if (this.#changes !== undefined) throw new Error('the map is already frozen');
     this.#changes = new Map();
     return this.#base;
   }

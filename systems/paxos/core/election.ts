@@ -159,7 +159,7 @@ export function campaign(state: ReplicaState): void {
   }
   if (diskHangs(state)) return;
   const ballot = { round: nextRound(state.membership.epoch, roundToExceed(state)), node: state.config.self };
-  ensure(state, epochOf(ballot) === state.membership.epoch, 'a candidate must know the epoch that it stands for');
+  ensure(state, epochOf(ballot) === state.membership.epoch, 'a candidate must campaign in its current epoch');
   state.highestRound = ballot.round;
   state.counters.elections++;
   const candidate: Candidate = {

@@ -7,7 +7,7 @@ import { Solo } from './testing/solo.js';
 describe('a candidate', () => {
   const report = (slot: Slot, ballot: Ballot, command: Command): AcceptedSlot => ({ slot, ballot, command });
 
-  it("that finds a stop-sign proposes it, and nothing after it", () => {
+  it('that finds a stop-sign proposes it, and nothing after it', () => {
     const solo = new Solo();
     const ballot = solo.campaign();
     solo.receive(2, {
@@ -29,7 +29,7 @@ describe('a candidate', () => {
     expect([solo.state.membership.epoch, solo.state.role.kind]).toEqual([1, 'candidate']);
   });
 
-  it("ignores values that an earlier epoch left after its stop-sign", () => {
+  it('ignores values that an earlier epoch left after its stop-sign', () => {
     const solo = new Solo();
     const ballot = solo.campaign();
     // Another node becomes leader, ends the epoch, and disappears.
@@ -50,7 +50,7 @@ describe('a candidate', () => {
     expect(solo.take('accept')[0]?.message.commands).toEqual([{ kind: 'noop' }, write(8), { kind: 'noop' }]);
   });
 
-  it("ignores promises from non-members, except with removed-node-votes", () => {
+  it('ignores promises from non-members, except with removed-node-votes', () => {
     for (const bugs of [[], ['removed-node-votes']]) {
       const solo = new Solo({ bugs: new Set(bugs) }, inSecondEpoch(next(FIRST, [4, 5], [3])));
       solo.wait(5);
@@ -72,7 +72,7 @@ describe('a candidate', () => {
     }
   });
 
-  it("stops campaigning if its epoch has ended without it", () => {
+  it('stops campaigning if its epoch has ended without it', () => {
     const solo = new Solo();
     const ballot = solo.campaign();
     solo.receive(2, { type: 'promise', ballot, chosenUpTo: 1, accepted: [] });
@@ -95,7 +95,7 @@ describe('a node in an earlier epoch', () => {
   const second = next(FIRST, [4], []);
 
   // Found by simulation (seed 42: a new node, 20% loss on the links, and two earlier membership changes).
-  it("retries its fetch from a later-epoch node that is not in its configuration", () => {
+  it('retries its fetch from a later-epoch node that is not in its configuration', () => {
     const solo = new Solo();
     const beat = (): void =>
       solo.receive(9, {
@@ -123,50 +123,47 @@ describe('a node in an earlier epoch', () => {
     ['a prepare', { type: 'prepare', ballot: b(1, 1, 2), from: 2 }],
     ['an accept', { type: 'accept', ballot: b(1, 1, 2), slot: 2, commands: [write(1)], commit: 1 }],
     ['a heartbeat', { type: 'heartbeat', ballot: b(1, 1, 2), nonce: 1, commit: 1, sentAt: 0, leaseMs: 100 }],
-  ] as const)(
-    "answers %s from a later epoch only once the end of its own is durable",
-    (_, message) => {
-      const solo = new Solo();
-      solo.receive(2, message);
-      solo.sync();
-      expect([
-        solo.take('promise'),
-        solo.take('accepted'),
-        solo.take('heartbeat-ack'),
-        solo.take('nack'),
-        solo.state.promised.round,
-      ]).toEqual([[], [], [], [], 0]);
-      expect(solo.take('fetch').map(({ to, message: { from } }) => [to, from])).toEqual([[2, 1]]);
-      solo.receive(2, {
-        type: 'learn',
-        from: 1,
-        values: [
-          { ballot: b(0, 1, 2), command: end(second) },
-          { ballot: b(1, 1, 2), command: write(1) },
-        ],
-        chosenUpTo: 2,
-      });
-      expect([solo.state.membership.epoch, solo.state.applied]).toEqual([1, 2]);
-      const kinds = solo.written.map((record) =>
-        record.type === 'accepted'
-          ? `accepted ${record.slot}`
-          : record.type === 'chosen'
-            ? `chosen ${record.upTo}`
-            : record.type,
-      );
-      expect(kinds.indexOf('chosen 1')).toBeLessThan(kinds.indexOf('accepted 2'));
-      expect(kinds).toContain('chosen 1');
-      solo.receive(2, message);
-      solo.sync();
-      solo.sync();
-      expect([...solo.take('promise'), ...solo.take('accepted'), ...solo.take('heartbeat-ack')].length).toBe(1);
-      // Whichever prefix of the log survives a restart, the node holds no promise for an epoch it has not entered.
-      for (let count = 0; count <= solo.written.length; count++) {
-        const { promised, membership } = new Solo({}, solo.written.slice(0, count)).state;
-        expect(epochOf(promised)).toBeLessThanOrEqual(membership.epoch);
-      }
-    },
-  );
+  ] as const)('answers %s from a later epoch only once the end of its own is durable', (_, message) => {
+    const solo = new Solo();
+    solo.receive(2, message);
+    solo.sync();
+    expect([
+      solo.take('promise'),
+      solo.take('accepted'),
+      solo.take('heartbeat-ack'),
+      solo.take('nack'),
+      solo.state.promised.round,
+    ]).toEqual([[], [], [], [], 0]);
+    expect(solo.take('fetch').map(({ to, message: { from } }) => [to, from])).toEqual([[2, 1]]);
+    solo.receive(2, {
+      type: 'learn',
+      from: 1,
+      values: [
+        { ballot: b(0, 1, 2), command: end(second) },
+        { ballot: b(1, 1, 2), command: write(1) },
+      ],
+      chosenUpTo: 2,
+    });
+    expect([solo.state.membership.epoch, solo.state.applied]).toEqual([1, 2]);
+    const kinds = solo.written.map((record) =>
+      record.type === 'accepted'
+        ? `accepted ${record.slot}`
+        : record.type === 'chosen'
+          ? `chosen ${record.upTo}`
+          : record.type,
+    );
+    expect(kinds.indexOf('chosen 1')).toBeLessThan(kinds.indexOf('accepted 2'));
+    expect(kinds).toContain('chosen 1');
+    solo.receive(2, message);
+    solo.sync();
+    solo.sync();
+    expect([...solo.take('promise'), ...solo.take('accepted'), ...solo.take('heartbeat-ack')].length).toBe(1);
+    // Whichever prefix of the log survives a restart, the node holds no promise for an epoch it has not entered.
+    for (let count = 0; count <= solo.written.length; count++) {
+      const { promised, membership } = new Solo({}, solo.written.slice(0, count)).state;
+      expect(epochOf(promised)).toBeLessThanOrEqual(membership.epoch);
+    }
+  });
 
   it("receives new members' addresses with each heartbeat until it replies in that ballot", () => {
     const solo = new Solo();
@@ -194,7 +191,7 @@ describe('a node in an earlier epoch', () => {
     ]);
   });
 
-  it("learns of the later epoch from a pre-vote reply or a nack", () => {
+  it('learns of the later epoch from a pre-vote reply or a nack', () => {
     const solo = new Solo({}, inSecondEpoch(second));
     solo.wait(2000);
     solo.sent.length = 0;
@@ -218,7 +215,7 @@ describe('a node in an earlier epoch', () => {
     expect(candidate.take('fetch').map(({ to }) => to)).toEqual([2]);
   });
 
-  it("releases the lease it granted when the epoch ends", () => {
+  it('releases the lease it granted when the epoch ends', () => {
     const solo = new Solo();
     solo.receive(2, { type: 'accept', ballot: b(0, 1, 2), slot: 1, commands: [end(second)], commit: 0 });
     solo.sync();
@@ -233,7 +230,7 @@ describe('a node in an earlier epoch', () => {
     expect(solo.take('promise').map(({ message }) => message.ballot)).toEqual([b(1, 1, 3)]);
   });
 
-  it("polls the new members for reads that were waiting for the stop-sign", () => {
+  it('polls the new members for reads that were waiting for the stop-sign', () => {
     const solo = new Solo();
     const asked = solo.request({ kind: 'operation', op: { f: 'read', key: 'x' }, via: 'quorum' });
     const [poll] = solo.take('quorum-read');
@@ -254,8 +251,8 @@ describe('a node in an earlier epoch', () => {
   });
 });
 
-describe("a non-member", () => {
-  it("learns and reports its progress, but campaigns only once it is a member", () => {
+describe('a non-member', () => {
+  it('learns and reports its progress, but campaigns only once it is a member', () => {
     const solo = new Solo({ self: 4 });
     solo.wait(3000);
     expect(solo.take('pre-vote')).toEqual([]);

@@ -5,7 +5,7 @@ import type { ReplicaState } from './state.js';
  * The longest gap between ticks, as a fraction of the election timeout. It is well below the gap at which the core
  * assumes that the process was paused.
  */
-const LEAST_PART = 0.25;
+const MAX_IDLE_FRACTION = 0.25;
 
 /**
  * Returns the time until which the host can skip ticks, provided no other event occurs. Returns the current time if any
@@ -29,7 +29,7 @@ export function idleUntil(state: ReplicaState): number {
     state.out.hasEffects
   )
     return now;
-  let until = Math.min(state.electionDeadline, now + config.electionTimeoutMs * LEAST_PART);
+  let until = Math.min(state.electionDeadline, now + config.electionTimeoutMs * MAX_IDLE_FRACTION);
   // In each collection, the oldest entry expires first.
   if (waiters.size > 0) until = Math.min(until, waiters.values().next().value?.deadline ?? until);
   if (polled.size > 0) until = Math.min(until, patienceOf(state, polled.values().next().value?.since ?? now));

@@ -181,7 +181,7 @@ export function onHeartbeatAck(
   if (leader.kind !== 'leader' || !sameBallot(leader.ballot, ballot)) return;
   const peer = leader.peers.get(from);
   if (peer === undefined) return hearLearner(state, leader, from, upTo);
-  ensure(state, nonce <= leader.nonce, 'a heartbeat was acknowledged that was never sent');
+  ensure(state, nonce <= leader.nonce, 'a peer acknowledged a heartbeat that was never sent');
   peer.lastAckAt = state.now;
   peer.nonceAcked = Math.max(peer.nonceAcked, nonce);
   if (leaseMs === leader.leaseMs && sentAt >= leader.leaseFloor)
@@ -223,7 +223,7 @@ export function propose(
   if (batch.length === 0) return;
   const { ballot } = leader;
   ensure(state, compareBallots(state.promised, ballot) === 0, 'a leader must hold its own promise');
-  ensure(state, leader.nextSlot > state.log.chosenUpTo, 'somebody else fills the slots of a leader');
+  ensure(state, leader.nextSlot > state.log.chosenUpTo, "the leader's next slot is already chosen");
   const first = Math.max(leader.nextSlot, state.log.chosenUpTo + 1);
   batch.forEach(({ command, waiter }, i) => {
     leader.proposals.set(first + i, { command, waiter, proposedAt: state.now, acks: 0 });

@@ -84,7 +84,7 @@ describe('a leader that is cut off and replaced', () => {
     ],
   ];
 
-  it.each(cases)("%s: serves a stale read, but only with the bug", (bug, options, isolate) => {
+  it.each(cases)('%s: serves a stale read, but only with the bug', (bug, options, isolate) => {
     const outcomes = (bugs: readonly string[], changes: Partial<SimOptions>): Set<string | undefined> =>
       new Set(SEEDS.map((seed) => readAtOldLeader({ seed, bugs, ...options, ...changes }, isolate)));
     const ofCore = bug !== 'lease-cached-clock';

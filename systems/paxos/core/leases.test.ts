@@ -25,7 +25,7 @@ function beat(
 }
 
 describe('an acceptor that has granted a lease', () => {
-  it("withholds promises from other nodes until it expires, and reports the time left", () => {
+  it('withholds promises from other nodes until it expires, and reports the time left', () => {
     const solo = granter();
     solo.wait(100);
     solo.receive(3, { type: 'prepare', ballot: b(5, 3), from: 1 });
@@ -38,13 +38,13 @@ describe('an acceptor that has granted a lease', () => {
     expect(solo.state.promised).toEqual(b(5, 3));
   });
 
-  it("still promises to the leaseholder", () => {
+  it('still promises to the leaseholder', () => {
     const solo = granter();
     solo.receive(2, { type: 'prepare', ballot: b(2, 2), from: 1 });
     expect(solo.state.promised).toEqual(b(2, 2));
   });
 
-  it("neither campaigns nor grants a pre-vote, even after a long silence", () => {
+  it('neither campaigns nor grants a pre-vote, even after a long silence', () => {
     const solo = granter({ electionTimeoutMs: 50, nodes: [1, 2, 3], leaseMs: 400 });
     solo.receive(2, beat(b(1, 2), { nonce: 3, leaseMs: 400 }));
     solo.sync();
@@ -65,7 +65,7 @@ describe('an acceptor that has granted a lease', () => {
     expect(solo.take('pre-vote-reply')[0]?.message.granted).toBe(true);
   });
 
-  it("persists each new maximum lease duration before acknowledging it", () => {
+  it('persists each new maximum lease duration before acknowledging it', () => {
     const solo = new Solo();
     solo.receive(2, beat(b(1, 2)));
     solo.sync();
@@ -85,28 +85,25 @@ describe('an acceptor that has granted a lease', () => {
     ]);
   });
 
-  it.each([false, true])(
-    "withholds all promises for the longest lease after a restart (with the bug: %s)",
-    (bug) => {
-      const records = [
-        { type: 'promised', ballot: b(1, 2) },
-        { type: 'lease', longestMs: 300 },
-        { type: 'lease', longestMs: 200 },
-      ] as const;
-      const solo = new Solo(bug ? { bugs: new Set(['lease-forgotten-on-restart']) } : {}, records);
-      const asked = (): boolean => {
-        solo.receive(3, { type: 'prepare', ballot: b(solo.now + 5, 3), from: 1 });
-        return solo.state.promised.round === solo.now + 5;
-      };
-      expect(asked()).toBe(bug);
-      solo.wait(299);
-      expect(asked()).toBe(bug);
-      solo.wait(2);
-      expect(asked()).toBe(true);
-    },
-  );
+  it.each([false, true])('withholds all promises for the longest lease after a restart (with the bug: %s)', (bug) => {
+    const records = [
+      { type: 'promised', ballot: b(1, 2) },
+      { type: 'lease', longestMs: 300 },
+      { type: 'lease', longestMs: 200 },
+    ] as const;
+    const solo = new Solo(bug ? { bugs: new Set(['lease-forgotten-on-restart']) } : {}, records);
+    const asked = (): boolean => {
+      solo.receive(3, { type: 'prepare', ballot: b(solo.now + 5, 3), from: 1 });
+      return solo.state.promised.round === solo.now + 5;
+    };
+    expect(asked()).toBe(bug);
+    solo.wait(299);
+    expect(asked()).toBe(bug);
+    solo.wait(2);
+    expect(asked()).toBe(true);
+  });
 
-  it("does not renew it for a leader with a lower ballot", () => {
+  it('does not renew it for a leader with a lower ballot', () => {
     const solo = granter();
     solo.receive(3, { type: 'accept', ballot: b(4, 3), slot: 1, commands: [{ kind: 'noop' }], commit: 0 });
     solo.receive(2, beat(b(1, 2), { nonce: 9 }));
@@ -147,7 +144,7 @@ describe('a leader', () => {
     }
   }
 
-  it("serves local reads for less than the granted time, counted from sending the heartbeat", () => {
+  it('serves local reads for less than the granted time, counted from sending the heartbeat', () => {
     for (const delay of [0, 30, 100]) expect(answersFor(leader(delay))).toBe(Math.ceil(RELIED_MS));
     const { solo } = leader(0);
     expect(solo.request(read('lease'))).toBeDefined();
@@ -155,7 +152,7 @@ describe('a leader', () => {
     expect(solo.state.counters).toMatchObject({ leaseReads: 1, leaseMissed: 0 });
   });
 
-  it("confirms reads with a quorum once its lease has expired", () => {
+  it('confirms reads with a quorum once its lease has expired', () => {
     const { solo } = leader(0);
     solo.now += LEASE_MS;
     const id = solo.request(read('lease'));
@@ -182,7 +179,7 @@ describe('a leader', () => {
     for (let granted = 0; granted < n; granted++) expect(holds(granted)).toBe(granted >= needed);
   });
 
-  it("has no lease before its barrier is chosen, or if acknowledgments grant none", () => {
+  it('has no lease before its barrier is chosen, or if acknowledgments grant none', () => {
     const solo = new Solo();
     const ballot = solo.campaign();
     solo.receive(2, { type: 'promise', ballot, chosenUpTo: 0, accepted: [] });
@@ -195,7 +192,7 @@ describe('a leader', () => {
     expect(other.replies.has(other.request(read('lease')))).toBe(false);
   });
 
-  it("withholds promises while it relies on its lease, and has no lease after a restart", () => {
+  it('withholds promises while it relies on its lease, and has no lease after a restart', () => {
     const { solo } = leader(0);
     solo.receive(3, { type: 'prepare', ballot: b(9, 3), from: 1 });
     expect(solo.take('nack')[0]?.message.leaseMs).toBeGreaterThan(0);
@@ -230,7 +227,7 @@ describe('a leader', () => {
   });
 });
 
-describe("leadership transfer", () => {
+describe('leadership transfer', () => {
   const handOver: Request = { kind: 'transfer', to: 3 };
 
   function leading(): { readonly solo: Solo; readonly ballot: ReturnType<typeof b> } {
@@ -243,7 +240,7 @@ describe("leadership transfer", () => {
     return { solo, ballot };
   }
 
-  it("drains proposals in flight, makes no new ones, and gives up the lease immediately", () => {
+  it('drains proposals in flight, makes no new ones, and gives up the lease immediately', () => {
     const { solo, ballot } = leading();
     solo.request(write('under way'));
     const id = solo.request(handOver);
@@ -268,7 +265,7 @@ describe("leadership transfer", () => {
     expect(solo.state.promised).toEqual(b(9, 3));
   });
 
-  it("resumes leading if no node takes over, using only newly granted leases", () => {
+  it('resumes leading if no node takes over, using only newly granted leases', () => {
     const { solo, ballot } = leading();
     const id = solo.request(handOver);
     solo.wait(20);
@@ -307,14 +304,14 @@ describe("leadership transfer", () => {
     expect(solo.state.promised).toEqual(b(5, 3));
   });
 
-  it("makes the target campaign immediately", () => {
+  it('makes the target campaign immediately', () => {
     const solo = granter();
     solo.receive(2, { type: 'hand-over', ballot: b(1, 2), to: 1, sentAt: 80 });
     solo.sync();
     expect(solo.take('prepare').map(({ message }) => message.ballot)).toEqual([b(2, 1), b(2, 1)]);
   });
 
-  it("is rejected with a reason if it is not possible", () => {
+  it('is rejected with a reason if it is not possible', () => {
     const { solo } = leading();
     expect(solo.replies.get(solo.request({ kind: 'transfer', to: 7 }))).toMatchObject({
       ok: false,

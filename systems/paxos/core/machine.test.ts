@@ -27,7 +27,7 @@ const operations: fc.Arbitrary<Operation> = fc
   });
 
 describe('the state machine', () => {
-  it("rejects an operation on the wrong type of value and changes nothing", () => {
+  it('rejects an operation on the wrong type of value and changes nothing', () => {
     const machine = createMachine();
     applyCommand(machine, 1, run({ f: 'write', key: 'x', value: 'text' }));
     const before = machineText(machine);
@@ -48,7 +48,7 @@ describe('the state machine', () => {
     expect(applyCommand(machine, 6, run({ f: 'add', key: 'x', value: 1e308 }))).toMatchObject({ code: 'wrong-type' });
   });
 
-  it("never mutates a value that it has received or returned", () => {
+  it('never mutates a value that it has received or returned', () => {
     const machine = createMachine();
     const input: Json[] = [1];
     applyCommand(machine, 1, run({ f: 'write', key: 'x', value: input }));
@@ -66,7 +66,7 @@ describe('the state machine', () => {
     });
   });
 
-  it("executes each command of a session once, however often or late it is retried", () => {
+  it('executes each command of a session once, however often or late it is retried', () => {
     fc.assert(
       fc.property(
         fc.array(operations, { minLength: 1, maxLength: 30 }),
@@ -105,7 +105,7 @@ describe('the state machine', () => {
     expect(add(5, 2, 2)).toEqual({ ok: true, value: 2 });
   });
 
-  it("rejects a session that was never opened or never acknowledges replies", () => {
+  it('rejects a session that was never opened or never acknowledges replies', () => {
     const machine = createMachine();
     const add = (slot: number, id: number, seq: number) =>
       applyCommand(machine, slot, run({ f: 'add', key: 'n', value: 1 }, { id, seq, firstUnacked: 1 }));
@@ -115,7 +115,7 @@ describe('the state machine', () => {
     expect(add(5000, 2, MAX_STORED_REPLIES + 1)).toMatchObject({ code: 'overloaded', definite: false });
   });
 
-  it("evicts the least recently used sessions and never reuses their IDs", () => {
+  it('evicts the least recently used sessions and never reuses their IDs', () => {
     const machine = createMachine();
     for (let slot = 1; slot <= MAX_SESSIONS; slot++) applyCommand(machine, slot, { kind: 'open-session', nonce: '' });
     const add = (slot: number, id: number) =>

@@ -18,7 +18,7 @@ export const MAX_STORED_REPLIES = 1024;
 /** Maximum open sessions. Opening another evicts the least recently used ones. Session IDs are never reused. */
 export const MAX_SESSIONS = 16_384;
 /** The fraction of sessions evicted at a time. */
-const CLOSED_AT_ONCE = 1 / 8;
+const EVICTION_FRACTION = 1 / 8;
 
 /**
  * A key's immutable value. Successive cells of a key share an appended list, and each sees its first `length` elements.
@@ -61,7 +61,7 @@ export function applyCommand(machine: Machine, slot: Slot, command: Command): Re
       return { ok: true, value: null };
     case 'reconfigure':
       if (command.membership.epoch !== (machine.members?.epoch ?? 0) + 1)
-        return refusal('unavailable', 'the members had been changed by somebody else before', true);
+        return refusal('unavailable', 'another membership change was applied first', true);
       machine.members = command.membership;
       return { ok: true, value: command.membership as unknown as Json };
     case 'open-session':
@@ -111,8 +111,7 @@ function applyOnce(machine: Machine, slot: Slot, op: Operation, ref: SessionRef)
     // An earlier copy may have been executed while the session was open.
     return refusal(
       'session-expired',
-      `no session ${ref.id}: whether the command was executed before it was closed is not known any ` +
-        'more; open a new one',
+      `session ${ref.id} is not open, and the command may have executed before it closed; open a new session`,
       false,
     );
   }
@@ -143,7 +142,7 @@ function applyOnce(machine: Machine, slot: Slot, op: Operation, ref: SessionRef)
 /** Evicts by slot of last use instead of by time, so that all nodes evict the same sessions. */
 function closeUnused(machine: Machine): void {
   const byUse = [...machine.sessions].sort(([, a], [, b]) => a.usedAt - b.usedAt);
-  for (const [id] of byUse.slice(0, Math.ceil(MAX_SESSIONS * CLOSED_AT_ONCE))) machine.sessions.delete(id);
+  for (const [id] of byUse.slice(0, Math.ceil(MAX_SESSIONS * EVICTION_FRACTION))) machine.sessions.delete(id);
 }
 
 function execute(machine: Machine, op: Operation): Reply {

@@ -18,7 +18,7 @@ describe('members', () => {
     change: fc.array(fc.tuple(fc.boolean(), fc.nat()), { maxLength: 12 }),
   });
 
-  it("have intersecting quorums after any change, and majorities stay majorities", () => {
+  it('have intersecting quorums after any change, and majorities stay majorities', () => {
     fc.assert(
       fc.property(sizes, ({ n, q1: a, q2: c, change }) => {
         const q1 = 1 + (a % n);
@@ -55,14 +55,14 @@ describe('members', () => {
   });
 
   it.each([
-    ['nothing', [], [], /adds or removes/],
+    ['nothing', [], [], /must add or remove/],
     [
       'a number that was used',
       [{ id: 3, at: 'x' }],
       [],
-      /node 3 cannot be added: numbers are used once, and the highest so far is 3/,
+      /node 3 cannot be added because IDs are never reused; choose an ID above 3/,
     ],
-    ['a stranger', [], [7], /node 7 is no member; members are 1, 2, 3/],
+    ['a stranger', [], [7], /node 7 is not a member; the members are 1, 2, 3/],
     [
       'a node twice',
       [
@@ -78,15 +78,15 @@ describe('members', () => {
     expect(nextMembership(FIRST, { add, remove })).toMatch(message);
   });
 
-  it("never reuse the ID of a removed node", () => {
+  it('never reuse the ID of a removed node', () => {
     const without = next(next(FIRST, [4], []), [], [4]);
-    expect(nextMembership(without, { add: [{ id: 4, at: 'x' }], remove: [] })).toMatch(/highest so far is 4/);
+    expect(nextMembership(without, { add: [{ id: 4, at: 'x' }], remove: [] })).toMatch(/an ID above 4/);
     expect(isMade(without, { add: [], remove: [4] })).toBe(true);
     expect(isMade(next(FIRST, [4], [1]), { add: [{ id: 4, at: 'place-4' }], remove: [1] })).toBe(true);
     expect(isMade(next(FIRST, [4], []), { add: [{ id: 4, at: 'elsewhere' }], remove: [] })).toBe(false);
   });
 
-  it("are stored in the state machine and its snapshots, and change once per epoch", () => {
+  it('are stored in the state machine and its snapshots, and change once per epoch', () => {
     const machine = createMachine();
     const second = next(FIRST, [4], []);
     expect(applyCommand(machine, 1, end(second))).toMatchObject({ ok: true });
@@ -98,7 +98,7 @@ describe('members', () => {
     expect(machineText(copy)).toBe(machineText(machine));
   });
 
-  it("of later epochs have higher ballots than those of any earlier epoch", () => {
+  it('of later epochs have higher ballots than those of any earlier epoch', () => {
     expect(compareBallots(b(1, 1, 1), b(0, 1_000_000, 9))).toBeGreaterThan(0);
     expect([epochOf(b(0, 7, 1)), epochOf(b(3, 7, 1))]).toEqual([0, 3]);
     expect([ballotText(b(0, 7, 2)), ballotText(b(3, 7, 2))]).toEqual(['7.2', '3:7.2']);
@@ -126,7 +126,7 @@ function caughtUp(solo: Solo, ballot: Ballot, learner: NodeId, upTo: Slot): void
   solo.receive(learner, { type: 'heartbeat-ack', ballot, nonce: 1, sentAt: 0, leaseMs: 0, upTo });
 }
 
-describe("a leader that changes the membership", () => {
+describe('a leader that changes the membership', () => {
   it('proposes nothing after the stop-sign, announces that it is chosen, and campaigns in the next epoch', () => {
     const { solo, ballot } = leading();
     const asked = solo.request(change([], [3]));
@@ -160,7 +160,7 @@ describe("a leader that changes the membership", () => {
     expect(solo.replies.has(late)).toBe(false);
   });
 
-  it("lets a new node catch up first, and does not count its votes until then", () => {
+  it('lets a new node catch up first, and does not count its votes until then', () => {
     const { solo, ballot } = leading();
     const asked = solo.request(change([4], []));
     expect(solo.reached).toEqual([{ id: 4, at: 'place-4' }]);
@@ -201,7 +201,7 @@ describe("a leader that changes the membership", () => {
     }
   });
 
-  it("handles one change at a time, and abandons it if the node does not catch up", () => {
+  it('handles one change at a time, and abandons it if the node does not catch up', () => {
     const { solo } = leading();
     const asked = solo.request(change([4], []));
     const second = solo.request(change([], [2]));
@@ -215,14 +215,14 @@ describe("a leader that changes the membership", () => {
       ok: false,
       code: 'unavailable',
       definite: true,
-      message: expect.stringContaining('ask again') as unknown,
+      message: expect.stringContaining('try again') as unknown,
     });
     solo.take('accept');
     solo.request(change([], [3]));
     expect(solo.take('accept').at(-1)?.message.commands).toMatchObject([{ kind: 'reconfigure' }]);
   });
 
-  it("confirms a change that is already applied, and rejects an invalid one", () => {
+  it('confirms a change that is already applied, and rejects an invalid one', () => {
     const { solo } = leading();
     expect(solo.replies.get(solo.request(change([], [9])))).toMatchObject({ ok: true, value: { epoch: 0 } });
     expect(solo.replies.get(solo.request(change([3], [])))).toMatchObject({
@@ -232,7 +232,7 @@ describe("a leader that changes the membership", () => {
     });
   });
 
-  it("hands over to another member when it removes itself", () => {
+  it('hands over to another member when it removes itself', () => {
     const { solo, ballot } = leading();
     solo.request(change([], [1]));
     solo.sync();
@@ -252,14 +252,14 @@ describe("a leader that changes the membership", () => {
         ok: false,
         code: 'not-member',
         definite: true,
-        message: expect.stringContaining('(epoch 1) the members are 2, 3') as unknown,
+        message: expect.stringContaining('epoch 1, the latest it knows, are 2, 3') as unknown,
       },
     ]);
     solo.wait(5000);
     expect(solo.take('pre-vote')).toEqual([]);
   });
 
-  it("stops relying on its lease when the epoch ends", () => {
+  it('stops relying on its lease when the epoch ends', () => {
     const { solo, ballot } = leading();
     solo.wait(20);
     const nonce = solo.take('heartbeat').at(-1)?.message;
@@ -295,7 +295,7 @@ describe("a leader that changes the membership", () => {
   });
 });
 
-it("does not count membership changes that it replays at startup", () => {
+it('does not count membership changes that it replays at startup', () => {
   const solo = new Solo({}, inSecondEpoch(next(FIRST, [4], [])));
   expect([solo.state.membership.epoch, solo.state.counters.membershipChanges, solo.state.counters.applied]).toEqual([
     1, 0, 0,

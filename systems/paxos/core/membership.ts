@@ -31,18 +31,18 @@ export function isMade({ voters }: Membership, { add, remove }: MemberChange): b
 /** Returns the membership after a change, or a sentence that explains why the change is invalid. */
 export function nextMembership(current: Membership, { add, remove }: MemberChange): Membership | string {
   const ids = new Set(current.voters.map(({ id }) => id));
-  if (add.length + remove.length === 0) return 'a change adds or removes somebody';
+  if (add.length + remove.length === 0) return 'a change must add or remove at least one node';
   const stranger = remove.find((id) => !ids.has(id));
-  if (stranger !== undefined) return `node ${stranger} is no member; members are ${[...ids].join(', ')}`;
+  if (stranger !== undefined) return `node ${stranger} is not a member; the members are ${[...ids].join(', ')}`;
   const used = add.find(({ id }) => id <= current.highestId);
   if (used !== undefined)
-    return `node ${used.id} cannot be added: numbers are used once, and the highest so far is ${current.highestId}`;
+    return `node ${used.id} cannot be added because IDs are never reused; choose an ID above ${current.highestId}`;
   if (new Set(add.map(({ id }) => id)).size !== add.length || new Set(remove).size !== remove.length)
     return 'a node is named twice';
   if (add.some(({ at }) => at === '')) return 'a new member needs an address or a place';
   const voters = [...current.voters.filter(({ id }) => !remove.includes(id)), ...add];
   if (voters.length === 0 || voters.length > MAX_NODES)
-    return `a cluster has 1 to ${MAX_NODES} members, not ${voters.length}`;
+    return `a cluster must have 1 to ${MAX_NODES} members, not ${voters.length}`;
   const smaller = current.smaller ?? smallerOf(current);
   return {
     epoch: current.epoch + 1,

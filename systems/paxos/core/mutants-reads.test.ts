@@ -22,7 +22,7 @@ function confirm(solo: Solo, ballot: Ballot): void {
   solo.receive(2, { type: 'heartbeat-ack', ballot, nonce: beat.nonce, sentAt: beat.sentAt, leaseMs: beat.leaseMs });
 }
 
-describe("recovery rules, with and without their bugs", () => {
+describe('recovery rules, with and without their bugs', () => {
   it('own-value-after-prepare: a new leader proposes what the promises report', () => {
     const { right, wrong } = both('own-value-after-prepare', (make) => {
       const solo = make();
@@ -39,7 +39,7 @@ describe("recovery rules, with and without their bugs", () => {
     expect(wrong).toEqual([{ kind: 'noop' }]);
   });
 
-  it("forget-accepted: accepted values survive a restart and are reported", () => {
+  it('forget-accepted: accepted values survive a restart and are reported', () => {
     const { right, wrong } = both('forget-accepted', (make) => {
       const solo = make({}, [{ type: 'accepted', slot: 1, ballot: b(1, 2), command: put('chosen') }]);
       solo.receive(3, { type: 'prepare', ballot: b(2, 3), from: 1 });
@@ -50,8 +50,8 @@ describe("recovery rules, with and without their bugs", () => {
   });
 });
 
-describe("read rules, with and without their bugs", () => {
-  it("local-read: a lagging node does not serve reads from local state", () => {
+describe('read rules, with and without their bugs', () => {
+  it('local-read: a lagging node does not serve reads from local state', () => {
     const { right, wrong } = both('local-read', (make) => {
       const solo = make({}, [
         { type: 'accepted', slot: 1, ballot: b(1, 2), command: put('old') },
@@ -64,7 +64,7 @@ describe("read rules, with and without their bugs", () => {
     expect(wrong).toMatchObject({ ok: true, value: 'old' });
   });
 
-  it("leader-read-unchecked: a leader confirms its leadership before a read", () => {
+  it('leader-read-unchecked: a leader confirms its leadership before a read', () => {
     const { right, wrong } = both('leader-read-unchecked', (make) => {
       const solo = make();
       const ballot = solo.lead();
@@ -81,7 +81,7 @@ describe("read rules, with and without their bugs", () => {
     ]);
   });
 
-  it("read-index-old-acks: a heartbeat sent before a read does not confirm it", () => {
+  it('read-index-old-acks: a heartbeat sent before a read does not confirm it', () => {
     const { right, wrong } = both('read-index-old-acks', (make) => {
       const solo = make();
       const ballot = solo.lead();
@@ -92,7 +92,7 @@ describe("read rules, with and without their bugs", () => {
     expect([right, wrong]).toEqual([false, true]);
   });
 
-  it("read-before-barrier: a new leader serves no reads until it knows all chosen values", () => {
+  it('read-before-barrier: a new leader serves no reads until it knows all chosen values', () => {
     const { right, wrong } = both('read-before-barrier', (make) => {
       const solo = make();
       const ballot = solo.campaign();
@@ -115,7 +115,7 @@ describe("read rules, with and without their bugs", () => {
     expect(wrong).toMatchObject({ ok: true, value: null });
   });
 
-  it("read-index-no-apply-wait: a follower waits until it has applied the read index", () => {
+  it('read-index-no-apply-wait: a follower waits until it has applied the read index', () => {
     const { right, wrong } = both('read-index-no-apply-wait', (make) => {
       const solo = make();
       solo.receive(2, heartbeat(b(1, 2), 0));
@@ -138,8 +138,8 @@ describe("read rules, with and without their bugs", () => {
   });
 });
 
-describe("reply rules, with and without their bugs", () => {
-  it("preempted-means-failed: a proposal may still be chosen under the next leader", () => {
+describe('reply rules, with and without their bugs', () => {
+  it('preempted-means-failed: a proposal may still be chosen under the next leader', () => {
     const { right, wrong } = both('preempted-means-failed', (make) => {
       const solo = make();
       const ballot = solo.lead();
@@ -173,8 +173,8 @@ describe("reply rules, with and without their bugs", () => {
   });
 });
 
-describe("election rules, with and without their bugs", () => {
-  it("no-backoff: a preempted proposer does not campaign again immediately", () => {
+describe('election rules, with and without their bugs', () => {
+  it('no-backoff: a preempted proposer does not campaign again immediately', () => {
     const { right, wrong } = both('no-backoff', (make) => {
       const solo = make();
       const ballot = solo.campaign();
@@ -186,7 +186,7 @@ describe("election rules, with and without their bugs", () => {
   });
 });
 
-describe("session rules, with and without their bugs", () => {
+describe('session rules, with and without their bugs', () => {
   const op = { f: 'cas', key: 'x', from: null, to: 1 } as const;
   const session = { id: 2, seq: 1, firstUnacked: 1 };
 

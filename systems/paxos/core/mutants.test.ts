@@ -12,8 +12,8 @@ function proposals(solo: Solo): Readonly<Record<number, Command>> {
   );
 }
 
-describe("phase 1 rules, with and without their bugs", () => {
-  it("forget-promise: a promise survives a restart", () => {
+describe('phase 1 rules, with and without their bugs', () => {
+  it('forget-promise: a promise survives a restart', () => {
     const { right, wrong } = both('forget-promise', (make) => {
       const solo = make({}, [
         { type: 'accepted', slot: 1, ballot: b(1, 2), command: put('a') },
@@ -26,7 +26,7 @@ describe("phase 1 rules, with and without their bugs", () => {
     expect([right, wrong]).toEqual([0, 1]);
   });
 
-  it("promise-lower-ballot: the promised ballot never decreases", () => {
+  it('promise-lower-ballot: the promised ballot never decreases', () => {
     const { right, wrong } = both('promise-lower-ballot', (make) => {
       const solo = make();
       for (const ballot of [b(7, 3), b(5, 2)]) {
@@ -38,7 +38,7 @@ describe("phase 1 rules, with and without their bugs", () => {
     expect([right, wrong]).toEqual([b(7, 3), b(5, 2)]);
   });
 
-  it("lowest-ballot-wins: the reported value with the highest ballot wins", () => {
+  it('lowest-ballot-wins: the reported value with the highest ballot wins', () => {
     const { right, wrong } = both('lowest-ballot-wins', (make) => {
       const solo = make(FIVE);
       const ballot = solo.campaign();
@@ -77,7 +77,7 @@ describe("phase 1 rules, with and without their bugs", () => {
     expect([right, wrong]).toEqual([put('chosen'), put('own')]);
   });
 
-  it("no-gap-fill: a slot with no accepted value gets a no-op", () => {
+  it('no-gap-fill: a slot with no accepted value gets a no-op', () => {
     const { right, wrong } = both('no-gap-fill', (make) => {
       const solo = make();
       const ballot = solo.campaign();
@@ -117,7 +117,7 @@ describe("phase 1 rules, with and without their bugs", () => {
     expect([right, wrong]).toEqual(['candidate', 'leader']);
   });
 
-  it("ballot-without-node-id: the node ID orders ballots of the same round", () => {
+  it('ballot-without-node-id: the node ID orders ballots of the same round', () => {
     const { right, wrong } = both('ballot-without-node-id', (make) => {
       const solo = make();
       solo.receive(3, { type: 'prepare', ballot: b(5, 3), from: 1 });
@@ -137,7 +137,7 @@ describe("phase 1 rules, with and without their bugs", () => {
     expect(wrong).toEqual({ promised: [3, 2], accepted: [2, 3] });
   });
 
-  it("ballot-reuse-after-restart: no ballot is used by two incarnations", () => {
+  it('ballot-reuse-after-restart: no ballot is used by two incarnations', () => {
     const { right, wrong } = both('ballot-reuse-after-restart', (make) => {
       const first = make();
       const used = first.campaign();
@@ -148,7 +148,7 @@ describe("phase 1 rules, with and without their bugs", () => {
   });
 });
 
-describe("phase 2 rules, with and without their bugs", () => {
+describe('phase 2 rules, with and without their bugs', () => {
   const write: Request = { kind: 'operation', op: { f: 'write', key: 'x', value: 1 } };
 
   /**
@@ -187,7 +187,7 @@ describe("phase 2 rules, with and without their bugs", () => {
     expect([right, wrong]).toEqual([false, true]);
   });
 
-  it("ack-before-fsync: promises and acceptances are sent only once they are durable", () => {
+  it('ack-before-fsync: promises and acceptances are sent only once they are durable', () => {
     const { right, wrong } = both('ack-before-fsync', (make) => {
       const solo = make();
       solo.receive(2, { type: 'prepare', ballot: b(1, 2), from: 1 });
@@ -202,7 +202,7 @@ describe("phase 2 rules, with and without their bugs", () => {
     ]);
   });
 
-  it("accept-no-promise-bump: accepting a value also promises its ballot", () => {
+  it('accept-no-promise-bump: accepting a value also promises its ballot', () => {
     const { right, wrong } = both('accept-no-promise-bump', (make) => {
       const solo = make();
       solo.receive(3, { type: 'accept', ballot: b(5, 3), slot: 1, commands: [put('new')], commit: 0 });
@@ -224,10 +224,10 @@ describe("phase 2 rules, with and without their bugs", () => {
   });
 });
 
-describe("leadership rules, with and without their bugs", () => {
+describe('leadership rules, with and without their bugs', () => {
   const write: Request = { kind: 'operation', op: { f: 'write', key: 'x', value: 1 } };
 
-  it("never-steps-down: an isolated leader steps down and answers pending requests", () => {
+  it('never-steps-down: an isolated leader steps down and answers pending requests', () => {
     const { right, wrong } = both('never-steps-down', (make) => {
       const solo = make();
       solo.lead();
@@ -242,7 +242,7 @@ describe("leadership rules, with and without their bugs", () => {
     ]);
   });
 
-  it("faux-leader: a leader with a stalled disk steps down even if its peers respond", () => {
+  it('faux-leader: a leader with a stalled disk steps down even if its peers respond', () => {
     const { right, wrong } = both('faux-leader', (make) => {
       const solo = make();
       const ballot = solo.lead();
@@ -283,7 +283,7 @@ describe("leadership rules, with and without their bugs", () => {
   });
 });
 
-describe("bugs that only cost performance", () => {
+describe('bugs that only cost performance', () => {
   const write: Request = { kind: 'operation', op: { f: 'write', key: 'x', value: 1 } };
 
   it('noop-flood: a command takes two slots, and gets the same answer', () => {
@@ -305,7 +305,7 @@ describe("bugs that only cost performance", () => {
     ]);
   });
 
-  it("skip-chosen-record: a restarted node relearns which slots are chosen", () => {
+  it('skip-chosen-record: a restarted node relearns which slots are chosen', () => {
     const { right, wrong } = both('skip-chosen-record', (make) => {
       const first = make({ nodes: [1], q1: 1, q2: 1 });
       const lead = (solo: Solo): void => {
@@ -326,7 +326,7 @@ describe("bugs that only cost performance", () => {
     expect(wrong).toEqual({ known: false, applied: true });
   });
 
-  it("no-pre-vote: an isolated node holds a pre-vote before it campaigns", () => {
+  it('no-pre-vote: an isolated node holds a pre-vote before it campaigns', () => {
     const { right, wrong } = both('no-pre-vote', (make) => {
       const deaf = make();
       deaf.wait(401);
@@ -340,11 +340,11 @@ describe("bugs that only cost performance", () => {
   });
 });
 
-describe("learning rules, with and without their bugs", () => {
+describe('learning rules, with and without their bugs', () => {
   const heartbeat = (ballot: Ballot, commit: number) =>
     ({ type: 'heartbeat', ballot, nonce: 1, commit, sentAt: 0, leaseMs: 0 }) as const;
 
-  it("commit-index-blind: a slot accepted in another ballot must be fetched", () => {
+  it('commit-index-blind: a slot accepted in another ballot must be fetched', () => {
     const { right, wrong } = both('commit-index-blind', (make) => {
       const solo = make({}, [{ type: 'accepted', slot: 1, ballot: b(1, 3), command: put('not chosen') }]);
       solo.receive(2, heartbeat(b(2, 2), 1));
@@ -354,7 +354,7 @@ describe("learning rules, with and without their bugs", () => {
     expect(wrong).toEqual({ applied: 1, fetches: 0 });
   });
 
-  it("skip-gaps: nothing is applied after a missing slot", () => {
+  it('skip-gaps: nothing is applied after a missing slot', () => {
     const { right, wrong } = both('skip-gaps', (make) => {
       const solo = make();
       solo.receive(2, { type: 'accept', ballot: b(2, 2), slot: 2, commands: [noop], commit: 0 });

@@ -109,7 +109,7 @@ export class Outbox {
   /** Marks writes as durable and runs the actions that were waiting for them. Throws if the LSN was never emitted. */
   persisted(upTo: number): void {
     if (upTo >= this.#nextLsn)
-      throw new Error(`persisted up to ${upTo}, but only ${this.#nextLsn - 1} writes were asked for`);
+      throw new Error(`persisted up to ${upTo}, but only ${this.#nextLsn - 1} writes were issued`);
     if (upTo <= this.#durableLsn) return;
     this.#durableLsn = upTo;
     this.#pending = this.#pending.filter((write) => write.lsn > upTo);

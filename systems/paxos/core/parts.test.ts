@@ -29,7 +29,7 @@ describe('jsonEqual', () => {
         ? Object.fromEntries(Object.entries(part).sort(([a], [b]) => (a < b ? -1 : 1)))
         : part,
     );
-  it("agrees with the serialized form, regardless of property order", () => {
+  it('agrees with the serialized form, regardless of property order', () => {
     fc.assert(
       fc.property(json, json, (a, b) => {
         expect(jsonEqual(a, b)).toBe(normal(a) === normal(b));
@@ -40,7 +40,7 @@ describe('jsonEqual', () => {
 });
 
 describe('the log', () => {
-  it("returns the latest value of every slot, in order", () => {
+  it('returns the latest value of every slot, in order', () => {
     fc.assert(
       fc.property(
         fc.array(fc.tuple(fc.integer({ min: 1, max: 30 }), fc.nat(9)), { maxLength: 40 }),
@@ -60,7 +60,7 @@ describe('the log', () => {
     );
   });
 
-  it("limits batches by count and size, and sends an oversized command alone", () => {
+  it('limits batches by count and size, and sends an oversized command alone', () => {
     const put = (value: Json): Command => ({ kind: 'operation', op: { f: 'write', key: 'k', value } });
     const third = 'x'.repeat(BATCH_LIMIT.characters / 3);
     expect(batchLength(Array<Command>(2000).fill(put(1)), 100)).toBe(BATCH_LIMIT.commands);
@@ -71,7 +71,7 @@ describe('the log', () => {
 });
 
 describe('the outbox', () => {
-  it("defers an action until the write it depends on is durable", () => {
+  it('defers an action until the write it depends on is durable', () => {
     const out = new Outbox();
     const ran: string[] = [];
     const first = out.record({ type: 'chosen', upTo: 1 });
@@ -91,7 +91,7 @@ describe('the outbox', () => {
 });
 
 describe('seen ids', () => {
-  it("admit each ID once in any order, and reject very late ones", () => {
+  it('admit each ID once in any order, and reject very late ones', () => {
     fc.assert(
       fc.property(fc.array(fc.nat(300), { maxLength: 300 }), (ids) => {
         const seen = new SeenIds();
@@ -140,11 +140,11 @@ describe('configuration', () => {
     else expect(create).toThrow(RangeError);
   });
 
-  it("rejects unknown bugs by name", () => {
+  it('rejects unknown bugs by name', () => {
     expect(() => createReplica(soloConfig({ bugs: new Set(['no-bug']) }), { records: [] }, 0)).toThrow(/no-bug/);
   });
 
-  it("lets a single node lead immediately", () => {
+  it('lets a single node lead immediately', () => {
     const solo = new Solo({ nodes: [1], q1: 1, q2: 1 });
     solo.wait(401);
     solo.sync();
@@ -155,8 +155,8 @@ describe('configuration', () => {
     expect(solo.replies.get(id)).toMatchObject({ ok: true, value: 2 });
   });
 
-  it("rejects a durability notice for a write that was never issued", () => {
+  it('rejects a durability notice for a write that was never issued', () => {
     const { state } = new Solo();
-    expect(() => step(state, { kind: 'persisted', now: 0, upTo: 1 })).toThrow(/asked for/);
+    expect(() => step(state, { kind: 'persisted', now: 0, upTo: 1 })).toThrow(/were issued/);
   });
 });

@@ -88,7 +88,7 @@ describe('phase 1', () => {
     expect(solo.take('accept')[0]?.message).toMatchObject({ slot: 3, commands: [noop], commit: 2 });
   });
 
-  it("answers a repeated prepare with the values it has accepted since", () => {
+  it('answers a repeated prepare with the values it has accepted since', () => {
     const solo = new Solo();
     solo.receive(2, { type: 'prepare', ballot: b(1, 2), from: 1 });
     expect(solo.take('promise')).toEqual([]);
@@ -101,7 +101,7 @@ describe('phase 1', () => {
     expect(solo.take('promise')[0]?.message.accepted).toEqual([{ slot: 1, ballot: b(1, 2), command: put('v') }]);
   });
 
-  it("omits chosen slots from a promise and reports the chosen prefix", () => {
+  it('omits chosen slots from a promise and reports the chosen prefix', () => {
     const accepted = (slot: number): WalRecord => ({
       type: 'accepted',
       slot,
@@ -114,7 +114,7 @@ describe('phase 1', () => {
     expect(solo.take('promise')[0]?.message).toMatchObject({ chosenUpTo: 2, accepted: [{ slot: 3 }] });
   });
 
-  it("chooses a round above every promise made before a restart", () => {
+  it('chooses a round above every promise made before a restart', () => {
     const solo = new Solo({}, [
       { type: 'promised', ballot: b(7, 3) },
       { type: 'accepted', slot: 1, ballot: b(8, 1), command: noop },
@@ -122,7 +122,7 @@ describe('phase 1', () => {
     expect(solo.campaign()).toEqual(b(9, 1));
   });
 
-  it("denies pre-votes while it hears from a leader", () => {
+  it('denies pre-votes while it hears from a leader', () => {
     const solo = new Solo();
     solo.receive(3, { type: 'pre-vote', attempt: 1 });
     solo.receive(2, { type: 'heartbeat', ballot: b(1, 2), nonce: 1, commit: 0, sentAt: 0, leaseMs: 0 });
@@ -136,7 +136,7 @@ describe('phase 1', () => {
 });
 
 describe('phase 2', () => {
-  it("rejects ballots below its promise", () => {
+  it('rejects ballots below its promise', () => {
     const solo = new Solo({}, [{ type: 'promised', ballot: b(5, 3) }]);
     solo.receive(2, { type: 'accept', ballot: b(5, 2), slot: 1, commands: [noop], commit: 0 });
     solo.receive(2, { type: 'prepare', ballot: b(4, 2), from: 1 });
@@ -184,7 +184,7 @@ describe('phase 2', () => {
     expect(solo.state.log.chosenUpTo).toBe(1);
   });
 
-  it("trusts a commit index only for values of the same ballot", () => {
+  it('trusts a commit index only for values of the same ballot', () => {
     const solo = new Solo({}, [{ type: 'accepted', slot: 1, ballot: b(1, 2), command: put('mine') }]);
     solo.receive(3, { type: 'heartbeat', ballot: b(2, 3), nonce: 1, commit: 1, sentAt: 0, leaseMs: 0 });
     expect(solo.state.applied).toBe(0);
@@ -194,7 +194,7 @@ describe('phase 2', () => {
     expect(solo.state.machine.cells.get('x')).toEqual({ value: 'theirs' });
   });
 
-  it("resends unacknowledged slots, but not to a silent node", () => {
+  it('resends unacknowledged slots, but not to a silent node', () => {
     const solo = new Solo({ nodes: [1, 2, 3, 4, 5], q1: 3, q2: 3, electionTimeoutMs: 200 });
     solo.wait(401);
     const attempt = solo.take('pre-vote')[0]?.message.attempt ?? -1;
@@ -245,8 +245,8 @@ describe('phase 2', () => {
   });
 });
 
-describe("message size limits", () => {
-  it("proposals in flight fit in one promise, but one command is always allowed", () => {
+describe('message size limits', () => {
+  it('proposals in flight fit in one promise, but one command is always allowed', () => {
     const solo = new Solo();
     const ballot = solo.lead();
     const large = (size: number): Request => ({
@@ -269,7 +269,7 @@ describe("message size limits", () => {
     expect(other.take('accept')).toHaveLength(2);
   });
 
-  it("a node with a stalled disk stops accepting, and catches up when the disk recovers", () => {
+  it('a node with a stalled disk stops accepting, and catches up when the disk recovers', () => {
     const solo = new Solo();
     const accept = (slot: number): void =>
       solo.receive(2, { type: 'accept', ballot: b(1, 2), slot, commands: [put('a')], commit: 0 });
@@ -301,7 +301,7 @@ describe('leadership', () => {
     expect(solo.state.counters.stepDowns).toBe(1);
   });
 
-  it("with flexible quorums requires contact with Q2 nodes and one node of every Q1", () => {
+  it('with flexible quorums requires contact with Q2 nodes and one node of every Q1', () => {
     // Varies how many peers respond. With quorums 4 and 2 of five, a write needs one peer and a read needs two grants
     // (N - Q1 + 1 = 2, including the leader's).
     const lasts = (q1: number, q2: number, heard: readonly number[]): boolean => {
@@ -333,7 +333,7 @@ describe('leadership', () => {
     expect(solo.state.role.kind).not.toBe('leader');
   });
 
-  it("does not mistake a local pause for silent peers", () => {
+  it('does not mistake a local pause for silent peers', () => {
     const solo = new Solo();
     const ballot = solo.lead();
     solo.stall(3000);
@@ -343,7 +343,7 @@ describe('leadership', () => {
     expect(solo.state.role.kind).toBe('leader');
   });
 
-  it("backs off for a random time after a nack", () => {
+  it('backs off for a random time after a nack', () => {
     const deadlines = [1, 2, 3, 4].map((seed) => {
       const solo = new Solo({ seed });
       const ballot = solo.campaign();

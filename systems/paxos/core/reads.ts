@@ -16,7 +16,7 @@ import { hold, settle } from './waiters.js';
 /** Serves a read from local state, without checking that the state is current. */
 export function serveRead(state: ReplicaState, waiter: Waiter): void {
   const { request } = waiter;
-  if (request.kind !== 'operation') throw new Error('only operations read');
+  if (request.kind !== 'operation') throw new Error('only an operation can be served as a read');
   const { key } = request.op;
   const value = visibleValue(state, key, readKey(state.machine, key).value);
   settle(state, waiter, { ok: true, value, at: state.applied });

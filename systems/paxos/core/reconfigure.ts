@@ -10,7 +10,7 @@ import type { Json, NodeId, Slot } from './types.js';
 import { failure, refuse, settle } from './waiters.js';
 
 /** A learner counts as caught up when it is at most this many slots behind. It fetches the rest as a member. */
-const LAG = 64;
+const MAX_LAG = 64;
 /**
  * A learner is dropped after this many election timeouts without a request to add it. If a large state takes longer to
  * transfer than the request timeout, the client must repeat the request.
@@ -28,8 +28,7 @@ export function beginChange(state: ReplicaState, leader: Leader, waiter: Waiter,
     (leader.change !== undefined && !leader.change.waiter.settled) ||
     leader.stopAt !== undefined ||
     leader.transfer !== undefined;
-  if (busy)
-    return settle(state, waiter, failure('overloaded', 'the members or the leader are being changed already', true));
+  if (busy) return settle(state, waiter, failure('overloaded', 'a membership change or transfer is in progress', true));
   leader.change = { add, remove, waiter };
   const expiresAt = state.now + LEARNER_TIMEOUTS * state.config.electionTimeoutMs;
   for (const { id, at } of add)
@@ -48,10 +47,10 @@ export function advanceChange(state: ReplicaState, leader: Leader): void {
     return;
   }
   if (state.log.chosenUpTo < leader.barrier || leader.transfer !== undefined) return;
-  if (change.add.some(({ id }) => !isBroughtUp(state, leader, id))) return;
+  if (change.add.some(({ id }) => !isCaughtUp(state, leader, id))) return;
   const next = nextMembership(state.membership, change);
   if (typeof next === 'string')
-    throw new Error(`node ${state.config.self}: ${next}, although the change could be made before`);
+    throw new Error(`node ${state.config.self}: ${next}, although the change was valid when it started`);
   state.counters.learnersCaughtUp += change.add.length;
   leader.change = undefined;
   if (waitsForStopSign(state)) leader.stopAt = leader.nextSlot;
@@ -71,11 +70,11 @@ export function finishChange(state: ReplicaState, { change }: Leader): void {
   if (change !== undefined) refuse(state, change.waiter);
 }
 
-function isBroughtUp(state: ReplicaState, leader: Leader, id: NodeId): boolean {
+function isCaughtUp(state: ReplicaState, leader: Leader, id: NodeId): boolean {
   const learner = leader.learners.get(id);
   return (
     learner !== undefined &&
-    learner.upTo + LAG >= state.log.chosenUpTo &&
+    learner.upTo + MAX_LAG >= state.log.chosenUpTo &&
     state.now - learner.heardAt < state.config.electionTimeoutMs
   );
 }

@@ -103,7 +103,7 @@ export function step(state: ReplicaState, event: Event): readonly Effect[] {
       onSnapshotSaved(state, event.slot);
       break;
   }
-  ensure(state, state.applied === state.log.chosenUpTo, 'what is chosen must be applied at once');
+  ensure(state, state.applied === state.log.chosenUpTo, 'chosen commands must be applied immediately');
   return state.out.take();
 }
 

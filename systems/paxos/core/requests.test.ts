@@ -25,7 +25,7 @@ describe('a request', () => {
     expect(solo.replies.get(id)).toMatchObject({ ok: true, value: null });
   });
 
-  it("is unknown if proposed before the leader is deposed; reads and queued requests are rejected", () => {
+  it('is unknown if proposed before the leader is deposed; reads and queued requests are rejected', () => {
     const solo = new Solo({ maxPipeline: 2 });
     const ballot = solo.lead();
     const proposed = solo.request(write);
@@ -38,7 +38,7 @@ describe('a request', () => {
     expect(solo.replies.get(queued)).toMatchObject({ ok: false, code: 'not-leader', definite: true });
   });
 
-  it("waits for a leader, then is rejected", () => {
+  it('waits for a leader, then is rejected', () => {
     const solo = new Solo();
     const early = solo.request(write);
     solo.wait(90);
@@ -78,7 +78,7 @@ describe('a request', () => {
   });
 
   // Found by exhaustive exploration, with three elections and a duplicated forward in 20 steps.
-  it("that was forwarded and executed is not rejected after leadership is lost", () => {
+  it('that was forwarded and executed is not rejected after leadership is lost', () => {
     const solo = new Solo();
     const ballot = solo.lead();
     const forward = { type: 'forward', id: 4, epoch: 'e', ballot, request: write } as const;
@@ -90,7 +90,7 @@ describe('a request', () => {
     expect(solo.take('forward-reply')).toEqual([]);
   });
 
-  it("that was forwarded to an earlier incarnation of the leader may have been executed", () => {
+  it('that was forwarded to an earlier incarnation of the leader may have been executed', () => {
     const solo = new Solo({}, [{ type: 'promised', ballot: b(3, 1) }]);
     solo.receive(3, { type: 'forward', id: 4, epoch: 'e', ballot: b(3, 1), request: write });
     solo.receive(3, { type: 'forward', id: 5, epoch: 'e', ballot: b(3, 2), request: write });
@@ -100,7 +100,7 @@ describe('a request', () => {
     ]);
   });
 
-  it("that was forwarded to a non-leader is rejected, not forwarded again", () => {
+  it('that was forwarded to a non-leader is rejected, not forwarded again', () => {
     const solo = follower();
     solo.receive(3, { type: 'forward', id: 4, epoch: 'e', ballot: b(1, 1), request: write });
     expect(solo.take('forward')).toEqual([]);
@@ -109,7 +109,7 @@ describe('a request', () => {
     ]);
   });
 
-  it("that the network duplicates is executed once, and never in another ballot", () => {
+  it('that the network duplicates is executed once, and never in another ballot', () => {
     const solo = new Solo();
     const ballot = solo.lead();
     const forward = { type: 'forward', id: 4, epoch: 'e', ballot, request: write } as const;
@@ -120,7 +120,7 @@ describe('a request', () => {
     expect(solo.take('forward-reply')).toMatchObject([{ message: { id: 5, reply: { code: 'not-leader' } } }]);
   });
 
-  it("above the limit is rejected as overloaded", () => {
+  it('above the limit is rejected as overloaded', () => {
     const solo = new Solo({ maxInFlight: 2 });
     solo.lead();
     const ids = [1, 2, 3].map(() => solo.request(write));
@@ -161,7 +161,7 @@ describe('a retry', () => {
 });
 
 describe('a read by read-index', () => {
-  it("counts only acknowledgments of heartbeats sent after it arrived", () => {
+  it('counts only acknowledgments of heartbeats sent after it arrived', () => {
     const solo = new Solo();
     const ballot = solo.lead();
     const before = solo.state.role.kind === 'leader' ? solo.state.role.nonce : 0;
@@ -262,7 +262,7 @@ describe('a quorum read', () => {
     expect(solo.state.leader).toBeUndefined();
   });
 
-  it("waits until the highest reported slot is chosen and applied", () => {
+  it('waits until the highest reported slot is chosen and applied', () => {
     const solo = new Solo();
     solo.receive(2, accept(1, 'old', 0));
     solo.sync();
@@ -291,7 +291,7 @@ describe('a quorum read', () => {
   it.each([
     ['quorum-read-no-rinse', 'old'],
     ['quorum-read-short', 'old'],
-  ] as const)("with the bug %s returns a stale value", (bug, seen) => {
+  ] as const)('with the bug %s returns a stale value', (bug, seen) => {
     const solo = new Solo({ bugs: new Set([bug]) });
     solo.receive(2, accept(1, 'old', 0));
     solo.receive(2, { type: 'heartbeat', ballot: b(1, 2), nonce: 2, commit: 1, sentAt: 0, leaseMs: 0 });
@@ -311,7 +311,7 @@ describe('a stale read', () => {
     ...(after === undefined ? {} : { after }),
   });
 
-  it("is served immediately from local state, with its slot, even without a leader", () => {
+  it('is served immediately from local state, with its slot, even without a leader', () => {
     const solo = new Solo();
     expect(solo.replies.get(solo.request(stale()))).toEqual({ ok: true, value: null, at: 0 });
     expect(solo.state.counters.staleReads).toBe(1);
@@ -334,7 +334,7 @@ describe('a stale read', () => {
     expect(solo.state.counters.followerReads).toBe(0);
   });
 
-  it("is rejected if that takes too long", () => {
+  it('is rejected if that takes too long', () => {
     const solo = follower();
     const id = solo.request(stale(5));
     solo.wait(1005);
@@ -343,8 +343,8 @@ describe('a stale read', () => {
   });
 });
 
-describe("a leader that reads a key with a pending proposal", () => {
-  it("returns the chosen value, or the proposed one with apply-before-chosen", () => {
+describe('a leader that reads a key with a pending proposal', () => {
+  it('returns the chosen value, or the proposed one with apply-before-chosen', () => {
     for (const bugs of [[], ['apply-before-chosen']]) {
       const solo = new Solo({ bugs: new Set(bugs) });
       const ballot = solo.lead();

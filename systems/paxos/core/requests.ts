@@ -37,7 +37,7 @@ export function onForward(state: ReplicaState, from: NodeId, { id, epoch, ballot
   if (waiter === undefined) return;
   if (leads) submit(state, role, waiter);
   else if (ballot.node === state.config.self && compareBallots(ballot, state.promisedBefore) <= 0)
-    loseSight(state, waiter, 'this node has started anew since it led in that ballot');
+    loseSight(state, waiter, 'this node has restarted since it led in that ballot');
   else refuse(state, waiter);
 }
 
@@ -78,8 +78,8 @@ function refuseAsStranger(state: ReplicaState, waiter: Waiter): void {
   const { epoch, voters } = state.membership;
   state.counters.notMember++;
   const members = voters.map(({ id }) => id).join(', ');
-  const belief = `as far as it knows (epoch ${epoch}) the members are ${members}`;
-  settle(state, waiter, failure('not-member', `node ${state.config.self} is no member; ${belief}`, true));
+  const belief = `the members of epoch ${epoch}, the latest it knows, are ${members}`;
+  settle(state, waiter, failure('not-member', `node ${state.config.self} is not a member; ${belief}`, true));
 }
 
 /** Serves a stale read from local state, once this node has applied the slot that the client has seen. */

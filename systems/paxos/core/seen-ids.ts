@@ -1,7 +1,7 @@
 /** The number of IDs per generation. */
 const GENERATION = 4096;
 /** Maximum number of sources (incarnations of other nodes). Beyond this, the oldest is evicted. */
-const SOURCES = 256;
+const MAX_SOURCES = 256;
 
 interface Source {
   recent: Set<number>;
@@ -23,7 +23,7 @@ export class SeenIds {
       source = { recent: new Set(), previous: new Set(), floor: -1 };
       this.#sources.set(sourceName, source);
       const [oldest] = this.#sources.keys();
-      if (this.#sources.size > SOURCES && oldest !== undefined) this.#sources.delete(oldest);
+      if (this.#sources.size > MAX_SOURCES && oldest !== undefined) this.#sources.delete(oldest);
     }
     if (id <= source.floor || source.recent.has(id) || source.previous.has(id)) return false;
     source.recent.add(id);

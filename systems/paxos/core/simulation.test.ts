@@ -46,7 +46,7 @@ const scenarios: fc.Arbitrary<ScenarioOptions> = fc
   }));
 
 describe('simulated clusters', { timeout: 120_000 }, () => {
-  it("keep all invariants, stay linearizable, and converge and make progress after healing", () => {
+  it('keep all invariants, stay linearizable, and converge and make progress after healing', () => {
     fc.assert(
       fc.property(scenarios, (options) => {
         const { violations, anomalies, live, converged } = runScenario(options);
@@ -61,7 +61,7 @@ describe('simulated clusters', { timeout: 120_000 }, () => {
     );
   });
 
-  it("keep these properties during membership changes", () => {
+  it('keep these properties during membership changes', () => {
     fc.assert(
       fc.property(scenarios, fc.subarray<FaultKind>([...ALL_FAULTS], { minLength: 1 }), (options, faults) => {
         const { violations, anomalies, live, converged } = runScenario({
@@ -94,7 +94,7 @@ describe('simulated clusters', { timeout: 120_000 }, () => {
     expect(changes.reduce((sum, n) => sum + n, 0)).toBeGreaterThan(8);
   });
 
-  it("elect the only node that reaches a quorum, and a deaf node deposes no leader", () => {
+  it('elect the only node that reaches a quorum, and a deaf node deposes no leader', () => {
     const write = { kind: 'operation', op: { f: 'add', key: 'k', value: 1 } } as const;
     for (const hub of [1, 3, 5]) {
       const cluster = new SimCluster({ nodes: 5, seed: hub });
@@ -116,7 +116,7 @@ describe('simulated clusters', { timeout: 120_000 }, () => {
     expect(askUntil(cluster, leader, write, cluster.now + 1000)?.ok).toBe(true);
   });
 
-  it("can replace every member, because new nodes learn addresses they were not configured with", () => {
+  it('can replace every member, because new nodes learn addresses they were not configured with', () => {
     const cluster = new SimCluster({ nodes: 3, seed: 1 });
     cluster.run(1000);
     for (let i = 0; i < 6; i++) {
@@ -137,7 +137,7 @@ describe('simulated clusters', { timeout: 120_000 }, () => {
     expect(cluster.members().every((id) => id > 3)).toBe(true);
   });
 
-  it("keep these properties without a stable leader", () => {
+  it('keep these properties without a stable leader', () => {
     const results = [1, 2, 3, 4, 5, 6, 7, 8].map((seed) =>
       runScenario({
         nodes: 5,
@@ -155,7 +155,7 @@ describe('simulated clusters', { timeout: 120_000 }, () => {
     expect(leaders).toBeGreaterThan(200);
   });
 
-  it("resolve duels with random backoff, and make almost no progress without it", () => {
+  it('resolve duels with random backoff, and make almost no progress without it', () => {
     const duel = (bugs: readonly string[]): { readonly ok: number; readonly elections: number } => {
       const { operations, cluster } = runScenario({
         nodes: 5,
@@ -175,7 +175,7 @@ describe('simulated clusters', { timeout: 120_000 }, () => {
     expect(headlong.elections).toBeGreaterThan(5 * paused.elections);
   });
 
-  it("exercise the operations and faults that the properties cover", () => {
+  it('exercise the operations and faults that the properties cover', () => {
     const results = [1, 2, 3, 4, 5, 6].map((seed) =>
       runScenario({ nodes: 5, seed, faults: ALL_FAULTS, durationMs: 3000, config: { leaseMs: 400 } }),
     );
@@ -207,7 +207,7 @@ describe('simulated clusters', { timeout: 120_000 }, () => {
     ).toBeGreaterThan(0);
   });
 
-  it("are deterministic for a seed", () => {
+  it('are deterministic for a seed', () => {
     const once = (): string => {
       const { cluster, operations } = runScenario({ nodes: 5, seed: 11, faults: ALL_FAULTS, durationMs: 1500 });
       return JSON.stringify([
@@ -287,12 +287,12 @@ const DIRECTED: ReadonlySet<string> = new Set([
   ],
 ]);
 
-describe("enabled bugs", () => {
+describe('enabled bugs', () => {
   it.each(
     CORE_BUGS.filter((bug) => !DIRECTED.has(bug.name) && !('survives' in bug)).map(
       ({ name, kind }) => [name, kind] as const,
     ),
-  )("%s is visible to clients", (name, kind) => {
+  )('%s is visible to clients', (name, kind) => {
     const shown = (seed: number): boolean => {
       const { anomalies, live } = runScenario({
         nodes: 5,
@@ -323,7 +323,7 @@ describe("enabled bugs", () => {
     }
   });
 
-  it("no-backoff does not stall a fault-free cluster", () => {
+  it('no-backoff does not stall a fault-free cluster', () => {
     const live = [1, 2, 3, 4, 5].filter(
       (seed) => runScenario({ nodes: 5, seed, bugs: ['no-backoff'], faults: [], durationMs: 1500 }).live,
     );

@@ -46,7 +46,7 @@ function compacted(changes: ConstructorParameters<typeof Solo>[0] = {}): Solo {
 }
 
 describe('a node whose slots are compacted', () => {
-  it("answers a fetch with batches of snapshot parts, or from the log if the lag is small", () => {
+  it('answers a fetch with batches of snapshot parts, or from the log if the lag is small', () => {
     const solo = compacted();
     expect(solo.state.log.first).toBe(11);
     solo.receive(3, { type: 'fetch', from: 11 });
@@ -61,7 +61,7 @@ describe('a node whose slots are compacted', () => {
     expect(solo.take('snapshot-part').map(({ message }) => message.part)).toEqual([1]);
   });
 
-  it("keeps serving a snapshot in transfer for a while after taking a newer one", () => {
+  it('keeps serving a snapshot in transfer for a while after taking a newer one', () => {
     const solo = compacted();
     const { digest = '' } = solo.state.snapshot ?? {};
     feed(solo, 21, 30);
@@ -93,13 +93,13 @@ describe('a node whose slots are compacted', () => {
     expect(solo.state.lent.map(({ snapshot }) => snapshot.slot)).toEqual([50, 20]);
   });
 
-  it("answers from the log when asked for a snapshot that it does not have", () => {
+  it('answers from the log when asked for a snapshot that it does not have', () => {
     const solo = compacted();
     solo.receive(3, { type: 'fetch-snapshot', digest: 'of another node', part: 3, from: 15 });
     expect(solo.take('learn').map(({ message }) => [message.from, message.values.length])).toEqual([[15, 6]]);
   });
 
-  it("reports its chosen prefix in a promise, so compacted slots do not look empty", () => {
+  it('reports its chosen prefix in a promise, so compacted slots do not look empty', () => {
     const promised = (solo: Solo) => {
       solo.receive(3, { type: 'prepare', ballot: b(9, 3), from: 1 });
       solo.sync();
@@ -118,7 +118,7 @@ describe('a node whose slots are compacted', () => {
     expect(candidate.take('accept')[0]?.message.commands.slice(0, 10)).toEqual(Array(10).fill(noop));
   });
 
-  it("acknowledges a proposal for a compacted slot once the implied promise is durable", () => {
+  it('acknowledges a proposal for a compacted slot once the implied promise is durable', () => {
     const solo = compacted();
     solo.receive(3, {
       type: 'accept',
@@ -176,7 +176,7 @@ describe('a node that lags behind a snapshot', () => {
     expect(solo.state.counters.snapshotsInstalled).toBe(1);
   });
 
-  it("refetches lost or corrupted parts, and accepts each part once", () => {
+  it('refetches lost or corrupted parts, and accepts each part once', () => {
     const machine = createMachine();
     for (let i = 1; i <= 40; i++)
       applyCommand(machine, i, { kind: 'operation', op: { f: 'write', key: `k${i}`, value: 'x'.repeat(70_000) } });
@@ -203,7 +203,7 @@ describe('a node that lags behind a snapshot', () => {
     expect(machineText(solo.state.machine)).toBe(machineText(machine));
   });
 
-  it("resumes the transfer from another node that has the same snapshot", () => {
+  it('resumes the transfer from another node that has the same snapshot', () => {
     const [first, second] = partsOf(listOf(20));
     if (first === undefined || second === undefined) throw new Error('two parts');
     const solo = lagging();
@@ -217,7 +217,7 @@ describe('a node that lags behind a snapshot', () => {
     expect([solo.state.applied, list(solo)]).toEqual([20, upTo(20)]);
   });
 
-  it("ignores a snapshot that is outdated or was not requested", () => {
+  it('ignores a snapshot that is outdated or was not requested', () => {
     const late = (changes: ConstructorParameters<typeof Solo>[0] = {}): Solo => {
       const solo = lagging(changes);
       const [first, second] = partsOf(listOf(10));
@@ -249,7 +249,7 @@ describe('a node that lags behind a snapshot', () => {
     expect([stranger.state.receiving, stranger.state.received]).toEqual([undefined, undefined]);
   });
 
-  it("discards a snapshot that became outdated while it was being saved", () => {
+  it('discards a snapshot that became outdated while it was being saved', () => {
     const solo = lagging();
     for (const part of partsOf(listOf(10))) solo.receive(2, part);
     solo.wait(5);
@@ -263,7 +263,7 @@ describe('a node that lags behind a snapshot', () => {
     expect([solo.state.applied, list(solo), solo.state.snapshot?.slot]).toEqual([12, upTo(12), 10]);
   });
 
-  it("completes phase 1 only after learning the reported chosen prefix, by snapshot if needed", () => {
+  it('completes phase 1 only after learning the reported chosen prefix, by snapshot if needed', () => {
     const solo = follower(3);
     const ballot = solo.campaign();
     solo.receive(3, {

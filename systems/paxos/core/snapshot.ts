@@ -84,7 +84,7 @@ export class SnapshotReader {
     if (this.#header === undefined) {
       const header = JSON.parse(text) as Partial<Header>;
       if (header.format !== FORMAT || header.slot !== this.#slot)
-        throw new Error(`this is no snapshot of slot ${this.#slot} in format ${FORMAT}: ${text.slice(0, 100)}`);
+        throw new Error(`expected a snapshot of slot ${this.#slot} in format ${FORMAT}, got: ${text.slice(0, 100)}`);
       this.#header = header as Header;
       this.#machine.members = this.#header.members;
       return;
@@ -101,8 +101,9 @@ export class SnapshotReader {
     const { cells, sessions } = this.#machine;
     if (this.#header?.keys !== cells.size || this.#header.sessions !== sessions.size) {
       throw new Error(
-        `a snapshot of slot ${this.#slot} is not whole: ${cells.size} of ${this.#header?.keys ?? '?'} keys, ` +
-          `${sessions.size} of ${this.#header?.sessions ?? '?'} sessions`,
+        `the snapshot of slot ${this.#slot} is incomplete: ${cells.size} of ` +
+          `${this.#header?.keys ?? '?'} keys, ${sessions.size} of ${this.#header?.sessions ?? '?'} ` +
+          'sessions',
       );
     }
     return this.#machine;

@@ -7,8 +7,8 @@ import { checksum, digestOf, machineOf, takeParts } from './snapshot.js';
 import { add, feed, heartbeat, list, upTo } from './testing/snapshot-fixtures.js';
 import { b, Solo } from './testing/solo.js';
 
-describe("a frozen map", () => {
-  it("keeps its view unchanged while it continues to accept changes", () => {
+describe('a frozen map', () => {
+  it('keeps its view unchanged while it continues to accept changes', () => {
     type Action = readonly ['set' | 'delete' | 'freeze' | 'thaw', number];
     const action: fc.Arbitrary<Action> = fc.tuple(fc.constantFrom('set', 'set', 'delete', 'freeze', 'thaw'), fc.nat(6));
     fc.assert(
@@ -38,7 +38,7 @@ describe("a frozen map", () => {
     );
     const map = new CowMap();
     map.freeze();
-    expect(() => map.freeze()).toThrow(/frozen already/);
+    expect(() => map.freeze()).toThrow(/already frozen/);
   });
 });
 
@@ -68,7 +68,7 @@ describe('a snapshot', () => {
   const apply = (machine: Machine, commands: readonly Command[], from: Slot): void =>
     commands.forEach((each, i) => void applyCommand(machine, from + i, each));
 
-  it("reflects only earlier commands, even if more are applied while it is taken", () => {
+  it('reflects only earlier commands, even if more are applied while it is taken', () => {
     fc.assert(
       fc.property(fc.array(command, { maxLength: 40 }), fc.array(command, { maxLength: 40 }), (before, after) => {
         const machine = createMachine();
@@ -91,7 +91,7 @@ describe('a snapshot', () => {
     );
   });
 
-  it("has parts of bounded size, and splits long lists", () => {
+  it('has parts of bounded size, and splits long lists', () => {
     const machine = createMachine();
     for (let i = 1; i <= 20_000; i++) applyCommand(machine, i, add('long', i));
     for (let i = 1; i <= 5000; i++)
@@ -105,7 +105,7 @@ describe('a snapshot', () => {
     expect(machineText(machineOf({ slot: 25_000, parts }, 'first-reply'))).toBe(machineText(machine));
   });
 
-  it("has parts of bounded size even if list elements are large", () => {
+  it('has parts of bounded size even if list elements are large', () => {
     const machine = createMachine();
     for (let i = 1; i <= 30; i++)
       applyCommand(machine, i, { kind: 'operation', op: { f: 'append', key: 'long', value: 'x'.repeat(40_000) } });
@@ -114,16 +114,16 @@ describe('a snapshot', () => {
     expect(machineText(machineOf({ slot: 30, parts }, 'first-reply'))).toBe(machineText(machine));
   });
 
-  it("is rejected if it is malformed or incomplete", () => {
+  it('is rejected if it is malformed or incomplete', () => {
     const machine = createMachine();
     applyCommand(machine, 1, add('x', 1));
     const parts = [...takeParts(machine, 1)];
-    expect(() => machineOf({ slot: 2, parts }, 'first-reply')).toThrow(/no snapshot of slot 2/);
-    expect(() => machineOf({ slot: 1, parts: parts.slice(0, 1) }, 'first-reply')).toThrow(/not whole: 0 of 1 keys/);
-    expect(() => machineOf({ slot: 1, parts: [] }, 'first-reply')).toThrow(/not whole/);
+    expect(() => machineOf({ slot: 2, parts }, 'first-reply')).toThrow(/expected a snapshot of slot 2/);
+    expect(() => machineOf({ slot: 1, parts: parts.slice(0, 1) }, 'first-reply')).toThrow(/incomplete: 0 of 1 keys/);
+    expect(() => machineOf({ slot: 1, parts: [] }, 'first-reply')).toThrow(/incomplete/);
   });
 
-  it("has a digest that depends on every part and on their order", () => {
+  it('has a digest that depends on every part and on their order', () => {
     fc.assert(
       fc.property(fc.array(fc.string(), { minLength: 2, maxLength: 5 }), fc.nat(), fc.string(), (parts, at, other) => {
         const i = at % parts.length;
@@ -138,7 +138,7 @@ describe('a snapshot', () => {
 });
 
 describe('taking a snapshot', () => {
-  it("starts a log segment with a checkpoint, and compacts the log once it is durable", () => {
+  it('starts a log segment with a checkpoint, and compacts the log once it is durable', () => {
     const solo = new Solo({ snapshotEvery: 10 });
     solo.receive(2, { ...heartbeat(0, b(3, 2)), leaseMs: 70 });
     const accept = (first: Slot, last: Slot, commit: Slot): void => {
@@ -176,7 +176,7 @@ describe('taking a snapshot', () => {
     expect(list(solo)).toEqual(upTo(23));
   });
 
-  it("lets a restart recover the whole state from it and the records since the checkpoint", () => {
+  it('lets a restart recover the whole state from it and the records since the checkpoint', () => {
     const solo = new Solo({ snapshotEvery: 10 });
     feed(solo, 1, 12);
     solo.wait(5);
@@ -194,7 +194,7 @@ describe('taking a snapshot', () => {
     expect(machineText(older.state.machine)).toBe(machineText(solo.state.machine));
   });
 
-  it("emits a few parts at a time", () => {
+  it('emits a few parts at a time', () => {
     const solo = new Solo({ snapshotEvery: 41 });
     const wide = (first: Slot, n: number): void => {
       solo.receive(2, {
@@ -223,7 +223,7 @@ describe('taking a snapshot', () => {
     expect(solo.emitted.parts.length).toBeGreaterThan(13);
   });
 
-  it("starts early when the commands are large", () => {
+  it('starts early when the commands are large', () => {
     const solo = new Solo({ snapshotEvery: 1_000_000 });
     for (let slot = 1; slot <= 35; slot++) {
       solo.receive(2, {
@@ -259,7 +259,7 @@ describe('sessions and slots in a snapshot', () => {
     return list(again);
   }
 
-  it("prevent a retry from executing twice after a restart", () => {
+  it('prevent a retry from executing twice after a restart', () => {
     expect(afterRestart(new Set())).toEqual([1, 2]);
     expect(afterRestart(new Set(['dedupe-not-in-snapshot']))).toEqual([1, 2, 1]);
     expect(afterRestart(new Set(['snapshot-off-by-one']))).toEqual([1]);

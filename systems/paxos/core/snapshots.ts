@@ -17,8 +17,8 @@ import type { Slot, WalRecord } from './types.js';
 /** A snapshot also starts when the commands since the last one reach this many characters. */
 const LOG_CHARACTERS = 32 * 1024 * 1024;
 /** Per-tick limits on the characters and parts passed to the host, so that a snapshot never stalls the node. */
-const CHARACTERS_A_TICK = 100_000;
-const PARTS_A_TICK = 4;
+const CHARACTERS_PER_TICK = 100_000;
+const PARTS_PER_TICK = 4;
 /** A replaced snapshot is kept for its reader until it has gone unrequested for this many election timeouts. */
 const LEND_TIMEOUTS = 5;
 /** Maximum number of replaced snapshots to keep. Each is as large as the state. */
@@ -70,7 +70,7 @@ export function advanceSnapshots(state: ReplicaState): void {
 export function onSnapshotSaved(state: ReplicaState, slot: Slot): void {
   const { saving, snapshot: previous } = state;
   if (saving?.slot !== slot || !saving.emitted)
-    throw new Error(`node ${state.config.self}: a snapshot of slot ${slot} was saved that it did not ask for`);
+    throw new Error(`node ${state.config.self}: the host saved an unrequested snapshot of slot ${slot}`);
   state.saving = undefined;
   state.snapshot = { slot, parts: saving.parts, digest: digestOf(slot, saving.sums) };
   // Keep the previous snapshot, and any older ones that are being read.
@@ -115,7 +115,7 @@ function give(state: ReplicaState, saving: Saving): void {
   if (saving.emitted) return;
   const parts: string[] = [];
   let characters = 0;
-  while (parts.length < PARTS_A_TICK && characters < CHARACTERS_A_TICK && !saving.emitted) {
+  while (parts.length < PARTS_PER_TICK && characters < CHARACTERS_PER_TICK && !saving.emitted) {
     const next = saving.source.next();
     if (next.done === true) saving.emitted = true;
     else parts.push(next.value);
@@ -133,7 +133,7 @@ function give(state: ReplicaState, saving: Saving): void {
 function install(state: ReplicaState, slot: Slot, machine: Machine): void {
   const { log } = state;
   if (slot <= state.applied || state.role.kind === 'leader') return;
-  ensure(state, slot > log.chosenUpTo, 'what is chosen must be applied');
+  ensure(state, slot > log.chosenUpTo, 'all chosen commands must be applied');
   machine.dedupeHits = state.machine.dedupeHits;
   state.machine = machine;
   state.applied = slot;

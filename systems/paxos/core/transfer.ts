@@ -19,7 +19,7 @@ export function beginTransfer(state: ReplicaState, waiter: Waiter, to: NodeId | 
   const target = to ?? [...leader.peers].sort(([, a], [, b]) => b.lastAckAt - a.lastAckAt)[0]?.[0];
   if (target === state.config.self) return settle(state, waiter, { ok: true, value: target });
   if (target === undefined || !leader.peers.has(target))
-    return settle(state, waiter, failure('bad-request', `node ${to ?? '?'} is no other voter of this cluster`, true));
+    return settle(state, waiter, failure('bad-request', `node ${to ?? '?'} is not a voting peer of this node`, true));
   if (leader.transfer !== undefined)
     return settle(
       state,
@@ -66,6 +66,6 @@ function abandon(state: ReplicaState, leader: Leader): void {
   settle(
     state,
     transfer.waiter,
-    failure('unavailable', `node ${transfer.to} has not taken over; this node goes on leading`, true),
+    failure('unavailable', `node ${transfer.to} did not take over, so this node is still the leader`, true),
   );
 }

@@ -5,7 +5,7 @@ import type { Origin, ReplicaState, Waiter } from './state.js';
 import type { Reply, ReplyErrorCode, Request } from './types.js';
 
 /** How long a request waits for a leader, as a fraction of the election timeout. */
-const HOLD_PART = 0.5;
+const HOLD_FRACTION = 0.5;
 
 /** Admits a request, or rejects it as `overloaded`. */
 export function admit(state: ReplicaState, origin: Origin, request: Request): Waiter | undefined {
@@ -19,7 +19,7 @@ export function admit(state: ReplicaState, origin: Origin, request: Request): Wa
     origin,
     request,
     via: (request.kind === 'operation' ? request.via : undefined) ?? state.config.reads,
-    holdUntil: state.now + state.config.electionTimeoutMs * HOLD_PART,
+    holdUntil: state.now + state.config.electionTimeoutMs * HOLD_FRACTION,
     deadline: state.now + state.config.requestTimeoutMs,
     exposed: false,
     settled: false,
@@ -41,7 +41,7 @@ export function refuse(state: ReplicaState, waiter: Waiter): void {
   if (waiter.settled) return;
   state.counters.refused++;
   const { leader } = state;
-  const reply = failure('not-leader', leader === undefined ? 'no leader is known' : `node ${leader} may lead`, true);
+  const reply = failure('not-leader', leader === undefined ? 'no leader is known' : `try node ${leader}`, true);
   settle(state, waiter, leader === undefined ? reply : { ...reply, leader });
 }
 
@@ -76,7 +76,7 @@ export function expireWaiters(state: ReplicaState): void {
   for (const waiter of state.waiters) {
     if (state.now < waiter.deadline) break;
     if (waiter.request.kind === 'reconfigure' && !waiter.exposed)
-      settle(state, waiter, failure('unavailable', 'the nodes to be added are not brought up yet: ask again', true));
+      settle(state, waiter, failure('unavailable', 'the new nodes have not caught up yet; try again', true));
     else if (waiter.exposed) loseSight(state, waiter, `no result within ${state.config.requestTimeoutMs} ms`);
     else refuse(state, waiter);
   }

@@ -60,7 +60,7 @@ function role(before: ReplicaStatus | undefined, now: ReplicaStatus): readonly C
 /** Infers from the counters why a leader stepped down. Causes are checked before their consequences. */
 function whyDeposed(before: ReplicaStatus, now: ReplicaStatus): string {
   if (now.membership.epoch > before.membership.epoch)
-    return now.member ? 'its epoch has ended' : 'it is no member any more';
-  if (now.counters.preemptions > before.counters.preemptions) return 'another has a higher ballot';
-  return 'it heard too few of the others, or its disk was too slow';
+    return now.member ? 'its epoch has ended' : 'it is no longer a member';
+  if (now.counters.preemptions > before.counters.preemptions) return 'another node has a higher ballot';
+  return 'it lost contact with a quorum, or its disk was too slow';
 }

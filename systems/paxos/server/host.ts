@@ -77,7 +77,7 @@ export class Host {
       bugs: server.bugs,
       onDurable: (upTo) => this.#onDurable(upTo),
       onSnapshot: (slot) => this.#onSnapshot(slot),
-      onFull: () => log.warn('the disk is full: this node waits for space, and does not lead meanwhile'),
+      onFull: () => log.warn('the disk is full; this node cannot lead until space is available'),
       onWarning: (text) => log.warn(text),
       onFailure: (error) => this.#fatal(diskFailure(error)),
     });
@@ -210,7 +210,9 @@ export class Host {
       effects = step(this.#state, event);
     } catch (error) {
       // An invariant is broken, so continuing could violate safety.
-      this.#fatal(new ServerError(SERVER_EXIT.defect, `the replica stops: ${(error as Error).stack ?? String(error)}`));
+      this.#fatal(
+        new ServerError(SERVER_EXIT.defect, `the replica failed: ${(error as Error).stack ?? String(error)}`),
+      );
       return;
     }
     for (const effect of effects) this.#perform(effect);
@@ -242,7 +244,7 @@ export class Host {
       const address = addressOf(at, places);
       if (address !== undefined) this.#transport?.reach(id, address);
       else if (!this.#lost.has(id))
-        this.#options.log.warn('a member cannot be reached: its place is neither HOST:PORT nor among --places', {
+        this.#options.log.warn('cannot reach a member, because its address is neither HOST:PORT nor in --places', {
           member: id,
           at,
         });
@@ -298,8 +300,8 @@ function restore(config: CoreConfig, recovered: Recovered, now: number): Replica
   } catch (error) {
     throw new ServerError(
       SERVER_EXIT.data,
-      `the log and the snapshot do not belong together: ${(error as Error).message}. This node may have forgotten ` +
-        'what it promised, and must not vote. Replace it by a new node with an empty disk and a new id.',
+      `the log and the snapshot are inconsistent: ${(error as Error).message}. This node may have lost its ` +
+        'promises and must not vote. Replace it with a node that has an empty disk and a new ID.',
     );
   }
 }

@@ -45,7 +45,7 @@ function trimmed(input: Readonly<Record<string, unknown>>, sessions: boolean): R
   return Object.fromEntries(Object.entries(input).filter(([name]) => kept.has(name)));
 }
 
-it("parses a plain operation exactly as the schemas do, and leaves other input to them", () => {
+it('parses a plain operation exactly as the schemas do, and leaves other input to them', () => {
   let understood = 0;
   fc.assert(
     fc.property(body, fc.boolean(), fc.boolean(), (input, trims, sessions) => {
@@ -65,6 +65,6 @@ it.each([
   [{ f: 'write', key: 'k', value: 1, session: 7, seq: 2, firstUnacked: 2 }],
   [{ f: 'read', key: 'k', via: 'lease' }],
   [{ f: 'cas', key: 'k', from: null, to: 'x', session: 7, seq: 2, firstUnacked: 1 }],
-])("parses typical client requests: %j", (input) => {
+])('parses typical client requests: %j', (input) => {
   expect(plainOperation(input)).toEqual(operation(input));
 });

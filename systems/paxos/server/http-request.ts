@@ -32,7 +32,7 @@ export function parseRequest(method: string, url: string, body: string): Request
   if (method === 'POST' && (path === '/transfer' || path === '/session') && body === '') return requestOf(path, {});
   if (method === 'POST' && PLAIN.has(path)) return requestOf(path, path === '/session' ? {} : jsonOf(body));
   const match = /^\/kv\/([^/]+)(?:\/(cas|append|add))?$/.exec(path);
-  if (match === null) throw new RequestError(404, 'no-such-path', `nothing here; there are ${ROUTES}`);
+  if (match === null) throw new RequestError(404, 'no-such-path', `unknown path; the routes are ${ROUTES}`);
   return operation(shorthand(method, keyOf(match[1] ?? ''), match[2], body, new URLSearchParams(query)));
 }
 
@@ -51,7 +51,7 @@ export function requestOf(path: string, body: unknown): Request {
     case '/op':
       return plainOperation(body) ?? operation(body);
     default:
-      throw new RequestError(404, 'no-such-path', `nothing here; there are ${ROUTES}`);
+      throw new RequestError(404, 'no-such-path', `unknown path; the routes are ${ROUTES}`);
   }
 }
 
@@ -70,7 +70,7 @@ function shorthand(
   if (method === 'PUT' && action === undefined) return { f: 'write', key, value: jsonOf(body) };
   if (method === 'POST' && action === 'cas') return { f: 'cas', key, ...z.looseObject({}).parse(jsonOf(body)) };
   if (method === 'POST' && action !== undefined) return { f: action, key, value: jsonOf(body) };
-  throw new RequestError(405, 'wrong-method', `${method} does not go with this path; there are ${ROUTES}`);
+  throw new RequestError(405, 'wrong-method', `${method} is not allowed on this path; the routes are ${ROUTES}`);
 }
 
 /** Validates arbitrary input against the operation schemas. Throws RequestError. */
@@ -81,7 +81,7 @@ export function operation(input: unknown): Request {
   const op = operationSchema.safeParse(rest);
   if (!op.success) throw bad(op.error);
   if ((session === undefined) !== (seq === undefined))
-    throw new RequestError(400, 'bad-request', 'session and seq go together');
+    throw new RequestError(400, 'bad-request', 'session and seq must be used together');
   if (after !== undefined && via !== 'stale')
     throw new RequestError(400, 'bad-request', 'after is for stale reads only');
   if (via !== undefined && op.data.f !== 'read') throw new RequestError(400, 'bad-request', 'via is for reads only');
@@ -125,7 +125,7 @@ function keyOf(text: string): string {
   try {
     return decodeURIComponent(text);
   } catch {
-    throw new RequestError(400, 'bad-key', 'the key is not well-formed percent-encoding');
+    throw new RequestError(400, 'bad-key', 'the key has invalid percent-encoding');
   }
 }
 

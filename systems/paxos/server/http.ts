@@ -40,7 +40,7 @@ export function respond(request: ClientRequest, service: PaxosService, answer: (
   try {
     if (!('text' in request)) parsed = requestOf(path, request.body);
     else if (request.text !== undefined) parsed = parseRequest(method, path, request.text);
-    else return answer(refusal(413, 'too-large', `a body may have ${MAX_BODY_BYTES} bytes`));
+    else return answer(refusal(413, 'too-large', `the body must be at most ${MAX_BODY_BYTES} bytes`));
   } catch (error) {
     return answer(refusalOf(error));
   }

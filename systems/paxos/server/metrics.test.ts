@@ -47,7 +47,7 @@ describe('metrics', () => {
     expect(new Set(lines).size).toBe(lines.length);
   });
 
-  it("report the ballot rounds of later epochs, the members, and the granted lease", () => {
+  it('report the ballot rounds of later epochs, the members, and the granted lease', () => {
     const voters = [2, 3, 4].map((id) => ({ id, at: '' }));
     const lines = metricsOf('c', {
       ballot: '1:3.2',
@@ -78,7 +78,7 @@ describe('metrics', () => {
     for (const line of lines.filter((text) => !text.startsWith('#'))) expect(line).toMatch(LINE);
   });
 
-  it("escape any cluster name", () => {
+  it('escape any cluster name', () => {
     for (const line of metricsOf('a "b" \\ c\nd').filter((text) => !text.startsWith('#'))) expect(line).toMatch(LINE);
   });
 });

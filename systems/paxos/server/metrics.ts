@@ -9,37 +9,25 @@ export function metricsText(
   const { role, established, leader, leaseMs, grant, member, membership } = status;
   const { commit, applied, first, snapshot, last, inFlight, sessions, keys } = status;
   const gauges: readonly (readonly [string, string, number])[] = [
-    ['leader', 'Whether this node leads and carries out requests.', role === 'leader' && established ? 1 : 0],
+    ['leader', 'Whether this node is an established leader.', role === 'leader' && established ? 1 : 0],
     ['knows_leader', 'Whether this node knows of a leader.', leader === undefined ? 0 : 1],
     ['member', 'Whether this node is a member.', member ? 1 : 0],
-    ['members', 'Members of the epoch.', membership.voters.length],
-    ['epoch', 'The epoch: how often the members have changed, as far as this node knows.', membership.epoch],
-    [
-      'ballot_round',
-      'Round, within its epoch, of the ballot that it leads or campaigns with, or follows.',
-      roundOf(status.ballot),
-    ],
-    [
-      'promised_round',
-      'Round, within its epoch, of the highest ballot that it has promised.',
-      roundOf(status.promised),
-    ],
-    ['lease_seconds', 'For how long it may answer reads by its lease.', leaseMs / 1000],
-    ['grant_seconds', 'For how long, as an acceptor, it has still granted a lease.', (grant?.forMs ?? 0) / 1000],
+    ['members', 'Number of members in the current epoch.', membership.voters.length],
+    ['epoch', 'Number of membership changes that this node knows of.', membership.epoch],
+    ['ballot_round', 'Round of the current ballot within its epoch.', roundOf(status.ballot)],
+    ['promised_round', 'Round of the promised ballot within its epoch.', roundOf(status.promised)],
+    ['lease_seconds', 'Time left on the lease that this node holds.', leaseMs / 1000],
+    ['grant_seconds', 'Time left on the lease that this node has granted.', (grant?.forMs ?? 0) / 1000],
     ['commit_slot', 'Everything up to this slot is chosen.', commit],
     ['applied_slot', 'Everything up to this slot is applied.', applied],
     ['snapshot_slot', 'Everything up to this slot is in the newest snapshot on disk.', snapshot],
-    ['first_slot', 'The lowest slot that the log still has.', first],
-    ['last_slot', 'The highest slot in which it has accepted anything.', last],
-    ['requests_in_flight', 'Requests without reply.', inFlight],
-    ['sessions', 'Open sessions of clients.', sessions],
-    ['keys', 'Keys that hold a value.', keys],
-    [
-      'longest_stop_seconds',
-      'For how long the process has at most stood still since it serves.',
-      about.longestStopMs / 1000,
-    ],
-    ['incarnation', 'Starts of this node.', about.incarnation],
+    ['first_slot', 'Lowest slot still in the log.', first],
+    ['last_slot', 'Highest slot with an accepted value.', last],
+    ['requests_in_flight', 'Number of pending requests.', inFlight],
+    ['sessions', 'Number of open client sessions.', sessions],
+    ['keys', 'Number of keys that hold a value.', keys],
+    ['longest_stop_seconds', 'Longest stall since the process began serving.', about.longestStopMs / 1000],
+    ['incarnation', 'Number of times this node has started.', about.incarnation],
   ];
   const labels = `{cluster="${escapeLabel(about.cluster)}",node="${status.node}"}`;
   const lines = (name: string, type: string, help: string, value: number): string =>

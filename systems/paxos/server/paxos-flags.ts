@@ -49,30 +49,35 @@ const FLAGS = {
 } as const;
 
 export const USAGE = `usage: paxos-server --client HOST:PORT --peer HOST:PORT --peers ID=HOST:PORT,... --data DIR
-       paxos-server init --id N [--cluster NAME] --data DIR     makes the folder of a new node, once
-  --id N                    this node's number, from 1; where it starts it is taken from --data if left out
-  --cluster NAME            only nodes of the same cluster talk to each other (paxos)
-  --client HOST:PORT        where clients speak HTTP to this node
-  --peer HOST:PORT          where the other nodes connect to
-  --peers ID=HOST:PORT,...  the other nodes (HOST:PORT, or the name of a place); none: a cluster of one
-  --places NAME=HOST:PORT,...  names that may stand for addresses, also of members that are added later
-  --voters N,N,...          the members at first, the same for all nodes (this node and --peers); \
-one that is not among them has to be added by POST /members
-  --data DIR                this node's disk
-  --q1 N, --q2 N            quorums of phase 1 and phase 2 (majorities); q1 + q2 must be more than the number of nodes
-  --reads log|read-index|lease|quorum|stale    how reads are served that do not say (log)
-  --lease-ms N              a leader's lease: so long nobody else can be elected \
-(the election timeout; 0: none, reads by lease are by read-index)
-  --clock-error R           by how much the rate of a node's clock may be wrong (0.01)
-  --heartbeat-ms N (50)  --election-timeout-ms N (500)  --request-timeout-ms N (1000)
-  --max-in-flight N (4096)  --max-pipeline N (256)
-  --snapshot-every N        a snapshot is taken, and the log shortened, every so many slots (10000; 0: never)
-  --no-stable-leader        every node that has requests stands for election: proposers duel
-  --bug NAME                switches a bug on, for testing testers; repeatable
-  --log-level debug|info|warn|error (info)
-  --durable-copy DIR        keeps there what a power failure would leave of the data, for testing testers
-  --no-sync                 no fsync: for measurements only, loses acknowledged writes at a power failure
-  --exit-with-stdin         ends when standard input does
+       paxos-server init --id N [--cluster NAME] --data DIR     initialize a new node's folder (run once)
+  --id N                    this node's ID, starting at 1 (default: read from --data)
+  --cluster NAME            cluster name; peers from other clusters are rejected (default: paxos)
+  --client HOST:PORT        address to listen on for HTTP clients
+  --peer HOST:PORT          address to listen on for peers
+  --peers ID=HOST:PORT,...  the other nodes, by address or by a name from --places; omit for a single node
+  --places NAME=HOST:PORT,...
+                            names for addresses, including those of members added later
+  --voters N,N,...          initial members, identical on all nodes (default: this node and --peers);
+                            add other nodes with POST /members
+  --data DIR                this node's data folder
+  --q1 N, --q2 N            quorum sizes for phases 1 and 2 (default: majorities);
+                            q1 + q2 must exceed the number of nodes
+  --reads MODE              default read mode: log, read-index, lease, quorum or stale (default: log)
+  --lease-ms N              leader lease, during which no other node can be elected (default: the election timeout);
+                            with 0, lease reads use read-index
+  --clock-error R           maximum clock drift to tolerate (default: 0.01)
+  --heartbeat-ms N          interval between heartbeats (default: 50)
+  --election-timeout-ms N   minimum time without a leader before campaigning (default: 500)
+  --request-timeout-ms N    time before a request is answered with "unknown" (default: 1000)
+  --max-in-flight N         maximum pending requests (default: 4096)
+  --max-pipeline N          maximum slots proposed but not yet chosen (default: 256)
+  --snapshot-every N        take a snapshot and compact the log every N slots; 0 disables this (default: 10000)
+  --no-stable-leader        let every node with requests campaign, so that proposers duel
+  --bug NAME                enable a deliberate bug, for testing; repeatable
+  --log-level LEVEL         debug, info, warn or error (default: info)
+  --durable-copy DIR        keep a copy of the data that would survive a power failure, for testing
+  --no-sync                 skip fsync, for benchmarks only; a power failure then loses acknowledged writes
+  --exit-with-stdin         exit when standard input closes
 `;
 
 const whole = z.string().regex(/^\d+$/).transform(Number);
@@ -175,8 +180,8 @@ function parsePeers(text: string, places: ReadonlyMap<string, Endpoint>): Readon
       if (address === undefined || !/^[1-9]\d*$/.test(id))
         throw new ServerError(
           SERVER_EXIT.usage,
-          `--peers: "${id}${at === undefined ? '' : `=${at}`}" is not ID=HOST:PORT, ` +
-            'nor ID=NAME with a name of --places',
+          `--peers: "${id}${at === undefined ? '' : `=${at}`}" is not ` +
+            'ID=HOST:PORT, or ID=NAME with a name from --places',
         );
       return [Number(id), address];
     }),
@@ -200,7 +205,7 @@ function parsePlaces(text: string): ReadonlyMap<string, Endpoint> {
 function parseVoters(text: string): NodeId[] {
   const ids = text.split(',');
   const wrong = ids.find((id) => !/^[1-9]\d*$/.test(id));
-  if (wrong !== undefined) throw new ServerError(SERVER_EXIT.usage, `--voters: "${wrong}" is no node's number`);
+  if (wrong !== undefined) throw new ServerError(SERVER_EXIT.usage, `--voters: "${wrong}" is not a valid node ID`);
   return ids.map(Number);
 }
 

@@ -111,7 +111,7 @@ describe('three nodes', () => {
     });
   });
 
-  it("execute a retried session command once, even at another node", { timeout: 60_000 }, async () => {
+  it('execute a retried session command once, even at another node', { timeout: 60_000 }, async () => {
     const { address } = await trio('sessions');
     const session = (await served('POST', `${address(0)}/session`)).body.value;
     const command = { f: 'append', key: 'l', value: 1, session, seq: 1, firstUnacked: 1 };
@@ -120,7 +120,7 @@ describe('three nodes', () => {
     expect(await served('POST', `${address(0)}/op`, { ...command, session: 4_000_000 })).toMatchObject({ status: 410 });
   });
 
-  it("keep acknowledged writes when all are killed and restarted", { timeout: 60_000 }, async () => {
+  it('keep acknowledged writes when all are killed and restarted', { timeout: 60_000 }, async () => {
     const { address, start, nodes } = await trio('durable');
     for (let i = 0; i < 20; i++) await served('PUT', `${address(i % 3)}/kv/k${i}`, i);
     for (const node of nodes) node.kill('SIGKILL');
@@ -130,7 +130,7 @@ describe('three nodes', () => {
     expect((await http('GET', `${address(0)}/status`)).body['incarnation']).toBe(2);
   });
 
-  it("serve every read mode at every node, and report the slot", { timeout: 60_000 }, async () => {
+  it('serve every read mode at every node, and report the slot', { timeout: 60_000 }, async () => {
     const { address } = await trio('reads');
     const { at } = (await served('PUT', `${address(0)}/kv/color`, 'red')).body;
     expect(at).toBeGreaterThan(0);
@@ -154,40 +154,36 @@ describe('three nodes', () => {
     expect(metrics).toMatch(/^paxos_stale_reads_total\{cluster="paxos",node="2"\} 1$/m);
   });
 
-  it(
-    "transfer leadership on request and on a graceful shutdown",
-    { timeout: 60_000 },
-    async () => {
-      const { address, nodes } = await trio('transfer', '--lease-ms', '2000');
-      await served('PUT', `${address(0)}/kv/a`, 1);
-      const leader = async (): Promise<number> => {
-        const roles = await Promise.all(
-          [0, 1, 2].map(async (i) => ({
-            i,
-            role: (await http('GET', `${address(i)}/status`).catch(() => undefined))?.body['role'],
-          })),
-        );
-        return roles.find(({ role }) => role === 'leader')?.i ?? -1;
-      };
-      const first = await leader();
-      const heir = (first + 1) % 3;
-      expect(await http('POST', `${address(first)}/transfer`, { to: heir + 1 })).toMatchObject({
-        status: 200,
-        body: { value: heir + 1 },
-      });
-      await served('PUT', `${address(0)}/kv/a`, 2);
-      expect(await leader()).toBe(heir);
-      expect(await http('POST', `${address(first)}/transfer`, {})).toMatchObject({
-        status: 503,
-        body: { error: { code: 'not-leader', leader: heir + 1 } },
-      });
-      nodes[heir]?.kill('SIGTERM');
-      expect((await nodes[heir])?.exitCode).toBe(0);
-      expect((await served('PUT', `${address(first)}/kv/a`, 3)).status).toBe(200);
-    },
-  );
+  it('transfer leadership on request and on a graceful shutdown', { timeout: 60_000 }, async () => {
+    const { address, nodes } = await trio('transfer', '--lease-ms', '2000');
+    await served('PUT', `${address(0)}/kv/a`, 1);
+    const leader = async (): Promise<number> => {
+      const roles = await Promise.all(
+        [0, 1, 2].map(async (i) => ({
+          i,
+          role: (await http('GET', `${address(i)}/status`).catch(() => undefined))?.body['role'],
+        })),
+      );
+      return roles.find(({ role }) => role === 'leader')?.i ?? -1;
+    };
+    const first = await leader();
+    const heir = (first + 1) % 3;
+    expect(await http('POST', `${address(first)}/transfer`, { to: heir + 1 })).toMatchObject({
+      status: 200,
+      body: { value: heir + 1 },
+    });
+    await served('PUT', `${address(0)}/kv/a`, 2);
+    expect(await leader()).toBe(heir);
+    expect(await http('POST', `${address(first)}/transfer`, {})).toMatchObject({
+      status: 503,
+      body: { error: { code: 'not-leader', leader: heir + 1 } },
+    });
+    nodes[heir]?.kill('SIGTERM');
+    expect((await nodes[heir])?.exitCode).toBe(0);
+    expect((await served('PUT', `${address(first)}/kv/a`, 3)).status).toBe(200);
+  });
 
-  it("add a fourth node by snapshot, then remove one and notify it", { timeout: 60_000 }, async () => {
+  it('add a fourth node by snapshot, then remove one and notify it', { timeout: 60_000 }, async () => {
     const { address, start, nodes } = await trio('members', '--snapshot-every', '20', '--voters', '1,2,3');
     for (let i = 0; i < 60; i++) await served('PUT', `${address(i % 3)}/kv/k${i % 7}`, i);
     const [client, peer] = (await freePorts(2)).map((port) => `127.0.0.1:${port}`) as [string, string];
@@ -220,7 +216,7 @@ describe('three nodes', () => {
       .toMatchObject({ status: 503, body: { error: { code: 'not-member', definite: true } } });
     expect(await served('POST', `${address(0)}/members`, { add: [{ id: 3, at: 'x:1' }] })).toMatchObject({
       status: 400,
-      body: { error: { message: expect.stringContaining('numbers are used once') as unknown } },
+      body: { error: { message: expect.stringContaining('IDs are never reused') as unknown } },
     });
     expect(
       (await served('POST', `${address(1)}/members`, { add: [{ id: 4, at: peer }], remove: [3] })).body.value,
@@ -244,7 +240,7 @@ describe('three nodes', () => {
     expect((await http('GET', `${address(0)}/status`)).body).toMatchObject({ member: true, membership: { epoch: 1 } });
   });
 
-  it("reject a peer with a different initial membership", { timeout: 60_000 }, async () => {
+  it('reject a peer with a different initial membership', { timeout: 60_000 }, async () => {
     const { address, start, nodes } = await trio('genesis');
     await served('PUT', `${address(0)}/kv/a`, 1);
     nodes[2]?.kill('SIGKILL');
@@ -256,7 +252,7 @@ describe('three nodes', () => {
       .poll(() => text, { timeout: 10_000 })
       .toMatch(
         new RegExp(
-          /node 3 began with other members or quorums \(nodes 1, 2, 3, /.source +
+          /node 3 has different initial members or quorums \(nodes 1, 2, 3, /.source +
             /q1 3, q2 2\) than this node \(nodes 1, 2, 3, q1 2, q2 2\)/.source,
         ),
       );
@@ -288,7 +284,7 @@ describe('the program', () => {
   ];
 
   it.each([
-    [['--id', 'one'], /--id: "one" will not do/],
+    [['--id', 'one'], /--id: "one" is invalid/],
     [['--id', '1'], /--client is missing/],
     [['--frob'], /--frob/],
     [['init', '--id', '1'], /--data is missing/],
@@ -300,15 +296,15 @@ describe('the program', () => {
     [[...minimal('p'), '--peers', 'x'], /--peers: "x" is not ID=HOST:PORT/],
     [
       [...minimal('p'), '--peers', '2=somewhere'],
-      /--peers: "2=somewhere" is not ID=HOST:PORT, nor ID=NAME with a name of --places/,
+      /--peers: "2=somewhere" is not ID=HOST:PORT, or ID=NAME with a name from --places/,
     ],
     [[...minimal('p'), '--places', 'x=y'], /--places: "x=y" is not NAME=HOST:PORT/],
-    [[...minimal('p'), '--voters', '1,zwei'], /--voters: "zwei" is no node's number/],
+    [[...minimal('p'), '--voters', '1,zwei'], /--voters: "zwei" is not a valid node ID/],
     [
       [...minimal('p'), '--voters', '2,3'],
-      /node 1 is not among the nodes 2, 3, and a node that is to be added must have a higher number/,
+      /node 1 is not among the nodes 2, 3; a node that joins later must have a higher ID/,
     ],
-  ])("rejects %j with a one-line error", async (argv, message) => {
+  ])('rejects %j with a one-line error', async (argv, message) => {
     const { exitCode, stderr } = await spawnServer(argv);
     expect(stderr).toMatch(message);
     expect(stderr.split('\n').length).toBeLessThanOrEqual(2);
@@ -335,14 +331,14 @@ describe('the program', () => {
     expect(exitCode).toBe(78);
   });
 
-  it("rejects an uninitialized folder and explains what to do", async () => {
+  it('rejects an uninitialized folder and explains what to do', async () => {
     const { exitCode, stderr } = await spawnServer(minimal('nothing'));
-    expect(stderr).toMatch(/this node has lost its disk or was never initialised/);
+    expect(stderr).toMatch(/this node has lost its disk or was never initialized/);
     expect(exitCode).toBe(65);
     expect(existsSync(join(folder, 'nothing'))).toBe(false);
   });
 
-  it("wiped-disk-rejoins: a node that lost its disk does not serve under its old ID", async () => {
+  it('wiped-disk-rejoins: a node that lost its disk does not serve under its old ID', async () => {
     const start = async (data: string, ...flags: readonly string[]): Promise<string> => {
       await init(1, join(folder, data));
       rmSync(join(folder, data), { recursive: true });
@@ -357,7 +353,7 @@ describe('the program', () => {
     expect([right, wrong]).toEqual(['ended with 65', 'serves']);
   });
 
-  it.each(['SIGTERM', 'stdin'] as const)("shuts down gracefully: %s", async (how) => {
+  it.each(['SIGTERM', 'stdin'] as const)('shuts down gracefully: %s', async (how) => {
     await init(1, join(folder, `end-${how}`));
     const server = spawnServer([...minimal(`end-${how}`), '--exit-with-stdin']);
     running.add(server);

@@ -49,19 +49,19 @@ describe("a node's storage, crashing at any point", () => {
     },
   );
 
-  it("when corrupted, either keeps all data or refuses to start", { timeout: 120_000 }, async () => {
+  it('when corrupted, either keeps all data or refuses to start', { timeout: 120_000 }, async () => {
     await holds({ damage: true }, ['lost', 'crashed'], ['damage']);
   });
 
   it.each([
     ['a mark that was torn when it was new', 35],
     ['a data folder that was made, and made again before it was there to stay', 193],
-  ])("starts in a case that it used to reject: %s (seed %i)", async (_, seed) => {
+  ])('starts in a case that it used to reject: %s (seed %i)', async (_, seed) => {
     expect(await trial(seed, { power: true })).toMatchObject({ kind: 'kept' });
   });
 });
 
-describe("bugs that disk faults expose", () => {
+describe('bugs that disk faults expose', () => {
   it.each<[string, TrialOptions, readonly Verdict['kind'][]]>([
     ['skip-fsync', { sync: false, power: true }, ['lost', 'refused']],
     ['skip-folder-sync', { bugs: ['skip-folder-sync'], power: true }, ['lost', 'refused']],
@@ -84,7 +84,7 @@ function init(files: FileSystem): void {
     initDataFolder({ files, lock }, FOLDER, 'c', 1);
   } catch (error) {
     // An earlier attempt already completed the initialization.
-    if (!/is the folder of a node already/.test(messageOf(error))) throw error;
+    if (!/is already initialized/.test(messageOf(error))) throw error;
   }
 }
 
@@ -117,7 +117,7 @@ function begin(files: FileSystem, fuse: Fuse): boolean {
 }
 
 it.each(['a kill', 'a power cut'])(
-  "a node whose init or first start is interrupted at any call by %s still starts, durably",
+  'a node whose init or first start is interrupted at any call by %s still starts, durably',
   (end) => {
     let [calls, whole] = [0, false];
     for (; !whole; calls++) {

@@ -20,14 +20,14 @@ describe('damage to the disk of a node', () => {
       'the last record of the newest snapshot',
       (path: string) => truncateSync(join(path, snapshotName(2)), readFileSync(join(path, snapshotName(2))).length - 1),
     ],
-  ])("%s: it is set aside with a warning, and nothing is lost", async (_, damage) => {
+  ])('%s: it is set aside with a warning, and nothing is lost', async (_, damage) => {
     const path = await withSnapshots();
     damage(path);
     const disk = new InUse(path);
     expect(disk.opened.recovered.snapshot?.slot).toBe(4);
     expect(disk.slots().length).toBe(9);
     expect(disk.warnings).toEqual([
-      expect.stringMatching(/snapshot-000002\.dat cannot be used: it is damaged\. It is put aside/),
+      expect.stringMatching(/snapshot-000002\.dat cannot be used: it is damaged\. It was set aside/),
     ]);
     expect(readdirSync(path)).toContain('snapshot-000002.dat.damaged');
     await disk.accept(1);
@@ -46,23 +46,23 @@ describe('damage to the disk of a node', () => {
     flip(snapshot, 500);
     expect(() => new InUse(path)).toThrow(
       new RegExp(
-        /snapshot-000001\.dat cannot be used: it is damaged; and it came from /.source +
-          /another node: slot 4 is in nothing else here\. Replace this node/.source,
+        /snapshot-000001\.dat cannot be used: it is damaged\. It came from /.source +
+          /another node, and no other file here contains slot 4\. Replace this node/.source,
       ),
     );
     writeFileSync(snapshot, whole);
     expect(new InUse(path).slots().length).toBe(22);
   });
 
-  it("both snapshots: the node recovers as long as the whole log still exists", async () => {
+  it('both snapshots: the node recovers as long as the whole log still exists', async () => {
     const path = await withSnapshots();
     // The third start has only the segments since the first snapshot.
     for (const generation of [1, 2]) flip(join(path, snapshotName(generation)), 500);
     if (existsSync(join(path, pieceName(0)))) rmSync(join(path, pieceName(0)));
     expect(() => new InUse(path)).toThrow(
       new RegExp(
-        /snapshot-000001\.dat cannot be used: it is damaged; and what /.source +
-          /came before it has been removed\. Replace this node/.source,
+        /snapshot-000001\.dat cannot be used: it is damaged, and /.source +
+          /the earlier log has been deleted\. Replace this node/.source,
       ),
     );
     const young = new InUse(fresh());
@@ -77,7 +77,7 @@ describe('damage to the disk of a node', () => {
     [
       'a piece that is gone',
       (path: string) => rmSync(join(path, pieceName(2))),
-      /log-000002\.wal is missing, and the log goes from piece 2 to 2/,
+      /log-000002\.wal is missing; the log needs segments 2 to 2/,
     ],
     [
       'a piece that is gone below another',
@@ -85,7 +85,7 @@ describe('damage to the disk of a node', () => {
         rmSync(join(path, snapshotName(2)));
         rmSync(join(path, pieceName(1)));
       },
-      /log-000001\.wal is missing, and the log goes from piece 1 to 2/,
+      /log-000001\.wal is missing; the log needs segments 1 to 2/,
     ],
     [
       'a piece that is cut below another',
@@ -93,7 +93,7 @@ describe('damage to the disk of a node', () => {
         rmSync(join(path, snapshotName(2)));
         truncateSync(join(path, pieceName(1)), 70);
       },
-      /log-000001\.wal ends in the middle of a record, and a later piece/,
+      /log-000001\.wal ends in the middle of a record, although it was complete/,
     ],
     [
       'a changed bit in a piece below another',
@@ -116,14 +116,14 @@ describe('damage to the disk of a node', () => {
     expect(readdirSync(path)).toEqual(before);
   });
 
-  it("removes a partially written snapshot", async () => {
+  it('removes a partially written snapshot', async () => {
     const path = await withSnapshots();
     writeFileSync(join(path, `${snapshotName(7)}.tmp`), 'half');
     new InUse(path);
     expect(readdirSync(path)).not.toContain(`${snapshotName(7)}.tmp`);
   });
 
-  it("goes unnoticed with compact-before-snapshot-durable", async () => {
+  it('goes unnoticed with compact-before-snapshot-durable', async () => {
     const disk = new InUse(fresh(), { bugs: ['compact-before-snapshot-durable'] });
     await disk.accept(4);
     disk.opened.storage.append(5, [{ type: 'promised', ballot: { round: 1, node: 1 } }], true);
@@ -154,7 +154,7 @@ describe('careless starts', () => {
     expect(new InUse(frozen(path), { bugs: ['wal-truncate-on-bad-crc'] }).slots()).toEqual([1, 2]);
   });
 
-  it("with wal-no-crc accept a flipped bit as valid data", async () => {
+  it('with wal-no-crc accept a flipped bit as valid data', async () => {
     const disk = new InUse(fresh());
     await disk.accept(3);
     const path = frozen(disk.folder);

@@ -12,7 +12,7 @@ import { cleanUp, folder, fresh, frozen, held, InUse, tools, withSnapshots } fro
 afterAll(cleanUp);
 
 describe('the disk of a node', () => {
-  it("recovers the snapshot and log, and keeps the two newest snapshots with their segments", async () => {
+  it('recovers the snapshot and log, and keeps the two newest snapshots with their segments', async () => {
     const path = fresh();
     for (let life = 0; life < 3; life++) {
       const disk = new InUse(path);
@@ -36,7 +36,7 @@ describe('the disk of a node', () => {
     ]);
   });
 
-  it("loses no durable data on a crash or power failure at any point", async () => {
+  it('loses no durable data on a crash or power failure at any point', async () => {
     const path = fresh();
     const copy = DurableCopy.open(join(path, '.durable'), path);
     const disk = new InUse(path, { copy });
@@ -66,7 +66,7 @@ describe('the disk of a node', () => {
     expect(ends.some((end) => (held(end.path).pieces.at(-1) ?? 0) > (held(end.path).snapshots.at(-1) ?? 0))).toBe(true);
   });
 
-  it("recovers from a crash between a checkpoint and its snapshot", async () => {
+  it('recovers from a crash between a checkpoint and its snapshot', async () => {
     const path = fresh();
     const first = new InUse(path);
     await first.accept(3);
@@ -117,7 +117,7 @@ describe.skipIf(tiny === undefined)(
       expect(new InUse(frozen(path)).slots().length).toBe(103);
     });
 
-    it("delays the creation of files until there is space", async () => {
+    it('delays the creation of files until there is space', async () => {
       const path = join(tiny ?? '', 'n2');
       initDataFolder(tools, path, 'c', 1);
       const disk = new InUse(path);
@@ -132,7 +132,7 @@ describe.skipIf(tiny === undefined)(
       expect(new InUse(frozen(path)).slots().length).toBe(3);
     });
 
-    it("makes startup fail with a clear error, and a retry succeeds", () => {
+    it('makes startup fail with a clear error, and a retry succeeds', () => {
       const path = join(tiny ?? '', 'n3');
       initDataFolder(tools, path, 'c', 1);
       const { bavail, bsize } = statfsSync(path);
@@ -147,7 +147,7 @@ describe.skipIf(tiny === undefined)(
         }
       };
       expect(start()).toEqual({
-        text: expect.stringMatching(/^the disk is full: ENOSPC.*Make some, and start it again/) as unknown,
+        text: expect.stringMatching(/^the disk is full: ENOSPC.*Free some space and start the node again/) as unknown,
         exitCode: 74,
       });
       rmSync(join(tiny ?? '', 'ballast'));
@@ -156,17 +156,19 @@ describe.skipIf(tiny === undefined)(
   },
 );
 
-it("a failed fsync is not retried, and a full disk is distinguished from a broken one", () => {
+it('a failed fsync is not retried, and a full disk is distinguished from a broken one', () => {
   const failed = (code: string): ServerError => diskFailure(Object.assign(new Error(`${code}: fdatasync`), { code }));
   for (const code of ['ENOSPC', 'EDQUOT'])
     expect(failed(code)).toMatchObject({
-      message: expect.stringMatching(/the disk is full.*Make space, and start this node again/) as unknown,
+      message: expect.stringMatching(/the disk is full.*Free some space before restarting/) as unknown,
       exitCode: 74,
     });
-  expect(failed('EIO').message).toBe('the disk failed: EIO: fdatasync. What it holds is unknown; this node stops.');
+  expect(failed('EIO').message).toBe(
+    'the disk failed: EIO: fdatasync. Its contents are unknown; this node is exiting.',
+  );
 });
 
-it("skip-fsync: acknowledged writes survive a power failure as well as a kill", async () => {
+it('skip-fsync: acknowledged writes survive a power failure as well as a kill', async () => {
   const afterFailures = async (
     ...flags: readonly string[]
   ): Promise<{ readonly killed: number; readonly power: number }> => {
@@ -213,13 +215,13 @@ describe('the fsync of the folder', () => {
     return { once, late: new InUse(join(frozen(path), '.durable')).slots().length, files: held(copyFolder) };
   }
 
-  it("skip-folder-sync: files with acknowledged writes survive a power failure", async () => {
+  it('skip-folder-sync: files with acknowledged writes survive a power failure', async () => {
     const [right, wrong] = [await afterPowerFailures([]), await afterPowerFailures(['skip-folder-sync'])];
     expect(right).toEqual({ once: [1, 2, 3, 4, 5], late: 11, files: { snapshots: [3, 4], pieces: [3, 4] } });
     expect(wrong).toEqual({ once: [1, 2, 3], late: 3, files: { snapshots: [], pieces: [0] } });
   });
 
-  it("at startup covers files that an earlier incarnation left unsynced", async () => {
+  it('at startup covers files that an earlier incarnation left unsynced', async () => {
     const path = fresh();
     const copyFolder = join(path, '.durable');
     const careless = new InUse(path, { copy: DurableCopy.open(copyFolder, path), bugs: ['skip-folder-sync'] });
@@ -232,7 +234,7 @@ describe('the fsync of the folder', () => {
     expect(new InUse(join(next, '.durable')).slots().length).toBe(5);
   });
 
-  it("covers only the files that existed when it started", () => {
+  it('covers only the files that existed when it started', () => {
     const path = fresh();
     const copyFolder = join(path, '.durable');
     const copy = DurableCopy.open(copyFolder, path);
@@ -255,7 +257,7 @@ describe('the fsync of the folder', () => {
   });
 });
 
-it("a data folder with a segmented log is not mistaken for one that lost its log", async () => {
+it('a data folder with a segmented log is not mistaken for one that lost its log', async () => {
   const path = await withSnapshots();
   openDataFolder(tools, path, 'c', 1).release();
   for (const piece of held(path).pieces) rmSync(join(path, pieceName(piece)));

@@ -11,14 +11,14 @@ import { readSnapshot, SnapshotFile } from './snapshot-file.js';
 import { walRecordsSchema } from './wire.js';
 
 /** The number of serialized records to cache, and the maximum length of each. */
-const REMEMBERED = 256;
+const CACHE_SIZE = 256;
 
 const MAX_CHARACTERS = 4096;
 
 type Accepted = Extract<WalRecord, { type: 'accepted' }>;
 
 const latest: ({ readonly record: Accepted; readonly text: string } | undefined)[] = Array.from(
-  { length: REMEMBERED },
+  { length: CACHE_SIZE },
   () => undefined,
 );
 
@@ -91,7 +91,7 @@ export class Storage {
       idleMs: options.bugs.includes('ack-before-fsync') ? IDLE_MS : 0,
     });
     for (const { path, why } of damaged) putAside(folder, path, why, missingSlot(found, records), options);
-    if (tornBytes > 0) options.onWarning(`the last write before the end was torn; its ${tornBytes} bytes are cut off`);
+    if (tornBytes > 0) options.onWarning(`the last write was torn; truncated ${tornBytes} bytes from the log`);
     const storage = new Storage(folder, wal, options);
     return { storage, recovered: { records, ...(found.snapshot === undefined ? {} : { snapshot: found.snapshot }) } };
   }
@@ -122,7 +122,7 @@ export class Storage {
 
   /** Queues parts of the latest checkpoint's snapshot. After the last part, calls `onSnapshot` once it is durable. */
   saveSnapshot(slot: Slot, parts: readonly string[], last: boolean): void {
-    if (this.#saving === undefined) throw new Error('a snapshot is saved that no checkpoint was written for');
+    if (this.#saving === undefined) throw new Error('cannot save a snapshot without a checkpoint');
     const { generation, file } = this.#saving;
     file.add(parts);
     this.#options.stir?.();
@@ -206,7 +206,7 @@ function newestSnapshot(files: FileSystem, folder: string): Found {
     if (!without)
       throw new ServerError(
         SERVER_EXIT.data,
-        `${path} cannot be used: ${snapshot}; and what came before it has been removed. ${REPLACE}`,
+        `${path} cannot be used: ${snapshot}, and the earlier log has been deleted. ${REPLACE}`,
       );
     damaged.push({ path, why: snapshot });
   }
@@ -238,15 +238,15 @@ function putAside(
   if (missing !== undefined)
     throw new ServerError(
       SERVER_EXIT.data,
-      `${path} cannot be used: ${why}; and it came from another node: ` +
-        `slot ${missing} is in nothing else here. ${REPLACE}`,
+      `${path} cannot be used: ${why}. It came from another node, and no ` +
+        `other file here contains slot ${missing}. ${REPLACE}`,
     );
   files.rename(path, `${path}.damaged`);
   files.syncFolder(folder);
-  onWarning(`${path} cannot be used: ${why}. It is put aside; the one before it and the log hold the same`);
+  onWarning(`${path} cannot be used: ${why}. It was set aside, and its data was recovered from older files`);
 }
 
-const REPLACE = 'Replace this node by a new node with an empty disk and a new id; keep the file for inspection.';
+const REPLACE = 'Replace this node with one that has an empty disk and a new ID. Keep the file for inspection.';
 
 /**
  * Serializes a record as JSON. The result is cached, because simulated nodes all accept the same command object in
@@ -254,7 +254,7 @@ const REPLACE = 'Replace this node by a new node with an empty disk and a new id
  */
 function recordText(record: WalRecord): string {
   if (record.type !== 'accepted') return JSON.stringify(record);
-  const place = record.slot % REMEMBERED;
+  const place = record.slot % CACHE_SIZE;
   const found = latest[place];
   if (
     found?.record.command === record.command &&

@@ -21,15 +21,15 @@ for (const [name, text] of Object.entries(files)) if (!existsSync(name)) writeFi
 
 const children = programs.map(([file, ...args]) => {
   const child = spawn(file, args, { stdio: ['ignore', 'inherit', 'inherit'] });
-  child.on('error', (error) => end(127, `${file} cannot be started: ${error.message}`));
-  child.on('exit', (code, signal) => end(code ?? 1, `${file} has ended: ${signal ?? `exit code ${code}`}`));
+  child.on('error', (error) => end(127, `cannot start ${file}: ${error.message}`));
+  child.on('exit', (code, signal) => end(code ?? 1, `${file} exited: ${signal ?? `exit code ${code}`}`));
   return child;
 });
 let left = programs.length;
 for (const child of children) child.on('close', () => --left === 0 && process.exit());
 
-process.on('SIGTERM', () => end(0, 'told to end'));
-process.stdin.on('end', () => end(0, 'standard input has ended')).resume();
+process.on('SIGTERM', () => end(0, 'received SIGTERM'));
+process.stdin.on('end', () => end(0, 'standard input was closed')).resume();
 
 let ending = false;
 

@@ -49,7 +49,7 @@ describe('the data folder', () => {
 
   it('refuses to start without an identity, and leaves the folder as it is', () => {
     const path = freshPath();
-    expect(() => open(path)).toThrow(/has lost its disk or was never initialised.*paxos-server init/s);
+    expect(() => open(path)).toThrow(/has lost its disk or was never initialized.*paxos-server init/s);
     expect(existsSync(path)).toBe(false);
     const lost = init();
     rmSync(join(lost, 'identity.json'));
@@ -59,15 +59,15 @@ describe('the data folder', () => {
     expect(() => initDataFolder(tools, lost, 'c', 1)).toThrow(/has a log but no identity.json/);
   });
 
-  it("is initialized only once, even after an interrupted attempt", () => {
+  it('is initialized only once, even after an interrupted attempt', () => {
     const path = init();
-    expect(() => initDataFolder(tools, path, 'c', 1)).toThrow(/is the folder of a node already/);
+    expect(() => initDataFolder(tools, path, 'c', 1)).toThrow(/is already initialized/);
     rmSync(join(path, 'identity.json'));
     initDataFolder(tools, path, 'c', 1);
     expect(open(path).identity.incarnation).toBe(1);
   });
 
-  it("rejects an identity file with any flipped bit", () => {
+  it('rejects an identity file with any flipped bit', () => {
     const path = init();
     const text = readFileSync(join(path, 'identity.json'));
     for (let bit = 0; bit < text.length * 8; bit++) {
@@ -75,7 +75,7 @@ describe('the data folder', () => {
         join(path, 'identity.json'),
         text.map((byte, i) => (i === bit >> 3 ? byte ^ (1 << (bit & 7)) : byte)),
       );
-      expect(() => open(path)).toThrow(/cannot be understood/);
+      expect(() => open(path)).toThrow(/is damaged or was written by another version/);
     }
   });
 });

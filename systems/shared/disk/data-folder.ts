@@ -6,7 +6,7 @@ import { crc32c } from './crc32c.js';
 import { DurableCopy } from './durable-copy.js';
 import { FILES, listData, pieceName, replaceDurably } from './files.js';
 
-const REPLACE = 'Replace this node by a new one with an empty disk and a new id.';
+const REPLACE = 'Replace this node with one that has an empty disk and a new ID.';
 
 const FORMAT = 3;
 
@@ -51,19 +51,19 @@ export function initDataFolder({ files, lock }: DataFolderTools, path: string, c
   try {
     makeDurably(files, resolve(path));
   } catch (error) {
-    throw new ServerError(SERVER_EXIT.io, `--data ${path} cannot be made: ${(error as Error).message}`);
+    throw new ServerError(SERVER_EXIT.io, `cannot create --data ${path}: ${(error as Error).message}`);
   }
   const release = lock(join(path, 'lock'));
   try {
     if (hasIdentity(files, path))
       throw new ServerError(
         SERVER_EXIT.config,
-        `${path} is the folder of a node already: start it without init, or give --data another folder.`,
+        `${path} is already initialized. Start the node without init, or choose another --data folder.`,
       );
     if (hasLog(files, path))
       throw new ServerError(
         SERVER_EXIT.data,
-        `${path} has a log but no ${FILES.identity}: part of it was lost. ${REPLACE}`,
+        `${path} has a log but no ${FILES.identity}, so some of its data was lost. ${REPLACE}`,
       );
     files.open(join(path, pieceName(0)), 'a').close();
     // Write the identity last, because it marks the folder as initialized.
@@ -93,14 +93,14 @@ export function openDataFolder(
     if (before.cluster !== cluster || before.node !== node) {
       throw new ServerError(
         SERVER_EXIT.config,
-        `${path} belongs to node ${before.node} of cluster ${before.cluster}, not to node ${node} of cluster ` +
-          `${cluster}: give each node a folder of its own.`,
+        `${path} belongs to node ${before.node} of cluster ${before.cluster}, not to node ` +
+          `${node} of cluster ${cluster}. Give each node its own folder.`,
       );
     }
     if (listData(files, path).pieces.length === 0)
       throw new ServerError(
         SERVER_EXIT.data,
-        `${path} has lost its log: this node may have forgotten what it promised, and must not vote. ${REPLACE}`,
+        `${path} has lost its log. This node may have lost its promises and must not vote. ${REPLACE}`,
       );
     const copy = copyFolder === undefined ? undefined : DurableCopy.open(copyFolder, path);
     const identity: Identity = { cluster, node, incarnation: before.incarnation + 1 };
@@ -127,11 +127,11 @@ export function nodeIn(files: FileSystem, path: string): number {
 
 function noIdentity(files: FileSystem, path: string): string {
   if (files.exists(path) && hasLog(files, path))
-    return `${path} has a log but no ${FILES.identity}: part of it was lost. ${REPLACE}`;
+    return `${path} has a log but no ${FILES.identity}, so some of its data was lost. ${REPLACE}`;
   return (
-    `${path} has no ${FILES.identity}: this node has lost its disk or was never initialised. ` +
-    'A new node is made by "paxos-server init"; one that was there before may have forgotten what it promised: ' +
-    'replace it by a new one with a new id.'
+    `${path} has no ${FILES.identity}: this node has lost its disk or was never ` +
+    'initialized. For a new node, run "paxos-server init". An existing node may have ' +
+    'lost its promises, so replace it with a node that has a new ID.'
   );
 }
 
@@ -163,10 +163,7 @@ function readIdentity(files: FileSystem, file: string): Identity {
   const text = files.read(file).toString('utf8');
   const parsed = identitySchema.safeParse(parseJson(text));
   if (!parsed.success || identityText(parsed.data) !== text) {
-    throw new ServerError(
-      SERVER_EXIT.data,
-      `${file} cannot be understood: it is damaged, or from another version. ${REPLACE}`,
-    );
+    throw new ServerError(SERVER_EXIT.data, `${file} is damaged or was written by another version. ${REPLACE}`);
   }
   const { cluster, node, incarnation } = parsed.data;
   return { cluster, node, incarnation };

@@ -25,7 +25,7 @@ const take = (
 ): (() => void) => lock(path, { name, isAlive: (other) => (meanwhile(other), alive.includes(other)) });
 
 describe('the lock of a folder', () => {
-  it("is exclusive until it is released or its holder dies", () => {
+  it('is exclusive until it is released or its holder dies', () => {
     const path = fresh();
     const release = take(path, '1-7', []);
     expect(() => take(path, '2-7', ['1-7'])).toThrow(/process 1 uses this data folder/);
@@ -35,7 +35,7 @@ describe('the lock of a folder', () => {
     expect([readlinkSync(path), beside(path)]).toEqual(['3-7', []]);
   });
 
-  it("goes to only one of two processes that find the same stale holder", () => {
+  it('goes to only one of two processes that find the same stale holder', () => {
     const path = fresh();
     symlinkSync('1-1', path);
     // The faster process takes over before the slower one learns that the holder is dead.
@@ -45,7 +45,7 @@ describe('the lock of a folder', () => {
     expect([readlinkSync(path), beside(path)]).toEqual(['2-2', []]);
   });
 
-  it("can be acquired after a process died while taking it over", () => {
+  it('can be acquired after a process died while taking it over', () => {
     const path = fresh();
     symlinkSync('1-1', path);
     symlinkSync('2-2', `${path}.1-1`);
@@ -55,7 +55,7 @@ describe('the lock of a folder', () => {
     expect([readlinkSync(path), beside(path)]).toEqual(['4-4', []]);
   });
 
-  it("has at most one holder under any interleaving of takeovers and crashes", () => {
+  it('has at most one holder under any interleaving of takeovers and crashes', () => {
     fc.assert(
       fc.property(fc.array(fc.record({ come: fc.nat(2), dies: fc.boolean() }), { maxLength: 12 }), (looks) => {
         const path = fresh();
@@ -100,7 +100,7 @@ describe('a process that holds a lock', () => {
     readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]?.split(' ')[19] ?? '';
 
   it.skipIf(process.platform !== 'linux')(
-    "is identified by its start time, regardless of its name or PID reuse",
+    'is identified by its start time, regardless of its name or PID reuse',
     () => {
       const other = spawn('sleep', ['60']);
       const pid = other.pid ?? 0;
@@ -115,18 +115,15 @@ describe('a process that holds a lock', () => {
     },
   );
 
-  it.skipIf(process.platform !== 'linux')(
-    "counts as dead once it exits, even as a zombie",
-    async () => {
-      // The shell becomes a program that does not wait for its child.
-      const parent = spawn('sh', ['-c', 'sleep 60 & echo $!; exec sleep 60']);
-      const pid = Number(await new Promise<Buffer>((resolve) => parent.stdout.once('data', resolve)));
-      const name = `${pid}-${startTime(pid)}`;
-      expect(thisProcess.isAlive(name)).toBe(true);
-      process.kill(pid, 'SIGKILL');
-      await expect.poll(() => readFileSync(`/proc/${pid}/stat`, 'utf8')).toContain(') Z ');
-      expect(thisProcess.isAlive(name)).toBe(false);
-      parent.kill('SIGKILL');
-    },
-  );
+  it.skipIf(process.platform !== 'linux')('counts as dead once it exits, even as a zombie', async () => {
+    // The shell becomes a program that does not wait for its child.
+    const parent = spawn('sh', ['-c', 'sleep 60 & echo $!; exec sleep 60']);
+    const pid = Number(await new Promise<Buffer>((resolve) => parent.stdout.once('data', resolve)));
+    const name = `${pid}-${startTime(pid)}`;
+    expect(thisProcess.isAlive(name)).toBe(true);
+    process.kill(pid, 'SIGKILL');
+    await expect.poll(() => readFileSync(`/proc/${pid}/stat`, 'utf8')).toContain(') Z ');
+    expect(thisProcess.isAlive(name)).toBe(false);
+    parent.kill('SIGKILL');
+  });
 });

@@ -46,8 +46,8 @@ export function readMark(files: FileSystem, path: string): Mark | undefined {
   ) {
     throw new ServerError(
       SERVER_EXIT.data,
-      `${path} is damaged: nobody can say whether the log is whole. This node may have forgotten what it promised, ` +
-        'and must not vote. Replace it by a new node with an empty disk and a new id.',
+      `${path} is damaged, so the log may be incomplete. This node may have lost its promises and ` +
+        'must not vote. Replace it with a node that has an empty disk and a new ID.',
     );
   }
   return { generation: buffer.readUIntBE(20, 6), seq: buffer.readUIntBE(8, 6), bytes: buffer.readUIntBE(14, 6) };

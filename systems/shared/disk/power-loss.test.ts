@@ -28,7 +28,7 @@ const folder = (log: string, durable: string): Map<string, string> =>
   ]);
 
 describe('a power failure', () => {
-  it("keeps the durable data and at most a prefix of the rest", () => {
+  it('keeps the durable data and at most a prefix of the rest', () => {
     const left = new Set<string>();
     return Promise.all(
       Array.from({ length: 40 }, async (_, seed) => {
@@ -47,7 +47,7 @@ describe('a power failure', () => {
     ).then(() => expect(left.size).toBeGreaterThan(3));
   });
 
-  it("loses nothing if the log was durable or nothing was written", async () => {
+  it('loses nothing if the log was durable or nothing was written', async () => {
     const files = folder('all', 'all');
     expect(await powerLoss(nodeWith(files), run(1))).toBe('lost nothing: its whole log was durable');
     expect(files.get('log-000000.wal')).toBe('all');
@@ -59,7 +59,7 @@ describe('a power failure', () => {
     expect(fresh.get('identity.json')).toBe('new');
   });
 
-  it("loses a new log segment only if it was not durable", async () => {
+  it('loses a new log segment only if it was not durable', async () => {
     const files = new Map([
       ['log-000003.wal', 'whole'],
       ['log-000004.wal', 'LOST'],
@@ -70,7 +70,7 @@ describe('a power failure', () => {
       ['.durable/snapshot-000003.dat', 'old'],
       ['.durable/identity.json', 'old'],
     ]);
-    expect(await powerLoss(nodeWith(files), run(1))).toContain('lost 4 of the 9 bytes of the end of its log');
+    expect(await powerLoss(nodeWith(files), run(1))).toContain('lost 4 of the 9 bytes at the end of its log');
     expect([...files].filter(([path]) => !path.startsWith('.'))).toEqual([
       ['log-000003.wal', 'whole'],
       ['snapshot-000003.dat', 'old'],

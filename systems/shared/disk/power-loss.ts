@@ -5,7 +5,7 @@ import { FILES, pieceName, piecesAmong } from './files.js';
 export const COPY = '.durable';
 
 /** The probability that an unsynced write is torn instead of lost entirely. */
-const TORN = 0.5;
+const TORN_PROBABILITY = 0.5;
 
 /**
  * Simulates a power failure on a stopped node by replacing its data folder with the durable copy. An arbitrary prefix
@@ -25,13 +25,13 @@ export async function powerLoss({ name, disk }: Node, run: Run): Promise<string>
   const lost = written.reduce((sum, piece) => sum + lostOf(piece), 0);
   const random = run.random.fork(`power loss of ${name}, log of ${durable + lost}`);
   const torn = lostOf(last);
-  const left = torn > 0 && random.float() < TORN ? random.int(torn) : 0;
+  const left = torn > 0 && random.float() < TORN_PROBABILITY ? random.int(torn) : 0;
   const tail = left === 0 ? undefined : (await disk.read(pieceName(last))).subarray(durable, durable + left);
   await disk.replace(COPY, '.', [COPY]);
   if (tail !== undefined) await disk.patch(pieceName(last), durable, tail);
   if (lost === 0) return 'lost nothing: its whole log was durable';
   return (
-    `lost ${lost - left} of the ${durable + lost} bytes of the end of its log, ` +
-    `which were not durable${left > 0 ? `; a torn write of ${left} bytes is left` : ''}`
+    `lost ${lost - left} of the ${durable + lost} bytes at the end of its log, which were not ` +
+    `durable${left > 0 ? `; a torn write of ${left} bytes is left` : ''}`
   );
 }

@@ -69,7 +69,7 @@ function reopen(path: string): OpenedWal<WalRecord> {
 }
 
 describe('crc32c', () => {
-  it("returns the standard check value", () => {
+  it('returns the standard check value', () => {
     expect(crc32c(Buffer.from('123456789'))).toBe(0xe3069283);
   });
 });
@@ -108,7 +108,7 @@ describe('the write-ahead log', () => {
     expect(reopen(path).records).toEqual(expected);
   });
 
-  it("treats truncation at any byte as a torn tail, keeps complete records, and continues", () => {
+  it('treats truncation at any byte as a torn tail, keeps complete records, and continues', () => {
     fc.assert(
       fc.property(batches, fc.nat(), (all, at) => {
         const bytes = encode(all);
@@ -125,7 +125,7 @@ describe('the write-ahead log', () => {
     );
   });
 
-  it("detects a flipped bit as corruption if valid records follow, and as a torn write otherwise", () => {
+  it('detects a flipped bit as corruption if valid records follow, and as a torn write otherwise', () => {
     fc.assert(
       fc.property(batches, fc.nat(), fc.integer({ min: 0, max: 7 }), (all, at, bit) => {
         const bytes = encode(all);
@@ -140,12 +140,12 @@ describe('the write-ahead log', () => {
     );
   });
 
-  it("rejects a corrupt file with advice, and leaves it untouched", () => {
+  it('rejects a corrupt file with advice, and leaves it untouched', () => {
     const path = freshLog();
     const bytes = encode([[{ type: 'chosen', upTo: 1 }], [{ type: 'chosen', upTo: 2 }]]);
     bytes[20] = 0;
     writeFileSync(fileOf(path), bytes);
-    expect(() => reopen(path)).toThrow(/corrupt.*Replace it by a new node/s);
+    expect(() => reopen(path)).toThrow(/corrupt.*Replace it with a node/s);
     expect(readFileSync(fileOf(path))).toEqual(bytes);
   });
 });
@@ -174,7 +174,7 @@ async function write(
   });
 }
 
-describe("a write that exceeds the record size limit", () => {
+describe('a write that exceeds the record size limit', () => {
   const large = (slot: number): WalRecord => ({
     type: 'accepted',
     slot,
@@ -182,7 +182,7 @@ describe("a write that exceeds the record size limit", () => {
     command: { kind: 'operation', op: { f: 'write', key: 'k', value: 'x'.repeat(1024 * 1024) } },
   });
 
-  it("is split into several records and recovered in order", async () => {
+  it('is split into several records and recovered in order', async () => {
     const path = freshLog();
     const effect = Array.from({ length: 70 }, (_, i) => large(i + 1));
     await write(path, [[{ type: 'chosen', upTo: 0 }], effect, [{ type: 'chosen', upTo: 70 }]]);
@@ -196,7 +196,7 @@ describe("a write that exceeds the record size limit", () => {
     expect(scanLog(readFileSync(fileOf(path))).records.length).toBe(4);
   });
 
-  it("is split exactly at the limit, and rejected if it cannot be split", () => {
+  it('is split exactly at the limit, and rejected if it cannot be split', () => {
     const half = (more: number): string => 'x'.repeat(MAX_PAYLOAD_BYTES / 2 + more);
     // Two texts with quotes, brackets and a comma: 7 bytes.
     expect(payloadsOf([half(0), half(-7)]).map((payload) => payload.length)).toEqual([MAX_PAYLOAD_BYTES]);
@@ -207,8 +207,8 @@ describe("a write that exceeds the record size limit", () => {
   });
 });
 
-describe("unsynced data from an earlier incarnation", () => {
-  it("is rewritten before use, because it may exist only in the page cache", () => {
+describe('unsynced data from an earlier incarnation', () => {
+  it('is rewritten before use, because it may exist only in the page cache', () => {
     const path = freshLog();
     const promised = (round: number): WalRecord => ({ type: 'promised', ballot: { round, node: 1 } });
     const long: WalRecord = {
@@ -233,8 +233,8 @@ describe("unsynced data from an earlier incarnation", () => {
   });
 });
 
-describe("the durability mark", () => {
-  it("makes recovery reject damage before it and truncate damage after it", async () => {
+describe('the durability mark', () => {
+  it('makes recovery reject damage before it and truncate damage after it', async () => {
     await fc.assert(
       fc.asyncProperty(
         batches,
@@ -274,7 +274,7 @@ describe("the durability mark", () => {
     expect(reopen(path).records.length).toBe(2);
   });
 
-  it("is rejected if it is corrupted, truncated, or from another log", async () => {
+  it('is rejected if it is corrupted, truncated, or from another log', async () => {
     const path = freshLog();
     await write(path, [[{ type: 'chosen', upTo: 1 }]]);
     const mark = readFileSync(markOf(path));
@@ -288,12 +288,12 @@ describe("the durability mark", () => {
     writeFileSync(markOf(path), mark.subarray(0, 7));
     expect(() => reopen(path)).toThrow(/is damaged/);
     writeFileSync(markOf(path), encodeMark({ generation: 0, seq: 1, bytes: 5 }));
-    expect(() => reopen(path)).toThrow(/not the log that its mark belongs to/);
+    expect(() => reopen(path)).toThrow(/does not match its durability mark/);
   });
 });
 
 describe('the durable copy', () => {
-  it("holds exactly the synced data across restarts", async () => {
+  it('holds exactly the synced data across restarts', async () => {
     const data = freshPath();
     const copyFolder = join(data, '.durable');
     const held = (name: string): string => readFileSync(join(copyFolder, name), 'latin1');

@@ -59,8 +59,8 @@ interface Batch {
 }
 
 const REMEDY =
-  'This node may have forgotten what it promised, and must not vote. ' +
-  'Replace it by a new node with an empty disk and a new id; keep the file for inspection.';
+  'This node may have lost its promises and must not vote. Replace it with a node that ' +
+  'has an empty disk and a new ID. Keep the file for inspection.';
 
 /**
  * An append-only write-ahead log with checksummed records and group commit. Records that arrive during a write and its
@@ -310,7 +310,7 @@ function lastPiece(
   if (missing === undefined) return last;
   throw new ServerError(
     SERVER_EXIT.data,
-    `${join(folder, pieceName(missing))} is missing, and the log goes from piece ${from} to ${last}. ${REMEDY}`,
+    `${join(folder, pieceName(missing))} is missing; the log needs segments ${from} to ${last}. ${REMEDY}`,
   );
 }
 
@@ -329,7 +329,7 @@ function readWholePiece<R>(
   if (scan.kind !== 'whole')
     throw new ServerError(
       SERVER_EXIT.data,
-      `${path} ends in the middle of a record, and a later piece of the log was begun when it was whole. ${REMEDY}`,
+      `${path} ends in the middle of a record, although it was complete when the next segment began. ${REMEDY}`,
     );
   return recordsOf(path, scan, schema);
 }
@@ -339,22 +339,22 @@ function refuseDamage(path: string, scan: LogScan, end: Mark, mark: Mark | undef
   if (scan.kind === 'corrupt')
     throw new ServerError(
       SERVER_EXIT.data,
-      `${path} is corrupt: the record at byte ${scan.badOffset} is damaged, but record ${scan.laterSeq} after it ` +
-        `is whole, so this is no torn write. ${REMEDY}`,
+      `${path} is corrupt: the record at byte ${scan.badOffset} is damaged, but record ` +
+        `${scan.laterSeq} after it is intact, so this is not a torn write. ${REMEDY}`,
     );
   if (mark?.generation !== end.generation) return;
   if (mark.seq > end.seq)
     throw new ServerError(
       SERVER_EXIT.data,
-      `${path} has lost records: ${mark.seq} of them (${mark.bytes} bytes) were durable, ` +
-        `and only ${end.seq} (${end.bytes} bytes) are whole, so this is no torn write. ${REMEDY}`,
+      `${path} has lost records: ${mark.seq} of them (${mark.bytes} bytes) were durable, but only ` +
+        `${end.seq} (${end.bytes} bytes) are intact, so this is not a torn write. ${REMEDY}`,
     );
   const marked = mark.seq === 0 ? 0 : scan.records[mark.seq - 1]?.end;
   if (marked !== mark.bytes)
     throw new ServerError(
       SERVER_EXIT.data,
-      `${path} is not the log that its mark belongs to: record ${mark.seq} ended at byte ${mark.bytes}, ` +
-        `and ends at byte ${marked} now. ${REMEDY}`,
+      `${path} does not match its durability mark: record ${mark.seq} should end at ` +
+        `byte ${mark.bytes}, but ends at byte ${marked}. ${REMEDY}`,
     );
 }
 
@@ -364,8 +364,9 @@ function recordsOf<R>(path: string, scan: LogScan, schema: z.ZodType<R[]>): read
     if (parsed.success) return parsed.data;
     throw new ServerError(
       SERVER_EXIT.data,
-      `${path}: record ${seq} has a right checksum and an unknown shape ` +
-        `(${parsed.error.issues[0]?.message ?? ''}): it was written by another version of this program.`,
+      `${path}: record ${seq} has a valid checksum but an unknown format ` +
+        `(${parsed.error.issues[0]?.message ?? ''}). It was written by another version of this ` +
+        'program.',
     );
   });
 }

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { encodeFrame, FrameReader, MAX_FRAME_BYTES } from './frames.js';
 
 describe('frames', () => {
-  it("round-trip however the stream is split", () => {
+  it('round-trip however the stream is split', () => {
     fc.assert(
       fc.property(
         fc.array(fc.string({ unit: 'grapheme' }), { maxLength: 8 }),
@@ -23,7 +23,7 @@ describe('frames', () => {
     );
   });
 
-  it("above the size limit are rejected", () => {
+  it('above the size limit are rejected', () => {
     const header = Buffer.alloc(4);
     header.writeUInt32BE(MAX_FRAME_BYTES + 1);
     expect(() => new FrameReader().push(header)).toThrow(RangeError);

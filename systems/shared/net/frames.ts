@@ -37,7 +37,7 @@ export class FrameReader {
     if ((this.#chunks[0]?.length ?? 0) < HEADER) this.#joined();
     const length = this.#chunks[0]?.readUInt32BE(0) ?? 0;
     if (length > MAX_FRAME_BYTES)
-      throw new RangeError(`a frame of ${length} bytes; at most ${MAX_FRAME_BYTES} are taken`);
+      throw new RangeError(`a frame of ${length} bytes exceeds the maximum of ${MAX_FRAME_BYTES}`);
     return length;
   }
 

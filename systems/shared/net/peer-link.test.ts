@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { makeLog } from '../log.js';
 import { PeerLink } from './peer-link.js';
 
-it("a long-unreachable peer is dialed rarely, until it connects or a connection stays up", async () => {
+it('a long-unreachable peer is dialed rarely, until it connects or a connection stays up', async () => {
   let calls = 0;
   let answer = (socket: Socket): unknown => socket.destroy();
   const server = createServer((socket) => {

@@ -87,7 +87,7 @@ export class Transport<M> implements PeerTransport<M> {
         if (error instanceof ServerError) throw error;
         // Peers keep dialing this address's previous node ID until they learn that it is gone, so do not warn.
         this.#options.log[error instanceof WrongNumber ? 'debug' : 'warn'](
-          'closing a connection for what came in on it',
+          'closing a connection that sent invalid data',
           { from: from ?? 'unknown', error: (error as Error).message.slice(0, 300) },
         );
         socket.destroy();
@@ -102,14 +102,14 @@ export class Transport<M> implements PeerTransport<M> {
   #greet(text: string): number {
     const hello = helloSchema.parse(JSON.parse(text));
     if (hello.cluster !== this.#options.cluster)
-      throw new Error(`a node of cluster ${hello.cluster} called; this is ${this.#options.cluster}`);
+      throw new Error(`the peer belongs to cluster ${hello.cluster}, not ${this.#options.cluster}`);
     if (hello.genesis !== this.#options.genesis)
       throw new Error(
-        `node ${hello.from} began with other members or quorums (${hello.genesis}) than this node ` +
-          `(${this.#options.genesis}): give all nodes the same --voters, --q1 and --q2`,
+        `node ${hello.from} has different initial members or quorums (${hello.genesis}) than this node ` +
+          `(${this.#options.genesis}); give all nodes the same --voters, --q1 and --q2`,
       );
     if (hello.to !== this.#options.self)
-      throw new WrongNumber(`node ${hello.from} called for node ${hello.to}; this is node ${this.#options.self}`);
+      throw new WrongNumber(`node ${hello.from} expected node ${hello.to}, but this is node ${this.#options.self}`);
     return hello.from;
   }
 }
@@ -124,8 +124,8 @@ export async function listening(server: Server, address: Endpoint, option: strin
       reject(
         new ServerError(
           SERVER_EXIT.config,
-          `cannot listen on ${address.host}:${address.port}: ${why}. Give ${option} another address, ` +
-            'or stop what holds it.',
+          `cannot listen on ${address.host}:${address.port}: ${why}. Give ${option} ` +
+            'another address, or stop the process that is using it.',
         ),
       );
     });

@@ -6,7 +6,7 @@ const SPLIT = 'Two values are chosen for one key.';
 export const SYNOD_BUGS = [
   {
     name: 'own-value-after-prepare',
-    meaning: 'A proposer proposes its own value, whatever the promises report as accepted.',
+    meaning: 'A proposer proposes its own value, ignoring the accepted values reported in phase 1.',
     part: 'phase 1',
     faults: ['partition', 'slow', 'kill'],
     workloads: ['consensus'],
@@ -15,7 +15,7 @@ export const SYNOD_BUGS = [
   },
   {
     name: 'lowest-ballot-wins',
-    meaning: 'Of the values that the promises report the one of the lowest ballot is proposed.',
+    meaning: 'A proposer adopts the reported value with the lowest ballot instead of the highest.',
     part: 'phase 1',
     faults: ['partition', 'kill'],
     workloads: ['consensus'],
@@ -24,7 +24,7 @@ export const SYNOD_BUGS = [
   },
   {
     name: 'promise-lower-ballot',
-    meaning: 'Acceptors promise a ballot that is lower than one they have promised before.',
+    meaning: 'An acceptor promises a ballot even if it has already promised a higher one.',
     part: 'phase 1',
     faults: ['slow', 'packet', 'partition'],
     workloads: ['consensus'],
@@ -34,8 +34,7 @@ export const SYNOD_BUGS = [
   },
   {
     name: 'ballot-without-node-id',
-    meaning:
-      'Acceptors compare ballots by their rounds only: those of two nodes that chose the same round are one to them.',
+    meaning: 'Acceptors compare ballots by round only, so ballots from two nodes in the same round count as equal.',
     part: 'phase 1',
     faults: ['slow', 'pause', 'partition'],
     workloads: ['consensus'],
@@ -45,8 +44,8 @@ export const SYNOD_BUGS = [
   {
     name: 'ballot-reuse-after-restart',
     meaning:
-      'The round of the next ballot is kept in memory only: a node that is restarted may use a ballot of its ' +
-      'earlier life again, or one lower than it has promised.',
+      'The highest round is kept only in memory, so a restarted node may reuse ' +
+      'an earlier ballot or use one below its own promise.',
     part: 'phase 1',
     faults: ['kill', 'packet'],
     workloads: ['consensus'],
@@ -56,7 +55,7 @@ export const SYNOD_BUGS = [
   },
   {
     name: 'accept-below-promise',
-    meaning: 'An acceptor accepts in any ballot, whatever it has promised.',
+    meaning: 'An acceptor accepts values in any ballot, regardless of its promise.',
     part: 'phase 2',
     faults: ['slow', 'partition', 'pause'],
     workloads: ['consensus'],
@@ -65,17 +64,17 @@ export const SYNOD_BUGS = [
   },
   {
     name: 'accept-no-promise-bump',
-    meaning: 'An acceptor that accepts in a ballot higher than it promised does not count that as a promise.',
+    meaning: 'An acceptor does not raise its promise when it accepts a value in a higher ballot.',
     part: 'phase 2',
     faults: ['partition', 'slow'],
     workloads: ['consensus'],
-    symptom: `${SPLIT} Needs three ballots and a prepare that is lost.`,
+    symptom: `${SPLIT} Requires three ballots and a lost prepare.`,
     kind: 'safety',
     about: 'duels',
   },
   {
     name: 'count-acks-not-nodes',
-    meaning: 'A proposer counts acknowledgements, not the nodes that they come from.',
+    meaning: 'A proposer counts acknowledgments instead of distinct nodes.',
     part: 'phase 2',
     faults: ['packet', 'partition', 'slow'],
     workloads: ['consensus'],
@@ -85,7 +84,7 @@ export const SYNOD_BUGS = [
   },
   {
     name: 'tally-across-ballots',
-    meaning: 'A proposer counts acknowledgements whatever ballot they are for.',
+    meaning: 'A proposer counts acknowledgments regardless of their ballot.',
     part: 'phase 2',
     faults: ['slow', 'pause', 'partition'],
     workloads: ['consensus'],
@@ -95,7 +94,7 @@ export const SYNOD_BUGS = [
   },
   {
     name: 'forget-promise',
-    meaning: 'Promises are kept in memory only.',
+    meaning: 'Promises are kept only in memory.',
     part: 'durability',
     faults: ['kill', 'slow'],
     workloads: ['consensus'],
@@ -105,7 +104,7 @@ export const SYNOD_BUGS = [
   },
   {
     name: 'forget-accepted',
-    meaning: 'What was accepted is kept in memory only.',
+    meaning: 'Accepted values are kept only in memory.',
     part: 'durability',
     faults: ['kill'],
     workloads: ['consensus'],
@@ -132,11 +131,11 @@ export const SYNOD_BUGS = [
   },
   {
     name: 'no-backoff',
-    meaning: 'A proposer that was preempted tries again at once with a higher ballot.',
+    meaning: 'A preempted proposer immediately retries with a higher ballot.',
     part: 'liveness',
     faults: ['slow'],
     workloads: ['consensus'],
-    symptom: 'Proposers duel: they preempt each other for ever, and nothing is chosen.',
+    symptom: 'Proposers preempt each other forever, and nothing is chosen.',
     kind: 'liveness',
   },
 ] as const satisfies readonly CoreBug[];

@@ -89,8 +89,8 @@ function both<T>(
   return [run(maker([])), run(maker([bug]))];
 }
 
-describe("acceptor rules, with and without their bugs", () => {
-  it("promise-lower-ballot: the promised ballot never decreases", () => {
+describe('acceptor rules, with and without their bugs', () => {
+  it('promise-lower-ballot: the promised ballot never decreases', () => {
     const ran = both('promise-lower-ballot', (make) => {
       const solo = make(3);
       for (const ballot of [b(7, 3), b(5, 2)]) solo.receive(ballot.node, { type: 'prepare', key: 'k', ballot });
@@ -103,7 +103,7 @@ describe("acceptor rules, with and without their bugs", () => {
     ]);
   });
 
-  it("ballot-without-node-id: the node ID orders ballots of the same round", () => {
+  it('ballot-without-node-id: the node ID orders ballots of the same round', () => {
     const ran = both('ballot-without-node-id', (make) => {
       const solo = make(3);
       for (const node of [3, 2]) solo.receive(node, { type: 'prepare', key: 'k', ballot: b(5, node) });
@@ -123,7 +123,7 @@ describe("acceptor rules, with and without their bugs", () => {
   it.each([
     ['in one life', (solo: Solo) => solo],
     ['after a restart', (solo: Solo, make: (records: readonly SynodRecord[]) => Solo) => make(solo.written)],
-  ])("accept-no-promise-bump: accepting a value also promises its ballot, %s", (_, later) => {
+  ])('accept-no-promise-bump: accepting a value also promises its ballot, %s', (_, later) => {
     const ran = both('accept-no-promise-bump', (make) => {
       const first = make(3);
       first.receive(3, { type: 'accept', key: 'k', ballot: b(5, 3), value: 'new' });
@@ -135,8 +135,8 @@ describe("acceptor rules, with and without their bugs", () => {
   });
 });
 
-describe("proposer rules, with and without their bugs", () => {
-  it("ballot-reuse-after-restart: no ballot is used by two incarnations", () => {
+describe('proposer rules, with and without their bugs', () => {
+  it('ballot-reuse-after-restart: no ballot is used by two incarnations', () => {
     const ran = both('ballot-reuse-after-restart', (make) => {
       const first = make(3);
       const used = first.propose('a');
@@ -159,7 +159,7 @@ describe("proposer rules, with and without their bugs", () => {
     expect(ran).toEqual([0, 1]);
   });
 
-  it("tally-across-ballots: a vote from an earlier ballot may be for a different value", () => {
+  it('tally-across-ballots: a vote from an earlier ballot may be for a different value', () => {
     const ran = both('tally-across-ballots', (make) => {
       const solo = make(5);
       const early = solo.propose('a');

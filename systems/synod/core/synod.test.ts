@@ -145,7 +145,7 @@ const SEEDS = Array.from({ length: 150 }, (_, i) => i + 1);
 
 describe('single-decree Paxos', () => {
   it.each([1, 2, 3, 4, 5])(
-    "with %d nodes decides each key once despite loss, duplication, reordering and crashes",
+    'with %d nodes decides each key once despite loss, duplication, reordering and crashes',
     (nodes) => {
       let decided = 0;
       for (const seed of SEEDS) {
@@ -157,7 +157,7 @@ describe('single-decree Paxos', () => {
     },
   );
 
-  it("stays safe and makes progress when proposers duel", () => {
+  it('stays safe and makes progress when proposers duel', () => {
     const duel = { nodes: 5, crashes: 0, losses: 0, copies: 0, steps: 4000, stepsPerMs: 20 };
     const run = (bugs: readonly string[]): { readonly decided: number; readonly preemptions: number } => {
       const outcomes = SEEDS.slice(0, 40).map((seed) => chaos({ ...duel, seed, bugs }));
@@ -173,7 +173,7 @@ describe('single-decree Paxos', () => {
   });
 
   it.each(SYNOD_BUGS.filter(({ name, kind }) => kind === 'safety' && !DIRECTED.has(name)).map(({ name }) => name))(
-    "%s is visible to clients",
+    '%s is visible to clients',
     (name) => {
       const shown = Array.from({ length: 3000 }, (_, i) => i + 1).some(
         (seed) =>

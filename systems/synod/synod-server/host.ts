@@ -40,7 +40,7 @@ export class SynodHost {
       sync: true,
       copy: folder.copy,
       onDurable: (upTo) => this.#event({ kind: 'persisted', now: machine.monotonicMs(), upTo }),
-      onFull: () => log.warn('the disk is full: this node waits for space'),
+      onFull: () => log.warn('the disk is full; this node is waiting for space'),
       onFailure: (error) => this.#fatal(diskFailure(error)),
     });
     this.#wal = wal;
@@ -114,7 +114,7 @@ export class SynodHost {
     try {
       effects = this.#synod.step(event);
     } catch (error) {
-      this.#fatal(new ServerError(SERVER_EXIT.defect, `the node stops: ${(error as Error).stack ?? String(error)}`));
+      this.#fatal(new ServerError(SERVER_EXIT.defect, `the node failed: ${(error as Error).stack ?? String(error)}`));
       return;
     }
     for (const effect of effects) this.#perform(effect);

@@ -19,7 +19,7 @@ describe('a key in a path', () => {
     expect(asked({ method: 'POST', path: '/decide/a%2Fb', body: 1 }).keys).toEqual(['a/b']);
   });
 
-  it("with malformed encoding is rejected, and nothing is proposed", () => {
+  it('with malformed encoding is rejected, and nothing is proposed', () => {
     for (const path of ['/decide/%', '/decide/%E0%A4%A', '/decide/%zz']) {
       const { answer, keys } = asked({ method: 'POST', path, body: 1 });
       expect([path, answer?.status, keys]).toEqual([path, 404, []]);

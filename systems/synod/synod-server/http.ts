@@ -4,7 +4,7 @@ import type { SynodHost } from './host.js';
 
 /** Maximum size of a value, in bytes. */
 export const MAX_BODY_BYTES = 64 * 1024;
-const BAD_BODY = `the body is the value that is proposed: JSON, but not null, of at most ${MAX_BODY_BYTES} bytes`;
+const BAD_BODY = `the body must be a JSON value other than null, of at most ${MAX_BODY_BYTES} bytes`;
 
 /** A node as its clients see it. */
 export interface SynodService {
@@ -32,7 +32,7 @@ export function respond(
     });
   const key = keyIn(path);
   if (method !== 'POST' || key === undefined)
-    return answer(refusal(404, 'no-such-path', 'nothing here; there are POST /decide/KEY and GET /status'));
+    return answer(refusal(404, 'no-such-path', 'unknown path; the routes are POST /decide/KEY and GET /status'));
   const body = proposedValue(request);
   if (body === undefined) return answer(refusal(400, 'bad-request', BAD_BODY));
   host.propose(key, body, (reply) =>

@@ -35,7 +35,7 @@ async function decide(
 }
 
 describe('three nodes', () => {
-  it("decide a key once, whichever node is asked or killed", { timeout: 60_000 }, async () => {
+  it('decide a key once, whichever node is asked or killed', { timeout: 60_000 }, async () => {
     const ports = await freePorts(6);
     const address = (i: number): string => `127.0.0.1:${ports[i]}`;
     const start = (i: number): Running => {
@@ -86,7 +86,7 @@ describe('three nodes', () => {
     });
   });
 
-  it("lock their data folders against a second process, but not against a restart", { timeout: 60_000 }, async () => {
+  it('lock their data folders against a second process, but not against a restart', { timeout: 60_000 }, async () => {
     const argv = ['--id', '1', '--client', '127.0.0.1:0', '--peer', '127.0.0.1:0', '--data', join(folder, 'held')];
     const start = (): Running => {
       const server = spawnServer(argv);
@@ -111,14 +111,14 @@ describe('three nodes', () => {
   });
 
   it.each([
-    [['--id', 'one'], /--id: "one" will not do: not a number from 1/],
+    [['--id', 'one'], /--id: "one" is invalid: not a number from 1/],
     [['--id', '1', '--data', 'x'], /--client is missing/],
     [['--frob'], /--frob/],
     [
       ['--id', '1', '--data', 'x', '--client', '127.0.0.1:0', '--peer', '127.0.0.1:0', '--peers', '2'],
-      /--peers: "2" will not do: not ID=HOST:PORT/,
+      /--peers: "2" is invalid: not ID=HOST:PORT/,
     ],
-  ])("reject %j with a one-line error", async (argv, message) => {
+  ])('reject %j with a one-line error', async (argv, message) => {
     const { exitCode, stderr } = await spawnServer(argv);
     expect([stderr, exitCode]).toEqual([expect.stringMatching(message), 64]);
     expect(stderr.split('\n').length).toBeLessThanOrEqual(2);

@@ -11,13 +11,13 @@ export const FLAGS = {
 } as const;
 
 export const USAGE = `usage: synod-server --id N --client HOST:PORT --peer HOST:PORT --peers ID=HOST:PORT,... --data DIR
-       synod-server init --id N [--cluster NAME] --data DIR     makes the folder of a new node, once
+       synod-server init --id N [--cluster NAME] --data DIR     initialize a new node's folder (run once)
   --retry-ms N (50)  --request-timeout-ms N (900)  --bug NAME  --durable-copy DIR  --exit-with-stdin
 `;
 
 const whole = z
   .string()
-  .regex(/^[1-9]\d*$/, 'not a number from 1')
+  .regex(/^[1-9]\d*$/, 'expected a positive integer')
   .transform(Number);
 const address = z.string().transform((text, context): Endpoint => {
   const parsed = addressOf(text, new Map());

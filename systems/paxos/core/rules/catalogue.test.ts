@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { CORE_BUGS } from '../index.js';
 
-it("every bug has a unique name, a protocol part, and faults and workloads that expose it", () => {
+it('every bug has a unique name, a protocol part, and faults and workloads that expose it', () => {
   expect(new Set(CORE_BUGS.map(({ name }) => name)).size).toBe(CORE_BUGS.length);
   for (const { part, faults, workloads, symptom, meaning } of CORE_BUGS) {
     expect([part, symptom, meaning].every((text) => text.length > 0)).toBe(true);

@@ -5,12 +5,10 @@ import { bugsIn, hasBug } from './bug.js';
 const bug = bugsIn('durability');
 
 export const ACK_BEFORE_FSYNC = bug('ack-before-fsync', {
-  meaning: 'What is written is told at once; the fsync follows a tenth of a second later, and nobody waits for it.',
+  meaning: 'Nodes acknowledge writes without waiting for the fsync, which follows 100 ms later.',
   faults: ['power', 'kill'],
   workloads: ['register', 'append', 'counter'],
-  symptom:
-    'Acknowledged writes are lost when the power of several nodes fails, or when they are killed with what has ' +
-    'not left the process.',
+  symptom: 'Lost writes when several nodes lose power, or are killed before the data leaves the process.',
 });
 
 /** A node reports a promise or an accepted value only once it is durable. */
@@ -20,11 +18,10 @@ export function waitsForFsync(config: CoreConfig): boolean {
 
 export const FORGET_PROMISE = bug('forget-promise', {
   meaning:
-    'Promises are kept in memory only: after a restart an acceptor knows no other than the ' +
-    'ballots it has accepted in.',
+    'Promises are kept only in memory, so a restarted acceptor remembers ' +
+    'only the ballots in which it accepted values.',
   faults: ['kill', 'partition', 'slow'],
-  symptom:
-    'Acknowledged writes are lost, nodes differ, when an acceptor is killed between a promise and what it was for.',
+  symptom: 'Lost writes and diverging replicas when an acceptor is killed between phase 1 and phase 2.',
   about: 'duels',
 });
 
@@ -34,9 +31,9 @@ export function recoversPromises(state: ReplicaState): boolean {
 }
 
 export const FORGET_ACCEPTED = bug('forget-accepted', {
-  meaning: 'Accepted values are kept in memory only: after a restart the acceptor knows its promise but no values.',
+  meaning: 'Accepted values are kept only in memory, so a restarted acceptor remembers its promise but no values.',
   faults: ['kill'],
-  symptom: 'Acknowledged writes are lost when acceptors are killed and restarted.',
+  symptom: 'Lost writes after acceptors restart.',
 });
 
 /** Accepted values survive a restart. */
@@ -46,14 +43,14 @@ export function recoversLog(state: ReplicaState): boolean {
 
 export const SKIP_CHOSEN_RECORD = bug('skip-chosen-record', {
   meaning:
-    'How far the log is chosen is not written down now and then: ' +
-    'a node that starts knows only what its snapshot, or the end of an epoch, says of it.',
+    'The commit index is not logged periodically, so a restarted node knows ' +
+    'it only from its snapshot or the end of an epoch.',
   faults: ['kill', 'power', 'partition', 'disk'],
   workloads: ['register', 'append', 'counter'],
-  symptom: 'A node that starts learns again from the leader, or by phase 1, what was chosen.',
+  symptom: 'Extra catch-up after a restart, to relearn the chosen slots from the leader or through phase 1.',
   survives:
-    'Chosen is what a quorum has accepted, and that is on disk: the record only saves the work of finding it out ' +
-    'again. Without it the service is equivalent.',
+    'A value is chosen once a quorum has durably accepted it. The record only saves ' +
+    'the work of rediscovering that, so clients see no difference.',
 });
 
 /** A node periodically records how far the log is chosen. */

@@ -14,10 +14,9 @@ import { LEADER_READ_UNCHECKED, READ_INDEX_OLD_ACKS } from './reads.js';
 const bug = bugsIn('elections');
 
 export const BALLOT_WITHOUT_NODE_ID = bug('ballot-without-node-id', {
-  meaning:
-    'Acceptors compare ballots by their rounds only: those of two nodes that chose the same round are one to them.',
+  meaning: 'Acceptors compare ballots by round only, so ballots from two nodes in the same round count as equal.',
   faults: ['partition', 'pause', 'slow'],
-  symptom: 'Two leaders of one round get their values accepted in the same slots.',
+  symptom: 'Two leaders of one round fill the same slots.',
   setting: { stableLeader: false },
 });
 
@@ -27,11 +26,9 @@ export function rank(state: ReplicaState, a: Ballot, b: Ballot): number {
 }
 
 export const BALLOT_REUSE_AFTER_RESTART = bug('ballot-reuse-after-restart', {
-  meaning:
-    'The round of the next ballot is kept in memory only: ' +
-    'a node that is restarted may use a ballot of its earlier life again.',
+  meaning: 'The highest round is kept only in memory, so a restarted node may reuse an earlier ballot.',
   faults: ['kill', 'packet'],
-  symptom: 'Two values are accepted in one slot and one ballot: nodes differ.',
+  symptom: 'Replicas diverge after a restart, because two values are accepted in the same slot and ballot.',
   about: 'duels',
 });
 
@@ -41,10 +38,10 @@ export function roundToExceed({ config, highestRound, promised }: ReplicaState):
 }
 
 export const NO_BACKOFF = bug('no-backoff', {
-  meaning: 'A proposer answers every preemption at once with a higher ballot: no pre-vote, no random pause.',
+  meaning: 'A preempted proposer immediately retries with a higher ballot, without a pre-vote or a random backoff.',
   faults: ['partition', 'pause', 'kill'],
   workloads: ['register', 'append', 'counter'],
-  symptom: 'Two proposers preempt each other for ever; nothing is chosen even after all faults are healed.',
+  symptom: 'Two proposers preempt each other forever. Nothing is chosen, even after all faults are healed.',
   kind: 'liveness',
 });
 
@@ -55,12 +52,11 @@ export function backsOff(state: ReplicaState): boolean {
 
 export const PREPARE_DISRUPTS = bug('prepare-disrupts', {
   meaning:
-    'No pre-vote and no leases: a node that hears no leader stands for election at once, ' +
-    'and whoever leads gives way.',
+    'There are no pre-votes or leases, so a node that loses contact with ' +
+    'the leader campaigns immediately and deposes it.',
   faults: ['partition'],
   workloads: ['register', 'append', 'counter'],
-  symptom:
-    'A node that can speak and not hear deposes one leader after the other: throughput collapses while that lasts.',
+  symptom: 'Constant elections cripple throughput while a node can send but not receive.',
   kind: 'liveness',
 });
 
@@ -70,10 +66,10 @@ export function leaseToRequest({ config }: ReplicaState): number {
 }
 
 export const NO_PRE_VOTE = bug('no-pre-vote', {
-  meaning: 'A node that hears no leader stands for election at once, without asking whether others miss one.',
+  meaning: 'A node that loses contact with the leader campaigns immediately, without holding a pre-vote.',
   faults: ['partition'],
   workloads: ['register', 'append', 'counter'],
-  symptom: 'A node that can speak and not hear deposes one leader after the other, where no lease protects them.',
+  symptom: 'Constant elections if leases are disabled and a node can send but not receive.',
   kind: 'liveness',
   setting: { leaseMs: 0 },
 });
@@ -84,12 +80,12 @@ export function holdsPreVote({ config }: ReplicaState): boolean {
 }
 
 export const NEVER_STEPS_DOWN = bug('never-steps-down', {
-  meaning: 'A leader that hears from no quorum goes on leading, and holds its requests for ever.',
+  meaning: 'A leader that hears from no quorum never steps down, and holds its requests forever.',
   faults: ['partition'],
   workloads: ['register', 'append', 'counter'],
   symptom:
-    'While the leader is heard and hears nobody (leader-deaf) nobody is served; ' +
-    'the clients of one that is cut off hang.',
+    'No progress while the leader cannot receive but can still send ' +
+    '(leader-deaf). Clients of an isolated leader hang.',
   kind: 'liveness',
 });
 
@@ -100,11 +96,11 @@ export function leaderTimesOut(state: ReplicaState): boolean {
 
 export const FAUX_LEADER = bug('faux-leader', {
   meaning:
-    'A leader writes what it proposes to its own disk before it sends it to anyone, ' +
-    'and goes on sending heartbeats while that disk hangs.',
+    'A leader writes proposals to its own disk before sending them, and ' +
+    'keeps sending heartbeats while that disk is stalled.',
   faults: ['disk'],
   workloads: ['register', 'append', 'counter'],
-  symptom: 'While the disk of the leader is full or hangs nobody is served, and nobody else is elected.',
+  symptom: "No progress while the leader's disk is stalled or full, because no other node is elected.",
   kind: 'liveness',
 });
 

@@ -7,10 +7,10 @@ const bug = bugsIn('learning');
 
 export const COMMIT_INDEX_BLIND = bug('commit-index-blind', {
   meaning:
-    'A follower that learns how far the log is chosen takes whatever it has accepted up to there ' +
-    'for the chosen values.',
+    "A follower treats all its accepted values up to the leader's commit " +
+    'index as chosen, regardless of their ballots.',
   faults: ['partition', 'pause'],
-  symptom: 'Nodes differ; writes are lost when one that went wrong leads.',
+  symptom: 'Replicas diverge, and writes are lost if an affected node becomes leader.',
 });
 
 /** A leader's commit index vouches only for values accepted in that leader's ballot. */
@@ -19,9 +19,9 @@ export function commitCovers(state: ReplicaState, acceptedIn: Ballot, leaderBall
 }
 
 export const SKIP_GAPS = bug('skip-gaps', {
-  meaning: 'A follower that lacks a chosen value goes on with the next.',
+  meaning: 'A follower skips chosen slots that it is missing.',
   faults: ['partition', 'kill', 'pause'],
-  symptom: 'Nodes differ; writes are lost when one that skipped leads.',
+  symptom: 'Replicas diverge, and writes are lost if an affected node becomes leader.',
 });
 
 /** A follower stops at the first chosen value that it lacks. */

@@ -7,9 +7,9 @@ const bug = bugsIn('leases');
 const GRAIN_MS = 1;
 
 export const LEASE_NOT_HONOURED = bug('lease-not-honoured', {
-  meaning: 'Acceptors promise to other nodes although they have granted the leader a lease.',
+  meaning: 'Acceptors make promises to other nodes while their lease to the leader is still valid.',
   faults: ['partition', 'pause'],
-  symptom: 'Stale reads at a leader that is cut off and has been replaced.',
+  symptom: 'Stale reads at an isolated, replaced leader.',
   about: 'time',
   setting: { leaseMs: 3000 },
 });
@@ -20,9 +20,9 @@ export function honoursLeases(state: ReplicaState): boolean {
 }
 
 export const LEASE_FORGOTTEN_ON_RESTART = bug('lease-forgotten-on-restart', {
-  meaning: 'An acceptor does not remember at its start that it may have granted a lease.',
+  meaning: 'A restarted acceptor forgets that it may have granted a lease.',
   faults: ['partition', 'kill'],
-  symptom: 'Stale reads at a leader that is cut off while the others are restarted.',
+  symptom: 'Stale reads at an isolated leader after the other nodes restart.',
   setting: { leaseMs: 8000 },
 });
 
@@ -33,10 +33,10 @@ export function silentUntil(state: ReplicaState): number {
 
 export const LEASE_FROM_ACK_TIME = bug('lease-from-ack-time', {
   meaning:
-    'The leader counts its lease from when it got the acknowledgement, not from before it sent the heartbeat; ' +
-    'and it never gives up leading by itself.',
+    'The leader starts its lease when the acknowledgment arrives instead of before it ' +
+    'sends the heartbeat. It also never steps down on its own.',
   faults: ['slow', 'pause', 'partition'],
-  symptom: 'Stale reads at a leader whose acknowledgements were long on their way.',
+  symptom: 'Stale reads when acknowledgments are delayed on their way to the leader.',
   about: 'time',
 });
 
@@ -46,11 +46,11 @@ export function leaseStart(state: ReplicaState, sentAt: number): number {
 }
 
 export const LEASE_NO_DRIFT_MARGIN = bug('lease-no-drift-margin', {
-  meaning: 'The leader relies on its lease for as long as it was granted, as if all clocks ran at the same rate.',
+  meaning: 'The leader relies on the full lease duration, with no margin for clock drift.',
   faults: ['partition', 'clock'],
   symptom:
-    'Stale reads at a leader that is cut off and whose clock is slow. Needs clocks whose rates differ: ' +
-    'monotonic ones can be made to in simulation only.',
+    'Stale reads at a leader with a slow clock while it is isolated. Requires ' +
+    'monotonic clocks that drift, which only the simulation provides.',
   about: 'time',
 });
 
@@ -61,9 +61,9 @@ export function reliableLeaseMs({ config }: ReplicaState, { leaseMs }: Leader): 
 }
 
 export const LEASE_KEPT_IN_TRANSFER = bug('lease-kept-in-transfer', {
-  meaning: 'A leader relies on its lease while it hands leadership over.',
+  meaning: 'A leader keeps relying on its lease during a leadership transfer.',
   faults: ['terminate', 'partition'],
-  symptom: 'Stale reads at a leader that has handed over and does not know yet that another was elected.',
+  symptom: 'Stale reads after a leadership transfer, until the old leader learns of its successor.',
   about: 'time',
 });
 

@@ -6,10 +6,10 @@ const bug = bugsIn('membership');
 
 export const CONFIG_ON_PROPOSE = bug('config-on-propose', {
   meaning:
-    'Nodes go by new members as soon as they have accepted the command that names them, before it is chosen, ' +
-    'and the leader goes on proposing.',
+    'Nodes switch to a new membership when they accept it instead of when ' +
+    'it is chosen, and the leader keeps proposing.',
   faults: ['members', 'partition', 'kill'],
-  symptom: 'Old and new majorities that do not meet: two leaders, acknowledged writes are lost.',
+  symptom: 'Two leaders and lost writes when the old and new majorities do not intersect.',
   about: 'members',
 });
 
@@ -19,9 +19,9 @@ export function waitsForStopSign(state: ReplicaState): boolean {
 }
 
 export const LEARNER_COUNTS = bug('learner-counts', {
-  meaning: 'What a node accepts that is still being brought up counts like the vote of a member.',
+  meaning: 'Votes from a learner that is still catching up count toward the quorum.',
   faults: ['members', 'partition', 'kill'],
-  symptom: 'Acknowledged writes are lost that no majority of the members has.',
+  symptom: 'Lost writes while a node is being added, because no majority of the members has them.',
   about: 'members',
 });
 
@@ -31,10 +31,9 @@ export function excludesLearners(state: ReplicaState): boolean {
 }
 
 export const CONFIG_NO_PHASE1 = bug('config-no-phase1', {
-  meaning:
-    'A leader goes on in the next epoch with the promises of the last: the new members have promised it nothing.',
+  meaning: 'A leader continues into the next epoch without running phase 1 among the new members.',
   faults: ['members', 'partition', 'pause'],
-  symptom: 'An old leader and a new one are both obeyed: acknowledged writes are lost.',
+  symptom: 'Lost writes after a membership change, because acceptors follow both the old leader and a new one.',
   about: 'members',
 });
 
@@ -44,9 +43,9 @@ export function electsInEachEpoch(state: ReplicaState): boolean {
 }
 
 export const REMOVED_NODE_VOTES = bug('removed-node-votes', {
-  meaning: 'Votes are counted without a look at who is still a member.',
+  meaning: 'Votes from removed nodes still count toward the quorum.',
   faults: ['members', 'partition', 'kill'],
-  symptom: 'Commands are chosen by nodes that were removed, and lost with them.',
+  symptom: 'Lost writes after nodes are removed, because those nodes helped to choose them.',
   about: 'members',
 });
 

@@ -7,9 +7,9 @@ import { rank } from './elections.js';
 const bug = bugsIn('phase 1');
 
 export const PROMISE_LOWER_BALLOT = bug('promise-lower-ballot', {
-  meaning: 'Acceptors promise a ballot that is lower than one they have promised before.',
+  meaning: 'An acceptor promises a ballot even if it has already promised a higher one.',
   faults: ['partition', 'packet', 'slow'],
-  symptom: 'Two leaders get their values accepted in the same slots.',
+  symptom: 'Two leaders fill the same slots.',
   about: 'duels',
 });
 
@@ -19,9 +19,9 @@ export function mayPromise(state: ReplicaState, ballot: Ballot): boolean {
 }
 
 export const OWN_VALUE_AFTER_PREPARE = bug('own-value-after-prepare', {
-  meaning: 'A new leader proposes its own values in the open slots and ignores what the promises report as accepted.',
+  meaning: 'A new leader proposes its own values in the open slots, ignoring the accepted values reported in phase 1.',
   faults: ['kill', 'partition', 'pause'],
-  symptom: 'An acknowledged write is lost when the leader changes.',
+  symptom: 'Lost writes when the leader changes.',
 });
 
 /** A new leader proposes the values that phase 1 found in the open slots. */
@@ -30,9 +30,9 @@ export function adoptsAcceptedValues(state: ReplicaState): boolean {
 }
 
 export const LOWEST_BALLOT_WINS = bug('lowest-ballot-wins', {
-  meaning: 'A new leader takes, of the values that the promises report for a slot, the one of the lowest ballot.',
+  meaning: 'A new leader adopts the reported value with the lowest ballot instead of the highest.',
   faults: ['partition', 'kill'],
-  symptom: 'An acknowledged write is replaced by one of a leader before it.',
+  symptom: 'Older proposals replace acknowledged writes.',
 });
 
 /** Of two values reported for a slot, the one accepted in the higher ballot wins. */
@@ -44,10 +44,10 @@ export function supersedes(state: ReplicaState, ballot: Ballot, rival: Ballot): 
 
 export const PHASE1_FROM_OWN_TAIL = bug('phase1-from-own-tail', {
   meaning:
-    'A new leader asks about the slots after the last that it has accepted something in, ' +
-    'and proposes what it has in those before.',
+    'A new leader uses phase 1 only for slots after its own last accepted ' +
+    'one, and proposes its local values in earlier slots.',
   faults: ['partition', 'kill'],
-  symptom: 'Acknowledged writes are replaced by what a node that lagged behind had accepted.',
+  symptom: 'Lost writes when a lagging node is elected and replaces them with its own values.',
 });
 
 /** Reported values count in every open slot, including slots where the candidate holds a value. */
@@ -56,10 +56,10 @@ export function heedsReportFor(state: ReplicaState, slot: Slot): boolean {
 }
 
 export const NO_GAP_FILL = bug('no-gap-fill', {
-  meaning: 'A new leader leaves slots empty in which nobody has accepted anything.',
+  meaning: 'A new leader leaves gaps in the log instead of filling them with no-ops.',
   faults: ['kill', 'partition'],
   workloads: ['register', 'append', 'counter'],
-  symptom: 'Nothing is applied after the gap, for ever.',
+  symptom: 'The log stalls forever at the first gap.',
   kind: 'liveness',
   about: 'leaders',
 });

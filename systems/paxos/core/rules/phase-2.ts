@@ -7,10 +7,10 @@ const bug = bugsIn('phase 2');
 
 export const ACCEPT_BELOW_PROMISE = bug('accept-below-promise', {
   meaning:
-    'Acceptors accept values, and acknowledge heartbeats, of ballots lower than the promised one; ' +
-    'an old leader, never refused, goes on.',
+    'Acceptors accept values and heartbeats from ballots below their promise, ' +
+    'so an old leader is never rejected and keeps leading.',
   faults: ['partition', 'pause'],
-  symptom: 'Two leaders get their values accepted in the same slots: acknowledged writes are lost, nodes differ.',
+  symptom: 'Lost writes and diverging replicas, because two leaders fill the same slots.',
 });
 
 /** An acceptor refuses accepts and heartbeats of a ballot below its promise. */
@@ -24,9 +24,9 @@ export function leaderYields(state: ReplicaState): boolean {
 }
 
 export const ACCEPT_NO_PROMISE_BUMP = bug('accept-no-promise-bump', {
-  meaning: 'An acceptor that accepts in a ballot higher than it promised does not count that as a promise.',
+  meaning: 'An acceptor does not raise its promise when it accepts a value in a higher ballot.',
   faults: ['partition', 'slow'],
-  symptom: 'Two leaders get their values accepted in the same slots. Needs three ballots and a prepare that is lost.',
+  symptom: 'Two leaders fill the same slots. Requires three ballots and a lost prepare.',
   about: 'duels',
 });
 
@@ -37,10 +37,10 @@ export function acceptRaisesPromise(state: ReplicaState, ballot: Ballot): boolea
 
 export const ACK_BEFORE_CHOSEN = bug('ack-before-chosen', {
   meaning:
-    'The leader takes a value for chosen as soon as it has accepted it itself, ' +
-    'and answers the client, cut off or not.',
+    'The leader treats a value as chosen as soon as it has accepted it ' +
+    'locally, and replies to the client even when isolated.',
   faults: ['partition', 'kill'],
-  symptom: 'Writes acknowledged by an isolated leader are lost.',
+  symptom: 'Lost writes at an isolated leader.',
 });
 
 /** A value is chosen when a phase-2 quorum has accepted it. */
@@ -49,9 +49,9 @@ export function acksNeeded(state: ReplicaState): number {
 }
 
 export const COUNT_ACKS_NOT_NODES = bug('count-acks-not-nodes', {
-  meaning: 'The leader counts acknowledgements, not the nodes that they come from.',
+  meaning: 'The leader counts acknowledgments instead of distinct nodes.',
   faults: ['packet', 'partition', 'slow'],
-  symptom: 'A value that one node has accepted, and acknowledged twice, is acknowledged and lost.',
+  symptom: "Lost writes when messages are duplicated and one node's vote counts twice.",
 });
 
 /** Adds a node's bit to a tally, so that each node counts once. The bug sets the next free bit instead. */
@@ -60,9 +60,9 @@ export function tallyWith(state: ReplicaState, acks: number, bit: number): numbe
 }
 
 export const TALLY_ACROSS_BALLOTS = bug('tally-across-ballots', {
-  meaning: 'The leader counts acknowledgements of a slot whatever ballot they are for.',
+  meaning: 'The leader counts acknowledgments for a slot regardless of their ballot.',
   faults: ['pause', 'slow', 'partition'],
-  symptom: 'Acknowledged writes are lost, nodes differ.',
+  symptom: 'Lost writes and diverging replicas.',
   about: 'duels',
 });
 
@@ -75,8 +75,8 @@ export const NOOP_FLOOD = bug('noop-flood', {
   meaning: 'A leader proposes a no-op after every command.',
   faults: ['kill', 'partition', 'pause', 'slow', 'packet'],
   workloads: ['register', 'append', 'counter'],
-  symptom: 'Twice as many slots, messages and records as are needed.',
-  survives: 'A no-op changes nothing that a client can read: there is only the cost.',
+  symptom: 'Twice as many slots as needed, along with their messages and records.',
+  survives: 'No-ops cost resources, but change nothing that a client can read.',
 });
 
 /** A leader proposes the waiting commands and nothing else. */

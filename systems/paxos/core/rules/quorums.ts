@@ -5,9 +5,9 @@ import { bugsIn, hasBug } from './bug.js';
 const bug = bugsIn('quorums');
 
 export const QUORUMS_DO_NOT_INTERSECT = bug('quorums-do-not-intersect', {
-  meaning: 'Q1 + Q2 is the number of nodes, as if that were enough.',
+  meaning: 'Q1 + Q2 equals the number of nodes instead of exceeding it, so the quorums may not intersect.',
   faults: ['partition'],
-  symptom: 'A new leader does not learn of writes that were acknowledged.',
+  symptom: 'A new leader misses acknowledged writes.',
 });
 
 /** The size of a phase-1 quorum, which intersects every phase-2 quorum. */
@@ -16,9 +16,9 @@ export function phaseOneQuorum(config: CoreConfig, { voters, q1, q2 }: Membershi
 }
 
 export const WRITE_QUORUM_SHORT = bug('write-quorum-short', {
-  meaning: 'The leader takes a value for chosen when half of the nodes, rounded down, have accepted it.',
+  meaning: 'The leader treats a value as chosen once half of the nodes, rounded down, have accepted it.',
   faults: ['partition', 'kill'],
-  symptom: 'Acknowledged writes are lost when the leader changes.',
+  symptom: 'Lost writes when the leader changes.',
 });
 
 /** The size of a phase-2 quorum. */
@@ -27,9 +27,9 @@ export function phaseTwoQuorum(config: CoreConfig, { voters, q2 }: Membership): 
 }
 
 export const READ_QUORUM_SHORT = bug('read-quorum-short', {
-  meaning: 'A candidate leads when half of the nodes, rounded down, have promised.',
+  meaning: 'A candidate becomes leader once half of the nodes, rounded down, have promised.',
   faults: ['partition'],
-  symptom: 'A new leader does not learn of writes that were acknowledged, or leads beside the old one.',
+  symptom: 'A new leader misses acknowledged writes, or leads alongside the old one.',
 });
 
 /** How many nodes must promise to end phase 1, the candidate included. */

@@ -5,9 +5,9 @@ import { bugsIn, hasBug } from './bug.js';
 const bug = bugsIn('reads');
 
 export const LOCAL_READ = bug('local-read', {
-  meaning: 'Every node answers reads from its own state without asking anyone.',
+  meaning: 'Every node serves reads from its local state without contacting other nodes.',
   faults: ['partition', 'pause'],
-  symptom: 'Stale reads at followers and cut-off nodes.',
+  symptom: 'Stale reads at followers and isolated nodes.',
 });
 
 /** Only stale reads are answered without asking other nodes. */
@@ -21,10 +21,10 @@ export function localReadSlot(state: ReplicaState, request: Request): Slot {
 }
 
 export const APPLY_BEFORE_CHOSEN = bug('apply-before-chosen', {
-  meaning: 'A leader reads what it has proposed, before it is chosen.',
+  meaning: 'A leader serves reads from its own proposals before they are chosen.',
   faults: ['partition', 'pause', 'kill'],
   workloads: ['register'],
-  symptom: 'A value is read that is gone afterwards: the leader was cut off, and its proposals were never chosen.',
+  symptom: "Reads return values that later disappear, because an isolated leader's proposals are never chosen.",
 });
 
 /** A read returns the applied value of its key, never one that is only proposed. */
@@ -38,8 +38,8 @@ export function visibleValue({ config, role }: ReplicaState, key: string, applie
 
 export const LEADER_READ_UNCHECKED = bug('leader-read-unchecked', {
   meaning:
-    'A leader answers reads from its own state without making sure that it still leads, ' +
-    'and never gives up leading by itself.',
+    'A leader serves reads from its local state without confirming its ' +
+    'leadership. It also never steps down on its own.',
   faults: ['partition', 'pause'],
   symptom: 'Stale reads at a deposed leader.',
 });
@@ -50,9 +50,9 @@ export function confirmsReads(state: ReplicaState): boolean {
 }
 
 export const READ_BEFORE_BARRIER = bug('read-before-barrier', {
-  meaning: 'A new leader answers reads by read-index or lease before it knows all that its predecessors had chosen.',
+  meaning: 'A new leader serves read-index and lease reads before it has learned all previously chosen values.',
   faults: ['kill', 'partition', 'pause'],
-  symptom: 'Stale reads at a leader that has just been elected.',
+  symptom: 'Stale reads at a newly elected leader.',
 });
 
 /** A leader knows everything chosen in earlier ballots once its barrier is chosen. */
@@ -62,8 +62,8 @@ export function knowsAllChosen(state: ReplicaState, leader: Leader): boolean {
 
 export const READ_INDEX_OLD_ACKS = bug('read-index-old-acks', {
   meaning:
-    'Read-index counts acknowledgements of heartbeats that were sent before the read came; ' +
-    'and the leader never gives up by itself.',
+    'Read-index counts acknowledgments of heartbeats sent before the read ' +
+    'arrived. The leader also never steps down on its own.',
   faults: ['partition', 'pause'],
   symptom: 'Stale reads at a deposed leader.',
 });
@@ -74,7 +74,7 @@ export function confirmingNonce(state: ReplicaState, leader: Leader): number {
 }
 
 export const READ_INDEX_NO_APPLY_WAIT = bug('read-index-no-apply-wait', {
-  meaning: 'A follower that has been told up to where it must read does not wait until it has applied that.',
+  meaning: 'A follower serves a read without waiting until it has applied the read index.',
   faults: ['partition', 'slow', 'pause'],
   symptom: 'Stale reads at followers.',
 });
@@ -85,9 +85,9 @@ export function followerReadSlot(state: ReplicaState, index: Slot): Slot {
 }
 
 export const QUORUM_READ_SHORT = bug('quorum-read-short', {
-  meaning: 'A quorum read asks no other acceptor than its own.',
+  meaning: 'A quorum read consults only the local acceptor.',
   faults: ['partition', 'pause', 'slow'],
-  symptom: 'Stale reads at nodes that lag behind.',
+  symptom: 'Stale reads at lagging nodes.',
 });
 
 /** A quorum read needs answers from enough acceptors to intersect every phase-2 quorum. */
@@ -96,9 +96,9 @@ export function pollAnswersNeeded(state: ReplicaState): number {
 }
 
 export const QUORUM_READ_NO_RINSE = bug('quorum-read-no-rinse', {
-  meaning: 'A quorum read does not wait until what the acceptors named is chosen and applied.',
+  meaning: 'A quorum read does not wait for the highest reported slot to be chosen and applied.',
   faults: ['partition', 'pause', 'slow'],
-  symptom: 'Stale reads at nodes that lag behind.',
+  symptom: 'Stale reads at lagging nodes.',
 });
 
 /** A quorum read waits until the highest slot that an acceptor named is applied. */

@@ -6,10 +6,10 @@ import { bugsIn, hasBug } from './bug.js';
 const bug = bugsIn('sessions');
 
 export const DEDUPE_LEADER_MEMORY = bug('dedupe-leader-memory', {
-  meaning: 'Only the leader remembers what commands it has executed, and only those of its own time.',
+  meaning: 'Only the leader remembers executed commands, and only those from its own term.',
   faults: ['partition', 'pause', 'kill'],
   workloads: ['append', 'counter', 'register'],
-  symptom: 'A retry at the next leader is executed again.',
+  symptom: 'Retries execute twice after a leader change.',
 });
 
 /** Replies are stored in the replicated state machine, where the next leader finds them. */
@@ -18,16 +18,16 @@ export function replicatesReplies(config: CoreConfig): boolean {
 }
 
 export const NO_DEDUPE = bug('no-dedupe', {
-  meaning: 'A retry of a command that was applied before is executed again.',
+  meaning: 'Retries are not deduplicated, so a command that was already applied executes again.',
   faults: ['partition', 'pause', 'kill'],
   workloads: ['append', 'counter', 'register'],
-  symptom: 'An element is appended twice, a counter counts twice, a cas that took effect is reported as failed.',
+  symptom: 'Retried appends and increments apply twice, and a successful cas is reported as failed.',
 });
 
 export const DEDUPE_WRONG_REPLY = bug('dedupe-wrong-reply', {
-  meaning: 'A retry is not executed again, but answered by what its execution would say now.',
+  meaning: 'A retry is not executed again, but its reply is computed from the current state instead of being stored.',
   faults: ['partition', 'pause', 'kill'],
-  symptom: 'A cas that took effect is reported as failed.',
+  symptom: 'A successful cas is reported as failed.',
 });
 
 /** A retry gets the reply of the first execution. */
@@ -39,7 +39,7 @@ export function dedupeMode(config: CoreConfig): DedupeMode {
 export const PREEMPTED_MEANS_FAILED = bugsIn('replies')('preempted-means-failed', {
   meaning: 'A leader that steps down reports its proposals in flight as failed, although a successor may choose them.',
   faults: ['pause', 'partition', 'kill'],
-  symptom: 'A write that was reported as failed is read afterwards.',
+  symptom: 'A write reported as failed is later read.',
 });
 
 /**

@@ -5,14 +5,10 @@ import { bugsIn, hasBug } from './bug.js';
 const bug = bugsIn('snapshots');
 
 export const PROMISE_OMITS_COMPACTED = bug('promise-omits-compacted', {
-  meaning:
-    'A promise does not say up to where the log is chosen, only what is accepted in the slots that are kept: ' +
-    'compacted slots look empty.',
+  meaning: 'A promise reports only retained slots and omits the commit index, so compacted slots look empty.',
   faults: ['partition', 'kill', 'pause'],
   workloads: ['register', 'append', 'counter'],
-  symptom:
-    'A node that lagged behind becomes leader, fills slots that were chosen with no-ops, ' +
-    'and lacks acknowledged writes.',
+  symptom: 'Lost writes when a lagging node is elected and fills chosen slots with no-ops.',
   setting: { snapshotEvery: 25 },
 });
 
@@ -22,12 +18,12 @@ export function reportedChosenPrefix(state: ReplicaState): Slot {
 }
 
 export const DEDUPE_NOT_IN_SNAPSHOT = bug('dedupe-not-in-snapshot', {
-  meaning: 'A snapshot holds the sessions, but not the replies that they were given.',
+  meaning: 'A snapshot includes the sessions, but not their stored replies.',
   faults: ['kill', 'partition', 'pause'],
   workloads: ['append', 'counter', 'register'],
   symptom:
-    'A retry is executed again by a node that has started from a snapshot or installed one: ' +
-    'appended twice, and nodes differ.',
+    'Retries execute twice after a snapshot is loaded or installed, so ' +
+    'appends are duplicated and replicas diverge.',
   setting: { snapshotEvery: 25 },
 });
 
@@ -38,11 +34,11 @@ export function snapshotsReplies(state: ReplicaState): boolean {
 
 export const SNAPSHOT_OFF_BY_ONE = bug('snapshot-off-by-one', {
   meaning:
-    'A snapshot is taken between advancing the applied index and executing the command: ' +
-    'it is labelled with a slot that it does not hold.',
+    'A snapshot is taken after the applied index advances but before the command ' +
+    'executes, so it claims a slot that it does not include.',
   faults: ['kill', 'partition', 'pause'],
   workloads: ['append', 'counter', 'register'],
-  symptom: 'A node that has started from a snapshot, or installed one, lacks one command.',
+  symptom: 'One command is missing after a snapshot is loaded or installed.',
   setting: { snapshotEvery: 25 },
 });
 
@@ -52,12 +48,10 @@ export function snapshotsAfterExecuting(state: ReplicaState): boolean {
 }
 
 export const INSTALL_OLDER_SNAPSHOT = bug('install-older-snapshot', {
-  meaning:
-    'A snapshot that arrives late is taken although more has been applied meanwhile; ' +
-    'what came after it is not executed again.',
+  meaning: 'A node installs a delayed snapshot that is older than its state, and does not reapply the later commands.',
   faults: ['partition', 'packet', 'slow', 'pause'],
   workloads: ['append', 'counter', 'register'],
-  symptom: 'The state of a node goes back; reads there lack acknowledged writes, for good.',
+  symptom: "A node's state rolls back, and its reads permanently miss acknowledged writes.",
   about: 'leaders',
   setting: { snapshotEvery: 25 },
 });
@@ -68,11 +62,9 @@ export function ignoresLateSnapshots(state: ReplicaState): boolean {
 }
 
 export const INSTALL_RESETS_ACCEPTOR = bug('install-resets-acceptor', {
-  meaning: 'Installing a snapshot clears the promise, and what is accepted in later slots.',
+  meaning: 'Installing a snapshot clears the promise and the values accepted in later slots.',
   faults: ['partition', 'pause', 'packet'],
-  symptom:
-    'An acceptor accepts below what it promised, and has forgotten what it acknowledged: ' +
-    'acknowledged writes are lost.',
+  symptom: 'Lost writes after a snapshot is installed, because the acceptor breaks its promise and forgets its votes.',
   about: 'duels',
   setting: { snapshotEvery: 25 },
 });

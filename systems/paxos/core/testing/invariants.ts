@@ -221,7 +221,7 @@ export class InvariantChecker implements SimObserver {
   #tell(node: NodeId, acceptor: Acceptor, ballot: Ballot): void {
     this.#check(
       compareBallots(ballot, acceptor.durable) <= 0,
-      `I7: node ${node} told of promise ${ballotText(ballot)} before it was durable`,
+      `I7: node ${node} sent promise ${ballotText(ballot)} before it was durable`,
     );
     if (compareBallots(ballot, acceptor.told) > 0) acceptor.told = ballot;
   }
@@ -230,7 +230,7 @@ export class InvariantChecker implements SimObserver {
     const durable = this.#votes.get(slot)?.get(ballotText(ballot))?.nodes.has(node) === true;
     this.#check(
       durable,
-      `I7: ${where} of node ${node} tells of slot ${slot}, ballot ${ballotText(ballot)} before it was durable`,
+      `I7: ${where} of node ${node} reports slot ${slot}, ballot ${ballotText(ballot)} before it was durable`,
     );
   }
 
@@ -295,7 +295,7 @@ export class InvariantChecker implements SimObserver {
         `I8: node ${node} applied ${value} in slot ${slot}, chosen is ${this.#chosenText.get(slot)}`,
       );
     }
-    this.#check(state.applied >= acceptor.applied, `I8: node ${node} took back what it had applied`);
+    this.#check(state.applied >= acceptor.applied, `I8: node ${node} rolled back its applied index`);
     acceptor.applied = state.applied;
   }
 

@@ -289,7 +289,7 @@ export class SimCluster {
         const needsFlush = wantsFlush(state);
         const did = this.#step(node, state, { ...event, now: this.#nowAt(node) });
         if (idle && did && !needsFlush)
-          throw new Error(`node ${node.id} had something to do at a tick, and said that it would be idle`);
+          throw new Error(`node ${node.id} had work at a tick although it claimed to be idle`);
       }
       const needsFlush = wantsFlush(state);
       const did = this.#step(node, state, { kind: 'flush', now: this.#nowAt(node) });

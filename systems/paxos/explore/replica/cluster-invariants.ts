@@ -84,9 +84,9 @@ export class ClusterInvariants {
       if (fact.kind !== 'acknowledged' && fact.kind !== 'refused') continue;
       const isChosen = commands.has(Math.ceil(fact.request / (1 + retries)));
       if (fact.kind === 'acknowledged' && !isChosen)
-        return `Acknowledged: request ${fact.request} is acknowledged, and not chosen`;
+        return `Acknowledged: request ${fact.request} is acknowledged but not chosen`;
       if (fact.kind === 'refused' && isChosen && retries === 0)
-        return `Refused: request ${fact.request} was said never to take effect, and is chosen`;
+        return `Refused: request ${fact.request} was reported as failed but is chosen`;
     }
     return undefined;
   }
@@ -148,7 +148,7 @@ export function count(votes: readonly Extract<Fact, { kind: 'vote' }>[], q2: num
   for (const { slot, ballot, values } of tallies) {
     if (values.size > 1) {
       const rivals = [...values.values()].map(({ command }) => commandText(command)).join(' and ');
-      ballotTwice ??= `One value a ballot: ${rivals} are accepted in slot ${slot}, ballot ${ballotText(ballot)}`;
+      ballotTwice ??= `One value per ballot: ${rivals} are accepted in slot ${slot}, ballot ${ballotText(ballot)}`;
     }
     for (const { command, nodes } of values.values()) {
       if (nodes.size < q2) continue;

@@ -67,7 +67,7 @@ export function factText(fact: Fact): string | undefined {
     case 'acknowledged':
       return `request ${fact.request} is acknowledged`;
     case 'refused':
-      return `request ${fact.request} is refused: it never takes effect`;
+      return `request ${fact.request} is reported as failed`;
     default:
       return undefined;
   }

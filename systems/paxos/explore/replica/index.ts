@@ -7,28 +7,28 @@ import { configOf, REPLICA_BUGS } from './scope.js';
 export const replicaExploration: Exploration = {
   name: 'core',
   description:
-    'The replica core of the bundled service itself, step by step: elections, phase 1 and 2, ' +
-    'crashes and starts from the disk. Messages may be lost, repeated and reordered; time stands still. Checked: ' +
-    'agreement, promises and their durability, what is applied, what clients are told.',
+    'The actual replica code of the bundled service, covering elections, both phases, crashes and ' +
+    'recovery. Messages can be lost, duplicated and reordered, and time does not advance. Checks ' +
+    'agreement, promises and their durability, applied commands, and client replies.',
   numbers: {
-    nodes: { help: 'number of nodes', min: 1, max: 5, defaultText: '3, or what the bug needs' },
-    proposers: { help: 'nodes that stand for election', min: 1, max: 5, defaultText: '2' },
-    elections: { help: 'elections begun, by all together', min: 1, max: 6, defaultText: '2, or what the bug needs' },
-    commands: { help: 'commands of clients', min: 0, max: 4, defaultText: '1, or what the bug needs' },
+    nodes: { help: 'number of nodes', min: 1, max: 5, defaultText: '3, or as the bug requires' },
+    proposers: { help: 'number of nodes that can campaign', min: 1, max: 5, defaultText: '2' },
+    elections: { help: 'total number of elections', min: 1, max: 6, defaultText: '2, or as the bug requires' },
+    commands: { help: 'number of client commands', min: 0, max: 4, defaultText: '1, or as the bug requires' },
     retries: {
-      help: 'how often clients ask again for each command, in a session',
+      help: 'number of retries per command, within a session',
       min: 0,
       max: 3,
-      defaultText: '0, or what the bug needs',
+      defaultText: '0, or as the bug requires',
     },
-    crashes: { help: 'crashes, of all nodes together', min: 0, max: 4, defaultText: '0, or what the bug needs' },
-    q1: { help: 'size of the quorums of phase 1', min: 1, max: 5, defaultText: 'a majority' },
-    q2: { help: 'size of the quorums of phase 2', min: 1, max: 5, defaultText: 'a majority' },
+    crashes: { help: 'total number of crashes', min: 0, max: 4, defaultText: '0, or as the bug requires' },
+    q1: { help: 'phase-1 quorum size', min: 1, max: 5, defaultText: 'a majority' },
+    q2: { help: 'phase-2 quorum size', min: 1, max: 5, defaultText: 'a majority' },
   },
   switches: {
-    once: 'every message arrives once at most',
-    heartbeats: 'heartbeats of new leaders may arrive; else they are all lost',
-    outcomesOnly: 'checks only what clients could notice, not how acceptors keep their promises',
+    once: 'deliver each message at most once',
+    heartbeats: 'deliver the heartbeats of new leaders instead of dropping them',
+    outcomesOnly: 'check only client-visible outcomes, and skip the acceptor invariants',
   },
   bugs: REPLICA_BUGS,
   begin({ numbers, switches, bug }) {
@@ -52,7 +52,7 @@ export const replicaExploration: Exploration = {
     const whole = { ...scope, ...(bug === undefined ? {} : { bug }) };
     const problem = configProblem(configOf(whole, 1, 1));
     if (problem !== undefined)
-      throw new FaultlineError('bad-option', problem, { kind: 'usage', hint: 'Give other --nodes, --q1 or --q2.' });
+      throw new FaultlineError('bad-option', problem, { kind: 'usage', hint: 'Change --nodes, --q1 or --q2.' });
     const model = replicaModel(whole);
     return { scope, run: (limits, surroundings) => explore(model, limits, surroundings) };
   },

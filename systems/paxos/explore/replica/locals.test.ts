@@ -63,8 +63,8 @@ function walk(draws: readonly number[], scope: ReplicaScope = SCOPE): Walk {
 
 const draws = fc.array(fc.nat(1 << 20), { minLength: 5, maxLength: 60 });
 
-describe("a rebuilt replica", () => {
-  it("matches the original in its serialization and in later effects", () => {
+describe('a rebuilt replica', () => {
+  it('matches the original in its serialization and in later effects', () => {
     fc.assert(
       fc.property(draws, fc.nat(1 << 20), (path, last) => {
         const { locals, facts, nodes } = walk(path);
@@ -89,7 +89,7 @@ describe("a rebuilt replica", () => {
     );
   });
 
-  it("behaves the same for the same serialization, however it was reached", () => {
+  it('behaves the same for the same serialization, however it was reached', () => {
     fc.assert(
       fc.property(draws, fc.array(fc.nat(1 << 20), { minLength: 1, maxLength: 6 }), (path, next) => {
         const { locals, facts, met } = walk(path);
@@ -127,8 +127,8 @@ describe("a rebuilt replica", () => {
   });
 });
 
-describe("spent messages", () => {
-  it("never affect the node, except by revealing rounds", () => {
+describe('spent messages', () => {
+  it('never affect the node, except by revealing rounds', () => {
     let looked = 0;
     fc.assert(
       fc.property(draws, (path) => {
@@ -178,7 +178,7 @@ describe("spent messages", () => {
   });
 });
 
-describe("a compacted disk", () => {
+describe('a compacted disk', () => {
   const ballot = fc.record(
     { round: fc.integer({ min: 1, max: 4 }), node: fc.integer({ min: 1, max: 3 }) },
     { noNullPrototype: true },
@@ -196,7 +196,7 @@ describe("a compacted disk", () => {
   );
 
   it.each([undefined, 'forget-promise', 'forget-accepted', 'ballot-reuse-after-restart'])(
-    "recovers to the same state as the original (bug: %s)",
+    'recovers to the same state as the original (bug: %s)',
     (bug) => {
       fc.assert(
         fc.property(fc.array(record, { maxLength: 12 }), (records) => {
@@ -211,16 +211,16 @@ describe("a compacted disk", () => {
   );
 });
 
-describe("serializing a replica", () => {
-  it("fails for unsupported objects", () => {
+describe('serializing a replica', () => {
+  it('fails for unsupported objects', () => {
     const replica = createReplica(configOf(SCOPE, 1, 1), { records: [] }, 0);
     Object.assign(replica, { later: new Date(0) });
     expect(() => replicaText(replica)).toThrow(/holds a Date, which the explorer cannot read/);
   });
 
-  it("fails while a write is in progress", () => {
+  it('fails while a write is in progress', () => {
     const replica = createReplica(configOf(SCOPE, 1, 1), { records: [] }, 0);
     replica.out.record({ type: 'chosen', upTo: 0 });
-    expect(() => replicaText(replica)).toThrow(/a write under way/);
+    expect(() => replicaText(replica)).toThrow(/a write in progress/);
   });
 });

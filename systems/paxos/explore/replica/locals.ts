@@ -99,7 +99,7 @@ export class Locals {
     } catch (error) {
       return [
         {
-          to: this.#down(node, life, local.disk, `Assertion of the core: ${(error as Error).message}`),
+          to: this.#down(node, life, local.disk, `Core assertion failed: ${(error as Error).message}`),
           facts: [],
           crashedAfter: undefined,
         },
@@ -152,7 +152,7 @@ export class Locals {
     const replica = createReplica(configOf(this.scope, node, life), { records }, 0);
     const forgot =
       compareBallots(replica.promised, highestBallot(records)) < 0
-        ? `Promises: node ${node} has forgotten at its start what it had promised`
+        ? `Promises: node ${node} forgot its promise when it restarted`
         : undefined;
     return this.#up(node, life, { records, inputs: [] }, records, replica, this.#internal(forgot));
   }

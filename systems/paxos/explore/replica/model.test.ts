@@ -18,7 +18,7 @@ function run({ numbers = {}, switches = [], bug }: Options): ExploreResult {
   return exploreToEnd(begun.run({ maxStates: 500_000 }, { now: () => 0, memoryBytes: () => 0 }));
 }
 
-describe("the correct core", () => {
+describe('the correct core', () => {
   it.each<[Readonly<Record<string, number>>, readonly string[], readonly number[]]>([
     [{ elections: 1 }, [], [777, 6165, 16]],
     [{ elections: 2, commands: 0 }, [], [1420, 12_756, 18]],
@@ -60,7 +60,7 @@ const SHORTEST: Readonly<Record<string, number>> = {
 
 describe('a bug of the core', () => {
   it.each(REPLICA_BUGS.map(({ name }) => name).filter((name) => name in SHORTEST))(
-    "%s is visible to clients after exactly the expected number of steps",
+    '%s is visible to clients after exactly the expected number of steps',
     (bug) => {
       const { outcome, counterexample } = run({ bug, switches: ['outcomesOnly'] });
       expect([outcome, counterexample?.steps.length]).toEqual(['violated', SHORTEST[bug]]);
@@ -68,21 +68,21 @@ describe('a bug of the core', () => {
   );
 
   it.each([
-    ['forget-promise', /^Promises: node \d has forgotten at its start/],
+    ['forget-promise', /^Promises: node \d forgot its promise when it restarted/],
     ['promise-lower-ballot', /^Promises: node \d lowers its promise/],
-    ['accept-no-promise-bump', /^Promises: node \d has accepted in \S+ and promised/],
-    ['ack-before-fsync', /^Durability: node \d tells of ballot/],
-    ['ballot-reuse-after-restart', /^(One value a ballot|Promises)/],
+    ['accept-no-promise-bump', /^Promises: node \d accepted in \S+ but promised only/],
+    ['ack-before-fsync', /^Durability: node \d sends ballot/],
+    ['ballot-reuse-after-restart', /^(One value per ballot|Promises)/],
   ])('%s shows earlier in the acceptors', (bug, violated) => {
     const { outcome, counterexample } = run({ bug });
     expect([outcome, counterexample?.violated]).toEqual(['violated', expect.stringMatching(violated)]);
     expect(counterexample?.steps.length).toBeLessThanOrEqual(SHORTEST[bug] ?? Infinity);
   });
 
-  it("is reported with a readable trace", () => {
+  it('is reported with a readable trace', () => {
     const { counterexample } = run({ bug: 'own-value-after-prepare', switches: ['outcomesOnly'] });
     const text = counterexample?.steps.map(({ label, changes }) => [label, ...changes].join('\n')).join('\n') ?? '';
-    expect(text).toMatch(/node 1 stands for election/);
+    expect(text).toMatch(/node 1 starts an election/);
     expect(text).toMatch(
       new RegExp(
         /node 2 receives from node 1: prepare 1\.1 from slot 1\nnode 2: follower, /.source +
@@ -94,8 +94,8 @@ describe('a bug of the core', () => {
   });
 });
 
-describe("an invalid scope", () => {
-  it("is rejected with a hint", () => {
+describe('an invalid scope', () => {
+  it('is rejected with a hint', () => {
     expect(() => run({ numbers: { q1: 1, q2: 1 } })).toThrow(/q1 \+ q2 is 2; it must be more than 3/);
   });
 });

@@ -112,13 +112,13 @@ class ReplicaModel implements Model<ClusterState> {
     if (local.start === undefined)
       return emit(
         this.#settle(replaced(state, node - 1, this.#locals.restart(number))),
-        `node ${node} starts again from its disk`,
+        `node ${node} restarts from its disk`,
       );
     if (node <= proposers && local.stands && (state[this.#elections] as number) < elections) {
       const begun = replaced(state, this.#elections, (state[this.#elections] as number) + 1);
       this.#take(
         begun,
-        { node, name: -1, input: () => ({ kind: 'stand' }), label: `node ${node} stands for election`, makes: -1 },
+        { node, name: -1, input: () => ({ kind: 'stand' }), label: `node ${node} starts an election`, makes: -1 },
         emit,
       );
     }
@@ -187,7 +187,7 @@ class ReplicaModel implements Model<ClusterState> {
       if (makes >= 0) addNumbers(next, this.#first, [makes]);
       this.#settle(next);
       if (crashedAfter === undefined) emit(next, label);
-      else emit(this.#crashed(next), `${label}; it crashes when ${crashedAfter} of its records are on its disk`);
+      else emit(this.#crashed(next), `${label}; it crashes after writing ${crashedAfter} of its records`);
     }
   }
 

@@ -39,7 +39,10 @@ export function brokenByNode(state: ReplicaState): Wrong {
   for (let slot = 1; slot <= applied; slot++) {
     const entry = log.get(slot);
     if (entry === undefined)
-      return { outcome: `Applied: node ${self} has applied slot ${slot} and does not hold it`, internal: undefined };
+      return {
+        outcome: `Applied: node ${self} has applied slot ${slot}, which is not in its log`,
+        internal: undefined,
+      };
     applyCommand(reference, slot, entry.command);
     const number = commandNumber(entry.command);
     if (number === undefined) continue;
@@ -48,14 +51,14 @@ export function brokenByNode(state: ReplicaState): Wrong {
     done.add(number);
   }
   if (machineText(machine) !== machineText(reference))
-    outcome ??= `Exactly once: the state of node ${self} is not what the commands that it has applied make of it`;
+    outcome ??= `Exactly once: the state of node ${self} does not match the commands it has applied`;
   const above = log.acceptedFrom(log.first).find(({ ballot }) => compareBallots(ballot, promised) > 0);
   return {
     outcome,
     internal:
       above === undefined
         ? undefined
-        : `Promises: node ${self} has accepted in ${ballotText(above.ballot)} and promised ${ballotText(promised)}`,
+        : `Promises: node ${self} accepted in ${ballotText(above.ballot)} but promised only ${ballotText(promised)}`,
   };
 }
 
@@ -67,8 +70,8 @@ export function brokenByStage(node: NodeId, disk: readonly WalRecord[], stages: 
       const announced = effect.kind === 'send' ? announcedBallot(node, effect.message) : undefined;
       if (announced !== undefined && compareBallots(announced, highestBallot(records)) > 0)
         return (
-          `Durability: node ${node} tells of ballot ${ballotText(announced)} ` +
-          `(${effect.kind === 'send' ? effect.message.type : ''}) before it is on its disk`
+          `Durability: node ${node} sends ballot ${ballotText(announced)} ` +
+          `(${effect.kind === 'send' ? effect.message.type : ''}) before it is durable`
         );
     }
     records = [...records, ...stage.records];

@@ -70,6 +70,6 @@ function plain(value: unknown): unknown {
 }
 
 function settled(out: Outbox): null {
-  if (out.hasRecords || out.durableLsn !== out.newestLsn) throw new Error('a turn has ended with a write under way');
+  if (out.hasRecords || out.durableLsn !== out.newestLsn) throw new Error('a turn ended with a write in progress');
   return null;
 }

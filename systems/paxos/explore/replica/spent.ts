@@ -5,7 +5,7 @@ import type { Local } from './locals.js';
 import type { ReplicaScope } from './scope.js';
 
 /** Bugs with which a node may reuse a ballot, or count replies from another one. */
-const HEEDFUL: ReadonlySet<string | undefined> = new Set([
+const STALE_REPLY_BUGS: ReadonlySet<string | undefined> = new Set([
   'ballot-reuse-after-restart',
   'tally-across-ballots',
   'count-acks-not-nodes',
@@ -55,7 +55,7 @@ export class SpentMessages {
     scope: ReplicaScope,
     readonly facts: Facts,
   ) {
-    this.#isOff = HEEDFUL.has(scope.bug) || scope.keepSpent === true;
+    this.#isOff = STALE_REPLY_BUGS.has(scope.bug) || scope.keepSpent === true;
   }
 
   /** Removes a node's spent messages, in place, from the set that starts at word `first`. */

@@ -28,7 +28,7 @@ export function messageText(message: Message): string {
       return `promise ${ballotText(message.ballot)}, chosen up to ${message.chosenUpTo}, accepted ${accepted}`;
     }
     case 'nack':
-      return `no to ${ballotText(message.ballot)}: promised ${ballotText(message.promised)}`;
+      return `nack ${ballotText(message.ballot)}, promised ${ballotText(message.promised)}`;
     case 'accept': {
       const slots = message.commands.map((command, i) => slotText(message.slot + i, command));
       return `accept in ${ballotText(message.ballot)}: ${slots.join(', ')}; chosen up to ${message.commit}`;
@@ -40,15 +40,15 @@ export function messageText(message: Message): string {
     case 'heartbeat':
       return `heartbeat ${ballotText(message.ballot)}, chosen up to ${message.commit}`;
     case 'fetch':
-      return `what is chosen from slot ${message.from} on?`;
+      return `fetch chosen values from slot ${message.from}`;
     case 'learn': {
       const commands = message.values.map(({ command }) => commandText(command));
       return `chosen from slot ${message.from} on: ${commands.join(', ') || 'nothing more'}`;
     }
     case 'forward':
-      return `a client's request, for the leader of ${ballotText(message.ballot)}`;
+      return `forwarded request for the leader of ${ballotText(message.ballot)}`;
     case 'forward-reply':
-      return `the answer to a request that was passed on: ${message.reply.ok ? 'ok' : message.reply.code}`;
+      return `reply to a forwarded request: ${message.reply.ok ? 'ok' : message.reply.code}`;
     default:
       return message.type;
   }

@@ -6,18 +6,18 @@ import { SYNOD_MUTANTS, type SynodMutant, type SynodScope } from './scope.js';
 export const synodExploration: Exploration = {
   name: 'single-decree',
   description:
-    'Paxos for one value as Lamport specifies it (Paxos.tla), with messages that may be lost, ' +
-    'repeated and reordered. Checked: at most one value is chosen.',
+    "Single-decree Paxos as specified in Lamport's Paxos.tla. Messages can be lost, " +
+    'duplicated and reordered. Checks that at most one value is chosen.',
   numbers: {
     acceptors: { help: 'number of acceptors', min: 1, max: 8, defaultText: '3' },
     values: { help: 'number of values', min: 1, max: 15, defaultText: '2' },
-    ballots: { help: 'number of ballots', min: 1, max: 8, defaultText: '2, or what the bug needs' },
-    q1: { help: 'size of the quorums of phase 1', min: 1, max: 8, defaultText: 'a majority' },
-    q2: { help: 'size of the quorums of phase 2', min: 1, max: 8, defaultText: 'a majority' },
+    ballots: { help: 'number of ballots', min: 1, max: 8, defaultText: '2, or as the bug requires' },
+    q1: { help: 'phase-1 quorum size', min: 1, max: 8, defaultText: 'a majority' },
+    q2: { help: 'phase-2 quorum size', min: 1, max: 8, defaultText: 'a majority' },
   },
   switches: {
-    ownValues: 'there are as many proposers as values; ballot b belongs to proposer b mod n, which has one value',
-    symmetry: 'states that differ only by the names of acceptors and values count as one',
+    ownValues: 'use one proposer for each of the n values, and assign ballot b to proposer b mod n',
+    symmetry: 'merge states that differ only in the names of acceptors and values',
   },
   bugs: SYNOD_MUTANTS,
   begin({ numbers, switches, bug }) {

@@ -48,7 +48,7 @@ export function labelsOf(scope: SynodScope): Labels {
     ),
     forget: times(
       acceptors,
-      (acceptor) => `${acceptorName(acceptor)} crashes and starts again (${scope.mutant ?? 'nothing is lost'})`,
+      (acceptor) => `${acceptorName(acceptor)} crashes and restarts (${scope.mutant ?? 'nothing is lost'})`,
     ),
   };
 }

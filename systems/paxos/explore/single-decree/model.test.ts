@@ -34,7 +34,7 @@ describe("the states of Lamport's Paxos.tla, counted as TLC counts them", () => 
   it.each<[number, readonly number[]]>([
     [2, [443, 2697, 17]],
     [3, [17_153, 127_002, 25]],
-  ])("%i ballots, with symmetric acceptors and values", (ballots, golden) => {
+  ])('%i ballots, with symmetric acceptors and values', (ballots, golden) => {
     expect(counts({ ballots }, true)).toEqual(['complete', ...golden]);
   });
 });
@@ -44,7 +44,7 @@ describe('flexible quorums', () => {
     [3, 3, 1],
     [4, 3, 2],
     [5, 4, 2],
-  ])("%i acceptors: quorums of %i and %i intersect", (acceptors, q1, q2) => {
+  ])('%i acceptors: quorums of %i and %i intersect', (acceptors, q1, q2) => {
     expect(run({ acceptors, q1, q2, owned: true }).outcome).toBe('complete');
   });
 
@@ -52,7 +52,7 @@ describe('flexible quorums', () => {
     [3, 2, 1, 10],
     [3, 1, 2, 10],
     [4, 2, 2, 12],
-  ])("%i acceptors: quorums of %i and %i can be disjoint, which fails after %i steps", (acceptors, q1, q2, steps) => {
+  ])('%i acceptors: quorums of %i and %i can be disjoint, which fails after %i steps', (acceptors, q1, q2, steps) => {
     const { outcome, counterexample } = run({ acceptors, q1, q2, owned: true });
     expect([outcome, counterexample?.steps.length]).toEqual(['violated', steps]);
   });
@@ -73,9 +73,9 @@ const SHORTEST: Readonly<Record<SynodMutant, number>> = {
   'lowest-ballot': 17,
 };
 
-describe("dropping a protocol rule", () => {
+describe('dropping a protocol rule', () => {
   it.each(SYNOD_MUTANTS)(
-    "$name is found with $ballots ballots, with a shortest counterexample",
+    '$name is found with $ballots ballots, with a shortest counterexample',
     ({ name: mutant, ballots }) => {
       const { outcome, counterexample } = run({ owned: true, ballots, mutant });
       expect([outcome, counterexample?.steps.length]).toEqual(['violated', SHORTEST[mutant]]);
@@ -83,7 +83,7 @@ describe("dropping a protocol rule", () => {
     },
   );
 
-  it("bugs that need three ballots are safe with two", () => {
+  it('bugs that need three ballots are safe with two', () => {
     const needy = SYNOD_MUTANTS.filter(({ ballots }) => ballots === 3);
     expect(needy.map(({ name: mutant }) => run({ owned: true, mutant }).outcome)).toEqual([
       'complete',
@@ -93,7 +93,7 @@ describe("dropping a protocol rule", () => {
     expect(run({ owned: true, mutant: 'accept-no-promise-bump' }).distinct).toBe(4189);
   });
 
-  it("symmetry reduction finds an equally short, valid counterexample", () => {
+  it('symmetry reduction finds an equally short, valid counterexample', () => {
     const { counterexample } = run({ owned: true, mutant: 'own-value' }, true);
     expect(counterexample?.steps).toHaveLength(12);
     expect(counterexample?.steps.at(-1)?.changes.join()).toMatch(/is chosen in ballot/);
@@ -101,7 +101,7 @@ describe("dropping a protocol rule", () => {
 });
 
 describe('a counterexample', () => {
-  it("shows each message and state change", () => {
+  it('shows each message and state change', () => {
     const { counterexample } = run({ owned: true, q1: 1 });
     const text = counterexample?.steps.map(({ label, changes }) => [label, ...changes].join('; ')) ?? [];
     expect(text).toContain('p1 -> all acceptors: prepare ballot 0 (1a)');
@@ -121,7 +121,7 @@ describe('a scope that does not fit', () => {
     [{ ballots: 9 }, /9 ballots/],
     [{ values: 16 }, /2 ballots with 16 values/],
     [{ q2: 4 }, /quorum of 4/],
-  ])("%j is rejected", (scope, message) => {
+  ])('%j is rejected', (scope, message) => {
     expect(() => synodModel({ ...SMALL, ...scope })).toThrow(message);
   });
 });

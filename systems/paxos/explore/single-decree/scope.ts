@@ -2,38 +2,38 @@ import { FaultlineError } from '../../../../src/index.js';
 
 /** Each mutant drops one rule of single-decree Paxos. `ballots` is the number of ballots needed to expose it. */
 export const SYNOD_MUTANTS = [
-  { name: 'own-value', ballots: 2, meaning: 'A proposer proposes its own value whatever the promises report.' },
+  { name: 'own-value', ballots: 2, meaning: 'A proposer ignores reported values and proposes its own.' },
   {
     name: 'any-value',
     ballots: 3,
-    meaning: 'A proposer takes the value of any promise that reports one, not that of the highest ballot.',
+    meaning: 'A proposer adopts any reported value instead of the one with the highest ballot.',
   },
-  { name: 'lowest-ballot', ballots: 3, meaning: 'A proposer takes the value that was accepted in the lowest ballot.' },
+  { name: 'lowest-ballot', ballots: 3, meaning: 'A proposer adopts the reported value with the lowest ballot.' },
   {
     name: 'two-values-per-ballot',
     ballots: 2,
-    meaning: 'A proposer does not remember that it has proposed in its ballot, and proposes again on other promises.',
+    meaning: 'A proposer forgets that it has proposed in its ballot, and proposes again based on other promises.',
   },
-  { name: 'promise-lower', ballots: 2, meaning: 'An acceptor promises ballots lower than what it has promised.' },
+  { name: 'promise-lower', ballots: 2, meaning: 'An acceptor promises ballots below its current promise.' },
   {
     name: 'accept-below-promise',
     ballots: 2,
-    meaning: 'An acceptor accepts in ballots lower than what it has promised.',
+    meaning: 'An acceptor accepts values in ballots below its promise.',
   },
-  { name: 'accept-no-promise-bump', ballots: 3, meaning: 'An acceptor that accepts does not count that as a promise.' },
+  { name: 'accept-no-promise-bump', ballots: 3, meaning: 'An acceptor does not raise its promise when it accepts.' },
   {
     name: 'forget-promise',
     ballots: 2,
-    meaning: 'An acceptor may lose its promise: it was not on the disk when it crashed.',
+    meaning: 'An acceptor can lose its promise in a crash, because it was not on disk.',
   },
-  { name: 'forget-accepted', ballots: 2, meaning: 'An acceptor may lose what it has accepted.' },
-  { name: 'forget-all', ballots: 2, meaning: 'An acceptor may lose everything, and goes on under the same name.' },
+  { name: 'forget-accepted', ballots: 2, meaning: 'An acceptor can lose its accepted value.' },
+  { name: 'forget-all', ballots: 2, meaning: 'An acceptor can lose all state and continue under the same name.' },
   {
     name: 'recover-from-all-others',
     ballots: 2,
     meaning:
-      'An acceptor may lose everything, and takes over the highest promise and accepted value of all ' +
-      'others before it goes on.',
+      'An acceptor can lose all state, and recovers by copying the highest ' +
+      'promise and accepted value from all the others.',
   },
 ] as const;
 
@@ -67,19 +67,16 @@ export function scopeProblem({ acceptors, values, ballots, q1, q2 }: SynodScope)
   const problem = (message: string, hint: string): FaultlineError =>
     new FaultlineError('bad-option', message, { kind: 'usage', hint });
   if (acceptors > MAX_ACCEPTORS)
-    return problem(
-      `${acceptors} acceptors are more than the ${MAX_ACCEPTORS} that a state has room for`,
-      'Give fewer --acceptors.',
-    );
+    return problem(`the model supports at most ${MAX_ACCEPTORS} acceptors, not ${acceptors}`, 'Lower --acceptors.');
   if (ballots > MAX_BALLOTS || ballots * values + 1 > WORD_BITS)
     return problem(
-      `${ballots} ballots with ${values} values are more than a state has room for`,
-      `Give at most ${MAX_BALLOTS} --ballots, and --ballots times --values at most ${WORD_BITS - 1}.`,
+      `${ballots} ballots with ${values} values do not fit in the model's state`,
+      `Use at most ${MAX_BALLOTS} --ballots, and keep --ballots times --values at ${WORD_BITS - 1} or less.`,
     );
   if (q1 > acceptors || q2 > acceptors)
     return problem(
-      `a quorum of ${Math.max(q1, q2)} needs as many acceptors, and there are ${acceptors}`,
-      'Give a smaller --q1 or --q2, or more --acceptors.',
+      `a quorum of ${Math.max(q1, q2)} exceeds the number of acceptors (${acceptors})`,
+      'Lower --q1 or --q2, or raise --acceptors.',
     );
   return undefined;
 }

@@ -112,7 +112,7 @@ class Trial {
       initDataFolder({ files, lock: () => () => undefined }, FOLDER, 'c', 1);
     } catch (error) {
       // An earlier attempt already completed the initialization.
-      if (!/is the folder of a node already/.test(messageOf(error))) throw error;
+      if (!/is already initialized/.test(messageOf(error))) throw error;
     }
   }
 
