@@ -38,7 +38,12 @@ export const etcdSystem = defineSystem({
     const answers = async (): Promise<boolean> =>
       (await http.exchange('GET', node.endpoint('metrics'), '/health', undefined, { timeoutMs: 3000, signal })).kind ===
       'answer';
-    await waitUntil(`${node.name} to answer`, answers, { clock: run.clock, timeoutMs: 30_000, intervalMs: 50, signal });
+    await waitUntil(`a response from ${node.name}`, answers, {
+      clock: run.clock,
+      timeoutMs: 30_000,
+      intervalMs: 50,
+      signal,
+    });
   },
   status: async (node, run, signal) => {
     const status = await askStatus(node, run, signal);

@@ -41,7 +41,7 @@ export const etcdMembers: Members = {
       }
       return (await askStatus(node, run, signal))?.members.some((member) => member.node === node.name) === true;
     };
-    await waitUntil(`${node.name} to become a member`, joined, polling(run, signal));
+    await waitUntil(`membership of ${node.name}`, joined, polling(run, signal));
     node.expectEnd(false);
   },
   settled: async (run, signal) => {
@@ -56,7 +56,7 @@ export const etcdMembers: Members = {
           members.length === run.cluster.nodes.length,
       );
     };
-    await waitUntil('the nodes to agree on the membership', agreed, polling(run, signal));
+    await waitUntil('agreement on the membership', agreed, polling(run, signal));
   },
   list: (run, signal) =>
     atAnyOther(undefined, run, signal, async (gateway, bounded) =>

@@ -37,7 +37,7 @@ describe('a message', () => {
     ['that a server refused that does not lead', refusal(0, 'raft: not leader'), 'fail', 'not-leader'],
     ['that a server could not store', refusal(10077, 'disk is full'), 'info', 'nats-error'],
     ['on a connection that broke', BREAK, 'info', 'connection-lost'],
-    ['with an answer that is none', '[1]', 'info', 'bad-answer'],
+    ['with a malformed answer', '[1]', 'info', 'bad-answer'],
   ])('%s', async (_, behaviour, type, code) => {
     server.behaviour = () => behaviour;
     await using client = await open();

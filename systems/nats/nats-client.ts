@@ -124,7 +124,7 @@ async function createStream(run: Run, signal: AbortSignal): Promise<void> {
       replicas.every((replica) => isRecord(replica) && replica['current'] === true)
     );
   };
-  await waitUntil('all replicas of the stream to catch up', current, {
+  await waitUntil('up-to-date stream replicas', current, {
     clock: run.clock,
     timeoutMs: SETUP_MS,
     intervalMs: 200,

@@ -23,9 +23,7 @@ const SERVER_BUGS = [
     workloads: ['register', 'append', 'counter'],
     // Each snapshot starts a new log segment. Until then, all records go to the segment created at startup.
     setting: { snapshotEvery: 25 },
-    symptom:
-      'Lost log files when several nodes lose power, including ' +
-      'acknowledged writes. Killing the nodes loses nothing.',
+    symptom: 'Lost writes when several nodes lose power, as whole files vanish. Killing the nodes loses nothing.',
     kind: 'safety',
     about: 'disks',
   },

@@ -26,7 +26,7 @@ export const paxosMembers: Members = {
     const epoch = await change(run, signal, (membership) => ({ add: [], remove: idsAt(membership, names) }));
     // Until the new epoch has an established leader, some chosen values may exist only on the removed nodes.
     await waitUntil(
-      'the new members to elect a leader',
+      'a leader among the new members',
       async () => (await statusesOf(run, signal)).some((status) => leadsIn(status, epoch)),
       polling(run, signal),
     );
@@ -53,7 +53,7 @@ export const paxosMembers: Members = {
         statuses.some((status) => leadsIn(status, epoch))
       );
     };
-    await waitUntil(`${node.name} to join and a leader to be elected`, arrived, polling(run, signal));
+    await waitUntil(`membership of ${node.name} under an elected leader`, arrived, polling(run, signal));
   },
   bearableLosses: (run) => {
     const nodes = run.cluster.nodes.length;
@@ -69,7 +69,7 @@ export const paxosMembers: Members = {
         statuses.every(({ membership, member }) => member && membership.epoch === newest)
       );
     };
-    await waitUntil('the nodes to agree on the membership', agreed, polling(run, signal));
+    await waitUntil('agreement on the membership', agreed, polling(run, signal));
   },
   list: async (run, signal) => {
     const membership = await knownMembership(run, signal);
@@ -137,7 +137,7 @@ function idsAt(membership: PaxosStatus['membership'], names: readonly string[]):
 /** Returns the latest membership that any node reports. Throws if no node responds before the signal aborts. */
 async function knownMembership(run: Run, signal: AbortSignal): Promise<PaxosStatus['membership']> {
   return waitUntil(
-    'a node to report the membership',
+    'the member list',
     async () =>
       (await statusesOf(run, signal)).map(({ membership }) => membership).sort((a, b) => b.epoch - a.epoch)[0],
     polling(run, signal),

@@ -35,7 +35,7 @@ export const redisSystem: System = {
   packages: ['redis-server', 'redis-sentinel'],
   start: startNode,
   ready: async (node, run, signal) => {
-    await waitUntil(`${node.name} to answer`, () => answers(node, run.clock.within(ANSWER_MS, signal)), {
+    await waitUntil(`a response from ${node.name}`, () => answers(node, run.clock.within(ANSWER_MS, signal)), {
       clock: run.clock,
       timeoutMs: 15_000,
       intervalMs: 25,

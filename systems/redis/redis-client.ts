@@ -34,7 +34,7 @@ export const redisClients: ClientAdapter = {
         (view) => view !== undefined && view.belief !== undefined && (view.role === 'master' || view.following),
       );
     };
-    await waitUntil('all replicas to follow the master', followed, {
+    await waitUntil('replication from the master', followed, {
       clock: run.clock,
       timeoutMs: FOLLOWING_MS,
       intervalMs: 50,

@@ -39,7 +39,7 @@ export function serviceDefaults(
     powerLoss,
     ready: async (node, run, signal) => {
       const limit = { clock: run.clock, timeoutMs: 30_000, intervalMs: 25, signal };
-      await waitUntil(`${node.name} to answer`, () => askStatus(node, run, { timeoutMs: 1000, signal }), limit);
+      await waitUntil(`a response from ${node.name}`, () => askStatus(node, run, { timeoutMs: 1000, signal }), limit);
     },
   };
 }

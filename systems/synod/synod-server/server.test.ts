@@ -111,7 +111,7 @@ describe('three nodes', () => {
   });
 
   it.each([
-    [['--id', 'one'], /--id: "one" is invalid: not a number from 1/],
+    [['--id', 'one'], /--id: "one" is invalid: expected a positive integer/],
     [['--id', '1', '--data', 'x'], /--client is missing/],
     [['--frob'], /--frob/],
     [

@@ -117,7 +117,7 @@ describe('a counterexample', () => {
 
 describe('a scope that does not fit', () => {
   it.each<[Partial<SynodScope>, RegExp]>([
-    [{ acceptors: 9 }, /9 acceptors/],
+    [{ acceptors: 9 }, /at most 8 acceptors, not 9/],
     [{ ballots: 9 }, /9 ballots/],
     [{ values: 16 }, /2 ballots with 16 values/],
     [{ q2: 4 }, /quorum of 4/],
