@@ -277,7 +277,7 @@ describe('coverage', () => {
 
     it.each([
       [lost, 'the leader was never found: mydb does not say who leads'],
-      [late, 'the leader was never hit: n2 led, and was down or had by another fault'],
+      [late, 'the leader was never hit: the leader n2 was down or held by another fault'],
     ])('is unknown if none hit it and no others were requested, and warns otherwise', async (value, why) => {
       const events = load(...bitten(10, value));
       const summary = `nemesis partition: ${why}`;

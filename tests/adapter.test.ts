@@ -110,11 +110,11 @@ describe("a user's adapter", () => {
       '--results',
       'emitted',
     );
-    const error = /nobody handled this error: the line went dead \(emits\.mjs:\d+\)/.source;
-    const hint = 'A client that emits errors needs somebody who listens';
+    const error = /unhandled error: the line went dead \(emits\.mjs:\d+\)/.source;
+    const hint = 'A client that emits errors needs a listener';
     expect([exitCode, stderr]).toEqual([255, expect.stringMatching(new RegExp(`${error}\n +${hint}`))]);
     expect(readFileSync(join(folder, 'emitted/latest/report.html'), 'utf8')).toMatch(
-      new RegExp(`<li>It was ended by an error: ${error}\\. ${hint}`),
+      new RegExp(`<li>The run was ended by an error: ${error}\\. ${hint}`),
     );
     expect(spawnSync('pgrep', ['-f', realpathSync(join(folder, 'emitted'))]).stdout.toString()).toBe('');
   }, 110_000);
@@ -124,7 +124,7 @@ describe("a user's adapter", () => {
     const again = await faultline('init', 'adapter', 'mydb');
     expect([again.exitCode, again.stderr]).toEqual([
       254,
-      expect.stringContaining('mydb is there already, and is left as it is'),
+      expect.stringContaining('mydb already exists and was not changed'),
     ]);
     const run = await faultline(
       'test',
@@ -139,7 +139,7 @@ describe("a user's adapter", () => {
       '--verbose',
     );
     expect(run.exitCode, run.stderr).toBe(0);
-    expect(run.stderr).toContain('mydb keeps nothing when its program ends');
+    expect(run.stderr).toContain('mydb loses its data when its program exits');
   }, 110_000);
 
   it('is refused if the client lacks an operation of the workload', async () => {
@@ -153,7 +153,7 @@ describe("a user's adapter", () => {
     expect([exitCode, stderr]).toEqual([
       254,
       expect.stringContaining(
-        'the client of half does not know read (null -> the value, null if never written); it knows write',
+        'the client of half does not define read (null -> the value, null if never written); it defines write',
       ),
     ]);
   });

@@ -148,7 +148,7 @@ describe('faultline check counts only evidence:', () => {
     );
     expect([code, out]).toEqual([
       0,
-      expect.stringMatching(/results of add are not judged: they only\s+repeat\s+the\s+argument/),
+      expect.stringMatching(/results of add are not checked,\s+because\s+they\s+only\s+repeat\s+the\s+argument/),
     ]);
   });
 });
@@ -222,7 +222,7 @@ describe('faultline check never ignores an option:', () => {
 
 describe('mistakes end with one clear message, no stack trace, and exit code 254:', () => {
   it.each([
-    [['test', '--nodes', 'five'], /--nodes: "five" is not a whole number/],
+    [['test', '--nodes', 'five'], /--nodes must be a whole number .*not "five"/],
     [['test', '--workload', 'regster'], /unknown workload "regster".*register/],
     [['test', '--nemesis', 'meteor'], /unknown nemesis "meteor"/],
     [['test', '--system', 'etdc'], /unknown system "etdc"/],
@@ -241,7 +241,7 @@ describe('mistakes end with one clear message, no stack trace, and exit code 254
     [['check', '-', '--model', 'register', '--format', 'xml'], /unknown format "xml"/],
     [
       ['check', '-', '--model', 'stack', '--promise', 'cache'],
-      /--promise cache: weaker promises are judged of registers, and stack is none/,
+      /--promise cache: weaker promises apply only to registers, not to the model stack/,
     ],
     [['check', '-', '--model', 'register', '--explain', '/no/where/x.html'], /no folder \/no\/where/],
     [

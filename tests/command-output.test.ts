@@ -77,7 +77,7 @@ describe('an unknown name', () => {
 
   it('otherwise gets the known names, on one line unless a width is known', async () => {
     const argv = ['test', '--bug', 'nothing-like-it'];
-    expect((await run(argv)).err).toMatch(/^faultline: .*\n {2}Known are: .*local-read.*\n$/);
+    expect((await run(argv)).err).toMatch(/^faultline: .*\n {2}Choose from: .*local-read.*\n$/);
     expect((await runAt(60, argv)).err).toMatch(/^faultline: .*\n( {2}\S.*\n){10,}$/);
   });
 });

@@ -49,7 +49,7 @@ describe.skipIf(obstacle !== undefined)(
       expect(exitCode, all).toBe(0);
       const { faults } = JSON.parse(readFileSync(join(folder, 'results/latest/results.json'), 'utf8')) as StoredResults;
       expect(faults[0]?.effect?.evidence).toMatch(/^n1: seen/);
-      expect(faults[0]?.healed?.evidence).toMatch(/^n1: right again/);
+      expect(faults[0]?.healed?.evidence).toMatch(/^n1: correct again/);
     });
 
     it('gets uploaded folders, and sees the time that faultline reports for it', async () => {

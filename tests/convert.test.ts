@@ -104,7 +104,7 @@ describe('faultline convert', () => {
     const out = file('there.ndjson', 'mine');
     const refused = await run(['convert', '-', '--out', out], STALE.edn);
     expect(refused).toMatchObject({ code: 254, out: '' });
-    expect(refused.err).toMatch(/there\.ndjson is there already\n.*--force/);
+    expect(refused.err).toMatch(/there\.ndjson already exists\n.*--force/);
     expect(readFileSync(out, 'utf8')).toBe('mine');
     expect((await run(['convert', '-', '--out', out, '--force'], STALE.edn)).code).toBe(0);
     expect(await opsOf(readFileSync(out, 'utf8'))).toHaveLength(7);
@@ -119,7 +119,7 @@ describe('faultline convert', () => {
     [
       'broken.edn',
       '[{:process 0, :type :invoke, :f :read}\n {:process 0, :type :okay, :f :read}]',
-      /broken\.edn:2:2: "okay" is not a type of event/,
+      /broken\.edn:2:2: "okay" is not an event type/,
     ],
     ['cut.edn', '[{:process 0, :type :invoke, :f :read}\n', /cut\.edn:2:1: the list of events is not closed/],
     [
@@ -129,7 +129,7 @@ describe('faultline convert', () => {
     ],
     ['broken.txt', '0 :invoke :read nil\noops\n', /broken\.txt:2:1: expected "process :type :name value"/],
     ['broken.log', 'INFO  jepsen.util - 0 :invoke :write [1 2\n', /broken\.log:1:38: not closed by "\]"/],
-    ['page.html', '<html>', /page\.html: not a history of a known format, it begins with "<html>"/],
+    ['page.html', '<html>', /page\.html: unrecognized history format; the file begins with "<html>"/],
     [
       'unpaired.edn',
       '{:process 0, :type :ok, :f :read, :value 3}',
@@ -178,7 +178,7 @@ describe('faultline convert', () => {
     expect(reading).toMatchObject({ code: 254 });
     for (const format of FORMAT_NAMES) expect(reading.err).toContain(format);
     expect((await run(['convert', '-', '--to', 'json'], STALE.edn)).err).toMatch(
-      /unknown format to write "json".*\n.*ndjson, edn/,
+      /unknown output format "json".*\n.*ndjson, edn/,
     );
   });
 });

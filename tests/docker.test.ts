@@ -246,7 +246,7 @@ describe.skipIf(obstacle !== undefined)('runs on a Docker engine', { timeout: 17
     );
     server.close();
     expect(exitCode).toBe(254);
-    expect(stderr).toMatch(new RegExp(`port ${port} of the engine's host is taken`));
+    expect(stderr).toMatch(new RegExp(`port ${port} is in use on the engine's host`));
     expect(await leftOf('port')).toEqual([]);
   });
 });

@@ -211,14 +211,14 @@ describe('faultline doctor --system', () => {
     expect(findings.find(({ check }) => check === 'answers')).toMatchObject({
       status: 'failed',
       detail: expect.stringMatching(
-        /^on healthy nodes add at n1 never succeeded, in \d+ attempts: the disk is full$/,
+        /^on healthy nodes, add at n1 never succeeded, in \d+ attempts: the disk is full$/,
       ) as string,
     });
   }, 120_000);
 
   it.concurrent('blames a crashed program instead of the client, and quotes its last output', async () => {
     const { findings } = await doctor('--plugin', './totals.mjs', '--system', 'totals', '-o', 'mistake=ends');
-    const detail = expect.stringMatching(/^n1 ended by itself \(exit code 1\)\. [^]*time was lost/) as string;
+    const detail = expect.stringMatching(/^n1 exited unexpectedly \(exit code 1\)\. [^]*time was lost/) as string;
     expect(findings.find(({ status }) => status === 'failed')).toMatchObject({ check: 'time-outs', detail });
   }, 120_000);
 
@@ -226,7 +226,7 @@ describe('faultline doctor --system', () => {
     const { findings } = await doctor('--plugin', './replicas.mjs', '--system', 'replicas');
     expect(findings.find(({ check }) => check === 'answers')).toMatchObject({
       status: 'failed',
-      remedy: expect.stringContaining("say so: promise: () => 'monotonic-reads'") as string,
+      remedy: expect.stringContaining("declare that with promise: () => 'monotonic-reads'") as string,
     });
     expect(findings.find(({ check }) => check === 'restart')).toMatchObject({ status: 'ok' });
   }, 120_000);
@@ -240,14 +240,14 @@ describe('faultline doctor --system', () => {
       remedy: expect.stringMatching(/^write succeeded at n1 and never at n2/) as string,
     });
     const [, page = '', part = ''] = /(docs\/\S+) .*"(.*)"/.exec(answers?.remedy ?? '') ?? [];
-    expect(readFileSync(new URL(`../${page}`, import.meta.url), 'utf8')).toContain(`### ${part}\n`);
+    expect(readFileSync(new URL(`../${page}`, import.meta.url), 'utf8')).toContain(`## ${part}\n`);
   }, 120_000);
 
   it.concurrent('recognizes nodes that do not share their data', async () => {
     const { findings } = await doctor('--plugin', './replicas.mjs', '--system', 'replicas', '-o', 'apart=true');
     expect(findings.find(({ check }) => check === 'answers')).toMatchObject({
       status: 'failed',
-      remedy: expect.stringContaining('take nodes: 1') as string,
+      remedy: expect.stringContaining('set nodes: 1') as string,
     });
     expect(findings.filter(({ status }) => status === 'not-checked').map(({ check }) => check)).toEqual([
       'retries',
@@ -262,7 +262,7 @@ describe('faultline doctor --system', () => {
       check: 'starts',
       status: 'failed',
       detail: expect.stringContaining('setup failed: the database system is starting up') as string,
-      remedy: expect.stringContaining('define ready') as string,
+      remedy: expect.stringContaining('define a ready function') as string,
     });
   }, 120_000);
 

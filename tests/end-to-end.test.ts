@@ -211,7 +211,7 @@ describe('faultline test on real processes', () => {
   it('refuses quorums that do not intersect, before it starts anything', { timeout: 120_000 }, async () => {
     const { exitCode, stderr } = await faultline(testArguments('quorums', '-o', 'q1=1', '-o', 'q2=2'));
     expect(exitCode, stderr).toBe(254);
-    expect(stderr).toMatch(/q1 \+ q2 more than 3/);
+    expect(stderr).toMatch(/q1 \+ q2 must exceed 3/);
     expect(stderr).not.toMatch(/\n\s+at .*:\d+:\d+/);
   });
 });

@@ -79,8 +79,8 @@ describe('a fault at the leader', () => {
   }, 70_000);
 
   it.each([
-    ['nobody', 'the leader was never found: no node leads now'],
-    ['strangers', 'the leader was never found: db-2 leads, which is no node of the run'],
+    ['nobody', 'the leader was never found: there is currently no leader'],
+    ['strangers', 'the leader was never found: the reported leader db-2 is not a node of this run'],
   ])(
     'does not count, and the run is not valid, if the leader is not found: %s',
     async (known, why) => {

@@ -72,7 +72,7 @@ describe('nodes that tell each other where they are', () => {
         2,
         'coverage',
         expect.stringMatching(
-          /^n\d is connected to n\d at 127\.0\.0\.1:\d+, past the links, .* announcedBy\(node, 'peer'/,
+          /^n\d is connected to n\d at 127\.0\.0\.1:\d+, which bypasses the links.* announcedBy\(node, 'peer'/,
         ),
       ]);
       const again = await faultline('check', join(folder, 'real/latest'));
@@ -95,7 +95,7 @@ describe('nodes that tell each other where they are', () => {
       });
       expect(await links('nothing')).toMatchObject({
         status: 'failed',
-        detail: expect.stringMatching(/sent nothing .*, and none was connected to another one/) as string,
+        detail: expect.stringMatching(/sent nothing .* and had no direct connections/) as string,
       });
     },
     300_000,

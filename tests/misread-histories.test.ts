@@ -99,7 +99,7 @@ describe('events whose order contradicts their indices or times', () => {
       );
       expect(
         (await run(['check', file(name, text.replace(dates[0] ?? '', 'noon')), '--model', 'register'])).err,
-      ).toMatch(/:1:\d: time: expected nanoseconds from 0 up, found "noon"/);
+      ).toMatch(/:1:\d: time: expected a non-negative number of nanoseconds, found "noon"/);
     }
   });
 
@@ -207,7 +207,7 @@ describe('clients that have names', () => {
     );
     expect(await run(['check', '-', '--model', 'register'], connect + history)).toMatchObject({
       code: 2,
-      err: expect.stringContaining('2 events of bob are not judged: no model has an operation "connect"') as string,
+      err: expect.stringContaining('2 events of bob are not checked: no model has an operation "connect"') as string,
     });
     expect(
       await run(['check', '-', '--model', 'register'], connect.replaceAll('bob', 'chaos') + history),
@@ -219,7 +219,7 @@ describe('clients that have names', () => {
     const history = named('alice', 'bob', 2).ndjson + lines(...read);
     for (const source of ['-', file('nemesis.ndjson', history)]) {
       const { code, err } = await run(['check', source, '--model', 'register'], history);
-      expect([code, err]).toEqual([0, expect.stringMatching(/2 events of nemesis-2 are not judged: .*rename it/)]);
+      expect([code, err]).toEqual([0, expect.stringMatching(/2 events of nemesis-2 are not checked: .*rename it/)]);
     }
   });
 

@@ -118,7 +118,7 @@ describe.each([
 
   it('is replayed byte for byte', async () => {
     const { exitCode, stderr } = await faultline('replay', run.dir, '--results', results);
-    expect(stderr).toContain('the same history, to the byte');
+    expect(stderr).toContain('the same history, byte for byte');
     expect(exitCode).toBe(1);
   });
 });

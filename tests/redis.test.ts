@@ -72,7 +72,7 @@ function expectLoss({ exitCode, results: { verdict, checkers } }: Awaited<Return
   expect([exitCode, verdict, lost?.valid]).toEqual([1, 'invalid', false]);
   expect(lost?.anomalies[0]?.message).toMatch(
     new RegExp(
-      /^\d+ acknowledged elements are gone: no node has them in the end\. /.source +
+      /^\d+ acknowledged elements are gone: no final read contains them\. /.source +
         /All were acknowledged by n1 between .* cut off from n2 and n3/.source,
     ),
   );

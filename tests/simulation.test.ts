@@ -94,7 +94,7 @@ describe('faultline test --cluster sim', { timeout: 120_000 }, () => {
       '--json',
     );
     expect(exitCode, stderr).toBe(1);
-    expect(stderr).toMatch(/^seed 1: 50 runs in virtual time on 2 threads \(paxos, bugs: local-read\)\n/);
+    expect(stderr).toMatch(/^seed 1: 50 simulated runs on 2 threads \(paxos, bugs: local-read\)\n/);
     expect(stderr).toMatch(/INVALID/);
     expect(stderr).not.toMatch(/deterministic/);
     const summary = JSON.parse(stdout.split('\n')[0] ?? '') as {
@@ -133,7 +133,7 @@ describe('faultline test --cluster sim', { timeout: 120_000 }, () => {
     expect(after.faults).toBeLessThanOrEqual(3);
     expect(existsSync(join(dir, 'messages.html'))).toBe(true);
     const replayed = await again('replay');
-    expect(replayed.stderr).toMatch(/the same history, to the byte: \d+ events/);
+    expect(replayed.stderr).toMatch(/the same history, byte for byte: \d+ events/);
     expect(replayed.exitCode).toBe(1);
   });
 
@@ -206,8 +206,8 @@ describe('faultline test --cluster sim', { timeout: 120_000 }, () => {
     const { exitCode, stderr } = await faultline('budget', '--jobs', '2', '--keep-going');
     expect([exitCode, stderr]).toEqual([
       254,
-      'faultline: --jobs, --keep-going: only for many runs in virtual time\n' +
-        '  Give --cluster sim and --runs 2 or more, or leave it out.\n',
+      'faultline: --jobs, --keep-going: available only for multiple runs in simulation\n' +
+        '  Add --cluster sim and --runs 2 or more, or remove the option.\n',
     ]);
   });
 
@@ -219,12 +219,12 @@ describe('faultline test --cluster sim', { timeout: 120_000 }, () => {
     [
       'a matter that the system does not have',
       ['--system', 'synod', '--about', 'members'],
-      /--about members: there is no such matter with synod\n.*duels/,
+      /--about members: synod does not support this theme\n.*duels/,
     ],
     [
       'a matter where runs are not drawn',
       ['--cluster', 'local', '--about', 'time'],
-      /--about time: only runs in virtual time/,
+      /--about time works only in simulation/,
     ],
   ])('refuses %s before anything is run', async (_, argv, words) => {
     const { exitCode, stderr } = await faultline('usage', ...argv);

@@ -121,7 +121,7 @@ describe('the length of faults', () => {
     const entries = [{ name: 'hurried', system: 'unaware', nemesis: 'pause', time: '2s' }];
     writeFileSync(join(folder, 'hurried.json'), JSON.stringify({ name: 'lengths', entries }));
     const { text: planned } = await faultline('test', 'unaware', 'first=0', '--suite', 'hurried.json', '--dry-run');
-    expect(planned).toMatch(new RegExp(`Mind that in hurried the ${short.source}`));
+    expect(planned).toMatch(new RegExp(`Warning: in hurried, the ${short.source}`));
   }, 90_000);
 });
 
@@ -129,14 +129,14 @@ describe('a slow system', () => {
   it('gets a message that names the start limit and how to raise it', async () => {
     const { exitCode, text } = await faultline('test', 'hasty', 'first=30000', '--nemesis', 'none', '--time', '1s');
     expect(exitCode).toBe(255);
-    expect(text).toMatch(/n1 cannot be reached at \S+ within 1\.5 s after its start: .* startMs: 3000 gives it 3 s/);
+    expect(text).toMatch(/n1 cannot be reached at \S+ within 1\.5 s of starting: .*startMs: 3000 allows 3 s/);
   }, 90_000);
 
   it('is not accused of losing data when it restarts slowly', async () => {
     const { exitCode, text } = await faultline('doctor', 'hasty', 'later=4000');
     expect(exitCode).toBe(1);
     expect(text).toMatch(/^Not ready: hasty/);
-    expect(text).toMatch(/FAILED restart .*the limit is 1\.5 s; startMs in the system hasty sets/);
+    expect(text).toMatch(/FAILED restart .*the limit is 1\.5 s; to raise it, set startMs in the system hasty/);
     expect(text).not.toMatch(/los[te]\w* (its )?data/);
   }, 90_000);
 
@@ -144,19 +144,23 @@ describe('a slow system', () => {
     const argv = ['test', 'patient', 'first=3000,later=3000,status=700'] as const;
     const { exitCode, text } = await faultline(...argv, '--nemesis', 'kill', '--time', '3s', '--seed', '1');
     expect(exitCode, text).toBe(0);
-    expect(text).toContain('liveness everything was served again');
-    expect(text).not.toContain('gave no status');
+    expect(text).toContain('liveness all clients and nodes succeeded again');
+    expect(text).not.toContain('returned no status');
   }, 90_000);
 
   it('gets a warning from doctor if it names its leader too slowly', async () => {
     const { text } = await faultline('doctor', 'unaware', 'status=700');
-    expect(text).toContain('FAILED leader unaware did not say within 500 ms who leads (statusMs in the system allows');
-    expect((await faultline('doctor', 'unaware', 'status=0', '--verbose')).text).toMatch(/ok leader n[12] leads/);
+    expect(text).toContain(
+      'FAILED leader unaware did not report its leader within 500 ms (raise statusMs in the adapter',
+    );
+    expect((await faultline('doctor', 'unaware', 'status=0', '--verbose')).text).toMatch(
+      /ok leader the system reports n[12] as the leader/,
+    );
   }, 90_000);
 
   it('gets one warning if its status is too slow', async () => {
     const { exitCode, text } = await faultline('test', 'hasty', 'status=700', '--nemesis', 'none', '--time', '3s');
     expect(exitCode, text).toBe(0);
-    expect(text.split('n1 gave no status within 500 ms: statusMs in the system hasty allows more')).toHaveLength(2);
+    expect(text.split('n1 returned no status within 500 ms; raise statusMs in the adapter of hasty')).toHaveLength(2);
   }, 90_000);
 });

@@ -200,7 +200,7 @@ describe.skipIf(obstacle !== undefined)(
       expect([exitCode, stderr]).toEqual([0, expect.stringContaining('VALID')]);
       expect(await hosts.leftovers(await idOf('plain'))).toEqual([]);
       expect(String((await faultline(hosts, ['doctor', ...access])).stdout).replace(/\s+/g, ' ')).toMatch(
-        /cannot cut directed links .*not root, and sudo does not serve/,
+        /cannot cut directed links .*not root, and sudo failed/,
       );
     });
 
@@ -225,7 +225,7 @@ describe.skipIf(obstacle !== undefined)(
       const id = await idOf('void');
       process.kill(Number(readFileSync(`/var/tmp/faultline-${id}-n2/keeper`, 'utf8').split(':')[0]), 'SIGKILL');
       const { exitCode, stderr } = await run;
-      expect([exitCode, stderr]).toEqual([255, expect.stringContaining('its keeper has ended')]);
+      expect([exitCode, stderr]).toEqual([255, expect.stringContaining('its keeper has exited')]);
       expect(await hosts.leftovers(id)).toEqual([]);
     });
 
@@ -250,7 +250,7 @@ describe.skipIf(obstacle !== undefined)(
         ask('revoked', [...right.map((words) => words.join(' ')), ...revoked]),
       ]);
       expect(unknown).toMatch(/root@10\.79\.0\.\d: its key \(SHA256:\S+\) is not known.*ssh-keyscan/);
-      expect(changed).toMatch(/shows another key \(SHA256:\S+\) than the one in .*changed:\d.*ssh-keygen -R/);
+      expect(changed).toMatch(/its key \(SHA256:\S+\) differs from the one in .*changed:\d.*ssh-keygen -R/);
       expect(withdrawn).toMatch(/its key \(SHA256:\S+\) is revoked in .*revoked:\d/);
     });
 
@@ -263,7 +263,7 @@ describe.skipIf(obstacle !== undefined)(
         254,
         expect.stringMatching(/root@10\.79\.0\.1: .*nft.*\n +Install nftables \(apt-get install nftables\)/),
       ]);
-      const remedy = /Install it there \(on Debian: apt-get install etcd-server\)/.source;
+      const remedy = /Install it on that host \(on Debian: apt-get install etcd-server\)/.source;
       const notInstalled = new RegExp(/n\d \(root@10\.79\.0\.\d\): cannot start etcd.*\n +/.source + remedy);
       expect([killed.exitCode, killed.stderr]).toEqual([255, expect.stringMatching(notInstalled)]);
     });

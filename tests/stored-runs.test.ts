@@ -85,7 +85,9 @@ describe('format numbers', () => {
 
   it('make no difference to a replay', async () => {
     writeFileSync(history, journal.replace(',"format":1', ''));
-    expect((await faultline('replay', run, '--results', elsewhere)).stderr).toContain('the same history, to the byte');
+    expect((await faultline('replay', run, '--results', elsewhere)).stderr).toContain(
+      'the same history, byte for byte',
+    );
   });
 
   it('replay alike without the notes that a leader stopped leading, which older versions did not write', async () => {

@@ -49,6 +49,6 @@ it('a run in which messages multiply ends, and says why', { timeout: 120_000 }, 
   const ended = recordRun(plan, { ...parts, system }, { runId: 'run', runDir: '/run', event: () => undefined }, never);
   await expect(ended).rejects.toMatchObject({
     code: 'storm',
-    message: expect.stringContaining('something makes ever more of itself') as unknown,
+    message: expect.stringContaining('events are multiplying') as unknown,
   });
 });

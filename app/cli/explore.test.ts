@@ -87,7 +87,7 @@ describe('faultline explore', () => {
     [['sngle-decree'], /Did you mean single-decree\?/],
     [['single-decree', '--acceptors', '99'], /--acceptors must be between 1 and 8, not 99/],
     [['single-decree', '--acceptors', 'x'], /--acceptors must be a whole number .*not "x"/],
-    [['single-decree', '--q1', '4'], /a quorum of 4 needs as many acceptors[^]*Give a smaller --q1/],
+    [['single-decree', '--q1', '4'], /a quorum of 4 exceeds the number of acceptors[^]*Lower --q1/],
     [['core', '--values', '2'], /--values: the model core has no such option[^]*Its options are: .*--nodes/],
     [['core', '--q1', '1'], /q1 \+ q2 is 3; it must be more than 3/],
     [['single-decree', '--bug', 'own-valu'], /Did you mean own-value\?/],

@@ -91,17 +91,17 @@ describe('a defined system', () => {
     [{ ...mydb, start: undefined }, 'system "mydb": start is missing'],
     [
       { ...mydb, name: 'My DB' },
-      'system "My DB": name is not right: a name of small letters, digits and dashes is needed',
+      'system "My DB": name is invalid: expected at most 40 lowercase letters, digits and hyphens',
     ],
     [{ ...mydb, client: undefined }, 'system "mydb": client is missing'],
     [{ ...mydb, client: { operations: client.operations } }, 'system "mydb": client: connect is missing'],
     [
       { ...mydb, client: { ...client, operations: { read: 3 } } },
-      'system "mydb": client: the operation read is no function',
+      'system "mydb": client: the operation read is not a function',
     ],
-    [{ ...mydb, stopSignal: 'SIGKILL' }, 'system "mydb": stopSignal is not right'],
-    [{ ...mydb, workloads: [] }, 'system "mydb": workloads is not right'],
-    [{ ...mydb, options: { limit: [1] } }, 'system "mydb": the option limit has the default 1'],
+    [{ ...mydb, stopSignal: 'SIGKILL' }, 'system "mydb": stopSignal is invalid'],
+    [{ ...mydb, workloads: [] }, 'system "mydb": workloads is invalid'],
+    [{ ...mydb, options: { limit: null } }, 'system "mydb": the option limit has the default null'],
   ])('is rejected by name if a part is invalid', (draft, message) => {
     expect(() => defineSystem(draft as unknown as SystemDraft)).toThrow(message);
     expect(() => defineWorkload({ name: 'w' } as never)).toThrow('workload "w": description is missing');

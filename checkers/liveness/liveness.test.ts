@@ -128,7 +128,7 @@ describe('liveness of a node that refuses one function', () => {
     );
     expect(anomalies[0]?.message).toContain(
       'In the whole run write succeeded at n1 and never at n2, where other operations did. ' +
-        'If only a primary takes it, the client has to send it there',
+        'If only the primary accepts it, every client must send it there',
     );
   });
 

@@ -73,7 +73,7 @@ describe('a suite file', () => {
       /^x\.yaml:3: defaults\.results: this is an option of the command.*\n.*--results <dir>/,
     ],
     ['name: n\nentries:\n  - nodes: 3\n', /^x\.yaml:3: entry 1: name is missing/],
-    ['name: n\ndefaults:\nentries: [{ name: a }]\n', /^x\.yaml:2: defaults is empty, but must be a list of options$/],
+    ['name: n\ndefaults:\nentries: [{ name: a }]\n', /^x\.yaml:2: defaults is empty, but must be a map of options$/],
     ['name: n\n', /^x\.yaml:1: entries is missing/],
     ['name: a b\nentries: [{ name: a }]\n', /^x\.yaml:1: name is "a b"/],
     ['name: n\nentries:\n  - name: a\n   nodes: 3\n', /^x\.yaml:\d: /],
