@@ -1,9 +1,10 @@
-import { CAPABILITIES, type Capability } from '../../src/control/capability.js';
+import type { Capability } from '../../src/control/capability.js';
 import type { HostReport } from '../../src/control/host-report.js';
 import type { Nemesis } from '../../src/plugin/nemesis.js';
 import type { System } from '../../src/plugin/system.js';
 import { nemeses, systems } from '../registry/built-ins.js';
 import { obstacles } from '../run/plan/nemeses.js';
+import { CAPABILITY_TEXTS } from '../shared/capability-texts.js';
 import { definitions } from '../shared/columns.js';
 import { hang, wrapMessage } from '../shared/text.js';
 
@@ -60,7 +61,7 @@ function missingCapabilities({ capabilities }: HostReport): readonly { text: str
   const missing = [...capabilities].flatMap(([name, support]) => (support.ok ? [] : { name, ...support }));
   return missing.flatMap(({ name, why, remedy }) => {
     const alike = missing.filter((other) => other.why === why && other.remedy === remedy).map((other) => other.name);
-    const text = `cannot ${alike.map((capability) => CAPABILITIES[capability]).join(', ')}: ${why}`;
+    const text = `cannot ${alike.map((capability) => CAPABILITY_TEXTS[capability]).join(', ')}: ${why}`;
     return alike[0] === name ? { text, remedy } : [];
   });
 }
@@ -72,8 +73,8 @@ function allChecks(report: HostReport, system: System): readonly Row[] {
     ...report.facts.map(({ what, ok, detail, remedy }) => row(ok ? 'yes' : 'no', what, detail, remedy)),
     ...[...report.capabilities].map(([name, support]) =>
       support.ok
-        ? row('yes', CAPABILITIES[name], support.by)
-        : row('no', CAPABILITIES[name], support.why, support.remedy),
+        ? row('yes', CAPABILITY_TEXTS[name], support.by)
+        : row('no', CAPABILITY_TEXTS[name], support.why, support.remedy),
     ),
     ...(report.capabilities.size === 0 ? [] : Object.values(nemeses).map((each) => faultRow(each, report, system))),
   ];
@@ -81,14 +82,14 @@ function allChecks(report: HostReport, system: System): readonly Row[] {
 
 function faultRow(nemesis: Nemesis, report: HostReport, system: System): Row {
   const name = `fault ${nemesis.name}`;
-  const lacking = obstacles(nemesis, report, system).map(({ capability }) => CAPABILITIES[capability]);
+  const lacking = obstacles(nemesis, report, system).map(({ capability }) => CAPABILITY_TEXTS[capability]);
   if (lacking.length > 0) return row('no', name, `cannot ${lacking.join(', ')}`);
   const needs = neededFromSystem(nemesis, report);
   if (needs.length === 0) return row('yes', name, nemesis.description);
   const able = Object.values(systems)
     .filter(({ capabilities = [] }) => needs.every((capability) => capabilities.includes(capability)))
     .map((each) => each.name);
-  const abilities = needs.map((capability) => CAPABILITIES[capability]).join(' and ');
+  const abilities = needs.map((capability) => CAPABILITY_TEXTS[capability]).join(' and ');
   return row('if', name, `the system itself can ${abilities}, as ${able.join(' and ')} can`);
 }
 

@@ -1,5 +1,4 @@
 import type { Command } from 'commander';
-import { CAPABILITIES } from '../../src/control/capability.js';
 import { EXIT } from '../../src/errors.js';
 import { optionVariable } from '../../src/options/option-spec.js';
 import { TEST_OPTION_ROWS } from '../../src/options/test-options.js';
@@ -16,6 +15,7 @@ import {
   systems,
   workloads,
 } from '../registry/built-ins.js';
+import { CAPABILITY_TEXTS } from '../shared/capability-texts.js';
 import type { CliContext } from '../shared/context.js';
 import { lookUp } from '../shared/suggest.js';
 import { wrap } from '../shared/text.js';
@@ -101,7 +101,8 @@ function commandBlocks(command: Command, parent: string): Blocks {
 }
 
 function nemesisBlocks({ name, description, kinds, needs, kindNeeds = {} }: Nemesis): Blocks {
-  const abilities = (list: Nemesis['needs']): string => list.map((capability) => CAPABILITIES[capability]).join(', ');
+  const abilities = (list: Nemesis['needs']): string =>
+    list.map((capability) => CAPABILITY_TEXTS[capability]).join(', ');
   const rows = Object.entries(kinds).map(([kind, text]) => {
     const more = abilities(kindNeeds[kind] ?? []);
     return [code(kind), more === '' ? text : `${text} The cluster must also be able to ${more}.`];

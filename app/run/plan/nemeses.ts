@@ -1,4 +1,4 @@
-import { CAPABILITIES, type Capability } from '../../../src/control/capability.js';
+import type { Capability } from '../../../src/control/capability.js';
 import type { ClusterProvider } from '../../../src/control/cluster.js';
 import type { HostReport } from '../../../src/control/host-report.js';
 import type { FaultlineError } from '../../../src/errors.js';
@@ -9,6 +9,7 @@ import type { TestOptions } from '../../../src/options/test-options.js';
 import { leastNodes, type Nemesis } from '../../../src/plugin/nemesis.js';
 import type { System } from '../../../src/plugin/system.js';
 import { nemeses } from '../../registry/built-ins.js';
+import { CAPABILITY_TEXTS } from '../../shared/capability-texts.js';
 import { lookUp } from '../../shared/suggest.js';
 import type { StoredPace, StoredPlan } from '../../store/schema.js';
 
@@ -111,7 +112,7 @@ export function refuseKinds(
       const [obstacle] = host === undefined ? [] : obstacles({ needs: kindNeeds[kind] ?? [] }, host, system);
       if (obstacle !== undefined)
         throw usageError(
-          `${option}: it needs to ${CAPABILITIES[obstacle.capability]}, but ${obstacle.why}`,
+          `${option}: it needs to ${CAPABILITY_TEXTS[obstacle.capability]}, but ${obstacle.why}`,
           [obstacle.remedy, `Run faultline doctor --cluster ${host?.provider} to see what is available.`]
             .flatMap((text) => text ?? [])
             .join(' '),
@@ -177,7 +178,9 @@ function whySenseless(
 /** Creates the error for an explicitly requested nemesis that is unavailable. */
 function unable(nemesis: Nemesis, host: HostReport, system: System): FaultlineError {
   const found = obstacles(nemesis, host, system);
-  const reasons = found.map(({ capability, why }) => `it needs to ${CAPABILITIES[capability]}, but ${why}`).join('; ');
+  const reasons = found
+    .map(({ capability, why }) => `it needs to ${CAPABILITY_TEXTS[capability]}, but ${why}`)
+    .join('; ');
   const remedies = found.flatMap(({ remedy }) => remedy ?? []);
   return usageError(
     `--nemesis ${nemesis.name} is not available on the ${host.provider} cluster: ${reasons}`,
